@@ -8,7 +8,7 @@ from services.access.guard import AccessConfiguration
 from services.archive.app import ArchiveComponent
 from services.archive.metrics import ArchiveMetrics
 from services.archive.settings import ReportingSettings
-from services.portal.rendering.branding import Branding
+from services.portal.core.rendering.branding import Branding
 from services.portal.site import add_site
 from services.reporting.app import ProjectorComponent
 from services.reporting.log_process import LogConnections, LogConsumerProcess, engine_from_settings

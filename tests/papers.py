@@ -6,9 +6,9 @@ import sys
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from services.portal.documents.ballot_archives import BallotArchiveCache
-from services.portal.documents.files import render_files
-from services.portal.documents.provenance import Provenance
+from services.portal.core.documents.ballot_archives import BallotArchiveCache
+from services.portal.core.documents.provenance import Provenance
+from services.portal.features.documents.files import render_files
 from services.reporting.database import open_engine
 from services.reporting.projections.year.cycles import all_cycles
 from services.reporting.projector import Projector

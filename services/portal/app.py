@@ -12,8 +12,8 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from services.access.guard import AccessConfiguration
 from services.archive.store import SealedLog
+from services.portal.core.rendering.branding import Branding
 from services.portal.metrics import WebMetrics
-from services.portal.rendering.branding import Branding
 from services.portal.site import add_site
 from services.reporting.log_process import engine_from_settings, new_app
 from services.reporting.settings import ArchiveReaderSettings

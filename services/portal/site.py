@@ -13,16 +13,18 @@ from starlette.datastructures import MutableHeaders
 
 from services.access.guard import PUBLIC, AccessConfiguration, AccessControlMiddleware
 from services.archive.event_source import EventSource
-from services.portal.api.feed import add_feed
-from services.portal.api.responses import ERROR_RESPONSES, publish_problem_schema
-from services.portal.archive_files import ArchiveFiles
+from services.portal.core.api_responses import ERROR_RESPONSES, publish_problem_schema
+from services.portal.core.desk.scripts import script_routes
+from services.portal.core.documents.ballot_archives import BallotArchiveCache
+from services.portal.core.history_cache import ReadModelProvider, capture_as_of_parameter
+from services.portal.core.ledger.ledger import LiveLedger
+from services.portal.core.rendering.branding import LOGO_URL, Branding
+from services.portal.core.rendering.errors import add_error_handlers
+from services.portal.core.rendering.renderer import Renderer
 from services.portal.core.routing import Site
-from services.portal.desk.access_pages import PortalAccessCallbacks
-from services.portal.desk.ledger import LiveLedger
-from services.portal.desk.scripts import script_routes
-from services.portal.documents.ballot_archives import BallotArchiveCache
 from services.portal.features.agenda import routes as agenda
 from services.portal.features.audit import routes as audit
+from services.portal.features.audit.archive_files import ArchiveFiles
 from services.portal.features.awards import routes as awards
 from services.portal.features.classes import routes as classes
 from services.portal.features.commendations import routes as commendations
@@ -32,10 +34,12 @@ from services.portal.features.documents import routes as documents
 from services.portal.features.dossiers import routes as dossiers
 from services.portal.features.evidence import routes as evidence
 from services.portal.features.excel import routes as excel
+from services.portal.features.feed.feed import add_feed
 from services.portal.features.home import routes as home
 from services.portal.features.importing import routes as importing
 from services.portal.features.inspections import routes as inspections
 from services.portal.features.keys import routes as keys
+from services.portal.features.keys.access_pages import PortalAccessCallbacks
 from services.portal.features.log import routes as log
 from services.portal.features.mail import routes as mail
 from services.portal.features.movement import routes as movement
@@ -55,10 +59,6 @@ from services.portal.features.takedowns import routes as takedowns
 from services.portal.features.task_forms import routes as task_forms
 from services.portal.features.voting import routes as voting
 from services.portal.features.year import routes as year
-from services.portal.history_cache import ReadModelProvider, capture_as_of_parameter
-from services.portal.rendering.branding import LOGO_URL, Branding
-from services.portal.rendering.errors import add_error_handlers
-from services.portal.rendering.renderer import Renderer
 
 if TYPE_CHECKING:
     from fastapi import FastAPI, Request
@@ -67,7 +67,9 @@ if TYPE_CHECKING:
 
     from services.archive.store import SealedLog
 
+# The first matching route wins, so the order matters for the first feature and the last three.
 FEATURES: Final = (
+    reports.FEATURE,  # has fixed desk paths where the others have a unit's code
     agenda.FEATURE,
     audit.FEATURE,
     awards.FEATURE,
@@ -78,7 +80,6 @@ FEATURES: Final = (
     documents.FEATURE,
     dossiers.FEATURE,
     evidence.FEATURE,
-    excel.FEATURE,
     importing.FEATURE,
     inspections.FEATURE,
     keys.FEATURE,
@@ -91,7 +92,6 @@ FEATURES: Final = (
     pledge.FEATURE,
     recording.FEATURE,
     registry.FEATURE,
-    reports.FEATURE,
     rulebook.FEATURE,
     scoring.FEATURE,
     search.FEATURE,
@@ -100,15 +100,15 @@ FEATURES: Final = (
     takedowns.FEATURE,
     voting.FEATURE,
     year.FEATURE,
-    # The first matching route wins, and these two have desk paths that match those of other features.
+    # The desk paths of these features end in a unit's code or continue with any task name.
     home.FEATURE,
     task_forms.FEATURE,
+    excel.FEATURE,
 )
-_CORE: Final = Path(__file__).parent
+_CORE: Final = Path(__file__).parent / "core"
 STATIC: Final = _CORE / "rendering" / "static"
 _FOLDERS: Final = (
     _CORE / "rendering",
-    _CORE / "pages",
     _CORE / "desk",
     *(feature.folder for feature in FEATURES),
 )

@@ -13,7 +13,7 @@ from starlette.exceptions import HTTPException
 
 from services.archive.compaction import AGE_SECONDS, ArchiveCompactor
 from services.archive.snapshot import archive_paths
-from services.portal.archive_files import ArchiveFiles
+from services.portal.features.audit.archive_files import ArchiveFiles
 from services.tools.backup.atomic_folder import AtomicFolderWriter
 from services.tools.backup.create import ARCHIVE, copy_archive_files
 from tests.reporting.archives import ORIGIN, archive_in, signer

@@ -6,8 +6,8 @@ from dataclasses import replace
 
 import pytest
 
-from services.portal.documents.ballot_archives import BallotArchiveCache
-from services.portal.documents.papers.catalogue import DOCUMENT_KINDS, build_document
+from services.portal.core.documents.ballot_archives import BallotArchiveCache
+from services.portal.features.documents.catalogue import DOCUMENT_KINDS, build_document
 from services.tools.auditing.explaining import explain
 from services.tools.auditing.minutes import format_minutes, generate_minutes
 from services.tools.auditing.replaying import replay_read_models

@@ -20,7 +20,7 @@ from typer.testing import CliRunner
 
 from services.archive.snapshot import ArchiveSnapshot
 from services.archive.store import Archive
-from services.portal.archive_files import ArchiveFiles
+from services.portal.features.audit.archive_files import ArchiveFiles
 from services.tools.operations import log_commands
 from services.tools.operations.init import write_genesis_record
 from tests.audit.zipped import repacked_zip, served_zip

@@ -16,8 +16,8 @@ from services.tools.auditing.minutes import DocumentNotWrittenError, write_docum
 from tests.audit.copies import Copy
 from tests.audit.test_replay import run
 from tests.ballots.secret_ballots.phieu_kin import NAME
-from tests.portal.documents.word_files import read_word
-from tests.portal.pages.conftest import site_on
+from tests.portal.support.sites import site_on
+from tests.portal.support.word_files import read_word
 from tests.reporting.archives import archive_in
 from tests.reporting.secret_ballot import counted, entries
 from thidua.tlog.policy import Policy

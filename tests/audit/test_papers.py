@@ -12,13 +12,13 @@ import httpx
 import openpyxl
 import pytest
 
-from services.portal.documents.papers.catalogue import DOCUMENT_KINDS
+from services.portal.features.documents.catalogue import DOCUMENT_KINDS
 from services.reporting.database import open_engine
 from services.reporting.projector import Projector
 from tests.audit.test_replay import run
-from tests.portal.documents.word_files import read_word
-from tests.portal.pages.conftest import site_on
-from tests.portal.pages.html import Page
+from tests.portal.support.html import Page
+from tests.portal.support.sites import site_on
+from tests.portal.support.word_files import read_word
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -11,7 +11,7 @@ from services.tools.auditing.explaining import explain
 from tests.audit.copies import Copy
 from tests.audit.foreign.test_second_verifier import second
 from tests.audit.played import played, sealed
-from tests.portal.pages.conftest import site_on
+from tests.portal.support.sites import site_on
 from tests.rules.recorded_year import CYCLE, recorded_year
 from thidua.audit.verified_archive import hold
 from thidua.cli.verify import report

@@ -22,7 +22,7 @@ from uuid import uuid4
 import httpx
 import psutil
 
-from services.portal.desk.request_context import ROOT
+from services.portal.core.desk.request_context import ROOT
 from services.tools.runtime.processes import APART
 from services.tools.scenarios.player import KEY_REGISTERED
 from tests.bench.load import OCTOBER, ORIGIN

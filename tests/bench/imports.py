@@ -12,9 +12,9 @@ import psutil
 from playwright.sync_api import expect, sync_playwright
 
 from tests.bench.measures import cpu_seconds
-from tests.portal.desk.sitting import open_key
-from tests.portal.importing.files import DOWN, xlsx
 from tests.portal.screenshots import open_page
+from tests.portal.support.sitting import open_key
+from tests.portal.support.table_files import DOWN, xlsx
 from tests.tools.serve.running import AUTHORITY, IDENTITY, Served
 from thidua.signing import SigningKey
 from thidua.testing.waiting import wait_until

@@ -20,7 +20,7 @@ from fastapi import FastAPI
 from starlette.routing import compile_path
 
 from services.archive.store import SealedLog
-from services.portal.desk.request_context import ROOT
+from services.portal.core.desk.request_context import ROOT
 from services.portal.site import add_site
 from tests.bench.province import AUTHORITY, build_province, unit_code
 

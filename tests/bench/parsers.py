@@ -15,7 +15,7 @@ import psutil
 
 from services.door.evidence.signatures import _validate_signatures
 from services.parser_runner import MEBIBYTE, PARSERS, ParserLimitError
-from services.portal.importing.parsers import check_form_of_any_kind, read_grids
+from services.portal.core.tables.parsers import check_form_of_any_kind, read_grids
 from tests.bench.figures import Report
 from tests.large_files import large_forms, large_pdfs, large_tables
 from tests.shared.excel.formatted_forms import wrong_score

@@ -15,7 +15,7 @@ from fastapi import FastAPI
 from typer.testing import CliRunner
 
 from services.archive.event_streams import StreamPublisher
-from services.portal.api.feed import add_feed
+from services.portal.features.feed.feed import add_feed
 from services.tools.operations import redis_access
 from services.tools.operations.provision import ACCESS_LIST, SecretsFolder
 from tests.archive.growing_log import adjustment, growing_log

@@ -15,8 +15,8 @@ from playwright.sync_api import sync_playwright
 
 from services.tools.scenarios.format import parse_scenario
 from tests.conftest import SEED
-from tests.portal.desk.open_desk import OpenDesk
 from tests.portal.screenshots import DESK, is_event, open_page
+from tests.portal.support.open_desk import OpenDesk
 
 if TYPE_CHECKING:
     from services.tools.scenarios.format import Scenario

@@ -15,8 +15,8 @@ from typing import TYPE_CHECKING, Final
 import httpx
 from playwright.sync_api import sync_playwright
 
-from tests.portal.desk.navigation import find_form
-from tests.portal.desk.open_desk import AUTHORITY, OpenDesk
+from tests.portal.support.navigation import find_form
+from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from tests.shared.browser.fixtures import PROGRAMS
 
 if TYPE_CHECKING:

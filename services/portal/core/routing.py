@@ -10,8 +10,8 @@ from fastapi import APIRouter
 from fastapi.responses import HTMLResponse
 from pydantic_core import to_jsonable_python
 
-from services.portal.api.responses import Answer
-from services.portal.rendering.errors import require_found
+from services.portal.core.api_responses import Answer
+from services.portal.core.rendering.errors import require_found
 from services.reporting.projections.recording.record_summary import record_summary
 from services.reporting.projections.recording.records import read_paper_records
 from services.reporting.projections.voting.outdated import outdated_results
@@ -22,10 +22,10 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
     from services.archive.store import SealedLog
-    from services.portal.desk.ledger import LiveLedger
-    from services.portal.documents.ballot_archives import BallotArchiveCache
-    from services.portal.history_cache import ReadModelProvider
-    from services.portal.rendering.renderer import Renderer
+    from services.portal.core.documents.ballot_archives import BallotArchiveCache
+    from services.portal.core.history_cache import ReadModelProvider
+    from services.portal.core.ledger.ledger import LiveLedger
+    from services.portal.core.rendering.renderer import Renderer
 
 CYCLE_API: Final = "/cycles/{authority}/{cluster}/{year}"
 CYCLE_PAGE: Final = "/nam/{authority}/{cluster}/{year}"

@@ -6,10 +6,10 @@ from functools import cached_property
 from hashlib import sha256
 from typing import TYPE_CHECKING, NamedTuple
 
-from services.portal.documents.ballot_archives import BallotArchiveCache
-from services.portal.documents.dossier import build_dossier, render_cluster_wide_drafts
-from services.portal.documents.packing import MAX_DOSSIER_BYTES
-from services.portal.documents.provenance import provenance_at_position
+from services.portal.core.documents.ballot_archives import BallotArchiveCache
+from services.portal.core.documents.packing import MAX_DOSSIER_BYTES
+from services.portal.core.documents.provenance import provenance_at_position
+from services.portal.features.documents.dossier import build_dossier, render_cluster_wide_drafts
 from services.reporting.projections.awards.awards import read_awards
 from services.tools.auditing.minutes import write_document
 from services.tools.auditing.replaying import replay_read_models
@@ -19,7 +19,7 @@ from thidua.errors import RejectError
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from services.portal.documents.dossier import Attachment
+    from services.portal.features.documents.dossier import Attachment
     from thidua.audit.verified_archive import HeldFolder
 
 

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.portal.documents.ballot_archives import BallotArchiveCache
-from services.portal.documents.files import render_files
-from services.portal.documents.papers.catalogue import DOCUMENT_KINDS
-from services.portal.documents.provenance import provenance_at_position
+from services.portal.core.documents.ballot_archives import BallotArchiveCache
+from services.portal.core.documents.provenance import provenance_at_position
+from services.portal.features.documents.catalogue import DOCUMENT_KINDS
+from services.portal.features.documents.files import render_files
 from services.reporting.projections.year.cycles import find_cycle
 from services.tools.auditing.minutes import write_document
 from services.tools.auditing.replaying import replay_read_models

@@ -18,7 +18,7 @@ from starlette.responses import HTMLResponse, JSONResponse, RedirectResponse, Re
 from starlette.routing import Route
 
 from services.access.mode import ACCESS, Mode
-from services.portal import rendering
+from services.portal.core import rendering
 from services.tools.setup.identity import AUTHORITY, NAME, InvalidIdentityError, complete_identity
 from services.tools.setup.link import JOIN_PATH, SETUP_PATH
 

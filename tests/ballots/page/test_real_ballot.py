@@ -18,7 +18,7 @@ from services.tools.scenarios.sandbox import Sandbox
 from services.tools.scenarios.voters import SimulatedTrustees, Voters
 from tests.ballots.secret_ballots.phieu_kin import draft
 from tests.conftest import SEED
-from tests.portal.desk.test_invitation_pages import PASSPHRASE, issue, join
+from tests.portal.features.keys.test_invitation_pages import PASSPHRASE, issue, join
 from tests.shared.browser.actions import screenshot
 from tests.shared.browser.threads import browser_sandbox
 from thidua.client.door_client import DoorClient

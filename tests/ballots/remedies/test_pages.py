@@ -11,8 +11,8 @@ from tests.ballots.remedies.stories import CYCLE, projected, publish, rank_again
 from tests.ballots.remedies.test_annulment import award_flag, one_flag
 from tests.ballots.voting import test_ties as ties
 from tests.ballots.year_2020 import CHAIR
-from tests.portal.pages.conftest import site_on
-from tests.portal.pages.html import Page
+from tests.portal.support.html import Page
+from tests.portal.support.sites import site_on
 from thidua.contracts.registry import upcast
 from thidua.contracts.rulebook import TieRule, TieRuleV2
 

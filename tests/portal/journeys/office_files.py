@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from decimal import Decimal
 
-from tests.portal.importing.files import ACROSS, LETTERHEAD, SIGNATURES, docx, xlsx
+from tests.portal.support.table_files import ACROSS, LETTERHEAD, SIGNATURES, docx, xlsx
 
 CLUSTER = "Cụm thi đua các tỉnh biên giới phía Bắc"
 PROVINCES = ("Cao Bằng", "Điện Biên", "Hà Giang", "Lai Châu", "Lạng Sơn", "Lào Cai", "Sơn La")

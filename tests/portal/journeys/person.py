@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Any, Final
 
 from playwright.sync_api import expect
 
-from services.portal.desk.form_parsing import format_input, to_form_input
-from services.portal.desk.request_context import ROOT, SANDBOX_TIME
-from tests.portal.desk.navigation import task_pages
+from services.portal.core.desk.request_context import ROOT, SANDBOX_TIME
+from services.portal.core.forms.form_parsing import format_input, to_form_input
+from tests.portal.support.navigation import task_pages
 from tests.shared.browser.actions import follow
 
 if TYPE_CHECKING:
@@ -19,8 +19,8 @@ if TYPE_CHECKING:
 
     from playwright.sync_api import Locator, Page
 
-    from services.portal.desk.field_specs import FieldSpec
-    from services.portal.desk.tasks import Task
+    from services.portal.core.desk.tasks import Task
+    from services.portal.core.forms.field_specs import FieldSpec
     from services.tools.scenarios.format import Line
 
 PASSPHRASE: Final = "mot cum tu du dai"

@@ -11,10 +11,10 @@ import pytest
 from playwright.sync_api import expect
 
 from services.ballots.app import build_voting_page_routes
-from services.portal.desk.request_context import ROOT
-from tests.portal.desk.open_desk import OpenDesk
-from tests.portal.desk.sitting import open_key
+from services.portal.core.desk.request_context import ROOT
 from tests.portal.journeys.person import wait_for_outcome
+from tests.portal.support.open_desk import OpenDesk
+from tests.portal.support.sitting import open_key
 from tests.shared.browser.actions import follow
 from thidua.contracts import SERVICES, service_of
 from thidua.contracts.units import ClockAdvanced, RulebookAdopted, RulebookAdoptedV2

@@ -6,7 +6,7 @@ from decimal import Decimal
 
 from playwright.sync_api import expect
 
-from services.portal.desk.request_context import ROOT
+from services.portal.core.desk.request_context import ROOT
 from services.tools.scenarios.format import read_scenario
 from tests.conftest import SEED
 from tests.portal.journeys.played_desk import WHOLE, PlayedDesk, Seated

@@ -19,9 +19,9 @@ import httpx
 import pytest
 from playwright.sync_api import expect
 
-from tests.portal.importing.files import docx
 from tests.portal.journeys import office_files as office
 from tests.portal.screenshots import capture
+from tests.portal.support.table_files import docx
 from tests.shared.browser.axe import barriers
 from tests.tools.serve.running import NAME, Served, thidua
 from thidua.clock import WallClock, local_day

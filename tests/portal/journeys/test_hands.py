@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 
 from services.tools.scenarios.format import read_scenario
 from tests.conftest import SEED
-from tests.portal.desk.test_screens import Visitor, says
 from tests.portal.journeys.played_desk import WHOLE, PlayedDesk, Seated, with_rules
+from tests.portal.site.test_screens import Visitor, says
 from thidua.clock import LOCAL
 from thidua.contracts import ballots as b
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from services.portal.desk.request_context import ROOT
+from services.portal.core.desk.request_context import ROOT
 from services.tools.scenarios.format import read_scenario
 from tests.conftest import SEED
 from tests.portal.journeys.played_desk import WHOLE, PlayedDesk, Seated

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Any, Final
 
-from services.portal.desk.request_context import ROOT
+from services.portal.core.desk.request_context import ROOT
 from services.tools.scenarios.format import read_scenario
 from tests.conftest import THREE
 from tests.portal.journeys.played_desk import WHOLE, PlayedDesk, Seated

@@ -15,9 +15,9 @@ from typing import TYPE_CHECKING, Any, Final
 import pytest
 
 from services.archive.store import SealedLog
-from services.portal.desk.form_validation import input_field_specs
-from services.portal.desk.ledger import LiveLedger
-from services.portal.desk.tasks import available_tasks
+from services.portal.core.desk.form_validation import input_field_specs
+from services.portal.core.desk.tasks import available_tasks
+from services.portal.core.ledger.ledger import LiveLedger
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import UNIT_REGISTERED
 from tests.conftest import SEED
@@ -36,8 +36,8 @@ if TYPE_CHECKING:
 
     from playwright.sync_api import Page
 
-    from services.portal.desk.field_specs import FieldSpec
-    from services.portal.desk.tasks import Task
+    from services.portal.core.desk.tasks import Task
+    from services.portal.core.forms.field_specs import FieldSpec
     from services.tools.scenarios.format import Line
     from services.tools.scenarios.player import ScenarioPlayer
     from services.tools.scenarios.sandbox import Sandbox

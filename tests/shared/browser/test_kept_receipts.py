@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from services.portal import desk
+from services.portal.core import desk
 from tests.shared.browser.door import Chains, Door
 from tests.shared.browser.test_sending import FILES, KID, ORIGIN, ROOT, event, open_key, script
 from thidua.signing import Algorithm, SigningKey

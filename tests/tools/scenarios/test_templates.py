@@ -13,10 +13,10 @@ import pytest
 
 from services.door.recent_events import RecentEventCache, UnloggedResponse
 from services.door.responses import dry_run_response
-from services.portal.desk.conference import conference_view
-from services.portal.documents import blocks as a
-from services.portal.documents.ballot_archives import BallotArchiveCache
-from services.portal.documents.papers.catalogue import available_documents, build_document
+from services.portal.core.documents import blocks as a
+from services.portal.core.documents.ballot_archives import BallotArchiveCache
+from services.portal.features.conference.conference import conference_view
+from services.portal.features.documents.catalogue import available_documents, build_document
 from services.reporting.database import open_engine
 from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.pledge.pledge_terms import Term
@@ -31,8 +31,8 @@ from services.tools.auditing.pledging import explain_pledge
 from services.tools.scenarios.demo import resolve_scenario_path
 from services.tools.scenarios.format import read_scenario
 from tests.audit.played import played
-from tests.portal.pages.conftest import site_on
-from tests.portal.pages.html import Page
+from tests.portal.support.html import Page
+from tests.portal.support.sites import site_on
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.organisation import Organisation

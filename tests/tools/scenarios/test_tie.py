@@ -12,8 +12,8 @@ from services.reporting.database import open_engine
 from services.reporting.projector import Projector
 from services.tools.auditing.explaining import explain
 from tests.audit.played import played, sealed
-from tests.portal.pages.conftest import site_on
-from tests.portal.pages.html import Page
+from tests.portal.support.html import Page
+from tests.portal.support.sites import site_on
 from thidua.audit.verified_archive import HeldFolder, hold
 from thidua.contracts import ballots as b
 from thidua.deciding.log_index import recorded_event

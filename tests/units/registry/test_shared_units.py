@@ -6,7 +6,7 @@ from datetime import date
 
 import pytest
 
-from services.portal.rendering.formatting import Formatter
+from services.portal.core.rendering.formatting import Formatter
 from services.reporting.projections.log.timeline import timeline_entries
 from services.reporting.projections.registry.unit_queries import list_cluster_members
 from tests.ballots.remedies.stories import read_models

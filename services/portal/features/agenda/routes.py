@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Final
 
-from services.portal.agenda_api import agenda_api
 from services.portal.core.routing import Feature
+from services.portal.features.agenda.agenda_api import agenda_api
 
 FEATURE: Final = Feature(Path(__file__).parent, live_api=[agenda_api])

@@ -11,13 +11,13 @@ from fastapi.responses import PlainTextResponse, Response
 from services.archive.check_results import read_checks, status_indicators
 from services.archive.integrity import read_integrity_problems
 from services.archive.table_check import read_table_check
-from services.portal.api.receipts import MAX_RECEIPT_LENGTH, check_receipt
-from services.portal.api.responses import Answer
+from services.portal.core.api_responses import Answer
+from services.portal.core.rendering import parameters as given
+from services.portal.core.rendering.errors import require_found
 from services.portal.core.routing import Feature
-from services.portal.pages.audit_pages import audit_pages
-from services.portal.rendering import parameters as given
-from services.portal.rendering.errors import require_found
-from services.portal.sealed_entries import read_archived_entry_bytes
+from services.portal.core.sealed_entries import read_archived_entry_bytes
+from services.portal.features.audit.audit_pages import audit_pages
+from services.portal.features.audit.receipts import MAX_RECEIPT_LENGTH, check_receipt
 from services.reporting.fingerprint import is_built_by_this_release
 from services.reporting.outcome import read_cycle_outcome
 from services.reporting.projections.year.cycles import find_cycle

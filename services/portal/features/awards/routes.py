@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING, Final
 from fastapi import APIRouter
 from fastapi.responses import HTMLResponse
 
-from services.portal.api.responses import Answer
+from services.portal.core.api_responses import Answer
+from services.portal.core.rendering import parameters as given
+from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
-from services.portal.rendering import parameters as given
-from services.portal.rendering.page_route import PageRoute
 from services.reporting.projections.awards.awards import Awards, read_awards
 from services.reporting.projections.commendations import list_commendations
 from services.reporting.projections.rulebook.rules import awarding_bodies_by_title

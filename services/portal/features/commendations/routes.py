@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING, Final
 
 from fastapi import APIRouter
 
-from services.portal.api.responses import Answer
+from services.portal.core.api_responses import Answer
+from services.portal.core.rendering import parameters as given
 from services.portal.core.routing import CYCLE_API, Feature
-from services.portal.rendering import parameters as given
 from services.reporting.projections.commendations import Commendation, list_commendations
 
 if TYPE_CHECKING:

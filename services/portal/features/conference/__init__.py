@@ -1,1 +1,1 @@
-"""Conferences."""
+"""Conferences, their minutes and the forms that record them."""

@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Final
 
 from fastapi import APIRouter
 
-from services.portal.api.responses import Answer
+from services.portal.core.api_responses import Answer
+from services.portal.core.rendering import parameters as given
 from services.portal.core.routing import CYCLE_API, Feature
-from services.portal.desk.conference_page import conference_pages
-from services.portal.desk.year_end_pages import year_end_pages
-from services.portal.rendering import parameters as given
+from services.portal.features.conference.conference_page import conference_pages
+from services.portal.features.conference.year_end_pages import year_end_pages
 from services.reporting.projections.conference.conferences import Conference, list_conferences
 
 if TYPE_CHECKING:

@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Annotated, Final
 
 from fastapi import APIRouter, Query
 
-from services.portal.api.responses import Answer
+from services.portal.core.api_responses import Answer
+from services.portal.core.rendering import parameters as given
 from services.portal.core.routing import Feature
-from services.portal.desk.remedies_page import correction_pages
-from services.portal.rendering import parameters as given
+from services.portal.features.corrections.remedies_page import correction_pages
 from services.reporting.projections.log.corrections import Replacement, list_corrections
 
 if TYPE_CHECKING:

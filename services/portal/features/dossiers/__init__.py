@@ -1,1 +1,1 @@
-"""Award dossiers."""
+"""Award dossiers and their appraisal."""

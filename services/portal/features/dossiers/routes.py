@@ -8,13 +8,13 @@ from typing import TYPE_CHECKING, Any, Final
 from fastapi import APIRouter
 from fastapi.responses import HTMLResponse
 
-from services.portal.api.responses import Answer
+from services.portal.core.api_responses import Answer
+from services.portal.core.rendering import parameters as given
+from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
-from services.portal.desk.dossier_queue_page import dossier_queue_pages
-from services.portal.desk.dossiers_page import dossier_pages
-from services.portal.documents.dossier import missing_documents
-from services.portal.rendering import parameters as given
-from services.portal.rendering.page_route import PageRoute
+from services.portal.features.documents.dossier import missing_documents
+from services.portal.features.dossiers.dossier_queue_page import dossier_queue_pages
+from services.portal.features.dossiers.dossiers_page import dossier_pages
 from services.reporting.projections.awards.awards import read_awards
 from services.reporting.projections.dossiers import Dossier, list_dossiers
 from services.reporting.projections.evidence.file_signatures import read_signature_findings

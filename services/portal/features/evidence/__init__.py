@@ -1,1 +1,1 @@
-"""Evidence files."""
+"""The evidence files of units."""

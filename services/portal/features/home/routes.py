@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, Final
 from fastapi import APIRouter
 from fastapi.responses import HTMLResponse
 
+from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import Feature
-from services.portal.desk.guide_pages import guide_pages
-from services.portal.desk.home_page import home_pages
-from services.portal.pages.decided_results import decided_results_page
-from services.portal.pages.home_page import home_page
-from services.portal.rendering.page_route import PageRoute
+from services.portal.features.home.decided_results import decided_results_page
+from services.portal.features.home.desk_home import home_pages
+from services.portal.features.home.guide_pages import guide_pages
+from services.portal.features.home.home_page import home_page
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site

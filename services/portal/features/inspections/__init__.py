@@ -1,1 +1,1 @@
-"""Inspections."""
+"""Inspections of the movement."""

@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Final
 
 from fastapi import APIRouter
 
-from services.portal.api.responses import Answer
+from services.portal.core.api_responses import Answer
 from services.portal.core.routing import Feature
-from services.portal.desk.access_pages import access_pages
-from services.portal.desk.invitation_pages import invitation_pages
-from services.portal.desk.keys import key_pages
+from services.portal.features.keys.access_pages import access_pages
+from services.portal.features.keys.invitation_pages import invitation_pages
+from services.portal.features.keys.key_pages import key_pages
 from services.reporting.projections.keys.keys import RegisteredKey, all_keys
 
 if TYPE_CHECKING:

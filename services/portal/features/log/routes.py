@@ -9,14 +9,14 @@ from urllib.parse import urlencode
 from fastapi import APIRouter
 from fastapi.responses import HTMLResponse
 
-from services.portal.api.responses import Answer, Counted, Listed
+from services.portal.core.api_responses import Answer, Counted, Listed
+from services.portal.core.rendering import parameters as given
+from services.portal.core.rendering.errors import require_found
+from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import Feature
-from services.portal.desk.judge_upgrade import judge_upgrade_pages
-from services.portal.desk.restore_page import restore_pages
+from services.portal.features.log.judge_upgrade import judge_upgrade_pages
+from services.portal.features.log.restore_page import restore_pages
 from services.portal.features.registry.routes import UNITS_PER_PAGE
-from services.portal.rendering import parameters as given
-from services.portal.rendering.errors import require_found
-from services.portal.rendering.page_route import PageRoute
 from services.reporting.projections.log.parked import ParkedEntry, parked_entries
 from services.reporting.projections.log.refused import (
     RefusedEvent,

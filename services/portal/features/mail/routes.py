@@ -6,6 +6,6 @@ from pathlib import Path
 from typing import Final
 
 from services.portal.core.routing import Feature
-from services.portal.desk.mail_pages import mail_pages
+from services.portal.features.mail.mail_pages import mail_pages
 
 FEATURE: Final = Feature(Path(__file__).parent, desk=[mail_pages])

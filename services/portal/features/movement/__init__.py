@@ -1,1 +1,1 @@
-"""Good examples."""
+"""The good examples of the movement."""

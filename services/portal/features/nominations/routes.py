@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING, Any, Final
 
 from fastapi import APIRouter
 
-from services.portal.api.responses import Answer
+from services.portal.core.api_responses import Answer
+from services.portal.core.rendering import parameters as given
 from services.portal.core.routing import CYCLE_API, Feature
-from services.portal.rendering import parameters as given
 from services.reporting.projections.nominations import EligibilityResult, list_eligibility_results
 from services.reporting.projections.voting.ballot_queries import list_nominations
 

@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Final
 
 from fastapi import APIRouter
 
-from services.portal.api.responses import Answer
+from services.portal.core.api_responses import Answer
+from services.portal.core.rendering import parameters as given
+from services.portal.core.rendering.errors import NotFoundError
 from services.portal.core.routing import CYCLE_API, Feature
-from services.portal.rendering import parameters as given
-from services.portal.rendering.errors import NotFoundError
 from services.reporting.projections.officers.officers import (
     Officers,
     officers_by_year,

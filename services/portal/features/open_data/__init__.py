@@ -1,1 +1,1 @@
-"""Open data."""
+"""Downloads of the read models as open data."""

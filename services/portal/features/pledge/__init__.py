@@ -1,1 +1,1 @@
-"""The pledge."""
+"""The launch of the movement, and the pledge."""

@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING, Any, Final
 from fastapi import APIRouter
 from fastapi.responses import HTMLResponse
 
-from services.portal.api.responses import Answer
+from services.portal.core.api_responses import Answer
+from services.portal.core.rendering import parameters as given
+from services.portal.core.rendering.bars import BarValue, build_chart_bars
+from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
-from services.portal.pages.bars import BarValue, build_chart_bars
-from services.portal.rendering import parameters as given
-from services.portal.rendering.page_route import PageRoute
 from services.reporting.projections.pledge.pledge_queries import Pledge, find_pledge
 from services.reporting.snapshot import ReadSnapshot
 

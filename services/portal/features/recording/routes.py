@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, Any, Final
 from fastapi import APIRouter
 from fastapi.responses import HTMLResponse
 
-from services.portal.api.responses import Answer
+from services.portal.core.api_responses import Answer
+from services.portal.core.rendering import parameters as given
+from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
-from services.portal.desk.recorded_workbooks_page import recorded_workbook_pages
-from services.portal.desk.recording_pages import recording_pages
-from services.portal.rendering import parameters as given
-from services.portal.rendering.page_route import PageRoute
+from services.portal.features.recording.recorded_workbooks_page import recorded_workbook_pages
+from services.portal.features.recording.recording_pages import recording_pages
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
 from services.reporting.projections.recording.records import Record, read_paper_records
 from services.reporting.snapshot import ReadSnapshot

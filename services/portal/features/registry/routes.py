@@ -9,14 +9,14 @@ from typing import TYPE_CHECKING, Any, Final
 from fastapi import APIRouter
 from fastapi.responses import HTMLResponse
 
-from services.portal.api.responses import Answer
+from services.portal.core.api_responses import Answer
+from services.portal.core.rendering import parameters as given
+from services.portal.core.rendering.errors import require_found
+from services.portal.core.rendering.page_route import PageRoute
+from services.portal.core.rendering.paging import PageNumber, paginate
 from services.portal.core.routing import Feature
-from services.portal.desk.pickers import autocomplete_routes
-from services.portal.desk.registry_pages import registry_pages
-from services.portal.rendering import parameters as given
-from services.portal.rendering.errors import require_found
-from services.portal.rendering.page_route import PageRoute
-from services.portal.rendering.paging import PageNumber, paginate
+from services.portal.features.registry.pickers import autocomplete_routes
+from services.portal.features.registry.registry_pages import registry_pages
 from services.reporting.projections.awards.awards import read_awards
 from services.reporting.projections.awards.title_holders import current_title_holders
 from services.reporting.projections.officers.officers import officers_by_year

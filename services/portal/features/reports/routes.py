@@ -6,6 +6,6 @@ from pathlib import Path
 from typing import Final
 
 from services.portal.core.routing import Feature
-from services.portal.desk.submission_pages import submission_pages
+from services.portal.features.reports.submission_pages import submission_pages
 
 FEATURE: Final = Feature(Path(__file__).parent, desk=[submission_pages])

@@ -1,1 +1,1 @@
-"""The rulebook."""
+"""The rulebook, and its suggested values."""

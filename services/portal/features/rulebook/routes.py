@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING, Final
 
 from fastapi import APIRouter
 
-from services.portal.api.responses import Answer
+from services.portal.core.api_responses import Answer
+from services.portal.core.rendering import parameters as given
 from services.portal.core.routing import CYCLE_API, Feature, require_version
-from services.portal.rendering import parameters as given
 from services.reporting.projections.rulebook.rules import Rulebook, find_rulebook
 
 if TYPE_CHECKING:

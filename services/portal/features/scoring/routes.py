@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, Any, Final
 from fastapi import APIRouter
 from fastapi.responses import HTMLResponse
 
-from services.portal.api.responses import Answer
+from services.portal.core.api_responses import Answer
+from services.portal.core.rendering import parameters as given
+from services.portal.core.rendering.errors import require_found
+from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature, require_version
-from services.portal.pages.ranking_chart import ranking_chart
-from services.portal.rendering import parameters as given
-from services.portal.rendering.errors import require_found
-from services.portal.rendering.page_route import PageRoute
+from services.portal.features.scoring.ranking_chart import ranking_chart
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.nominations import list_eligibility_results
 from services.reporting.projections.registry.unit_queries import find_unit

@@ -1,1 +1,1 @@
-"""Secret ballots."""
+"""Secret ballots and their set-up."""

@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Annotated, Final
 
 from fastapi import APIRouter, Query
 
-from services.portal.api.responses import Answer
+from services.portal.core.api_responses import Answer
+from services.portal.core.rendering import parameters as given
+from services.portal.core.rendering.errors import require_found
 from services.portal.core.routing import CYCLE_API, Feature
-from services.portal.rendering import parameters as given
-from services.portal.rendering.errors import require_found
 from services.reporting.projections.secret_ballots.secret_queries import (
     SecretElection,
     TrackedVote,

@@ -6,6 +6,6 @@ from pathlib import Path
 from typing import Final
 
 from services.portal.core.routing import Feature
-from services.portal.desk.setup_pages import setup_pages
+from services.portal.features.setup.setup_pages import setup_pages
 
 FEATURE: Final = Feature(Path(__file__).parent, desk=[setup_pages])

@@ -1,1 +1,1 @@
-"""Takedowns."""
+"""Takedowns of an entry's text or files."""

@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Final
 
 from services.portal.core.routing import Feature
-from services.portal.desk.batch_page import batch_pages
-from services.portal.desk.form_page import form_pages
+from services.portal.features.task_forms.batch_page import batch_pages
+from services.portal.features.task_forms.form_page import form_pages
 
 FEATURE: Final = Feature(Path(__file__).parent, desk=[batch_pages, form_pages])

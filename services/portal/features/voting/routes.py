@@ -8,13 +8,13 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 from fastapi import APIRouter, Query
 from fastapi.responses import HTMLResponse
 
-from services.portal.api.responses import Answer
+from services.portal.core.api_responses import Answer
+from services.portal.core.rendering import parameters as given
+from services.portal.core.rendering.bars import BarValue, build_chart_bars
+from services.portal.core.rendering.errors import require_found
+from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
-from services.portal.documents.counting_minutes import CountingMinutes, build_counting_minutes
-from services.portal.pages.bars import BarValue, build_chart_bars
-from services.portal.rendering import parameters as given
-from services.portal.rendering.errors import require_found
-from services.portal.rendering.page_route import PageRoute
+from services.portal.features.voting.counting_minutes import CountingMinutes, build_counting_minutes
 from services.reporting.projections.conference.conferences import list_conferences
 from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.secret_ballots.secret_queries import upcoming_elections

@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, Any, Final
 from fastapi import APIRouter
 from fastapi.responses import HTMLResponse
 
-from services.portal.api.responses import Answer
+from services.portal.core.api_responses import Answer
+from services.portal.core.rendering import parameters as given
+from services.portal.core.rendering.errors import require_found
+from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
 from services.portal.features.dossiers.routes import missing_documents_by_unit
-from services.portal.rendering import parameters as given
-from services.portal.rendering.errors import require_found
-from services.portal.rendering.page_route import PageRoute
 from services.reporting.progress import STEPS, Board
 from services.reporting.projections.awards.awards import read_awards
 from services.reporting.projections.classes import read_performance_classes

@@ -1,1 +1,0 @@
-"""The JSON API over the read models and the archive."""

@@ -1,0 +1,467 @@
+"""Display names for the units' web workspace: the choices offered in forms and the titles of tasks."""
+
+from __future__ import annotations
+
+from functools import cached_property
+from typing import TYPE_CHECKING, Any, Final, get_args
+
+from services.portal.core.desk.remedy_labels import FINAL_RESULTS, correction_task_label
+from services.portal.core.desk.resubmission import (
+    RESUBMISSION_TITLES,
+    position_of_replaced_submission,
+)
+from services.portal.core.forms.criterion_sections import criterion_notes
+from services.reporting.name_order import sorted_by_name
+from services.reporting.projections.classes import read_performance_classes
+from services.reporting.projections.commendations import list_commendations
+from services.reporting.projections.conference.conferences import conferences, list_conferences
+from services.reporting.projections.inspections import list_inspections
+from services.reporting.projections.log.timeline import (
+    TimelineEntry,
+    find_timeline_entry,
+    timeline_entries_by_hash,
+)
+from services.reporting.projections.movement import list_good_practice_examples
+from services.reporting.projections.pledge.pledge_queries import find_pledge
+from services.reporting.projections.rulebook.rules import title_names
+from services.reporting.projections.scoring.ranking import find_ranking
+from services.reporting.projections.scoring.score_queries import read_unit_scores
+from services.reporting.projections.scoring.scores import protests
+from services.reporting.projections.voting.ballot_queries import list_ballots
+from services.reporting.projections.voting.ties import read_ties_by_ballot
+from thidua.clock import local_day
+from thidua.contracts import ballots as b
+from thidua.contracts import commendations as c
+from thidua.contracts import pledges as p
+from thidua.contracts import recording as r
+from thidua.contracts._declared import ABOUT, BY_WORD
+from thidua.contracts.rulebook import Holder
+from thidua.contracts.units import CycleOpened, PaperAttached, ProtestResolved, ScoreProtestedV3
+from thidua.deciding.registry import regulation_in_force
+from thidua.words.codes import WORDS
+from thidua.words.events import event_name
+from thidua.words.fields import PAPERS, field_words
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Iterable, Mapping
+    from datetime import datetime
+
+    from services.portal.core.desk.tasks import Task
+    from services.portal.core.forms.forms import RowNote
+    from services.portal.core.ledger.ledger import Ledger
+    from services.portal.core.rendering.formatting import Formatter
+    from services.reporting.projections.commendations import Commendation
+    from services.reporting.snapshot import ReadSnapshot
+
+_PLEDGE_EVENTS: Final = frozenset({p.PledgeSigned.word(), p.PledgeDeclined.word()})
+_DISTINGUISHING_FIELDS: Final = (
+    "kind", "period", "about", "mode", "title", "award", "criterion", "adjustment", "target", "example", "inspection", "commendation", "ballot", "office", "unit",
+    "year", "for_year", "event", "recorder",
+)  # fmt: skip
+"""The fields that distinguish two tasks of the same event type."""
+
+
+class DisplayNames:
+    """A lookup of display names for one cycle or one authority's registry."""
+
+    def __init__(
+        self, ledger: Ledger, read: ReadSnapshot, formatter: Formatter, subject: str, now: datetime
+    ) -> None:
+        self._ledger, self._read, self._formatter = ledger, read, formatter
+        self._subject, self._day = subject, local_day(now)
+        self.cycle = subject if "/" in subject else None
+        self._events: dict[str, TimelineEntry] = {}
+
+    def options(self, kind: str) -> Mapping[str, str]:  # noqa: C901, PLR0911 - one line per kind
+        """Return the options for one kind of form choice, such as units or criteria, as a mapping from code to name."""
+        match kind:
+            case "unit":
+                return self.units
+            case "cluster":
+                return sorted_by_name(
+                    self._ledger.registry(self._subject.partition("/")[0]).clusters
+                )
+            case "authority":
+                others = set(self._ledger.authorities()) - {self._subject.partition("/")[0]}
+                return self._unit_names(others)
+            case "tied":
+                return self._unit_names(self._tied_units)
+            case "title":
+                return self.titles
+            case "about":
+                offices = {
+                    code: self._formatter.label("office", code) for code in ("chair", "deputy")
+                }
+                return {**self.titles, **offices}
+            case "criterion":
+                return self.criteria
+            case "target":
+                return self.targets
+            case "example":
+                return self.examples
+            case "class":
+                return self.classes
+            case "ballot":
+                return self.ballots
+            case "holder":
+                authority = self._subject.partition("/")[0]
+                units = {f"/units/{code}": name for code, name in self.units.items()}
+                return {f"/authorities/{authority}": self._formatter.name(authority), **units}
+            case "recorder":
+                authority = self._subject.partition("/")[0]
+                return {authority: self._formatter.name(authority), **self.units}
+            case "document":
+                usual = {kind: name[self._formatter.english] for kind, name in PAPERS.items()}
+                return usual | self.dossier_document_names
+            case _:
+                return {}
+
+    def use_cluster_terms(self, ours: str) -> str:
+        """Replace the standard terms in a Vietnamese label with the cluster's own terms."""
+        return self._formatter.terms.say(ours)
+
+    def label(self, kind: str, code: str) -> str:
+        """Return the display label of a *code*, such as a status or an option, of the given kind."""
+        return self._formatter.label(kind, code) if kind in WORDS else code
+
+    @cached_property
+    def units(self) -> Mapping[str, str]:
+        """The names of the cluster's members, or of all units in the registry."""
+        registry = self._ledger.registry(self._subject.partition("/")[0])
+        if self.cycle is not None:
+            return self._unit_names(self._ledger.members(self.cycle, self._day))
+        # The registry is in memory, and can hold a thousand units.
+        english, latest = self._formatter.english, {}
+        for code, unit in sorted(registry.units.items()):
+            name = unit.names[-1]
+            latest[code] = (english and name.name_en) or name.short_vi
+        return sorted_by_name(latest)
+
+    def _unit_names(self, codes: Iterable[str]) -> dict[str, str]:
+        return sorted_by_name({code: self._formatter.name(code) for code in sorted(codes)})
+
+    @cached_property
+    def _tied_units(self) -> frozenset[str]:
+        """The units that are still tied in one of the cycle's ballots."""
+        known = read_ties_by_ballot(self._read, self.cycle).values() if self.cycle else ()
+        return frozenset(unit for tie in known if not tie.chosen for unit in tie.among)
+
+    @cached_property
+    def titles(self) -> Mapping[str, str]:
+        """The names of the year's titles and commendations, by code."""
+        if self.cycle is None:
+            registry = self._ledger.registry(self._subject)
+            regulations = (*registry.regulations.values(), *registry.group_regulations.values())
+            year = max((regulation.year for regulation in regulations), default=0)
+            return {title.code: title.name_vi for title in registry.titles(year)}
+        return title_names(self._read, self.cycle, english=self._formatter.english)
+
+    @cached_property
+    def dossier_document_names(self) -> dict[str, str]:
+        """The authority's names for the year's dossier documents, by kind."""
+        if self.cycle is None:
+            return {}
+        authority, _, year = self.cycle.split("/")
+        requirements = self._ledger.registry(authority).papers.get(int(year))
+        return {paper.kind: paper.name_vi for paper in requirements.papers} if requirements else {}
+
+    @cached_property
+    def criteria(self) -> Mapping[str, str]:
+        """The names of the scoring criteria, by code."""
+        rulebook = self._ledger.shared_cycle_state(self._subject).rulebook
+        lines = rulebook.scoring.lines.values() if rulebook is not None else ()
+        return {line.code: f"{line.code} {line.name_vi}" for line in lines}
+
+    @cached_property
+    def ballots(self) -> Mapping[str, str]:
+        """The title or office that each ballot of the cycle decides, by ballot code."""
+        opened = list_ballots(self._read, self.cycle) if self.cycle else []
+        about = self.options("about")
+        return {ballot.ballot: about.get(ballot.about, ballot.about) for ballot in opened}
+
+    @cached_property
+    def hidden_fields(self) -> frozenset[str]:
+        """
+        The form fields that this cycle does not need and therefore hides.
+
+        The fields for a measured value are hidden if no scoring criterion uses one.
+        """
+        rulebook = self._ledger.shared_cycle_state(self._subject).rulebook if self.cycle else None
+        lines = rulebook.scoring.criteria if rulebook is not None else ()
+        return (
+            frozenset()
+            if any(line.bands or line.target for line in lines)
+            else frozenset({"marks/value", "findings/value"})
+        )
+
+    def heading(self, kind: str, code: str) -> str:
+        """Return the heading of a table row; a criterion's heading includes its maximum points."""
+        name = self.options(kind).get(code, code)
+        rulebook = (
+            self._ledger.shared_cycle_state(self._subject).rulebook if kind == "criterion" else None
+        )
+        criteria = rulebook.scoring.criteria if rulebook is not None else ()
+        line = next((item for item in criteria if item.code == code), None)
+        if line is None:
+            return name
+        t, most = self._formatter.t, self._formatter.points(str(line.maximum))
+        shown = t("; cần ghi chú hoặc tệp", "; needs a note or a file") if line.evidence else ""
+        if line.target is not None:
+            target = self._formatter.points(str(line.target))
+            shown += f"; {t('theo tỷ lệ số đo so với', 'in proportion to the measured value out of')} {target}"
+        return f"{name} ({t('tối đa', 'at most')} {most}{shown})"
+
+    @cached_property
+    def criterion_notes(self) -> Mapping[str, RowNote]:
+        """The section and scoring guidance of each criterion, by code."""
+        rulebook = self._ledger.shared_cycle_state(self._subject).rulebook if self.cycle else None
+        criteria = rulebook.scoring.criteria if rulebook is not None else ()
+        return criterion_notes(criteria, self._formatter.t("Nhóm", "Group"))
+
+    def describe_adjustment(self, unit: str, code: str) -> str | None:
+        """Return the kind and amount of a unit's bonus or penalty points, or ``None`` if it has none with this code."""
+        recorded = read_unit_scores(self._read, self.cycle, unit).adjustments if self.cycle else []
+        found = next((item for item in recorded if item["adjustment"] == code), None)
+        if found is None:
+            return None
+        kind = self._formatter.inline_label("ground", found["kind"])
+        return f"{kind} {self._formatter.points(found['points'])}"
+
+    @cached_property
+    def targets(self) -> Mapping[str, str]:
+        """The names of the pledge's targets, by code."""
+        cycle_pledge = find_pledge(self._read, self.cycle) if self.cycle else None
+        return (
+            {}
+            if cycle_pledge is None
+            else {target.target: target.name_vi for target in cycle_pledge.targets}
+        )
+
+    @cached_property
+    def examples(self) -> Mapping[str, str]:
+        """The names of the good practices that units reported in the cycle, by code."""
+        reported = list_good_practice_examples(self._read, self.cycle) if self.cycle else []
+        return {example.example: example.name_vi for example in reported}
+
+    @cached_property
+    def classes(self) -> Mapping[str, str]:
+        """The names of the cycle's performance classes, which also serve as their codes."""
+        known = read_performance_classes(self._read, self.cycle) if self.cycle else None
+        return {item["name_vi"]: item["name_vi"] for item in known.classes} if known else {}
+
+    @cached_property
+    def commendations(self) -> Mapping[str, Commendation]:
+        """The ad hoc and thematic commendations proposed in the cycle, by code."""
+        proposals = list_commendations(self._read, self.cycle) if self.cycle else []
+        return {proposal.commendation: proposal for proposal in proposals}
+
+    @cached_property
+    def inspections(self) -> Mapping[tuple[str, str], str]:
+        """The place of each inspection and the text of each shortcoming, keyed by inspection and shortcoming code."""
+        known = list_inspections(self._read, self.cycle) if self.cycle else []
+        places = {(inspection.inspection, ""): inspection.place for inspection in known}
+        return places | {
+            (inspection.inspection, shortcoming.shortcoming): shortcoming.found
+            for inspection in known
+            for shortcoming in inspection.shortcomings
+        }
+
+    def names_in_event(self, data: Mapping[str, Any], event: str = "") -> dict[str, str]:
+        """
+        Return the display name of each identifier (such as a unit code) in an event's data.
+
+        An identifier that the event itself introduces has no name yet and is shown as "new".
+        """
+        known = {**self.units, **self.titles, **self.criteria, **self.targets, **self.ballots}
+        known |= self.examples
+        if self.cycle is not None:
+            for conference in list_conferences(self._read, self.cycle):
+                known[conference.conference] = self._formatter.t(
+                    "Hội nghị của cụm", "The cluster's conference"
+                )
+                known |= {
+                    member["member"]: self.units.get(member["unit"], "")
+                    for member in conference.board
+                }
+        if "adjustment" in data and (
+            name := self.describe_adjustment(data["unit"], data["adjustment"])
+        ):
+            known[data["adjustment"]] = name
+        if event in {r.RecordConfirmed.word(), r.RecordDisputed.word(), r.DisputeAnswered.word()}:
+            known[data["record"]] = self.describe_event(data["record"])
+        if event == PaperAttached.word():
+            known[data["event"]] = self.describe_event(data["event"])
+        display_names = {text: known[text] for text in _collect_strings(data) if text in known}
+        creates = ABOUT[BY_WORD[event].TYPE].creates if event else None
+        new_code = str(data.get(creates or "", ""))
+        return (
+            {new_code: self._formatter.t("mới", "new"), **display_names}
+            if new_code
+            else display_names
+        )
+
+    def load_events(self, digests: Collection[str]) -> None:
+        """Load several events with one query, so that describing each of them afterwards needs no query of its own."""
+        self._events |= timeline_entries_by_hash(self._read, self._subject, digests)
+
+    def describe_event(self, digest: str) -> str:
+        """Return the description of the event with this hash, or the hash if the read models do not have it yet."""
+        record = self._events.get(digest) or find_timeline_entry(self._read, event=digest)
+        if record is None:
+            return digest
+        return f"{self._formatter.t(record.vi, record.en)} ({self._formatter.timestamp(record.rx)})"
+
+    def form_background_context(self, task: Task) -> dict[str, Any]:
+        """Return the background information shown above a task's form."""
+        if self.cycle is None:
+            return {}
+        if task.event_name in _PLEDGE_EVENTS:
+            return {"pledge": find_pledge(self._read, self.cycle)}
+        if contested := self._contested_criterion(task):
+            unit, criterion = contested
+            lines = read_unit_scores(self._read, self.cycle, unit).criteria
+            rulebook = self._ledger.shared_cycle_state(self._subject).rulebook
+            line = rulebook.scoring.lines.get(criterion) if rulebook is not None else None
+            return {
+                "score": next((score for score in lines if score.criterion == criterion), None),
+                "maximum": str(line.maximum) if line is not None else None,
+            }
+        match task.offer.data:
+            case b.ScoresAccepted(ranking=version) | b.RankingApproved(ranking=version):
+                return {"ranking": find_ranking(self._read, self.cycle, version)}
+            case b.ConferenceOpened(conference=name):
+                return {
+                    "convened": self._read.first(conferences, cycle=self.cycle, conference=name)
+                }
+            case _:
+                pass
+        if task.event_name == b.HandsRecorded.word():
+            rulebook = self._ledger.shared_cycle_state(self._subject).rulebook
+            return {
+                "most": self.max_choices(task),
+                "self_vote": rulebook and rulebook.voting.self_vote,
+            }
+        context: dict[str, Any] = {"most": self.max_choices(task)}
+        if task.event_name == c.CommendationProposed.word():
+            frame = self._ledger.shared_cycle_state(self._subject)
+            regulation = regulation_in_force(self._ledger.registry(frame.authority), frame)
+            context["recipients"] = {
+                title.code: [holder for holder in get_args(Holder) if title.may_be_held_by(holder)]
+                for title in (regulation.titles if regulation else ())
+            }
+        return context
+
+    def _contested_criterion(self, task: Task) -> tuple[str, str] | None:
+        """Return the unit and scoring criterion that a score protest, or the answer to one, is about."""
+        match task.offer.data:
+            case ScoreProtestedV3(unit=unit, criterion=criterion):
+                return unit, criterion
+            case ProtestResolved(unit=unit, protest=name):
+                row = self._read.first(protests, cycle=self.cycle, unit=unit, protest=name)
+                return (unit, row["criterion"]) if row and row["criterion"] else None
+            case _:
+                return None
+
+    def option_lookup_for_task(self, task: Task) -> Callable[[str], Mapping[str, str]]:
+        """
+        Return a function that looks up the options for each kind of choice in a task's form.
+
+        The options are those of :meth:`options`, except that a commendation's form lists only the titles allowed
+        for it.
+        """
+        commendation = getattr(task.offer.data, "commendation", None)
+        if commendation is None:
+            return self.options
+        allowed = self._ledger.commendation_titles(self._subject, commendation)
+        titles = {code: name for code, name in self.titles.items() if code in allowed}
+        return lambda kind: titles if kind == "title" else self.options(kind)
+
+    def max_choices(self, task: Task) -> int | None:
+        """
+        Return how many nominees a voter may choose in a task's ballot.
+
+        Return ``None`` if voters answer separately for each nominee.
+        """
+        name = getattr(task.offer.data, "ballot", None)
+        opened = list_ballots(self._read, self.cycle) if self.cycle and name else []
+        about = next((item for item in opened if item.ballot == name), None)
+        rulebook = self._ledger.shared_cycle_state(self._subject).rulebook
+        if about is None or rulebook is None:
+            return None
+        questions = rulebook.voting.questions
+        by_names = any(item.about == about.about and item.form == "choose" for item in questions)
+        return about.places if by_names else None
+
+
+def task_title(task: Task, names: DisplayNames) -> str:
+    """Return a task's display title, which names the action and what it applies to."""
+    if task.original is not None:
+        kind, t = task.original.data, names._formatter.t
+        label = t(*correction_task_label(task))
+        if not task.is_correction and kind.word() in FINAL_RESULTS:
+            return label
+        return f"{label}: {t(event_name(kind.TYPE, 'vi'), event_name(kind.TYPE, 'en'))}"
+    language = "en" if names._formatter.english else "vi"
+    data = task.offer.data
+    action = event_name(data.TYPE, language)
+    if (
+        task.event_name in RESUBMISSION_TITLES
+        and position_of_replaced_submission(names._read, task) is not None
+    ):
+        action = RESUBMISSION_TITLES[task.event_name][names._formatter.english]
+    if language == "vi":
+        action = names._formatter.terms.say(action)
+    parts = (
+        _title_text_for_field(task, names, member)
+        for member in _DISTINGUISHING_FIELDS
+        if member not in task.offer.asked
+    )
+    details = ", ".join(part for part in parts if part)
+    if isinstance(data, CycleOpened):
+        # Name the year being opened, because the page belongs to a different year.
+        details = names._formatter.terms.year(int(task.offer.subject.rpartition("/")[2]))
+    return f"{action[:1].upper()}{action[1:]}" + (f": {details}" if details else "")
+
+
+def _title_text_for_field(task: Task, names: DisplayNames, member: str) -> str | None:
+    """
+    Return the text that one event field adds to a task's title.
+
+    Return ``None`` if the field only names the submitter, and so adds nothing.
+    """
+    code = getattr(task.offer.data, member, None)
+    if member in {"year", "for_year"} and code is not None:
+        return str(code)
+    if not isinstance(code, str) or code == (task.represented or task.source.rpartition("/")[2]):
+        return None
+    if member in {"kind", "mode"}:
+        return names.label(field_words(task.event_name, (member,)).codes, code)
+    if member == "period":
+        return names._formatter.terms.period(code)
+    if member == "inspection":
+        return names.inspections.get((code, getattr(task.offer.data, "shortcoming", "")))
+    if member == "commendation":
+        commendation = names.commendations.get(code)
+        return commendation.name_vi if commendation else None
+    if member == "adjustment":
+        return names.describe_adjustment(getattr(task.offer.data, "unit", ""), code)
+    if member == "event":
+        return names.describe_event(code)
+    if member == "ballot":
+        # A ballot that is not open yet is identified by its ``about`` field instead.
+        return names.ballots.get(code)
+    display_name = names.options("about").get(code) or names.options(member).get(code)
+    # A new object has no name yet, and its code would mean nothing to the user.
+    return display_name or (None if member == ABOUT[task.offer.data.TYPE].creates else code)
+
+
+def _collect_strings(value: Any) -> set[str]:
+    if isinstance(value, str):
+        return {value}
+    if isinstance(value, dict):
+        return {*value, *(text for item in value.values() for text in _collect_strings(item))}
+    return (
+        {text for item in value for text in _collect_strings(item)}
+        if isinstance(value, list)
+        else set()
+    )

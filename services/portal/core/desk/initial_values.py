@@ -1,0 +1,193 @@
+"""
+The initial values of a task's form.
+
+Each task comes with sample data for its event. The form is prefilled with the real values and table rows in
+that sample, but not with its placeholders.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Final
+
+from services.portal.core.desk.form_validation import input_field_specs
+from services.portal.core.forms.form_parsing import to_form_input
+from services.portal.core.forms.record_source import (
+    SOURCE_FIELDS,
+    first_attachment,
+    source_field_values,
+)
+from thidua.contracts.ballots import SlipsIssued
+from thidua.contracts.commendations import CommendationDecided
+from thidua.contracts.units import CrossCheckPlanned, MembershipEnded, MembershipStarted
+from thidua.deciding.offers import HASH, TEXT
+from thidua.words.fields import PAPERS
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Mapping
+
+    from services.portal.core.desk.tasks import Task
+    from services.portal.core.forms.field_specs import FieldSpec
+    from services.portal.core.forms.form_parsing import FormInput
+    from services.portal.core.ledger.ledger import Ledger
+
+_PAPERS: Final = [{"kind": kind, "name": name.vi} for kind, name in PAPERS.items()]
+_OTHER_DOCUMENT: Final = _PAPERS[-1]
+_PREFILLED_KINDS: Final = frozenset({"day", "moment", "picks"})
+"""The field kinds that keep their defaults (today, all members), which are easier to correct than to enter."""
+_START_FIELDS: Final = frozenset({"starts"})
+"""The start-time fields, which stay blank because the current time is never the right default."""
+_NOMINEE_FIELDS: Final = frozenset({"nominee"})
+"""The nominee fields, which stay blank so that the form does not suggest a nominee."""
+_PREFILLED_EVENTS: Final = frozenset({SlipsIssued.word(), CommendationDecided.word()})
+"""The required tasks whose defaults are real values: one ballot paper per attendee, or the award requested."""
+
+
+def initial_input(ledger: Ledger, task: Task) -> FormInput:
+    """
+    Return the initial input of a task's form.
+
+    A form that corrects or withdraws an event entered from paper is prefilled with that event's source
+    document and date.
+    """
+    original = task.original if task.represented else None
+    source = {}
+    if original:
+        # A source that is the event's own first file follows that file when it is replaced.
+        own_file = first_attachment(original.data.model_dump(mode="json"))
+        is_own_file = task.is_correction and original.document == own_file
+        source = source_field_values(None if is_own_file else original.document, original.stated)
+    return {**_initial_event_input(ledger, task), **to_form_input(SOURCE_FIELDS, source)}
+
+
+def _initial_event_input(ledger: Ledger, task: Task) -> FormInput:
+    if task.is_correction:
+        return to_form_input(
+            input_field_specs(task), task.offer.data.model_dump(mode="json", exclude_none=True)
+        )
+    data = _without_placeholders(
+        task.offer.data.model_dump(mode="json", exclude_none=True, exclude={*_NOMINEE_FIELDS})
+    )
+    shapes = input_field_specs(task)
+    if any(_lists_dossier_documents(item) for item in shapes):
+        asked = [item for item in data["documents"] if "name" in item]
+        return to_form_input(
+            shapes, {**data, "documents": [*asked, _OTHER_DOCUMENT] if asked else _PAPERS}
+        )
+    if (
+        not task.offer.owed
+        or task.event_name in _PREFILLED_EVENTS
+        or _revises_cross_check_plan(ledger, task)
+    ):
+        return to_form_input(shapes, data)
+    # Nothing is recorded yet for a required task, so every value except the row headings is a placeholder.
+    computed = _criteria_scored_by_report_date(ledger, task.offer.subject)
+    typed: dict[str, tuple[str, ...]] = {}
+    for item in shapes:
+        if item.name not in _START_FIELDS:
+            typed |= _prefilled_form_values(item, data.get(item.name), item.name, computed)
+    return typed
+
+
+def preselected_input(task: Task, unit: str | None, cluster: str | None) -> FormInput:
+    """
+    Return the input that selects the unit and the cluster that the user chose before opening the form.
+
+    If the user chose nothing, a membership form starts blank, because the task's sample data names an
+    arbitrary unit and cluster.
+    """
+    is_membership = isinstance(task.offer.data, MembershipStarted | MembershipEnded)
+    chosen = {"unit": unit, "units": unit, "cluster": cluster}
+    return {
+        name: (code or "",)
+        for name, code in chosen.items()
+        if name in task.offer.asked and (code or is_membership)
+    }
+
+
+def _revises_cross_check_plan(ledger: Ledger, task: Task) -> bool:
+    """Return whether the task changes an existing plan of which units check each other, for example after a merger."""
+    planned = isinstance(task.offer.data, CrossCheckPlanned)
+    return planned and ledger.cross_check_plan_and_teams(task.offer.subject)[0] is not None
+
+
+def with_unticked_rows(ledger: Ledger, task: Task, typed: FormInput, unticked: str) -> FormInput:
+    """Return the submitted input plus the rows that the browser omitted because none of their boxes was ticked."""
+    keyed = {shape.name for shape in input_field_specs(task) if shape.kind == "keyed"}
+    lines = (name for name in initial_input(ledger, task) if name.partition("/")[0] in keyed)
+    return {**dict.fromkeys(lines, (unticked,)), **typed}
+
+
+def _prefilled_form_values(
+    shape: FieldSpec, value: Any, at: str, computed: Collection[str]
+) -> Mapping[str, tuple[str, ...]]:
+    """Return the form input to prefill from a task's sample data, such as row headings and dates."""
+    if value is None:
+        return {}
+    if shape.words.known == "tied":
+        # The form must not suggest how the conference breaks a tie.
+        return {}
+    if shape.words.given or shape.kind in _PREFILLED_KINDS:
+        return to_form_input((shape,), {shape.name: value}, at.removesuffix(shape.name))
+    typed: dict[str, tuple[str, ...]] = {}
+    match shape.kind:
+        case "group":
+            for part in shape.parts:
+                typed |= _prefilled_form_values(
+                    part, value.get(part.name), f"{at}/{part.name}", computed
+                )
+        case "keyed" if shape.item is not None:
+            for key in value:
+                parts = shape.item.parts
+                names = [f"{at}/{key}/{part.name}" for part in parts] or [f"{at}/{key}"]
+                typed |= dict.fromkeys(names, ("",))
+        case "rows":
+            for place, row in enumerate(value):
+                typed |= _prefilled_row(shape, row, f"{at}/{place}/", computed)
+        case _:
+            pass
+    return typed
+
+
+def _prefilled_row(
+    shape: FieldSpec, row: Mapping[str, Any], prefix: str, computed: Collection[str]
+) -> Mapping[str, tuple[str, ...]]:
+    """
+    Return the initial form values of a table row.
+
+    A row for an existing item, such as a scoring criterion, gets its heading and any computed points. A row
+    for a new item gets only a generated identifier.
+    """
+    key_column = next((part.name for part in shape.parts if part.words.given), None)
+    if key_column is None:
+        known = [part for part in shape.parts if part.kind == "picks" or part.words.made]
+        return to_form_input(known, row, prefix)
+    if row.get(key_column) in computed:
+        return to_form_input(shape.parts, row, prefix)
+    typed: dict[str, tuple[str, ...]] = {}
+    for part in shape.parts:
+        typed |= _prefilled_form_values(part, row.get(part.name), prefix + part.name, computed)
+    return typed
+
+
+def _lists_dossier_documents(shape: FieldSpec) -> bool:
+    return any(part.words.known == "document" for part in shape.parts)
+
+
+def _criteria_scored_by_report_date(ledger: Ledger, subject: str) -> frozenset[str]:
+    """Return the criteria whose points are computed from a report's submission date."""
+    rulebook = ledger.shared_cycle_state(subject).rulebook if "/" in subject else None
+    lines = rulebook.scoring.lines if rulebook is not None else {}
+    return frozenset(code for code, line in lines.items() if line.ladder is not None)
+
+
+def _without_placeholders(value: Any) -> Any:
+    """Return example event data without the placeholders that represent missing texts and files."""
+    if isinstance(value, dict):
+        return {
+            name: _without_placeholders(part)
+            for name, part in value.items()
+            if part not in (TEXT, HASH)
+        }
+    if isinstance(value, list):
+        return [_without_placeholders(part) for part in value if part not in (TEXT, HASH)]
+    return value

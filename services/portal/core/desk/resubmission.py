@@ -1,0 +1,52 @@
+"""Resubmissions: tasks that replace an earlier submission, and the log entry that they replace."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Final
+
+from services.reporting.projections.scoring.scores import reports, sheets
+from services.reporting.projections.voting.ballot_queries import ballot_details
+from services.reporting.projections.voting.ballots import votes
+from thidua.contracts.ballots import HandsRecorded
+from thidua.contracts.units import ReportSubmittedV3, ScoreSheetSubmittedV3
+
+if TYPE_CHECKING:
+    from services.portal.core.desk.tasks import Task
+    from services.portal.core.forms.form_parsing import FormInput
+    from services.reporting.snapshot import ReadSnapshot
+
+RESUBMISSION_TITLES: Final = {
+    ScoreSheetSubmittedV3.word(): ("chấm lại điểm đã tự chấm", "submit another self-score"),
+    ReportSubmittedV3.word(): ("nộp lại báo cáo", "submit a report again"),
+    HandsRecorded.word(): ("ghi lại biểu quyết giơ tay", "record the show of hands anew"),
+}
+
+
+def position_of_replaced_submission(read: ReadSnapshot, task: Task) -> int | None:
+    """Return the log position of the earlier submission that a task would replace, or ``None`` if it replaces none."""
+    row: Any = None
+    match task.offer.data:
+        case ScoreSheetSubmittedV3(unit=unit):
+            row = read.first(sheets, cycle=task.offer.subject, unit=unit)
+        case ReportSubmittedV3(unit=unit, kind=kind):
+            row = read.first(reports, cycle=task.offer.subject, unit=unit, kind=kind)
+            row = row if row and row["state"] == "submitted" else None
+        case HandsRecorded(ballot=ballot):
+            rows = read.rows(votes, cycle=task.offer.subject, ballot=ballot, kind="hands")
+            row = rows[0] if rows else None
+        case _:
+            pass
+    return row["position"] if row else None
+
+
+def previous_voters(read: ReadSnapshot, task: Task) -> FormInput:
+    """
+    Return the units that voted in an earlier record of a show of hands, which the given task would replace.
+
+    The task's form is prefilled with these units instead of with all eligible voters.
+    """
+    data = task.offer.data
+    if not isinstance(data, HandsRecorded):
+        return {}
+    full = ballot_details(read, task.offer.subject, data.ballot)
+    return {"voters": tuple(full.hands)} if full and full.hands else {}

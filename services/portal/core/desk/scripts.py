@@ -1,0 +1,35 @@
+"""The routes that serve the workspace's scripts, which are self-hosted and identical for every visitor."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from fastapi import APIRouter, Response
+
+from services.portal.core.desk.request_context import ROOT
+from services.portal.core.rendering.errors import require_found
+from thidua.browser import FILES, MEDIA_TYPE, script
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+    from pathlib import Path
+
+
+def script_routes(folders: Iterable[Path]) -> APIRouter:
+    """Return routes that serve the workspace's scripts and the shared ones under one path, ``tep/``, so they can import each other."""
+    routes = APIRouter()
+    desk_scripts = {
+        path.name: path.read_bytes() for folder in folders for path in folder.glob("*.js")
+    }
+    scripts = {**{name: script(name) for name in FILES}, **desk_scripts}
+
+    # The numbered path lets a browser retry a module whose failed load it has cached.
+    @routes.get(f"{ROOT}/tep/{{turn:int}}/{{name}}")
+    @routes.get(f"{ROOT}/tep/{{name}}")
+    def serve_script(name: str) -> Response:
+        headers = {"cache-control": "no-cache", "x-content-type-options": "nosniff"}
+        return Response(
+            require_found(scripts.get(name), name), media_type=MEDIA_TYPE, headers=headers
+        )
+
+    return routes

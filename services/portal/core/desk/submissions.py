@@ -1,0 +1,91 @@
+"""Logged events formatted for reading: a title, labelled fields and the attached files."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
+
+from services.portal.core.forms.event_fields import cited_files, describe_event, document_kind
+from services.reporting.name_order import name_key
+from services.reporting.projections.log.timeline import timeline_entries_at_positions
+from services.reporting.projections.reports.period_reports import period_reports
+from services.reporting.projections.scoring.scores import reports
+from thidua.contracts import CONTRACTS
+from thidua.contracts.remedies import REMEDIES, Remedy
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from services.portal.core.forms.event_fields import CitedFile, EventField
+    from services.portal.core.ledger.ledger import LiveLedger
+    from services.portal.core.rendering.formatting import Formatter
+    from services.reporting.projections.log.timeline import TimelineEntry
+    from services.reporting.snapshot import ReadSnapshot
+    from thidua.contracts import EventData
+
+
+class Submission(NamedTuple):
+    """A logged event formatted for reading; ``kind`` is the document's type, and ``title`` is that type with the unit and year."""
+
+    entry: TimelineEntry
+    data: EventData
+    kind: str
+    title: str
+    fields: tuple[EventField, ...]
+
+    @property
+    def files(self) -> tuple[CitedFile, ...]:
+        """The files that the event cites."""
+        return tuple(cited_files(self.fields))
+
+
+def submissions_at_positions(
+    live: LiveLedger, read: ReadSnapshot, formatter: Formatter, positions: Iterable[int]
+) -> list[Submission]:
+    """Return the submissions at the given log positions, leaving out entries that are refused or not archived yet."""
+    submissions = []
+    for position, entry in timeline_entries_at_positions(read, positions).items():
+        event = live.recorded_event(position)
+        if event is None:
+            continue
+        local = formatter.for_cycle(entry.subject)
+        data = event.data.model_dump(mode="json", exclude_none=True)
+        kind = document_kind(entry.type, data, local)
+        unit = local.name(entry.unit) if entry.unit else ""
+        year = local.year_span(entry.subject) if "/" in entry.subject else ""
+        title = " - ".join(filter(None, (unit, kind, year)))
+        fields = describe_event(entry.type, entry.subject, data, read, local)
+        submissions.append(Submission(entry, event.data, kind, title, fields))
+    return submissions
+
+
+def current_reports(
+    live: LiveLedger, read: ReadSnapshot, formatter: Formatter, cycle: str, unit: str | None = None
+) -> list[Submission]:
+    """Return the reports in force of a cycle or of one *unit* in it, sorted by the unit's name and then by arrival."""
+    rows = [
+        *read.rows(reports, cycle=cycle, state="submitted"),
+        *read.rows(period_reports, cycle=cycle),
+    ]
+    rows = [row for row in rows if unit in {None, row["unit"]}]
+    rows.sort(key=lambda row: (name_key(formatter.name(row["unit"])), row["rx"]))
+    return submissions_at_positions(live, read, formatter, (row["position"] for row in rows))
+
+
+def publishers_that_can_correct(entry: TimelineEntry) -> list[str]:
+    """
+    Return the codes of those who can correct or withdraw a log entry.
+
+    They are its publisher, the unit on whose behalf it was entered (if any) and the authority. The list is
+    empty if the entry was refused or replaced, or if entries of its type cannot be changed.
+    """
+    if entry.outcome != "recorded" or entry.replaced is not None:
+        return []
+    published = CONTRACTS[entry.type].data
+    if not any(
+        issubclass(kind, published) and isinstance(remedy, Remedy)
+        for kind, remedy in REMEDIES.items()
+    ):
+        return []
+    represented = entry.record.unit if entry.record else None
+    codes = (entry.source.rpartition("/")[2], represented, entry.subject.partition("/")[0])
+    return [code for code in dict.fromkeys(codes) if code]

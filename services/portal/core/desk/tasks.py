@@ -1,0 +1,197 @@
+"""The required and optional tasks of a unit or authority, derived from the events that it may submit now."""
+
+from __future__ import annotations
+
+import hashlib
+from dataclasses import dataclass, replace
+from datetime import timedelta
+from math import inf
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
+
+from services.portal.core.desk.question_tasks import split_by_question
+from services.units import queries as units
+from thidua.clock import local_day
+from thidua.contracts._declared import ABOUT
+from thidua.contracts.units import ClusterOrganised
+from thidua.deciding import duties
+from thidua.deciding.offers import offers
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Iterator, Mapping
+    from datetime import date, datetime
+
+    from services.portal.core.ledger.ledger import Ledger
+    from thidua.contracts import EventData
+    from thidua.deciding import Judge, View
+    from thidua.deciding.offers import Offer
+
+URGENT_WITHIN: Final = timedelta(days=7)
+"""A required task is urgent if it is due within this period."""
+
+_SCOPE_BY_NAME: Final[dict[str, str]] = {}
+"""The scopes of the tasks listed so far. A task's name is a hash of its subject, so an entry never becomes stale."""
+_MAX_REMEMBERED_SCOPES: Final = 100_000
+
+
+class OriginalEvent(NamedTuple):
+    """A recorded event that is to be corrected or withdrawn, with its source document and stated date if it has them."""
+
+    position: int
+    data: EventData
+    document: str | None = None
+    stated: str | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Task:
+    """
+    An event that a unit or authority may submit now.
+
+    Its ``name`` stays the same until the event is submitted. ``until`` is the deadline, or ``None`` if there
+    is none.
+    """
+
+    name: str
+    source: str
+    offer: Offer
+    until: datetime | None
+    original: OriginalEvent | None = None
+    """The recorded event that the task corrects or withdraws."""
+    is_due: bool = False
+    """Whether the progress board expects the task now, even if it has no deadline."""
+    represented: str | None = None
+    """The unit on whose behalf ``source`` records the event, or the authority if it records its own decision from paper."""
+
+    @property
+    def onbehalfof(self) -> str | None:
+        """The unit on whose behalf the task is done, or ``None`` if the user acts for itself."""
+        return None if self.source == f"/authorities/{self.represented}" else self.represented
+
+    @property
+    def is_correction(self) -> bool:
+        """Whether the task corrects an earlier event by publishing it again with different values."""
+        return self.original is not None and self.original.data.word() == self.event_name
+
+    @property
+    def event_name(self) -> str:
+        """The short name of the event type, such as ``pledge-signed``."""
+        return self.offer.data.word()
+
+    @property
+    def scope(self) -> str:
+        """The cycle or registry under which the task is listed."""
+        data, subject = self.offer.data, self.offer.subject
+        if isinstance(data, ClusterOrganised):
+            return f"{subject}/{data.cluster}/{data.year}"
+        return subject
+
+    @property
+    def last_day(self) -> date | None:
+        """The last full day for submission; ``None`` if the deadline is a time of day or there is none."""
+        return duties.last_day(self.offer.due)
+
+    def is_late(self, now: datetime) -> bool:
+        """Return whether the deadline has passed."""
+        return self.until is not None and self.until <= now
+
+    def is_urgent(self, now: datetime) -> bool:
+        """Return whether the task is required and its deadline is near or past."""
+        return self.offer.owed and self.until is not None and self.until - URGENT_WITHIN <= now
+
+
+def publisher_source_uri(ledger: Ledger, code: str) -> str | None:
+    """Return the event ``source`` (publisher identifier) for a unit or authority code, or ``None`` if it is unknown."""
+    return duties.source_of(next(iter(ledger.folds.values())), code)
+
+
+def available_tasks(
+    ledger: Ledger, source: str, at: datetime, scope: str | None = None, event: str | None = None
+) -> tuple[Task, ...]:
+    """
+    Return the tasks available to *source* at a given time, required tasks first and ordered by deadline.
+
+    If *scope* is given, only the tasks of that cycle or registry are computed. A registry task that concerns
+    one cluster counts as a task of that cluster's cycle. Always pass a scope for an authority, which may have
+    hundreds of cycles. If *event* gives the short name of an event type, tasks of other types may be left
+    out.
+    """
+
+    def is_wanted(offer: Offer) -> bool:
+        return ABOUT[offer.data.TYPE].is_task and event in {None, offer.data.word()}
+
+    folds = ledger.folds.values()
+    scopes = [scope] if scope else duties.subjects_of(next(iter(folds)), source, local_day(at))
+    judges = [
+        (fold, _limit_candidates(fold.judge, is_wanted, scoped=bool(scope))) for fold in folds
+    ]
+    actions = [
+        offer
+        for subject in scopes
+        for fold, judge in judges
+        for offer in offers(judge, fold.view(), subject, source, at)
+    ]
+    return _actions_to_tasks(ledger, source, actions)
+
+
+def _actions_to_tasks(ledger: Ledger, source: str, actions: Iterable[Offer]) -> tuple[Task, ...]:
+    found = sort_by_urgency(
+        Task(_task_name(variant), source, variant, duties.over_at(variant.due))
+        for offer in actions
+        if ABOUT[offer.data.TYPE].is_task
+        for variant in split_by_question(ledger, offer)
+    )
+    if len(_SCOPE_BY_NAME) > _MAX_REMEMBERED_SCOPES:
+        _SCOPE_BY_NAME.clear()
+    _SCOPE_BY_NAME.update({task.name: task.scope for task in found})
+    return found
+
+
+def sort_by_urgency(unordered: Iterable[Task]) -> tuple[Task, ...]:
+    """Return the tasks with the required ones first, each group starting with those that are due and ordered by deadline."""
+
+    def urgency_key(task: Task) -> tuple[bool, bool, float]:
+        return not task.offer.owed, not task.is_due, task.until.timestamp() if task.until else inf
+
+    return tuple(sorted(unordered, key=urgency_key))
+
+
+def cached_task_scope(name: str) -> str | None:
+    """Return the cycle or registry of the task with this name, or ``None`` if this process has not listed that task yet."""
+    return _SCOPE_BY_NAME.get(name)
+
+
+def _limit_candidates(
+    judge: Judge[Any], is_wanted: Callable[[Offer], bool], *, scoped: bool
+) -> Judge[Any]:
+    """
+    Return a copy of a service's decision rules (*judge*) that suggests only the actions for which *is_wanted* is true.
+
+    If *scoped* is true, the registry actions that concern a cluster are listed under that cluster's cycle.
+    """
+    is_by_cycle = scoped and judge.service == units.JUDGE.service
+    candidates = units.available_actions_in_scope if is_by_cycle else judge.offers
+
+    def wanted_candidates(
+        view: View[Any], scope: str, source: str, at: datetime
+    ) -> Iterator[Offer]:
+        return filter(is_wanted, candidates(view, scope, source, at))
+
+    return replace(judge, offers=wanted_candidates)
+
+
+def newly_available_tasks(before: Iterable[Task], after: Iterable[Task]) -> tuple[Task, ...]:
+    """Return the tasks that are available after an event but were not before it."""
+    earlier_names = {task.name for task in before}
+    return tuple(task for task in after if task.name not in earlier_names)
+
+
+def task_name(event: str, subject: str, fixed_fields: Mapping[str, object]) -> str:
+    """Return a task name made of the event type and a short hash of the subject and fixed fields."""
+    fields = (f"{name}={value}" for name, value in fixed_fields.items())
+    digest = hashlib.sha256("\0".join((subject, *fields)).encode()).hexdigest()
+    return f"{event}.{digest[:8]}"
+
+
+def _task_name(offer: Offer) -> str:
+    fixed_fields = {name: value for name, value in offer.data if name not in offer.asked}
+    return task_name(offer.data.word(), offer.subject, fixed_fields)

@@ -1,0 +1,1 @@
+"""The blocks of official documents, the data that their builders share, and their Word and Excel writers."""

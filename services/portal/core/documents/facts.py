@@ -1,0 +1,439 @@
+"""The data and text helpers shared by all document builders: read models, names and standard openings."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from datetime import date
+from functools import cached_property
+from typing import TYPE_CHECKING, Any, Final
+
+from services.portal.core.documents.blocks import (
+    DOTS,
+    SHORT_BLANK,
+    Addressees,
+    Block,
+    BulletList,
+    DraftingInstruction,
+    Heading,
+    LegalBases,
+    Letterhead,
+    OfficialDocument,
+    Paragraph,
+    Signature,
+    Signatures,
+    Title,
+    place_and_date,
+)
+from services.portal.core.documents.signers import signer_title_for_organisation
+from services.reporting.name_order import name_key
+from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.conference.conferences import cluster_report
+from services.reporting.projections.log.timeline import last_arrival_time
+from services.reporting.projections.officers.leadership import ActingOfficers, acting_officers
+from services.reporting.projections.registry.letterheads import letterhead
+from services.reporting.projections.registry.unit_queries import (
+    get_name_lookup,
+    list_cluster_members,
+)
+from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook, rulebooks
+from services.reporting.projections.scoring.ranking import Ranking, find_ranking, rankings
+from services.reporting.projections.voting.ballot_queries import list_nominations
+from services.reporting.projections.year.cycles import steps
+from thidua.clock import LOCAL, local_day, parse_instant, start_of_local_day
+from thidua.contracts.base import next_year
+from thidua.text import document_date
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+    from datetime import datetime
+
+    from services.portal.core.documents.ballot_archives import BallotArchiveCache
+    from services.portal.core.rendering.formatting import Formatter
+    from services.reporting.projections.awards.awards import Award
+    from services.reporting.projections.pledge.pledge_queries import PledgeTarget
+    from services.reporting.projections.registry.unit_queries import UnitNameLookup
+    from services.reporting.projections.rulebook.rules import Rulebook
+    from services.reporting.rows import Row
+    from services.reporting.snapshot import ReadSnapshot
+    from thidua.contracts import units as u
+
+_DRAFT_NOTICE: Final = DraftingInstruction(
+    "BẢN NHÁP, chưa có giá trị: điền các chỗ chấm, ký, rồi xóa dòng này."
+)
+_LEGAL_DOCUMENT_TYPES: Final = {
+    "CT": "Chỉ thị",
+    "HD": "Hướng dẫn",
+    "KH": "Kế hoạch",
+    "NĐ": "Nghị định",
+    "NQ": "Nghị quyết",
+    "QĐ": "Quyết định",
+    "TT": "Thông tư",
+}
+"""The full names of legal document types, by the abbreviation written before a document number."""
+
+
+@dataclass(frozen=True)
+class DocumentData:
+    """
+    The data source for building one official document of a cycle (a cluster's year).
+
+    The field ``about`` names the document's subject: a unit, a ballot, a title or the whole year. The field
+    ``formatter`` formats values in Vietnamese.
+
+    A document shows what was true when it was signed, so a builder first calls :meth:`as_of_date` with the date of
+    the act that the document records.
+    """
+
+    read: ReadSnapshot
+    cycle: str
+    about: str
+    formatter: Formatter
+    boxes: BallotArchiveCache
+    signed_on: date | None = None
+    rulebook_version: int | None = None
+
+    def as_of_date(self, moment: date | str | None, rulebook: int | None = None) -> DocumentData:
+        """
+        Return a copy of this data source with the names, members, officers, targets and rulebook that applied at a given time.
+
+        Pass ``None`` as the time if the documented act has not happened yet. Pass *rulebook* if the act cites
+        a particular version of the rulebook.
+        """
+        return replace(
+            self, signed_on=to_day(moment) if moment else None, rulebook_version=rulebook
+        )
+
+    def precedes_signing(self, moment: date | str | None) -> bool:
+        """Return whether the time *moment* is not later than the document's signing date."""
+        return moment is not None and (self.signed_on is None or to_day(moment) <= self.signed_on)
+
+    @cached_property
+    def document_date(self) -> date:
+        """The date that the document describes: its signing date, or else today, but within the cycle's year."""
+        return self.signed_on or self._clamp_to_cycle_year(local_day(self.latest_entry_time))
+
+    def _clamp_to_cycle_year(self, day: date) -> date:
+        terms = self.formatter.terms
+        return min(max(day, date(self.year, terms.first_month, 1)), terms.last_day(self.year))
+
+    def cycle_at_year_offset(self, offset: int) -> str:
+        """Return the same cluster's cycle *offset* years later."""
+        return next_year(self.cycle, self.year + offset)
+
+    @cached_property
+    def authority(self) -> str:
+        """The code of the authority."""
+        return self.cycle.split("/")[0]
+
+    @cached_property
+    def authority_name(self) -> str:
+        """The name of the authority."""
+        return self.formatter.full_name(self.authority)
+
+    @cached_property
+    def cluster_name(self) -> str:
+        """The cluster's name."""
+        return self.formatter.full_name(self.cycle.rpartition("/")[0])
+
+    @cached_property
+    def year(self) -> int:
+        """The cycle's year."""
+        return int(self.cycle.split("/")[2])
+
+    @cached_property
+    def year_label(self) -> str:
+        """The cycle's year as printed after the word *năm* (year): a calendar year or a school year."""
+        return self.formatter.year(self.year)
+
+    def apply_cluster_terms(self, ours: str) -> str:
+        """
+        Replace the standard terms in built-in Vietnamese text with the cluster's own terms.
+
+        Never pass text that a user entered.
+        """
+        return self.formatter.terms.say(ours)
+
+    @cached_property
+    def all_members_phrase(self) -> str:
+        """The phrase that stands for all member units in a document's list of recipients."""
+        return self.apply_cluster_terms("Các đơn vị trong Cụm")
+
+    @cached_property
+    def unit_head_title(self) -> str:
+        """The job title of the person who signs for a member unit."""
+        return self.formatter.terms.head
+
+    @cached_property
+    def latest_entry_time(self) -> datetime:
+        """The time at which the latest log entry was received."""
+        return last_arrival_time(self.read) or start_of_local_day(date(self.year, 1, 1))
+
+    @cached_property
+    def regulation(self) -> u.RegulationIssuedV3 | None:
+        """The authority's regulation for the year."""
+        return cycle_regulation(self.read, self.cycle)
+
+    @cached_property
+    def rulebook(self) -> Rulebook | None:
+        """The version of the cluster's rulebook that applies to the document."""
+        if self.rulebook_version is not None:
+            return find_rulebook(self.read, self.cycle, self.rulebook_version)
+        versions = reversed(self.read.rows(rulebooks, cycle=self.cycle))
+        adopted = (find_rulebook(self.read, self.cycle, row["version"]) for row in versions)
+        return next(
+            (book for book in adopted if book and self.precedes_signing(book.rules.adopted_on)),
+            None,
+        )
+
+    @cached_property
+    def officers(self) -> ActingOfficers:
+        """The cluster's chair and deputy on the document's date."""
+        officers = acting_officers(self.read, self.cycle, self.document_date)
+        # The first chair of a year that was entered afterwards may be dated later than its documents.
+        return officers if officers.chair else acting_officers(self.read, self.cycle)
+
+    @cached_property
+    def units(self) -> list[str]:
+        """The cluster's members on the document's date, or on the nearest day of the year, sorted by name."""
+        day = self._clamp_to_cycle_year(self.document_date)
+        return self.sort_units_by_name(
+            list_cluster_members(self.read, self.authority, self.cycle.split("/")[1], day)
+        )
+
+    @cached_property
+    def ranking(self) -> Ranking | None:
+        """The ranking to print: the one reported to the authority, or else the last one approved, or else the latest."""
+        if report := cluster_report(self.read, self.cycle):
+            return find_ranking(self.read, self.cycle, report["ranking"])
+        rows = self.read.rows(rankings, cycle=self.cycle)
+        approved = max((row["version"] for row in rows if row["approved"]), default=None)
+        return find_ranking(self.read, self.cycle, approved)
+
+    @cached_property
+    def awards(self) -> list[Award]:
+        """The cycle's award proposals and decisions."""
+        return read_awards(self.read, self.cycle).rows
+
+    @cached_property
+    def proposed_awards(self) -> list[Award]:
+        """The awards that the cluster itself proposed."""
+        return [award for award in self.awards if award.order is not None]
+
+    @cached_property
+    def nominations(self) -> list[dict[str, Any]]:
+        """The cycle's nominations for titles and offices."""
+        return list_nominations(self.read, self.cycle)
+
+    @cached_property
+    def _display_names(self) -> UnitNameLookup:
+        return get_name_lookup(self.read)
+
+    def unit_full_name(self, code: str) -> str:
+        """Return a unit's full name on the document's date."""
+        return self._display_names.full_name(code, self.document_date)
+
+    def short_name(self, code: str) -> str:
+        """Return a unit's short name on the document's date."""
+        return self._display_names.short_name(code, self.document_date)
+
+    def sort_units_by_name(self, codes: Iterable[str]) -> list[str]:
+        """Return the codes of units, sorted by their short names on the document's date."""
+        return sorted(codes, key=lambda code: (name_key(self.short_name(code)), code))
+
+    def join_unit_names(self, codes: Iterable[str]) -> str:
+        """Return the short names of units, separated by commas."""
+        return ", ".join(map(self.short_name, codes))
+
+    def format_target(self, target: PledgeTarget) -> str:
+        """Format a pledge target as it was on the document's date."""
+        return self.formatter.format_pledge_target(
+            target.sense, self.target_value(target), target.measure
+        )
+
+    def target_value(self, target: PledgeTarget) -> str:
+        """Return the value of a pledge target on the document's date."""
+        revised = [
+            revision["value"]
+            for revision in target.revisions
+            if self.precedes_signing(revision["rx"])
+        ]
+        return str(revised[-1]) if revised else target.first_value
+
+    def find_completed_step(self, unit: str, step: str) -> Row | None:
+        """Return the database row that shows a unit completed a step of the year, such as its registration, or ``None``."""
+        return self.read.first(steps, cycle=self.cycle, unit=unit, step=step)
+
+    def assemble_document(self, title: str, *blocks: Block, source: str = "") -> OfficialDocument:
+        """
+        Assemble a document from its parts, such as headings, paragraphs and tables.
+
+        The document's creation time is the time of the latest log entry.
+        """
+        return OfficialDocument(
+            f"{title}, {self.cycle}", self.latest_entry_time, blocks, source, self.signed_on
+        )
+
+    def cluster_document_opening(
+        self, sign: str, kind: str, subject: str, *, to: str | None = None, dated: bool = False
+    ) -> tuple[Block, ...]:
+        """
+        Return the opening of a document issued by the cluster: letterhead, title and legal bases.
+
+        If *dated* is true, the letterhead shows the date of the act instead of a blank for the day of issue.
+        """
+        number = f"Số: {SHORT_BLANK}/{sign}-{SHORT_BLANK}"
+        place = place_and_date(
+            letterhead(self.read, self.officers.chair).place, self.signed_on if dated else None
+        )
+        head = Letterhead(self.authority_name, self.cluster_name, number, place=place)
+        return self._opening_blocks(head, kind, subject, to)
+
+    def unit_document_opening(
+        self, sign: str, kind: str, subject: str, *, to: str | None = None, unit: str | None = None
+    ) -> tuple[Block, ...]:
+        """
+        Return the letterhead, title and legal bases that start a document issued by *unit*, by default the one it is about.
+
+        If the unit has not set its letterhead details, they are left blank.
+        """
+        unit = unit or self.about
+        details = letterhead(self.read, unit)
+        parent, number = (
+            details.parent or SHORT_BLANK * 5,
+            f"Số: {SHORT_BLANK}/{sign}-{details.symbol or SHORT_BLANK}",
+        )
+        head = Letterhead(
+            parent, self.unit_full_name(unit), number, place=place_and_date(details.place)
+        )
+        return self._opening_blocks(head, kind, subject, to)
+
+    def authority_document_opening(self, sign: str, kind: str, subject: str) -> tuple[Block, ...]:
+        """Return the letterhead, title and legal bases that start a document issued by the authority."""
+        head = Letterhead("", self.authority_name, f"Số: {SHORT_BLANK}/{sign}-{SHORT_BLANK}")
+        return head, _DRAFT_NOTICE, Title(kind, subject), LegalBases(self._authority_legal_bases)
+
+    def decision_opening(
+        self, subject: str, proposer: str, issuer: str | None = None
+    ) -> tuple[Block, ...]:
+        """Return the part of a decision before its first article. *issuer* is the deciding body, if not the authority."""
+        issuer = issuer or self.authority_name
+        number = f"Số: {SHORT_BLANK}/QĐ-{SHORT_BLANK}"
+        powers = f"{DOTS} quy định chức năng, nhiệm vụ, quyền hạn của {issuer}"
+        return (
+            Letterhead("", issuer, number),
+            _DRAFT_NOTICE,
+            Title("QUYẾT ĐỊNH", subject),
+            Heading(signer_title_for_organisation(issuer).in_full.upper(), centred=True),
+            LegalBases(
+                (powers, "Luật Thi đua, khen thưởng", *self._authority_legal_bases), proposer
+            ),
+            Heading("QUYẾT ĐỊNH:", centred=True),
+        )
+
+    @cached_property
+    def _authority_legal_bases(self) -> tuple[str, ...]:
+        return (expand_legal_reference(self.regulation.basis) if self.regulation else DOTS,)
+
+    def authority_signature_blocks(
+        self, *recipients: str, issuer: str | None = None
+    ) -> tuple[Block, ...]:
+        """Return the signature area of a document that the head of the authority, or of *issuer*, signs."""
+        title = signer_title_for_organisation(issuer or self.authority_name).title
+        return signature_block(Signature((title,)), recipients=recipients)
+
+    def letter_opening(self, about: str, to: str) -> tuple[Block, ...]:
+        """Return the letterhead and addressee that start a letter from the authority."""
+        number = f"Số: {SHORT_BLANK}/{SHORT_BLANK}-{SHORT_BLANK}"
+        return (
+            Letterhead("", self.authority_name, number, about),
+            _DRAFT_NOTICE,
+            Addressees((to,)),
+        )
+
+    def _opening_blocks(
+        self, head: Letterhead, kind: str, subject: str, to: str | None
+    ) -> tuple[Block, ...]:
+        blocks: list[Block] = [head, _DRAFT_NOTICE, Title(kind, subject)]
+        if to is not None:
+            blocks.append(Addressees((to,)))
+        if self.legal_bases:
+            blocks.append(LegalBases(self.legal_bases))
+        return tuple(blocks)
+
+    @cached_property
+    def legal_bases(self) -> tuple[str, ...]:
+        """The legal bases of the year: the regulation and the rulebook."""
+        sources = (self.regulation, self.rulebook and self.rulebook.rules)
+        return tuple(expand_legal_reference(each.basis) for each in sources if each)
+
+    def chair_signature_blocks(self, *recipients: str) -> tuple[Block, ...]:
+        """Return the signature area of a document that the chair signs for the cluster."""
+        chair = self.officers.chair
+        ours = map(self.apply_cluster_terms, ("TM. Cụm thi đua", "Cụm trưởng"))
+        roles = (*ours, *([self.unit_full_name(chair)] if chair else []))
+        return signature_block(Signature(roles), recipients=recipients)
+
+
+def signature_block(*places: Signature, recipients: Iterable[str] = ()) -> tuple[Block, ...]:
+    """Return the signature area at the end of a document, with the list of those who receive a copy."""
+    lines = [f"- {name};" for name in recipients or (DOTS,)]
+    return (Signatures(places, (*lines, f"- Lưu: VT, {SHORT_BLANK}.")),)
+
+
+def list_with_introduction(lead: Paragraph | Heading, texts: Iterable[str]) -> tuple[Block, ...]:
+    """Return an introductory line and a list of items for a document, or nothing if there are no items."""
+    items = tuple(texts)
+    return (lead, BulletList(items)) if items else ()
+
+
+def split_paragraphs(written: str | None) -> tuple[Paragraph, ...]:
+    """Split user-entered text into paragraphs. If there is no text, return a blank to fill in by hand."""
+    lines = (line.strip() for line in (written or "").splitlines())
+    return tuple(Paragraph(line) for line in lines if line) or (Paragraph(DOTS),)
+
+
+def end_with_full_stop(text: str) -> str:
+    """Add a full stop unless the text already ends a sentence."""
+    text = text.rstrip()
+    return text if text.endswith((".", "!", "?", "…")) else f"{text}."
+
+
+def expand_legal_reference(basis: str) -> str:
+    """Expand the document type in a legal reference, such as ``TT 07/2019`` to ``Thông tư số 07/2019``."""
+    kind, _, number = basis.partition(" ")
+    return (
+        f"{_LEGAL_DOCUMENT_TYPES[kind]} số {number}"
+        if kind in _LEGAL_DOCUMENT_TYPES and number[:1].isdigit()
+        else basis
+    )
+
+
+def describe_absentees(units: Iterable[str], named: str) -> str:
+    """Return the line that lists the absent units, given their names, or states that none were absent."""
+    count = len(tuple(units))
+    return f"Vắng {count} đơn vị: {named}" if count else "Vắng: không"
+
+
+def format_date(day: date | str | None) -> str:
+    """Format a date or timestamp as ``ngày 05 tháng 02 năm 2021``, with blanks for ``None``."""
+    if day is None:
+        return f"ngày {SHORT_BLANK} tháng {SHORT_BLANK} năm {SHORT_BLANK}"
+    return document_date(to_day(day))
+
+
+def to_day(moment: date | str) -> date:
+    """Return the local date of an ISO date or a log timestamp."""
+    if not isinstance(moment, str):
+        return moment
+    return local_day(parse_instant(moment)) if "T" in moment else date.fromisoformat(moment)
+
+
+def format_time(moment: str | None) -> str:
+    """Format a timestamp as official documents do: ``08 giờ 00, ngày 21 tháng 11 năm 2020``."""
+    if moment is None:
+        return f"{SHORT_BLANK} giờ {SHORT_BLANK}, {format_date(None)}"
+    local = parse_instant(moment).astimezone(LOCAL)
+    if local == start_of_local_day(local.date()):
+        # An act that was recorded from paper has a date but no time.
+        return f"{SHORT_BLANK} giờ {SHORT_BLANK}, {format_date(local.date())}"
+    return f"{local:%H} giờ {local:%M}, {format_date(local.date())}"

@@ -1,0 +1,1 @@
+"""Forms generated from the event schemas: fields, parsing and display."""

@@ -1,0 +1,1 @@
+"""The judges' state in memory, and dry runs against it."""

@@ -1,0 +1,301 @@
+"""
+An in-memory copy of the state from which the services' judges (deciders) accept or refuse events.
+
+It is rebuilt from the log archive, without access to Redis or to any key.
+"""
+
+from __future__ import annotations
+
+import threading
+from dataclasses import dataclass
+from datetime import UTC, date, datetime
+from functools import partial
+from typing import TYPE_CHECKING, Any, Final
+
+import structlog
+
+from services.ballots import queries as ballots
+from services.pledges import queries as pledges
+from services.portal.core.ledger.earlier_years import LazyCycleStateLoader
+from services.portal.core.rendering.errors import LogLoadingError
+from services.portal.core.sealed_entries import read_archived_entry_bytes
+from services.reporting.projections.log.subject_index import subject_index
+from services.reporting.snapshot import NoReadModelsError, read_snapshot
+from services.reporting.withholding import TextMask, load_mask
+from services.units import queries as units
+from thidua.client.receipts import hash_in
+from thidua.clock import from_ms
+from thidua.contracts.envelope import outline
+from thidua.deciding.log_index import recorded_event
+from thidua.deciding.registry import Frame, members_in_cycle_year
+from thidua.deciding.state import Folded
+from thidua.log.entry import read_entry
+from thidua.signing import payload_of
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Mapping, Sequence
+
+    from sqlalchemy import Engine
+
+    from services.archive.store import SealedLog
+    from thidua.contracts import Event
+    from thidua.contracts.units import CrossCheckPlanned
+    from thidua.deciding import Judge
+    from thidua.deciding.registry import Registry
+    from thidua.tlog.tiles import TileFolder
+
+log = structlog.get_logger(__name__)
+
+WAIT_SECONDS: Final = 5.0
+"""The time that a request waits for the initial load before reporting that the log is still loading."""
+SKIP_AHEAD_ENTRIES: Final = 20_000
+"""The backlog, in entries, beyond which the reader skips to the read models' position (a second or two of reading)."""
+
+
+@dataclass(frozen=True, slots=True)
+class Ledger:
+    """
+    An immutable snapshot of the services' decision state after ``position`` log entries.
+
+    ``clock`` is the arrival time of the latest entry; a sandbox uses it as the current time. ``folds`` holds
+    the state of each service.
+    """
+
+    position: int
+    clock: datetime
+    folds: Mapping[str, Folded[Any]]
+
+    @property
+    def root_authority(self) -> str:
+        """The authority that initialised the log."""
+        return next(iter(self.folds.values())).founder
+
+    @property
+    def is_sandbox(self) -> bool:
+        """Whether the log is a sandbox, which runs on a simulated clock."""
+        return self.registry(self.root_authority).sandbox
+
+    @property
+    def log_name(self) -> str:
+        """The log's origin name, to which every signature is bound."""
+        return self.registry(self.root_authority).origin
+
+    @property
+    def root_spki(self) -> str:
+        """The public half of the log's first signing key. Browsers use it to keep the keys of different logs apart."""
+        keys = self.registry(self.root_authority).keys.values()
+        return next((key.spki for key in keys), "")
+
+    def shared_cycle_state(self, subject: str) -> Frame:
+        """Return the part of a cycle's state that all services share, such as its officers and rulebook."""
+        frame: Frame = next(iter(self.folds.values())).cycle(subject).frame
+        return frame
+
+    def members(self, subject: str, day: date) -> tuple[str, ...]:
+        """Return the units that are members of a cycle's cluster in that year, as known on the given day."""
+        frame, version = Frame(subject), self.folds[units.JUDGE.service].version()
+        return members_in_cycle_year(self.registry(frame.authority), frame, day, version)
+
+    def commendation_titles(self, subject: str, commendation: str) -> frozenset[str]:
+        """Return the codes of the titles with which a commendation may be proposed or granted."""
+        state = self.folds[ballots.JUDGE.service]
+        return ballots.commendation_titles(state, subject, commendation, self.clock)
+
+    def cross_check_plan_and_teams(
+        self, subject: str
+    ) -> tuple[CrossCheckPlanned | None, dict[str, str]]:
+        """Return a year's plan for units to check each other's scores, and the team that checks each unit."""
+        state = self.folds[units.JUDGE.service]
+        return units.cross_check_plan(state, subject), units.cross_check_teams_by_unit(
+            state, subject
+        )
+
+    def registry(self, authority: str) -> Registry:
+        """Return an authority's registry of units, clusters, keys and yearly rules."""
+        return next(iter(self.folds.values())).registry(authority)
+
+    def authorities(self) -> tuple[str, ...]:
+        """Return all authorities, starting with the one that initialised the log."""
+        founder = self.root_authority
+        codes = dict.fromkeys((founder, *self.registry(founder).authorities))
+        return tuple(codes) if founder else ()
+
+    def latest_cluster_of_unit(self, unit: str | None) -> str | None:
+        """
+        Return the cluster that a unit joined most recently, as ``<authority>/<cluster>``, or ``None``.
+
+        The unit's pages use that cluster's terminology. Clusters of the unit's own authority take precedence.
+        """
+        registries = sorted(
+            map(self.registry, self.authorities()), key=lambda other: unit not in other.referenced
+        )
+        joined = [
+            f"{registry.authority}/{membership.cluster}"
+            for registry in registries
+            for membership in registry.memberships
+            if membership.unit == unit
+        ]
+        return joined[-1] if joined else None
+
+    def now(self, real: datetime) -> datetime:
+        """Return the time at which events are validated: the real time, or the simulated time if the log is a sandbox."""
+        if not self.is_sandbox:
+            return real
+        moved = (self.registry(value).clock for value in self.authorities())
+        return max((self.clock, *(value for value in moved if value is not None)))
+
+    def with_events_applied(self, events: Iterable[Event]) -> Ledger:
+        """Return a copy of this snapshot with *events* applied."""
+        folds = {service: fold.copy() for service, fold in self.folds.items()}
+        for event in events:
+            _apply_to_all_services(folds.values(), event)
+        return Ledger(self.position, self.clock, folds)
+
+
+def empty_ledger(judges: Sequence[Judge[Any]]) -> Ledger:
+    """Return the snapshot of an empty log."""
+    return Ledger(
+        0, datetime.fromtimestamp(0, UTC), {judge.service: Folded(judge) for judge in judges}
+    )
+
+
+def load_service_rules() -> tuple[Judge[Any], ...]:
+    """Return the decision rules with which the units, pledges and ballots services accept or refuse events."""
+    return units.JUDGE, ballots.JUDGE, pledges.JUDGE
+
+
+class LiveLedger:
+    """
+    A provider of the services' latest decision state, which it keeps up to date by reading the log archive.
+
+    One thread reads at a time. Concurrent requests get the previous snapshot and wait only for the initial
+    load. If at least *far* log entries are unread and a database *engine* is given, each cycle's state is
+    loaded only when it is needed.
+    """
+
+    def __init__(
+        self,
+        archive: SealedLog,
+        judges: Callable[[], Sequence[Judge[Any]]] = load_service_rules,
+        *,
+        engine: Engine | None = None,
+        far: int = SKIP_AHEAD_ENTRIES,
+        wait: float = WAIT_SECONDS,
+    ) -> None:
+        self._engine = engine
+        self._far = far
+        self._archive = archive
+        self._judges = judges
+        self._wait = wait
+        self._snapshot: Ledger | None = None
+        self._withheld: frozenset[tuple[str, int]] = frozenset()
+        self._mask = TextMask()
+        self._lock = threading.Lock()
+
+    def start_loading(self) -> None:
+        """Start loading the log in the background, so that the first visitor does not have to wait."""
+        threading.Thread(target=self._load_in_background, name="desk-ledger", daemon=True).start()
+
+    def latest_snapshot(self) -> Ledger:
+        """Return the latest snapshot; raise :class:`LogLoadingError` if the initial load is still running."""
+        snapshot = self._snapshot
+        if snapshot is not None and self._archive.position == snapshot.position:
+            return snapshot
+        if self._lock.acquire(timeout=self._wait if snapshot is None else 0):
+            try:
+                return self._apply_new_entries()
+            finally:
+                self._lock.release()
+        snapshot = self._snapshot
+        if snapshot is None:
+            raise LogLoadingError
+        return snapshot
+
+    def recorded_event(self, position: int) -> Event | None:
+        """Return the event at a log position, or ``None`` if it was refused or is not archived yet."""
+        files = self._archive.tile_folder()
+        if not 1 <= position <= files.size:
+            return None
+        [sealed] = files.entries(position - 1, position)
+        entry = read_entry(*sealed)
+        self.latest_snapshot()  # Brings the mask up to date.
+        return self._mask.mask_event(recorded_event(entry)) if entry.is_recorded else None
+
+    def _load_in_background(self) -> None:
+        try:
+            with self._lock:
+                self._apply_new_entries()
+        except Exception:
+            # The next request retries the load and reports the error.
+            log.exception("desk_ledger_unread")
+
+    def _apply_new_entries(self) -> Ledger:
+        """Apply the newly archived log entries to the cached snapshot, and return the result."""
+        files = self._archive.tile_folder()
+        snapshot = self._read_remaining_entries(
+            self._snapshot or empty_ledger(self._judges()), files
+        )
+        withheld = frozenset(
+            (authority, position)
+            for authority in snapshot.authorities()
+            for position in snapshot.registry(authority).withheld_entries
+        )
+        if withheld != self._withheld:
+            # Forms and home screens show text from this state, so it is rebuilt from masked events.
+            self._mask = load_mask(withheld, partial(read_archived_entry_bytes, self._archive))
+            snapshot = self._read_remaining_entries(empty_ledger(self._judges()), files)
+        self._snapshot, self._withheld = snapshot, withheld
+        return snapshot
+
+    def _read_remaining_entries(self, snapshot: Ledger, files: TileFolder) -> Ledger:
+        """Return *snapshot* with all later entries of *files* applied."""
+        if files.size - snapshot.position >= self._far:
+            snapshot = self._skip_to_read_model_position(snapshot, files)
+        if files.size == snapshot.position:
+            return snapshot
+        folds = {service: fold.copy() for service, fold in snapshot.folds.items()}
+        wanted = frozenset().union(*(fold.wanted for fold in folds.values()))
+        clock = snapshot.clock
+        for position, raw in files.entries(snapshot.position):
+            entry = read_entry(position, raw)
+            clock = max(clock, from_ms(entry.rx_ms))
+            if not entry.is_recorded:
+                continue
+            passed = outline(payload_of(entry.jws or b""), wanted)
+            if passed is None:
+                _apply_to_all_services(folds.values(), self._mask.mask_event(recorded_event(entry)))
+            else:
+                for fold in folds.values():
+                    fold.pass_by(passed.subject)
+        return Ledger(files.size, clock, folds)
+
+    def _skip_to_read_model_position(self, snapshot: Ledger, files: TileFolder) -> Ledger:
+        """
+        Return a snapshot at the log position that the read models have reached, without replaying earlier entries.
+
+        The new snapshot loads each cycle on first use. Return the given snapshot unchanged if the read models
+        are not ahead of it or were built from a different log.
+        """
+        if self._engine is None:
+            return snapshot
+        try:
+            with read_snapshot(self._engine) as read:
+                index = subject_index(read, files.size)
+        except NoReadModelsError:
+            return snapshot
+        if index is None or index.position <= snapshot.position:
+            return snapshot
+        [last] = files.entries(index.position - 1, index.position)
+        if hash_in(read_entry(*last)) != index.hash:
+            return snapshot
+        years = LazyCycleStateLoader(self._judges(), files, index, self._mask)
+        return Ledger(index.position, index.clock, years.service_states())
+
+
+def _apply_to_all_services(folds: Iterable[Folded[Any]], event: Event) -> None:
+    name = event.data.TYPE.encode()
+    for fold in folds:
+        if name in fold.wanted or event.onbehalfof:
+            fold.apply(event)
+        else:
+            fold.pass_by(event.subject)

@@ -1,0 +1,133 @@
+"""Sentences that describe a ballot's outcome, shared by the pages and the minutes."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Protocol
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from services.reporting.projections.voting.ballot_queries import Ballot
+    from services.reporting.projections.voting.ties import Tie
+
+
+class Wording(Protocol):
+    """The part of the page formatter that these sentences need."""
+
+    def t(self, vi: str, en: str, /) -> str: ...
+
+    def label(self, group: str, code: str | None, /) -> str: ...
+
+
+def describe_ballot_outcome(
+    ballot: Ballot, formatter: Wording, name_of: Callable[[str], str]
+) -> str:
+    """
+    Describe a ballot's outcome: who won, how any tie was broken and what happens next.
+
+    The callback *name_of* returns a unit's name.
+    """
+
+    def join_unit_names(codes: list[str]) -> str:
+        return ", ".join(name_of(code) for code in codes)
+
+    sentences = [_describe_winners(ballot, formatter, name_of)]
+    if ballot.tie_by:
+        by = formatter.label("tie", ballot.tie_by)
+        sentences.append(
+            formatter.t(f"Bằng phiếu, phân định theo {by}.", f"A tie, decided by {by}.")
+        )
+    if ballot.tie is not None:
+        sentences.append(_describe_tie(ballot.tie, formatter, join_unit_names))
+    elif ballot.next == "empty":
+        sentences.append(formatter.t("Vị trí còn lại để khuyết.", "The places left stay empty."))
+    elif ballot.next and ballot.next != "done":
+        following = formatter.label("next", ballot.next)
+        sentences.append(formatter.t(f"Tiếp theo: {following}.", f"Next: {following}."))
+    if ballot.revote:
+        among, why = (
+            join_unit_names(ballot.revote["among"]),
+            formatter.label("revote", ballot.revote["reason"]),
+        )
+        sentences.append(
+            formatter.t(
+                f"Bỏ phiếu lại giữa: {among} ({why}).", f"To be voted again among: {among} ({why})."
+            )
+        )
+    return " ".join(sentences)
+
+
+def describe_vote_threshold(ballot: Ballot, formatter: Wording) -> str:
+    """Describe how many votes a nominee needs and how many winners the ballot can have."""
+    share = str(ballot.share).replace("≥ ", "từ ").replace("> ", "trên ")
+    base = formatter.label("base", ballot.base_of)
+    places = "số lượng bầu" if ballot.about in {"chair", "deputy"} else "số lượng đề nghị"
+    if ballot.tie_round:
+        return formatter.t(
+            "Bỏ phiếu lại giữa các đơn vị bằng phiếu, đều đã đủ tỷ lệ: vòng này không áp dụng tỷ lệ, "
+            f"chọn theo số phiếu tán thành từ cao xuống thấp; {places}: {ballot.places}",
+            "A re-vote among tied nominees that had all reached the threshold: no threshold applies, "
+            f"and the most votes win; places: {ballot.places}",
+        )
+    return formatter.t(
+        f"Tỷ lệ cần đạt: {share} {base} ({ballot.needed}/{ballot.base} phiếu); {places}: {ballot.places}",
+        f"Threshold: {ballot.share} of {ballot.base} ({base}), that is {ballot.needed} votes; places: {ballot.places}",
+    )
+
+
+def _describe_winners(ballot: Ballot, formatter: Wording, name_of: Callable[[str], str]) -> str:
+    if ballot.passed:
+        votes = formatter.t("phiếu", "votes")
+        listed = "; ".join(
+            f"{name_of(code)} ({ballot.votes[code]} {votes})" for code in ballot.passed
+        )
+        return formatter.t(
+            f"Đạt, theo số phiếu rồi đến xếp hạng: {listed}.",
+            f"Passed, by votes and then by rank: {listed}.",
+        )
+    if not ballot.reached and ballot.tie_round:
+        return formatter.t("Không đơn vị nào có phiếu tán thành.", "Nobody received a vote.")
+    if not ballot.reached:
+        return formatter.t("Không đơn vị nào đủ tỷ lệ cần đạt.", "Nobody reached the threshold.")
+    if ballot.revote or ballot.tie is not None:
+        return formatter.t(
+            "Bỏ phiếu chưa chọn được đơn vị nào.", "The votes have chosen nobody yet."
+        )
+    return formatter.t("Không đơn vị nào đạt.", "Nobody was chosen.")
+
+
+def _describe_tie(tie: Tie, formatter: Wording, join_unit_names: Callable[[list[str]], str]) -> str:
+    """Describe a tie: the tied units, and who has broken it or must break it."""
+    among = join_unit_names(tie.among)
+    equal = formatter.t(
+        f"{among} bằng phiếu và đồng hạng, còn {tie.places} vị trí",
+        f"{among} are equal in votes and rank, with {tie.places} places left",
+    )
+    if tie.chosen:
+        chosen = join_unit_names(tie.chosen)
+        if tie.left_to == "lots":
+            return formatter.t(
+                f"{equal}: bốc thăm tại hội nghị, chọn được {chosen}.",
+                f"{equal}: lots drawn at the conference chose {chosen}.",
+            )
+        if tie.conference:
+            return formatter.t(
+                f"{equal}: hội nghị chọn {chosen}.", f"{equal}: the conference chose {chosen}."
+            )
+        return formatter.t(
+            f"{equal}: Cụm trưởng và Cụm phó chọn {chosen}.",
+            f"{equal}: chair and deputy chose {chosen}.",
+        )
+    if tie.left_to == "lots":
+        return formatter.t(
+            f"{equal}: chờ bốc thăm tại hội nghị.",
+            f"{equal}: lots are to be drawn at the conference.",
+        )
+    if tie.left_to == "conference":
+        return formatter.t(
+            f"{equal}: chờ hội nghị quyết định.", f"{equal}: the conference is to decide."
+        )
+    return formatter.t(
+        f"{equal}: quy chế không nêu ai quyết định nên để khuyết.",
+        f"{equal}: the rulebook names nobody who decides, so they stay empty.",
+    )

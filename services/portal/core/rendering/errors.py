@@ -1,0 +1,144 @@
+"""Error handling: problem documents (RFC 9457) for the API and error pages for browsers."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Final
+
+import structlog
+from fastapi.exceptions import RequestValidationError
+from fastapi.responses import JSONResponse, Response
+from sqlalchemy.exc import SQLAlchemyError
+from starlette.exceptions import HTTPException
+
+from services.archive.pending_takedowns import TakedownsPendingError
+from services.portal.core.history_cache import InvalidAsOfError, StillRebuildingError
+from services.reporting.snapshot import NoReadModelsError
+from thidua.errors import RetryError, ThiduaError
+from thidua.refusals import Code, problem
+from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from fastapi import FastAPI, Request
+
+log = structlog.get_logger(__name__)
+
+PROBLEM: Final = "application/problem+json"
+RETRY_SECONDS: Final = 5
+_UNAVAILABLE_MESSAGES: Final = {
+    "title": "Tạm thời chưa xem được số liệu",
+    "title_vi": "Tạm thời chưa xem được số liệu",
+    "title_en": "The figures cannot be read just now",
+    "detail": "Việc gửi sự kiện không bị ảnh hưởng.",
+    "detail_vi": "Việc gửi sự kiện không bị ảnh hưởng.",
+    "detail_en": "Sending events is not affected.",
+    "fix_vi": f"Hãy mở lại trang này sau {RETRY_SECONDS} giây.",
+    "fix_en": f"Open this page again in {RETRY_SECONDS} seconds.",
+}
+"""The messages that replace the door's for the ``BUSY`` code, because those are about submitting events."""
+_FORM_TOO_LARGE: Final = {
+    "status": 413,
+    "retryable": False,
+    "path": None,
+    "title_vi": "Nội dung quá dài, chưa gửi được",
+    "title_en": "The form is too long to send",
+    "detail_vi": "Biểu mẫu có quá nhiều chữ hoặc quá nhiều dòng. Chưa có gì được ký hay ghi nhận.",
+    "detail_en": "The form has too much text or too many rows. Nothing was signed or recorded.",
+    "fix_vi": "Hãy bấm nút Quay lại của trình duyệt, rút ngắn nội dung và đưa phần dài vào tệp đính kèm.",
+    "fix_en": "Press your browser's Back button, shorten the text and attach the long part as a file.",
+}
+
+
+class NotFoundError(ThiduaError):
+    """The error raised when the requested object does not exist in the read models."""
+
+    def __init__(self, given: str) -> None:
+        self.given = given
+        super().__init__(f"there is no {given!r}")
+
+
+class FormTooLargeError(ThiduaError):
+    """The error raised when a submitted form exceeds the size that the portal accepts."""
+
+    def __init__(self) -> None:
+        super().__init__("the form is too large")
+
+
+class LogLoadingError(RetryError):
+    """The error raised while the process is still loading the log for the first time."""
+
+    def __init__(self) -> None:
+        super().__init__("the log is still being read")
+
+
+def require_found(value: Any, given: object) -> Any:
+    """
+    Return *value*, or raise :class:`NotFoundError` if it is ``None``.
+
+    The argument *given* is the name that was looked up.
+    """
+    if value is None:
+        raise NotFoundError(str(given))
+    return value
+
+
+def add_error_handlers(
+    app: FastAPI, render_page: Callable[[Request, dict[str, Any]], Response]
+) -> None:
+    """Register error handlers that return a problem document under ``/v1`` and call *render_page* elsewhere."""
+
+    def render_error_response(
+        request: Request, document: dict[str, Any], headers: dict[str, str] | None = None
+    ) -> Response:
+        if request.url.path.startswith(("/v1/", "/static/")):
+            response: Response = JSONResponse(document, document["status"], media_type=PROBLEM)
+        else:
+            response = render_page(request, document)
+        response.headers.update(headers or {})
+        return response
+
+    def not_found_response(
+        request: Request, given: object, *, status: int = 404, path: str | None = None
+    ) -> Response:
+        # A lone surrogate in the URL cannot be encoded as UTF-8.
+        clean = str(given).encode("utf-8", "replace").decode()
+        document = problem(Code.NOT_FOUND, {"given": clean}, path=path)
+        return render_error_response(request, {**document, "status": status})
+
+    @app.exception_handler(NotFoundError)
+    async def handle_not_found(request: Request, error: NotFoundError) -> Response:
+        return not_found_response(request, error.given)
+
+    @app.exception_handler(FormTooLargeError)
+    async def handle_form_too_large(request: Request, _: FormTooLargeError) -> Response:
+        return render_error_response(request, _FORM_TOO_LARGE)
+
+    @app.exception_handler(InvalidAsOfError)
+    async def handle_invalid_as_of(request: Request, error: InvalidAsOfError) -> Response:
+        return not_found_response(request, error.given, path="as_of")
+
+    @app.exception_handler(RequestValidationError)
+    async def handle_malformed_request(request: Request, error: RequestValidationError) -> Response:
+        first = error.errors()[0]
+        return not_found_response(request, first.get("input"), path=str(first["loc"][-1]))
+
+    @app.exception_handler(HTTPException)
+    async def handle_unknown_page(request: Request, error: HTTPException) -> Response:
+        return not_found_response(request, request.url.path, status=error.status_code)
+
+    async def handle_service_unavailable(request: Request, error: Exception) -> Response:
+        log.warning("read_models_away", error=type(error).__name__)
+        document = problem(Code.BUSY, {"seconds": RETRY_SECONDS}) | _UNAVAILABLE_MESSAGES
+        return render_error_response(request, document, {"retry-after": str(RETRY_SECONDS)})
+
+    for kind in (
+        NoReadModelsError,
+        StillRebuildingError,
+        TakedownsPendingError,
+        LogLoadingError,
+        SQLAlchemyError,
+        ArchiveFaultError,
+        ArchiveUnreadableError,
+    ):
+        app.add_exception_handler(kind, handle_service_unavailable)

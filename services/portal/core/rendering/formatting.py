@@ -1,0 +1,364 @@
+"""Localised, HTML-safe formatting of names, titles, dates, numbers and links."""
+
+from __future__ import annotations
+
+import re
+from contextlib import suppress
+from datetime import date, time
+from decimal import Decimal, InvalidOperation
+from functools import cached_property
+from types import MappingProxyType
+from typing import TYPE_CHECKING, Any, Final
+from urllib.parse import quote, urlencode
+
+from markupsafe import Markup, escape
+
+from services.portal.core.rendering.conclusion import (
+    describe_ballot_outcome,
+    describe_vote_threshold,
+)
+from services.reporting.projections.log.timeline_sentences import publisher_display_name
+from services.reporting.projections.recording.records import Record, read_paper_records
+from services.reporting.projections.registry.organisations import (
+    read_cluster_terminology,
+    read_shared_terminology,
+)
+from services.reporting.projections.registry.unit_queries import get_name_lookup
+from services.reporting.projections.rulebook.rules import title_names
+from services.reporting.projections.voting.ballot_queries import ballot_names
+from services.reporting.projections.year.cycles import find_cycle
+from thidua.clock import LOCAL, format_instant, parse_instant, parse_rfc3339
+from thidua.refusals import CATALOGUE, Code
+from thidua.text import display_date, display_number
+from thidua.words.codes import WORDS
+from thidua.words.terms import CLUSTER
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping
+
+    from services.reporting.projections.voting.ballot_queries import Ballot
+    from services.reporting.snapshot import ReadSnapshot
+
+NOTHING: Final = "–"
+_INSTANT: Final = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z")
+_MOMENT: Final = re.compile(r"\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)")
+_DAY: Final = re.compile(r"\d{4}-\d\d-\d\d")
+_UNIT: Final = re.compile(r"[A-Z0-9][A-Z0-9-]{1,15}")
+
+
+class Formatter:
+    """A formatter for one page in ``vi`` or ``en``, which looks up names and titles in the read models."""
+
+    def __init__(
+        self,
+        language: str,
+        read: ReadSnapshot | None = None,
+        cycle: str | None = None,
+        cluster: str | None = None,
+    ) -> None:
+        """Create a formatter that uses the terminology of the given cluster, or else that of the given cycle's cluster."""
+        self.language = language
+        self.english = language == "en"
+        self.root = "/en" if self.english else ""
+        self._names = get_name_lookup(read) if read else None
+        self._read = read
+        self._record_subject = cycle
+        scope = cluster or (cycle if cycle and "/" in cycle else None)
+        self.terms = CLUSTER
+        if read is not None:
+            self.terms = (
+                read_cluster_terminology(read, scope) if scope else read_shared_terminology(read)
+            )
+        self._by_subject: dict[str, Formatter] = {}
+
+    @cached_property
+    def _current_cycle_names(self) -> tuple[dict[str, str], dict[str, str]]:
+        """The names for this formatter's cycle. They are loaded on first use, because a page may list hundreds of cycles."""
+        return self._cycle_names(self._record_subject)
+
+    def _cycle_names(self, cycle: str | None) -> tuple[dict[str, str], dict[str, str]]:
+        """Return the names of a cycle's titles and of its ballots, by code."""
+        if self._read is None or cycle is None or "/" not in cycle:
+            return {}, {}
+        ballots = ballot_names(self._read, cycle, english=self.english)
+        return title_names(self._read, cycle, english=self.english), ballots
+
+    def t(self, vietnamese: str, english: str) -> str:
+        """Return the text in the page's language."""
+        return english if self.english else self.terms.say(vietnamese)
+
+    def for_cycle(self, subject: str) -> Formatter:
+        """Return a formatter for the same language that uses the terminology of another cycle's cluster."""
+        if subject not in self._by_subject:
+            self._by_subject[subject] = Formatter(self.language, self._read, subject)
+        return self._by_subject[subject]
+
+    def year(self, year: int) -> str:
+        """
+        Format a year as it is written after the Vietnamese word *năm* (year).
+
+        A calendar year gives ``2020``, and a school year gives ``học 2024–2025``.
+        """
+        return self.terms.span(year) if self.english else self.terms.year(year)
+
+    def year_span(self, cycle: str) -> str:
+        """Format the calendar year or years that a cycle spans, such as ``2020`` or ``2024–2025``."""
+        terms = read_cluster_terminology(self._read, cycle) if self._read else self.terms
+        return terms.span(int(cycle.rpartition("/")[2]))
+
+    def label(self, kind: str, code: str | None) -> str:
+        """Return the display label of a code stored in the read models, or a dash for ``None``."""
+        if code is None:
+            return NOTHING
+        known = WORDS[kind].get(code)
+        return self.t(known.vi, known.en) if known else code
+
+    def inline_label(self, kind: str, code: str) -> str:
+        """Return the display label of a status or other stored value, without its leading symbol, for use in a sentence."""
+        word = WORDS[kind][code]
+        return self.t(word.inside("vi"), word.inside("en")).lstrip("✓✗⚠○– ")
+
+    def name(self, code: str) -> str:
+        """Return the short name of a unit, cluster or authority, or its English name on an English page if it has one."""
+        if self._names is None:
+            return code
+        in_full = self.english and not self._lacks_english_name(code)
+        return self.full_name(code) if in_full else self._names.short_name(code)
+
+    def _lacks_english_name(self, code: str) -> bool:
+        names = self._names
+        return names is not None and names.full_name(code, english=True) == names.full_name(code)
+
+    def full_name(self, code: str) -> str:
+        """Return the full name of a unit, an authority, or a cluster given as ``<authority>/<cluster>``."""
+        return self._names.full_name(code, english=self.english) if self._names else code
+
+    def sort_by_name(self, codes: Iterable[str]) -> list[str]:
+        """Return the codes of units or clusters, sorted by name."""
+        return self._names.sort_by_name(codes) if self._names else sorted(codes)
+
+    def title_or_office_name(self, code: str) -> str:
+        """Return the name of a title or office."""
+        return self._title_names.get(code) or self.label("office", code)
+
+    @cached_property
+    def _title_names(self) -> dict[str, str]:
+        read, cycle = self._read, self._record_subject or ""
+        return title_names(read, cycle, english=self.english) if read and "/" in cycle else {}
+
+    def display_name(self, code: str) -> str | None:
+        """Return the display name for the identifier of a ballot, title, office or unit; ``None`` if it is none of these."""
+        office = WORDS["office"].get(code)
+        titles, ballots = self._current_cycle_names
+        known = ballots.get(code) or titles.get(code)
+        return (
+            known
+            or (office and self.t(office.vi, office.en))
+            or (self.name(code) if _UNIT.fullmatch(code) else None)
+        )
+
+    def source_name(self, source: str | None) -> str:
+        """Return the display name of an event's ``source``."""
+        if not source or self._names is None:
+            return NOTHING
+        return publisher_display_name(source, self._names, self.language)
+
+    def format_date(self, raw: str | None) -> str:
+        """Format a date, or the local date of a timestamp."""
+        if not raw:
+            return NOTHING
+        moment = parse_instant(raw).astimezone(LOCAL).date() if "T" in raw else None
+        day = moment or date.fromisoformat(raw)
+        return day.isoformat() if self.english else display_date(day)
+
+    def timestamp(self, raw: str | None) -> str:
+        """Format a timestamp in Vietnam time, to the minute."""
+        if not raw:
+            return NOTHING
+        if not _INSTANT.fullmatch(raw):
+            return self.format_date(raw)
+        local = parse_instant(raw).astimezone(LOCAL)
+        if local.time() == time.min and self._paper_records_by_position:
+            # A record states only a day, which the read models store as its start.
+            return self.format_date(raw)
+        if self.english:
+            return f"{local:%Y-%m-%d %H:%M}"
+        return f"{display_date(local.date())} {local:%H:%M}"
+
+    def number(self, raw: str | int | None) -> str:
+        """Format a number with the language's separators, such as ``98,5`` or ``11.920.000``."""
+        if raw is None:
+            return NOTHING
+        try:
+            number = Decimal(raw)
+        except InvalidOperation:
+            return str(raw)
+        plain = number.to_integral_value() if number == number.to_integral_value() else number
+        return f"{plain:,}" if self.english else display_number(plain)
+
+    def points(self, raw: str | None) -> str:
+        """Format points with at least one decimal place, as the minutes do: ``97,0``."""
+        if raw is None:
+            return NOTHING
+        places = max(1, len(raw.partition(".")[2]))
+        number = Decimal(raw)
+        return f"{number:.{places}f}" if self.english else display_number(number, places)
+
+    def money(self, amount: int | None) -> str:
+        """Format an amount in đồng."""
+        return NOTHING if amount is None else f"{self.number(amount)} đồng"
+
+    def user_text(self, raw: str | None) -> Markup | str:
+        """Return user-entered text, marked as Vietnamese on an English page."""
+        if not raw:
+            return NOTHING
+        return Markup('<span lang="vi">{}</span>').format(raw) if self.english else raw
+
+    def explain_refusal(
+        self, problem: Mapping[str, Any], subject: str | None = None
+    ) -> dict[str, str]:
+        """Return the translated title, explanation and suggested fix for the reason that an event was refused."""
+        titles, ballots = self._cycle_names(subject) if subject else self._current_cycle_names
+        terms = self.terms
+        if self._read is not None and subject is not None and "/" in subject:
+            terms = read_cluster_terminology(self._read, subject)
+        words = CATALOGUE[Code(problem["code"])].words(
+            problem["facts"],
+            lambda fact: self.format_refusal_detail(fact, {**ballots, **titles}),
+            terms,
+        )
+        if self.english:
+            return {"title": words.title_en, "detail": words.detail_en, "fix": words.fix_en}
+        return {"title": words.title_vi, "detail": words.detail_vi, "fix": words.fix_vi}
+
+    def format_refusal_detail(
+        self, fact: str, of_year: Mapping[str, str] = MappingProxyType({})
+    ) -> str:
+        """
+        Format a value for display in the message that explains why an event was refused.
+
+        Dates and timestamps are localised, and identifiers become display names. Other values are returned
+        unchanged.
+        """
+        # A submitted value may look like a date without being a valid one.
+        with suppress(ValueError, OverflowError):
+            if _DAY.fullmatch(fact):
+                return self.format_date(fact)
+            if _MOMENT.fullmatch(fact):
+                return self.timestamp(format_instant(parse_rfc3339(fact)))
+        return of_year.get(fact) or (self.name(fact) if _UNIT.fullmatch(fact) else fact)
+
+    def link(self, path: str, shown: str) -> Markup:
+        """Return an HTML link to a page of this site."""
+        return Markup('<a href="{}">{}</a>').format(self.root + path, shown)
+
+    def unit_link(self, code: str, cycle: str | None = None) -> Markup:
+        """Return a link to a unit's page, or to its page in a cycle."""
+        path = f"/nam/{cycle}/don-vi/{quote(code)}" if cycle else f"/don-vi/{quote(code)}"
+        language = Markup(' lang="vi"') if self.english and self._lacks_english_name(code) else ""
+        return Markup('<a href="{}"{}>{}</a>').format(self.root + path, language, self.name(code))
+
+    def unit_links(self, codes: list[str], cycle: str | None = None) -> Markup:
+        """Return comma-separated links to several units."""
+        linked = Markup(", ").join(self.unit_link(code, cycle) for code in codes)
+        return linked or escape(NOTHING)
+
+    @cached_property
+    def _paper_records_by_position(self) -> Mapping[int, Record]:
+        read, subject = self._read, self._record_subject
+        return read_paper_records(read, subject) if read is not None and subject else {}
+
+    def recorded_from_paper_label(self, position: int | None) -> Markup:
+        """Return a label that says who entered a log entry from a paper document, or an empty label for any other entry."""
+        record = self._paper_records_by_position.get(position or 0)
+        if record is None:
+            return Markup()
+        recorder = self.name(record.recorder)
+        label = self.t("ghi từ văn bản giấy", "recorded from paper")
+        if record.unit:
+            label = f"recorded by {recorder}" if self.english else f"{recorder} nhập thay"
+        if record.own_unit:
+            label += self.t(", về chính mình", ", about itself")
+        if record.state != "recorded":
+            label += f"; {self.label('record state', record.state)}"
+        return Markup(' <small class="recorded">{}</small>').format(label)
+
+    def entry_link(self, position: int | None, label: str = "") -> Markup:
+        """Return a link to the details of the log entry at *position*, with a note if it was recorded from paper."""
+        if position is None:
+            return escape(NOTHING)
+        shown = label or self.t("chi\N{NO-BREAK SPACE}tiết", "details")
+        return self.link(f"/su-kien/{position}", shown) + self.recorded_from_paper_label(position)
+
+    def position_link(self, position: int | None) -> Markup:
+        """Return a link to a log entry that is labelled with its position, for the verification pages."""
+        return self.entry_link(position, f"{self.t('mục', 'entry')}\N{NO-BREAK SPACE}{position}")
+
+    def ballot_link(self, cycle: str, ballot: str) -> Markup:
+        """Return a link to a ballot, labelled with its title or office."""
+        _, ballots = self._current_cycle_names
+        label = ballots.get(ballot, ballot)
+        return self.link(f"/nam/{cycle}/bo-phieu/{quote(ballot)}", label)
+
+    def ballot_name(self, cycle: str, ballot: str) -> str:
+        """Return the name of a ballot in any cycle, derived from its title or office."""
+        return self._cycle_names(cycle)[1].get(ballot, ballot)
+
+    def format_decision(self, decision: str | None, on: str | None) -> Markup:
+        """Format a decision with its date, unless the decision's text already contains the date."""
+        text = escape(self.user_text(decision))
+        if on is None or (
+            decision is not None and display_date(date.fromisoformat(on)) in decision
+        ):
+            return text
+        return text + Markup(", {}").format(self.format_date(on))
+
+    def format_pledge_target(self, sense: str, value: str, measure: str) -> str:
+        """Format a pledge target, such as ``ít nhất 80%`` or ``giảm không quá 30%``."""
+        number, comparison = Decimal(value), self.label("sense", sense)
+        if number < 0:
+            comparison = {
+                "at-least": self.t("giảm không quá", "a fall of at most"),
+                "at-most": self.t("giảm ít nhất", "a fall of at least"),
+            }[sense]
+        gap = "" if measure == "%" else " "
+        return f"{comparison} {self.number(str(abs(number)))}{gap}{measure}"
+
+    def describe_ballot_outcome(
+        self, ballot: Ballot, called: Mapping[str, str] | None = None
+    ) -> str:
+        """
+        Describe a ballot's outcome in words.
+
+        Unit names come from the argument *called* if it is given. Otherwise the current names are used.
+        """
+        return describe_ballot_outcome(
+            ballot, self, self.name if called is None else lambda code: called[code]
+        )
+
+    def describe_vote_threshold(self, ballot: Ballot) -> str:
+        """Describe the number of votes that a ballot required."""
+        return describe_vote_threshold(ballot, self)
+
+    def cycle_name(self, cycle: str) -> str:
+        """Format a cycle as its cluster's name and year."""
+        cluster, _, year = cycle.rpartition("/")
+        terms = read_cluster_terminology(self._read, cycle) if self._read else self.terms
+        named = terms.span(int(year)) if self.english else f"năm {terms.year(int(year))}"
+        return f"{self.full_name(cluster)}, {named}"
+
+    def subject_link(self, subject: str) -> Markup:
+        """
+        Return a link to the cycle or registry that a log entry belongs to.
+
+        A cycle that is not opened has no page, so it is returned as plain text.
+        """
+        if "/" in subject:
+            label = self.cycle_name(subject)
+            has_page = self._read is not None and find_cycle(self._read, subject) is not None
+            return self.link(f"/nam/{subject}", label) if has_page else escape(label)
+        return self.link("/don-vi", f"{self.t('Sổ đơn vị', 'Registry')}: {self.full_name(subject)}")
+
+    def timeline_url(self, **filters: str | int) -> str:
+        """Return the URL of the timeline, filtered by subject or unit."""
+        return f"{self.root}/su-kien?{urlencode(filters)}" if filters else f"{self.root}/su-kien"

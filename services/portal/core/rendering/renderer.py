@@ -1,0 +1,181 @@
+"""Jinja rendering of pages. Every page shows the log position of its data and whether the log is a sandbox."""
+
+from __future__ import annotations
+
+import re
+from contextlib import suppress
+from functools import cache
+from itertools import count
+from typing import TYPE_CHECKING, Any, Final
+
+from fastapi.responses import HTMLResponse
+from jinja2 import Environment, FileSystemLoader, StrictUndefined
+
+from services.access.guard import READER
+from services.archive.integrity import read_integrity_problems
+from services.archive.restores import Restore, read_unannounced_restores
+from services.portal.core.rendering.branding import LOGO_URL, Branding
+from services.portal.core.rendering.formatting import Formatter
+from services.portal.core.rendering.navigation import CYCLE_PAGES, VERIFICATION_PAGES, site_pages
+from services.portal.core.rendering.page_route import current_address
+from services.reporting.projections.log.timeline import last_arrival_time
+from services.reporting.projections.registry.units import authorities
+from thidua.clock import format_instant
+from thidua.contracts._declared import BY_WORD
+from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from services.archive.store import SealedLog
+    from services.reporting.snapshot import ReadSnapshot
+    from thidua.tlog.notes import Checkpoint
+
+_LINK: Final = re.compile(r'href="(/(?!static/|archive/|v1/openapi|bo-phieu)[^"#]*)')
+
+
+@cache
+def _environment(folders: tuple[Path, ...]) -> Environment:
+    """Return the environment for the templates in *folders*, which share one namespace."""
+    environment = Environment(
+        loader=FileSystemLoader(folders),
+        autoescape=True,
+        undefined=StrictUndefined,
+        lstrip_blocks=True,
+    )
+    # A template names an event type by its class, so that a search finds it and a misspelling fails.
+    environment.globals["event_types"] = {kind.__name__: name for name, kind in BY_WORD.items()}
+    return environment
+
+
+class Renderer:
+    """The renderer of the site's page templates."""
+
+    def __init__(
+        self,
+        archive: SealedLog,
+        template_folders: tuple[Path, ...],
+        *,
+        sandbox: bool,
+        voting_page: str = "",
+        branding: Branding | None = None,
+        members_only: bool = False,
+    ) -> None:
+        self.branding = branding or Branding()
+        self.sandbox = sandbox
+        self._members_only = members_only
+        self._voting_page = voting_page
+        self._archive = archive
+        self._templates = _environment(template_folders)
+
+    def render_page(
+        self,
+        template: str,
+        language: str,
+        path: str,
+        read: ReadSnapshot,
+        *,
+        cycle: str | None = None,
+        cluster: str | None = None,
+        source: str | None = None,
+        **context: Any,
+    ) -> HTMLResponse:
+        """
+        Render a page in ``vi`` or ``en``; *path* is its URL without the language prefix.
+
+        *cycle* is the page's cycle, *cluster* the cluster of a page without a cycle, and *source* the URL of
+        the same data as JSON.
+        """
+        moment = last_arrival_time(read)
+        followed = {
+            "position": read.position,
+            "moment": format_instant(moment) if moment else None,
+            "is_earlier": read.is_earlier,
+        }
+        common = {
+            "followed": followed,
+            "cycle": cycle,
+            "source": source,
+            "sealed": self._latest_checkpoint(),
+            "integrity": read_integrity_problems(self._archive.folder),
+            "address": current_address(),
+            "site_authority": _authority_name(read, cycle, english=language == "en"),
+        }
+        formatter = Formatter(language, read, cycle, cluster)
+        html = self._render(template, formatter, path, **common, **context)
+        return HTMLResponse(_add_as_of_to_links(html, read.position) if read.is_earlier else html)
+
+    def render_error_page(self, path: str, document: dict[str, Any]) -> HTMLResponse:
+        """Render a problem document as an error page."""
+        english = path == "/en" or path.startswith("/en/")
+        formatter = Formatter("en" if english else "vi")
+        html = self._render("fault.html", formatter, "/", problem=document)
+        return HTMLResponse(html, document["status"])
+
+    def key_fingerprint(self) -> str | None:
+        """Return the fingerprint of the log's keys, or ``None`` if nothing is archived yet."""
+        return self._archive.key_fingerprint()
+
+    def unannounced_restores(self) -> tuple[Restore, ...]:
+        """Return the restores that the authority has yet to record, oldest first."""
+        return read_unannounced_restores(self._archive.folder)
+
+    def _latest_checkpoint(self) -> Checkpoint | None:
+        """Return the latest checkpoint for the page footer, or ``None`` if the archive is unreadable."""
+        with suppress(ArchiveFaultError, ArchiveUnreadableError):
+            return self._archive.checkpoint()
+        return None
+
+    def _render(self, template: str, formatter: Formatter, path: str, **context: Any) -> str:
+        common = dict.fromkeys(
+            ("followed", "cycle", "source", "sealed", "integrity", "address", "site_authority")
+        )
+        reader = READER.get()
+        is_anonymous = self._members_only and reader is None
+        return self._templates.get_template(template).render(
+            {
+                **common,
+                "s": formatter,
+                "t": formatter.t,
+                "path": path,
+                "sandbox": self.sandbox,
+                "voting_page": self._voting_page,
+                "logo_url": LOGO_URL,
+                "contact": self.branding.contact,
+                "mail_from": self.branding.mail_from,
+                "members_only": self._members_only,
+                "reader": reader,
+                "is_anonymous": is_anonymous,
+                "site_pages": site_pages(
+                    members_only=self._members_only, is_anonymous=is_anonymous
+                ),
+                "verification_pages": VERIFICATION_PAGES,
+                "cycle_pages": CYCLE_PAGES,
+                "next_table": count(1).__next__,
+                **context,
+            }
+        )
+
+
+def _authority_name(read: ReadSnapshot, cycle: str | None, *, english: bool) -> str | None:
+    """Return the name of the cycle's authority, or else of the authority that was registered first."""
+    code = (cycle or "").partition("/")[0]
+    row = min(
+        read.rows(authorities),
+        key=lambda row: (row["authority"] != code, row["position"]),
+        default=None,
+    )
+    return None if row is None else str((english and row["name_en"]) or row["name_vi"])
+
+
+def _add_as_of_to_links(html: str, position: int) -> str:
+    """Add the ``as_of`` parameter to a page's internal links, so that linked pages show the same log position."""
+
+    def add_as_of_to_link(match: re.Match[str]) -> str:
+        path = match[1]
+        if "as_of=" in path:
+            return match[0]
+        separator = "&amp;" if "?" in path else "?"
+        return f'href="{path}{separator}as_of={position}'
+
+    return _LINK.sub(add_as_of_to_link, html)

@@ -1,0 +1,1 @@
+"""Batches of events that a user reviews and signs with one confirmation."""

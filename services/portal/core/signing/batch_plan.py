@@ -1,0 +1,193 @@
+"""
+Preparation of batches: lists of ordinary events that a user signs with a single confirmation.
+
+An event's id is derived from its content. Preparing the same batch again therefore finds what is already
+recorded, so a repeat changes nothing and an interrupted batch continues where it stopped.
+"""
+
+from __future__ import annotations
+
+import json
+from dataclasses import dataclass
+from hashlib import sha256
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
+
+from services.portal.core.ledger.dry_run import run_event
+from services.reporting.projections.log.corrections import replacements_at_positions
+from services.reporting.projections.log.timeline import find_events_by_id_prefix
+from thidua.clock import format_instant
+from thidua.contracts import service_of
+from thidua.contracts.envelope import FormError, as_event, read_envelope
+from thidua.contracts.withdrawal import Withdrawal
+from thidua.deciding import Refused
+from thidua.deciding.log_index import own_source
+from thidua.refusals import Code
+from thidua.refusals.fact_phrases import Shape
+from thidua.signing import MAX_TOKEN_BYTES
+from thidua.signing.base64url import encode_base64url
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+    from datetime import datetime
+
+    from services.portal.core.desk.request_context import DeskRequest
+    from thidua.contracts import Event, EventData
+
+_ID_PREFIX: Final = "b."
+_ID_DIGEST_LENGTH: Final = 22
+_MAX_PAYLOAD_BYTES: Final = MAX_TOKEN_BYTES * 3 // 4 - 1000
+"""The size of a payload that still fits in a token after encoding and signing."""
+
+
+class BatchFile(NamedTuple):
+    """A file that belongs to *unit* and that the browser must upload before it sends the event that refers to it."""
+
+    name: str
+    content: bytes
+    unit: str
+
+
+@dataclass(frozen=True, slots=True)
+class PlannedEvent:
+    """
+    An event that passed its dry run and is waiting to be signed.
+
+    ``envelope`` holds the attributes that the browser signs. ``has_remote_effects`` is true if the event
+    triggers further events in another service, year or registry; those may be recorded after its receipt
+    arrives.
+    """
+
+    envelope: Mapping[str, Any]
+    files: tuple[BatchFile, ...]
+    has_remote_effects: bool
+
+
+class _EarlierEvent(NamedTuple):
+    """The most recent event in the log whose content equals that of a planned event; ``number`` counts all such events."""
+
+    number: int
+    position: int
+    hash: str
+    is_in_force: bool
+
+
+class EventBatchPlan:
+    """
+    A list of events being prepared for signing together. Each is checked by a dry run on top of the ones before it.
+
+    ``ledger`` is the simulated state after those events, and ``derived`` lists the events that the services
+    would generate in response. ``unchanged`` counts the events that were left out because the log already has
+    them.
+    """
+
+    def __init__(self, request: DeskRequest, at: datetime | None = None) -> None:
+        self.at = at or request.now
+        self.ledger = request.ledger
+        self.events: list[PlannedEvent] = []
+        self.derived: list[Event] = []
+        self.unchanged = 0
+        self._request = request
+        self._earlier: dict[tuple[str, str], dict[str, _EarlierEvent]] = {}
+        self._added: set[str] = set()
+
+    def add(
+        self,
+        subject: str,
+        data: EventData,
+        *,
+        attributes: Mapping[str, Any] | None = None,
+        files: Sequence[BatchFile] = (),
+        occasion: str = "",
+    ) -> Refused | None:
+        """
+        Check an event with a dry run and add it to the batch. If it would be refused, return the reason and add nothing.
+
+        *attributes* are further envelope attributes as JSON values. An event is skipped if an identical one
+        is already in the log and still in force. To repeat one deliberately, pass a different label as
+        *occasion*.
+        """
+        content = {
+            "type": data.TYPE,
+            "subject": subject,
+            **{name: value for name, value in (attributes or {}).items() if value is not None},
+            "data": data.model_dump(mode="json", exclude_unset=True, exclude_none=True),
+        }
+        text = json.dumps([self._request.source, occasion, content], sort_keys=True)
+        digest = encode_base64url(sha256(text.encode()).digest())
+        if digest in self._added:
+            return None
+        stem = f"{_ID_PREFIX}{digest[:_ID_DIGEST_LENGTH]}"
+        earlier = self._recorded_events(subject, data.TYPE).get(stem)
+        envelope = {"id": f"{stem}.{earlier.number + 1 if earlier else 1}", **content}
+        is_recorded = earlier is not None and earlier.is_in_force
+        if earlier and is_recorded and earlier.position > self._request.ledger.position:
+            # The read models are ahead of the ledger, and later events may depend on this one.
+            self._dry_run(envelope, earlier.hash)
+        elif not is_recorded or isinstance(data, Withdrawal):
+            # Nothing replaces a withdrawal, so only the judge knows whether its item is back.
+            result = self._dry_run(envelope, digest)
+            if not isinstance(result, Refused):
+                self.events.append(PlannedEvent(envelope, tuple(files), result))
+                self._added.add(digest)
+                return None
+            if not is_recorded:
+                return result
+        self.unchanged += 1
+        return None
+
+    def _dry_run(self, envelope: Mapping[str, Any], event_hash: str) -> Refused | bool:
+        """
+        Simulate an event on the batch's state, and return the reason if it would be refused.
+
+        Otherwise return whether it triggers further events in another service, year or registry.
+        """
+        complete = {
+            "specversion": "1.0",
+            "source": self._request.source,
+            "time": format_instant(self.at),
+            "datacontenttype": "application/json",
+            "aud": self.ledger.log_name,
+            "seq": 1,
+            "prev": event_hash,
+            **envelope,
+        }
+        payload = json.dumps(complete, ensure_ascii=False, separators=(",", ":")).encode()
+        if len(payload) > _MAX_PAYLOAD_BYTES:
+            sizes = {
+                "given": Shape.MORE_BYTES_THAN(_MAX_PAYLOAD_BYTES),
+                "expected": Shape.BYTES_OR_FEWER(_MAX_PAYLOAD_BYTES),
+            }
+            return Refused(Code.TOO_LARGE, sizes)
+        try:
+            event = as_event(read_envelope(payload), event_hash=event_hash, kid="", rx=self.at)
+        except FormError as error:
+            return Refused(Code(error.code), error.facts)
+        service = service_of(event.type) or ""
+        if event.since > self.ledger.folds[service].version():
+            return Refused(Code.TYPE_UNKNOWN, {"path": "/type", "given": event.type})
+        result = run_event(self.ledger, event)
+        if result.refused is not None:
+            return result.refused
+        self.ledger = result.ledger
+        self.derived += result.follows
+        local = (own_source(service), event.subject)
+        return any((derived.source, derived.subject) != local for derived in result.follows)
+
+    def _recorded_events(self, subject: str, wire_type: str) -> Mapping[str, _EarlierEvent]:
+        """Return the events of one type that this user signed in earlier batches, keyed by event id without the trailing counter."""
+        if (subject, wire_type) not in self._earlier:
+            read, source = self._request.read, self._request.source
+            rows = find_events_by_id_prefix(read, source, subject, wire_type, _ID_PREFIX)
+            changes = (
+                replacements_at_positions(read, [row.position for row in rows]) if rows else []
+            )
+            replaced = {change.original for change in changes}
+            self._earlier[subject, wire_type] = {
+                stem: _EarlierEvent(
+                    int(number), row.position, row.hash, row.position not in replaced
+                )
+                for row in rows
+                for stem, _, number in [row.id.rpartition(".")]
+                if number.isdecimal()
+            }
+        return self._earlier[subject, wire_type]

@@ -1,0 +1,1 @@
+"""Readers of the tables that offices already have in Excel, CSV and Word files."""

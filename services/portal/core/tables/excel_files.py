@@ -1,0 +1,103 @@
+"""Workbook uploads: limited in size and time, parsed on the server and never stored."""
+
+from __future__ import annotations
+
+import asyncio
+import base64
+from typing import TYPE_CHECKING, Any, Final, TypeVar
+
+from fastapi import Request
+from starlette.datastructures import UploadFile
+from starlette.formparsers import MultiPartException
+
+from services.parser_runner import PARSERS
+from services.portal.core.documents.packing import MEDIA
+from thidua.excel.container import MAX_FILE
+from thidua.excel.faults import SheetCode, WorkbookError
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from services.portal.core.tables.parsers import FormValidationResult
+
+T = TypeVar("T")
+
+XLSX: Final = MEDIA["xlsx"]
+ACCEPTED_EXTENSIONS: Final = ".xlsx,.xls,.ods,.csv"
+"""The file extensions that the upload field accepts."""
+UPLOAD_FIELD: Final = "tep"
+"""The name of the form field that carries the file."""
+PASTE_FIELD: Final = "noi-dung"
+"""The name of the form field for pasted rows, which count as a text file if no file is chosen."""
+_MULTIPART_OVERHEAD: Final = 20_000
+"""The bytes allowed for multipart boundaries and other fields, in addition to the file."""
+_UPLOAD_TIMEOUT_SECONDS: Final = 60
+HTTP_STATUS_BY_ERROR: Final = {
+    SheetCode.FILE_TOO_LARGE: 413,
+    SheetCode.FILE_TOO_COMPLEX: 413,
+    SheetCode.FILE_NOT_XLSX: 400,
+    SheetCode.SERVER_BUSY: 503,
+}
+
+
+class WorkbookReader:
+    """A reader that parses uploaded Excel files one at a time, so that waiting requests do not each occupy a thread."""
+
+    def __init__(self) -> None:
+        self._busy = asyncio.Lock()
+
+    async def read(self, request: Request, check: Callable[[bytes], T]) -> T:
+        """Pass the uploaded file to *check* and return its result; raise WorkbookError if the upload is missing or times out."""
+        try:
+            async with asyncio.timeout(_UPLOAD_TIMEOUT_SECONDS):
+                raw = await _read_upload(request)
+        except TimeoutError:
+            raise WorkbookError(
+                SheetCode.FILE_DAMAGED, "", f"> {_UPLOAD_TIMEOUT_SECONDS} s"
+            ) from None
+        if raw is None:
+            raise WorkbookError(SheetCode.FILE_NOT_XLSX, ACCEPTED_EXTENSIONS.replace(",", ", "))
+        try:
+            async with asyncio.timeout(PARSERS.wait_seconds):
+                await self._busy.acquire()
+        except TimeoutError:
+            raise WorkbookError(SheetCode.SERVER_BUSY) from None
+        try:
+            return await asyncio.to_thread(check, raw)
+        finally:
+            self._busy.release()
+
+
+async def _read_upload(request: Request) -> bytes | None:
+    """Return the uploaded file's content, or ``None`` if there is no file."""
+    body = bytearray()
+    async for chunk in request.stream():
+        body += chunk
+        if len(body) > MAX_FILE + _MULTIPART_OVERHEAD:
+            raise WorkbookError(SheetCode.FILE_TOO_LARGE, f"≤ {MAX_FILE} byte")
+    sent = False
+
+    async def receive_body() -> dict[str, Any]:
+        nonlocal sent
+        data = b"" if sent else bytes(body)
+        sent = True
+        return {"type": "http.request", "body": data, "more_body": False}
+
+    try:
+        async with Request(request.scope, receive_body).form(max_files=1, max_fields=4) as form:
+            upload = form.get(UPLOAD_FIELD)
+            content = await upload.read() if isinstance(upload, UploadFile) else None
+            pasted = form.get(PASTE_FIELD)
+            return pasted.encode() if not content and isinstance(pasted, str) else content
+    except (MultiPartException, KeyError, ValueError):
+        return None
+
+
+def annotated_workbook_url(form: FormValidationResult) -> str | None:
+    """Return a data URL of the user's workbook with errors noted beside the rows."""
+    return None if form.annotated is None else data_url(XLSX, form.annotated)
+
+
+def data_url(media: str, content: bytes) -> str:
+    """Return a data URL that embeds *content*, because the server stores nothing."""
+    return f"data:{media};base64,{base64.b64encode(content).decode()}"

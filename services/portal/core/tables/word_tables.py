@@ -1,0 +1,213 @@
+"""The tables of a Word document (ECMA-376 part 1, 17.4), with the automatic numbering that Word displays (17.9)."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Final
+from xml.etree.ElementTree import Element, TreeBuilder
+from xml.parsers import expat
+
+from services.portal.core.tables.cells import Grid
+from services.portal.core.tables.numbering import to_roman_numeral
+from thidua.excel.faults import SheetCode, WorkbookError
+from thidua.excel.scanning import MAX_COLUMNS, Bounds, parse_xml
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
+
+DOCUMENT_PART: Final = "word/document.xml"
+_MAX_DEPTH: Final = 100
+_MAX_LABEL: Final = 40
+_LEVELS: Final = 9
+_SPECIAL_CHARACTERS: Final = {"tab": " ", "br": "\n", "cr": "\n", "noBreakHyphen": "-"}
+_NOT_DISPLAYED: Final = frozenset({"pPr", "del", "moveFrom", "drawing", "pict", "AlternateContent"})
+
+
+def read_word_tables(parts: Mapping[str, bytes]) -> list[Grid]:
+    """Return the tables of an unpacked .docx file in order; raise ``WorkbookError`` if it exceeds the limits."""
+    reader = _DocumentReader(parts)
+    reader.read_blocks(_parse_xml(parts[DOCUMENT_PART]))
+    return reader.grids
+
+
+def _parse_xml(part: bytes) -> Element:
+    """Parse XML into elements with local names, within the limits on their number and depth."""
+    builder, bounds, parser = TreeBuilder(), Bounds(), expat.ParserCreate()
+    depth = 0
+
+    def on_start_element(name: str, attributes: dict[str, str]) -> None:
+        nonlocal depth
+        depth += 1
+        if depth > _MAX_DEPTH:
+            raise WorkbookError(SheetCode.FILE_UNSAFE, f"≤ {_MAX_DEPTH} cấp XML")
+        bounds.element()
+        builder.start(
+            _local_name(name), {_local_name(key): value for key, value in attributes.items()}
+        )
+
+    def on_end_element(name: str) -> None:
+        nonlocal depth
+        depth -= 1
+        builder.end(_local_name(name))
+
+    parser.StartElementHandler, parser.EndElementHandler = on_start_element, on_end_element
+    parser.CharacterDataHandler = builder.data
+    parse_xml(part, parser)
+    return builder.close()
+
+
+def _local_name(name: str) -> str:
+    return name.rpartition(":")[2]
+
+
+def _attribute_value(element: Element | None, path: str) -> str | None:
+    found = None if element is None else element.find(path)
+    return None if found is None else found.get("val", "")
+
+
+def _integer_attribute(element: Element | None, path: str, default: int) -> int:
+    text = _attribute_value(element, path) or ""
+    return int(text) if re.fullmatch(r"[0-9]{1,4}", text) else default
+
+
+def _find_descendants(element: Element, *tags: str) -> Iterator[Element]:
+    """Yield the nearest descendants with one of *tags*, looking through wrappers such as content controls."""
+    for child in element:
+        if child.tag in tags:
+            yield child
+        elif child.tag not in _NOT_DISPLAYED:
+            yield from _find_descendants(child, *tags)
+
+
+class _ListNumbering:
+    """The counters of a document's numbered lists, which advance paragraph by paragraph."""
+
+    def __init__(self, parts: Mapping[str, bytes]) -> None:
+        root = _parse_xml(parts.get("word/numbering.xml", b"<r/>"))
+        styles = _parse_xml(parts.get("word/styles.xml", b"<r/>"))
+        self._styles = {style.get("styleId"): style for style in styles.findall("style")}
+        self._levels = {
+            (definition.get("abstractNumId"), level.get("ilvl")): level
+            for definition in root.findall("abstractNum")
+            for level in definition.findall("lvl")
+        }
+        self._definitions = {
+            item.get("numId"): _attribute_value(item, "abstractNumId")
+            for item in root.findall("num")
+        }
+        self._overrides = {
+            (item.get("numId"), override.get("ilvl")): override
+            for item in root.findall("num")
+            for override in item.findall("lvlOverride")
+        }
+        self._counters: dict[str | None, dict[int, int]] = {}
+        self._started: set[tuple[str | None, int]] = set()
+
+    def next_list_label(self, paragraph: Element) -> str:
+        """Advance the automatic numbering for a Word paragraph, and return the number or bullet shown in front of it, if any."""
+        properties = paragraph.find("pPr/numPr")
+        style = self._styles.get(_attribute_value(paragraph, "pPr/pStyle"))
+        if properties is None and style is not None:
+            properties = style.find("pPr/numPr")
+        name, depth = (
+            _attribute_value(properties, "numId"),
+            _integer_attribute(properties, "ilvl", 0),
+        )
+        level = self._level_definition(name, depth)
+        if level is None:
+            return ""
+        # Lists with one definition share their counters unless one of them restarts.
+        counters = self._counters.setdefault(self._definitions[name], {})
+        counters[depth] = counters.get(depth, _integer_attribute(level, "start", 1) - 1) + 1
+        if (name, depth) not in self._started:
+            self._started.add((name, depth))
+            override = self._overrides.get((name, str(depth)))
+            counters[depth] = _integer_attribute(override, "startOverride", counters[depth])
+        for deeper in range(depth + 1, _LEVELS):
+            counters.pop(deeper, None)
+        if _attribute_value(level, "numFmt") == "bullet":
+            return "-"
+
+        def format_counter(match: re.Match[str]) -> str:
+            at = int(match[1]) - 1
+            shown = self._level_definition(name, at)
+            style = (
+                "decimal" if level.find("isLgl") is not None else _attribute_value(shown, "numFmt")
+            )
+            return _format_number(counters.get(at, _integer_attribute(shown, "start", 1)), style)
+
+        return re.sub(
+            r"%([1-9])", format_counter, (_attribute_value(level, "lvlText") or "")[:_MAX_LABEL]
+        )
+
+    def _level_definition(self, name: str | None, depth: int) -> Element | None:
+        if name not in self._definitions:
+            return None
+        override = self._overrides.get((name, str(depth)))
+        level = None if override is None else override.find("lvl")
+        return self._levels.get((self._definitions[name], str(depth))) if level is None else level
+
+
+def _format_number(number: int, style: str | None) -> str:
+    letter = chr(ord("A") + (number - 1) % 26)
+    return {
+        "upperRoman": to_roman_numeral(number),
+        "lowerRoman": to_roman_numeral(number).lower(),
+        "upperLetter": letter,
+        "lowerLetter": letter.lower(),
+        "none": "",
+    }.get(style or "", str(number))
+
+
+class _DocumentReader:
+    """A reader of a Word document's paragraphs and tables. It reads them in one pass, because automatic numbering depends on order."""
+
+    def __init__(self, parts: Mapping[str, bytes]) -> None:
+        self.grids: list[Grid] = []
+        self._numbering = _ListNumbering(parts)
+        self._bounds = Bounds()
+
+    def read_blocks(self, container: Element) -> str:
+        """Collect the tables in a Word document's body or in a table cell, and return the text outside those tables."""
+        lines: list[str] = []
+        caption = ""
+        for block in _find_descendants(container, "p", "tbl"):
+            if block.tag == "tbl":
+                self._read_table(block, caption)
+                caption = ""
+            elif text := self._paragraph_text(block):
+                lines.append(text)
+                # A line in brackets only says which document the table is attached to.
+                caption = caption if text.startswith("(") else text
+        return "\n".join(lines)
+
+    def _paragraph_text(self, paragraph: Element) -> str:
+        runs = _find_descendants(paragraph, "t", *_SPECIAL_CHARACTERS)
+        text = "".join(_SPECIAL_CHARACTERS.get(run.tag) or run.text or "" for run in runs)
+        return f"{self._numbering.next_list_label(paragraph)} {text}".strip()
+
+    def _read_table(self, table: Element, caption: str) -> None:
+        rows: list[tuple[str, ...]] = []
+        areas: list[list[int]] = []
+        above: dict[int, list[int]] = {}
+        for row in _find_descendants(table, "tr"):
+            if row.find("trPr/del") is not None:
+                continue
+            cells = [""] * min(_integer_attribute(row, "trPr/gridBefore", 0), MAX_COLUMNS)
+            for cell in _find_descendants(row, "tc"):
+                column, span = len(cells), max(_integer_attribute(cell, "tcPr/gridSpan", 1), 1)
+                text = self.read_blocks(cell)
+                self._bounds.fill(len(rows) + 1, column + span, len(text) // span, span)
+                if _attribute_value(cell, "tcPr/vMerge") in {"", "continue"} and column in above:
+                    above[column][2], text = len(rows), ""
+                else:
+                    above[column] = [len(rows), column, len(rows), column + span - 1]
+                    areas.append(above[column])
+                cells += [text, *[""] * (span - 1)]
+            rows.append(tuple(cells))
+        merged = tuple(
+            (top, left, bottom, right)
+            for top, left, bottom, right in areas
+            if (top, left) != (bottom, right)
+        )
+        self.grids.append(Grid(str(len(self.grids) + 1), tuple(rows), merged, caption=caption))

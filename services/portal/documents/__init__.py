@@ -1,1 +1,0 @@
-"""Drafts of official documents, built from the read models and shared by the pages, the API and the downloads."""

@@ -1,1 +1,0 @@
-"""The builders of official documents."""

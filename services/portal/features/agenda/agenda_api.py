@@ -1,0 +1,115 @@
+"""A unit's tasks as JSON, and its deadlines and meetings as a calendar. Both match the unit's home screen."""
+
+from __future__ import annotations
+
+from datetime import date, datetime
+from typing import TYPE_CHECKING, Annotated, Literal
+
+from fastapi import APIRouter, Query, Request, Response
+from pydantic import BaseModel, Field
+
+from services.portal.core.api_responses import Answer
+from services.portal.core.desk.display_names import task_title
+from services.portal.core.desk.request_context import ROOT, DeskPages
+from services.portal.core.desk.tasks import sort_by_urgency
+from services.portal.core.rendering import parameters as given
+from services.portal.core.rendering.errors import NotFoundError
+from services.portal.features.agenda.calendar_file import MEDIA_TYPE, write_calendar
+from services.portal.features.agenda.unit_calendar import calendar_entries
+from services.portal.features.home.cycle_view import (
+    current_cycle_views,
+    registries_and_cycles_of_unit,
+)
+
+if TYPE_CHECKING:
+    from services.portal.core.desk.request_context import DeskRequest
+    from services.portal.core.desk.tasks import Task
+    from services.portal.core.routing import Site
+    from services.reporting.snapshot import ReadSnapshot
+
+Language = Annotated[Literal["vi", "en"], Query(alias="lang")]
+
+
+class UnitTask(BaseModel):
+    """An event that a unit must or may submit now."""
+
+    id: str = Field(description="Stays the same until the task is done")
+    event: str = Field(description="The short name of the event type, such as `report-submitted`")
+    subject: str
+    title: str
+    required: bool
+    due: bool = Field(description="Whether it is required and should be done now")
+    overdue: bool
+    last_day: date | None = Field(description="The last day, unless the deadline is a time of day")
+    until: datetime | None = Field(description="The moment at which the deadline expires")
+    url: str = Field(description="The path of its form")
+
+
+def agenda_api(site: Site) -> APIRouter:
+    """Return the routes for a unit's tasks and calendar."""
+    routes = APIRouter()
+
+    def build_request_for_unit(code: str, language: str, read: ReadSnapshot) -> DeskRequest:
+        request = DeskPages(
+            site.read_models, site.renderer, site.live, language
+        ).build_request_context(code, read)
+        if not request.source.startswith("/units/"):
+            raise NotFoundError(code)
+        return request
+
+    @routes.get("/units/{code}/tasks", summary="Việc của một đơn vị / a unit's tasks")
+    def tasks(code: given.Code, language: Language = "vi") -> Answer[list[UnitTask]]:
+        """List what a unit must or may submit now, in all of its clusters, the most urgent first."""
+        with site.read_models.open_snapshot() as read:
+            request = build_request_for_unit(code, language, read)
+            available = [task for view in current_cycle_views(request) for task in view.tasks]
+            for subject in registries_and_cycles_of_unit(request):
+                if "/" not in subject:
+                    available += request.tasks(request.now, subject)
+            data = [_describe_task(request, task) for task in sort_by_urgency(available)]
+            ledger = request.ledger
+            return Answer(position=ledger.position, sandbox=ledger.is_sandbox, data=data)
+
+    @routes.get(
+        "/units/{code}/calendar.ics",
+        summary="Lịch của một đơn vị / a unit's calendar",
+        response_class=Response,
+        responses={200: {"content": {"text/calendar": {}}}},
+    )
+    def calendar(code: given.Code, http: Request, language: Language = "vi") -> Response:
+        """Return a unit's deadlines and meetings. A members-only installation accepts a calendar token as `token`."""
+        is_tls = "https" in (http.url.scheme, http.headers.get("x-forwarded-proto"))
+        origin = f"{'https' if is_tls else 'http'}://{http.url.netloc}"
+        with site.read_models.open_snapshot() as read:
+            request = build_request_for_unit(code, language, read)
+            words, ledger = request.formatter, request.ledger
+            content = write_calendar(
+                f"{words.t('Thi đua', 'Emulation')}: {words.name(code)}",
+                calendar_entries(request),
+                owner=f"{ledger.log_name}/{code}",
+                site=origin,
+                changed=ledger.clock,
+            )
+        headers = {
+            "cache-control": "no-cache",
+            "content-disposition": f'attachment; filename="thi-dua-{code}.ics"',
+        }
+        return Response(content, media_type=MEDIA_TYPE, headers=headers)
+
+    return routes
+
+
+def _describe_task(request: DeskRequest, task: Task) -> UnitTask:
+    is_required = task.offer.owed
+    return UnitTask(
+        id=task.name,
+        event=task.event_name,
+        subject=task.offer.subject,
+        title=task_title(task, request.display_names(task)),
+        required=is_required,
+        due=is_required and task.is_due,
+        overdue=is_required and task.is_late(request.now),
+        last_day=task.last_day,
+        until=task.until,
+        url=f"{request.formatter.root}{ROOT}/{request.code}/{task.name}",
+    )

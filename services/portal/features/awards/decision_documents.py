@@ -1,0 +1,111 @@
+"""The authority's draft decisions on the yearly awards. Each decision on a title has its own document."""
+
+from __future__ import annotations
+
+import sys
+from typing import TYPE_CHECKING
+
+from services.portal.core.documents.blocks import SHORT_BLANK, Annex, Column, Paragraph, Table
+from services.portal.core.documents.facts import list_with_introduction
+from services.reporting.projections.rulebook.rules import awarding_bodies_by_title
+
+if TYPE_CHECKING:
+    from services.portal.core.documents.blocks import OfficialDocument
+    from services.portal.core.documents.facts import DocumentData
+    from services.reporting.projections.awards.awards import Award
+
+
+def decision_codes(facts: DocumentData) -> list[str]:
+    """Return an identifier for each award decision: the title's code for its first decision, then ``<title>-lan-2`` and so on."""
+    return list(_awards_by_decision(facts))
+
+
+def decision_label(facts: DocumentData, code: str) -> str:
+    """Return the label of an award decision: the award's name, followed by the decision's number or by "not decided yet"."""
+    award = _awards_by_decision(facts)[code][0]
+    return f"{facts.formatter.title_or_office_name(award.award)} ({award.decision or facts.formatter.t('chưa quyết định', 'not decided yet')})"
+
+
+def _awards_by_decision(facts: DocumentData) -> dict[str, list[Award]]:
+    """Group the awards by title and decision, so that a draft decision does not repeat the awards and rewards of an earlier one."""
+    titles: dict[str, dict[str | None, list[Award]]] = {}
+    for award in sorted(facts.awards, key=lambda award: award.decision_position or sys.maxsize):
+        if award.state != "refused":
+            titles.setdefault(award.award, {}).setdefault(award.decision, []).append(award)
+    return {
+        title if number == 1 else f"{title}-lan-{number}": awards
+        for title, decisions in titles.items()
+        for number, awards in enumerate(decisions.values(), 1)
+        if any(award.state in ("proposed", "decided") for award in awards)
+    }
+
+
+def build_award_decision(facts: DocumentData) -> OfficialDocument:
+    """Build a draft decision on one title, with the recipients and their rewards in an annex."""
+    awards = _awards_by_decision(facts)[facts.about]
+    code = awards[0].award
+    facts = facts.as_of_date(awards[0].decided_on or awards[-1].proposed)
+    title, issuer = (
+        facts.formatter.title_or_office_name(code),
+        awarding_bodies_by_title(facts.read, facts.cycle).get(code),
+    )
+    titles = facts.regulation.titles if facts.regulation else ()
+    is_paid = not any(item.code == code and not item.multiple for item in titles)
+    reward = (
+        "Tiền thưởng kèm theo được chi từ quỹ thi đua, khen thưởng theo quy định hiện hành."
+        if is_paid
+        else f"{title} không kèm theo tiền thưởng."
+    )
+    proposer = (
+        facts.authority_name
+        if issuer
+        else f"{facts.cluster_name} và Hội đồng Thi đua - Khen thưởng"
+    )
+    ended = (
+        f"{facts.short_name(award.unit)}: {facts.formatter.label('award state', award.state)} ({award.ended_by})"
+        for award in awards
+        if award.ended_by
+    )
+    return facts.assemble_document(
+        f"Quyết định tặng {title}",
+        *facts.decision_opening(f"Về việc tặng {title} năm {facts.year_label}", proposer, issuer),
+        Paragraph(
+            f"Tặng {title} cho {len(awards):02} tập thể thuộc {facts.cluster_name} (có danh sách kèm theo), "
+            f"đã có thành tích xuất sắc trong phong trào thi đua năm {facts.year_label}.",
+            "Điều 1.",
+        ),
+        Paragraph(reward, "Điều 2."),
+        Paragraph(
+            "Quyết định này có hiệu lực kể từ ngày ký. Thủ trưởng các đơn vị có liên quan và các tập thể "
+            "có tên tại Điều 1 chịu trách nhiệm thi hành Quyết định này./.",
+            "Điều 3.",
+        ),
+        *facts.authority_signature_blocks(
+            "Như Điều 3",
+            *([facts.authority_name] if issuer else []),
+            facts.cluster_name,
+            issuer=issuer,
+        ),
+        Annex("DANH SÁCH", f"Các tập thể được tặng {title} năm {facts.year_label}", "Quyết định"),
+        _recipient_table(facts, awards),
+        *list_with_introduction(Paragraph("Thay đổi sau ngày ký:"), ended),
+    )
+
+
+def _recipient_table(facts: DocumentData, awards: list[Award]) -> Table:
+    rewards = [award.reward for award in awards if award.reward is not None]
+    rows = [
+        (
+            f"{number}",
+            facts.unit_full_name(award.unit),
+            SHORT_BLANK if award.reward is None else facts.formatter.number(award.reward),
+        )
+        for number, award in enumerate(awards, 1)
+    ]
+    rows.append(("", "Tổng cộng", facts.formatter.number(sum(rewards)) if rewards else SHORT_BLANK))
+    columns = (
+        Column("TT", 12, figures=True),
+        Column("Đơn vị", 104),
+        Column("Tiền thưởng (đồng)", 44, figures=True),
+    )
+    return Table("Danh sách được tặng", columns, tuple(rows), has_total=True, is_introduced=True)

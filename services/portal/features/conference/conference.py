@@ -1,0 +1,327 @@
+"""The view model of a conference: the current ballot, the progress of each step and the related tasks."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
+
+from services.portal.features.secret_ballots.secret_drafts import ELECTION_DRAFTED
+from services.portal.features.secret_ballots.secret_setup import ballot_setups
+from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.conference.conferences import Conference, list_conferences
+from services.reporting.projections.nominations import EligibilityResult, list_eligibility_results
+from services.reporting.projections.officers.leadership import ActingOfficers, acting_officers
+from services.reporting.projections.pledge.pledge_queries import Pledge, find_pledge
+from services.reporting.projections.registry.organisations import find_cluster_organisation
+from services.reporting.projections.rulebook.rules import find_rulebook
+from services.reporting.projections.scoring.ranking import find_ranking
+from services.reporting.projections.voting.ballot_queries import (
+    Ballot,
+    BallotDetails,
+    ballot_details,
+    list_ballots,
+    list_nominations,
+)
+from thidua.contracts import ballots as b
+from thidua.contracts import pledges as p
+from thidua.contracts.base import next_year
+from thidua.deciding.registry import heirs
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping, Sequence
+    from datetime import date
+
+    from services.portal.core.desk.tasks import Task
+    from services.portal.core.ledger.ledger import Ledger
+    from services.portal.features.secret_ballots.secret_setup import BallotSetup
+    from services.reporting.snapshot import ReadSnapshot
+    from thidua.deciding.registry import Registry
+
+OFFICES: Final = ("chair", "deputy")
+_STEPS: Final = {
+    b.ConferenceConvened.word(): "opening",
+    b.ConferenceOpened.word(): "opening",
+    b.ConferenceTakenOver.word(): "opening",
+    b.ConferenceAdjourned.word(): "opening",
+    b.AttendanceRecorded.word(): "attendance",
+    b.ScoresAccepted.word(): "scores",
+    b.RankingApproved.word(): "scores",
+    b.CountingBoardElected.word(): "board",
+    b.TitleAgreed.word(): "consent",
+    p.MovementLaunched.word(): "pledge",
+    p.PledgeDraftedV2.word(): "pledge",
+    p.PledgeSigned.word(): "pledge",
+    p.PledgeDeclined.word(): "pledge",
+    b.MinutesIssued.word(): "closing",
+    b.ConferenceClosed.word(): "closing",
+    b.ClusterReportSubmitted.word(): "closing",
+}
+"""The conference step of each event type, in agenda order. Ballot events belong to their agenda item instead."""
+_BEFORE_VOTING: Final = frozenset({b.NominationSubmitted.word(), ELECTION_DRAFTED})
+_NEXT_YEAR: Final = "pledge"
+_FIGURES: Final = ("returned", "valid", "invalid", "marks")
+
+
+class Nominee(NamedTuple):
+    """A nominated unit, the units that nominated it, and whether it is eligible (``None`` if it runs for an office)."""
+
+    unit: str
+    by: tuple[str, ...]
+    verdict: EligibilityResult | None
+
+
+class AgendaItem(NamedTuple):
+    """An agenda item that is put to a vote: a title or an office, with its nominees and ballots."""
+
+    about: str
+    for_year: int | None
+    nominees: tuple[Nominee, ...]
+    barred: tuple[EligibilityResult, ...]
+    ballots: tuple[BallotDetails, ...]
+    prepared: BallotSetup | None = None
+    """The secret ballot that is being prepared."""
+
+    @property
+    def is_settled(self) -> bool:
+        """Whether the last ballot is decided, with no revote or tie-break pending."""
+        last = self.ballots[-1].ballot if self.ballots else None
+        return (
+            last is not None
+            and last.state == "decided"
+            and last.revote is None
+            and (last.tie is None or bool(last.tie.chosen) or last.tie.left_to is None)
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class ConferenceView:
+    """
+    A cycle's conference and everything that is decided at it.
+
+    ``quorum`` is the number of members that must attend. ``consent`` maps each title awarded by consensus to
+    the units proposed for it. ``ahead`` is the next year's pledge.
+    """
+
+    conference: Conference | None
+    led: ActingOfficers
+    members: tuple[str, ...]
+    quorum: int
+    ranking: int | None
+    matters: tuple[AgendaItem, ...]
+    consent: Mapping[str, list[str]]
+    ahead: Pledge | None
+    year: int
+
+    @property
+    def attendee_count(self) -> int:
+        """The number of members attending in person or remotely."""
+        conference = self.conference
+        return 0 if conference is None else len(conference.present) + len(conference.remote)
+
+    @property
+    def current_ballot(self) -> BallotDetails | None:
+        """The current ballot: the open one, or else the most recent."""
+        ballots = [full for matter in self.matters for full in matter.ballots]
+        ballots.sort(key=lambda full: (full.ballot.state == "open", full.ballot.position))
+        return ballots[-1] if ballots else None
+
+    @property
+    def decided_ballots(self) -> list[Ballot]:
+        """The decided ballots, in log order."""
+        ballots = (item.ballot for matter in self.matters for item in matter.ballots)
+        return sorted(
+            (item for item in ballots if item.state == "decided"), key=lambda item: item.position
+        )
+
+    def units_available_to_count(self, full: BallotDetails) -> list[str]:
+        """
+        Return the units that can supply someone to do the next count of a paper ballot.
+
+        The counters are members of the counting board. Someone who took part in the first count may not take
+        part in the second.
+        """
+        board = [] if self.conference is None else self.conference.board
+        counted = {member for record in full.counts for member in record["counters"]}
+        excluded = counted if len(full.counts) == 1 else frozenset()
+        return list(
+            dict.fromkeys(record["unit"] for record in board if record["member"] not in excluded)
+        )
+
+
+def conference_view(read: ReadSnapshot, cycle: str, members: tuple[str, ...]) -> ConferenceView:
+    """Return the view of a cycle's latest conference; *members* are the cluster's current units."""
+    year = int(cycle.rpartition("/")[2])
+    conferences = list_conferences(read, cycle)
+    rules, ranked = find_rulebook(read, cycle), find_ranking(read, cycle)
+    voting = None if rules is None else rules.rules.voting
+    verdicts = list_eligibility_results(read, cycle)
+    nominations = list_nominations(read, cycle)
+    full = [ballot_details(read, cycle, item.ballot) for item in list_ballots(read, cycle)]
+    ballots = [item for item in full if item is not None and item.ballot.state != "void"]
+    prepared = ballot_setups(read, cycle, members)
+    matters = []
+    for question in () if voting is None else voting.questions:
+        about = question.about
+        for_year = year + 1 if about in OFFICES else None
+        title_verdicts = [item for item in verdicts if item.title == about]
+        by: dict[str, list[str]] = {}
+        for item in nominations:
+            if item["about"] == about and item["for_year"] == (for_year or year):
+                by.setdefault(item["nominee"], []).append(item["by"])
+        verdict_by_unit = {item.unit: item for item in title_verdicts}
+        matters.append(
+            AgendaItem(
+                about,
+                for_year,
+                tuple(
+                    Nominee(unit, tuple(nominators), verdict_by_unit.get(unit))
+                    for unit, nominators in by.items()
+                ),
+                tuple(item for item in title_verdicts if not item.eligible),
+                tuple(
+                    item
+                    for item in ballots
+                    if item.ballot.about == about and item.ballot.for_year in {None, for_year}
+                ),
+                prepared.get(about),
+            )
+        )
+    return ConferenceView(
+        conferences[-1] if conferences else None,
+        acting_officers(read, cycle),
+        members,
+        0 if voting is None else voting.quorum.needed(len(members)),
+        None if ranked is None else ranked.version,
+        tuple(matters),
+        _titles_awarded_by_consensus(read, cycle),
+        find_pledge(read, next_year(cycle, year + 1)),
+        year,
+    )
+
+
+def _titles_awarded_by_consensus(read: ReadSnapshot, cycle: str) -> dict[str, list[str]]:
+    authority, cluster, year = cycle.split("/")
+    organised = find_cluster_organisation(read, cluster, int(year), authority)
+    proposed = read_awards(read, cycle).rows
+    return {
+        title: [
+            award.unit for award in proposed if award.award == title and award.order is not None
+        ]
+        for title in (organised.by_consent if organised else ())
+    }
+
+
+def is_conference_task(task: Task) -> bool:
+    """Return whether a task is one that must be done during a cluster's conference."""
+    data = task.offer.data
+    return (
+        task.event_name in _STEPS
+        or hasattr(data, "ballot")
+        or task.event_name == b.NominationSubmitted.word()
+    )
+
+
+def group_by_step(
+    tasks: Iterable[Task], cycle: str, view: ConferenceView
+) -> Mapping[str, list[Task]]:
+    """Group the conference's tasks by step or agenda item, in agenda order."""
+    ahead = next_year(cycle, view.year + 1)
+    about = {item.ballot.ballot: matter.about for matter in view.matters for item in matter.ballots}
+    grouped: dict[str, list[Task]] = {}
+    settled = {matter.about for matter in view.matters if matter.is_settled}
+    is_convened = view.conference is not None and view.conference.state != "closed"
+    order = list(_STEPS)
+    for task in sorted(
+        tasks, key=lambda item: order.index(item.event_name) if item.event_name in order else 0
+    ):
+        data = task.offer.data
+        over = task.event_name in _BEFORE_VOTING and getattr(data, "about", "") in settled
+        if over or (is_convened and task.event_name == b.ConferenceConvened.word()):
+            continue
+        step = _STEPS.get(task.event_name) or about.get(getattr(data, "ballot", ""))
+        step = step or getattr(data, "about", None)
+        wanted = ahead if step == _NEXT_YEAR else cycle
+        if step is not None and task.offer.subject == wanted:
+            grouped.setdefault(step, []).append(task)
+    return grouped
+
+
+def members_without_keys(ledger: Ledger, authority: str, members: Sequence[str]) -> list[str]:
+    """Return the members without an active signing key, which can vote only on paper or by show of hands."""
+    homes = {ledger.registry(authority).home_authority(unit) for unit in members}
+    signing = {
+        key.owner
+        for home in homes
+        for key in ledger.registry(home).keys.values()
+        if key.status == "active" and key.use == "sign"
+    }
+    return [unit for unit in members if f"/units/{unit}" not in signing]
+
+
+def counting_board_successors(
+    registry: Registry, view: ConferenceView, day: date
+) -> dict[str, str]:
+    """Map each unit that sat on the vote-counting board and has since merged to the unit that replaces it."""
+    board = () if view.conference is None else view.conference.board
+    successors = {member["unit"]: heirs(registry, member["unit"], day) for member in board}
+    return {
+        unit: units[0] for unit, units in successors.items() if len(units) == 1 and units[0] != unit
+    }
+
+
+def ballot_counts_match(counts: Sequence[Mapping[str, Any]]) -> bool:
+    """Return whether two counts of a ballot box have the same figures."""
+    figures = [tuple(str(count[name]) for name in _FIGURES) for count in counts]
+    return len(set(figures)) < len(figures)
+
+
+def cycle_with_open_conference(read: ReadSnapshot, subject: str) -> str | None:
+    """
+    Return the cycle (a cluster's year) that has an unfinished conference, or ``None`` if there is none.
+
+    The cycle named by the argument *subject* is checked first, then the year before it. A conference is
+    unfinished until it is closed and has minutes.
+    """
+    if "/" not in subject:
+        return None
+    year = int(subject.rpartition("/")[2])
+    for cycle in (subject, next_year(subject, year - 1)):
+        if any(
+            conference.state != "closed" or conference.minutes is None
+            for conference in list_conferences(read, cycle)
+        ):
+            return cycle
+    return None
+
+
+def shorten_names(names: Mapping[str, str]) -> dict[str, str]:
+    """Strip the leading words that all unit names share, so that the names fit on the screen in large type."""
+    words = [name.split() for name in names.values()]
+    shared = 0
+    while len(words) > 1 and all(len(parts) > shared + 1 for parts in words):
+        if len({parts[shared] for parts in words}) > 1:
+            break
+        shared += 1
+    return {code: " ".join(name.split()[shared:]) for code, name in names.items()}
+
+
+def next_required_task(
+    tasks_by_step: Mapping[str, list[Task]], view: ConferenceView
+) -> Task | None:
+    """
+    Return the next required task of a conference.
+
+    A task for the open ballot comes first. Otherwise the tasks follow the order of the agenda.
+    """
+    open_now = (
+        view.current_ballot.ballot.about
+        if view.current_ballot and view.current_ballot.ballot.state == "open"
+        else ""
+    )
+    matters = (item.about for item in view.matters)
+    order = ("opening", "attendance", "scores", *matters, "consent", "pledge", "closing")
+    for step in (open_now, *order):
+        owed = [item for item in tasks_by_step.get(step, ()) if item.offer.owed]
+        if owed:
+            return owed[0]
+    return None

@@ -1,0 +1,153 @@
+"""The conference page, which the hall's big screen, the presiding unit, members' phones and the vote counters all use."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Annotated, Final
+
+from fastapi import APIRouter, Header, Request, Response
+from fastapi.responses import HTMLResponse
+
+from services.portal.core.desk.display_names import task_title
+from services.portal.core.desk.request_context import POLICY, ROOT, DeskPages
+from services.portal.core.rendering import parameters as given
+from services.portal.core.rendering.errors import require_found
+from services.portal.core.rendering.page_route import request_address
+from services.portal.core.rendering.qr_codes import qr_code
+from services.portal.features.conference.conference import (
+    ballot_counts_match,
+    conference_view,
+    counting_board_successors,
+    group_by_step,
+    members_without_keys,
+    next_required_task,
+    shorten_names,
+)
+from services.reporting.projections.year.cycles import find_cycle
+from thidua.clock import local_day
+from thidua.contracts.units import ClockAdvanced
+
+if TYPE_CHECKING:
+    from services.portal.core.desk.tasks import Task
+    from services.portal.core.history_cache import ReadModelProvider
+    from services.portal.core.ledger.ledger import LiveLedger
+    from services.portal.core.rendering.renderer import Renderer
+
+PATH: Final = "/{code}/hoi-nghi/{authority}/{cluster}/{year}"
+_JOIN: Final = "/hoi-nghi"
+
+
+def conference_pages(
+    read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
+) -> APIRouter:
+    """Return the routes of the conference page."""
+    routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
+    for language, prefix in (("vi", ""), ("en", "/en")):
+        page = _ConferencePage(read_models, renderer, live, language)
+        routes.add_api_route(
+            f"{prefix}{ROOT}{_JOIN}/{{authority}}/{{cluster}}/{{year}}", page.show_join_page
+        )
+        routes.add_api_route(f"{prefix}{ROOT}{PATH}", page.show)
+    return routes
+
+
+class _ConferencePage(DeskPages):
+    """The conference page's handler for one language."""
+
+    def show_join_page(self, cycle: given.Cycle) -> Response:
+        """Render the page that the QR code on the conference's screen leads to, on which a delegate selects their unit."""
+        ledger = self.live.latest_snapshot()
+        require_found(ledger.shared_cycle_state(cycle).opened or None, cycle)
+        members = ledger.members(cycle, local_day(ledger.now(self.clock.now())))
+        with self.read_models.open_snapshot() as read:
+            path = f"{ROOT}{_JOIN}/{cycle}"
+            return self.render_page(
+                "conference_join.html", path, read, ledger, cycle=cycle, members=members
+            )
+
+    def show(
+        self,
+        request: Request,
+        code: given.Code,
+        cycle: given.Cycle,
+        if_none_match: Annotated[str | None, Header()] = None,
+    ) -> Response:
+        """
+        Render the conference page, or respond with HTTP 304 if nothing has changed.
+
+        Every client polls this page every few seconds.
+        """
+        with self.read_models.open_snapshot() as read:
+            tag = f'"{self.live.latest_snapshot().position}-{read.position}"'
+            headers = {"etag": tag, "cache-control": "no-cache"}
+            # A compressing proxy turns the ETag into a weak one.
+            if if_none_match is not None and if_none_match.removeprefix("W/") == tag:
+                # Browsers update the cached headers from a 304 response, including the content security
+                # policy.
+                return Response(
+                    status_code=304, headers={**headers, "content-security-policy": POLICY}
+                )
+            desk_request = self.build_request_context(code, read)
+            of_year = require_found(find_cycle(read, cycle), cycle)
+            registry, today = (
+                desk_request.ledger.registry(of_year.authority),
+                local_day(desk_request.now),
+            )
+            members = tuple(
+                unit
+                for unit in desk_request.ledger.members(cycle, today)
+                if registry.units[unit].exists(today)
+            )
+            view = conference_view(read, cycle, members)
+            tasks_by_step = group_by_step(desk_request.tasks(desk_request.now, cycle), cycle, view)
+            first = next_required_task(tasks_by_step, view)
+
+            def with_title(task: Task) -> tuple[Task, str]:
+                return task, task_title(task, desk_request.display_names(task))
+
+            join = (
+                f"{request_address(request).site}{desk_request.formatter.root}{ROOT}{_JOIN}/{cycle}"
+            )
+            response = self.render_page(
+                "conference.html",
+                f"{ROOT}/{code}/hoi-nghi/{cycle}",
+                read,
+                desk_request.ledger,
+                cycle=cycle,
+                code=code,
+                of_year=of_year,
+                at=view,
+                join=join,
+                may_record=code
+                in {
+                    of_year.authority,
+                    view.led.chair,
+                    view.led.deputy,
+                    *desk_request.ledger.shared_cycle_state(cycle).recording.recorders,
+                },
+                qr=qr_code(
+                    join,
+                    desk_request.formatter.t("Mã QR của địa chỉ này", "QR code of this address"),
+                ),
+                agree=ballot_counts_match,
+                keyless=members_without_keys(desk_request.ledger, of_year.authority, members),
+                took_over=counting_board_successors(registry, view, local_day(desk_request.now)),
+                brief=shorten_names({unit: desk_request.formatter.name(unit) for unit in members}),
+                steps={
+                    step: [with_title(step_task) for step_task in step_tasks]
+                    for step, step_tasks in tasks_by_step.items()
+                },
+                first=None if first is None else with_title(first),
+                now=desk_request.now,
+                clock=next(
+                    (
+                        step_task
+                        for step_task in desk_request.tasks(
+                            desk_request.now, cycle.partition("/")[0]
+                        )
+                        if step_task.event_name == ClockAdvanced.word()
+                    ),
+                    None,
+                ),
+            )
+        response.headers.update(headers)
+        return response

@@ -1,0 +1,314 @@
+"""The minutes of a conference, in the form that Nghị định 30/2020/NĐ-CP, Phụ lục III prescribes."""
+
+from __future__ import annotations
+
+import sys
+from typing import TYPE_CHECKING, NamedTuple
+
+from services.portal.core.documents.blocks import (
+    DOTS,
+    PERSON,
+    SHORT_BLANK,
+    Annex,
+    BulletList,
+    Column,
+    Heading,
+    Paragraph,
+    Signature,
+    Subheading,
+    Table,
+)
+from services.portal.core.documents.facts import (
+    format_date,
+    format_time,
+    list_with_introduction,
+    signature_block,
+    split_paragraphs,
+    to_day,
+)
+from services.portal.features.conference.documents import find_conference
+from services.portal.features.conference.minutes_votes import (
+    describe_ballot,
+    is_election,
+    question_name,
+    winners,
+)
+from services.portal.features.pledge.documents import signed_targets_table
+from services.portal.features.scoring.documents import ranking_table, tie_notes
+from services.reporting.projections.conference.conferences import conferences
+from services.reporting.projections.log.corrections import list_corrections
+from services.reporting.projections.log.timeline import timeline_entries_at_positions
+from services.reporting.projections.pledge.pledge_queries import find_pledge
+from services.reporting.projections.scoring.ranking import find_ranking
+from services.reporting.projections.voting.ballot_queries import list_ballots
+from services.reporting.projections.voting.outdated import outdated_results
+from thidua.clock import local_day
+from thidua.text import display_date
+
+if TYPE_CHECKING:
+    from services.portal.core.documents.blocks import Block, OfficialDocument
+    from services.portal.core.documents.facts import DocumentData
+    from services.reporting.projections.conference.conferences import Conference
+    from services.reporting.projections.voting.ballot_queries import Ballot
+
+
+class _AgendaItem(NamedTuple):
+    """One matter that a conference dealt with, and the conference's conclusion on it."""
+
+    title: str
+    blocks: list[Block]
+    conclusions: list[str]
+
+
+def conference_minutes(facts: DocumentData) -> OfficialDocument | None:
+    """Build the minutes: attendance, discussion, ranking, votes, elections, pledge and conclusions."""
+    conference = find_conference(facts)
+    if conference is None or conference.opened is None:
+        return None
+    is_live = not conference.recorded_afterwards
+    began = conference.opened if is_live else conference.starts
+    ballots = [b for b in list_ballots(facts.read, facts.cycle) if b.conference == facts.about]
+    facts = facts.as_of_date(began, next((b.rulebook for b in ballots if b.rulebook), None))
+    entries = _log_positions_during_conference(facts)
+    items = [
+        _discussion_agenda_item(conference),
+        _scores_agenda_item(facts, conference, entries),
+        _awards_agenda_item(facts, conference, [b for b in ballots if not is_election(b)], entries),
+        _elections_agenda_item(facts, [b for b in ballots if is_election(b)]),
+        _pledge_agenda_item(facts, conference),
+    ]
+    items = [item for item in items if item.blocks]
+    ended = (
+        format_time(conference.closed)
+        if is_live and conference.closed
+        else f"{SHORT_BLANK} giờ {SHORT_BLANK} cùng ngày"
+    )
+    occasion = "Hội nghị tổng kết" if conference.ranking_approved else "Hội nghị"
+    subject = f"{occasion} {facts.cluster_name} năm {facts.year_label}"
+    return facts.assemble_document(
+        "Biên bản hội nghị",
+        *facts.cluster_document_opening("BB", "BIÊN BẢN", subject, dated=True),
+        Heading("I. Thời gian, địa điểm, thành phần"),
+        Paragraph(f"1. Thời gian bắt đầu: {format_time(began)}."),
+        Paragraph(f"2. Địa điểm: {conference.place or DOTS}."),
+        *_attendance_blocks(facts, conference),
+        Heading("II. Nội dung hội nghị"),
+        *list_with_introduction(
+            Paragraph("Hội nghị làm việc theo chương trình sau:"), conference.agenda
+        ),
+        *(
+            block
+            for number, item in enumerate(items, 1)
+            for block in (Subheading(f"{number}. {item.title}"), *item.blocks)
+        ),
+        Heading("III. Kết luận"),
+        *_conclusion_blocks(conference, items),
+        Paragraph(
+            f"Hội nghị kết thúc vào {ended}. Biên bản đã được đọc lại trước Hội nghị và được thông qua./."
+        ),
+        *signature_block(
+            Signature(("Thư ký",)),
+            Signature(("Chủ trì",)),
+            recipients=(f"{facts.authority_name} (để báo cáo)", facts.all_members_phrase),
+        ),
+        *_changes_annex(facts, entries.start),
+    )
+
+
+def _log_positions_during_conference(facts: DocumentData) -> range:
+    """Return the range of log positions between the events that convened and closed the conference."""
+    [row] = facts.read.rows(conferences, cycle=facts.cycle, conference=facts.about)
+    return range(row["position"] or row["opened_at"], row["closed_at"] or sys.maxsize)
+
+
+def _attendance_blocks(facts: DocumentData, conference: Conference) -> list[Block]:
+    attending = facts.sort_units_by_name([*conference.present, *conference.remote])
+    total = len(attending) + len(conference.absent)
+    lines = [f"Đại diện các đơn vị thành viên: {DOTS}"]
+    if total:
+        lines = [
+            f"Đại diện {len(attending)}/{total} đơn vị thành viên: {facts.join_unit_names(attending) or 'không'}",
+            *(
+                f"{label}: {facts.join_unit_names(facts.sort_units_by_name(units))}"
+                for label, units in (("Dự trực tuyến", conference.remote), ("Vắng mặt", conference.absent))
+                if units
+            ),
+        ]  # fmt: skip
+    presiding = facts.unit_full_name(conference.presiding) if conference.presiding else DOTS
+    if conference.chair_absent:
+        presiding += f" ({facts.apply_cluster_terms('Cụm trưởng vắng')}: {conference.chair_absent})"
+    elif conference.presiding == facts.officers.chair:
+        presiding += facts.apply_cluster_terms(", Cụm trưởng")
+    return [
+        Paragraph("3. Thành phần tham dự:"),
+        BulletList((*lines, f"Đại biểu mời: {DOTS}")),
+        Paragraph(f"4. Chủ trì: {PERSON}, {presiding}."),
+        Paragraph(f"5. Thư ký: {PERSON}."),
+    ]
+
+
+def _discussion_agenda_item(conference: Conference) -> _AgendaItem:
+    blocks: list[Block] = [Paragraph(f"Ý kiến của các đại biểu: {DOTS}")]
+    if conference.discussion:
+        blocks = [*split_paragraphs(conference.discussion)]
+    if conference.adjourned_reason:
+        blocks.append(Paragraph(f"Hội nghị có tạm hoãn. Lý do: {conference.adjourned_reason}"))
+    return _AgendaItem("Thảo luận", blocks, [])
+
+
+def _scores_agenda_item(facts: DocumentData, conference: Conference, entries: range) -> _AgendaItem:
+    title = "Chấm điểm, xếp hạng thi đua"
+    version = conference.ranking_approved or conference.ranking_accepted
+    ranked = find_ranking(facts.read, facts.cycle, version) if version else None
+    if ranked is None:
+        return _AgendaItem(title, [], [])
+    blocks: list[Block] = [
+        Paragraph("Hội nghị đã xem xét và nhất trí với kết quả chấm điểm của các đơn vị như sau:"),
+        ranking_table(facts, ranked, before=entries.stop),
+        *tie_notes(facts, ranked),
+    ]
+    if ranked.left_out:
+        blocks.append(Paragraph(f"Không xếp hạng: {facts.join_unit_names(ranked.left_out)}."))
+    approved = f"Thông qua kết quả chấm điểm, xếp hạng thi đua năm {facts.year_label} của {len(ranked.rows)} đơn vị"
+    return _AgendaItem(title, blocks, [approved] if conference.ranking_approved else [])
+
+
+def _awards_agenda_item(
+    facts: DocumentData, conference: Conference, ballots: list[Ballot], entries: range
+) -> _AgendaItem:
+    blocks: list[Block] = []
+    if conference.board:
+        head = [member["unit"] for member in conference.board if member["head"]]
+        others = dict.fromkeys(m["unit"] for m in conference.board if not m["head"])
+        roles = [f"Trưởng ban là đại diện {facts.join_unit_names(head)}"] if head else []
+        roles += [f"ủy viên là đại diện {facts.join_unit_names(others)}"] if others else []
+        blocks.append(
+            Paragraph(
+                f"Hội nghị bầu Ban kiểm phiếu gồm {len(conference.board)} người: {'; '.join(roles)}."
+            )
+        )
+    chosen: dict[str, list[str]] = {}
+    for ballot in ballots:
+        blocks += describe_ballot(facts, ballot)
+        chosen.setdefault(ballot.about, []).extend(winners(ballot))
+    agreed: dict[str, list[str]] = {}
+    for award in facts.proposed_awards:
+        if award.ballot is None and (award.proposal_position or 0) in entries:
+            agreed.setdefault(award.award, []).append(award.unit)
+    for title, units in agreed.items():
+        text = (
+            f"Hội nghị thống nhất đề nghị tặng cho {facts.join_unit_names(units)}, không bỏ phiếu."
+        )
+        blocks.append(Paragraph(text, f"{facts.formatter.title_or_office_name(title)}:"))
+        chosen.setdefault(title, []).extend(units)
+    blocks += list_with_introduction(
+        Paragraph("Các trường hợp đề nghị khác với thứ tự xếp hạng:"),
+        (
+            f"{facts.formatter.title_or_office_name(case['title'])}: đề nghị {facts.short_name(case['proposed'])}, "
+            f"trong khi {facts.short_name(case['passed_over'])} xếp hạng cao hơn"
+            for case in conference.divergences
+        ),
+    )
+    conclusions = [
+        f"Đề nghị tặng {facts.formatter.title_or_office_name(title)} cho {len(units):02} đơn vị: {'; '.join(map(facts.unit_full_name, units))}"
+        for title, units in chosen.items()
+        if units
+    ]
+    return _AgendaItem("Bình xét danh hiệu thi đua, hình thức khen thưởng", blocks if chosen else [], conclusions)  # fmt: skip
+
+
+def _elections_agenda_item(facts: DocumentData, ballots: list[Ballot]) -> _AgendaItem:
+    offices = dict.fromkeys(
+        facts.formatter.title_or_office_name(ballot.about) for ballot in ballots
+    )
+    return _AgendaItem(
+        f"Bầu {', '.join(offices)}",
+        [block for ballot in ballots for block in describe_ballot(facts, ballot)],
+        [
+            f"Bầu {facts.unit_full_name(unit)} làm {question_name(facts, ballot)}"
+            for ballot in ballots
+            for unit in winners(ballot)
+        ],
+    )
+
+
+def _pledge_agenda_item(facts: DocumentData, conference: Conference) -> _AgendaItem:
+    """Describe the pledge, of this year or the next, that members signed on the days of the conference."""
+    is_live = not conference.recorded_afterwards
+    last_day = to_day(conference.closed) if is_live and conference.closed else facts.document_date
+    for offset in (1, 0):
+        agreed = find_pledge(facts.read, facts.cycle_at_year_offset(offset))
+        signed = [
+            signature.unit
+            for signature in (agreed.signatures if agreed else ())
+            if signature.answer == "signed"
+            and signature.rx
+            and facts.document_date <= to_day(signature.rx) <= last_day
+        ]
+        if agreed is None or not signed:
+            continue
+        name = f"giao ước thi đua năm {facts.formatter.year(facts.year + offset)}"
+        who = "" if len(signed) == len(agreed.members) else f" ({facts.join_unit_names(signed)})"
+        blocks: list[Block] = [
+            Paragraph(
+                f"Đại diện {len(signed)}/{len(agreed.members)} đơn vị{who} đã ký kết {name}, "
+                f"chủ đề “{agreed.theme}”{', với các chỉ tiêu:' if agreed.targets else '.'}"
+            ),
+            *([signed_targets_table(facts, agreed)] if agreed.targets else []),
+        ]
+        return _AgendaItem(f"Ký kết {name}", blocks, [f"Triển khai thực hiện {name} đã ký kết"])
+    return _AgendaItem("", [], [])
+
+
+def _conclusion_blocks(conference: Conference, items: list[_AgendaItem]) -> list[Block]:
+    decided = [conclusion for item in items for conclusion in item.conclusions]
+    blocks = list(list_with_introduction(Paragraph("Hội nghị thống nhất:"), decided))
+    if conference.conclusions or not blocks:
+        blocks += split_paragraphs(conference.conclusions)
+    return blocks
+
+
+def _changes_annex(facts: DocumentData, after: int) -> list[Block]:
+    """
+    Return an annex that lists the corrections made after the log position *after*, and the results that they made outdated.
+
+    Earlier corrections are left out, because the conference worked with the corrected data.
+    """
+    changes = [item for item in list_corrections(facts.read, facts.cycle) if item.position > after]
+    formatter = facts.formatter
+    originals = timeline_entries_at_positions(facts.read, [change.original for change in changes])
+    rows = tuple(
+        (
+            display_date(to_day(change.rx)),
+            f"{formatter.source_name(change.source)} {formatter.label('replaces', change.change)} nội dung “{originals[change.original].vi}”",
+            change.reason or "",
+        )
+        for change in changes
+    )
+    columns = (Column("Ngày", 26), Column("Nội dung", 84), Column("Lý do", 50))
+    blocks = [
+        *([Table("Các nội dung đã đính chính, rút lại", columns, rows)] if rows else []),
+        *list_with_introduction(
+            Paragraph("Kết quả cần xem lại vì căn cứ đã thay đổi:"), _outdated_result_notes(facts)
+        ),
+    ]
+    about = f"Các thay đổi đã ghi nhận đến {format_date(local_day(facts.latest_entry_time))}"
+    return [Annex("PHỤ LỤC", about, "Biên bản"), *blocks] if blocks else []
+
+
+def _outdated_result_notes(facts: DocumentData) -> list[str]:
+    formatter, lines = facts.formatter, []
+    for result in outdated_results(facts.read, facts.cycle):
+        what = formatter.label("outdated result", result.kind)
+        if result.name is not None and result.unit is not None:
+            what += f" {formatter.title_or_office_name(result.name)} cho {facts.unit_full_name(result.unit)}"
+        elif result.name is not None and result.kind == "ballot":
+            what += f" {formatter.ballot_name(facts.cycle, result.name)}"
+        lines.append(f"{what}: {formatter.label('outdated cause', result.cause)}")
+    return lines
+
+
+def opened_conferences(facts: DocumentData) -> list[str]:
+    """Return the conferences that were opened."""
+    rows = facts.read.rows(conferences, cycle=facts.cycle)
+    return [row["conference"] for row in rows if row["opened"]]

@@ -1,0 +1,155 @@
+"""The catalogue of a cycle's official documents: each kind's URL code, names, subjects and builder."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from itertools import takewhile
+from typing import TYPE_CHECKING, Final
+
+from services.portal.core.documents import subjects
+from services.portal.core.documents.blocks import Annex
+from services.portal.core.documents.facts import DocumentData
+from services.portal.core.rendering.formatting import Formatter
+from services.portal.features.awards import decision_documents as decision
+from services.portal.features.awards import proposal_documents as proposal
+from services.portal.features.commendations import documents as commendation
+from services.portal.features.conference import documents as conference
+from services.portal.features.conference import minutes
+from services.portal.features.inspections import documents as inspection
+from services.portal.features.officers import documents as recognition
+from services.portal.features.pledge import documents as launch
+from services.portal.features.recording import recorded
+from services.portal.features.reports import cluster_report
+from services.portal.features.reports import documents as reports
+from services.portal.features.scoring import documents as scoring
+from services.portal.features.voting import documents as counting
+from services.reporting.projections.commendations import commendations
+from services.reporting.projections.conference.conferences import conferences
+from services.reporting.projections.inspections import inspections
+from services.reporting.projections.pledge.pledges import launches
+from services.reporting.projections.scoring.scores import reports as report_rows
+from services.reporting.projections.scoring.scores import sheets, teams
+from services.reporting.projections.year.cycles import steps
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+    from services.portal.core.documents.ballot_archives import BallotArchiveCache
+    from services.portal.core.documents.blocks import OfficialDocument
+    from services.reporting.snapshot import ReadSnapshot
+
+
+@dataclass(frozen=True, slots=True)
+class DocumentKind:
+    """
+    A kind of official document, such as an invitation or minutes.
+
+    The function ``write`` builds a document, and the function ``subjects`` lists what it can be about: units,
+    inspections, conferences, ballots, titles, offices or the whole year (:data:`subjects.YEAR`). If
+    ``is_list`` is true, the document is also offered as an Excel workbook. ``label`` returns a display name
+    for such an item if it has none, and ``alias`` finds the item from a URL of an earlier release.
+    ``sources`` returns the log entries that the document is based on, so that it can say who entered them.
+    """
+
+    code: str
+    vi: str
+    en: str
+    subjects: Callable[[DocumentData], list[str]]
+    write: Callable[[DocumentData], OfficialDocument | None]
+    is_list: bool = False
+    label: Callable[[DocumentData, str], str] | None = None
+    alias: Callable[[DocumentData], str | None] | None = None
+    sources: recorded.Sources | None = None
+
+
+DOCUMENT_KINDS: Final = {
+    kind.code: kind
+    for kind in (
+        DocumentKind("cong-nhan", "Dự thảo quyết định công nhận Cụm trưởng, Cụm phó", "Draft of the recognition of officers", recognition.year_if_officers_elected, recognition.build_officer_recognition_decision),
+        DocumentKind("ke-hoach", "Kế hoạch phát động phong trào", "Movement plan", launch.year_if_campaign_launched, launch.build_campaign_plan, sources=recorded.position_reader_for_table(launches)),
+        DocumentKind("dang-ky", "Bản đăng ký thi đua", "Registration", launch.registered_units, launch.build_registration_document, is_list=True, sources=recorded.position_reader_for_table(steps, about="unit", step="registration")),
+        DocumentKind("giao-uoc", "Giao ước thi đua", "Pledge", launch.year_if_pledge_exists, launch.build_pledge_document, sources=recorded.pledge_response_log_positions),
+        DocumentKind("bao-cao-6-thang", "Báo cáo sơ kết 6 tháng", "Half-year report", subjects.current_and_former_members, reports.half_year_report, sources=recorded.position_reader_for_table(report_rows, about="unit", kind="half-year")),
+        DocumentKind("ke-hoach-kiem-tra-phong-trao", "Kế hoạch kiểm tra phong trào", "Plan of an inspection", inspection.inspection_codes, inspection.build_inspection_plan, sources=recorded.position_reader_for_table(inspections, "planned_at", about="inspection")),
+        DocumentKind("bien-ban-kiem-tra-phong-trao", "Biên bản kiểm tra phong trào", "Minutes of an inspection", inspection.inspection_codes, inspection.build_inspection_minutes, sources=recorded.position_reader_for_table(inspections, "recorded_at", about="inspection")),
+        DocumentKind("bao-cao-nam", "Báo cáo tổng kết năm", "Yearly report", subjects.current_and_former_members, reports.yearly_report, sources=recorded.position_reader_for_table(report_rows, about="unit", kind="yearly")),
+        DocumentKind("tu-cham-diem", "Bảng tự chấm điểm", "Self-score sheet", scoring.units_with_scoring_table, scoring.self_score_sheet, is_list=True, sources=recorded.position_reader_for_table(sheets, about="unit")),
+        DocumentKind("ke-hoach-kiem-tra", "Kế hoạch kiểm tra chéo", "Cross-check plan", scoring.year_if_cross_checks_planned, scoring.cross_check_plan, is_list=True, sources=recorded.position_reader_for_table(teams)),
+        DocumentKind("bien-ban-kiem-tra", "Biên bản kiểm tra chéo", "Cross-check minutes", scoring.cross_checked_units, scoring.cross_check_minutes, is_list=True, sources=recorded.score_log_positions),
+        DocumentKind("xep-hang", "Bảng tổng hợp điểm, xếp hạng", "Consolidated ranking", scoring.year_if_ranking_exists, scoring.consolidated_ranking, is_list=True, sources=recorded.score_log_positions),
+        DocumentKind("bao-cao-tong-ket", "Báo cáo tổng kết của Cụm", "The cluster's yearly report", cluster_report.year_if_scores_exist, cluster_report.build_cluster_report, sources=recorded.yearly_result_log_positions),
+        DocumentKind("giay-moi", "Giấy mời hội nghị", "Invitation", conference.convened_conferences, conference.build_conference_invitation, sources=recorded.position_reader_for_table(conferences, about="conference")),
+        DocumentKind("phieu-bau", "Phiếu bầu để in", "Ballot slip", conference.nominated_titles, conference.build_ballot_paper),
+        DocumentKind("bien-ban-kiem-phieu", "Biên bản kiểm phiếu", "Counting minutes", counting.finished_ballots, counting.build_counting_minutes_document, sources=recorded.ballot_log_positions),
+        DocumentKind("bien-ban-hoi-nghi", "Biên bản hội nghị", "Conference minutes", minutes.opened_conferences, minutes.conference_minutes, sources=recorded.conference_log_positions),
+        DocumentKind("to-trinh", "Tờ trình và danh sách đề nghị", "Submission with its list", proposal.year_if_awards_proposed, proposal.build_award_proposal_letter, is_list=True, sources=recorded.conference_log_positions),
+        DocumentKind("bao-cao-thanh-tich", "Báo cáo thành tích", "Achievement report", proposal.proposed_units, proposal.achievement_report, sources=recorded.score_log_positions),
+        DocumentKind("bien-ban-hoi-dong", "Biên bản họp Hội đồng của đơn vị", "Minutes of the unit's council", proposal.proposed_units, proposal.build_council_minutes),
+        DocumentKind("bo-sung-ho-so", "Công văn đề nghị bổ sung hồ sơ", "Return of a dossier", proposal.units_with_returned_dossier, proposal.build_dossier_return_letter),
+        DocumentKind("thong-bao", "Thông báo kết quả", "Notice of results", proposal.year_if_awards_decided, proposal.build_award_notice, is_list=True),
+        DocumentKind("quyet-dinh", "Dự thảo quyết định tặng thưởng", "Draft of a decision", decision.decision_codes, decision.build_award_decision, is_list=True, label=decision.decision_label),
+        DocumentKind("to-trinh-dot-xuat", "Tờ trình đề nghị khen thưởng đột xuất, theo chuyên đề", "Submission of an ad hoc or thematic commendation", commendation.proposal_codes, commendation.build_commendation_request, is_list=True, label=commendation.proposal_label, alias=commendation.latest_proposal_of_unit, sources=recorded.position_reader_for_table(commendations, about="commendation")),
+        DocumentKind("quyet-dinh-dot-xuat", "Dự thảo quyết định khen thưởng đột xuất, theo chuyên đề", "Draft of a decision on an ad hoc or thematic commendation", commendation.proposal_codes, commendation.build_commendation_decision, label=commendation.proposal_label, alias=commendation.latest_proposal_of_unit),
+    )
+}  # fmt: skip
+"""The kinds of document by URL code, in the order of the year."""
+
+
+def build_document(
+    read: ReadSnapshot, boxes: BallotArchiveCache, kind: DocumentKind, cycle: str, about: str
+) -> OfficialDocument | None:
+    """Build a document of *cycle*, or return ``None`` if the log does not have its data yet."""
+    facts = DocumentData(read, cycle, about, Formatter("vi", read, cycle), boxes)
+    if about not in kind.subjects(facts):
+        subject = kind.alias(facts) if kind.alias else None
+        if subject is None:
+            return None
+        facts = replace(facts, about=subject)
+    paper = kind.write(facts)
+    if paper is None or kind.sources is None:
+        return paper
+    note = recorded.note_on_entries_recorded_from_paper(
+        facts.as_of_date(paper.day), kind.sources(facts)
+    )
+    if note is None:
+        return paper
+    # The note follows the signatures, ahead of any annex.
+    body = list(takewhile(lambda block: not isinstance(block, Annex), paper.blocks))
+    return replace(paper, blocks=(*body, note, *paper.blocks[len(body) :]))
+
+
+def list_document_subjects(
+    read: ReadSnapshot, boxes: BallotArchiveCache, kind: DocumentKind, cycle: str
+) -> list[str]:
+    """Return the units, ballots or other subjects for which a cycle has a document of this kind."""
+    return kind.subjects(
+        DocumentData(read, cycle, subjects.YEAR, Formatter("vi", read, cycle), boxes)
+    )
+
+
+def available_documents(
+    read: ReadSnapshot, boxes: BallotArchiveCache, cycle: str
+) -> Iterator[tuple[DocumentKind, list[str]]]:
+    """
+    Yield each kind of document that can be built for a cycle, with the units, ballots or other subjects it covers.
+
+    The kinds are in the order in which they are needed during the year.
+    """
+    facts = DocumentData(read, cycle, subjects.YEAR, Formatter("vi", read, cycle), boxes)
+    for kind in DOCUMENT_KINDS.values():
+        available = kind.subjects(facts)
+        if available:
+            yield kind, available
+
+
+def subject_labels(
+    read: ReadSnapshot, boxes: BallotArchiveCache, cycle: str, language: str
+) -> dict[tuple[str, str], str]:
+    """Return display labels for documents whose topic, such as one award decision, has no name of its own, by kind and topic."""
+    facts = DocumentData(read, cycle, subjects.YEAR, Formatter(language, read, cycle), boxes)
+    return {
+        (kind.code, subject): kind.label(facts, subject)
+        for kind in DOCUMENT_KINDS.values()
+        if kind.label
+        for subject in kind.subjects(facts)
+    }

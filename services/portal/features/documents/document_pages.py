@@ -1,0 +1,175 @@
+"""The routes for drafts of official documents, as printable pages and as editable office files."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Annotated, Final
+
+from fastapi import APIRouter, Path, Request
+from fastapi.responses import HTMLResponse, RedirectResponse, Response
+from starlette.convertors import StringConvertor, register_url_convertor
+
+from services.portal.core.documents.packing import MEDIA
+from services.portal.core.documents.provenance import provenance_at_position
+from services.portal.core.rendering import parameters as given
+from services.portal.core.rendering.errors import require_found
+from services.portal.core.rendering.qr_codes import qr_code
+from services.portal.features.documents.catalogue import (
+    DOCUMENT_KINDS,
+    available_documents,
+    build_document,
+    list_document_subjects,
+    subject_labels,
+)
+from services.portal.features.documents.dossier import build_dossier, missing_documents
+from services.portal.features.documents.files import file_extensions, render_file
+from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.evidence.file_signatures import read_signature_findings
+from services.reporting.projections.evidence.signed_papers import list_signed_documents
+from services.reporting.projections.registry.unit_queries import get_name_lookup
+from services.reporting.projections.year.cycles import find_cycle
+
+if TYPE_CHECKING:
+    from services.archive.store import SealedLog
+    from services.portal.core.documents.provenance import Provenance
+    from services.portal.core.routing import Site
+
+_YEAR: Final = "{authority}/{cluster}/{year}"
+_COUNTING: Final = "bien-ban-kiem-phieu"
+_PAPER: Final = f"/nam/{_YEAR}/van-ban/{{kind}}/{{about}}"
+Paper = Annotated[str, Path(pattern=rf"^({'|'.join(DOCUMENT_KINDS)})$")]
+About = Annotated[str, Path(pattern=r"^[A-Za-z0-9][A-Za-z0-9.-]{0,63}$")]
+
+
+class _OfficeFileEnding(StringConvertor):
+    """A path parameter that matches only known file extensions, because a document's subject may contain a dot."""
+
+    regex = "docx|xlsx"
+
+
+register_url_convertor("office_file", _OfficeFileEnding())
+
+
+def document_pages(site: Site, language: str) -> APIRouter:
+    """Return the routes of the draft pages in ``vi`` or ``en``; the document itself is always in Vietnamese."""
+    routes = APIRouter()
+    label = "Mã xác nhận của sổ (mã QR)" if language == "vi" else "Checkpoint (QR code)"
+
+    def render_document_page(cycle: str, kind: str, about: str, path: str) -> HTMLResponse:
+        with site.read_models.open_snapshot() as read:
+            require_found(find_cycle(read, cycle), cycle)
+            paper = require_found(
+                build_document(read, site.boxes, DOCUMENT_KINDS[kind], cycle, about),
+                f"{kind}/{about}",
+            )
+            footer = _build_footer(site.archive, read.position, sandbox=site.sandbox)
+            return site.renderer.render_page(
+                "paper.html",
+                language,
+                path,
+                read,
+                cycle=cycle,
+                source=f"/v1/cycles/{cycle}/ballots/{about}/minutes" if kind == _COUNTING else None,
+                kind=DOCUMENT_KINDS[kind],
+                endings=file_extensions(DOCUMENT_KINDS[kind]),
+                about=about,
+                paper=paper,
+                provenance=footer,
+                qr=qr_code(footer.checkpoint.text, label) if footer.checkpoint else None,
+            )
+
+    @routes.get(f"/nam/{_YEAR}/van-ban")
+    def document_list_page(cycle: given.Cycle) -> HTMLResponse:
+        with site.read_models.open_snapshot() as read:
+            require_found(find_cycle(read, cycle), cycle)
+            proposed = get_name_lookup(read).sort_by_name(
+                {award.unit for award in read_awards(read, cycle).rows}
+            )
+            return site.renderer.render_page(
+                "papers.html",
+                language,
+                f"/nam/{cycle}/van-ban",
+                read,
+                cycle=cycle,
+                papers=list(available_documents(read, site.boxes, cycle)),
+                labels=subject_labels(read, site.boxes, cycle, language),
+                signed=list_signed_documents(read, cycle),
+                signatures=read_signature_findings(read, cycle),
+                dossiers={unit: missing_documents(read, cycle, unit) for unit in proposed},
+            )
+
+    @routes.get(f"/nam/{_YEAR}/van-ban/{{kind}}")
+    @routes.get(f"/nam/{_YEAR}/van-ban/{{kind}}.docx")
+    def document_kind_page(request: Request, cycle: given.Cycle, kind: Paper) -> RedirectResponse:
+        """Redirect to the year's only document of a kind, or to the list if it has several or none."""
+        with site.read_models.open_snapshot() as read:
+            require_found(find_cycle(read, cycle), cycle)
+            subjects = list_document_subjects(read, site.boxes, DOCUMENT_KINDS[kind], cycle)
+        base = f"{'/en' if language == 'en' else ''}/nam/{cycle}/van-ban"
+        query = f"?{request.url.query}" if request.url.query else ""
+        if len(subjects) == 1 and request.url.path.endswith(".docx"):
+            return RedirectResponse(f"/nam/{cycle}/van-ban/{kind}/{subjects[0]}.docx{query}")
+        if len(subjects) == 1:
+            return RedirectResponse(f"{base}/{kind}/{subjects[0]}{query}")
+        return RedirectResponse(f"{base}{query}#{kind}")
+
+    @routes.get(_PAPER)
+    def document_page(cycle: given.Cycle, kind: Paper, about: About) -> HTMLResponse:
+        return render_document_page(cycle, kind, about, f"/nam/{cycle}/van-ban/{kind}/{about}")
+
+    @routes.get(f"/nam/{_YEAR}/bo-phieu/{{ballot}}/bien-ban")
+    def counting_minutes_page(cycle: given.Cycle, ballot: given.Slug) -> HTMLResponse:
+        return render_document_page(
+            cycle, _COUNTING, ballot, f"/nam/{cycle}/bo-phieu/{ballot}/bien-ban"
+        )
+
+    return routes
+
+
+def document_files(site: Site) -> APIRouter:
+    """Return the routes that serve the drafts as office files."""
+    routes = APIRouter()
+
+    @routes.get(f"{_PAPER}.{{ending:office_file}}")
+    def download_document(cycle: given.Cycle, kind: Paper, about: About, ending: str) -> Response:
+        document_kind, name = DOCUMENT_KINDS[kind], f"{kind}/{about}"
+        with site.read_models.open_snapshot() as read:
+            require_found(find_cycle(read, cycle), cycle)
+            document = require_found(
+                build_document(read, site.boxes, document_kind, cycle, about), name
+            )
+            footer = _build_footer(site.archive, read.position, sandbox=site.sandbox)
+        require_found(ending in file_extensions(document_kind) or None, f"{name}.{ending}")
+        file = render_file(document, document_kind, cycle, about, footer, ending)
+        return Response(
+            file.content,
+            media_type=MEDIA[ending],
+            headers={"content-disposition": f'attachment; filename="{file.name}"'},
+        )
+
+    @routes.get(f"/nam/{_YEAR}/bo-phieu/{{ballot}}/bien-ban.docx")
+    def download_counting_minutes(cycle: given.Cycle, ballot: given.Slug) -> Response:
+        return download_document(cycle, _COUNTING, ballot, "docx")
+
+    @routes.get(f"/nam/{_YEAR}/ho-so/{{code}}.zip")
+    def download_dossier(cycle: given.Cycle, code: given.Code) -> Response:
+        """
+        Return the public files of a unit's award dossier.
+
+        The workspace adds the unit's uploaded files for users whose key gives access to them.
+        """
+        with site.read_models.open_snapshot() as read:
+            require_found(find_cycle(read, cycle), cycle)
+            footer = _build_footer(site.archive, read.position, sandbox=site.sandbox)
+            document = require_found(build_dossier(read, site.boxes, cycle, code, footer), code)
+        headers = {"content-disposition": f'attachment; filename="{document.name}"'}
+        return Response(document.to_zip(), media_type="application/zip", headers=headers)
+
+    return routes
+
+
+def _build_footer(archive: SealedLog, position: int, *, sandbox: bool) -> Provenance:
+    newest = archive.checkpoint()
+    files = archive.tile_folder(newest.size if newest else 0)
+    return provenance_at_position(
+        files, newest.origin if newest else None, position, sandbox=sandbox
+    )

@@ -1,0 +1,154 @@
+"""The queue of award applications (dossiers) that an authority has yet to review, and the events that record its verdicts."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
+
+from services.portal.core.desk.form_validation import build_event
+from services.portal.core.desk.tasks import Task
+from services.portal.core.forms.form_parsing import FieldError
+from services.reporting.projections.dossiers import dossiers
+from services.reporting.projections.rulebook.requirements import missing_required_documents
+from services.reporting.projections.year.cycles import cycles
+from thidua.clock import local_day, parse_instant
+from thidua.contracts import ballots as b
+from thidua.deciding.offers import TEXT, Offer
+from thidua.text import display_date
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from services.portal.core.desk.request_context import DeskRequest
+    from services.portal.core.forms.form_parsing import FormInput
+    from services.portal.core.signing.batch_plan import EventBatchPlan
+    from thidua.contracts import EventData
+
+RECEIVED_ON: Final = "received_on"
+_WAITING_STATES: Final = ("submitted", "received", "completed")
+
+
+class WaitingDossier(NamedTuple):
+    """An award application (dossier) that awaits the authority's verdict; ``lacks`` names the required documents it is missing."""
+
+    cycle: str
+    unit: str
+    state: str
+    titles: Sequence[str]
+    documents: Sequence[dict[str, Any]]
+    lacks: tuple[str, ...]
+    submitted: str
+    last_position: int
+
+    def form_field_name(self, name: str) -> str:
+        """Return the HTML name of one of the form fields for this award dossier."""
+        return f"{self.cycle}/{self.unit}/{name}"
+
+
+def waiting_dossiers(request: DeskRequest) -> list[WaitingDossier]:
+    """Return the award applications (dossiers) that the user's authority has yet to review in open years, oldest first."""
+    read, registry = request.read, request.ledger.registry(request.code)
+    years = read.values(cycles, "cycle", "closed", authority=request.code)
+    open_cycles = {cycle for cycle, closed in years if not closed}
+    waiting = []
+    for row in read.preload(dossiers, "state", _WAITING_STATES):
+        if row["cycle"] not in open_cycles:
+            continue
+        documents = [*(row["documents"] or ()), *(row["added"] or ())]
+        checklist = registry.papers.get(int(row["cycle"].rpartition("/")[2]))
+        titles, kinds = row["titles"] or (), {document["kind"] for document in documents}
+        missing = missing_required_documents(checklist.papers if checklist else (), titles, kinds)
+        lacks = tuple(paper.name_vi for paper in missing)
+        waiting.append(
+            WaitingDossier(
+                row["cycle"],
+                row["unit"],
+                row["state"],
+                titles,
+                documents,
+                lacks,
+                row["submitted"],
+                row["last_at"],
+            )
+        )
+    return sorted(waiting, key=lambda dossier: dossier.last_position)
+
+
+def initial_verdicts(request: DeskRequest, waiting: Sequence[WaitingDossier]) -> FormInput:
+    """Return the initial input of the form for reviewing award dossiers: dates and missing documents, but no verdicts."""
+    typed: dict[str, tuple[str, ...]] = {RECEIVED_ON: (display_date(local_day(request.now)),)}
+    for dossier in waiting:
+        sent_on = local_day(parse_instant(dossier.submitted))
+        typed[dossier.form_field_name("postmark")] = (display_date(sent_on),)
+        typed[dossier.form_field_name("missing")] = ("\n".join(dossier.lacks),)
+    return typed
+
+
+def preselect_verdict_for_complete_dossiers(
+    waiting: Sequence[WaitingDossier], typed: FormInput
+) -> FormInput:
+    """Return the review form's input with the verdict "qualified" selected for each complete dossier that has no verdict yet."""
+    fields = (dossier.form_field_name("result") for dossier in waiting if not dossier.lacks)
+    return {**typed, **{name: ("qualified",) for name in fields if typed.get(name) == ("",)}}
+
+
+def add_verdicts(
+    plan: EventBatchPlan, request: DeskRequest, waiting: Sequence[WaitingDossier], typed: FormInput
+) -> list[FieldError]:
+    """Add to the batch *plan* the events that acknowledge the dossiers and then those for the verdicts; return any errors."""
+    steps = [
+        (task, dossier) for dossier in waiting for task in _dossier_tasks(request, dossier, typed)
+    ]
+    errors: dict[tuple[str, str], list[FieldError]] = {}
+    for task, dossier in sorted(
+        steps, key=lambda step: (step[0].event_name != b.DossierReceived.word(), step[0].event_name)
+    ):
+        key = (dossier.cycle, dossier.unit)
+        if not errors.get(key):
+            errors[key] = _add_event(plan, request, task, dossier, typed)
+    return [error for found in errors.values() for error in found]
+
+
+def dossier_task(request: DeskRequest, cycle: str, data: EventData) -> Task:
+    """Return a task for an event about a unit's award dossier. The user fills in every field except the unit."""
+    asked = frozenset(type(data).model_fields) - {"unit"}
+    return Task(data.word(), request.source, Offer(data, cycle, asked), None)
+
+
+def _dossier_tasks(
+    request: DeskRequest, dossier: WaitingDossier, typed: FormInput
+) -> Iterator[Task]:
+    result, unit = "".join(typed.get(dossier.form_field_name("result"), ())), dossier.unit
+    today = local_day(request.now)
+    if result and dossier.state == "submitted":
+        receipt = b.DossierReceived(unit=unit, postmark=today, received_on=today)
+        yield dossier_task(request, dossier.cycle, receipt)
+    if result == "returned":
+        returned = b.DossierReturned(unit=unit, missing=(TEXT,), reason=TEXT)
+        yield dossier_task(request, dossier.cycle, returned)
+    elif result not in {"", "received"}:
+        appraised = b.DossierAppraised(unit=unit, result="qualified")
+        yield dossier_task(request, dossier.cycle, appraised)
+
+
+def _add_event(
+    plan: EventBatchPlan,
+    request: DeskRequest,
+    task: Task,
+    dossier: WaitingDossier,
+    typed: FormInput,
+) -> list[FieldError]:
+    def form_field(name: str) -> str:
+        return name if name == RECEIVED_ON else dossier.form_field_name(name.partition("/")[0])
+
+    built = build_event(task, {name: typed.get(form_field(name), ()) for name in task.offer.asked})
+    if built.event is None:
+        return [error._replace(field=form_field(error.field)) for error in built.faults]
+    # A dossier can be returned twice for the same reason.
+    refused = plan.add(dossier.cycle, built.event.parse_data(), occasion=str(dossier.last_position))
+    if refused is None:
+        return []
+    problem = request.formatter.explain_refusal(
+        {"code": refused.code, "facts": refused.facts}, dossier.cycle
+    )
+    message = f"{problem['title']}. {problem['detail']}"
+    return [FieldError(dossier.form_field_name("result"), message, message)]

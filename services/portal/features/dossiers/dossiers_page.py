@@ -1,0 +1,95 @@
+"""The page on which the authority's officer processes award proposals, from dossier to result notice."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from fastapi import APIRouter, Response
+from fastapi.responses import HTMLResponse
+
+from services.portal.core.desk.display_names import task_title
+from services.portal.core.desk.request_context import ROOT, DeskPages
+from services.portal.core.documents.packing import MAX_DOSSIER_BYTES
+from services.portal.core.rendering import parameters as given
+from services.portal.core.rendering.errors import require_found
+from services.portal.core.signing.batches import find_batches
+from services.portal.features.documents.dossier import uploaded_files
+from services.portal.features.dossiers.dossiers import group_by_section, proposed_units
+from services.reporting.projections.evidence.file_signatures import read_signature_findings
+from services.reporting.projections.year.cycles import find_cycle
+from thidua.contracts.units import DossierRequirementsSet
+
+if TYPE_CHECKING:
+    from services.portal.core.history_cache import ReadModelProvider
+    from services.portal.core.ledger.ledger import LiveLedger
+    from services.portal.core.rendering.renderer import Renderer
+
+PATH: Final = "/{code}/ho-so/{authority}/{cluster}/{year}"
+
+
+def dossier_pages(
+    read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
+) -> APIRouter:
+    """Return the routes of the officer's dossier page."""
+    routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
+    for language, prefix in (("vi", ""), ("en", "/en")):
+        routes.add_api_route(
+            f"{prefix}{ROOT}{PATH}", _DossierPages(read_models, renderer, live, language).show
+        )
+    return routes
+
+
+class _DossierPages(DeskPages):
+    """The dossier page's handler for one language."""
+
+    def show(self, code: given.Code, cycle: given.Cycle) -> Response:
+        """Render each unit's dossier with its available actions, followed by the council, decision and notice steps."""
+        with self.read_models.open_snapshot() as read:
+            desk_request = self.build_request_context(code, read)
+            of_year = require_found(find_cycle(read, cycle), cycle)
+            authority, _, year = cycle.split("/")
+            open_tasks = (
+                *desk_request.tasks(desk_request.now, cycle),
+                *desk_request.tasks(desk_request.now, authority),
+            )
+            steps = {
+                step: [
+                    (item, task_title(item, desk_request.display_names(item)))
+                    for item in step_tasks
+                ]
+                for step, step_tasks in group_by_section(open_tasks, cycle).items()
+            }
+            required = desk_request.ledger.registry(authority).papers.get(int(year))
+            return self.render_page(
+                "officer.html",
+                f"{ROOT}/{code}/ho-so/{cycle}",
+                read,
+                desk_request.ledger,
+                cycle=cycle,
+                code=code,
+                now=desk_request.now,
+                of_year=of_year,
+                files=proposed_units(read, cycle, desk_request.now, required),
+                required=required,
+                most_bytes=MAX_DOSSIER_BYTES,
+                signatures=read_signature_findings(read, cycle),
+                sent=lambda unit: [item._asdict() for item in uploaded_files(read, cycle, unit)],
+                listing=next(
+                    (
+                        item
+                        for item in open_tasks
+                        if item.event_name == DossierRequirementsSet.word()
+                        and dict(item.offer.data)["year"] == int(year)
+                    ),
+                    None,
+                ),
+                steps=steps,
+                together=next(
+                    (
+                        item
+                        for item in find_batches(open_tasks)
+                        if item.name == f"award-decided.{year}"
+                    ),
+                    None,
+                ),
+            )

@@ -1,0 +1,51 @@
+"""A unit's files for a cycle: its dossier, the missing documents and the signed documents returned to it."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
+
+from services.portal.features.documents.dossier import uploaded_files
+from services.portal.features.dossiers.dossiers import proposed_units
+from services.reporting.projections.awards.awards import proposals
+from services.reporting.projections.evidence.file_signatures import read_signature_findings
+from services.reporting.projections.evidence.signed_papers import list_signed_documents
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from services.portal.core.desk.request_context import DeskRequest
+    from services.portal.features.dossiers.dossiers import ProposedUnit
+    from services.reporting.projections.evidence.signed_papers import SignedPaper
+
+
+class UnitFiles(NamedTuple):
+    """
+    A unit's files for one cycle; *dossier* is ``None`` if the unit was not proposed for an award.
+
+    *sent* lists the names and hashes of the files in the dossier's archive. *signatures* maps a file's hash
+    to the verification status of its digital signatures.
+    """
+
+    cycle: str
+    is_listed: bool
+    dossier: ProposedUnit | None
+    sent: list[dict[str, str]]
+    signed: list[SignedPaper]
+    signatures: Mapping[str, list[str] | None]
+
+
+def unit_files(request: DeskRequest, cycle: str) -> UnitFiles | None:
+    """Return the requesting unit's award files in a cycle, or ``None`` if it has none."""
+    read, code = request.read, request.code
+    authority, _, year = cycle.split("/")
+    required = request.ledger.registry(authority).papers.get(int(year))
+    is_proposed = any(row["unit"] == code for row in read.rows(proposals, cycle=cycle))
+    files = proposed_units(read, cycle, request.now, required) if is_proposed else ()
+    dossier = next((item for item in files if item.unit == code), None)
+    signed = [item for item in list_signed_documents(read, cycle) if item.unit == code]
+    if not dossier and not signed:
+        return None
+    sent = [item._asdict() for item in uploaded_files(read, cycle, code)]
+    return UnitFiles(
+        cycle, required is not None, dossier, sent, signed, read_signature_findings(read, cycle)
+    )

@@ -1,0 +1,223 @@
+"""The authority's overview of one year: a row for each cluster, with its stage and the work that waits."""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import dataclass
+from datetime import date, timedelta
+from typing import TYPE_CHECKING, Final, Literal
+
+from services.portal.core.rendering.paging import ListPage, paginate
+from services.reporting.authority_work import count_pending_authority_tasks
+from services.reporting.name_order import name_key
+from services.reporting.projections.log.timeline import subjects_after_position
+from services.reporting.projections.registry.units import clusters
+from services.reporting.projections.year.board import reached_milestones, read_progress_boards
+from services.reporting.projections.year.cycles import Cycle, cycles
+from services.reporting.stages import cycle_stages
+from thidua.clock import local_day
+from thidua.deciding.duties import YEARS
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from services.portal.core.desk.request_context import DeskRequest
+    from services.reporting.progress import Board
+    from thidua.deciding.registry import Registry
+
+StateFilter = Literal["", "can-xu-ly", "qua-han", "dang-thuc-hien", "chua-mo", "da-ket-thuc"]
+_PAGE_SIZE: Final = 15
+_OPENING_NOTICE: Final = timedelta(days=31)
+"""Opening a cycle is the authority's task from this long before the cluster's year begins."""
+
+
+@dataclass(frozen=True, slots=True)
+class ClusterRow:
+    """One cluster's row in an authority's yearly overview; ``work`` counts the authority's pending tasks by kind."""
+
+    cycle: str
+    name: str
+    is_open: bool
+    is_closed: bool
+    work: Mapping[str, int]
+
+
+@dataclass(frozen=True, slots=True)
+class ClusterProgress:
+    """A cluster's overview row with its progress in the year; ``stage`` is ``None`` once all stages of the year are over."""
+
+    row: ClusterRow
+    board: Board
+    stage: str | None
+
+    @property
+    def overdue_unit_count(self) -> int:
+        """The number of units that have an overdue step."""
+        return len({unit for step in self.board.next if step.overdue for unit in step.units})
+
+    @property
+    def is_overdue(self) -> bool:
+        """Whether the year is open and a unit or the cluster's chair has an overdue step."""
+        return self.row.is_open and _has_overdue_step(self.board)
+
+
+@dataclass(frozen=True, slots=True)
+class Overview:
+    """
+    One page of an authority's overview of its clusters in one year, after filtering.
+
+    ``waiting_by_year`` gives the number of clusters that wait for the authority in each year that can be
+    selected. ``work`` counts the authority's pending tasks in the selected year by kind, and ``dossiers``
+    counts the unprocessed award applications of all years.
+    """
+
+    year: int
+    clusters: int
+    waiting_by_year: Mapping[int, int]
+    work: Mapping[str, int]
+    dossiers: int
+    page: ListPage[ClusterProgress]
+
+
+class OverdueCycleCache:
+    """
+    A cache of which cycles have something overdue, because finding out needs each cycle's progress board.
+
+    A new log entry about a cluster invalidates all years of that cluster. A change to the authority's
+    registry, or a new day, invalidates the whole cache.
+    """
+
+    def __init__(self) -> None:
+        self._latest: tuple[object, int, Mapping[str, bool]] = (None, 0, {})
+
+    def overdue_rows(self, request: DeskRequest, rows: Sequence[ClusterRow]) -> list[ClusterRow]:
+        """Return those overview rows whose cluster has a unit or chair with an overdue step."""
+        read = request.read
+        key = (read.generation, read.is_earlier, local_day(request.now))
+        cached_key, position, cached = self._latest
+        flags: dict[str, bool] = {}
+        if key == cached_key and position <= read.position:
+            changed = {
+                _cluster_of_cycle(subject) for subject in subjects_after_position(read, position)
+            }
+            if "" not in changed:
+                flags = {
+                    name: flag
+                    for name, flag in cached.items()
+                    if _cluster_of_cycle(name) not in changed
+                }
+        if missing := [row.cycle for row in rows if row.cycle not in flags]:
+            boards = read_progress_boards(read, missing, request.now)
+            flags.update(zip(missing, map(_has_overdue_step, boards), strict=True))
+        self._latest = key, read.position, flags
+        return [row for row in rows if flags[row.cycle]]
+
+
+def _cluster_of_cycle(subject: str) -> str:
+    """Return a cycle's ``<authority>/<cluster>``, or an empty string for a registry."""
+    return subject.rpartition("/")[0]
+
+
+def _has_overdue_step(board: Board) -> bool:
+    return any(step.overdue for step in board.next)
+
+
+def cluster_overview(
+    request: DeskRequest,
+    year: int | None,
+    state: StateFilter,
+    page_number: int,
+    cache: OverdueCycleCache,
+) -> Overview:
+    """
+    Return an authority's overview of its clusters in a year, by default the current one.
+
+    Clusters that need the authority to act come first.
+    """
+    today, read = local_day(request.now), request.read
+    known = [Cycle(*row) for row in read.values(cycles, *Cycle.__slots__, authority=request.code)]
+    work = count_pending_authority_tasks(
+        read, [cycle for cycle in known if cycle.year >= today.year - YEARS]
+    )
+    waiting = Counter(cycle.year for cycle in known if cycle.cycle in work)
+    year = year or _default_year(request.ledger.registry(request.code), known, today)
+    rows = _cluster_rows(request, year, known, work)
+    waiting[year] = sum(bool(row.work) for row in rows)
+    selected = [row for row in rows if _matches_state_filter(row, state)]
+    if state == "qua-han":
+        selected = cache.overdue_rows(request, selected)
+    part = paginate(selected, page_number, _PAGE_SIZE)
+    page = ListPage(_add_progress_to_rows(request, part.items), part.number, part.pages, part.total)
+    years = sorted({year, today.year, *(cycle.year for cycle in known)}, reverse=True)
+    total: Counter[str] = Counter()
+    for row in rows:
+        total.update(row.work)
+    by_year = {number: waiting[number] for number in years}
+    dossiers = sum(counts["receive"] + counts["appraise"] for counts in work.values())
+    return Overview(year, len(rows), by_year, total, dossiers, page)
+
+
+def _default_year(registry: Registry, known: Sequence[Cycle], today: date) -> int:
+    """Return the latest year that a cluster has begun, or the current calendar year if every year that has begun is closed."""
+    begun = [
+        cycle
+        for cycle in known
+        if cycle.opened
+        and (cycle.year, registry.organised(cycle.cluster, cycle.year).first_month)
+        <= (today.year, today.month)
+    ]
+    if all(cycle.closed for cycle in begun):
+        return today.year
+    return max(cycle.year for cycle in begun)
+
+
+def _cluster_rows(
+    request: DeskRequest, year: int, known: Sequence[Cycle], work: Mapping[str, Mapping[str, int]]
+) -> list[ClusterRow]:
+    registry, today = request.ledger.registry(request.code), local_day(request.now)
+    of_year = {cycle.cluster: cycle for cycle in known if cycle.year == year}
+    with_members = {membership.cluster for membership in registry.memberships}
+    rows = []
+    for cluster, name, formed in request.read.values(
+        clusters, "cluster", "name_vi", "valid_from", authority=request.code
+    ):
+        cycle, subject = of_year.get(cluster), f"{request.code}/{cluster}/{year}"
+        if cycle is None and int(formed[:4]) > max(year, today.year):
+            continue
+        is_closed = bool(cycle and cycle.closed)
+        is_open = bool(cycle and cycle.opened) and not is_closed
+        waiting = dict(work.get(subject, {}))
+        if cluster not in with_members:
+            waiting = {"members": 1}
+        elif not is_open and not is_closed and year >= today.year:
+            begins = date(year, registry.organised(cluster, year).first_month, 1)
+            if today >= begins - _OPENING_NOTICE:
+                waiting["open"] = 1
+        rows.append(ClusterRow(subject, name, is_open, is_closed, waiting))
+    return sorted(rows, key=lambda row: (not row.work, name_key(row.name)))
+
+
+def _matches_state_filter(row: ClusterRow, state: StateFilter) -> bool:
+    match state:
+        case "can-xu-ly":
+            return bool(row.work)
+        case "qua-han" | "dang-thuc-hien":
+            return row.is_open
+        case "chua-mo":
+            return not row.is_open and not row.is_closed
+        case "da-ket-thuc":
+            return row.is_closed
+        case _:
+            return True
+
+
+def _add_progress_to_rows(
+    request: DeskRequest, rows: Sequence[ClusterRow]
+) -> list[ClusterProgress]:
+    found = read_progress_boards(request.read, [row.cycle for row in rows], request.now)
+    results = []
+    for row, board in zip(rows, found, strict=True):
+        stages = cycle_stages(board, reached_milestones(request.read, row.cycle))
+        current = next((stage.code for stage in stages if stage.state == "now"), None)
+        results.append(ClusterProgress(row, board, current))
+    return results

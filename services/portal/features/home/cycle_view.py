@@ -1,0 +1,343 @@
+"""What a home screen shows of one cycle, for a member, a checker, the cluster's officers or the authority."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from datetime import date
+from functools import cached_property
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
+
+from services.portal.core.desk.display_names import DisplayNames, task_title
+from services.portal.core.desk.tasks import sort_by_urgency
+from services.portal.core.signing.batches import find_batches
+from services.portal.features.conference.conference import cycle_with_open_conference
+from services.portal.features.dossiers.unit_files import unit_files
+from services.portal.features.importing.import_cycle_kinds import available_imports
+from services.portal.features.scoring.closing_preview import (
+    ScoringClosurePreview,
+    preview_scoring_closure,
+)
+from services.portal.features.scoring.protests import contestable_scores, point_adjustments
+from services.portal.features.year.step_tasks import task_for_step, with_due_steps_required
+from services.reporting.progress import REMINDER_PERIOD
+from services.reporting.projections.conference.conferences import list_conferences
+from services.reporting.projections.officers.leadership import ActingOfficers, acting_officers
+from services.reporting.projections.recording.records import (
+    find_recorders_for_unit,
+    read_paper_records,
+)
+from services.reporting.projections.scoring.ranking import find_ranking
+from services.reporting.projections.scoring.scores import protests, reports, sheets, teams
+from services.reporting.projections.year.board import reached_milestones, read_progress_board
+from services.reporting.projections.year.cycles import Cycle, find_cycle
+from services.reporting.stages import Stage, cycle_stages
+from thidua.clock import local_day
+from thidua.contracts import CONTRACTS
+from thidua.contracts.base import Role
+from thidua.contracts.units import PaperAttached
+from thidua.deciding.duties import YEARS, subjects_of
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Sequence
+
+    from services.portal.core.desk.request_context import DeskRequest
+    from services.portal.core.desk.tasks import Task
+    from services.portal.core.signing.batches import Batch
+    from services.portal.features.dossiers.unit_files import UnitFiles
+    from services.portal.features.importing.import_kinds import ImportKind
+    from services.portal.features.scoring.protests import ContestableScore
+    from services.reporting.progress import Board, BoardRow, Cell, PendingStep
+    from services.reporting.projections.scoring.ranking import Ranking
+    from services.reporting.rows import Row
+
+_OFFICER_EVENTS: Final = frozenset(
+    contract.data.word()
+    for contract in CONTRACTS.values()
+    if contract.data.ROLES == (Role.CHAIR, Role.DEPUTY)
+)
+
+
+class CrossCheckAssignment(NamedTuple):
+    """A unit whose score the user's team must check, with the task for submitting the findings if that is possible now."""
+
+    row: BoardRow
+    task: Task | None
+    starts: str
+
+
+@dataclass(frozen=True)
+class CycleView:
+    """One cycle as the requesting unit or authority sees it. Each part is read when a template first uses it."""
+
+    request: DeskRequest
+    cycle: str
+
+    @cached_property
+    def cycle_row(self) -> Cycle:
+        """The cycle's database row, or an empty row if the year is not opened and has no elected officers."""
+        authority, cluster, year = self.cycle.split("/")
+        blank = Cycle(self.cycle, authority, cluster, int(year), None, None, None)
+        return find_cycle(self.request.read, self.cycle) or blank
+
+    @property
+    def is_running(self) -> bool:
+        """Whether the year is opened and not closed."""
+        return bool(self.cycle_row.opened) and not self.cycle_row.closed
+
+    @property
+    def is_authority(self) -> bool:
+        """Whether the user is the cycle's authority."""
+        return self.request.source == f"/authorities/{self.cycle_row.authority}"
+
+    @property
+    def available_imports(self) -> list[ImportKind]:
+        """The kinds of table, such as the scoring table, that the user can import from a file for this year."""
+        return available_imports(self.request, self.cycle)
+
+    @cached_property
+    def progress_board(self) -> Board:
+        """The table that shows which steps of the year each member has completed."""
+        return read_progress_board(self.request.read, self.cycle, self.request.now)
+
+    @cached_property
+    def milestones(self) -> dict[str, str]:
+        """The milestones that the cluster has reached."""
+        return reached_milestones(self.request.read, self.cycle)
+
+    @property
+    def stages(self) -> list[Stage]:
+        """The stages of the cluster's year, each with its status."""
+        return cycle_stages(
+            self.progress_board, self.milestones, closed=bool(self.cycle_row.closed)
+        )
+
+    @cached_property
+    def own_progress_row(self) -> BoardRow | None:
+        """The user's row in the table of the members' progress, or ``None`` if the user is not a member."""
+        return next(
+            (row for row in self.progress_board.rows if row.unit == self.request.code), None
+        )
+
+    @cached_property
+    def officers(self) -> ActingOfficers:
+        """The units that currently act as the cluster's chair and deputy."""
+        return acting_officers(self.request.read, self.cycle)
+
+    @cached_property
+    def is_officer(self) -> bool:
+        """Whether the user is an officer of the cluster in this year."""
+        frame = self.request.ledger.shared_cycle_state(self.cycle)
+        holders = {officer.unit for officer in (frame.chair, frame.deputy) if officer}
+        return not self.is_authority and (
+            any(task.event_name in _OFFICER_EVENTS for task in self.tasks)
+            or (not self.is_running and self.request.code in holders)
+        )
+
+    @property
+    def may_record_for_others(self) -> bool:
+        """Whether the user may enter events on behalf of other units in this year, as the cluster's secretary does."""
+        return bool(self.represented_units)
+
+    @property
+    def represented_units(self) -> tuple[str, ...]:
+        """The units on whose behalf the user may enter events in this year."""
+        return self.request.ledger.shared_cycle_state(self.cycle).recording.units_granted_to(
+            self.request.code
+        )
+
+    @property
+    def has_on_behalf_recorder(self) -> bool:
+        """Whether someone else may enter events on the user's behalf in this year, or has already done so."""
+        code, grants = (
+            self.request.code,
+            self.request.ledger.shared_cycle_state(self.cycle).recording.grants,
+        )
+        recorders = {recorder for recorder, unit in grants if unit == code}
+        return bool(
+            (recorders | find_recorders_for_unit(self.request.read, self.cycle, code)) - {code}
+        )
+
+    @cached_property
+    def has_unconfirmed_paper_records(self) -> bool:
+        """Whether the user has yet to confirm or dispute any of the events that others entered on its behalf this year."""
+        code = self.request.code
+        states = {
+            record.state
+            for record in read_paper_records(self.request.read, self.cycle).values()
+            if record.unit == code != record.recorder
+        }
+        return states == {"recorded"}
+
+    @cached_property
+    def tasks(self) -> tuple[Task, ...]:
+        """The user's tasks in this cycle, most urgent first."""
+        available: Iterable[Task] = self.request.tasks(self.request.now, self.cycle)
+        if self.own_progress_row is not None:
+            available = with_due_steps_required(available, self.own_progress_row)
+        now = self.request.now
+        return sort_by_urgency(
+            replace(task, is_due=True)
+            if task.until and task.until - REMINDER_PERIOD <= now
+            else task
+            for task in available
+        )
+
+    @property
+    def required_tasks(self) -> list[Task]:
+        """The tasks that the user has to do."""
+        return [task for task in self.tasks if task.offer.owed]
+
+    @property
+    def optional_tasks(self) -> list[Task]:
+        """The actions that the user may take but need not. Protests against scores are left out; they are shown beside the points."""
+        contested = {score.task.name for score in self.contestable_scores}
+        contested |= {item["task"].name for item in self.point_adjustments if item["task"]}
+        return [task for task in self.tasks if not task.offer.owed and task.name not in contested]
+
+    @property
+    def task_batches(self) -> tuple[Batch, ...]:
+        """The groups of required tasks that can be signed together."""
+        return find_batches(self.required_tasks)
+
+    def task_title(self, task: Task) -> str:
+        """Return a task's title in the cluster's terminology."""
+        return task_title(task, self.display_names)
+
+    @cached_property
+    def display_names(self) -> DisplayNames:
+        """The display names of the cycle's criteria, titles and so on."""
+        request = self.request
+        formatter = request.formatter.for_cycle(self.cycle)
+        names = DisplayNames(request.ledger, request.read, formatter, self.cycle, request.now)
+        offered = (task.offer.data for task in self.tasks)
+        names.load_events({data.event for data in offered if isinstance(data, PaperAttached)})
+        return names
+
+    def task_for_own_step(self, cell: Cell) -> Task | None:
+        """Return the task with which the user completes a step of the year, such as its yearly report."""
+        return task_for_step(self.tasks, self.request.code, cell)
+
+    @cached_property
+    def due_steps(self) -> list[PendingStep]:
+        """The steps of the year that are due or overdue; empty unless the year is open."""
+        return [step for step in self.progress_board.next if step.due and self.is_running]
+
+    def due_steps_for_unit(self, unit: str) -> list[PendingStep]:
+        """Return the due steps that a unit should be reminded of; empty unless the year is open."""
+        return self.progress_board.due_steps_of(unit) if self.is_running else []
+
+    def days_overdue(self, until: str) -> int:
+        """Return the number of days from the deadline *until* to today."""
+        return (date.fromisoformat(self.progress_board.today) - date.fromisoformat(until)).days
+
+    @cached_property
+    def file_counts(self) -> dict[int, int]:
+        """The number of files attached to each unit's current report, keyed by the report's log position."""
+        rows = self.request.read.values(reports, "position", "evidence", cycle=self.cycle)
+        return {position: len(files or ()) for position, files in rows}
+
+    @cached_property
+    def self_scores(self) -> dict[str, str]:
+        """The total points that each unit gave itself on its score sheet."""
+        return dict(self.request.read.values(sheets, "unit", "total", cycle=self.cycle))
+
+    @property
+    def cross_check_teams(self) -> list[Row]:
+        """The teams of units that check other units' scores."""
+        return self.request.read.rows(teams, cycle=self.cycle)
+
+    @cached_property
+    def cross_check_assignments(self) -> list[CrossCheckAssignment]:
+        """The units whose scores the user's team must check."""
+        code = self.request.code
+        own_teams = (team for team in self.cross_check_teams if code in team["members"])
+        starts = {unit: team["starts"] for team in own_teams for unit in team["checks"]}
+        return [
+            CrossCheckAssignment(
+                row, task_for_step(self.tasks, row.unit, row.cell("cross-check")), starts[row.unit]
+            )
+            for row in self.progress_board.rows
+            if row.unit in starts
+        ]
+
+    @property
+    def open_protests(self) -> list[Row]:
+        """All units' protests against their scores that have not been answered yet."""
+        rows = self.request.read.rows(protests, cycle=self.cycle)
+        return [row for row in rows if row["outcome"] is None]
+
+    @cached_property
+    def contestable_scores(self) -> list[ContestableScore]:
+        """The scores that the user's unit can still protest against."""
+        return contestable_scores(self.request.read, self.request.code, self.tasks)
+
+    @cached_property
+    def point_adjustments(self) -> list[dict[str, Any]]:
+        """The bonus and penalty points of the user's unit. They are listed only while the unit can still protest its points."""
+        items = point_adjustments(self.request.read, self.request.code, self.cycle, self.tasks)
+        return items if self.contestable_scores or any(item["task"] for item in items) else []
+
+    @cached_property
+    def reopened_ranking(self) -> Ranking | None:
+        """The latest ranking if the authority has reopened scoring after it."""
+        latest = find_ranking(self.request.read, self.cycle)
+        return latest if latest and latest.reopened else None
+
+    @cached_property
+    def closing_preview(self) -> ScoringClosurePreview | None:
+        """The ranking that closing the scoring period now would give, or ``None`` if closing it is not the officers' next step."""
+        is_scoring = "ranking" not in self.milestones or self.reopened_ranking is not None
+        if not (self.is_officer and self.is_running and self.self_scores and is_scoring):
+            return None
+        request = self.request
+        return preview_scoring_closure(request.ledger, request.source, self.cycle, request.now)
+
+    @cached_property
+    def is_in_conference(self) -> bool:
+        """Whether a conference is under way in this year. For a chair or deputy, it counts as under way until it has minutes."""
+        read = self.request.read
+        if self.is_officer:
+            return cycle_with_open_conference(read, self.cycle) == self.cycle
+        return any(item.state != "closed" for item in list_conferences(read, self.cycle))
+
+    @property
+    def unit_documents(self) -> UnitFiles | None:
+        """The award application (dossier) and the signed documents of the user's unit."""
+        return unit_files(self.request, self.cycle)
+
+
+def most_urgent_task(views: Sequence[CycleView]) -> tuple[CycleView, Task] | None:
+    """Return the most urgent required task in any of the cycles, with its cycle."""
+    ordered = sort_by_urgency(task for view in views for task in view.required_tasks)
+    return next(
+        ((view, ordered[0]) for view in views if ordered and ordered[0] in view.required_tasks),
+        None,
+    )
+
+
+def registries_and_cycles_of_unit(request: DeskRequest) -> list[str]:
+    """Return the registries and the cycles of all years that concern a unit."""
+    fold = next(iter(request.ledger.folds.values()))
+    return list(subjects_of(fold, request.source, date.min))
+
+
+def current_cycle_views(request: DeskRequest) -> list[CycleView]:
+    """
+    Return the cycles for a unit's home screen: those in which it has tasks, or else its latest one.
+
+    Years that are still under way come first, the earliest first.
+    """
+    earliest = local_day(request.now).year - YEARS
+    cycles = sorted(
+        (name for name in registries_and_cycles_of_unit(request) if "/" in name),
+        key=lambda name: name[-4:],
+    )
+    views = [CycleView(request, cycle) for cycle in cycles]
+    active = [
+        view
+        for view in views
+        if view.cycle_row.year >= earliest and request.tasks(request.now, view.cycle)
+    ]
+    if not active:
+        return [view for view in views if view.cycle_row.opened][-1:]
+    return sorted(active, key=lambda view: "notified" in view.milestones)

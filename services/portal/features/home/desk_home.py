@@ -1,0 +1,193 @@
+"""The workspace's start page, the home screen of each unit and authority, and the page of one cluster's year."""
+
+from __future__ import annotations
+
+from functools import cached_property
+from typing import TYPE_CHECKING, Annotated, Final
+
+from fastapi import APIRouter, Query, Response
+
+from services.portal.core.desk.display_names import task_title
+from services.portal.core.desk.request_context import ROOT, DeskPages
+from services.portal.core.documents.packing import MAX_DOSSIER_BYTES
+from services.portal.core.rendering import parameters as given
+from services.portal.core.rendering.errors import require_found
+from services.portal.core.rendering.page_route import PageRoute
+from services.portal.core.rendering.paging import PageNumber, paginate
+from services.portal.features.home.cluster_overview import (
+    OverdueCycleCache,
+    StateFilter,
+    cluster_overview,
+)
+from services.portal.features.home.cycle_view import (
+    CycleView,
+    current_cycle_views,
+    most_urgent_task,
+    registries_and_cycles_of_unit,
+)
+from services.portal.features.log.judge_upgrade import pending_rule_changes
+from services.portal.features.registry.registry_tables import SearchText, cluster_members
+from services.portal.features.setup.next_year_setup import next_year_checklist
+from services.reporting.projections.keys.invitations import find_invitations
+from services.reporting.projections.log.timeline import timeline_entries
+from thidua.clock import local_day
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+    from typing import Any
+
+    from services.portal.core.desk.request_context import DeskRequest
+    from services.portal.core.desk.tasks import Task
+    from services.portal.core.history_cache import ReadModelProvider
+    from services.portal.core.ledger.ledger import LiveLedger
+    from services.portal.core.rendering.renderer import Renderer
+
+_RECENT_EVENTS_SHOWN: Final = 20
+_CLUSTERS_PER_PAGE: Final = 12
+
+YearFilter = Annotated[int | None, Query(alias="nam", ge=1900, le=9998)]
+
+
+def home_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
+    """Return the routes of the entrance, the home screens and the cycle pages."""
+    routes = APIRouter(route_class=PageRoute)
+    for language, prefix in (("vi", ""), ("en", "/en")):
+        pages = _HomePages(read_models, renderer, live, language)
+        routes.add_api_route(f"{prefix}{ROOT}", pages.show_unit_selection)
+        routes.add_api_route(f"{prefix}{ROOT}/{{code}}", pages.show_home)
+        routes.add_api_route(
+            f"{prefix}{ROOT}/{{code}}/dieu-hanh/{{authority}}/{{cluster}}/{{year}}",
+            pages.show_cycle,
+        )
+    return routes
+
+
+class _HomePages(DeskPages):
+    """The handlers for one language."""
+
+    @cached_property
+    def _overdue_cache(self) -> OverdueCycleCache:
+        return OverdueCycleCache()
+
+    def show_unit_selection(self, search: SearchText = "", page: PageNumber = 1) -> Response:
+        """Render the page on which users select their unit or authority."""
+        ledger = self.live.latest_snapshot()
+        with self.read_models.open_snapshot() as read:
+            day = local_day(ledger.now(self.clock.now()))
+            registries = map(ledger.registry, ledger.authorities())
+            clusters = cluster_members(registries, day, search)
+            return self.render_page(
+                "entrance.html",
+                ROOT,
+                read,
+                ledger,
+                clusters=paginate(clusters, page, _CLUSTERS_PER_PAGE),
+                search=search,
+                authorities=ledger.authorities(),
+            )
+
+    def show_home(
+        self,
+        code: given.Code,
+        year: YearFilter = None,
+        state: Annotated[StateFilter, Query(alias="loc")] = "",
+        page: PageNumber = 1,
+    ) -> Response:
+        """Render a home screen; the query parameters filter an authority's clusters."""
+        with self.read_models.open_snapshot() as read:
+            request = self.build_request_context(code, read)
+            if request.source.startswith("/authorities/"):
+                return self._authority_home(request, year, state, page)
+            return self._unit_home(request, f"{ROOT}/{code}", current_cycle_views(request))
+
+    def show_cycle(self, code: given.Code, cycle: given.Cycle) -> Response:
+        """
+        Render the page of one cluster's year.
+
+        An authority sees its tasks in that year; a unit sees its home screen for that year only.
+        """
+        with self.read_models.open_snapshot() as read:
+            request = self.build_request_context(code, read)
+            view, path = CycleView(request, cycle), f"{ROOT}/{code}/dieu-hanh/{cycle}"
+            registry = request.ledger.registry(view.cycle_row.authority)
+            is_known = view.cycle_row.cluster in registry.clusters and view.cycle_row.year in range(
+                1900, 9999
+            )
+            require_found(is_known or None, cycle)
+            if not view.is_authority:
+                return self._unit_home(request, path, [view], is_single=True)
+            return self._render(
+                "authority_cycle.html",
+                path,
+                request,
+                cycle=cycle,
+                view=view,
+                registry_tasks=_tasks_with_titles(request, request.tasks(request.now, code)),
+            )
+
+    def _authority_home(
+        self, request: DeskRequest, year: int | None, state: StateFilter, page: int
+    ) -> Response:
+        code, registry_tasks = request.code, request.tasks(request.now, request.code)
+        return self._render(
+            "authority_home.html",
+            f"{ROOT}/{code}",
+            request,
+            registry=request.ledger.registry(code),
+            overview=cluster_overview(request, year, state, page, self._overdue_cache),
+            state=state,
+            registry_tasks=_tasks_with_titles(request, registry_tasks),
+            checklist=next_year_checklist(request.ledger, code, registry_tasks, request.now),
+            unconfirmed_keys=len(
+                find_invitations(request.read, request.now, authority=code, status="pending")
+            ),
+            changes=pending_rule_changes(request.ledger),
+            may_record_restore=code == request.ledger.root_authority,
+            recent=timeline_entries(request.read, most=_RECENT_EVENTS_SHOWN, source=request.source),
+        )
+
+    def _unit_home(
+        self,
+        request: DeskRequest,
+        path: str,
+        views: Sequence[CycleView],
+        *,
+        is_single: bool = False,
+    ) -> Response:
+        subjects = registries_and_cycles_of_unit(request)
+        shown = {view.cycle for view in views}
+        registry_tasks = [
+            task
+            for authority in subjects
+            if "/" not in authority and not is_single
+            for task in request.tasks(request.now, authority)
+        ]
+        return self._render(
+            "unit_home.html",
+            path,
+            request,
+            **({"cluster": views[0].cycle} if len({cycle[:-5] for cycle in shown}) == 1 else {}),
+            views=views,
+            is_single=is_single,
+            urgent=most_urgent_task(views),
+            other_cycles=[cycle for cycle in subjects if "/" in cycle and cycle not in shown],
+            registry_tasks=_tasks_with_titles(request, registry_tasks),
+            most_bytes=MAX_DOSSIER_BYTES,
+            recent=timeline_entries(request.read, most=_RECENT_EVENTS_SHOWN, source=request.source),
+        )
+
+    def _render(self, template: str, path: str, request: DeskRequest, **context: Any) -> Response:
+        return self.render_page(
+            template,
+            path,
+            request.read,
+            request.ledger,
+            code=request.code,
+            signer=request.source,
+            now=request.now,
+            **context,
+        )
+
+
+def _tasks_with_titles(request: DeskRequest, tasks: Sequence[Task]) -> list[tuple[Task, str]]:
+    return [(task, task_title(task, request.display_names(task))) for task in tasks]

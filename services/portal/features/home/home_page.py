@@ -1,0 +1,119 @@
+"""The public home page: the latest results, filtered by year and cluster."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Annotated, Any, Final, NamedTuple
+
+from fastapi import APIRouter, Query, Request
+from fastapi.responses import HTMLResponse
+
+from services.portal.core.rendering.page_route import PageRoute, request_address
+from services.portal.core.rendering.paging import PageNumber, paginate
+from services.reporting.name_order import name_key
+from services.reporting.progress import STEPS
+from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.log.timeline import timeline_entries
+from services.reporting.projections.registry.units import clusters
+from services.reporting.projections.scoring.ranking import find_ranking
+from services.reporting.projections.voting.outdated import outdated_results
+from services.reporting.projections.year.board import read_progress_board
+from services.reporting.projections.year.cycles import all_cycles, cycles, find_cycle, milestones
+
+if TYPE_CHECKING:
+    from services.portal.core.routing import Site
+    from services.reporting.projections.awards.awards import Award
+    from services.reporting.projections.scoring.ranking import Ranking
+    from services.reporting.projections.year.cycles import Cycle
+    from services.reporting.snapshot import ReadSnapshot
+
+CLUSTERS_PER_PAGE: Final = 5
+_MAX_BOARDS: Final = 12
+"""The number of newest cycles whose progress is computed for the download."""
+_LATEST_ENTRIES: Final = 10
+
+YearFilter = Annotated[str, Query(alias="nam", pattern=r"^([0-9]{4})?$")]
+ClusterFilter = Annotated[str, Query(alias="cum", max_length=40)]
+
+
+class CycleResults(NamedTuple):
+    """What the home page shows of one cluster's year."""
+
+    cycle: Cycle
+    ranking: Ranking | None
+    awards: list[Award]
+    is_outdated: bool
+
+
+def home_page(site: Site, language: str) -> APIRouter:
+    """Return the route of the home page in ``vi`` or ``en``."""
+    routes = APIRouter(route_class=PageRoute)
+
+    @routes.get("/")
+    def show_home(
+        request: Request, year: YearFilter = "", cluster: ClusterFilter = "", page: PageNumber = 1
+    ) -> HTMLResponse:
+        with site.read_models.open_snapshot() as read:
+            if request_address(request).is_download:
+                tables = _tables_context(read)
+                return site.renderer.render_page("home_tables.html", language, "/", read, **tables)
+            context = _home_context(read, int(year) if year else None, cluster, page)
+            return site.renderer.render_page(
+                "home.html", language, "/", read, source="/v1/cycles", **context
+            )
+
+    return routes
+
+
+def _home_context(read: ReadSnapshot, year: int | None, cluster: str, page: int) -> dict[str, Any]:
+    """Select one page of a year's cycles, newest results first. The default is the latest year that has results."""
+    named = sorted(
+        read.values(clusters, "name_vi", "authority", "cluster"), key=lambda row: name_key(row[0])
+    )
+    places = {f"{authority}/{code}": place for place, (_, authority, code) in enumerate(named)}
+    years = {cycle: int(number) for cycle, number in read.values(cycles, "cycle", "year")}
+    results = read.values(milestones, "last_at", "cycle", milestone={"ranking", "award"})
+    latest_result = {cycle: position for position, cycle in sorted(results)}
+    matching = [cycle for cycle in years if not cluster or _cluster_from_cycle(cycle) == cluster]
+    if year is None:
+        with_results = [cycle for cycle in matching if cycle in latest_result]
+        year = max((years[cycle] for cycle in with_results or matching), default=None)
+    selected = sorted(
+        (cycle for cycle in matching if years[cycle] == year),
+        key=lambda cycle: (-latest_result.get(cycle, 0), places.get(_cluster_from_cycle(cycle), 0)),
+    )
+    shown = paginate(selected, page, CLUSTERS_PER_PAGE)
+    found = (find_cycle(read, cycle) for cycle in shown.items)
+    return {
+        "clusters": list(places),
+        "years": sorted(set(years.values()), reverse=True),
+        "chosen_year": year,
+        "chosen_cluster": cluster,
+        "page": shown,
+        "summaries": [_read_cycle_results(read, cycle) for cycle in found if cycle is not None],
+    }
+
+
+def _tables_context(read: ReadSnapshot) -> dict[str, Any]:
+    """Select every cycle, those with results first, and the latest log entries."""
+    finished = {
+        cycle for (cycle,) in read.values(milestones, "cycle", milestone={"ranking", "award"})
+    }
+    years = [
+        (cycle, read_progress_board(read, cycle.cycle) if place < _MAX_BOARDS else None)
+        for place, cycle in enumerate(all_cycles(read))
+    ]
+    years.sort(key=lambda year: year[0].cycle not in finished)
+    return {"years": years, "steps": STEPS, "latest": timeline_entries(read, most=_LATEST_ENTRIES)}
+
+
+def _cluster_from_cycle(cycle: str) -> str:
+    return cycle.rpartition("/")[0]
+
+
+def _read_cycle_results(read: ReadSnapshot, cycle: Cycle) -> CycleResults:
+    return CycleResults(
+        cycle,
+        find_ranking(read, cycle.cycle),
+        read_awards(read, cycle.cycle).rows,
+        bool(outdated_results(read, cycle.cycle)),
+    )

@@ -1,0 +1,124 @@
+"""The documents of an inspection: its plan, and the minutes signed by the team and the inspected units."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from services.portal.core.documents.blocks import (
+    DOTS,
+    PERSON,
+    SHORT_BLANK,
+    BulletList,
+    Column,
+    Heading,
+    Paragraph,
+    Signature,
+    Table,
+)
+from services.portal.core.documents.facts import format_date, signature_block, split_paragraphs
+from services.reporting.projections.inspections import list_inspections
+
+if TYPE_CHECKING:
+    from services.portal.core.documents.blocks import Block, OfficialDocument
+    from services.portal.core.documents.facts import DocumentData
+    from services.reporting.projections.inspections import Inspection
+
+
+def inspection_codes(facts: DocumentData) -> list[str]:
+    """Return the codes of the cycle's inspections, whether or not they have taken place."""
+    return [inspection.inspection for inspection in list_inspections(facts.read, facts.cycle)]
+
+
+def build_inspection_plan(facts: DocumentData) -> OfficialDocument:
+    """Build an inspection plan: team, inspected units, date and scope."""
+    inspection = _find_inspection(facts)
+    facts = facts.as_of_date(inspection.starts)
+    return facts.assemble_document(
+        "Kế hoạch kiểm tra phong trào",
+        *facts.cluster_document_opening(
+            "KH", "KẾ HOẠCH", f"Kiểm tra phong trào thi đua năm {facts.year_label}"
+        ),
+        *_details_and_scope_blocks(facts, inspection, f"từ {format_date(inspection.starts)}"),
+        Heading("III. Tổ chức thực hiện"),
+        Paragraph(
+            "Đơn vị được kiểm tra chuẩn bị báo cáo, tài liệu theo các nội dung trên. Đoàn kiểm tra lập biên bản và gửi kết quả vào sổ thi đua."
+        ),
+        *facts.chair_signature_blocks(facts.all_members_phrase),
+        source=f"kế hoạch ở mục {inspection.planned_at}",
+    )
+
+
+def build_inspection_minutes(facts: DocumentData) -> OfficialDocument:
+    """Build the minutes with the team's findings and recommendations, or a blank form if none are recorded."""
+    inspection = _find_inspection(facts)
+    facts = facts.as_of_date(inspection.held_on)
+    visited = (Signature(("Đại diện", facts.unit_full_name(unit))) for unit in inspection.inspected)
+    return facts.assemble_document(
+        "Biên bản kiểm tra phong trào",
+        *facts.cluster_document_opening(
+            "BB", "BIÊN BẢN", f"Kiểm tra phong trào thi đua năm {facts.year_label}"
+        ),
+        *_details_and_scope_blocks(facts, inspection, format_date(inspection.held_on)),
+        Heading("III. Kết quả kiểm tra"),
+        *split_paragraphs(inspection.result),
+        Heading("IV. Tồn tại, hạn chế và kiến nghị"),
+        _shortcomings_block(facts, inspection),
+        Heading("V. Ý kiến của đơn vị được kiểm tra"),
+        Paragraph(DOTS),
+        Paragraph(
+            f"Biên bản được lập thành {SHORT_BLANK} bản, đã đọc lại cho các bên cùng nghe và ký."
+        ),
+        *signature_block(
+            *visited, Signature(("Trưởng đoàn kiểm tra",)), recipients=(facts.cluster_name,)
+        ),
+        source=f"cuộc kiểm tra ở mục {inspection.recorded_at or inspection.planned_at}",
+    )
+
+
+def _find_inspection(facts: DocumentData) -> Inspection:
+    every = list_inspections(facts.read, facts.cycle)
+    return next(inspection for inspection in every if inspection.inspection == facts.about)
+
+
+def _details_and_scope_blocks(
+    facts: DocumentData, inspection: Inspection, when: str
+) -> tuple[Block, ...]:
+    others = (
+        f"{PERSON}, {facts.short_name(unit)}, thành viên"
+        for unit in inspection.members
+        if unit != inspection.lead
+    )
+    return (
+        Heading("I. Thời gian, địa điểm, thành phần"),
+        Paragraph(f"1. Thời gian: {when}. Địa điểm: {inspection.place}."),
+        Paragraph("2. Đoàn kiểm tra:"),
+        BulletList((f"{PERSON}, {facts.short_name(inspection.lead)}, Trưởng đoàn", *others)),
+        Paragraph(
+            f"3. Đơn vị được kiểm tra: {'; '.join(map(facts.unit_full_name, inspection.inspected))}."
+        ),
+        Heading("II. Nội dung kiểm tra"),
+        BulletList(tuple(inspection.contents)) if inspection.contents else Paragraph(DOTS),
+    )
+
+
+def _shortcomings_block(facts: DocumentData, inspection: Inspection) -> Block:
+    if not inspection.shortcomings:
+        return Paragraph(
+            "Đoàn kiểm tra không ghi nhận tồn tại, hạn chế." if inspection.held_on else DOTS
+        )
+    columns = (
+        Column("Đơn vị", 32),
+        Column("Tồn tại, hạn chế", 51),
+        Column("Kiến nghị", 51),
+        Column("Hạn khắc phục", 26),
+    )
+    rows = tuple(
+        (
+            facts.short_name(shortcoming.of),
+            shortcoming.found,
+            shortcoming.recommended,
+            facts.formatter.format_date(shortcoming.until),
+        )
+        for shortcoming in inspection.shortcomings
+    )
+    return Table("Hạn chế và kiến nghị", columns, rows)

@@ -1,0 +1,92 @@
+"""The page on which an authority reads what changes in a newer version of the decision rules, and activates that version."""
+
+from __future__ import annotations
+
+import asyncio
+from typing import TYPE_CHECKING, Final
+
+from fastapi import APIRouter, Request, Response
+
+from services.portal.core.desk.request_context import EDIT_FIELD, ROOT, DeskPages, read_form
+from services.portal.core.rendering import parameters as given
+from services.portal.core.signing.batch_plan import EventBatchPlan
+from services.portal.core.signing.batch_review import render_batch_review
+from thidua.contracts import SERVICES
+from thidua.contracts.units import JudgeActivatedV2
+from thidua.deciding.judge_versions import CHANGES, NEWEST
+
+if TYPE_CHECKING:
+    from services.portal.core.history_cache import ReadModelProvider
+    from services.portal.core.ledger.ledger import Ledger, LiveLedger
+    from services.portal.core.rendering.renderer import Renderer
+    from thidua.deciding.judge_versions import Change
+
+_PATH: Final = "phien-ban"
+
+
+def _pending_version_activations(ledger: Ledger) -> list[JudgeActivatedV2]:
+    active = ledger.registry(ledger.root_authority).judges
+    return [
+        JudgeActivatedV2(service=service, version=version, at_once=True)
+        for service in SERVICES
+        for version in range(active.get(service, 1) + 1, NEWEST + 1)
+    ]
+
+
+def pending_rule_changes(ledger: Ledger) -> list[Change]:
+    """Return the changes in each version of the decision rules that some service has not activated yet, newest first."""
+    versions = {activation.version for activation in _pending_version_activations(ledger)}
+    return [change for version in sorted(versions, reverse=True) for change in CHANGES[version]]
+
+
+def judge_upgrade_pages(
+    read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
+) -> APIRouter:
+    """Return the routes of the page that activates the newest version of the decision rules."""
+    routes = APIRouter()
+    for language, prefix in (("vi", ""), ("en", "/en")):
+        pages = _UpgradePages(read_models, renderer, live, language)
+        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{_PATH}", pages.show_changes)
+        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{_PATH}", pages.submit, methods=["POST"])
+    return routes
+
+
+class _UpgradePages(DeskPages):
+    """The handlers for one language."""
+
+    def show_changes(self, code: given.Code) -> Response:
+        """Render the list of what changes in the newer versions of the decision rules."""
+        return self._render(code, review=False)
+
+    async def submit(self, request: Request, code: given.Code) -> Response:
+        """Render the page on which the user reviews and signs the events that activate the new decision rules."""
+        typed = await read_form(request)
+        return await asyncio.to_thread(self._render, code, review=EDIT_FIELD not in typed)
+
+    def _render(self, code: str, *, review: bool) -> Response:
+        with self.read_models.open_snapshot() as read:
+            request = self.build_request_context(code, read)
+            ledger, problem = request.ledger, None
+            if review and (activations := _pending_version_activations(ledger)):
+                plan = EventBatchPlan(request)
+                refused = next(filter(None, (plan.add(code, data) for data in activations)), None)
+                if refused is None:
+                    title = request.formatter.t("Áp dụng quy tắc mới", "Activate the new rules")
+                    return render_batch_review(
+                        self, request, plan, title=title, back=_PATH, typed={}
+                    )
+                problem = request.formatter.explain_refusal(
+                    {"code": refused.code, "facts": refused.facts}
+                )
+            response = self.render_page(
+                "judge_upgrade.html",
+                f"{ROOT}/{code}/{_PATH}",
+                read,
+                ledger,
+                code=code,
+                founder=ledger.root_authority,
+                changes=pending_rule_changes(ledger),
+                problem=problem,
+            )
+            response.status_code = 422 if problem else 200
+            return response

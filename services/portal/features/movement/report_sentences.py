@@ -1,0 +1,86 @@
+"""Sentences for yearly reports, describing a unit's good practices, inspection findings and commendations."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from services.portal.core.documents.blocks import DOTS, Paragraph
+from services.portal.core.documents.facts import end_with_full_stop, list_with_introduction
+from services.reporting.projections.commendations import list_commendations
+from services.reporting.projections.inspections import list_inspections
+from services.reporting.projections.movement import list_good_practice_examples
+
+if TYPE_CHECKING:
+    from services.portal.core.documents.blocks import Block
+    from services.portal.core.documents.facts import DocumentData
+
+
+def describe_good_practices(facts: DocumentData, unit: str) -> tuple[str, ...]:
+    """Describe the good practices that a unit reported and who adopted them, then those that it adopted from others."""
+    every = [
+        replace(
+            example,
+            adopted=[item for item in example.adopted if facts.precedes_signing(item["rx"])],
+        )
+        for example in list_good_practice_examples(facts.read, facts.cycle)
+        if facts.precedes_signing(example.rx)
+    ]
+    own = tuple(
+        f"{example.name_vi} ({example.who}, {example.place}): {end_with_full_stop(example.result)}"
+        + "".join(
+            f" {each['name_vi']}: {facts.formatter.number(each['value'])}."
+            for each in example.figures
+        )
+        + (
+            f" Đơn vị khác đã học tập: {facts.join_unit_names(each['unit'] for each in example.adopted)}."
+            if example.adopted
+            else ""
+        )
+        for example in every
+        if example.unit == unit
+    )
+    learned = tuple(
+        f"Học tập {facts.short_name(example.unit)}, “{example.name_vi}”: {end_with_full_stop(each['done'])}"
+        + (f" Kết quả: {end_with_full_stop(each['result'])}" if each["result"] else "")
+        for example in every
+        for each in example.adopted
+        if each["unit"] == unit
+    )
+    return own + learned
+
+
+def describe_shortcomings(facts: DocumentData, unit: str) -> tuple[str, ...]:
+    """Describe the shortcomings that inspections found in the unit, and whether it corrected them."""
+    return tuple(
+        f"{end_with_full_stop(shortcoming.found)} "
+        + (
+            f"Đã khắc phục: {end_with_full_stop(shortcoming.mended['done'])}"
+            if shortcoming.mended and facts.precedes_signing(shortcoming.mended["rx"])
+            else f"Chưa khắc phục; đoàn kiểm tra kiến nghị: {end_with_full_stop(shortcoming.recommended)}"
+        )
+        for inspection in list_inspections(facts.read, facts.cycle)
+        for shortcoming in inspection.shortcomings
+        if shortcoming.of == unit and facts.precedes_signing(inspection.held_on)
+    )
+
+
+def describe_commendations(facts: DocumentData, unit: str) -> tuple[str, ...]:
+    """Describe the commendations outside the yearly awards that the authority granted at a unit's request."""
+    return tuple(
+        f"{commendation.name_vi}: {facts.formatter.title_or_office_name(commendation.award or commendation.proposed)}, "
+        f"{facts.formatter.format_decision(commendation.decision, commendation.decided_on).striptags()}"
+        for commendation in list_commendations(facts.read, facts.cycle)
+        if commendation.unit == unit
+        and commendation.state == "decided"
+        and facts.precedes_signing(commendation.decided_on)
+    )
+
+
+def bullet_list_or_placeholder(
+    lead: str, lines: tuple[str, ...], *, empty: str = ""
+) -> tuple[Block, ...]:
+    """Return *lines* as a list with an introductory line, or a blank to fill in if there are no lines."""
+    return list_with_introduction(Paragraph(f"{lead}:"), lines) or (
+        Paragraph(empty or f"{lead}: {DOTS}"),
+    )

@@ -1,0 +1,58 @@
+"""The draft of the decision by which the authority recognises the officers of a year."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from services.portal.core.documents.blocks import BulletList, Paragraph
+from services.portal.core.documents.subjects import YEAR
+from services.reporting.projections.officers.officers import read_officers
+
+if TYPE_CHECKING:
+    from services.portal.core.documents.blocks import OfficialDocument
+    from services.portal.core.documents.facts import DocumentData
+    from services.reporting.projections.officers.officers import OfficerStep
+
+
+def year_if_officers_elected(facts: DocumentData) -> list[str]:
+    """
+    List what the decision that recognises a cluster's chair and deputies can be drafted for.
+
+    The result is the whole year if there is a chair or deputy to recognise, and is empty otherwise.
+    """
+    return [YEAR] if _officers_to_recognise(facts) else []
+
+
+def build_officer_recognition_decision(facts: DocumentData) -> OfficialDocument:
+    """Build the draft decision that recognises the year's chair and deputies."""
+    officers = _officers_to_recognise(facts)
+    facts = facts.as_of_date(max(officer.on or "" for officer in officers))
+    named = [
+        (facts.formatter.label("office", officer.office), facts.unit_full_name(officer.unit))
+        for officer in officers
+    ]
+    offices = ", ".join(dict.fromkeys(office for office, _ in named))
+    return facts.assemble_document(
+        "Quyết định công nhận",
+        *facts.decision_opening(
+            f"Về việc công nhận {offices} năm {facts.year_label}", facts.cluster_name
+        ),
+        Paragraph(
+            f"Công nhận {offices} của {facts.cluster_name} năm {facts.year_label}:", "Điều 1."
+        ),
+        BulletList(tuple(f"{office}: {unit}" for office, unit in named)),
+        Paragraph(
+            f"Quyết định này có hiệu lực kể từ ngày ký. {facts.all_members_phrase} chịu trách nhiệm thi hành Quyết định này./.",
+            "Điều 2.",
+        ),
+        *facts.authority_signature_blocks("Như Điều 2"),
+    )
+
+
+def _officers_to_recognise(facts: DocumentData) -> list[OfficerStep]:
+    officers = read_officers(facts.read, facts.cycle)
+    return [
+        officer
+        for officer in (officers.chair, *officers.deputies)
+        if officer and officer.status != "refused"
+    ]

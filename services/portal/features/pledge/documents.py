@@ -1,0 +1,261 @@
+"""The documents that start a year: the movement plan, a unit's registration and the pledge."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from services.portal.core.documents.blocks import (
+    DOTS,
+    SHORT_BLANK,
+    Annex,
+    BulletList,
+    Column,
+    Heading,
+    Paragraph,
+    Signature,
+    Signatures,
+    Table,
+)
+from services.portal.core.documents.facts import (
+    format_date,
+    list_with_introduction,
+    signature_block,
+    split_paragraphs,
+)
+from services.portal.core.documents.subjects import year_subject_if
+from services.reporting.projections.pledge.pledge_queries import find_campaign_launch, find_pledge
+from services.reporting.projections.pledge.pledges import launches, pledges
+from services.reporting.projections.recording.records import paper_records_at_positions
+from services.reporting.projections.year.board import last_valid_day
+from services.reporting.projections.year.cycles import steps
+
+if TYPE_CHECKING:
+    from services.portal.core.documents.blocks import Block, OfficialDocument
+    from services.portal.core.documents.facts import DocumentData
+    from services.reporting.projections.pledge.pledge_queries import Pledge
+    from services.reporting.projections.pledge.pledge_queries import Signature as PledgeSignature
+
+
+def build_campaign_plan(facts: DocumentData) -> OfficialDocument | None:
+    """Build the plan of the emulation movement that the chair launched, with its targets and deadlines."""
+    launched = find_campaign_launch(facts.read, facts.cycle)
+    if launched is None:
+        return None
+    facts, agreed = facts.as_of_date(launched["rx"]), find_pledge(facts.read, facts.cycle)
+    return facts.assemble_document(
+        "Kế hoạch phát động phong trào thi đua",
+        *facts.cluster_document_opening("KH", "KẾ HOẠCH", f"Phát động phong trào thi đua năm {facts.year_label}"),
+        Heading("I. Mục đích, yêu cầu"),
+        Paragraph(DOTS),
+        Heading("II. Chủ đề và nội dung thi đua"),
+        Paragraph(f"1. Chủ đề: “{launched['theme']}”."),
+        Paragraph("2. Nội dung:"),
+        BulletList(tuple(launched["contents"])),
+        *list_with_introduction(Paragraph("3. Các đợt thi đua:"), launched["waves"]),
+        Heading("III. Chỉ tiêu thi đua"),
+        signed_targets_table(facts, agreed) if agreed else Paragraph(DOTS),
+        Heading("IV. Thời hạn"),
+        *_deadline_blocks(facts),
+        Heading("V. Tổ chức thực hiện"),
+        Paragraph(
+            f"1. {facts.unit_full_name(facts.officers.chair) if facts.officers.chair else facts.apply_cluster_terms('Cụm trưởng')} "
+            "chủ trì, theo dõi, đôn đốc các đơn vị thực hiện Kế hoạch này."
+        ),
+        Paragraph(f"2. {facts.all_members_phrase} phát động phong trào tại đơn vị mình và báo cáo theo thời hạn trên."),
+        *facts.chair_signature_blocks(facts.authority_name, facts.all_members_phrase),
+    )  # fmt: skip
+
+
+def _deadline_blocks(facts: DocumentData) -> list[Block]:
+    rules = facts.regulation
+    if rules is None:
+        return [Paragraph(DOTS)]
+    limits = rules.deadlines
+    deadlines = (
+        ("Đăng ký thi đua", limits.registration),
+        ("Gửi giao ước thi đua", limits.pledge_sent),
+        ("Báo cáo sơ kết 6 tháng", limits.half_year_report),
+        ("Báo cáo tổng kết năm", limits.yearly_report),
+        (facts.apply_cluster_terms("Báo cáo của Cụm"), limits.cluster_report),
+        ("Hồ sơ đề nghị khen thưởng", limits.dossier),
+    )
+    lines = tuple(
+        f"{what}: chậm nhất {format_date(last_valid_day(limit))}"
+        for what, limit in deadlines
+        if limit is not None
+    )
+    return [BulletList(lines)] if lines else [Paragraph(DOTS)]
+
+
+def signed_targets_table(facts: DocumentData, agreed: Pledge) -> Table:
+    """Build the table of the targets as they were signed, without later revisions."""
+    rows = []
+    for place, target in enumerate(agreed.targets, 1):
+        asked = facts.formatter.format_pledge_target(
+            target.sense, target.first_value, target.measure
+        )
+        whose = facts.join_unit_names(target.of) if target.of else "Các đơn vị"
+        rows.append((f"{place}", target.name_vi, asked, whose))
+    columns = (
+        Column("TT", 10, figures=True),
+        Column("Chỉ tiêu", 70),
+        Column("Mức phấn đấu", 40),
+        Column("Thực hiện", 40),
+    )
+    return Table("Chỉ tiêu thi đua", columns, tuple(rows), is_introduced=True)
+
+
+def build_registration_document(facts: DocumentData) -> OfficialDocument | None:
+    """Build the document in which a unit registers the award titles and goals that it aims for this year."""
+    step = facts.find_completed_step(facts.about, "registration")
+    if step is None:
+        return None
+    facts, data = facts.as_of_date(step["rx"]), step["said"]
+    who = {"unit": "tập thể đơn vị", "division": "tập thể nhỏ", "individual": "cá nhân"}
+    rows = tuple(
+        (
+            f"{place}",
+            facts.formatter.title_or_office_name(aim["title"]),
+            who[aim["who"]],
+            f"{aim['number']}",
+        )
+        for place, aim in enumerate(data["aims"], 1)
+    )
+    columns = (
+        Column("TT", 10, figures=True),
+        Column("Danh hiệu, hình thức khen thưởng", 80),
+        Column("Đối tượng", 45),
+        Column("Số lượng", 25, figures=True),
+    )
+    goals = tuple(data["goals"])
+    return facts.assemble_document(
+        f"Đăng ký thi đua của {facts.about}",
+        *facts.unit_document_opening(
+            "ĐK", "BẢN ĐĂNG KÝ", f"Thi đua năm {facts.year_label}", to=facts.cluster_name
+        ),
+        Paragraph(
+            f"{facts.unit_full_name(facts.about)} đăng ký các nội dung thi đua năm {facts.year_label} như sau:"
+        ),
+        Heading("I. Mục tiêu phấn đấu"),
+        BulletList(goals) if goals else Paragraph(DOTS),
+        Heading("II. Danh hiệu thi đua, hình thức khen thưởng đăng ký"),
+        Table("Danh hiệu, hình thức đăng ký", columns, rows),
+        Paragraph(f"Trên đây là nội dung đơn vị đăng ký {format_date(step['rx'])}./."),
+        *signature_block(
+            Signature((facts.unit_head_title,)),
+            recipients=("Như trên", facts.authority_name),
+        ),
+    )
+
+
+def build_pledge_document(facts: DocumentData) -> OfficialDocument | None:
+    """Build the pledge document, with its targets and a signature field for each member."""
+    agreed = find_pledge(facts.read, facts.cycle)
+    if agreed is None:
+        return None
+    signed = {item.unit: item for item in agreed.signatures if item.answer == "signed"}
+    declined = {item.unit: item for item in agreed.signatures if item.answer == "declined"}
+    first_signature = min((item.rx for item in signed.values() if item.rx), default=None)
+    facts = facts.as_of_date(first_signature or agreed.opened)
+    members = facts.sort_units_by_name(agreed.members or facts.units)
+    head, draft, title, *_ = facts.cluster_document_opening(
+        "GƯ", "GIAO ƯỚC THI ĐUA", f"Năm {facts.year_label}, {facts.cluster_name}"
+    )
+    places = tuple(
+        _signature_field(facts, unit, signed.get(unit)) for unit in members if unit not in declined
+    )
+    lasting = (
+        f"Giao ước có hiệu lực từ năm {facts.formatter.year(agreed.term.first)} đến hết năm "
+        f"{facts.formatter.year(agreed.term.until)}; kết quả được báo cáo từng năm."
+        if agreed.term
+        else ""
+    )
+    return facts.assemble_document(
+        "Giao ước thi đua",
+        head,
+        draft,
+        title,
+        Paragraph(f"Chủ đề: “{agreed.theme}”." if agreed.theme else f"Chủ đề: {DOTS}."),
+        *split_paragraphs(agreed.text),
+        Heading("Các chỉ tiêu thi đua"),
+        signed_targets_table(facts, agreed),
+        *((Paragraph(lasting),) if lasting else ()),
+        *list_with_introduction(
+            Paragraph("Đơn vị không ký giao ước:"),
+            (
+                f"{facts.unit_full_name(unit)}, lý do: {answer.reason}"
+                for unit, answer in declined.items()
+            ),
+        ),
+        Paragraph(
+            "Các đơn vị ký tên dưới đây cam kết thực hiện giao ước này. Giao ước được lập thành "
+            f"{SHORT_BLANK} bản, mỗi đơn vị giữ một bản./."
+        ),
+        Signatures(places),
+        *_revisions_annex(facts, agreed),
+    )
+
+
+def _signature_field(
+    facts: DocumentData, unit: str, signature: PledgeSignature | None
+) -> Signature:
+    if signature is None:
+        return Signature((facts.unit_full_name(unit), facts.unit_head_title))
+    roles = (facts.unit_full_name(unit), signature.signer_role or facts.unit_head_title)
+    # The signatures of a pledge for several years were made in its first year.
+    position = signature.position or 0
+    if record := paper_records_at_positions(facts.read, [position]).get(position):
+        return Signature(
+            roles,
+            hand=f"(ký, ghi rõ họ tên; {facts.short_name(record.recorder)} nhập thay từ bản giấy)",
+        )
+    return Signature(roles, hand=f"(đã ký số {format_date(signature.rx)})")
+
+
+def _revisions_annex(facts: DocumentData, agreed: Pledge) -> list[Block]:
+    """Return the annex that lists the targets revised after signing, or nothing if none was."""
+    revisions = [(revision, target) for target in agreed.targets for revision in target.revisions]
+    rows = tuple(
+        (
+            facts.formatter.format_date(revision["rx"]),
+            target.name_vi,
+            facts.formatter.format_pledge_target(target.sense, target.first_value, target.measure),
+            facts.formatter.format_pledge_target(target.sense, revision["value"], target.measure),
+            revision["reason"],
+        )
+        for revision, target in sorted(revisions, key=lambda pair: pair[0]["position"])
+    )
+    columns = (
+        Column("Ngày", 25),
+        Column("Chỉ tiêu", 42),
+        Column("Mức đã ký", 25),
+        Column("Mức điều chỉnh", 28),
+        Column("Lý do", 40),
+    )
+    title = "Các chỉ tiêu được điều chỉnh sau khi ký"
+    table = Table(title, columns, rows, is_introduced=True)
+    return [Annex("PHỤ LỤC", title, "Giao ước"), table] if rows else []
+
+
+def year_if_campaign_launched(facts: DocumentData) -> list[str]:
+    """
+    List what a document about the year's emulation campaign can be generated for.
+
+    The result is the whole year once the campaign is launched, and is empty before that.
+    """
+    return year_subject_if(facts.read.first(launches, cycle=facts.cycle))
+
+
+def registered_units(facts: DocumentData) -> list[str]:
+    """Return the units that have registered for the cycle."""
+    rows = facts.read.rows(steps, cycle=facts.cycle, step="registration")
+    return facts.sort_units_by_name(row["unit"] for row in rows)
+
+
+def year_if_pledge_exists(facts: DocumentData) -> list[str]:
+    """
+    List what a document about the cluster's pledge can be generated for.
+
+    The result is the whole year once the pledge is drafted, and is empty before that.
+    """
+    return year_subject_if(facts.read.first(pledges, cycle=facts.cycle))

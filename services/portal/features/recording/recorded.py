@@ -1,0 +1,125 @@
+"""
+The note that says which of a document's contents were entered from paper, and by whom.
+
+The functions named ``*_log_positions`` return the log entries that one kind of document is based on.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from typing import TYPE_CHECKING, TypeAlias
+
+from services.portal.core.documents.blocks import Note
+from services.portal.core.documents.facts import DocumentData, format_date
+from services.reporting.projections.conference.conferences import conferences
+from services.reporting.projections.pledge.pledge_queries import find_pledge
+from services.reporting.projections.recording.records import read_paper_records
+from services.reporting.projections.scoring.scores import reports
+from services.reporting.projections.voting.ballot_queries import list_ballots
+from services.reporting.projections.year.cycles import steps
+
+if TYPE_CHECKING:
+    from sqlalchemy import Table
+
+    from services.reporting.projections.recording.records import Record
+
+Sources: TypeAlias = Callable[[DocumentData], Iterable[int | None]]
+
+
+def note_on_entries_recorded_from_paper(
+    facts: DocumentData, positions: Iterable[int | None]
+) -> Note | None:
+    """
+    Return a note that says which of the log entries at *positions* were entered from paper, and by whom.
+
+    Return ``None`` if the units signed all of them themselves.
+    """
+    wanted = set(positions)
+    records = [
+        record
+        for record in read_paper_records(facts.read, facts.cycle).values()
+        if record.position in wanted and record.unit
+    ]
+    if not records:
+        return None
+    sentences = [
+        _describe_records(facts, [record for record in records if record.recorder == recorder])
+        for recorder in dict.fromkeys(record.recorder for record in records)
+    ]
+    if disputed := _unit_names(facts, (r for r in records if r.state == "disputed")):
+        sentences.append(f"{disputed} đã kiến nghị về nội dung nhập thay và chưa được trả lời.")
+    if upheld := _unit_names(facts, (r for r in records if r.state == "upheld")):
+        sentences.append(f"Kiến nghị của {upheld} về nội dung nhập thay đã được chấp nhận.")
+    return Note(f"Ghi chú: {' '.join(sentences)}")
+
+
+def _describe_records(facts: DocumentData, records: list[Record]) -> str:
+    first, source = records[0], "văn bản giấy"
+    if len({(record.document, record.stated) for record in records}) == 1:
+        cited = "bản chụp lưu trong hệ thống" if first.is_file else first.document
+        source += f" ({cited}; theo bên nhập, nhận {format_date(first.stated)})"
+    is_everybody = {record.unit for record in records} >= set(facts.units)
+    return (
+        f"Nội dung của {'các đơn vị' if is_everybody else _unit_names(facts, records)} do {facts.short_name(first.recorder)} nhập thay "
+        f"từ {source}, không phải chữ ký của đơn vị."
+    )
+
+
+def _unit_names(facts: DocumentData, records: Iterable[Record]) -> str:
+    return facts.join_unit_names(
+        facts.sort_units_by_name({record.unit for record in records if record.unit})
+    )
+
+
+def position_reader_for_table(
+    table: Table, *columns: str, about: str | None = None, **equals: str
+) -> Sources:
+    """
+    Return a function that reads the log positions stored in the given *columns* of a cycle's rows in a table.
+
+    *about* names the column that identifies what the document is about, such as its unit.
+    """
+
+    def read_positions(facts: DocumentData) -> list[int | None]:
+        subject = {about: facts.about} if about else {}
+        found = facts.read.rows(table, cycle=facts.cycle, **subject, **equals)
+        return [row[column] for row in found for column in columns or ("position",)]
+
+    return read_positions
+
+
+def score_log_positions(facts: DocumentData) -> list[int | None]:
+    """Return the log positions of the self-assessed and checked scores of the document's unit, or of all units if it has none."""
+    found = facts.read.rows(steps, cycle=facts.cycle)
+    scored = [row for row in found if row["step"] in ("self-score", "cross-check")]
+    own = [row for row in scored if row["unit"] == facts.about]
+    return [row["position"] for row in own or scored]
+
+
+def yearly_result_log_positions(facts: DocumentData) -> list[int | None]:
+    """Return the log positions of all yearly reports and scores."""
+    return [*position_reader_for_table(reports, kind="yearly")(facts), *score_log_positions(facts)]
+
+
+def pledge_response_log_positions(facts: DocumentData) -> list[int | None]:
+    """Return the log positions of the pledge's text and of the members' signatures and refusals to sign."""
+    agreed = find_pledge(facts.read, facts.cycle)
+    return [agreed.position, *(item.position for item in agreed.signatures)] if agreed else []
+
+
+def ballot_log_positions(facts: DocumentData) -> list[int | None]:
+    """Return the log positions at which the document's ballot, or each ballot of its conference, was opened or entered."""
+    return [
+        ballot.recorded.position if ballot.recorded else ballot.position
+        for ballot in list_ballots(facts.read, facts.cycle)
+        if facts.about in (ballot.ballot, ballot.conference)
+    ]
+
+
+def conference_log_positions(facts: DocumentData) -> list[int | None]:
+    """Return the log positions that conference minutes are based on: the conference's opening, its ballots and the scores."""
+    return [
+        *position_reader_for_table(conferences, "opened_at")(facts),
+        *ballot_log_positions(facts),
+        *score_log_positions(facts),
+    ]

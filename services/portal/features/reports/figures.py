@@ -1,0 +1,213 @@
+"""The figures that a cluster's members reported, with totals and the comparison with the previous year."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from decimal import ROUND_HALF_UP, Decimal
+from typing import TYPE_CHECKING, Final
+
+from services.portal.core.documents.blocks import Column, Paragraph, Table
+from services.portal.core.rendering.formatting import NOTHING
+from services.reporting.projections.pledge.pledge_queries import find_pledge, meets_target
+from services.reporting.projections.scoring.score_queries import list_reports
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Mapping
+
+    from services.portal.core.documents.blocks import Block
+    from services.portal.core.documents.facts import DocumentData
+    from services.reporting.projections.pledge.pledge_queries import PledgeTarget
+
+_HUNDREDTH: Final = Decimal("0.01")
+
+
+@dataclass(frozen=True, slots=True)
+class ReportedFigure:
+    """One figure, with each unit's value this year and last year. *target* is set if the pledge defines it."""
+
+    name: str
+    target: PledgeTarget | None
+    values: Mapping[str, Decimal]
+    previous: Mapping[str, Decimal]
+
+    @property
+    def is_rate(self) -> bool:
+        """Whether the figure is a percentage, which cannot be added up."""
+        return self.target is not None and "%" in self.target.measure
+
+    def sum_or_mean(self, values: Collection[Decimal]) -> Decimal | None:
+        """Return the sum of *values*, or their mean if the figure is a rate."""
+        if not values:
+            return None
+        total = sum(values, Decimal(0))
+        return (total / len(values)).quantize(_HUNDREDTH, ROUND_HALF_UP) if self.is_rate else total
+
+    @property
+    def year_on_year_change(self) -> Decimal | None:
+        """The overall change, counting only the units that reported in both years."""
+        both = self.values.keys() & self.previous.keys()
+        return self.sum_or_mean([self.values[unit] - self.previous[unit] for unit in both])
+
+
+def figure_name(code: str, target: PledgeTarget | None) -> str:
+    """Return the name of a reported figure: that of its pledge target, or else its code written as words."""
+    return target.name_vi if target else code.replace("-", " ").capitalize()
+
+
+def collect_reported_figures(facts: DocumentData) -> list[ReportedFigure]:
+    """Return the pledge's targets, followed by the other figures in the members' yearly reports."""
+    targets, values = _year_figures(facts, facts.cycle, facts.precedes_signing)
+    old_targets, old_values = _year_figures(facts, facts.cycle_at_year_offset(-1), lambda _: True)
+    figures = []
+    for code in dict.fromkeys([*targets, *values]):
+        target, old_target = targets.get(code), old_targets.get(code)
+        is_comparable = not (target and old_target) or target.measure == old_target.measure
+        previous = old_values.get(code, {}) if is_comparable else {}
+        figures.append(
+            ReportedFigure(figure_name(code, target), target, values.get(code, {}), previous)
+        )
+    return figures
+
+
+def _year_figures(
+    facts: DocumentData, cycle: str, is_known: Callable[[str], bool]
+) -> tuple[dict[str, PledgeTarget], dict[str, dict[str, Decimal]]]:
+    """
+    Return a year's pledge targets, and the reported values by figure and unit.
+
+    If a unit gave a value both in a report and as a target's result, the later one is used.
+    """
+    agreed = find_pledge(facts.read, cycle)
+    targets = {target.target: target for target in agreed.targets} if agreed else {}
+    reported = [
+        (report["position"], code, report["unit"], value)
+        for report in list_reports(facts.read, cycle)
+        if (report["kind"], report["state"]) == ("yearly", "submitted") and is_known(report["rx"])
+        for code, value in report["figures"].items()
+    ] + [
+        (result.position, code, result.unit, result.value)
+        for code, target in targets.items()
+        for result in target.results
+        if is_known(result.as_of)
+    ]
+    values: dict[str, dict[str, Decimal]] = {}
+    for _, code, unit, value in sorted(reported):
+        values.setdefault(code, {})[unit] = Decimal(value)
+    return targets, values
+
+
+def summary_table(facts: DocumentData, figures: list[ReportedFigure]) -> list[Block]:
+    """Return the table with one row for each figure of the whole cluster, and a note on how it is computed."""
+    compares = any(figure.previous for figure in figures)
+    rows = []
+    for number, figure in enumerate(figures, 1):
+        target = figure.target
+        met = sum(_is_target_met(facts, figure, unit) for unit in figure.values)
+        comparison = (
+            _format_number(facts, figure.sum_or_mean(figure.previous.values())),
+            _format_change(facts, figure.year_on_year_change),
+        )
+        rows.append(
+            (
+                f"{number}",
+                _figure_heading(figure),
+                facts.format_target(target) if target else NOTHING,
+                _format_number(facts, figure.sum_or_mean(figure.values.values())),
+                *(comparison if compares else ()),
+                f"{met}/{len(figure.values)}" if target and figure.values else NOTHING,
+            )
+        )
+    earlier = (Column("Năm trước", 20, figures=True), Column("Tăng, giảm", 19, figures=True))
+    columns = (
+        Column("TT", 11, figures=True),
+        Column("Chỉ tiêu", 45 if compares else 65),
+        Column("Mức phấn đấu", 26 if compares else 36),
+        Column(facts.apply_cluster_terms("Toàn Cụm"), 21 if compares else 24, figures=True),
+        *(earlier if compares else ()),
+        Column("Số đơn vị đạt", 18 if compares else 24, figures=True),
+    )
+    note = facts.apply_cluster_terms("Số liệu toàn Cụm là tổng của các đơn vị đã báo cáo; tỷ lệ phần trăm là số bình quân của các đơn vị.")  # fmt: skip
+    if any(f.previous and f.previous.keys() != f.values.keys() for f in figures):
+        note += " Mức tăng, giảm chỉ tính các đơn vị có số liệu cả hai năm."
+    table = Table("Kết quả từng chỉ tiêu", columns, tuple(rows), is_introduced=True)
+    return [table, Paragraph(note)] if any(figure.values for figure in figures) else [table]
+
+
+def detail_table(facts: DocumentData, figure: ReportedFigure) -> Table:
+    """Return the table of one figure with a row for each unit."""
+
+    def comparison_cells(
+        now: Decimal | None, before: Decimal | None, change: Decimal | None
+    ) -> list[str]:
+        comparison = (
+            [_format_number(facts, before), _format_change(facts, change)]
+            if figure.previous
+            else []
+        )
+        return [_format_number(facts, now), *comparison]
+
+    expected = (figure.target and figure.target.of) or facts.units
+    rows = []
+    for number, unit in enumerate(
+        facts.sort_units_by_name({*expected, *figure.values, *figure.previous}), 1
+    ):
+        now, before = figure.values.get(unit), figure.previous.get(unit)
+        change = None if now is None or before is None else now - before
+        verdict = "Chưa báo cáo" if unit in expected else ""
+        if now is not None:
+            verdict = _target_status_text(facts, figure, unit)
+        rows.append(
+            (f"{number}", facts.short_name(unit), *comparison_cells(now, before, change), verdict)
+        )
+    overall = (
+        figure.sum_or_mean(figure.values.values()),
+        figure.sum_or_mean(figure.previous.values()),
+    )
+    rows.append(("", "Bình quân" if figure.is_rate else "Tổng cộng", *comparison_cells(*overall, figure.year_on_year_change), ""))  # fmt: skip
+    earlier = (
+        Column(f"Năm {facts.formatter.year(facts.year - 1)}", 24, figures=True),
+        Column("Tăng, giảm", 22, figures=True),
+    )
+    columns = (
+        Column("TT", 11, figures=True),
+        Column("Đơn vị", 51 if figure.previous else 81),
+        Column(f"Năm {facts.year_label}", 24 if figure.previous else 34, figures=True),
+        *(earlier if figure.previous else ()),
+        Column("Đánh giá", 28 if figure.previous else 34),
+    )
+    return Table(_figure_heading(figure), columns, tuple(rows), has_total=True)
+
+
+def _target_status_text(facts: DocumentData, figure: ReportedFigure, unit: str) -> str:
+    if figure.target is None:
+        return ""
+    if _is_target_met(facts, figure, unit):
+        return "Đạt"
+    return "Đang thực hiện" if figure.target.ahead else "Chưa đạt"
+
+
+def _is_target_met(facts: DocumentData, figure: ReportedFigure, unit: str) -> bool:
+    target = figure.target
+    if target is None:
+        return False
+    # A target of several years may be measured by the sum with the earlier years.
+    earlier = sum(
+        Decimal(result.counted) - Decimal(result.value)
+        for result in target.results
+        if result.unit == unit
+    )
+    return meets_target(
+        str(figure.values[unit] + earlier), facts.target_value(target), target.sense
+    )
+
+
+def _figure_heading(figure: ReportedFigure) -> str:
+    return f"{figure.name} ({figure.target.measure})" if figure.target else figure.name
+
+
+def _format_number(facts: DocumentData, value: Decimal | None) -> str:
+    return NOTHING if value is None else facts.formatter.number(f"{value.normalize():f}")
+
+
+def _format_change(facts: DocumentData, change: Decimal | None) -> str:
+    return f"{'+' if change and change > 0 else ''}{_format_number(facts, change)}"

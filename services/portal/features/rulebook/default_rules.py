@@ -1,0 +1,61 @@
+"""
+The default rules that the set-up pages suggest for a new cluster: names from a template, plus suggested figures.
+
+The figures in ``default_rules.json`` are not law. They are shown before signing, and the forms for the
+regulation and the rulebook change them.
+"""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Final
+
+from thidua.deciding.registry import regulation_in_force
+from thidua.law import in_force as law
+
+if TYPE_CHECKING:
+    from services.portal.core.ledger.ledger import Ledger
+
+_SUGGESTIONS: Final = (Path(__file__).parent / "default_rules.json").read_text(encoding="utf-8")
+
+
+def default_regulation(template: str) -> dict[str, Any]:
+    """Return default data for an authority's first regulation, without its year, legal basis, deadlines' dates and rewards."""
+    return {**json.loads(_SUGGESTIONS)["regulation"], **law.starting_point("regulation", template)}
+
+
+def default_rulebook(ledger: Ledger, cycle: str) -> dict[str, Any]:
+    """
+    Return default data for a cluster's first rulebook, without its version, date, legal basis and scoring criteria.
+
+    These defaults allow a show of hands for every vote.
+    """
+    frame = ledger.shared_cycle_state(cycle)
+    registry = ledger.registry(frame.authority)
+    regulation = regulation_in_force(registry, frame)
+    organisation = registry.organised(frame.cluster, frame.year)
+    titles = regulation.titles if regulation else ()
+    places = {
+        title.code: title.quota or None
+        for title in titles
+        if not title.state_level and title.code not in organisation.by_consent
+    }
+    if organisation.leadership == "vote":
+        places |= {"chair": 1, "deputy": organisation.deputies}
+    suggestions = json.loads(_SUGGESTIONS)
+    questions = [
+        {
+            "about": about,
+            **suggestions["question"],
+            **({"form": "choose", "places": count} if count else {"form": "agree"}),
+        }
+        for about, count in places.items()
+    ]
+    data = law.starting_point("rulebook", law.template_with([title.code for title in titles]))
+    del data["scoring"]["criteria"]
+    return {
+        **data,
+        "voting": {**suggestions["voting"], "questions": questions},
+        "by_hands": [*places],
+    }

@@ -1,0 +1,338 @@
+"""The scoring documents: self-score sheet, cross-check plan and minutes, and consolidated ranking."""
+
+from __future__ import annotations
+
+import sys
+from decimal import Decimal
+from itertools import groupby
+from typing import TYPE_CHECKING, Final
+
+from services.portal.core.documents.blocks import (
+    DOTS,
+    PERSON,
+    SHORT_BLANK,
+    Column,
+    Heading,
+    Paragraph,
+    Signature,
+    Table,
+)
+from services.portal.core.documents.facts import (
+    format_date,
+    list_with_introduction,
+    signature_block,
+)
+from services.portal.core.documents.subjects import current_and_former_members, year_subject_if
+from services.portal.core.rendering.formatting import NOTHING
+from services.reporting.projections.classes import read_performance_classes
+from services.reporting.projections.scoring.ranking import find_ranking, rankings
+from services.reporting.projections.scoring.score_queries import read_unit_scores
+from services.reporting.projections.scoring.scores import point_changes, sheets, teams
+
+if TYPE_CHECKING:
+    from services.portal.core.documents.blocks import OfficialDocument
+    from services.portal.core.documents.facts import DocumentData
+    from services.reporting.projections.scoring.ranking import Ranking
+    from services.reporting.rows import Row
+    from thidua.contracts.rulebook import CriterionV3, ScoringTableV3
+
+_POINT_COLUMNS: Final = {
+    "self_score": Column("Tự chấm", 17, figures=True),
+    "base": Column("Chấm chéo", 17, figures=True),
+    "bonus": Column("Điểm thưởng", 19, figures=True),
+    "minus": Column("Điểm trừ", 15, figures=True),
+    "total": Column("Tổng điểm", 17, figures=True),
+}
+_UNBROKEN_TIES: Final = (None, "conference", "lots", "equal")
+
+
+def self_score_sheet(facts: DocumentData) -> OfficialDocument | None:
+    """Build a unit's self-score sheet, which is blank until the unit submits its scores."""
+    sheet = facts.read.first(sheets, cycle=facts.cycle, unit=facts.about)
+    facts = facts.as_of_date(sheet["rx"], sheet["rulebook"]) if sheet else facts
+    rules = facts.rulebook
+    if rules is None:
+        return None
+    own = read_unit_scores(facts.read, facts.cycle, facts.about)
+    by_criterion = {line.criterion: line for line in own.criteria}
+    rows: list[tuple[str, ...]] = []
+    for criterion in rules.rules.scoring.criteria:
+        if criterion.section:
+            rows.append(("", criterion.section, "", "", ""))
+        most = facts.formatter.points(str(criterion.maximum))
+        line = by_criterion.get(criterion.code)
+        exempt = criterion.code in own.exempt
+        scored = criterion.code in rules.rules.scoring.lines and not exempt
+        points = facts.formatter.points(line.self_points) if line else SHORT_BLANK if scored else ""
+        note = "Không áp dụng" if exempt else (line and line.note) or ""
+        rows.append((criterion.code, _describe_criterion(facts, criterion), most, points, note))
+    total = facts.formatter.points(own.self_total) if own.self_total else SHORT_BLANK
+    rows.append(("", "Tổng cộng", facts.formatter.points(own.maximum), total, ""))
+    columns = (
+        Column("Mục", 14),
+        Column("Tiêu chí", 66),
+        Column("Điểm chuẩn", 20, figures=True),
+        Column("Tự chấm", 20, figures=True),
+        Column("Ghi chú, minh chứng", 40),
+    )
+    return facts.assemble_document(
+        f"Bảng tự chấm điểm của {facts.about}",
+        *facts.unit_document_opening("BC", "BẢNG TỰ CHẤM ĐIỂM", f"Thi đua năm {facts.year_label}"),
+        Table("Điểm từng tiêu chí", columns, tuple(rows), has_total=True),
+        *_score_scaling_note(facts, rules.rules.scoring, facts.about),
+        Paragraph("Trên đây là kết quả tự chấm điểm của đơn vị./."),
+        *signature_block(Signature(("Người lập biểu",)), Signature((facts.unit_head_title,)), recipients=(facts.cluster_name,)),
+    )  # fmt: skip
+
+
+def _describe_criterion(facts: DocumentData, criterion: CriterionV3) -> str:
+    """Return a criterion's name, followed by its guidance and target."""
+    target = criterion.target and facts.formatter.points(str(criterion.target))
+    notes = (criterion.guidance, target and f"theo tỷ lệ so với chỉ tiêu {target}")
+    details = "; ".join(note for note in notes if note)
+    return f"{criterion.name_vi} ({details})" if details else criterion.name_vi
+
+
+def _score_scaling_note(facts: DocumentData, table: ScoringTableV3, unit: str) -> list[Paragraph]:
+    """Return a note on how the unit's total is scaled when some scoring criteria do not apply to it."""
+    exempt = ", ".join(code for code in table.lines if code not in table.criteria_for_unit(unit))
+    own, total = (
+        facts.formatter.points(str(each))
+        for each in (table.maximum_points_for_unit(unit), table.total)
+    )
+    text = f"{facts.unit_full_name(unit)} không áp dụng tiêu chí {exempt}; khi xếp hạng, điểm được quy đổi từ thang {own} sang thang {total}."
+    return [Paragraph(text)] if exempt else []
+
+
+def cross_check_plan(facts: DocumentData) -> OfficialDocument | None:
+    """Build the cross-check plan: the teams, the units that they check, the place and the dates."""
+    planned = facts.read.rows(teams, cycle=facts.cycle)
+    if not planned:
+        return None
+    first = planned[0]
+    facts = facts.as_of_date(first["starts"])
+    rows = tuple(
+        (
+            f"{place}",
+            facts.short_name(team["lead"]),
+            facts.join_unit_names(unit for unit in team["members"] if unit != team["lead"]),
+            facts.join_unit_names(team["checks"]),
+        )
+        for place, team in enumerate(planned, 1)
+    )
+    columns = (
+        Column("Đoàn", 14, figures=True),
+        Column("Trưởng đoàn", 42),
+        Column("Thành viên", 52),
+        Column("Đơn vị được kiểm tra", 52),
+    )
+    return facts.assemble_document(
+        "Kế hoạch kiểm tra chéo",
+        *facts.cluster_document_opening("KH", "KẾ HOẠCH", f"Kiểm tra chéo công tác thi đua năm {facts.year_label}"),
+        Heading("I. Mục đích, yêu cầu"),
+        Paragraph(facts.apply_cluster_terms("Đối chiếu điểm tự chấm của các đơn vị theo bảng điểm của Cụm, công khai, đúng minh chứng.")),
+        Heading("II. Thời gian, địa điểm"),
+        Paragraph(f"Từ {format_date(first['starts'])} đến {format_date(first['ends'])}, tại {first['place'] or DOTS}."),
+        Heading("III. Các đoàn kiểm tra"),
+        Table("Các đoàn kiểm tra", columns, rows),
+        Heading("IV. Tổ chức thực hiện"),
+        Paragraph("Đơn vị được kiểm tra chuẩn bị bảng tự chấm điểm và minh chứng; Trưởng đoàn gửi kết quả vào sổ thi đua, ghi lý do từng điểm thay đổi."),
+        *facts.chair_signature_blocks(facts.all_members_phrase),
+    )  # fmt: skip
+
+
+def cross_check_minutes(facts: DocumentData) -> OfficialDocument | None:
+    """Build the minutes of a unit's cross-check, with points per criterion and both sides' signature fields."""
+    planned = facts.read.rows(teams, cycle=facts.cycle)
+    team = next((each for each in planned if facts.about in each["checks"]), None)
+    sheet = facts.read.first(sheets, cycle=facts.cycle, unit=facts.about)
+    if team is None or sheet is None:
+        return None
+    facts = facts.as_of_date(team["ends"], sheet["rulebook"])
+    rules, own = facts.rulebook, read_unit_scores(facts.read, facts.cycle, facts.about)
+    if rules is None:
+        return None
+    criterion_names = {each.code: each.name_vi for each in rules.rules.scoring.criteria}
+    # Protests and reviews come after the team has signed, so only its own findings count here.
+    changes = facts.read.rows(
+        point_changes, cycle=facts.cycle, unit=facts.about, ground="cross-check"
+    )
+    findings = {change["criterion"]: change for change in changes}
+    rows, total = [], Decimal(0)
+    for line in own.criteria:
+        finding = findings.get(line.criterion, {"points": line.self_points, "reason": ""})
+        total += Decimal(finding["points"] or 0)
+        points = (
+            facts.formatter.points(line.self_points),
+            facts.formatter.points(finding["points"]),
+        )
+        name = criterion_names.get(line.criterion, line.criterion)
+        rows.append((line.criterion, name, *points, finding["reason"] or ""))
+    totals = (facts.formatter.points(own.self_total), facts.formatter.points(str(total)))
+    rows.append(("", "Tổng cộng", *totals, ""))
+    others = facts.join_unit_names(each for each in team["members"] if each != team["lead"])
+    columns = (
+        Column("Mục", 14),
+        Column("Tiêu chí", 56),
+        Column("Tự chấm", 20, figures=True),
+        Column("Chấm chéo", 22, figures=True),
+        Column("Lý do thay đổi", 48),
+    )
+    return facts.assemble_document(
+        f"Biên bản kiểm tra chéo {facts.about}",
+        *facts.cluster_document_opening("BB", "BIÊN BẢN", f"Kiểm tra chéo tại {facts.unit_full_name(facts.about)}"),
+        Heading("I. Thời gian, địa điểm, thành phần"),
+        Paragraph(_time_and_place(team)),
+        Paragraph(f"2. Đoàn kiểm tra: {PERSON}, {facts.unit_full_name(team['lead'])}, Trưởng đoàn; thành viên: {others or DOTS}."),
+        Paragraph(f"3. Đơn vị được kiểm tra: {PERSON}, {facts.unit_full_name(facts.about)}."),
+        Heading("II. Kết quả chấm chéo"),
+        Table("Điểm tự chấm và điểm chấm chéo", columns, tuple(rows), has_total=True),
+        *_score_scaling_note(facts, rules.rules.scoring, facts.about),
+        Heading("III. Ý kiến của đơn vị được kiểm tra"),
+        Paragraph(DOTS),
+        Paragraph(f"Biên bản được lập thành {SHORT_BLANK} bản, đã đọc lại cho các bên cùng nghe và ký."),
+        *signature_block(Signature(("Đại diện đơn vị", "được kiểm tra")), Signature(("Trưởng đoàn kiểm tra",)), recipients=(facts.cluster_name,)),
+    )  # fmt: skip
+
+
+def _time_and_place(team: Row) -> str:
+    days = f"từ {format_date(team['starts'])} đến {format_date(team['ends'])}"
+    return f"1. Thời gian: {days}. Địa điểm: {team['place'] or DOTS}."
+
+
+def ranking_table(
+    facts: DocumentData,
+    ranked: Ranking,
+    *,
+    previous: Ranking | None = None,
+    before: int = sys.maxsize,
+) -> Table:
+    """
+    Build the table of points and ranks, optionally with the ranks of the *previous* year.
+
+    The table includes the performance grades that were assigned before the log position *before*.
+    """
+    classes = read_performance_classes(facts.read, facts.cycle, ranked.version)
+    classed = {
+        c.unit: c.unit_class for c in (classes.units if classes else ()) if c.position < before
+    }
+    old_ranks = {line.unit: f"{line.rank}" for line in previous.rows} if previous else {}
+    # The extra columns need the room of those that contain only zeros.
+    points = {
+        field: column
+        for field, column in _POINT_COLUMNS.items()
+        if not (classed or old_ranks) or any(Decimal(getattr(line, field)) for line in ranked.rows)
+    }
+    rows = tuple(
+        (
+            f"{line.rank}",
+            facts.short_name(line.unit),
+            *(facts.formatter.points(getattr(line, field)) for field in points),
+            *([old_ranks.get(line.unit, NOTHING)] if old_ranks else []),
+            *([classed.get(line.unit, "")] if classed else []),
+        )
+        for line in ranked.rows
+    )
+    figures = [*points.values()]
+    figures += [Column("Hạng năm trước", 15, figures=True)] if old_ranks else []
+    figures += [Column("Xếp loại", 24)] if classed else []
+    rank = Column("Hạng", 15, figures=True)
+    unit = Column("Đơn vị", 160 - sum(column.width for column in (rank, *figures)))
+    return Table("Điểm và xếp hạng", (rank, unit, *figures), rows, is_introduced=True)
+
+
+def tie_notes(facts: DocumentData, ranked: Ranking) -> list[Paragraph]:
+    """Explain why units with equal points have different ranks."""
+    notes = []
+    for _, group in groupby(ranked.rows, key=lambda line: line.total):
+        tied = list(group)
+        rules = dict.fromkeys(line.tie for line in tied if line.tie not in _UNBROKEN_TIES)
+        if rules:
+            grounds = ", ".join(facts.formatter.label("tie", rule) for rule in rules)
+            notes.append(
+                Paragraph(
+                    f"{facts.join_unit_names(line.unit for line in tied)} bằng điểm; thứ hạng phân định theo {grounds}."
+                )
+            )
+    return notes
+
+
+def consolidated_ranking(facts: DocumentData) -> OfficialDocument | None:
+    """Build the table of all units' points and ranks."""
+    ranked = find_ranking(facts.read, facts.cycle)
+    if ranked is None:
+        return None
+    facts, formatter = facts.as_of_date(ranked.rx, ranked.rulebook), facts.formatter
+    reasons = tuple(
+        f"{facts.short_name(line.unit)}: {formatter.label('ground', each['kind'])} {formatter.points(each['points'])}, {each['reason']}"
+        for line in ranked.rows
+        for each in line.reasons
+        if each["criterion"] is None and each["position"] < ranked.position
+    )
+    out, rules = ranked.left_out, facts.rulebook
+    notes = [
+        note
+        for line in ranked.rows
+        if rules
+        for note in _score_scaling_note(facts, rules.rules.scoring, line.unit)
+    ]
+    if (
+        replaced := find_ranking(facts.read, facts.cycle, ranked.version - 1)
+    ) and replaced.change_reason:
+        notes.append(
+            Paragraph(
+                f"Bảng này thay cho bản số {replaced.version}. Lý do: {replaced.change_reason}"
+            )
+        )
+    if ranked.reopened:
+        notes.append(
+            Paragraph(
+                f"Việc chấm điểm đã được mở lại {format_date(ranked.reopened)}. Lý do: {ranked.change_reason}"
+            )
+        )
+    return facts.assemble_document(
+        "Bảng tổng hợp điểm, xếp hạng",
+        *facts.cluster_document_opening(
+            "BC", "BẢNG TỔNG HỢP", f"Điểm thi đua và xếp hạng năm {facts.year_label}"
+        ),
+        ranking_table(facts, ranked),
+        *tie_notes(facts, ranked),
+        *notes,
+        *([Paragraph(f"Không xếp hạng: {facts.join_unit_names(out)}.")] if out else []),
+        *list_with_introduction(Heading("Điểm thưởng, điểm trừ"), reasons),
+        Paragraph(f"Trên đây là kết quả chấm điểm, xếp hạng của {len(ranked.rows)} đơn vị."),
+        *facts.chair_signature_blocks(facts.authority_name, facts.all_members_phrase),
+        source=f"bảng xếp hạng ở mục {ranked.position}",
+    )
+
+
+def units_with_scoring_table(facts: DocumentData) -> list[str]:
+    """Return all member units if the cycle has a scoring table."""
+    return current_and_former_members(facts) if facts.rulebook else []
+
+
+def year_if_cross_checks_planned(facts: DocumentData) -> list[str]:
+    """
+    List what the plan for units to check each other's scores can be printed for.
+
+    The result is the whole year once that plan exists, and is empty before that.
+    """
+    return year_subject_if(facts.read.rows(teams, cycle=facts.cycle))
+
+
+def cross_checked_units(facts: DocumentData) -> list[str]:
+    """Return the units that have a cross-check team and have submitted their self-score."""
+    scored = {row["unit"] for row in facts.read.rows(sheets, cycle=facts.cycle)}
+    checks = (team["checks"] for team in facts.read.rows(teams, cycle=facts.cycle))
+    return facts.sort_units_by_name({unit for units in checks for unit in units} & scored)
+
+
+def year_if_ranking_exists(facts: DocumentData) -> list[str]:
+    """
+    List what a document about the ranking of units can be generated for.
+
+    The result is the whole year once there is a ranking, and is empty before that.
+    """
+    return year_subject_if(
+        [row for row in facts.read.rows(rankings, cycle=facts.cycle) if row["rx"]]
+    )

@@ -1,0 +1,72 @@
+"""A unit's scores during the protest period: self-assessed and current points, each with its protest task."""
+
+from __future__ import annotations
+
+from decimal import Decimal
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from services.reporting.projections.scoring.score_queries import ScoredCriterion, read_unit_scores
+from thidua.contracts.base import format_points
+from thidua.contracts.scoring import AdjustmentProtested
+from thidua.contracts.units import ScoreProtestedV3
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping
+
+    from services.portal.core.desk.tasks import Task
+    from services.reporting.snapshot import ReadSnapshot
+
+
+class ContestableScore(NamedTuple):
+    """A scored criterion and the task for protesting against it."""
+
+    task: Task
+    score: ScoredCriterion
+
+    @property
+    def is_changed(self) -> bool:
+        """Whether the current points differ from the unit's self-assessment."""
+        return self.score.points != self.score.self_points
+
+
+def contestable_scores(
+    read: ReadSnapshot, unit: str, tasks: Iterable[Task]
+) -> list[ContestableScore]:
+    """Return the scoring criteria on which a unit may contest its points, in the order of the given tasks."""
+    result = []
+    scores_by_cycle: dict[str, dict[str, ScoredCriterion]] = {}
+    for task in tasks:
+        data, cycle = task.offer.data, task.offer.subject
+        if not isinstance(data, ScoreProtestedV3):
+            continue
+        if cycle not in scores_by_cycle:
+            scores_by_cycle[cycle] = {
+                score.criterion: score for score in read_unit_scores(read, cycle, unit).criteria
+            }
+        if data.criterion in scores_by_cycle[cycle]:
+            result.append(ContestableScore(task, scores_by_cycle[cycle][data.criterion]))
+    return result
+
+
+def point_adjustments(
+    read: ReadSnapshot, unit: str, cycle: str, tasks: Iterable[Task]
+) -> list[dict[str, Any]]:
+    """Return a unit's bonus and penalty points in a cycle, each with the ``task`` for protesting it or ``None``."""
+    protests = {
+        task.offer.data.adjustment: task
+        for task in tasks
+        if isinstance(task.offer.data, AdjustmentProtested)
+    }
+    own = read_unit_scores(read, cycle, unit)
+    return [
+        *({**item, "task": protests.get(item["adjustment"])} for item in own.adjustments),
+        *({**item, "kind": "deduction", "task": None} for item in own.deductions),
+    ]
+
+
+def score_sheet_total(data: Mapping[str, Any]) -> str | None:
+    """Return the total points of a score sheet, or ``None`` for any other event."""
+    marks = data.get("marks")
+    if not isinstance(marks, list) or not all("criterion" in mark for mark in marks):
+        return None
+    return format_points(sum((Decimal(mark["points"]) for mark in marks), Decimal(0)))

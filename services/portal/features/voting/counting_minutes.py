@@ -1,0 +1,230 @@
+"""
+The data of a ballot's draft counting minutes (*biên bản kiểm phiếu*), for all three voting modes.
+
+Fields that do not apply to a mode are empty: a roll call has no ballot papers or counting board, and a secret
+ballot has no box to unseal. Personal names and the document's number and date are not in the log and are
+filled in by hand.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import date
+from typing import TYPE_CHECKING, Any, Literal
+
+from services.reporting.projections.conference.conferences import Conference, list_conferences
+from services.reporting.projections.registry.unit_queries import get_name_lookup
+from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
+from services.reporting.projections.secret_ballots.secret_queries import (
+    CheckedTrackers,
+    count_voter_confirmed_votes,
+    find_secret_election,
+    list_key_generation_messages,
+    list_vote_trackers,
+)
+from services.reporting.projections.voting.ballot_queries import (
+    Ballot,
+    BallotDetails,
+    ballot_details,
+)
+from thidua.clock import LOCAL, parse_instant
+
+if TYPE_CHECKING:
+    from services.portal.core.documents.ballot_archives import BallotArchiveCache
+    from services.reporting.snapshot import ReadSnapshot
+
+
+@dataclass(frozen=True, slots=True)
+class NomineeLine:
+    """
+    The votes for one nominee.
+
+    ``percent`` is a share of the number of voters on which the threshold is based, rounded half up to two
+    places. ``no`` and ``none`` are null when voters mark names in a list, which has no explicit "no".
+    """
+
+    unit: str
+    yes: int
+    no: int | None
+    none: int | None
+    percent: str | None
+    outcome: Literal["passed", "tied", "again", "reached", "not-passed"] | None
+
+
+@dataclass(frozen=True, slots=True)
+class KeyHolder:
+    """A trustee of a secret ballot, and whether the trustee took part in decrypting the tally."""
+
+    owner: int
+    source: str
+    office: str
+    took_part: bool
+
+
+@dataclass(frozen=True, slots=True)
+class SecretBox:
+    """
+    The data that anyone needs to verify the count of a secret ballot.
+
+    ``trackers`` lists the sorted trackers of the counted votes. ``replaced`` is the number of votes
+    superseded by a later one. ``checked`` reports how many counted votes their voters confirmed, by signed
+    statement, to have looked up. ``bel_sha256`` is null until the ballot's last entry is sealed.
+    """
+
+    fingerprint: str
+    holders: list[KeyHolder]
+    bel_sha256: str | None
+    bel_bytes: int | None
+    trackers: list[str]
+    replaced: int
+    checked: CheckedTrackers | None
+
+
+@dataclass(frozen=True, slots=True)
+class WrittenOpinion:
+    """A vote that a member sent in writing, identified by the hash of its scan. It is signed and therefore not secret."""
+
+    unit: str
+    document: str | None
+    counted: bool
+
+
+@dataclass(frozen=True, slots=True)
+class CountingMinutes:
+    """
+    The draft counting minutes: the figures, the outcome against the threshold and the legal bases.
+
+    ``ballot`` holds the times, quorum, threshold and outcome. ``counts`` are the counting board's counts.
+    ``names`` maps unit codes to their names on the day of the count. ``by_hand`` lists the units whose show
+    of hands the secretary recorded.
+    """
+
+    cycle: str
+    ballot: Ballot
+    bases: list[str]
+    rulebook: int | None
+    conference: Conference | None
+    lines: list[NomineeLine]
+    counts: list[dict[str, Any]]
+    written: list[WrittenOpinion]
+    secret: SecretBox | None
+    names: dict[str, str]
+    by_hand: list[str]
+
+
+def build_counting_minutes(
+    read: ReadSnapshot, boxes: BallotArchiveCache, cycle: str, ballot: str
+) -> CountingMinutes | None:
+    """Return the minutes of a counted or voided ballot, or ``None`` for an unfinished or unknown one."""
+    full = ballot_details(read, cycle, ballot)
+    if full is None or full.ballot.state not in ("decided", "void"):
+        return None
+    summary = full.ballot
+    conferences = [
+        each for each in list_conferences(read, cycle) if each.conference == summary.conference
+    ]
+    rules = find_rulebook(read, cycle, summary.rulebook)
+    issued = cycle_regulation(read, cycle)
+    bases = [each.basis for each in (issued, rules and rules.rules) if each]
+    return CountingMinutes(
+        cycle=cycle,
+        ballot=summary,
+        bases=bases,
+        rulebook=rules.version if rules else None,
+        conference=conferences[0] if conferences else None,
+        lines=_nominee_lines(summary, listed=_is_list_ballot(read, full, cycle)),
+        counts=full.counts,
+        written=[
+            WrittenOpinion(vote["unit"], vote["document"], not vote["after_opening"])
+            for vote in full.votes
+            if vote["kind"] == "written"
+        ],
+        secret=_build_secret_box(read, boxes, summary, cycle),
+        names=_unit_names_on_counting_date(read, summary, conferences, cycle),
+        by_hand=sorted(full.hands),
+    )
+
+
+def ballot_time(ballot: Ballot, conference: Conference | None) -> str:
+    """
+    Return the time to print as a ballot's date.
+
+    If the ballot was entered afterwards from its final count, its own time is unknown and the conference's
+    start is used.
+    """
+    if ballot.recorded is not None and conference is not None and conference.starts:
+        return conference.starts
+    return ballot.decided or ballot.closed or ballot.opened
+
+
+def format_percentage(votes: int, base: int) -> str:
+    """Format *votes* as a percentage of *base*, rounded half up to two places, such as ``85.71``."""
+    hundredths = (votes * 20_000 + base) // (2 * base)
+    return f"{hundredths // 100}.{hundredths % 100:02}"
+
+
+def _nominee_lines(ballot: Ballot, *, listed: bool) -> list[NomineeLine]:
+    if ballot.valid is None:
+        return []
+    lines = []
+    for code in ballot.nominees:
+        marks = ballot.marks.get(code, {})
+        yes = marks.get("yes", 0)
+        lines.append(
+            NomineeLine(
+                unit=code,
+                yes=yes,
+                no=None if listed else marks.get("no", 0),
+                none=None if listed else marks.get("none", 0),
+                percent=format_percentage(yes, ballot.base) if ballot.base else None,
+                outcome=ballot.nominee_outcome(code),
+            )
+        )
+    return lines
+
+
+def _is_list_ballot(read: ReadSnapshot, full: BallotDetails, cycle: str) -> bool:
+    """Return whether voters marked names in a list instead of answering for each nominee."""
+    ballot = full.ballot
+    secret = find_secret_election(read, cycle, ballot.ballot)
+    if secret is not None:
+        return secret.form == "list"
+    rules = find_rulebook(read, cycle, ballot.rulebook)
+    questions = rules.rules.voting.questions if rules else ()
+    return any(each.form == "choose" for each in questions if each.about == ballot.about)
+
+
+def _build_secret_box(
+    read: ReadSnapshot, boxes: BallotArchiveCache, ballot: Ballot, cycle: str
+) -> SecretBox | None:
+    election = find_secret_election(read, cycle, ballot.ballot)
+    if election is None or election.fingerprint is None:
+        return None
+    votes = list_vote_trackers(read, cycle, ballot.ballot) or []
+    box = boxes.get_digest(read, cycle, ballot.ballot) if ballot.state == "decided" else None
+    return SecretBox(
+        fingerprint=election.fingerprint,
+        holders=[
+            KeyHolder(each.owner, each.source, each.office, each.decrypted)
+            for each in list_key_generation_messages(read, cycle, ballot.ballot) or []
+        ],
+        bel_sha256=box.sha256 if box else None,
+        bel_bytes=box.bytes if box else None,
+        trackers=sorted(vote.tracker for vote in votes if vote.counts),
+        replaced=sum(not vote.counts for vote in votes),
+        checked=count_voter_confirmed_votes(read, cycle, ballot.ballot),
+    )
+
+
+def _unit_names_on_counting_date(
+    read: ReadSnapshot, ballot: Ballot, conferences: list[Conference], cycle: str
+) -> dict[str, str]:
+    moment = ballot_time(ballot, next(iter(conferences), None))
+    day: date = parse_instant(moment).astimezone(LOCAL).date()
+    unit_names = get_name_lookup(read)
+    codes = {*ballot.nominees, *ballot.roll}
+    for each in conferences:
+        codes |= {*each.present, *each.remote, *each.absent}
+        codes |= {member["unit"] for member in each.board} | {each.presiding or cycle}
+    codes -= {cycle}
+    return {code: unit_names.full_name(code, day) for code in sorted(codes)}

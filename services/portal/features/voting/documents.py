@@ -1,0 +1,381 @@
+"""The counting minutes of a ballot as a document, with figures from the log and blanks to fill in by hand."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from services.portal.core.documents.blocks import (
+    DOTS,
+    PERSON,
+    SHORT_BLANK,
+    Block,
+    BulletList,
+    CodeList,
+    Column,
+    Heading,
+    OfficialDocument,
+    Paragraph,
+    Signature,
+    Table,
+)
+from services.portal.core.documents.facts import (
+    describe_absentees,
+    format_date,
+    format_time,
+    signature_block,
+)
+from services.portal.core.rendering.conclusion import describe_ballot_outcome
+from services.portal.features.voting.counting_minutes import ballot_time, build_counting_minutes
+from services.reporting.projections.voting.ballots import ballots
+from thidua.clock import parse_instant
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable
+
+    from services.portal.core.documents.facts import DocumentData
+    from services.portal.core.rendering.formatting import Formatter
+    from services.portal.features.voting.counting_minutes import (
+        CountingMinutes,
+        KeyHolder,
+        NomineeLine,
+        SecretBox,
+    )
+
+_TEXT_WIDTH_MM: Final = 160
+"""The text width between the margins, in millimetres."""
+
+
+def build_counting_minutes_document(facts: DocumentData) -> OfficialDocument | None:
+    """Build the counting minutes of a counted or voided ballot."""
+    minutes = build_counting_minutes(facts.read, facts.boxes, facts.cycle, facts.about)
+    if minutes is None:
+        return None
+    ballot = minutes.ballot
+    source = f"mở bỏ phiếu ở mục {ballot.position}"
+    if ballot.decided_at:
+        source += f", kết quả ở mục {ballot.decided_at}"
+    return OfficialDocument(
+        f"Biên bản kiểm phiếu {ballot.ballot}, {minutes.cycle}",
+        parse_instant(ballot_time(ballot, minutes.conference)),
+        (*_opening_blocks(facts, minutes), *_MinutesBodyBuilder(minutes, facts.formatter).blocks),
+        source,
+    )
+
+
+def _opening_blocks(facts: DocumentData, minutes: CountingMinutes) -> tuple[Block, ...]:
+    ballot = minutes.ballot
+    about = f"{_voting_procedure_name(minutes)}: {facts.formatter.title_or_office_name(ballot.about)} năm {facts.formatter.year(ballot.for_year or facts.year)}"
+    if ballot.round and ballot.round > 1:
+        about += f", vòng {ballot.round}"
+    counted = facts.as_of_date(ballot.decided or ballot.closed or ballot.opened, minutes.rulebook)
+    return counted.cluster_document_opening("BB", "BIÊN BẢN", about)
+
+
+def _voting_procedure_name(minutes: CountingMinutes) -> str:
+    return "Biểu quyết" if minutes.ballot.mode == "roll-call" else "Kiểm phiếu"
+
+
+class _MinutesBodyBuilder:
+    """A builder of the body of the counting minutes, section by section."""
+
+    def __init__(self, minutes: CountingMinutes, formatter: Formatter) -> None:
+        self.minutes, self.ballot, self.formatter = minutes, minutes.ballot, formatter
+        self.board = minutes.conference.board if minutes.conference else []
+        self.blocks: list[Block] = []
+        self._add_attendance()
+        self._add_question()
+        self._add_results()
+        self._add_conclusion()
+        if minutes.secret is not None:
+            self._add_secret_ballot_summary(minutes.secret)
+        self._add_signatures()
+
+    def _add_blocks(self, *blocks: Block) -> None:
+        self.blocks += blocks
+
+    def _unit_name(self, code: str) -> str:
+        return self.minutes.names.get(code, code)
+
+    def _join_unit_names(self, codes: Iterable[str]) -> str:
+        return ", ".join(self._unit_name(code) for code in codes)
+
+    def _add_attendance(self) -> None:
+        ballot, formatter, conference = self.ballot, self.formatter, self.minutes.conference
+        self._add_blocks(Heading("I. Thời gian, địa điểm, thành phần"))
+        closed = ""
+        if ballot.closed:
+            why = f" ({formatter.label('closed by', ballot.closed_by)})" if ballot.closed_by else ""
+            closed = f" Kết thúc: {format_time(ballot.closed)}{why}."
+        if ballot.recorded is None:
+            self._add_blocks(
+                Paragraph(f"1. Bắt đầu bỏ phiếu: {format_time(ballot.opened)}.{closed}")
+            )
+        else:
+            self._add_blocks(
+                Paragraph(
+                    f"1. Tại hội nghị bắt đầu lúc {format_time(ballot_time(self.minutes.ballot, conference))}."
+                )
+            )
+        if conference is None:
+            self._add_blocks(
+                Paragraph(f"2. Lấy ý kiến các thành viên, không họp. Chủ trì: {PERSON}.")
+            )
+        else:
+            presiding = self._unit_name(conference.presiding) if conference.presiding else DOTS
+            sentence = f"2. Hội nghị tại {conference.place or DOTS}, chủ trì: {PERSON}, {presiding}"
+            if conference.chair_absent:
+                sentence += (
+                    f" ({self.formatter.terms.say('Cụm trưởng vắng')}: {conference.chair_absent})"
+                )
+            there = [("Có mặt", conference.present), ("Trực tuyến", conference.remote)]
+            counted = [
+                f"{what} {len(codes)} đơn vị: {self._join_unit_names(codes)}."
+                for what, codes in there
+                if codes
+            ]
+            counted.append(
+                f"{describe_absentees(conference.absent, self._join_unit_names(conference.absent))}."
+            )
+            known = conference.present or conference.remote or conference.absent
+            self._add_blocks(Paragraph(" ".join([f"{sentence}.", *(counted if known else [])])))
+        self._add_vote_counters()
+
+    def _add_vote_counters(self) -> None:
+        secret = self.minutes.secret
+        if self.ballot.mode == "paper":
+            blank = (f"{PERSON}, {DOTS}, Trưởng ban", f"{PERSON}, {DOTS}")
+            named = tuple(
+                f"{PERSON}, {self._describe_board_member(each['member'])}" for each in self.board
+            )
+            self._add_blocks(
+                Paragraph(f"3. Ban kiểm phiếu gồm {len(self.board) or SHORT_BLANK} người:")
+            )
+            self._add_blocks(BulletList(named or blank))
+        elif secret is not None:
+            self._add_blocks(
+                Paragraph("3. Người giữ khóa kiểm phiếu (phiếu kín không qua ban kiểm phiếu):")
+            )
+            self._add_blocks(
+                BulletList(tuple(self._describe_trustee(holder) for holder in secret.holders))
+            )
+        else:
+            self._add_blocks(Paragraph(f"3. Thư ký: {PERSON}."))
+
+    def _describe_board_member(self, code: str, name_of: Callable[[str], str] | None = None) -> str:
+        """Describe a counting board member by role and unit, numbered if the unit sent several."""
+        member = next((each for each in self.board if each["member"] == code), None)
+        if member is None:
+            return code
+        alike = [
+            each["member"]
+            for each in self.board
+            if (each["unit"], each["head"]) == (member["unit"], member["head"])
+        ]
+        number = f" {alike.index(code) + 1}" if len(alike) > 1 else ""
+        office = "Trưởng ban" if member["head"] else "Ủy viên"
+        return f"{office}{number}, {(name_of or self._unit_name)(member['unit'])}"
+
+    def _describe_board_members(self, codes: Iterable[str] | None) -> str:
+        return (
+            "; ".join(
+                self._describe_board_member(code, self.formatter.name) for code in codes or ()
+            )
+            or "–"
+        )
+
+    def _describe_trustee(self, holder: KeyHolder) -> str:
+        part = "đã tham gia mở tổng" if holder.took_part else "không tham gia"
+        return f"{holder.owner}. {self.formatter.source_name(holder.source)}, {PERSON}: {part}"
+
+    def _add_question(self) -> None:
+        ballot, formatter = self.ballot, self.formatter
+        after = (
+            f"; tiếp theo vòng {ballot.round - 1}" if ballot.previous and ballot.round > 1 else ""
+        )
+        lines = [
+            f"Danh sách có quyền bỏ phiếu ({len(ballot.roll)}): {self._join_unit_names(ballot.roll)}."
+        ]
+        lines = lines if ballot.roll else []
+        if ballot.quorum is not None:
+            took = (
+                f"; đã tham gia: {ballot.participants}" if ballot.participants is not None else ""
+            )
+            lines.append(f"Tối thiểu phải tham gia: {ballot.quorum}{took}.")
+        method = (
+            formatter.label("vote method", ballot.recorded.method)
+            if ballot.recorded
+            else formatter.label("mode", ballot.mode)
+        )
+        self._add_blocks(
+            Heading("II. Nội dung bỏ phiếu"),
+            Paragraph(
+                f"1. {formatter.title_or_office_name(ballot.about)}, hình thức: {method}{after}. "
+                f"Danh sách: {self._join_unit_names(ballot.nominees)}."
+            ),
+            Paragraph(f"2. {' '.join(lines) or f'Danh sách có quyền bỏ phiếu: {DOTS}.'}"),
+        )
+        if ballot.needed is not None:
+            rules = self.minutes.rulebook
+            by = f" ({self.formatter.terms.say('quy chế của Cụm')}, bản {rules})" if rules else ""
+            self._add_blocks(Paragraph(f"3. {formatter.describe_vote_threshold(ballot)}{by}."))
+
+    def _add_results(self) -> None:
+        ballot = self.ballot
+        self._add_blocks(Heading(f"III. Kết quả {_voting_procedure_name(self.minutes).lower()}"))
+        if ballot.valid is None:
+            self._add_blocks(Paragraph("Không có kết quả."))
+        else:
+            self._add_blocks(
+                BulletList(self._ballot_figure_lines(ballot.valid)),
+                self._nominee_table(self.minutes.lines),
+            )
+        if ballot.recorded is not None and ballot.recorded.method == "paper":
+            cited = f": {ballot.recorded.record}" if ballot.recorded.record else ""
+            self._add_blocks(Paragraph(f"Số liệu ghi theo biên bản kiểm phiếu đã ký{cited}."))
+        if self.minutes.counts:
+            self._add_blocks(self._count_table())
+        if by_hand := self.minutes.by_hand:
+            units = f"{len(by_hand)} đơn vị: {self._join_unit_names(by_hand)}"
+            self._add_blocks(
+                Paragraph(f"Biểu quyết bằng hình thức giơ tay, do thư ký ghi, có {units}.")
+            )
+        if self.minutes.written:
+            lines = [
+                self._unit_name(each.unit) + ("" if each.counted else " (đến muộn, không tính)")
+                for each in self.minutes.written
+            ]
+            self._add_blocks(
+                Paragraph(f"Ý kiến bằng văn bản (có ký tên, nên không kín): {'; '.join(lines)}.")
+            )
+
+    def _ballot_figure_lines(self, valid: int) -> tuple[str, ...]:
+        ballot, slips = self.ballot, self.ballot.slips
+        if ballot.mode == "roll-call":
+            written = f", trong đó bằng văn bản: {ballot.written}" if ballot.written else ""
+            return (
+                f"Số đơn vị được biểu quyết: {ballot.issued}",
+                f"Số đơn vị đã biểu quyết: {ballot.returned}{written}",
+            )
+        lines = []
+        if slips:
+            unused = f"còn lại, đã hủy: {slips['unused']}"
+            lines.append(f"Số phiếu chuẩn bị: {slips['prepared']}, {unused}")
+        written = f", trong đó ý kiến bằng văn bản: {ballot.written}" if ballot.written else ""
+        whys = [
+            f"{self.formatter.label('invalid', w)}: {n}" for w, n in ballot.invalid.items() if n
+        ]
+        if self.minutes.secret is not None:
+            whys.append("phiếu sai mẫu bị từ chối ngay khi bỏ")
+        why = f" ({'; '.join(whys)})" if whys else ""
+        return (
+            *lines,
+            f"Số phiếu phát ra: {ballot.issued}",
+            f"Số phiếu thu về: {ballot.returned}{written}",
+            f"Số phiếu hợp lệ: {valid}",
+            f"Số phiếu không hợp lệ: {sum(ballot.invalid.values())}{why}",
+        )
+
+    def _nominee_table(self, lines: list[NomineeLine]) -> Table:
+        ballot, formatter = self.ballot, self.formatter
+        answered = any(line.no is not None for line in lines)
+        answers = ("yes", "no", "none") if answered else ("yes",)
+        columns = [Column("TT", 10, figures=True), Column("Đơn vị", 50)]
+        columns += [Column(formatter.label("answer", each), 20, figures=True) for each in answers]
+        if ballot.base:
+            columns.append(Column(f"Tỷ lệ trên {ballot.base}", 20, figures=True))
+        columns.append(Column("Kết quả", _TEXT_WIDTH_MM - sum(each.width for each in columns)))
+        rows = []
+        for place, line in enumerate(lines, 1):
+            row = [str(place), self._unit_name(line.unit), str(line.yes)]
+            if answered:
+                row += [formatter.number(line.no), formatter.number(line.none)]
+            if ballot.base:
+                row.append(f"{formatter.points(line.percent)}%")
+            rows.append((*row, formatter.label("nominee outcome", line.outcome)))
+        return Table("Kết quả từng đơn vị", tuple(columns), tuple(rows))
+
+    def _count_table(self) -> Table:
+        columns = (
+            Column("Lần", 18, figures=True),
+            Column("Người kiểm", 36),
+            Column("Thu về", 16, figures=True),
+            Column("Hợp lệ", 16, figures=True),
+            Column("Đã ký", 38),
+            Column("Không ký, lý do", 36),
+        )
+        rows = []
+        for count in self.minutes.counts:
+            again = f" (thay lần {count['replaces']})" if count["replaces"] else ""
+            unsigned = [
+                f"{self._describe_board_member(each['member'], self.formatter.name)}: {each['reason']}"
+                for each in count["disputed_by"] or ()
+            ]
+            rows.append(
+                (
+                    f"{count['count']}{again}",
+                    self._describe_board_members(count["counters"]),
+                    self.formatter.number(count["returned"]),
+                    self.formatter.number(count["valid"]),
+                    self._describe_board_members(count["signed_by"]),
+                    "; ".join(unsigned) or "–",
+                )
+            )
+        return Table("Các lần kiểm của ban kiểm phiếu", columns, tuple(rows))
+
+    def _add_conclusion(self) -> None:
+        ballot = self.ballot
+        self._add_blocks(Heading("IV. Kết luận"))
+        if ballot.state == "void":
+            why = ballot.void_reason or DOTS
+            how = "cơ quan chủ trì đã hủy" if ballot.annulled else "đã hủy"
+            self._add_blocks(Paragraph(f"Cuộc bỏ phiếu không có kết quả ({how}): {why}."))
+            return
+        self._add_blocks(
+            Paragraph(describe_ballot_outcome(ballot, self.formatter, self._unit_name))
+        )
+        if ballot.tie is not None and ballot.tie.reason:
+            self._add_blocks(Paragraph(f"Cách quyết định: {ballot.tie.reason}."))
+
+    def _add_secret_ballot_summary(self, secret: SecretBox) -> None:
+        self._add_blocks(
+            Heading("V. Hòm phiếu kín"), CodeList("Mã băm nội dung phiếu:", (secret.fingerprint,))
+        )
+        if secret.bel_sha256:
+            size = self.formatter.number(secret.bel_bytes)
+            self._add_blocks(
+                CodeList(f"Tệp hòm phiếu (.bel, {size} byte), SHA-256:", (secret.bel_sha256,))
+            )
+        replaced = f"; đã thay bằng phiếu sau: {secret.replaced}" if secret.replaced else ""
+        counted = f"({len(secret.trackers)}{replaced})"
+        label = f"Mã tra cứu của các phiếu được tính, xếp theo chữ {counted}:"
+        self._add_blocks(CodeList(label, tuple(secret.trackers)))
+        if secret.checked and secret.checked.of:
+            self._add_blocks(
+                Paragraph(
+                    "Phiếu được tính mà chính đơn vị bỏ phiếu đã ký xác nhận là tìm thấy trong hòm: "
+                    f"{secret.checked.checked}/{secret.checked.of}."
+                )
+            )
+
+    def _add_signatures(self) -> None:
+        self._add_blocks(
+            Paragraph(
+                f"Biên bản được lập xong lúc {SHORT_BLANK} giờ {SHORT_BLANK} phút, {format_date(None)}, "
+                f"thành {SHORT_BLANK} bản, đã đọc lại cho những người có tên trên cùng nghe và ký."
+            )
+        )
+        if self.ballot.mode == "paper":
+            others = sum(not member["head"] for member in self.board)
+            left = Signature(("Thành viên ban kiểm phiếu",), others or 1)
+            right = Signature(("TM. Ban kiểm phiếu", "Trưởng ban"))
+        else:
+            secret = self.minutes.secret is not None
+            left = Signature(("Đại diện người giữ khóa" if secret else "Thư ký",))
+            right = Signature(("Chủ trì",))
+        self._add_blocks(*signature_block(left, right))
+
+
+def finished_ballots(facts: DocumentData) -> list[str]:
+    """Return the ballots that are decided or void."""
+    rows = facts.read.rows(ballots, cycle=facts.cycle)
+    return [row["ballot"] for row in rows if row["state"] in ("decided", "void")]

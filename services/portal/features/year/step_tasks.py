@@ -1,0 +1,60 @@
+"""The link between the steps on the progress board and the tasks that complete them."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import TYPE_CHECKING, Final
+
+from services.reporting.progress import OUTSTANDING
+from thidua.contracts import ballots as b
+from thidua.contracts import pledges as p
+from thidua.contracts import units as u
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from services.portal.core.desk.tasks import Task
+    from services.reporting.progress import BoardRow, Cell
+
+_EVENT_BY_STEP: Final = {
+    "registration": (u.ParticipationRegistered.word(), None),
+    "pledge": (p.PledgeSigned.word(), None),
+    "half-year-report": (u.ReportSubmittedV3.word(), "half-year"),
+    "report": (u.ReportSubmittedV3.word(), "yearly"),
+    "period-report": (u.PeriodReportedV2.word(), None),
+    "self-score": (u.ScoreSheetSubmittedV3.word(), None),
+    "cross-check": (u.CrossCheckRecordedV3.word(), None),
+    "dossier": (b.DossierSubmitted.word(), None),
+}
+"""The event type that completes each step, and the kind of report if it is one."""
+
+
+def task_for_step(cycle_tasks: Iterable[Task], unit: str, cell: Cell) -> Task | None:
+    """Return the task in a cycle with which a unit completes a given step of the year, or ``None`` if it is not available."""
+    event, kind = _EVENT_BY_STEP[cell.step]
+    for task in (task for task in cycle_tasks if task.event_name == event):
+        data = dict(task.offer.data)
+        if (data["unit"], data.get("kind"), data.get("period")) == (unit, kind, cell.period):
+            return task
+    return None
+
+
+def with_due_steps_required(cycle_tasks: Iterable[Task], row: BoardRow) -> list[Task]:
+    """
+    Return a unit's tasks in a cycle, marking as required those whose step is due.
+
+    This is needed because the decision rules treat two such tasks as optional: a half-year report that has no
+    deadline, and a report that replaces an empty one.
+    """
+    listed = list(cycle_tasks)
+    due = [
+        task_for_step(listed, row.unit, cell)
+        for cell in row.cells
+        if cell.due and cell.state in OUTSTANDING
+    ]
+    return [
+        replace(task, offer=replace(task.offer, owed=True), is_due=True)
+        if any(task is other for other in due)
+        else task
+        for task in listed
+    ]

@@ -1,0 +1,95 @@
+"""A desk that skips to where the read models are knows what one knows that has read every entry."""
+
+import pytest
+
+from services.archive.store import SealedLog
+from services.portal.core.ledger import earlier_years, ledger
+from services.portal.core.ledger.ledger import LiveLedger
+from services.reporting.database import create_bookkeeping_tables
+from services.reporting.projector import Projector
+from tests.portal.support.stopped import seed_year
+from tests.reporting.archives import archive_in
+from thidua.deciding.log_index import recorded_event
+
+
+@pytest.fixture(scope="module")
+def log():
+    return seed_year()[1]
+
+
+@pytest.fixture(scope="module")
+def archive(tmp_path_factory, log):
+    return sealed(tmp_path_factory.mktemp("sealed"), log)
+
+
+def sealed(folder, entries):
+    writer = archive_in(folder)
+    writer.seal(entries)
+    writer.stop()
+    return SealedLog(folder)
+
+
+def project(engine, entries):
+    projector = Projector(engine)
+    projector.start()
+    projector.apply(entries)
+
+
+def all_known(live):
+    known = live.latest_snapshot()
+    states = {
+        service: (
+            {subject: fold.cycle(subject) for subject in fold.subjects()},
+            [fold.registry(authority) for authority in known.authorities()],
+        )
+        for service, fold in known.folds.items()
+    }
+    return known.position, known.clock, states
+
+
+def test_the_states_are_the_same_wherever_the_read_models_are(engine, archive, log):
+    whole = all_known(LiveLedger(archive))
+    for until in (*range(1, len(log), 40), len(log)):
+        project(engine, log[:until])
+
+        assert all_known(LiveLedger(archive, engine=engine, far=1)) == whole, until
+
+
+def test_what_is_projected_and_not_sealed_is_not_known(engine, log, tmp_path):
+    project(engine, log)
+    half = sealed(tmp_path / "half", log[: len(log) // 2])
+
+    assert all_known(LiveLedger(half, engine=engine, far=1)) == all_known(LiveLedger(half))
+
+
+def test_a_year_is_read_when_it_is_asked_for_and_once(engine, archive, log, monkeypatch):
+    project(engine, log)
+    reports = []
+
+    def counted(entry):
+        event = recorded_event(entry)
+        if ".report-submitted." in event.type:
+            reports.append(entry.position)
+        return event
+
+    for module in (earlier_years, ledger):
+        monkeypatch.setattr(module, "recorded_event", counted)
+
+    known = LiveLedger(archive, engine=engine, far=1).latest_snapshot()
+    assert known.shared_cycle_state("BVHTTDL/BGPB/2021").opened
+    assert not reports
+
+    for fold in known.folds.values():
+        fold.cycle("BVHTTDL/BGPB/2020")
+    assert len(reports) == len(set(reports)) > 0
+
+
+@pytest.mark.parametrize("fault", ["none yet", "an entry is parked", "of another log"])
+def test_read_models_that_cannot_tell_are_not_gone_by(fault, engine, archive, log, year):
+    create_bookkeeping_tables(engine)
+    if fault == "an entry is parked":
+        project(engine, [(at, b"unreadable" if at == 10 else raw) for at, raw in log[:20]])
+    elif fault == "of another log":
+        project(engine, year.raw[:100])
+
+    assert all_known(LiveLedger(archive, engine=engine, far=1)) == all_known(LiveLedger(archive))

@@ -1,0 +1,188 @@
+"""Every table of the pages is a file too, a page can be passed on, and all figures are open data with a dictionary."""
+
+from __future__ import annotations
+
+import csv
+from datetime import date, datetime
+from io import BytesIO, StringIO
+from typing import TYPE_CHECKING
+
+import openpyxl
+import pytest
+
+from services.portal.core.rendering.page_tables import parse_cell
+from services.reporting.columns import DESCRIPTION_KEY, METADATA
+from services.reporting.projector import Projector
+from tests.portal.support.sites import site_on
+from tests.reporting.entries import CYCLE, MINISTRY, Entries
+from tests.reporting.year import founding
+from thidua.contracts import ballots as b
+from thidua.contracts import units as u
+from thidua.words.codes import WORDS
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    import httpx
+    from fastapi import FastAPI
+    from sqlalchemy import Engine
+
+YEAR = f"/nam/{CYCLE}"
+PAGES = [
+    "/don-vi",
+    "/don-vi/LCA",
+    "/cum/BVHTTDL/BGPB",
+    f"/su-kien?subject={CYCLE}",
+    "/tu-choi",
+    "/kiem-tra",
+    "/du-lieu-mo",
+    YEAR,
+    f"{YEAR}/xep-hang",
+    f"{YEAR}/don-vi/LCA",
+    f"{YEAR}/giao-uoc",
+    f"{YEAR}/bo-phieu",
+    f"{YEAR}/bo-phieu/phieu-3",
+    f"{YEAR}/khen-thuong",
+    f"{YEAR}/ho-so",
+]
+
+
+def rows_of(answer: httpx.Response) -> list[list[str]]:
+    assert answer.status_code == 200, answer.text
+    assert answer.headers["content-type"] == "text/csv; charset=utf-8"
+    return list(csv.reader(StringIO(answer.content.decode("utf-8-sig"))))
+
+
+def with_file(path: str, file: str) -> str:
+    return f"{path}{'&' if '?' in path else '?'}bang={file}"
+
+
+@pytest.mark.parametrize("path", PAGES)
+async def test_every_table_of_a_page_is_offered_as_csv_and_as_a_workbook(
+    path: str, client: httpx.AsyncClient
+) -> None:
+    page = (await client.get(path)).text
+    tables = page.count("<table")
+    assert tables > 0
+    for number in range(1, tables + 1):
+        for kind in ("csv", "xlsx"):
+            assert f"bang={number}.{kind}" in page
+        head, *rows = rows_of(await client.get(with_file(path, f"{number}.csv")))
+        assert all(len(row) == len(head) for row in rows)
+    book = openpyxl.load_workbook(
+        BytesIO((await client.get(with_file(path, f"{tables}.xlsx"))).content)
+    )
+    assert [cell.value for cell in book.worksheets[0][1]] == head
+
+
+async def test_numbers_and_moments_of_a_page_are_numbers_and_moments_in_its_files(
+    client: httpx.AsyncClient,
+) -> None:
+    for root in ("", "/en"):
+        ranking = (await client.get(f"{root}{YEAR}/xep-hang?bang=1.xlsx")).content
+        first = [cell.value for cell in openpyxl.load_workbook(BytesIO(ranking)).worksheets[0][2]]
+        assert (first[0], first[2]) == (1, 98.5)
+        awards = rows_of(await client.get(f"{root}{YEAR}/khen-thuong?bang=1.csv"))
+        assert awards[1][4] == "11920000"
+    log = (await client.get(f"/su-kien?subject={CYCLE}&bang=1.xlsx")).content
+    entry = [cell.value for cell in openpyxl.load_workbook(BytesIO(log)).worksheets[0][2]]
+    assert entry[::2] == [192, datetime(2021, 2, 26, 9)]  # noqa: DTZ001 - a sheet's time has no zone
+
+
+@pytest.mark.parametrize(
+    ("shown", "kind", "language", "value"),
+    [
+        ("1.234.567", "n", "vi", 1234567),
+        ("1,234,567", "n", "en", 1234567),
+        ("–", "n", "vi", None),
+        ("5/7", "n", "vi", "5/7"),
+        ("2020", "", "vi", "2020"),
+        ("007", "", "vi", "007"),
+        ("31/02", "day", "vi", "31/02"),
+    ],
+)
+def test_only_what_is_shown_as_a_figure_becomes_one(
+    shown: str, kind: str, language: str, value: object
+) -> None:
+    assert parse_cell(shown, kind, language) == value
+
+
+async def test_text_that_looks_like_a_formula_stays_text(
+    engine: Engine, visit: Callable[[FastAPI], httpx.AsyncClient]
+) -> None:
+    log = Entries()
+    founding(log)
+    log.publish_event(MINISTRY, u.CycleOpened(), at="2020-01-10 08:00")
+    formula = "=HYPERLINK(1)"
+    carried = b.OfficerCarriedOver(
+        office="chair", unit="LCA", elected_on=date(2019, 12, 1), basis=formula
+    )
+    log.publish_event(MINISTRY, carried)
+    projector = Projector(engine)
+    projector.start()
+    projector.apply(log.raw)
+    async with visit(site_on(engine)) as client:
+        path = "/cum/BVHTTDL/BGPB"
+        rows = rows_of(await client.get(f"{path}?bang=1.csv"))
+        book = openpyxl.load_workbook(BytesIO((await client.get(f"{path}?bang=1.xlsx")).content))
+    assert f"'{formula}" in rows[1]
+    cells = {cell.value: cell.data_type for cell in book.worksheets[0][2]}
+    assert cells[formula] == "s"
+
+
+@pytest.mark.parametrize("file", ["99.csv", "0.csv", "1.pdf", "", "1.csv.exe", "١.csv"])
+async def test_a_table_that_a_page_does_not_have_is_not_found(
+    file: str, client: httpx.AsyncClient
+) -> None:
+    assert (await client.get(f"{YEAR}/xep-hang", params={"bang": file})).status_code == 404
+
+
+async def test_a_shared_page_says_what_it_is_and_where_and_keeps_its_moment(
+    client: httpx.AsyncClient,
+) -> None:
+    headers = {"host": "so.example.vn", "x-forwarded-proto": "https"}
+    page = (await client.get(f"{YEAR}/xep-hang?version=1", headers=headers)).text
+    here = f"https://so.example.vn{YEAR}/xep-hang?version=1"
+    assert '<meta property="og:title" content="Xếp hạng năm 2020">' in page
+    assert '<meta property="og:description" content="' in page
+    assert f'<meta property="og:url" content="{here}">' in page
+    assert 'content="https://so.example.vn/static/shared.png"' in page
+    assert f'value="{here}&amp;as_of=194"' in page
+    picture = await client.get("/static/shared.png")
+    assert picture.headers["content-type"] == "image/png"
+
+
+@pytest.mark.parametrize("host", ['so.vn"><script>', "so.vn/khac", "[", ""])
+async def test_a_host_that_is_none_is_not_repeated(host: str, client: httpx.AsyncClient) -> None:
+    page = await client.get(f"{YEAR}/xep-hang", headers={"host": host})
+    assert page.status_code == 200
+    assert "og:url" not in page.text
+    assert "<script" not in page.text
+
+
+async def test_every_table_is_open_data_and_its_columns_are_explained(
+    client: httpx.AsyncClient,
+) -> None:
+    listed = (await client.get("/du-lieu-mo")).text
+    for name, table in METADATA.tables.items():
+        assert f"/du-lieu-mo/{name}.csv" in listed
+        page = (await client.get(f"/du-lieu-mo/{name}")).text
+        for column in table.columns:
+            assert f"<code>{column.name}</code>" in page
+            assert column.info[DESCRIPTION_KEY].kind in WORDS["column"]
+    points = rows_of(await client.get("/du-lieu-mo/standings.csv"))
+    assert {"unit", "rank", "total"} <= set(points[0])
+    assert len(points) == 8
+    book = openpyxl.load_workbook(BytesIO((await client.get("/du-lieu-mo/standings.xlsx")).content))
+    assert book.sheetnames == ["standings"]
+    meant = rows_of(await client.get("/du-lieu-mo/tu-dien.csv"))
+    assert {row[1] for row in meant[1:]} == set(METADATA.tables)
+    assert (await client.get("/du-lieu-mo/khong_co.csv")).status_code == 404
+
+
+async def test_the_home_page_downloads_its_years_and_the_latest_entries(client) -> None:
+    years, latest = [(await client.get(f"/?bang={n}.csv")).text.splitlines() for n in (1, 2)]
+
+    assert [line[:4] for line in years[1:]] == ["2020", "2021"]
+    assert "nộp muộn" in years[1]
+    assert (latest[0].endswith("Mục,Sự kiện,Lúc,Kết quả"), len(latest)) == (True, 11)

@@ -1,0 +1,344 @@
+"""The home screens of the authority, the chair, a checker and a member."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+from datetime import UTC, date, datetime
+
+import httpx
+import pytest
+from lxml import html
+
+from services.portal.core.desk import tasks as task_module
+from services.reporting.authority_work import count_pending_authority_tasks
+from services.reporting.projections.year.cycles import all_cycles
+from services.reporting.snapshot import read_snapshot
+from services.tools.scenarios.format import read_scenario
+from tests.bench.province import AUTHORITY as DEPARTMENT
+from tests.bench.province import province_scenario
+from tests.conftest import SEED
+from tests.portal.journeys.played_desk import PlayedDesk
+from tests.portal.support import open_desk
+from tests.portal.support.html import Page
+from tests.portal.support.open_desk import AUTHORITY, OpenDesk
+from tests.portal.support.stopped import seed_year, stopped_before
+from thidua.clock import LOCAL
+from thidua.contracts import units as u
+from thidua.deciding.judge_versions import CHANGES, NEWEST
+
+CYCLE = "BVHTTDL/BGPB/2020"
+DESK = "/ban-lam-viec"
+ALL_DONE = "Mọi đơn vị đã làm xong"
+
+
+class Screen:
+    """A valid page, read as text or by its links."""
+
+    def __init__(self, response):
+        assert response.status_code == 200, response.url
+        page = Page.read(response.text)
+        assert page.faults == []
+        self.text, self.tree = page.text, html.fromstring(response.text)
+
+    def links(self, label, within=""):
+        return self.tree.xpath(
+            f"//main{within}//a[starts-with(normalize-space(), '{label}')]/@href"
+        )
+
+    def row(self, name):
+        [row, *_] = self.tree.xpath(f"//tr[contains(th, '{name}')]")
+        return " ".join(row.text_content().split())
+
+
+def before(event):
+    return lambda line: f".{event}." in line.type and not line.expect
+
+
+def cbg_registers(line):
+    return line.publisher == "CBG" and line.type.endswith("participation-registered.v1")
+
+
+def chair_answers(line):
+    return line.type.endswith("protest-resolved.v1")
+
+
+def chair_closes(line):
+    return line.type.endswith("scoring-closed.v1")
+
+
+async def seed_screen(factory, is_next, path):
+    year = stopped_before(factory.mktemp("seed"), is_next)
+    async with year.visitor() as visitor:
+        return Screen(await visitor.get(path))
+
+
+def screen(desk, path):
+    return Screen(httpx.get(desk.url(path), timeout=60, follow_redirects=True))
+
+
+async def test_the_chair_has_a_reminder_for_each_unit_and_one_for_all(tmp_path_factory):
+    home = await seed_screen(tmp_path_factory, cbg_registers, f"{DESK}/LCH")
+    assert "Kính gửi: Sở VHTTDL Cao Bằng, Sở VHTTDL Điện Biên" in home.text
+    [anchor] = home.links("Nhắc", "//tr[contains(th, 'Cao Bằng')]")
+    letter = home.tree.get_element_by_id(anchor[1:]).text_content()
+    assert "Đăng ký, đến hết ngày 24/03/2020" in letter
+    assert "Báo cáo năm" not in letter
+    assert "Điện Biên" not in letter
+    assert "chưa gửi được thư điện tử" in home.text
+    await seed_screen(tmp_path_factory, cbg_registers, f"/en{DESK}/LCH/dieu-hanh/{CYCLE}")
+
+
+async def test_without_a_mail_server_the_page_of_addresses_explains_why_it_is_empty(
+    tmp_path_factory,
+):
+    page = await seed_screen(tmp_path_factory, cbg_registers, f"{DESK}/CBG/thu-bao")
+    assert "Máy chủ chưa được nối với hệ thống thư" in page.text
+    assert "Thêm địa chỉ" not in page.text
+
+
+async def test_a_link_in_a_mail_leads_to_the_form_or_else_to_the_year(tmp_path_factory):
+    async with stopped_before(tmp_path_factory.mktemp("seed"), cbg_registers).visitor() as visitor:
+        for name, target in (
+            ("registration", "participation-registered."),
+            ("participation-registered", "participation-registered."),
+            ("dossier-completed", f"dieu-hanh/{CYCLE}"),
+        ):
+            response = await visitor.get(f"{DESK}/CBG/den-viec/{CYCLE}/{name}")
+            assert response.headers["location"].startswith(f"{DESK}/CBG/{target}")
+
+
+async def test_the_chair_sees_that_closing_waits_for_cross_checks(tmp_path_factory):
+    home = await seed_screen(tmp_path_factory, before("cross-check-recorded"), f"{DESK}/LCH")
+    assert "Các đơn vị chưa được chấm điểm chéo: Sở VHTTDL Cao Bằng," in home.text
+
+
+async def test_a_protest_waits_for_the_chair_and_holds_up_the_closing(tmp_path_factory):
+    home = await seed_screen(tmp_path_factory, chair_answers, f"{DESK}/LCH")
+    assert "/protest-resolved." in home.links("Trả lời")[0]
+    assert "Chưa khóa được" in home.text
+    member = await seed_screen(tmp_path_factory, chair_answers, f"{DESK}/CBG")
+    assert "Chưa khóa được" not in member.text
+
+
+async def test_the_chair_opens_a_report_from_its_cell_and_previews_the_ranking(tmp_path_factory):
+    home = await seed_screen(tmp_path_factory, chair_closes, f"{DESK}/LCH")
+    ranking = home.text.partition("Nếu khóa chấm điểm lúc này")[2]
+    assert ranking.index("Lào Cai") < ranking.index("Lai Châu") < ranking.index("Lạng Sơn")
+    assert ALL_DONE in home.text
+    _, yearly = home.links(
+        "✓ Mở", "//table[contains(@class, 'progress')]//tr[contains(th, 'Sơn La')]"
+    )
+    report = await seed_screen(tmp_path_factory, chair_closes, yearly)
+    assert "Báo cáo năm" in report.text
+    assert "Sơn La" in report.text
+
+
+async def test_a_unit_reaches_the_correction_of_its_score_and_the_units_that_it_checks(
+    tmp_path_factory,
+):
+    checks = [line for line in seed_year()[0] if ".cross-check-recorded." in line.type]
+
+    def checking(line):
+        return line == checks[1]
+
+    year = stopped_before(tmp_path_factory.mktemp("seed"), checking)
+    home = await seed_screen(tmp_path_factory, checking, f"{DESK}/{year.line.publisher}")
+    [choices] = home.links("Sửa Tự chấm điểm")
+    [correction] = (await seed_screen(tmp_path_factory, checking, choices)).links("Đính chính")
+    assert "bản số" not in (await seed_screen(tmp_path_factory, checking, correction)).text
+    forms = home.links("Chấm chéo")
+    assert forms
+    assert all("/cross-check-recorded." in form for form in forms)
+
+
+def test_the_chair_is_not_told_that_all_is_done_while_something_is_due_or_empty(tmp_path):
+    seed = read_scenario(SEED)
+    lines = [
+        line
+        for line in seed.lines
+        if "participation-reg" not in line.type or line.publisher != "DBN"
+    ]
+    with PlayedDesk(
+        tmp_path, replace(seed, lines=tuple(lines)), before("report-submitted")
+    ) as desk:
+        july = datetime(2020, 7, 1, 9, tzinfo=LOCAL)
+        desk.comes(july)
+        desk.decides(u.ReportSubmittedV3(unit="SLA", kind="yearly"), CYCLE, july, by="SLA")
+        chair = screen(desk, f"{DESK}/LCH")
+        assert ALL_DONE not in chair.text
+        assert "Quá hạn 99 ngày" in chair.row("Điện Biên")
+        assert "Đang chờ – Báo cáo sáu tháng" in chair.text
+        assert "Báo cáo trống" in chair.row("Sơn La")
+        assert "1 đơn vị quá hạn 0/7" in screen(
+            desk, f"{DESK}/{AUTHORITY}?loc=qua-han"
+        ).text.replace("Báo cáo ", "")
+        [urgent] = screen(desk, f"{DESK}/CBG").tree.xpath("//section[@class='urgent']")
+        assert "sáu tháng" in urgent.text_content()
+        assert "không có nội dung" in screen(desk, f"{DESK}/SLA").row("Báo cáo năm")
+
+
+@pytest.mark.parametrize(
+    ("event", "work"),
+    [
+        ("dossier-received", "receive"),
+        ("dossier-appraised", "appraise"),
+        ("award-decided", "decide"),
+        ("result-notified", "notify"),
+    ],
+)
+def test_the_work_that_waits_for_the_authority_follows_the_dossiers(tmp_path, event, work):
+    year = stopped_before(tmp_path, before(event))
+    with read_snapshot(year.engine) as read:
+        assert count_pending_authority_tasks(read, all_cycles(read))[CYCLE][work] > 0
+
+
+@pytest.fixture(scope="module")
+def two_clusters(tmp_path_factory):
+    """Two clusters in two years; the first has submitted its dossiers, and one of its schools joins the second."""
+    scenario = province_scenario(2)
+
+    def second_submits(line):
+        return ".dossier-submitted." in line.type and "/C001/" in line.subject
+
+    with PlayedDesk(tmp_path_factory.mktemp("province"), scenario, second_submits) as desk:
+        at = datetime(2025, 6, 11, 9, tzinfo=LOCAL)
+        joined = u.MembershipStarted(
+            cluster="C001", unit="T000-04", valid_from=at.date(), basis="QĐ 1"
+        )
+        desk.decides(joined, DEPARTMENT, at)
+        yield desk
+
+
+def test_the_authority_sees_one_row_per_cluster_and_filters_those_that_wait(two_clusters):
+    home = f"{DESK}/{DEPARTMENT}"
+    assert len(screen(two_clusters, f"{home}?nam=2024").tree.xpath("//tbody/tr")) == 2
+    waiting = screen(two_clusters, f"{home}?nam=2024&loc=can-xu-ly")
+    assert len(waiting.tree.xpath("//tbody/tr")) == 1
+    assert waiting.links("1 hồ sơ chờ tiếp nhận") == [f"{home}/ho-so/{DEPARTMENT}/C000/2024"]
+    assert "Không có cụm nào" in screen(two_clusters, f"{home}?nam=2024&loc=da-ket-thuc").text
+
+
+def test_the_authority_starts_at_the_latest_year_that_has_begun_and_is_led_to_earlier_work(
+    tmp_path,
+):
+    home = f"{DESK}/{DEPARTMENT}"
+    with PlayedDesk(tmp_path, province_scenario(1), before("recording-granted")) as desk:
+        assert "Năm học 2024–2025: 1 cụm" in screen(desk, home).text
+        desk.comes(datetime(2025, 9, 5, 9, tzinfo=LOCAL))
+        page = screen(desk, home)
+        assert page.tree.xpath("//select[@id='nam']/option[@selected]/@value") == ["2025"]
+        assert page.links("Năm học 2024–2025: 1 cụm cần xử lý") == ["?nam=2024&loc=can-xu-ly"]
+        assert page.links("Hồ sơ chờ xử lý")
+
+
+def test_the_overdue_filter_follows_events_of_the_cluster_and_of_the_registry(tmp_path):
+    path, at = f"{DESK}/{AUTHORITY}?loc=qua-han", datetime(2020, 4, 1, 9, tzinfo=LOCAL)
+    seed = read_scenario(SEED)
+    lines = tuple(line for line in seed.lines if not cbg_registers(line))
+    with PlayedDesk(tmp_path, replace(seed, lines=lines), lambda line: line.time > at) as desk:
+        desk.comes(at)
+
+        def is_listed():
+            return "Không có cụm nào" not in screen(desk, path).text
+
+        assert is_listed()
+        desk.decides(
+            u.ExceptionGranted(unit="CBG", rule="registration", reason="Mưa lũ kéo dài"), CYCLE, at
+        )
+        registered = u.ParticipationRegistered(unit="CBG", aims=(u.Aim(title="co-bo"),))
+        desk.decides(registered, CYCLE, at, by="CBG")
+        assert not is_listed()
+        since = {"valid_from": date(2020, 1, 1), "basis": "QĐ 1"}
+        names = {"name_vi": "Sở A", "short_vi": "Sở A", "kind": "other", "province": "AA"}
+        desk.decides(u.UnitRegisteredV2(unit="AA", **names, **since), AUTHORITY, at)
+        desk.decides(u.MembershipStarted(cluster="BGPB", unit="AA", **since), AUTHORITY, at)
+        assert is_listed()
+
+
+def test_every_task_names_its_cluster_and_year(two_clusters):
+    page = screen(two_clusters, f"{DESK}/{DEPARTMENT}/dieu-hanh/{DEPARTMENT}/C001/2024")
+    items = [item.text_content() for item in page.tree.xpath("//ul[@class='tasks']/li")]
+    assert items
+    assert all("xã Bình An, năm học 202" in item for item in items)
+    assert screen(two_clusters, page.links("Biên bản hội nghị")[0]).text.count("BIÊN BẢN")
+
+
+def test_a_unit_sees_each_of_its_clusters_and_years(two_clusters):
+    headings = screen(two_clusters, f"{DESK}/T000-04").tree.xpath("//h2[starts-with(@id, 'nam-')]")
+    assert len({" ".join(heading.text_content().split()) for heading in headings}) == 4
+
+
+def test_the_authoritys_home_and_forms_ask_the_judges_about_one_subject(two_clusters, monkeypatch):
+    page = screen(two_clusters, f"{DESK}/{DEPARTMENT}/dieu-hanh/{DEPARTMENT}/C000/2024")
+    [form] = page.tree.xpath("//a[contains(@href, '/dossier-received.')]/@href")
+    asked, offers = set(), task_module.offers
+
+    def noting(judge, view, subject, source, at):
+        asked.add(subject)
+        return offers(judge, view, subject, source, at)
+
+    monkeypatch.setattr(task_module, "offers", noting)
+    screen(two_clusters, f"{DESK}/{DEPARTMENT}")
+    assert asked == {DEPARTMENT}
+    asked.clear()
+    screen(two_clusters, form)
+    assert asked == {f"{DEPARTMENT}/C000/2024"}
+
+
+def test_the_registry_is_searched_without_diacritics_and_its_rows_preselect_their_unit(
+    two_clusters,
+):
+    sections = f"{DESK}/{DEPARTMENT}/danh-muc"
+    units = screen(two_clusters, f"{sections}/don-vi?tim=so+10+binh")
+    assert len(units.tree.xpath("//tbody/tr")) == 1
+    [rename] = units.tree.xpath("//a[contains(@href, '/unit-renamed.')]/@href")
+    assert screen(two_clusters, rename).tree.get_element_by_id("form").fields["unit"] == "T001-10"
+    for section in ("cum", "khoa", "quy-dinh"):
+        assert screen(two_clusters, f"/en{sections}/{section}").tree.xpath("//tbody/tr")
+    assert screen(two_clusters, f"{DESK}?tim=so+10+binh").links("Trường") == [f"{DESK}/T001-10"]
+    assert httpx.get(two_clusters.url(f"{DESK}/T000-01/danh-muc/cum")).status_code == 404
+
+
+def test_a_new_installation_is_led_from_units_to_members_without_a_guessed_cluster(tmp_path):
+    home, since = f"{DESK}/{AUTHORITY}", {"valid_from": date(2020, 1, 1), "basis": "QĐ 1"}
+    with OpenDesk(tmp_path) as desk:
+        assert "nhập danh sách đơn vị" in screen(desk, home).text
+        assert "quy tắc mới" not in screen(desk, home).text
+        names = {"name_vi": "Sở A", "short_vi": "Sở A", "kind": "other", "province": "AA"}
+        desk.publish_event(u.UnitRegisteredV2(unit="AA", **names, **since))
+        assert "lập cụm thi đua" in screen(desk, home).text
+        for code in ("MOT", "HAI"):
+            desk.publish_event(u.ClusterFormed(cluster=code, name_vi=f"Cụm {code}", **since))
+        assert "Mở năm" not in screen(desk, home).row("Cụm MOT")
+        [cluster] = screen(desk, home).links("Thêm thành viên", "//tr[contains(th, 'Cụm MOT')]")
+        [form] = screen(desk, cluster).links("Thêm thành viên")
+        assert screen(desk, form).tree.get_element_by_id("form").fields["cluster"] == "MOT"
+        assert (
+            not screen(desk, form.partition("?")[0])
+            .tree.get_element_by_id("form")
+            .fields["cluster"]
+        )
+        desk.publish_event(u.MembershipStarted(cluster="MOT", unit="AA", **since))
+        assert f"Mở năm thi đua: Cụm MOT, năm {datetime.now(UTC).astimezone(LOCAL).year}" in screen(
+            desk, home
+        ).row("Cụm MOT")
+
+
+def test_an_authority_on_an_older_judge_version_is_shown_the_changes_and_activates_them(
+    tmp_path, monkeypatch
+):
+    plan = open_desk.plan_sandbox_log
+    monkeypatch.setattr(
+        open_desk, "plan_sandbox_log", lambda *given: replace(plan(*given), judges=1)
+    )
+    with PlayedDesk(tmp_path, read_scenario(SEED), before("cycle-opened")) as desk:
+        home = screen(desk, f"{DESK}/{AUTHORITY}")
+        assert CHANGES[NEWEST][0].vi in home.text
+        [page] = home.links("Xem cả")
+        assert CHANGES[2][0].vi in screen(desk, page).text
+        review = Screen(httpx.post(desk.url(page), timeout=60))
+        for event in json.loads(review.tree.xpath("//@data-events")[0]):
+            data = u.JudgeActivatedV2(**event.get("envelope", event)["data"])
+            desk.decides(data, AUTHORITY, desk._waiting[0].time)
+        assert "quy tắc mới" not in screen(desk, f"{DESK}/{AUTHORITY}").text

@@ -1,0 +1,123 @@
+"""A cluster that begins in July, with a pledge that was signed on paper in March."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from datetime import datetime, timedelta
+from typing import TYPE_CHECKING, Any, Final
+
+import httpx
+import pytest
+
+from services.reporting.database import open_engine
+from services.reporting.projector import Projector
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.player import ScenarioPlayer
+from services.tools.scenarios.sandbox import plan_sandbox_log
+from tests.audit.played import PureDoor
+from tests.conftest import SEED
+from tests.portal.support.sites import site_on
+from tests.reporting.archives import archive_in
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+    from pathlib import Path
+
+    from services.tools.scenarios.format import Line
+
+JULY: Final = datetime.fromisoformat("2020-07-15T08:00:00+07:00")
+CLUSTER_PAGE: Final = "/ban-lam-viec/BVHTTDL/dieu-hanh/BVHTTDL/BGPB/2020"
+REGULATION: Final = "thidua.units.regulation-issued.v1"
+REGISTERED: Final = "thidua.units.participation-registered.v1"
+SENT: Final = "thidua.pledges.pledge-sent.v1"
+
+
+def without_limits_that_passed(line: Line) -> Line:
+    """The year's regulation as an authority issues it in July."""
+    left = {
+        name: limit
+        for name, limit in line.data["deadlines"].items()
+        if limit["date"] > f"{JULY:%Y-%m-%d}"
+    }
+    return line.model_copy(update={"data": {**line.data, "deadlines": left}})
+
+
+@dataclass
+class Beginning:
+    """The seed year's lines up to the sent pledge, all said on one day in July."""
+
+    folder: Path
+
+    def play(self, change: Callable[[list[Line]], list[Line]]) -> httpx.AsyncClient:
+        """The pages after the lines as *change* has them; each must be recorded."""
+        year = read_scenario(SEED)
+        end = next(at for at, line in enumerate(year.lines) if line.type == SENT) + 1
+        told = change(list(year.lines[:end]))
+        lines = tuple(
+            line.model_copy(update={"time": JULY + timedelta(minutes=at)})
+            for at, line in enumerate(told)
+        )
+        part = replace(year, lines=lines, numbers=tuple(range(len(lines))))
+        founding = plan_sandbox_log(part, self.folder)
+        door: Any = PureDoor(founding)
+        ScenarioPlayer(part, door, founding.root, founding.root_kid).play()
+        raw = list(enumerate(door.raw, 1))
+        archive = archive_in(self.folder / "sealed")
+        archive.seal(raw)
+        archive.stop()
+        engine = open_engine(f"sqlite:///{self.folder}/read.sqlite3")
+        projector = Projector(engine)
+        projector.start()
+        projector.apply(raw)
+        transport = httpx.ASGITransport(site_on(engine, self.folder / "sealed"))
+        return httpx.AsyncClient(transport=transport, base_url="http://site")
+
+
+@pytest.fixture
+def beginning(tmp_path: Path) -> Beginning:
+    return Beginning(tmp_path)
+
+
+async def test_with_passed_limits_left_empty_everything_up_to_the_sent_pledge_is_recorded(
+    beginning: Beginning,
+) -> None:
+    def in_july(lines: list[Line]) -> list[Line]:
+        return [
+            without_limits_that_passed(line) if line.type == REGULATION else line for line in lines
+        ]
+
+    async with beginning.play(in_july) as visitor:
+        desk = (await visitor.get("/ban-lam-viec/SLA")).text
+        assert "Đã quá hạn" not in desk
+        assert "ký giao ước thi đua" in desk.partition("Đã xong")[2]
+        assert "Quá hạn đăng ký" not in (await visitor.get(CLUSTER_PAGE)).text
+
+
+async def test_who_was_cut_off_by_a_limit_in_march_is_told_so_and_the_authority_how_to_mend_it(
+    beginning: Beginning,
+) -> None:
+    def as_in_march(lines: list[Line]) -> list[Line]:
+        return [line for line in lines if line.type not in {REGISTERED, SENT}]
+
+    async with beginning.play(as_in_march) as visitor:
+        unit = (await visitor.get("/ban-lam-viec/SLA")).text
+        assert "Đã quá hạn và hiện không nộp được</strong>: Đăng ký." in unit
+        assert "hạn cuối 24/03/2020" in unit
+        authority = (await visitor.get(CLUSTER_PAGE)).text
+        told = authority.partition("Quá hạn đăng ký, chưa đăng ký: 2020")[2].partition("</section>")
+        assert "Sở VHTTDL Sơn La" in told[0]
+        assert told[0].count('href="/ban-lam-viec/BVHTTDL/') == 2
+        assert (await visitor.get("/ban-lam-viec/giua-nam")).status_code == 200
+
+
+async def test_a_later_limit_in_a_regulation_issued_again_lets_units_register(
+    beginning: Beginning,
+) -> None:
+    def mended(lines: list[Line]) -> list[Line]:
+        first = next(line for line in lines if line.type == REGULATION)
+        begun = [line for line in lines if line.type not in {REGISTERED, SENT}]
+        late = [line for line in lines if line.type in {REGISTERED, SENT}]
+        return [*begun, without_limits_that_passed(first), *late]
+
+    async with beginning.play(mended) as visitor:
+        assert "Đã quá hạn" not in (await visitor.get("/ban-lam-viec/SLA")).text

@@ -1,0 +1,241 @@
+"""An authority fills an empty log from its own files: preview, one review, and no change on a repeat."""
+
+from __future__ import annotations
+
+import html
+import json
+import re
+from datetime import UTC, date, datetime
+from html.parser import HTMLParser
+
+import httpx
+import pytest
+from playwright.sync_api import expect
+
+from services.portal.features.rulebook.default_rules import default_regulation
+from tests.portal.support.html import Page
+from tests.portal.support.open_desk import AUTHORITY, OpenDesk
+from tests.portal.support.stopped import stopped_before
+from tests.portal.support.table_files import docx, rows_of, xlsx
+from thidua.client.door_client import Publisher
+from thidua.contracts import service_of
+from thidua.contracts import units as u
+
+DESK = f"/ban-lam-viec/{AUTHORITY}"
+YEAR = datetime.now(UTC).year - 1
+UNITS = "Cụm | Đơn vị\nCụm số 1 | Xã A\n^ | Xã <b>B</b>\nCụm số 2 | Xã C"
+TABLE = "TT | Nội dung | Điểm | Cách chấm\n#0 | Nhiệm vụ | 10 |\n#1 | Kế hoạch | 7,5 | Trễ trừ 1\n#1 | Báo cáo | 2,5 |"
+
+
+class Form(HTMLParser):
+    """The values that a browser would submit from a page's last form."""
+
+    def __init__(self, page):
+        super().__init__()
+        self.values, self._name = {}, None
+        self.feed(page[page.rindex('<form method="post"') :].partition("</form>")[0])
+
+    def handle_starttag(self, tag, attrs):
+        given = dict(attrs)
+        self._name = given["name"] if tag in {"select", "textarea"} else self._name
+        if tag == "input" and (given["type"] != "checkbox" or "checked" in given):
+            self.values.setdefault(given["name"], []).append(given["value"])
+        elif tag == "option" and (self._name not in self.values or "selected" in given):
+            self.values[self._name] = [given["value"]]
+
+    def handle_data(self, data):
+        if self.lasttag == "textarea" and self._name not in self.values:
+            self.values[self._name] = [data]
+
+
+def events_of(review):
+    assert 'id="review"' in review, re.findall(r'role="alert".*?</div>', review, re.DOTALL)
+    return json.loads(html.unescape(re.search(r'data-events="([^"]*)"', review)[1]))
+
+
+class Clerk:
+    """The authority's clerk, who uses the pages over HTTP and signs with the root key."""
+
+    def __init__(self, desk):
+        self.desk, self.client = desk, httpx.Client(base_url=desk.url(""), timeout=60)
+
+    def upload(self, path, content):
+        self.path = f"{DESK}/nhap/{path}"
+        return self._checked(self.client.post(self.path, files={"tep": ("tep", content)}))
+
+    def submit(self, page, **changes):
+        return self._checked(self.client.post(self.path, data=Form(page).values | changes))
+
+    def _checked(self, response):
+        assert response.status_code in {200, 422}
+        assert Page.read(response.text).faults == []
+        return response.text
+
+    def sign(self, events):
+        founding = self.desk.founding
+        source = f"/authorities/{AUTHORITY}"
+        root = Publisher(founding.origin, source, founding.root_kid, founding.root)
+        for event in events:
+            service = service_of(event["type"])
+            root.heads[service] = self.desk.door.head(root.kid, service)
+            record = {name: event[name] for name in ("onbehalfof", "document") if name in event}
+            record |= {"stated": date.fromisoformat(event["stated"])} if record else {}
+            jws = root.sign(
+                event["type"], event["subject"], event["data"], event_id=event.get("id"), **record
+            )
+            assert self.client.post("/v1/events", content=jws).json()["outcome"] == "recorded"
+
+    def prepare(self, path, content, **settings):
+        return events_of(self.submit(self.upload(path, content), **settings))
+
+
+@pytest.fixture(scope="module")
+def clerk(tmp_path_factory):
+    with OpenDesk(tmp_path_factory.mktemp("import")) as desk:
+        clerk = Clerk(desk)
+        events = clerk.prepare("don-vi", xlsx(rows_of(UNITS)), basis="QĐ 1")
+        clerk.sign(events[:4])
+        rest = clerk.prepare("don-vi", xlsx(rows_of(UNITS)))
+        assert rest == events[4:], "an interrupted import continues with the same events"
+        clerk.sign(rest)
+        yield clerk
+        clerk.client.close()
+
+
+def test_a_repeated_import_has_nothing_to_sign(clerk):
+    assert clerk.prepare("don-vi", xlsx(rows_of(UNITS))) == []
+    assert "Xã &lt;b&gt;B" in clerk.upload("don-vi", xlsx(rows_of(UNITS)))
+
+
+def test_the_user_can_choose_other_columns_and_sees_the_result_first(clerk):
+    preview = clerk.upload("don-vi", b"Ghi chep\tDon vi\nXa D\tx1\nXa E\tx2")
+    changed = clerk.submit(preview, **{"cot/0/name": "0", "cum": "Cụm số 2"})
+    assert 'id="review"' not in changed
+    events = events_of(clerk.submit(changed))
+    assert [event["data"].get("name_vi", event["data"].get("cluster")) for event in events] == [
+        "Xa D",
+        "Xa E",
+        "CUM-2",
+        "CUM-2",
+    ]
+
+
+def test_an_imported_award_is_shown_and_can_be_withdrawn_and_imported_again(clerk):
+    table = xlsx(
+        rows_of(
+            "Đơn vị | Năm | Danh hiệu | Quyết định\nXã A | 2019 | Cờ thi đua | 12/QĐ ngày 5/1/2020"
+        )
+    )
+    assert "Cần điền" in clerk.submit(clerk.upload("khen-thuong", table))
+    [first] = clerk.prepare("khen-thuong", table, basis="Sổ theo dõi")
+    clerk.sign([first])
+    assert re.search(
+        r"Cờ thi đua.*12/QĐ.*0?5/0?1/2020", clerk.client.get("/don-vi/XA-A").text, re.DOTALL
+    )
+    assert clerk.prepare("khen-thuong", table) == []
+
+    item = {"unit": "XA-A", "year": "2019", "reference": "co-thi-dua"}
+    clerk.desk.publish_event(
+        u.RegistryEventWithdrawn(event="award-imported", item=item, reason="Nhập nhầm")
+    )
+    assert "12/QĐ" not in clerk.client.get("/don-vi/XA-A").text
+    [again] = clerk.prepare("khen-thuong", table)
+    assert again["data"] == first["data"]
+    clerk.sign([again])
+
+
+def test_a_refusal_names_the_cell(clerk):
+    preview = clerk.upload("khen-thuong", xlsx(rows_of("Đơn vị | 2150\nXã C | Bằng khen")))
+    assert "Sheet1, ô B2: " in clerk.submit(preview, basis="Sổ")
+
+
+@pytest.mark.parametrize(
+    "content", [b"", b"%PDF-1.7\0", b"PK\3\4", docx("Không có bảng")], ids=range(4)
+)
+def test_a_file_without_a_table_is_explained(clerk, content):
+    assert 'role="alert"' in clerk.upload("don-vi", content)
+
+
+def test_the_authority_imports_last_years_table_and_targets_for_the_chair(clerk):
+    cycle = f"{AUTHORITY}/CUM-1/{YEAR}"
+    assert "chưa mở" in clerk.client.get(f"{DESK}/nhap/bang-diem/{cycle}").text
+    regulation = default_regulation("cum-so") | {
+        "year": YEAR,
+        "basis": f"QĐ 2 ngày 15/1/{YEAR}",
+        "deadlines": {},
+    }
+    regulation["titles"] = [{**title, "multiple": "1"} for title in regulation["titles"]]
+    chair = {"office": "chair", "unit": "XA-A", "elected_on": f"{YEAR}-01-01", "basis": "QĐ 2"}
+    clerk.sign(
+        [
+            {"type": u.RegulationIssuedV3.TYPE, "subject": AUTHORITY, "data": regulation},
+            {"type": u.CycleOpened.TYPE, "subject": cycle, "data": {}},
+            {"type": "thidua.ballots.officer-carried-over.v1", "subject": cycle, "data": chair},
+        ]
+    )
+    assert f"nhap/bang-diem/{cycle}" in clerk.client.get(f"{DESK}/dieu-hanh/{cycle}").text
+    assert (
+        "Việc này do Cụm trưởng"
+        in clerk.client.get(f"/ban-lam-viec/XA-C/nhap/bang-diem/{cycle}").text
+    )
+
+    grant, rulebook = clerk.prepare(f"bang-diem/{cycle}", docx(rows_of(TABLE)))
+    assert (rulebook["onbehalfof"], rulebook["stated"]) == ("XA-A", f"{YEAR}-01-15")
+    first = rulebook["data"]["scoring"]["criteria"][0]
+    assert (first["code"], first["section"], first["guidance"]) == (
+        "I.1",
+        "I. Nhiệm vụ",
+        "Trễ trừ 1",
+    )
+    clerk.sign([grant, rulebook])
+    assert clerk.prepare(f"bang-diem/{cycle}", docx(rows_of(TABLE))) == []
+
+    targets = "Chỉ tiêu\tMức phấn đấu\nHồ sơ đúng hạn\t98%".encode()
+    clerk.sign(clerk.prepare(f"chi-tieu/{cycle}", targets))
+    assert "Hồ sơ đúng hạn" in clerk.client.get(f"/nam/{cycle}/giao-uoc").text
+    assert clerk.prepare(f"chi-tieu/{cycle}", targets) == []
+
+
+def before_scores(line):
+    return line.type.startswith("thidua.units.score-sheet-submitted")
+
+
+async def test_the_chair_signs_a_new_table_itself_and_the_other_rules_stay(tmp_path):
+    stopped, cycle = stopped_before(tmp_path, before_scores), f"{AUTHORITY}/BGPB/2020"
+    path = f"/en/ban-lam-viec/LCH/nhap/bang-diem/{cycle}"
+    async with stopped.visitor() as client:
+        table = [*rows_of(TABLE), ["IX", "Điểm thưởng", "5"]]
+        preview = await client.post(path, files={"tep": ("t.docx", docx(table))})
+        review = await client.post(path, data=Form(preview.text).values)
+        [event] = events_of(review.text)
+    assert " + 5 = " in preview.text
+    assert all(text in review.text for text in ("A nominee needs", "In a tie, in this order</dt>"))
+    before = stopped.ledger.shared_cycle_state(cycle).rulebook
+    assert "onbehalfof" not in event
+    assert event["data"]["version"] == before.version + 1
+    assert event["data"]["voting"] == before.voting.model_dump(mode="json", exclude_none=True)
+
+
+@pytest.mark.page
+def test_pasted_rows_are_signed_once_although_an_answer_is_lost(page, clerk):
+    clerk.desk.sit_down(page)
+
+    def review_rows():
+        page.goto(clerk.desk.url(f"{DESK}/nhap/don-vi"))
+        page.locator("#dan").fill("Khối các trường\n1. Trường Một\n2. Trường Hai")
+        page.get_by_role("button", name="Đọc và xem trước").click()
+        page.locator("#o-basis").press("Enter")
+
+    review_rows()
+    before = len(clerk.desk.door.raw)
+
+    def lose_the_answer(route):
+        route.fetch()
+        route.fulfill(body="<html>a proxy's page</html>")
+
+    page.route("**/v1/events", lose_the_answer, times=1)
+    page.locator("#sign").click()
+    expect(page.locator("#outcome")).to_contain_text("Đã ghi tất cả (5)")
+    assert len(clerk.desk.door.raw) == before + 5
+    review_rows()
+    expect(page.locator("#unchanged")).to_be_visible()

@@ -1,0 +1,84 @@
+"""A unit whose points others changed finds them on its desk, with their reason and the way to protest."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+from tests.portal.features.conference.test_conference import chair_opens
+from tests.portal.features.home.test_homes import chair_answers
+from tests.portal.support.html import Page
+from tests.portal.support.stopped import stopped_before
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    import pytest
+
+    from services.tools.scenarios.format import Line
+
+
+async def desk_of(
+    unit: str, factory: pytest.TempPathFactory, before: Callable[[Line], bool]
+) -> str:
+    """The desk of *unit* before a line of the seed year."""
+    return await shown(f"/ban-lam-viec/{unit}", factory, before)
+
+
+async def shown(
+    path: str,
+    factory: pytest.TempPathFactory,
+    before: Callable[[Line], bool],
+    typed: dict[str, str] | None = None,
+) -> str:
+    """A page before a line of the seed year; with *typed* what comes of a form."""
+    year = stopped_before(factory.getbasetemp() / before.__name__, before)
+    async with year.visitor() as visitor:
+        answer = await visitor.request("POST" if typed else "GET", path, data=typed)
+    assert Page.read(answer.text).faults == []
+    return answer.text
+
+
+def rows(page: str) -> list[str]:
+    """What stands in each row of the tables."""
+    return [" ".join(re.sub("<[^>]+>", " ", row).split()) for row in re.findall("<tr>.*?</tr>", page, re.DOTALL)]  # fmt: skip
+
+
+async def test_changed_points_stand_before_those_that_were_kept(
+    tmp_path_factory: pytest.TempPathFactory,
+) -> None:
+    page = await desk_of("LSN", tmp_path_factory, chair_answers)
+    changed, kept = page.split("Giữ nguyên điểm tự chấm")
+    [row] = [one for one in rows(changed) if "Kiến nghị" in one]
+    assert "Thể dục thể thao 12,0 11,5 Minh chứng chưa đủ" in row
+    assert len([one for one in rows(kept) if "Kiến nghị" in one]) > 1
+    assert page.count("/score-protested.") == len([one for one in rows(page) if "Kiến nghị" in one])
+
+
+async def test_a_protest_claims_what_the_unit_gave_itself(
+    tmp_path_factory: pytest.TempPathFactory,
+) -> None:
+    changed = (await desk_of("LSN", tmp_path_factory, chair_answers)).partition("Giữ nguyên")[0]
+    [path] = re.findall(r'href="([^"]+/score-protested\.[^"]+)"', changed)
+    form = await shown(path, tmp_path_factory, chair_answers)
+    assert re.search(r'name="claimed"[^>]* value="12,0"', form)
+    assert "Tối đa: 12,0." in form
+    typed = {"claimed": "11", "reason": "Minh chứng đã gửi"}
+    review = await shown(path, tmp_path_factory, chair_answers, typed)
+    assert "Điểm đề nghị không cao hơn điểm hiện nay (11,5)." in review
+
+
+async def test_a_protest_stays_on_the_desk_until_it_is_answered(
+    tmp_path_factory: pytest.TempPathFactory,
+) -> None:
+    page = await desk_of("CBG", tmp_path_factory, chair_answers)
+    [waits] = re.findall("Đang chờ trả lời: ([^<]*)", " ".join(page.split()))
+    assert waits.startswith("kiến nghị tiêu chí I.4, đề nghị 11,0 điểm, 12/11/2020")
+
+
+async def test_there_is_nothing_to_protest_against_once_scoring_is_closed(
+    tmp_path_factory: pytest.TempPathFactory,
+) -> None:
+    page = await desk_of("LSN", tmp_path_factory, chair_opens)
+    assert "/score-protested." not in page
+    assert "Điểm đã chấm chéo" not in page

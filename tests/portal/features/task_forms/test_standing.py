@@ -1,0 +1,22 @@
+"""What a unit has sent is sent again under a name that says so, and the form names the entry that it replaces."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+from tests.portal.features.scoring.test_points import desk_of, shown
+from tests.portal.site.test_desk_pages import sla_scores
+
+if TYPE_CHECKING:
+    import pytest
+
+
+async def test_a_report_that_stands_is_submitted_again(
+    tmp_path_factory: pytest.TempPathFactory,
+) -> None:
+    desk = await desk_of("SLA", tmp_path_factory, sla_scores)
+    [path] = re.findall(r'href="([^"]+)">Nộp lại báo cáo: Báo cáo năm<', desk)
+    assert "Tự chấm điểm<" in desk
+    form = await shown(path, tmp_path_factory, sla_scores)
+    assert re.search(r'thay cho <a href="/ban-lam-viec/ban-nop/\d+">bản đã nộp<', form)

@@ -1,0 +1,291 @@
+"""Days on which something goes wrong at a desk: nothing is lost, said twice or said by another office, and the page says what to do."""
+
+from __future__ import annotations
+
+from contextlib import contextmanager
+from typing import TYPE_CHECKING, Any, Final
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.portal.site.test_browser import click_on
+from tests.portal.support.open_desk import OpenDesk
+from tests.shared.browser.axe import barriers
+from thidua.contracts import pledges as p
+from thidua.contracts import units as u
+from thidua.deciding.log_index import recorded_event
+from thidua.log.entry import read_entry
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+    from playwright.sync_api import Page
+
+    from services.tools.scenarios.format import Line
+
+pytestmark = [pytest.mark.page, pytest.mark.usefixtures("allow_errors")]
+
+WORDS: Final = "mot cum tu du dai"
+SOON: Final = "const every = setInterval; window.setInterval = (work, ms) => every(work, ms / 20);"
+"""Pages look again after one second in place of twenty."""
+HELD: Final = """(() => {
+  const plain = Object.getOwnPropertyDescriptor(IDBRequest.prototype, "onsuccess");
+  const late = (then) => (event) => {
+    const go = () => window.goesOn ? then.call(event.target, event) : setTimeout(go, 20);
+    go();
+  };
+  Object.defineProperty(IDBRequest.prototype, "onsuccess", { get: plain.get, set(then) { plain.set.call(this, late(then)); } });
+})()"""
+"""A browser that does not say what it keeps until it is told to go on."""
+LATER: Final = (
+    "const now = Date.now; Date.now = () => now() + 3 * 86_400_000;"
+    "const Real = Date; Date = class extends Real { constructor(...a) { super(...(a.length ? a : [Real.now()])); } };"
+)
+"""A machine whose clock is three days ahead."""
+
+
+def pledge_is_open(line: Line) -> bool:
+    return line.type.endswith("pledge-signed.v1")
+
+
+@pytest.fixture(scope="module")
+def desk(tmp_path_factory: pytest.TempPathFactory) -> Iterator[OpenDesk]:
+    """The morning on which every unit may sign the pledge, or report early."""
+    with OpenDesk(tmp_path_factory.mktemp("days"), pledge_is_open) as running:
+        yield running
+
+
+def said(desk: OpenDesk, kind: type[Any], unit: str) -> list[Any]:
+    """What *unit* has recorded of a kind."""
+    entries = (read_entry(number, raw) for number, raw in enumerate(desk.door.raw, 1))
+    events = (recorded_event(one) for one in entries if one.is_recorded)
+    return [one.data for one in events if isinstance(one.data, kind) and one.unit == unit]
+
+
+def sits_down(page: Page, desk: OpenDesk, unit: str, *scripts: str) -> None:
+    """Open the desk of *unit*; *scripts* run before every page of this browser."""
+    for script in scripts:
+        page.add_init_script(script)
+    page.goto(desk.url(f"/ban-lam-viec/{unit}"))
+
+
+def fills_in(page: Page) -> None:
+    """The pledge's form, up to the page on which it is signed."""
+    click_on(page, "Ký giao ước")
+    page.locator("#o-signer_role").fill("Giám đốc")
+    click_on(page, "Kiểm tra và xem lại")
+
+
+def opens_key(page: Page, desk: OpenDesk, unit: str) -> None:
+    """Open the unit's key on the page where something is to be signed."""
+    expect(page.locator("#file-key")).to_be_visible()
+    page.locator("#file-key").set_input_files(desk.keys / f"{unit}.pem")
+    page.locator("#file-words").fill(WORDS)
+    page.locator("#file [type=submit]").first.click()
+    expect(page.locator("#sign")).to_be_enabled()
+
+
+def signs(page: Page, answer: str = "Đã ghi") -> None:
+    expect(page.locator("#sign")).to_be_enabled()
+    page.locator("#sign").click()
+    expect(page.locator("#outcome")).to_contain_text(answer)
+
+
+def test_a_duty_stays_in_its_place_when_the_key_is_known(page: Page, desk: OpenDesk) -> None:
+    sits_down(page, desk, "CBG", HELD)
+    height = "document.querySelector('.tasks a').getBoundingClientRect().y"
+    before = page.evaluate(height)
+    assert page.locator("#key").inner_text() == ""
+    page.evaluate("window.goesOn = true")
+    expect(page.locator("#key")).not_to_be_empty()
+    assert page.evaluate(height) == before
+
+
+@pytest.mark.parametrize(("unit", "trouble"), [("LCA", "is_cut"), ("LCH", "is_busy")])
+def test_a_lost_answer_or_a_busy_door_is_waited_for_on_the_same_page(
+    page: Page, desk: OpenDesk, unit: str, trouble: str
+) -> None:
+    sits_down(page, desk, unit, SOON)
+    fills_in(page)
+    opens_key(page, desk, unit)
+    setattr(desk, trouble, True)
+    signs(page, "Đừng nhập lại")
+    setattr(desk, trouble, False)
+    expect(page.locator("#outcome")).to_contain_text("Đã ghi")
+    assert len(said(desk, p.PledgeSigned, unit)) == 1
+
+
+def test_what_was_signed_before_the_lid_closed_is_told_by_its_name_on_the_next_day(
+    page: Page, desk: OpenDesk
+) -> None:
+    sits_down(page, desk, "LSN")
+    fills_in(page)
+    opens_key(page, desk, "LSN")
+    desk.is_cut = True
+    signs(page, "Đừng nhập lại")
+    page.locator("#key button").first.click()
+    page.goto("about:blank")
+    desk.is_cut = False
+    page.goto(desk.url("/ban-lam-viec/LSN"))
+    expect(page.locator("#pending .result")).to_contain_text("đã ghi nhận")
+    assert "Ký giao ước, Sở VHTTDL Lạng Sơn" in page.locator("#pending").inner_text()
+    assert len(said(desk, p.PledgeSigned, "LSN")) == 1
+    assert page.evaluate("Object.keys(localStorage).filter((one) => one.includes('pledge'))") == []
+
+
+def test_a_form_in_two_tabs_is_one_event(page: Page, desk: OpenDesk) -> None:
+    page.goto(desk.url("/ban-lam-viec/SLA"))
+    fills_in(page)
+    other_tab = page.context.new_page()
+    other_tab.goto(desk.url("/ban-lam-viec/SLA"))
+    click_on(other_tab, "Ký giao ước")
+    expect(other_tab.locator("#o-signer_role")).to_have_value("Giám đốc")
+    click_on(other_tab, "Kiểm tra và xem lại")
+    opens_key(page, desk, "SLA")
+    signs(page)
+    signs(other_tab)
+    assert other_tab.locator("#outcome").inner_text() == page.locator("#outcome").inner_text()
+    assert len(said(desk, p.PledgeSigned, "SLA")) == 1
+
+
+def test_two_machines_with_one_key_say_a_thing_once_and_the_second_is_told(
+    new_page: Callable[[], Page], desk: OpenDesk
+) -> None:
+    first, second = new_page(), new_page()
+    for machine in (first, second):
+        machine.goto(desk.url("/ban-lam-viec/HGI"))
+        fills_in(machine)
+        opens_key(machine, desk, "HGI")
+    signs(first)
+    second.locator("#sign").click()
+    expect(second.locator("#outcome")).to_have_class("wrong")
+    assert "đã ký" in second.locator("#outcome").inner_text()
+    assert len(said(desk, p.PledgeSigned, "HGI")) == 1
+
+
+def test_after_its_storage_was_cleared_a_page_asks_for_the_key_file_and_goes_on(
+    page: Page, desk: OpenDesk
+) -> None:
+    sits_down(page, desk, "DBN")
+    fills_in(page)
+    opens_key(page, desk, "DBN")
+    page.context.new_cdp_session(page).send(
+        "Storage.clearDataForOrigin", {"origin": desk.url(""), "storageTypes": "all"}
+    )
+    page.evaluate("dispatchEvent(new Event('focus')); 0")
+    opens_key(page, desk, "DBN")
+    signs(page)
+    assert len(said(desk, p.PledgeSigned, "DBN")) == 1
+
+
+def test_a_colleagues_open_key_signs_nothing_for_another_office(page: Page, desk: OpenDesk) -> None:
+    sits_down(page, desk, "CBG")
+    fills_in(page)
+    opens_key(page, desk, "CBG")
+    page.goto(desk.url("/ban-lam-viec/HGI"))
+    click_on(page, "Nộp báo cáo: Báo cáo năm")
+    page.locator("#o-summary").fill("Hoàn thành kế hoạch năm")
+    click_on(page, "Kiểm tra và xem lại")
+    expect(page.locator("#key")).to_contain_text("của cơ quan khác")
+    assert page.locator("#sign").is_disabled()
+    opens_key(page, desk, "HGI")
+    signs(page)
+    assert len(said(desk, u.ReportSubmittedV2, "HGI")) == 1
+    assert said(desk, u.ReportSubmittedV2, "CBG") == []
+
+
+def test_a_wrong_clock_is_named_and_a_limit_that_passes_meanwhile_loses_nothing(
+    page: Page, desk: OpenDesk
+) -> None:
+    sits_down(page, desk, "CBG", LATER)
+    expect(page.locator("#key-told")).to_contain_text("Đồng hồ máy này sai")
+    click_on(page, "Ký giao ước")
+    page.locator("#o-signer_role").fill("Giám đốc")
+    page.locator("#o-gio-cua-so").fill("00:01 30/03/2020")
+    click_on(page, "Kiểm tra và xem lại")
+    assert "30/03/2020" in page.locator("#noi-dung").inner_text()
+
+
+def test_a_text_with_markup_emoji_and_5000_letters_is_recorded_as_it_was_typed(
+    page: Page, desk: OpenDesk
+) -> None:
+    text = "<b>Đậm</b> & “trích” {{ 7*7 }} 👩‍🌾🏞️\n" + "Chữ " * 1250
+    sits_down(page, desk, "LCA")
+    click_on(page, "Nộp báo cáo: Báo cáo năm")
+    page.locator("#o-summary").fill(text)
+    click_on(page, "Kiểm tra và xem lại")
+    assert "<b>Đậm</b> & “trích” {{ 7*7 }} 👩‍🌾🏞️" in page.locator("#review").inner_text()
+    opens_key(page, desk, "LCA")
+    signs(page)
+    [report] = said(desk, u.ReportSubmittedV2, "LCA")
+    assert report.summary == text.strip()
+
+
+@contextmanager
+def losing(page: Page, name: str) -> Iterator[None]:
+    """The line is cut whenever a file of this name is on its way."""
+    page.route(f"**/{name}*", lambda route: route.abort())
+    try:
+        yield
+    finally:
+        page.unroute(f"**/{name}*")
+
+
+def test_a_page_that_lost_a_script_says_so_and_goes_on_by_itself_when_the_line_is_back(
+    page: Page, desk: OpenDesk
+) -> None:
+    page.goto(desk.url("/ban-lam-viec/DBN"))
+    with losing(page, "drafts.js"):
+        click_on(page, "Nộp báo cáo: Báo cáo năm")
+        expect(page.locator("#unloaded")).to_be_visible()
+        page.locator("#o-summary").fill("Hoàn thành kế hoạch năm")
+    expect(page.locator("#told")).to_contain_text("Đã lưu nháp")
+    expect(page.locator("#unloaded")).to_be_hidden()
+
+    with losing(page, "signing.js"):
+        click_on(page, "Kiểm tra và xem lại")
+        expect(page.locator("#unloaded")).to_be_visible()
+        assert "Khi có mạng, trang tự chạy tiếp" in page.locator("#unloaded").inner_text()
+        assert page.locator("#sign").is_disabled()
+    opens_key(page, desk, "DBN")
+    signs(page)
+    [report] = said(desk, u.ReportSubmittedV2, "DBN")
+    assert report.summary == "Hoàn thành kế hoạch năm"
+
+
+@pytest.mark.parametrize("path", ["", "/moi", "/dang-ky", "/thu-hoi"])
+def test_a_page_of_keys_waits_for_what_it_must_know(page: Page, desk: OpenDesk, path: str) -> None:
+    with losing(page, "da-dang-ky.json"):
+        page.goto(desk.url(f"/ban-lam-viec/khoa{path}"))
+        expect(page.locator("#outcome")).to_contain_text("tự thử lại")
+    expect(page.locator("#ready")).to_have_js_property("hidden", True)
+    expect(page.locator("#outcome")).to_have_js_property("hidden", True)
+
+
+def test_a_key_is_opened_as_soon_as_the_line_is_back(page: Page, desk: OpenDesk) -> None:
+    page.goto(desk.url("/ban-lam-viec/LSN"))
+    click_on(page, "Nộp báo cáo: Báo cáo năm")
+    page.locator("#o-summary").fill("Hoàn thành kế hoạch năm")
+    click_on(page, "Kiểm tra và xem lại")
+    expect(page.locator("#key")).not_to_be_empty()
+
+    expect(page.locator("#file-key")).to_be_visible()
+    with losing(page, "dang-nhap/khoa/"):
+        page.locator("#file-key").set_input_files(desk.keys / "LSN.pem")
+        page.locator("#file-words").fill(WORDS)
+        page.locator("#file [type=submit]").first.click()
+        expect(page.locator("#key-told")).to_contain_text("tự thử lại")
+    expect(page.locator("#sign")).to_be_enabled()
+
+
+PAGES: Final = ("", "/HGI", "/HGI/{task}", "/chu-ky", "/giua-nam", "/khoa")
+
+
+@pytest.mark.parametrize("path", PAGES)
+def test_nothing_on_a_page_of_the_desk_keeps_a_screen_reader_or_a_keyboard_out(
+    page: Page, desk: OpenDesk, path: str
+) -> None:
+    page.goto(desk.url("/ban-lam-viec/HGI"))
+    task = page.locator(".tasks a").first.get_attribute("href").rpartition("/")[2]
+    page.goto(desk.url(f"/ban-lam-viec{path.format(task=task)}"))
+    assert barriers(page) == []

@@ -1,0 +1,39 @@
+"""How a user finds a task's form by following links from the home screen."""
+
+from __future__ import annotations
+
+import html
+import re
+from typing import TYPE_CHECKING
+
+from services.portal.core.desk.request_context import ROOT
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+
+def task_pages(
+    get: Callable[[str], str], code: str, subject: str = ""
+) -> Iterator[tuple[str, str]]:
+    """
+    Yield the address and HTML of each page that lists tasks of a unit or authority, starting with its home.
+
+    An authority's tasks are one level down: in the page of the cycle *subject*, and in the registry's sections.
+    """
+    home = f"{ROOT}/{code}"
+    first = get(home)
+    yield home, first
+    cycle = [f"{home}/dieu-hanh/{subject}"] if "/" in subject else []
+    sections = re.findall(rf'href="({home}/danh-muc/[^"]+)"', first)
+    cycles = re.findall(rf'href="({home}/dieu-hanh/[^"]+)"', first)
+    for path in dict.fromkeys((*cycle, *sections, *cycles)):
+        yield path, get(path)
+
+
+def find_form(get: Callable[[str], str], code: str, event: str, subject: str = "") -> str:
+    """Return the address of the first form for an event type."""
+    for _, page in task_pages(get, code, subject):
+        if link := re.search(rf'href="({ROOT}/{code}/{event}\.[^"]+)"', page):
+            return html.unescape(link[1])
+    message = f"{code} has no link to {event}"
+    raise AssertionError(message)
