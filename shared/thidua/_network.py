@@ -54,7 +54,7 @@ class _Routes(Generic[_Transport]):
 
     def __init__(self, kind: type[_Transport], verify: ssl.SSLContext | bool) -> None:
         self._kind: type[_Transport] = kind
-        self._verify = verify
+        self._verify = httpx.create_ssl_context(verify)
         self.opened: dict[str | None, _Transport] = {}
 
     def select(self, request: httpx.Request) -> _Transport:

@@ -6,7 +6,8 @@ import ast
 import dataclasses
 import inspect
 import pkgutil
-from enum import Enum
+from enum import Enum, EnumType
+from functools import partial
 from importlib import import_module
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -120,6 +121,9 @@ def _member(kind: type, name: str) -> str:
 
 def _signature(value: Any) -> str:
     """Return the parameter names in the form that matters to callers: ``(data, *, time, patience=)``."""
+    if isinstance(value, EnumType):
+        # Python 3.12 began to report another signature for the same call.
+        value = partial(EnumType.__call__, value)
     if inspect.isclass(value) and issubclass(value, BaseModel):
         # A model with ``defer_build`` has the signature ``(**data)`` until it is first used.
         value.model_rebuild(raise_errors=False)
