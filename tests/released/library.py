@@ -10,7 +10,7 @@ from enum import Enum, EnumType
 from functools import partial
 from importlib import import_module
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, get_origin
 
 from pydantic import BaseModel
 
@@ -121,6 +121,9 @@ def _member(kind: type, name: str) -> str:
 
 def _signature(value: Any) -> str:
     """Return the parameter names in the form that matters to callers: ``(data, *, time, patience=)``."""
+    if get_origin(value) is not None:
+        # A type alias forwards any arguments, but newer Pythons report those of the aliased type.
+        return "(*args, **more)"
     if isinstance(value, EnumType):
         # Python 3.12 began to report another signature for the same call.
         value = partial(EnumType.__call__, value)
