@@ -98,7 +98,7 @@ def test_an_event_type_stands_nowhere_but_where_the_recipe_says() -> None:
         path.relative_to(ROOT).as_posix()
         for top in ("services", "shared/thidua")
         for path in (ROOT / top).rglob("*.py")
-        if re.search("MidYearReviewHeld|mid-year-review-held", path.read_text(encoding="utf-8"))
+        if re.search("InspectionRecorded|inspection-recorded", path.read_text(encoding="utf-8"))
     ]
     assert [path for path in known if not path.startswith(tuple(places))] == []
     assert all((ROOT / place).exists() for place in places)
