@@ -573,6 +573,7 @@ services:
       THIDUA_BACKUP_DIR: /backups/scheduled
       THIDUA_BACKUP_BUCKET_URL_FILE: /run/secrets/backup_bucket_url
       THIDUA_ACCESS: ${THIDUA_ACCESS:-}
+      THIDUA_INSIDE_COMPOSE: "true"
       TMPDIR: /var/tmp
     secrets: [redis_url_operator, database_url, backup_bucket_url, commit_point_url, evidence_access_key, evidence_secret_key]
     configs: *authorities

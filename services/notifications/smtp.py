@@ -28,6 +28,8 @@ MAX_ADDRESS_LENGTH: Final = 254
 SENDER_NAME: Final = "Sổ thi đua"
 TIMEOUT_SECONDS: Final = 20.0
 _DEFAULT_PORTS: Final = {"smtp": 587, "smtps": 465}
+_NO_STARTTLS: Final = "máy chủ thư không có STARTTLS, là yêu cầu bắt buộc / the mail server does not offer STARTTLS, which is required"
+_NO_LOGIN: Final = "máy chủ thư không nhận đăng nhập; hãy bỏ tên và mật khẩu / the mail server offers no login; leave out the user and the password"
 _FIRST_PERMANENT_CODE: Final = 500
 _SERVER_CODES: Final = frozenset({421, 530})
 """The replies that concern the connection or the login, whichever command they answer."""
@@ -174,14 +176,22 @@ class SmtpSender:
         try:
             with _translate_errors():
                 if server.scheme == "smtp":
+                    _require_extension(client, "STARTTLS", _NO_STARTTLS)
                     client.starttls(context=self.tls)
                 if server.user:
+                    _require_extension(client, "AUTH", _NO_LOGIN)
                     client.login(server.user, server.password)
             yield send
             with suppress(OSError):
                 client.quit()
         finally:
             client.close()
+
+
+def _require_extension(client: smtplib.SMTP, name: str, fault: str) -> None:
+    client.ehlo_or_helo_if_needed()
+    if not client.has_extn(name):
+        raise SmtpUnavailableError(fault)
 
 
 @contextmanager
@@ -193,6 +203,10 @@ def _translate_errors() -> Iterator[None]:
         raise _refusal(code, reply, address) from None
     except smtplib.SMTPDataError as error:
         raise _refusal(error.smtp_code, error.smtp_error) from None
+    except smtplib.SMTPAuthenticationError as error:
+        raise SmtpUnavailableError(
+            f"máy chủ thư từ chối đăng nhập / the mail server refused the login (SMTP {error.smtp_code})"
+        ) from None
     except smtplib.SMTPResponseException as error:
         raise SmtpUnavailableError(f"{type(error).__name__} {error.smtp_code}") from None
     except (OSError, UnicodeError) as error:

@@ -51,7 +51,9 @@ class NoPreviousGenerationError(StopError):
     """An error raised when there is no previous set of read-model tables to roll back to."""
 
     def __init__(self) -> None:
-        super().__init__("no earlier generation is kept")
+        super().__init__(
+            "không có số liệu cũ nào cần dùng lại / no earlier generation is kept, so there is nothing to undo"
+        )
 
 
 @dataclass(frozen=True, slots=True)

@@ -65,13 +65,16 @@ def test_users_text_stays_text_in_the_headers_and_the_body(log, service, server)
 
 def test_nothing_is_sent_without_verified_tls_and_a_login(server, tmp_path):
     with mail_server(tmp_path, has_tls=False) as plain:
-        for sender in (
-            sender_for(plain.url),
-            sender_for(server.url, roots=None),
-            sender_for(server.url.replace("m%40t", "sai")),
-            sender_for(server.url.replace("smtp:", "smtps:")),
+        for sender, cause in (
+            (sender_for(plain.url), "không có STARTTLS.* does not offer STARTTLS"),
+            (sender_for(server.url, roots=None), "TLS: "),
+            (
+                sender_for(server.url.replace("m%40t", "sai")),
+                "từ chối đăng nhập.* refused the login",
+            ),
+            (sender_for(server.url.replace("smtp:", "smtps:")), "TLS"),
         ):
-            with pytest.raises(SmtpUnavailableError), sender.connect() as send:
+            with pytest.raises(SmtpUnavailableError, match=cause), sender.connect() as send:
                 send(MAIL)
     assert plain.mails == server.mails == []
 

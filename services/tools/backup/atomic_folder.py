@@ -35,7 +35,9 @@ FILE: Final = 0o600
 class TargetExistsError(RejectError):
     """The target folder already exists; nothing was changed."""
 
-    remedy = "Chọn tên mới, ví dụ theo ngày. / Choose a new name, such as today's date."
+    remedy = (
+        "Chọn tên khác, ví dụ thêm -2 vào cuối. / Choose another name, for example by adding -2."
+    )
 
     def __init__(self, folder: Path) -> None:
         super().__init__(f"{folder}: đã có / exists already; nothing was written")

@@ -415,4 +415,4 @@ def _format_report(result: dict[str, Any]) -> Iterator[str]:
         yield "Đã đọc hết điểm chốt, không mất mục nào. / The commit point was read to its end: no entry was lost."
     elif not result["announced"]:
         yield "  ! cơ quan chủ trì phải ký log-restored trên bàn làm việc / the authority must publish it from its desk; until then every page shows a warning"
-    yield "Khởi động các tiến trình; reporting so lại rồi mở sổ. / Start the processes; reporting compares and opens the log."
+    yield "Hãy khởi động hệ thống; sổ mở lại sau khi tự kiểm tra. / Start the system; it checks the restored log, then opens it."

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import os
 import shutil
 from dataclasses import asdict, dataclass
 from pathlib import Path
@@ -35,6 +36,7 @@ from services.tools.operations.log_commands import (
 )
 from services.tools.operations.redis_connection import ANSWER_SECONDS
 from services.tools.operations.restore_log import CLIENT_NAME_PREFIX
+from services.tools.operations.suggestions import Installation
 from thidua.cli.answers import AsJson, show
 from thidua.clock import WallClock
 from thidua.errors import RejectError, StopError
@@ -60,9 +62,7 @@ class NothingToUpgradeError(StopError):
 class ReportingStillRunningError(RejectError):
     """An error raised when the read models cannot be rolled back, because a running reporting process would undo it."""
 
-    remedy = (
-        "Dừng reporting trước. / Stop reporting first; door and deciding services may keep running."
-    )
+    remedy = "Dừng thidua serve, hoặc riêng reporting, trước. / Stop thidua serve, or just reporting, first."
 
     def __init__(self) -> None:
         super().__init__("reporting đang chạy / is running; nothing was changed")
@@ -202,10 +202,12 @@ def _upgrade_report(result: dict[str, Any]) -> Iterator[str]:
             else "                            bản mới khởi động sẽ chuyển / the new release switches when it starts"
         )
     yield "Tiếp theo / next: khởi động bản mới / start the new release."
+    is_served = Installation.from_environment(os.environ).data is not None  # noqa: TID251 - describes this process
+    process, command = ("thidua serve", "thidua admin") if is_served else ("reporting", "thidua")
     yield (
-        "Đường về / to roll back: dừng reporting, thidua upgrade --back, khởi động bản cũ; "
+        f"Đường về / to roll back: dừng {process}, {command} upgrade --back, khởi động bản cũ; "
         "sổ đã có sự kiện mà bản cũ không biết thì chỉ còn bản sao lưu. / "
-        "stop reporting, thidua upgrade --back, start the old release; once the log contains events that the old release does not "
+        f"stop {process}, {command} upgrade --back, start the old release; once the log contains events that the old release does not "
         "know, you can roll back only by restoring the backup."
     )
 

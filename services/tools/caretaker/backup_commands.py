@@ -38,9 +38,22 @@ from services.tools.caretaker.backup_state import (
 )
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import RECORD
-from services.tools.operations.key_digests import commit_point_file, key_digests
+from services.tools.operations.key_digests import (
+    commit_point_file,
+    key_digests,
+    list_secret_names,
+    secret_digests,
+    split_digests,
+)
 from services.tools.operations.log_commands import HOME, Home, exit_on_error
 from services.tools.operations.secret_mounts import COMMIT_POINT_FILE
+from services.tools.operations.suggestions import (
+    FOLDER,
+    PLACE,
+    Installation,
+    Suggestion,
+    with_commands,
+)
 from thidua.cli.answers import AsJson, Exit, note, show
 from thidua.clock import WallClock, parse_instant
 from thidua.errors import RejectError, SettingsError
@@ -182,19 +195,20 @@ def copy_keys(
     home: Home = HOME,
 ) -> None:
     """Sao khóa ra một thư mục mới để cất ở nơi khác. / Copy the keys, unencrypted, to a new folder to take off the machine."""
+    _refuse_placeholder(folder)
     with exit_on_error():
         for other in (BackupScheduleSettings.from_environment().backup_dir, secrets or home):
             if other is not None:
                 check_folders_separate(other, folder)
         manifest = back_up_keys(secrets or home, folder, GenesisRecord.read(home).origin)
     typer.echo(f"{folder}: {len(manifest.files)} tệp / files")
-    # What precedes the subcommand differs between Compose, `thidua admin` and a plain installation.
-    confirm = shlex.join(["backups", "confirm-copy", str(folder), "--home", str(home)])
-    typer.echo(
-        "Hãy cất ở ngoài máy này, rồi chạy theo cùng cách như lệnh vừa rồi / "
-        "store it off this machine, then run in the same way as this command:\n"
-        f'  {confirm} --place "NƠI CẤT / WHERE IT IS"'
-    )
+    installation = Installation.from_environment(os.environ)  # noqa: TID251 - describes this process
+    name = os.path.relpath(folder, "/keys") if installation.is_compose else str(folder.absolute())
+    confirm = installation.command(Suggestion.CONFIRM_KEYS, name)
+    if not installation.is_compose and installation.data is None:
+        confirm += f" --home {shlex.quote(str(home))}"
+    text = "Hãy cất ở ngoài máy này rồi ghi nhận nơi cất / store it off this machine, then record where:"
+    typer.echo(with_commands(text, confirm))
 
 
 @app.command("confirm-copy")
@@ -213,6 +227,12 @@ def confirm_copy(
     """
     if not place.strip():
         raise typer.BadParameter("không được để trống / must not be empty", param_hint="--place")
+    _refuse_placeholder(folder)
+    if place.strip() == PLACE:
+        raise typer.BadParameter(
+            "hãy thay chữ mẫu bằng nơi cất bản chép / replace the placeholder with the place where the copy is stored",
+            param_hint="--place",
+        )
     with exit_on_error():
         path = BackupScheduleSettings.from_environment().require_backup_dir() / COPIES_FILE
         GenesisRecord.read(home)
@@ -233,6 +253,13 @@ def confirm_copy(
         typer.echo(f"khóa / keys       {copies.keys.place}")
 
 
+def _refuse_placeholder(folder: Path) -> None:
+    if folder.name == FOLDER:
+        raise typer.BadParameter(
+            f"hãy thay chữ mẫu {FOLDER} bằng thư mục của bản chép / replace the placeholder {FOLDER} with the folder of the copy"
+        )
+
+
 async def _run_when_free(scheduler: BackupScheduler, task: Task) -> Failure | None:
     """Run a task, after the one that another process may be running."""
     is_reported = False
@@ -247,7 +274,7 @@ async def _run_when_free(scheduler: BackupScheduler, task: Task) -> Failure | No
 
 
 def _check_copy(folder: Path, home: Path, identifier: str, place: str) -> BackupCopy | KeysCopy:
-    """Check that *folder* is an intact backup of this log, or an intact copy of all its keys."""
+    """Check that *folder* is an intact backup of this log, or an intact copy of all its keys and secrets."""
     backup = None
     with suppress(InvalidBackupError):
         backup = read_manifest(folder)
@@ -263,26 +290,32 @@ def _check_copy(folder: Path, home: Path, identifier: str, place: str) -> Backup
     digests = frozenset(
         file.sha256 for file in files if file.path.endswith((".pem", COMMIT_POINT_FILE))
     )
-    current, url_file = set(key_digests(home).split()), commit_point_file(record.parent)
+    current, secrets = split_digests(key_digests(home))
+    url_file = commit_point_file(record.parent)
     urls = (
         file.sha256
         for file in files
         # With Compose, the file exists but is empty while there is no commit point.
         if Path(file.path) == url_file and (folder / url_file).read_bytes().strip()
     )
-    copy = KeysCopy(digests=digests, place=place, commit_point=next(urls, None))
+    copy = KeysCopy(
+        digests=digests,
+        place=place,
+        commit_point=next(urls, None),
+        secrets=secret_digests(home, folder / record.parent.parent),
+    )
     if not current <= digests:
-        raise CopyRejectedError(
-            folder,
-            "thiếu khóa đang dùng; hãy sao lại / lacks a current key; copy them again: thidua backups copy-keys FOLDER",
-        )
-    if copy.names_former_commit_point(current):
-        raise CopyRejectedError(
-            folder,
-            "còn địa chỉ của điểm chốt đã thôi dùng; hãy sao lại khóa / "
-            "has the URL of a former commit point; copy the keys again: thidua backups copy-keys FOLDER",
-        )
-    return copy
+        fault = "thiếu khóa đang dùng / lacks a current key"
+    elif copy.names_former_commit_point(current):
+        fault = "còn địa chỉ của điểm chốt đã thôi dùng / has the URL of a former commit point"
+    elif outdated := secrets - copy.secrets:
+        fault = f"chưa có nội dung hiện tại của / lacks the current {list_secret_names(outdated)}"
+    else:
+        return copy
+    again = Installation.from_environment(os.environ).command(Suggestion.COPY_KEYS)  # noqa: TID251 - describes this process
+    raise CopyRejectedError(
+        folder, with_commands(f"{fault}; hãy sao lại khóa / copy the keys again:", again)
+    )
 
 
 def _is_superseded(bucket: BackupBucket, old: list[BackupName], newer: list[BackupName]) -> bool:

@@ -6,6 +6,7 @@ from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Final
 
 from services.tools.operations.backup_report import BackupReport
+from services.tools.operations.key_digests import list_secret_names, split_digests
 from services.tools.operations.suggestions import DIRECT, Installation, Suggestion, with_commands
 from thidua.clock import LOCAL
 
@@ -73,7 +74,7 @@ def assess_backups(
     schedule: Schedule,
     latest: BackupMarker | None,
     copies: Copies,
-    key_digests: set[str],
+    key_digests: str,
     interval: timedelta,
     now: datetime,
     gaps: EvidenceGaps | None = None,
@@ -161,22 +162,24 @@ def _backup_copy_warning(
     )
     if backup is not None:
         return with_commands(
-            f"{text}; chép thư mục này ra ngoài rồi ghi nhận / copy this folder elsewhere, then record where:",
+            f"{text}; {backup}: chép thư mục này ra ngoài máy rồi ghi nhận bản chép / copy this folder off the machine, then record the copy:",
             installation.command(Suggestion.CONFIRM_BACKUP, str(backup)),
         )
     return with_commands(f"{text}; sao lưu trước / back up first:", run) if schedule.tasks else text
 
 
-def _keys_copy_warning(
-    copies: Copies, key_digests: set[str], installation: Installation
-) -> str | None:
+def _keys_copy_warning(copies: Copies, key_digests: str, installation: Installation) -> str | None:
+    keys, secrets = split_digests(key_digests)
     if copies.keys is None:
         text = "chưa có bản sao khóa ở ngoài máy này / the keys are not stored off this machine"
-    elif not key_digests <= copies.keys.digests or copies.keys.names_former_commit_point(
-        key_digests
-    ):
+    elif not keys <= copies.keys.digests or copies.keys.names_former_commit_point(keys):
         text = (
             "khóa đã thay đổi sau lần sao gần nhất / the keys have changed since they were copied"
+        )
+    elif outdated := secrets - copies.keys.secrets:
+        text = (
+            "bản sao khóa đã ghi nhận chưa có nội dung hiện tại của / "
+            f"the recorded copy of the keys lacks the current {list_secret_names(outdated)}"
         )
     else:
         return None

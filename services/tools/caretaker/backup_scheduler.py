@@ -123,7 +123,7 @@ class BackupScheduler:
             schedule,
             self._read_latest(schedule),
             copies or Copies(log=schedule.log),
-            set(self._settings.key_digests.split()),
+            self._settings.key_digests,
             self._interval,
             now,
             read_record(EvidenceGaps, folder / EVIDENCE_FILE, schedule.log) if folder else None,

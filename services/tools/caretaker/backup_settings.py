@@ -26,7 +26,7 @@ class BackupScheduleSettings(Settings):
     configuration: str = ""
     """Settings files to include, separated by colons."""
     key_digests: str = ""
-    """The SHA-256 of each of the log's key files, separated by spaces."""
+    """The SHA-256 of each of the log's key files, and ``NAME=DIGEST`` for its other secrets, separated by spaces."""
     backup_dir: Path | None = None
     backup_hours: Annotated[float, Field(ge=0, le=24)] = 24
     """The interval between backups; 0 turns them off."""

@@ -71,12 +71,14 @@ class KeysCopy(_Record):
     """
     The operator's statement that the key files with these hashes are stored at ``place``.
 
-    ``commit_point`` is the hash of the commit point's URL, if the copy has one.
+    ``commit_point`` is the hash of the commit point's URL, if the copy has one. ``secrets`` has the digests of
+    the other files that the operator supplied; release 0.3.0 recorded none.
     """
 
     digests: frozenset[str]
     place: str
     commit_point: str | None = None
+    secrets: frozenset[str] = frozenset()
 
     def names_former_commit_point(self, current: set[str]) -> bool:
         """

@@ -74,6 +74,10 @@ _TASK_MESSAGES: Final = {
 _SETTING_FILES: Final = {
     "THIDUA_ALERTS": "secrets/alerts.toml (THIDUA_ALERTS)",
     "THIDUA_WEBHOOKS": "secrets/webhooks.toml (THIDUA_WEBHOOKS)",
+    "THIDUA_SMTP_URL": "secrets/smtp_url (THIDUA_SMTP_URL)",
+    "THIDUA_BACKUP_BUCKET_URL": "secrets/backup_bucket_url (THIDUA_BACKUP_BUCKET_URL)",
+    "THIDUA_NOTIFICATION_ROOTS": "secrets/notification_roots.pem (THIDUA_NOTIFICATION_ROOTS)",
+    "THIDUA_SIGNATURE_ROOTS": "secrets/signature_roots.pem (THIDUA_SIGNATURE_ROOTS)",
 }
 
 Figures = Mapping[tuple[str, str], float]
@@ -253,7 +257,7 @@ def assess_health(
         *_stuck_process_problems(before, now),
         # Most tasks fail while a store is down, which would only bury the cause.
         *_task_problems(now, only=CARETAKER if outages else None),
-        *_setting_problems(now),
+        *setting_problems(now),
         *_skipped_entry_problems(now),
         *_store_problems(now, memory),
         *_delivery_problems(now),
@@ -378,7 +382,7 @@ def _task_problems(snapshot: HealthSnapshot, only: str | None) -> Iterator[Probl
                 yield Problem("task", summary, f"{process}:{task}")
 
 
-def _setting_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:
+def setting_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:
     """Yield a problem for each invalid setting and the feature that it turned off, however many processes report it."""
     labels = {
         label
@@ -390,7 +394,8 @@ def _setting_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:
         key, *reason, setting = label.split("\t")
         # During an upgrade, a process may know a feature that this release does not.
         vi, en = (FEATURES[key].vi, FEATURES[key].en) if key in FEATURES else (key, key)
-        place = _SETTING_FILES.get(setting, setting)
+        is_served = snapshot.installation.data is not None
+        place = _SETTING_FILES.get(setting, f"settings.env ({setting})" if is_served else setting)
         summary = f"đã tắt {vi} vì {place} sai / turned off {en} because of a mistake in {place}"
         yield Problem("setting", summary, f"{key}:{setting}", " ".join(reason))
 

@@ -358,6 +358,7 @@ class SecretsFolder:
             for role, name in (("reporting", "database_url"), ("reader", "database_url_reader"))
         }
         self._write_if_changed("postgres_roles.sql", STORE_UID, _create_roles_sql(passwords))
+        self._write_if_changed("key_digests", APPLICATION_UID, key_digests(self.folder / FOUNDING))
         after = self._read_all_files()
         return sorted(name for name, content in after.items() if before.get(name) != content)
 
@@ -423,7 +424,6 @@ class SecretsFolder:
         # Files that were copied from a backup of the keys belong to root, and the caretaker reads the record.
         for path in (*keys.glob("*.pem"), *home.glob(RECORD), *home.glob(POLICY_FILE)):
             self._chown(path, APPLICATION_UID)
-        self._write_if_changed("key_digests", APPLICATION_UID, key_digests(home))
         if (keys / "root.pem").exists():
             root = SigningKey.from_pem((keys / "root.pem").read_bytes())
             self._write_if_changed("root_spki", APPLICATION_UID, root.verifying_key.spki)

@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
 FOLDER: Final = "FOLDER"
-"""Stands for a folder that only the operator can choose. Left as it is, it is a valid name."""
+"""Stands for a folder that only the operator can choose. The commands refuse it, and ``PLACE``, unless it is replaced."""
 PLACE: Final = "NƠI CẤT / WHERE IT IS"
 _COMPOSE: Final = "docker compose -f deploy/compose.yaml"
 _OPERATOR: Final = "run --rm --no-deps operator"
@@ -37,8 +37,9 @@ class Suggestion(Enum):
         "backups confirm-copy {folder} --place {place}",
         f"{_OPERATOR} backups confirm-copy /keys/{{folder}} --place {{place}} {_HOME}",
     )
+    # A container cannot see the copy, so under Compose the original is checked in its place.
     CONFIRM_BACKUP = (
-        "backups confirm-copy {folder} --place {place}",
+        f"backups confirm-copy {FOLDER} --place {{place}}",
         f"{_OPERATOR} backups confirm-copy {{folder}} --place {{place}} {_HOME}",
     )
     LIST_PARKED = "parked list --from-database", f"{_OPERATOR} parked list --from-database"

@@ -6,18 +6,23 @@ import json
 import os
 import shlex
 import signal
+import ssl
 import subprocess
 import sys
 from contextlib import ExitStack, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Final
 
+import httpx
 import typer
 
 from services.access.mode import ACCESS, LABELS, Mode
 from services.tools.operations.entry_points import SITE_NAME
 from services.tools.operations.founding_record import GenesisRecord
+from services.tools.operations.health import HealthSnapshot, setting_problems
 from services.tools.operations.policy_file import prepare_paper_record
+from services.tools.operations.status import parse_metrics
+from services.tools.operations.suggestions import FOLDER, Installation
 from services.tools.runtime.forking import FORK_SERVER
 from services.tools.runtime.processes import NOTIFICATIONS
 from services.tools.runtime.proxy import serve_proxy
@@ -45,6 +50,7 @@ from thidua.tlog.writing import write_whole
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
+    from services.tools.operations.problems import Problem
     from services.tools.runtime.processes import System
     from services.tools.setup.link import InvitationLink
 
@@ -154,7 +160,7 @@ def serve(
         write_whole(folder.addresses_file, json.dumps(addresses).encode())
         stack.callback(folder.addresses_file.unlink, missing_ok=True)
         Supervisor(system, _print_status).run(
-            lambda: typer.echo("\n".join(_welcome_lines(folder, site, mode, link)))
+            lambda: typer.echo("\n".join(_welcome_lines(folder, system, site, mode, link)))
         )
     _print_status("Đã dừng / stopped")
 
@@ -251,8 +257,21 @@ def _without_none(settings: Mapping[str, str | None]) -> dict[str, str]:
     return {name: value for name, value in settings.items() if value is not None}
 
 
+def _rejected_settings(folder: DataFolder, system: System) -> Iterator[Problem]:
+    """Return the invalid settings for which the running processes have turned a feature off."""
+    figures = {}
+    # The processes speak plain HTTP, so no certificates need to be loaded.
+    with httpx.Client(trust_env=False, verify=ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)) as http:
+        for name, url in _process_urls(system).items():
+            # The status reports a process that does not answer.
+            with suppress(httpx.HTTPError):
+                figures[name] = parse_metrics(http.get(f"{url}/metrics").raise_for_status().text)
+    installation = Installation(data=str(folder.path))
+    return setting_problems(HealthSnapshot(figures=figures, installation=installation))
+
+
 def _welcome_lines(
-    folder: DataFolder, site: str, mode: Mode, link: InvitationLink | None
+    folder: DataFolder, system: System, site: str, mode: Mode, link: InvitationLink | None
 ) -> Iterator[str]:
     record = GenesisRecord.read(folder.keys_dir)
     command = f"thidua admin --data {shlex.quote(str(folder.path))}"
@@ -262,9 +281,10 @@ def _welcome_lines(
     yield f"  quyền xem / access:       {LABELS[mode]}"
     yield f"  kiểm tra / check:         {command} status"
     yield f"  sao lưu / backups:        {command} backups list"
-    yield f"  sao khóa / copy the keys: {command} backups copy-keys KEYS"
+    yield f"  sao khóa / copy the keys: {command} backups copy-keys {FOLDER}"
     yield f"  đường dẫn mới / new link: {command} log invite"
     yield from prepare_paper_record(folder.keys_dir)
+    yield from (f"  ! {problem}" for problem in _rejected_settings(folder, system))
     if link is not None:
         yield ""
         yield from setup_link_lines(site, link)

@@ -2,6 +2,7 @@
 
 import errno
 import fcntl
+import hashlib
 import json
 import os
 import shlex
@@ -23,6 +24,7 @@ from services.tools.caretaker.backup_scheduler import BackupScheduler, list_back
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.caretaker.backup_tasks import VaultMissingError, back_up_vault
 from services.tools.operations.key_digests import key_digests
+from services.tools.operations.suggestions import FOLDER, PLACE
 from services.tools.vault.backup import read_vault_backup
 from services.tools.vault.store import Vault
 from tests.audit.persons import row
@@ -44,8 +46,8 @@ NOT_COPIED = {"backup-not-copied", "keys-not-copied"}
 
 
 class Machine:
-    def __init__(self, root):
-        self.root, self.home, self.folder = root, root / "home", root / "backups"
+    def __init__(self, root, home="home"):
+        self.root, self.home, self.folder = root, root / home, root / "backups"
         self.now = datetime(2020, 11, 25, 15, tzinfo=LOCAL)
         (self.home / "keys").mkdir(parents=True)
         (self.home / "keys" / "units.pem").write_text("first key")
@@ -311,7 +313,57 @@ def test_confirmed_keys_count_until_a_key_changes(machine):
 
 def test_the_command_that_copy_keys_suggests_confirms_the_copy(machine):
     suggestion = machine.command("copy-keys", machine.root / "my keys").output.splitlines()[-1]
-    assert machine.command(*shlex.split(suggestion)[1:]).exit_code == 0
+    assert machine.command(*shlex.split(suggestion.replace(PLACE, "Két"))[2:]).exit_code == 0
+    assert "keys-not-copied" not in machine.report.warnings
+
+
+def test_the_placeholders_of_a_suggestion_are_refused(machine):
+    machine.command("copy-keys", machine.root / "keys")
+    for arguments in (
+        ("copy-keys", machine.root / FOLDER),
+        ("confirm-copy", FOLDER, "--place", "Két sắt"),
+        ("confirm-copy", machine.root / "keys", "--place", PLACE),
+    ):
+        refused = machine.command(*arguments)
+        assert (refused.exit_code, "placeholder" in refused.output) == (2, True)
+    assert not (machine.root / FOLDER).exists()
+    assert "keys-not-copied" in machine.report.warnings
+
+
+@pytest.mark.parametrize("name", ["key.pem", "smtp_url", "alerts.toml", "chứng thư=1.crt"])
+def test_the_keys_must_be_copied_again_when_a_secret_is_added_or_changed(tmp_path, name):
+    machine = Machine(tmp_path, "secrets/founding")
+
+    def confirm(copy):
+        return machine.command("confirm-copy", tmp_path / copy, "--place", "Két sắt")
+
+    def copy_keys(copy):
+        machine.command("copy-keys", tmp_path / copy, "--secrets", tmp_path / "secrets")
+        assert confirm(copy).exit_code == 0
+        assert "keys-not-copied" not in machine.report.warnings
+
+    copy_keys("first")
+    for old, new in (("first", "added"), ("added", "changed")):
+        (tmp_path / "secrets" / name).write_text(new)
+        machine.start()
+        assert f"lacks the current {name};" in machine.report.warnings["keys-not-copied"]
+        assert machine.report.problems == {}
+        assert (confirm(old).exit_code, name in confirm(old).output) == (1, True)
+        copy_keys(new)
+    record = (machine.folder / "copies.json").read_text()
+    assert name.endswith(".pem") or hashlib.sha256(b"changed").hexdigest() not in record
+    # A restore copies the whole folder, with its manifest.
+    shutil.copytree(tmp_path / "changed", tmp_path / "secrets", dirs_exist_ok=True)
+    (tmp_path / "secrets" / "redis_url_door").write_text("generated")
+    machine.start()
+    assert "keys-not-copied" not in machine.report.warnings
+
+
+def test_a_record_of_the_keys_from_before_secrets_were_recorded_still_counts(machine):
+    keys = {"digests": [key_digests(machine.home)], "place": "Két sắt", "commit_point": None}
+    record = {"log": backup_scheduler.log_identifier(machine.home), "backup": None, "keys": keys}
+    machine.folder.mkdir()
+    (machine.folder / "copies.json").write_text(json.dumps(record))
     assert "keys-not-copied" not in machine.report.warnings
 
 

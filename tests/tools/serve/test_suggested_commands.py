@@ -2,7 +2,9 @@
 
 import json
 import os
+import re
 import shlex
+import shutil
 import subprocess
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -11,7 +13,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from services.tools.operations.suggestions import Installation, Suggestion
+from services.tools.operations.suggestions import FOLDER, PLACE, Installation, Suggestion
 from services.tools.serve.data_folder import DataFolder
 from services.tools.serve.settings import operator_environment
 from tests.tools.serve.running import IDENTITY, THIDUA, Served, succeeded, thidua
@@ -69,6 +71,10 @@ def served(tmp_path_factory, receiver):
         yield system
 
 
+def fill_in(command, folder=FOLDER):
+    return command.replace(FOLDER, folder).replace(PLACE, "Két sắt")
+
+
 def paste(command, served):
     """Run a line in a shell that knows nothing of the installation."""
     return subprocess.run(
@@ -119,6 +125,7 @@ def run_as_container(command, served):
     settings = {
         key: value for key, value in everything.items() if key.removesuffix("_FILE") in names
     }
+    settings["THIDUA_INSIDE_COMPOSE"] = service["environment"].get("THIDUA_INSIDE_COMPOSE", "")
     return thidua(*map(on_this_machine, arguments), **settings)
 
 
@@ -132,12 +139,16 @@ def test_every_suggestion_works_under_serve_and_those_of_the_status_end_its_warn
     installation, pasted = Installation(data=str(served.data), program=THIDUA), []
     # The second report can name the backup that the first one asked for.
     for _ in range(2):
+        folder = "khoa"
         for line in succeeded(served.admin("status")).splitlines():
-            if line.startswith("      "):
-                succeeded(paste(line, served))
+            if backup := re.search(r"; (/.*/backups/2[^:]*): ", line):
+                folder = shutil.copytree(backup[1], served.folder / "sao-luu").name
+            elif line.startswith("      "):
+                assert "/backups/2" not in line, "the original is no copy"
+                succeeded(paste(fill_in(line, folder), served))
                 pasted.append(line.strip())
     assert "warning" not in succeeded(served.admin("status"))
-    assert any("/backups/2" in command for command in pasted)
+    assert (served.folder / "sao-luu").exists()
     for suggestion in Suggestion:
         if (command := installation.command(suggestion)) not in pasted:
             check(suggestion, paste(command, served))
@@ -149,7 +160,19 @@ def test_every_suggestion_works_with_what_its_container_has(served):
         if suggestion is Suggestion.CONFIRM_BACKUP:
             folder = f"/backups/scheduled/{max((served.data / 'backups').glob('2*')).name}"
         command = Installation(is_compose=True).command(suggestion, folder)
-        check(suggestion, run_as_container(command, served))
+        result = run_as_container(fill_in(command), served)
+        check(suggestion, result)
+        if suggestion is Suggestion.COPY_KEYS:
+            assert "operator backups confirm-copy" in result.stdout
+
+
+def test_an_invalid_setting_is_named_with_its_file_at_the_start_and_in_the_status(tmp_path):
+    with Served(tmp_path) as system:
+        system.data.mkdir()
+        (system.data / "settings.env").write_text('THIDUA_BACKUP_KEEP_DAYS="30 ngày"')
+        text = "scheduled backups because of a mistake in settings.env (THIDUA_BACKUP_KEEP_DAYS)"
+        assert text in system.start(*IDENTITY)
+        assert text in system.admin("status").stdout
 
 
 def test_the_status_does_not_use_a_proxy(served, receiver):
