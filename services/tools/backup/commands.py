@@ -292,7 +292,7 @@ def _format_backup_summary(
     yield f"ĐÃ SAO LƯU / BACKED UP   {folder}"
     yield from _format_contents(manifest)
     if keys_manifest is None:
-        yield "khóa / keys                 KHÔNG SAO / NOT COPIED: --keys"
+        yield "khóa / keys                 CHƯA CHÉP / NOT COPIED: --keys, backups copy-keys"
     else:
         names = ", ".join(file.path for file in keys_manifest.files)
         yield f"khóa / keys                 {keys}: {names}"

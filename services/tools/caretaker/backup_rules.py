@@ -120,6 +120,12 @@ def assess_backups(
         sound = folder / latest.folder
     if warning := _backup_copy_warning(schedule, copies, now, sound, installation):
         warnings["backup-not-copied"] = warning
+    elif latest is None and "backup" in schedule.tasks and schedule.tasks["backup"].saved is None:
+        # After a restore, the copy that it was made from counts as stored off the machine.
+        warnings["no-backup-yet"] = with_commands(
+            "máy này chưa sao lưu lần nào; làm ngay / this machine has made no backup yet; to do it now:",
+            installation.command(Suggestion.RUN_BACKUPS),
+        )
     if warning := _keys_copy_warning(copies, key_digests, installation):
         warnings["keys-not-copied"] = warning
     saved = schedule.tasks["backup"].saved if schedule.tasks else None

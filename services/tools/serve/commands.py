@@ -59,7 +59,9 @@ DEFAULT_DATA: Final = Path("thidua-data")
 Data = Annotated[
     Path, typer.Option(help="Thư mục dữ liệu / the data folder.", envvar="THIDUA_DATA")
 ]
-_THIDUA: Final = (sys.executable, "-P", "-c", "from thidua.cli.app import main; main()")
+# Usage messages take the program's name from sys.argv, where it would be "-c".
+_MAIN: Final = "import sys; sys.argv[0] = 'thidua'; from thidua.cli.app import main; main()"
+_THIDUA: Final = (sys.executable, "-P", "-c", _MAIN)
 _NOT_FOR_ADMIN: Final = frozenset({"access", "admin", "demo", "init", "serve"})
 """``access`` would grant rights on a Redis whose port and users last for one run only."""
 

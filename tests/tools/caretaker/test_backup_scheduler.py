@@ -7,7 +7,7 @@ import json
 import os
 import shlex
 import shutil
-from datetime import datetime, timedelta
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -20,8 +20,10 @@ from services.tools.backup.retention import BackupName
 from services.tools.caretaker import backup_scheduler
 from services.tools.caretaker.backup_commands import app
 from services.tools.caretaker.backup_metrics import BackupMetrics
+from services.tools.caretaker.backup_rules import assess_backups
 from services.tools.caretaker.backup_scheduler import BackupScheduler, list_backups
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
+from services.tools.caretaker.backup_state import TaskState
 from services.tools.caretaker.backup_tasks import VaultMissingError, back_up_vault
 from services.tools.operations.key_digests import key_digests
 from services.tools.operations.suggestions import FOLDER, PLACE
@@ -428,3 +430,13 @@ def test_a_confirmed_backup_counts_for_a_week_if_it_is_intact_and_of_this_log(ma
     assert "backup-not-copied" not in machine.report.warnings
     machine.now += timedelta(days=1)
     assert "8 days old" in machine.report.warnings["backup-not-copied"]
+
+
+def test_a_restored_machine_is_told_to_back_up_although_its_source_is_stored_elsewhere():
+    now = datetime(2026, 11, 25, tzinfo=UTC)
+    schedule = SimpleNamespace(tasks={"backup": TaskState(target="backups", since=now)})
+    copies = SimpleNamespace(backup=SimpleNamespace(made=now), keys=None)
+
+    report = assess_backups(schedule, None, copies, "", timedelta(days=1), now)
+
+    assert "backups run" in report.warnings["no-backup-yet"]
