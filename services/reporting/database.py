@@ -11,9 +11,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any, Final, Literal
 
 from sqlalchemy import (
+    URL,
     Column,
     Connection,
     Engine,
@@ -73,6 +75,11 @@ class Generation:
     version: str
     position: int
     columns: Mapping[str, list[str]]
+
+
+def sqlite_url(path: Path) -> str:
+    """Return the SQLite URL for a file. The path is escaped, because "?" and "%" have a special meaning in a URL."""
+    return URL.create("sqlite", database=str(path)).render_as_string()
 
 
 def open_engine(url: str) -> Engine:

@@ -15,6 +15,7 @@ from services.reporting.database import (
     create_bookkeeping_tables,
     create_generation,
     open_engine,
+    sqlite_url,
     write_transaction,
 )
 from services.reporting.fingerprint import RowDigests, fingerprints_of_snapshot, projection_versions
@@ -55,7 +56,7 @@ def temporary_rebuild() -> Iterator[Rebuild]:
             folder = Path(
                 stack.enter_context(TemporaryDirectory(prefix="thidua-", dir=temporary_folder()))
             )
-            engine = open_engine(f"sqlite:///{folder / 'rebuilt.sqlite3'}")
+            engine = open_engine(sqlite_url(folder / "rebuilt.sqlite3"))
             stack.callback(engine.dispose)
             overflow = stack.enter_context((folder / "digests").open("w+b"))
             rebuild = TemporaryReadModels(engine, overflow)

@@ -12,6 +12,7 @@ import httpx
 
 from services.ballots.domain import JUDGE as BALLOTS
 from services.pledges.domain import JUDGE as PLEDGES
+from services.reporting.database import sqlite_url
 from services.reporting.temporary_rebuilds import fingerprints_of_log
 from services.tools.operations.init import plan_new_log, write_genesis_entries
 from services.tools.runtime.processes import System
@@ -167,7 +168,7 @@ def sandbox(
         "THIDUA_ORIGIN": founding.origin,
         "THIDUA_REDIS_URL": valkey.url,
         "THIDUA_ROOT_SPKI": founding.root.verifying_key.spki,
-        "THIDUA_DATABASE_URL": database_url or f"sqlite:///{folder / 'reporting.sqlite3'}",
+        "THIDUA_DATABASE_URL": database_url or sqlite_url(folder / "reporting.sqlite3"),
         "THIDUA_EVIDENCE_FOLDER": str(folder / "evidence"),
         **(settings or {}),
     }

@@ -7,8 +7,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from dotenv import dotenv_values
-from sqlalchemy import URL
 
+from services.reporting.database import sqlite_url
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.key_digests import key_digests
 from services.tools.serve.data_folder import FolderError
@@ -57,8 +57,8 @@ def service_environment(folder: DataFolder) -> dict[str, str]:
     defaults = {name: value for name, value in DEFAULTS.items() if name not in os.environ}
     fixed = {
         "THIDUA_DATA": str(folder.path),
-        "THIDUA_DATABASE_URL": _sqlite_url(folder, "reporting.sqlite3"),
-        "THIDUA_VAULT_URL": _sqlite_url(folder, "vault.sqlite3"),
+        "THIDUA_DATABASE_URL": sqlite_url(folder.path / "reporting.sqlite3"),
+        "THIDUA_VAULT_URL": sqlite_url(folder.path / "vault.sqlite3"),
         "THIDUA_ARCHIVE_DIR": str(folder.archive_dir),
         "THIDUA_EVIDENCE_FOLDER": str(folder.evidence_dir),
         "THIDUA_NOTIFICATIONS_DIR": str(folder.notifications_dir),
@@ -125,8 +125,3 @@ def _backup_folders(folder: DataFolder) -> dict[str, str]:
         name: str(folder.path / Path(given.get(name) or default).expanduser())
         for name, default in defaults.items()
     }
-
-
-def _sqlite_url(folder: DataFolder, name: str) -> str:
-    """Return the SQLite URL for a file. The path is escaped, because "?" and "%" have a special meaning in a URL."""
-    return URL.create("sqlite", database=str(folder.path / name)).render_as_string()
