@@ -11,7 +11,6 @@ from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import (
     JSON,
-    URL,
     Boolean,
     Column,
     Integer,
@@ -24,7 +23,7 @@ from sqlalchemy import (
 )
 from sqlalchemy.dialects.sqlite import insert
 
-from services.reporting.database import open_engine, read_transaction, write_transaction
+from services.reporting.database import open_engine, read_transaction, sqlite_url, write_transaction
 
 if TYPE_CHECKING:
     from contextlib import AbstractContextManager
@@ -110,9 +109,7 @@ class Store:
         folder.mkdir(mode=0o700, parents=True, exist_ok=True)
         if not (folder / FILE).exists():
             (folder / FILE).touch(mode=0o600)
-        self._engine = open_engine(
-            URL.create("sqlite", database=str(folder / FILE)).render_as_string()
-        )
+        self._engine = open_engine(sqlite_url(folder / FILE))
         # A database error is logged, and its parameters may be addresses.
         self._engine.hide_parameters = True
         event.listen(self._engine, "connect", _prepare_connection)
