@@ -8,7 +8,7 @@ from pathlib import Path
 from thidua.refusals import CATALOGUE, ELSEWHERE, Code
 
 ROOT = Path(__file__).parents[2]
-SOURCES = sorted((ROOT / "services").glob("*/domain/*.py"))
+SOURCES = sorted((ROOT / "services").glob("*/domain/**/*.py"))
 
 
 def said() -> dict[str, list[tuple[str, set[str]]]]:
