@@ -126,7 +126,7 @@ def test_no_test_is_skipped_mocked_or_waits_by_sleeping(subtests: pytest.Subtest
 
 def test_no_domain_reads_a_clock_chance_or_the_environment_by_another_name() -> None:
     unruly = re.compile(r"\.(now|utcnow|today)\(|\bWallClock\b|\bopen\(|__import__|importlib")
-    for path in (ROOT / "services").glob("*/domain/*.py"):
+    for path in (ROOT / "services").glob("*/domain/**/*.py"):
         assert not unruly.search(path.read_text(encoding="utf-8")), place(path)
 
 
