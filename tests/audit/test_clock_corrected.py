@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from services.tools.scenarios.rehearsal import NotJudgedError
 from services.tools.scenarios.sandbox import JUDGES
 from tests.audit.clock_ahead import ORIGIN, START, WRONG, ClockAhead, put_right
 from thidua.audit.authentic import NotAuthenticError
@@ -59,6 +60,6 @@ def test_who_was_at_work_all_the_time_is_not_led_back_and_nothing_is_recorded_fo
     log = ClockAhead(tmp_path)
     for day in range(1, 12):
         log.salary(START + timedelta(days=day))
-    with pytest.raises(AssertionError, match="DATE_INVALID"):
+    with pytest.raises(NotJudgedError, match="DATE_INVALID"):
         log.corrected(START + timedelta(days=1), START + timedelta(days=11))
     judge_again(log)
