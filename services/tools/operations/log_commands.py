@@ -55,11 +55,8 @@ from thidua.signing import SigningKey
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.policy import Policy
 
-app = typer.Typer(
-    name="log",
-    help="Khôi phục, cắt bớt sổ, gỡ cảnh báo. / Restore and trim the log, lift its alarm.",
-    no_args_is_help=True,
-)
+app = typer.Typer()
+"""The commands of ``thidua log`` that need no set-up code; ``setup.log_app`` adds the others."""
 
 Archive = Annotated[Path, typer.Argument(help="The archive's folder.", show_default=False)]
 RedisUrl = Annotated[

@@ -7,7 +7,11 @@ from services.tools.operations.log_commands import exit_on_error
 from services.tools.setup.access_command import access
 from services.tools.setup.commands import invite, set_up
 
-app = typer.Typer(name="log", help=log_commands.app.info.help, no_args_is_help=True)
+app = typer.Typer(
+    name="log",
+    help="Khôi phục, cắt bớt sổ, gỡ cảnh báo. / Restore and trim the log, lift its alarm.",
+    no_args_is_help=True,
+)
 app.registered_commands += log_commands.app.registered_commands
 app.command("set-up")(exit_on_error()(set_up))
 app.command("access")(exit_on_error()(access))
