@@ -30,6 +30,14 @@ def issued(subject: x509.Name) -> bytes:
             x509.BasicConstraints(ca=subject == AUTHORITY, path_length=None), critical=True
         )
         .add_extension(x509.SubjectAlternativeName([x509.DNSName("localhost")]), critical=False)
-        .sign(KEY, hashes.SHA256())
     )
-    return certificate.public_bytes(Encoding.PEM)
+    # From Python 3.13 on, a chain is refused without these extensions.
+    if subject == AUTHORITY:
+        usage = x509.KeyUsage(True, False, False, False, False, True, True, False, False)
+        certificate = certificate.add_extension(usage, critical=True).add_extension(
+            x509.SubjectKeyIdentifier.from_public_key(KEY.public_key()), critical=False
+        )
+    else:
+        issuer = x509.AuthorityKeyIdentifier.from_issuer_public_key(KEY.public_key())
+        certificate = certificate.add_extension(issuer, critical=False)
+    return certificate.sign(KEY, hashes.SHA256()).public_bytes(Encoding.PEM)

@@ -121,7 +121,7 @@ def _member(kind: type, name: str) -> str:
 
 def _signature(value: Any) -> str:
     """Return the parameter names in the form that matters to callers: ``(data, *, time, patience=)``."""
-    if get_origin(value) is not None:
+    if get_origin(value) or (inspect.isclass(value) and not value.__module__.startswith("thidua")):
         # A type alias forwards any arguments, but newer Pythons report those of the aliased type.
         return "(*args, **more)"
     if isinstance(value, EnumType):
