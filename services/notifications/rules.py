@@ -177,7 +177,7 @@ def _task_notices(data: EventData, cycle: str) -> Iterator[Notice]:  # noqa: C90
 def _result_notices(data: EventData, cycle: str) -> Iterator[Notice]:
     year = f"/nam/{cycle}"
     match data:
-        case u.RankingConsolidatedV2():
+        case u.RankingConsolidatedV3():
             yield Notice("result", (MEMBERS,), f"{year}/xep-hang")
         case b.OutcomeDecided() | b.ChairElected() | b.DeputyElected():
             yield Notice("result", (MEMBERS,), f"{year}/bo-phieu/{data.ballot}")

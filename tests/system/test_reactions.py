@@ -59,7 +59,7 @@ def roll(together: Together, ballot: str) -> set[str]:
 def test_closing_the_scores_makes_the_ranking_and_the_ranking_the_eligibility() -> None:
     together = ranked()
     closing, ranking, determined = together.events[-3:]
-    assert (type(closing.data), type(ranking.data)) == (u.ScoringClosed, u.RankingConsolidatedV2)
+    assert (type(closing.data), type(ranking.data)) == (u.ScoringClosed, u.RankingConsolidatedV3)
     assert (ranking.cause, ranking.source) == (closing.hash, "/services/units")
     assert (determined.cause, determined.source) == (ranking.hash, "/services/ballots")
     assert isinstance(determined.data, b.EligibilityDeterminedV2)

@@ -25,7 +25,7 @@ ZERO: Final = Decimal(0)
 
 def explain_ranking(
     facts: CycleEvents, chain: Explanation, *, version: int | None = None, unit: str | None = None
-) -> RecordedEvent[u.RankingConsolidatedV2] | None:
+) -> RecordedEvent[u.RankingConsolidatedV3] | None:
     """
     Add to the explanation the log entries that a ranking depends on, and return the ranking.
 
@@ -33,7 +33,7 @@ def explain_ranking(
     *unit* select another version or a single unit.
     """
     ranking = facts.last_of_type(
-        u.RankingConsolidatedV2, lambda data: version is None or data.version == version
+        u.RankingConsolidatedV3, lambda data: version is None or data.version == version
     )
     if ranking is None:
         chain.add_finding(None, "chưa có bảng xếp hạng như vậy", "there is no such ranking")
@@ -75,7 +75,7 @@ def explain_ranking(
 def _check_ranking_row(
     earlier: CycleEvents,
     chain: Explanation,
-    ranking: RecordedEvent[u.RankingConsolidatedV2],
+    ranking: RecordedEvent[u.RankingConsolidatedV3],
     rules: u.RulebookAdoptedV3,
     row: u.Standing,
 ) -> None:
@@ -274,7 +274,7 @@ def _sum_adjustments(
 
 
 def _check_ranking_order(
-    chain: Explanation, ranking: RecordedEvent[u.RankingConsolidatedV2]
+    chain: Explanation, ranking: RecordedEvent[u.RankingConsolidatedV3]
 ) -> None:
     """Check that the ranking is ordered by total points and that equal ranks have equal totals."""
     for place, (first, second) in enumerate(pairwise(ranking.data.rows), 2):

@@ -87,5 +87,5 @@ def _explain_tie_break_by_rank(
 
 
 def _ranks_by_unit(earlier: CycleEvents) -> dict[str, int]:
-    ranking = earlier.last_of_type(u.RankingConsolidatedV2)
+    ranking = earlier.last_of_type(u.RankingConsolidatedV3)
     return {} if ranking is None else {row.unit: row.rank for row in ranking.data.rows}

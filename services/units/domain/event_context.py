@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import date, datetime
 from typing import TYPE_CHECKING, NamedTuple, TypeVar
 
+from services.units.domain.scoring.entrants import FROM_FACTS_SINCE, scored_as_members
 from thidua.clock import LOCAL, local_day
 from thidua.contracts import Event, EventData, Role
 from thidua.contracts.withdrawal import Withdrawal
@@ -73,8 +74,16 @@ class CycleContext(NamedTuple):
 
     @property
     def members(self) -> tuple[str, ...]:
-        """The codes of the cluster's members in the cycle's year, as known on the day the event was received."""
-        return members_in_cycle_year(self.registry, self.shared_cycle_state, self.day, self.version)
+        """
+        The codes of the cluster's members in the cycle's year, as known on the day the event was received.
+
+        From judge version 4, this includes the units that left after they were scored.
+        """
+        frame = self.shared_cycle_state
+        members = members_in_cycle_year(self.registry, frame, self.day, self.version)
+        if self.version < FROM_FACTS_SINCE or self.cycle.scored_on.keys() <= set(members):
+            return members
+        return tuple(sorted(scored_as_members(self.registry, self.cycle).union(members)))
 
     @property
     def scored_members(self) -> tuple[str, ...]:

@@ -44,7 +44,7 @@ _SIGNABLE_EVENTS: Final[frozenset[type[EventData]]] = frozenset(
         u.ScoreSheetSubmittedV3,
         u.CrossCheckPlanned,
         u.CrossCheckRecordedV3,
-        u.RankingConsolidatedV2,
+        u.RankingConsolidatedV3,
     }
 )
 

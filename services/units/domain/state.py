@@ -12,6 +12,7 @@ from services.units.domain.rulebook import adoption, regulation
 from services.units.domain.scoring import (
     adjustments,
     crosscheck,
+    entrants,
     points,
     protests,
     ranking,
@@ -66,6 +67,7 @@ class Cycle(
     score_sheets.State,
     points.State,
     protests.State,
+    entrants.State,
     ranking.State,
     classes.State,
     recording.State,
@@ -83,7 +85,7 @@ class Cycle(
             return cycle if item is None else TOPIC_OF[type(item)].undo(cycle, item)
         for topic in _EVOLVING_TOPICS.get(type(event.data), ()):
             cycle = topic.evolve(cycle, event)
-        return cycle
+        return entrants.note_scored(cycle, self, event)
 
 
 def initial_cycle(subject: str) -> Cycle:

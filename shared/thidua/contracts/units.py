@@ -87,6 +87,7 @@ from thidua.contracts._topics.scoring import PointsAdjusted as PointsAdjusted
 from thidua.contracts._topics.scoring import ProtestResolved as ProtestResolved
 from thidua.contracts._topics.scoring import RankingConsolidated as RankingConsolidated
 from thidua.contracts._topics.scoring import RankingConsolidatedV2 as RankingConsolidatedV2
+from thidua.contracts._topics.scoring import RankingConsolidatedV3 as RankingConsolidatedV3
 from thidua.contracts._topics.scoring import ScoreCorrected as ScoreCorrected
 from thidua.contracts._topics.scoring import ScoreCorrectedV2 as ScoreCorrectedV2
 from thidua.contracts._topics.scoring import ScoreCorrectedV3 as ScoreCorrectedV3
@@ -243,7 +244,7 @@ UnitsCycleEvent = (
     | ScoreProtestedV3
     | ProtestResolved
     | ScoringClosed
-    | RankingConsolidatedV2
+    | RankingConsolidatedV3
     | ScoreCorrectedV3
     | MidYearReviewHeld
     | PaperAttached

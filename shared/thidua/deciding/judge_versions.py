@@ -327,6 +327,12 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "A unit can confirm or dispute what was recorded for it; scoring cannot be closed until a dispute is answered.",
         ),
     ),
+    4: (
+        Change(
+            "Đơn vị được xếp hạng không phụ thuộc vào ngày chốt điểm; thành viên không được xếp hạng luôn được nêu kèm lý do.",
+            "Who is ranked does not depend on the day of the closing; a member that is not ranked is listed with the reason.",
+        ),
+    ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""
 

@@ -212,6 +212,9 @@ class Registry:
     _cycle_members: dict[tuple[str, date, int], _CycleMembers] = field(
         default_factory=dict, init=False, repr=False, compare=False
     )
+    _members_since: dict[tuple[str, date], tuple[str, ...]] = field(
+        default_factory=dict, init=False, repr=False, compare=False
+    )
 
     def event_key(self, kid: str) -> Key | None:
         """Return the key with the id *kid* for checking an event's signature: a registered key or an invitation's one-time key."""
@@ -376,6 +379,23 @@ def members_in_cycle_year(
 def active_members(registry: Registry, frame: Frame, day: date, version: int) -> tuple[str, ...]:
     """Return the cycle's member units that exist on *day*; only they can act, hold office and vote."""
     return _cycle_members(registry, frame, day, version).active
+
+
+def members_since(registry: Registry, frame: Frame, day: date) -> tuple[str, ...]:
+    """Return the units that belong to the cluster at any time from *day* to the end of the cycle's year; a later day stands for its last."""
+    first, last = cycle_date_range(registry, frame)
+    day = min(max(day, first), last)
+    members = registry._members_since.get((frame.subject, day))
+    if members is None:
+        # A unit's time in the cluster starts on one of these days.
+        starts = {
+            max(day, m.valid_from, registry.units[m.unit].valid_from)
+            for m in registry.memberships
+            if m.cluster == frame.cluster and m.unit in registry.units
+        }
+        units = {u for on in starts if on <= last for u in registry.members(frame.cluster, on)}
+        members = registry._members_since[frame.subject, day] = tuple(sorted(units))
+    return members
 
 
 def _cycle_members(registry: Registry, frame: Frame, day: date, version: int) -> _CycleMembers:

@@ -29,7 +29,7 @@ def test_mistyped_minus_points_are_corrected_after_the_ranking(new_page, tmp_pat
         )
         desk.decides(mistake, desk.cycle, closing.time, by=closing.publisher)
         desk.publish_lines([closing])
-        assert desk.recorded_data(u.RankingConsolidatedV2)[-1].rows[-1].unit == leader
+        assert desk.recorded_data(u.RankingConsolidatedV3)[-1].rows[-1].unit == leader
 
         officer = Seated(desk, new_page(), desk.authority)
         officer.sits_at(f"{ROOT}/{officer.code}")
@@ -56,6 +56,6 @@ def test_mistyped_minus_points_are_corrected_after_the_ranking(new_page, tmp_pat
 
         first, second = (
             {row.unit: row.total for row in ranking.rows}
-            for ranking in desk.recorded_data(u.RankingConsolidatedV2)
+            for ranking in desk.recorded_data(u.RankingConsolidatedV3)
         )
         assert second == {**first, leader: first[leader] + 18}

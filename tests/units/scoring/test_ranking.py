@@ -282,8 +282,8 @@ def test_a_ranking_of_the_largest_cluster_fits_one_entry_of_the_log() -> None:
     assert len(whole.model_dump_json(exclude_none=True)) < 44_000
 
 
-def test_variant_v14_a_unit_that_ended_is_neither_ranked_nor_waited_for() -> None:
-    story = scenarios.checked()
+def test_version_3_neither_ranks_nor_waits_for_a_unit_that_ended() -> None:
+    story = scenarios.under_version(scenarios.checked(), 3)
     accept(story, "2020-11-11 09:00", "/units/CBG", scenarios.protest())
     merged = u.UnitMerged(
         units=("CBG",), into="LSN", on=date(2020, 11, 12), basis="Nghị quyết của Quốc hội"

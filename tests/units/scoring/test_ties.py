@@ -11,6 +11,7 @@ from hypothesis import strategies as st
 
 from services.units.domain.reports import Report
 from services.units.domain.scoring.crosscheck import CrossCheckResult
+from services.units.domain.scoring.entrants import Entrants
 from services.units.domain.scoring.ranking import compute_ranking
 from services.units.domain.state import Cycle
 from services.units.domain.year import Participation
@@ -61,7 +62,12 @@ def tied(
     )
     rulebook = upcast(year.rulebook(ties=ties))
     made = compute_ranking(
-        cycle, rulebook, tuple(points or {}), version=1, left_out=(), judge=judge, led=led or {}
+        cycle,
+        rulebook,
+        Entrants(tuple(points or {}), (), {}),
+        version=1,
+        judge=judge,
+        led=led or {},
     )
     return [(row.unit, row.rank, row.tie) for row in made.rows]
 

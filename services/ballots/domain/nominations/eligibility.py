@@ -29,7 +29,7 @@ ELIGIBILITY_EVENT_TYPES: Final[frozenset[type[EventData]]] = frozenset(
         u.ExceptionGranted,
         u.UnitSuspended,
         u.SuspensionLifted,
-        u.RankingConsolidatedV2,
+        u.RankingConsolidatedV3,
         u.RulebookAdoptedV3,
         p.PledgeSigned,
         p.PledgeContinued,
@@ -173,7 +173,7 @@ def _apply_event(  # noqa: PLR0911 - one return per event
             return replace(considered, pledge=pledge)
         case p.PledgeDraftedV2() if considered.signatures or considered.pledge:
             return replace(considered, signatures={}, pledge=None)
-        case u.RankingConsolidatedV2():
+        case u.RankingConsolidatedV3():
             return replace(considered, ranking=_build_ranking(data, evidence), reopened=False)
         case u.RulebookAdoptedV3():
             return considered
@@ -239,7 +239,7 @@ def _apply_withdrawal(
             return None
 
 
-def _build_ranking(data: u.RankingConsolidatedV2, evidence: EligibilityEvidence) -> Ranking:
+def _build_ranking(data: u.RankingConsolidatedV3, evidence: EligibilityEvidence) -> Ranking:
     return Ranking(
         version=data.version,
         event=evidence.event,

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 class ScoringClosurePreview(NamedTuple):
     """A preview of what closing the scoring period now would do: the resulting ranking, or the reason it would be refused."""
 
-    ranking: u.RankingConsolidatedV2 | None
+    ranking: u.RankingConsolidatedV3 | None
     refused: Refused | None
 
 
@@ -31,7 +31,7 @@ def preview_scoring_closure(
     return ScoringClosurePreview(last_ranking(tried.follows), tried.refused)
 
 
-def last_ranking(follows: Iterable[Event]) -> u.RankingConsolidatedV2 | None:
+def last_ranking(follows: Iterable[Event]) -> u.RankingConsolidatedV3 | None:
     """Return the last ranking of units among the events that a simulated submission (dry run) produced, if any."""
-    rankings = [event.data for event in follows if isinstance(event.data, u.RankingConsolidatedV2)]
+    rankings = [event.data for event in follows if isinstance(event.data, u.RankingConsolidatedV3)]
     return rankings[-1] if rankings else None

@@ -73,9 +73,9 @@ _Decision = u.ScoreCorrectedV3 | s.ScoreReviewed | s.PointsDeducted
 _DECISIONS: tuple[type[_Decision], ...] = (u.ScoreCorrectedV3, s.ScoreReviewed, s.PointsDeducted)
 
 
-@RANKING.on(u.RankingConsolidatedV2)
+@RANKING.on(u.RankingConsolidatedV3)
 def _on_ranking_consolidated(
-    entry: ProjectedEntry, data: u.RankingConsolidatedV2, rows: BufferedRows
+    entry: ProjectedEntry, data: u.RankingConsolidatedV3, rows: BufferedRows
 ) -> None:
     rows.put(
         rankings,

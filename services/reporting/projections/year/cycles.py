@@ -99,7 +99,7 @@ MILESTONES: Final[dict[type[EventData], str]] = {
     u.MidYearReviewHeld: "mid-year-review",
     u.CrossCheckPlanned: "cross-check-planned",
     u.ScoringClosed: "scoring-closed",
-    u.RankingConsolidatedV2: "ranking",
+    u.RankingConsolidatedV3: "ranking",
     b.EligibilityDeterminedV2: "eligibility",
     b.ConferenceConvened: "conference-convened",
     b.ConferenceOpened: "conference-opened",

@@ -47,9 +47,14 @@ if TYPE_CHECKING:
 
 
 _FULL_PERCENT: Final = Decimal(100)
-_MAX_POINTS: Final = {1: Decimal(10_000), 2: Decimal(50_000), 3: Decimal(50_000)}
+_MAX_POINTS: Final = {
+    1: Decimal(10_000),
+    2: Decimal(50_000),
+    3: Decimal(50_000),
+    4: Decimal(50_000),
+}
 """Maximum total of a scoring table by judge version; with bonus points it must still fit the points type."""
-MAX_GROUPS: Final = {1: 12, 2: 16, 3: 16}
+MAX_GROUPS: Final = {1: 12, 2: 16, 3: 16, 4: 16}
 """Maximum criterion groups by judge version; with more, the largest cluster's ranking might not fit in a log entry."""
 _TOTAL_POINTS: Final = Decimal(100)
 _MORE_THAN_HALF: Final = Share(num=1, den=2, op="more-than")

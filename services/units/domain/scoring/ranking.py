@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal
 from types import MappingProxyType
@@ -10,6 +10,11 @@ from typing import TYPE_CHECKING, Final, cast, get_args
 
 from services.units.domain.event_context import CycleContext, check_publisher, check_scoring_open
 from services.units.domain.recording import check_no_open_dispute
+from services.units.domain.scoring.entrants import (
+    Entrants,
+    entrants_at_closing,
+    entrants_of_next_version,
+)
 from services.units.domain.scoring.points import with_points_change
 from services.units.domain.scoring.score_checks import (
     check_criterion_points,
@@ -41,7 +46,7 @@ MANUAL_TIE_BREAKS: Final = frozenset({"conference", "lots"})
 """Tie-break rules that people settle at the conference and that cannot be calculated."""
 _NO_PAST_CHAIRS: Final[Mapping[str, int]] = MappingProxyType({})
 _SortKey = tuple[Decimal, ...]
-_Events = u.ScoringClosed | u.RankingConsolidatedV2 | u.ScoreCorrectedV3
+_Events = u.ScoringClosed | u.RankingConsolidatedV3 | u.ScoreCorrectedV3
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -52,7 +57,7 @@ class State(SharedState):
     ``examples`` maps each good example to its unit, and ``learned`` lists the other units that adopted it.
     """
 
-    ranking: u.RankingConsolidatedV2 | None = None
+    ranking: u.RankingConsolidatedV3 | None = None
     examples: Mapping[str, str] = field(default_factory=dict)
     learned: frozenset[tuple[str, str]] = frozenset()
 
@@ -63,7 +68,7 @@ def _decide(data: _Events, context: CycleContext) -> Judgement:
             return validate_scoring_closed_event(data, context, context.view)
         case u.ScoreCorrectedV3():
             return validate_score_corrected_event(data, context, context.view)
-        case u.RankingConsolidatedV2():
+        case u.RankingConsolidatedV3():
             return role_required(data.ROLES, frozenset())
 
 
@@ -84,8 +89,8 @@ def validate_scoring_closed_event(
         return Refused(
             Code.ALREADY_DONE, {"what": Fact.END_OF_SCORING(context.shared_cycle_state.year)}
         )
-    considered = _units_to_rank(context)
-    missing = [unit for unit in considered or context.members if unit not in context.cycle.checks]
+    entrants, missing = entrants_at_closing(context)
+    considered = entrants.ranked
     if missing or not considered:
         return Refused(Code.SCORES_INCOMPLETE, {"missing": missing})
     open_protests = sorted(
@@ -100,14 +105,12 @@ def validate_scoring_closed_event(
         or _check_points_final(context.cycle, rulebook, considered)
     ):
         return refusal
-    left_out = tuple(unit for unit in context.members if unit not in considered)
     return _record_with_ranking(
         compute_ranking(
             context.cycle,
             rulebook,
-            considered,
+            entrants,
             version=1 if context.cycle.ranking is None else context.cycle.ranking.version + 1,
-            left_out=left_out,
             judge=context.version,
             led=_last_year_as_chair_by_unit(context, rulebook, view),
         ),
@@ -135,22 +138,6 @@ def _check_points_final(
         if counts and (refusal := check_criterion_points(rulebook.scoring, unit, code, points)):
             return refusal
     return None
-
-
-def _units_to_rank(context: CycleContext) -> tuple[str, ...]:
-    """
-    Return the members to rank: those that take part in scoring.
-
-    From judge version 2, this excludes units that had submitted no score sheet when their planned cross-check
-    ended, because they would block the ranking for everyone else.
-    """
-    plan = context.cycle.plan
-    if context.version == 1 or plan is None or context.day <= plan.ends:
-        return context.scored_members
-    without_sheet = {
-        unit for team in plan.teams for unit in team.checks
-    } - context.cycle.sheets.keys()
-    return tuple(unit for unit in context.scored_members if unit not in without_sheet)
 
 
 def validate_score_corrected_event(
@@ -198,9 +185,8 @@ def record_and_recompute_ranking(context: CycleContext, view: View[Cycle]) -> Re
         compute_ranking(
             context.cycle.after(context.event),
             rulebook,
-            (row.unit for row in ranking.rows),
+            entrants_of_next_version(context),
             version=ranking.version + 1,
-            left_out=ranking.left_out,
             judge=context.version,
             led=_last_year_as_chair_by_unit(context, rulebook, view),
         ),
@@ -227,27 +213,26 @@ def _last_year_as_chair_by_unit(
     return led
 
 
-def _record_with_ranking(ranking: u.RankingConsolidatedV2, context: CycleContext) -> Recorded:
+def _record_with_ranking(ranking: u.RankingConsolidatedV3, context: CycleContext) -> Recorded:
     return Recorded(follows=(Own(in_oldest(ranking), context.shared_cycle_state.subject),))
 
 
 def compute_ranking(
     cycle: Cycle,
     rulebook: u.RulebookAdoptedV3,
-    units: Iterable[str],
+    entrants: Entrants,
     *,
     version: int,
-    left_out: tuple[str, ...],
     judge: int,
     led: Mapping[str, int] = _NO_PAST_CHAIRS,
-) -> u.RankingConsolidatedV2:
+) -> u.RankingConsolidatedV3:
     """
-    Rank *units* by their verified points, applying every tie-break rule of *rulebook*.
+    Rank the *entrants* by their verified points, applying every tie-break rule of *rulebook*.
 
     The argument *judge* is the version of the decision rules. The argument *led* maps each unit to the last
     year in which it was chair.
     """
-    standings = {unit: _compute_unit_totals(cycle, rulebook, unit) for unit in units}
+    standings = {unit: _compute_unit_totals(cycle, rulebook, unit) for unit in entrants.ranked}
     keys = {
         unit: (
             -line.total,
@@ -265,8 +250,12 @@ def compute_ranking(
             line = line.model_copy(update={"rank": rank, "tie": tie})
         rows.append(line)
         previous = line
-    return u.RankingConsolidatedV2(
-        version=version, rulebook=rulebook.version, rows=tuple(rows), left_out=left_out
+    return u.RankingConsolidatedV3(
+        version=version,
+        rulebook=rulebook.version,
+        rows=tuple(rows),
+        left_out=entrants.left_out,
+        left_out_reasons=entrants.reasons,
     )
 
 
@@ -338,7 +327,7 @@ def _evolve(cycle: Cycle, event: Event) -> Cycle:
     match event.data:
         case u.ScoringClosed():
             return replace(cycle, scoring_closed=True)
-        case u.RankingConsolidatedV2() as ranking:
+        case u.RankingConsolidatedV3() as ranking:
             return replace(cycle, ranking=ranking)
         case u.ScoreCorrectedV3(unit=unit, criterion=criterion, points=points):
             return with_points_change(cycle, (unit, "correction", criterion), criterion, points)

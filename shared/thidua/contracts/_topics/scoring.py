@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import operator
 from datetime import date
 from typing import Annotated, ClassVar, Final, Literal
 
@@ -439,6 +440,22 @@ class RankingConsolidatedV2(RankingConsolidated):
     TYPE: ClassVar[str] = "thidua.units.ranking-consolidated.v2"
     SINCE: ClassVar[int] = 2
     rows: tuple[SerializeAsAny[StandingV2], ...]
+
+
+LeftOutReason = Literal["left", "not-registered", "not-scored"]
+
+
+class RankingConsolidatedV3(RankingConsolidatedV2):
+    """
+    The ranking, computed by the units service; *left_out_reasons* says why each other member is not ranked.
+
+    The unit left the cluster or ended before it was scored, did not register, or has no scores.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.ranking-consolidated.v3"
+    SINCE: ClassVar[int] = 4
+    # Omitted when empty, so that the ranking is published in the oldest version that can hold it.
+    left_out_reasons: dict[Code, LeftOutReason] = Field({}, exclude_if=operator.not_)
 
     @classmethod
     def _about(cls) -> About:

@@ -1,0 +1,105 @@
+"""Which members a ranking includes, and why it leaves the others out."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from datetime import date
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from services.units.domain.topic import SharedState
+from thidua.deciding.frozen import replace
+from thidua.deciding.registry import Registry, cycle_date_range, members_since
+
+if TYPE_CHECKING:
+    from services.units.domain.event_context import CycleContext
+    from services.units.domain.state import Cycle
+    from thidua.contracts import Event
+    from thidua.contracts._topics.scoring import LeftOutReason
+
+FROM_FACTS_SINCE: Final = 4
+"""The first judge version in which the day of the closing has no influence on who is ranked."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class State(SharedState):
+    scored_on: Mapping[str, date] = field(default_factory=dict, compare=False)
+    """The earliest date on which each unit was given the cluster's scores; withdrawing them keeps it."""
+
+
+class Entrants(NamedTuple):
+    """The units to rank and the other members; ``reasons`` is empty before judge version 4."""
+
+    ranked: tuple[str, ...]
+    left_out: tuple[str, ...]
+    reasons: dict[str, LeftOutReason]
+
+
+def note_scored(cycle: Cycle, before: Cycle, event: Event) -> Cycle:
+    """Return *cycle* with the date of *event* noted for each unit whose scores it recorded."""
+    if cycle.checks is before.checks:
+        return cycle
+    days = {
+        unit: min(event.day, cycle.scored_on.get(unit, date.max))
+        for unit, check in cycle.checks.items()
+        if check is not before.checks.get(unit)
+    }
+    return replace(cycle, scored_on={**cycle.scored_on, **days})
+
+
+def scored_as_members(registry: Registry, cycle: Cycle) -> frozenset[str]:
+    """Return the units that had not left the cluster when they were scored. Leaving later does not undo their year."""
+    return frozenset(
+        unit
+        for unit, day in cycle.scored_on.items()
+        if unit in members_since(registry, cycle.frame, day)
+    )
+
+
+def entrants_by_facts(registry: Registry, cycle: Cycle) -> Entrants:
+    """Return whom a ranking of *cycle* includes, from judge version 4. No date of entry or of closing matters."""
+    first, last = cycle_date_range(registry, cycle.frame)
+    staying = {*members_since(registry, cycle.frame, last), *scored_as_members(registry, cycle)}
+    members = members_since(registry, cycle.frame, first)
+    reasons: dict[str, LeftOutReason] = {}
+    for unit in members:
+        if unit not in staying:
+            reasons[unit] = "left"
+        elif not cycle.takes_part_in_scoring(unit):
+            reasons[unit] = "not-registered"
+        elif unit not in cycle.checks:
+            reasons[unit] = "not-scored"
+    return Entrants(tuple(unit for unit in members if unit not in reasons), tuple(reasons), reasons)
+
+
+def entrants_at_closing(context: CycleContext) -> tuple[Entrants, list[str]]:
+    """Return whom a closing would rank, and the units whose missing scores it has to wait for."""
+    cycle, absent = context.cycle, _without_sheet_after_plan(context)
+    if context.version < FROM_FACTS_SINCE:
+        ranked = tuple(unit for unit in context.scored_members if unit not in absent)
+        left_out = tuple(unit for unit in context.members if unit not in ranked)
+        awaited = [unit for unit in ranked or context.members if unit not in cycle.checks]
+        return Entrants(ranked, left_out, {}), awaited
+    entrants = entrants_by_facts(context.registry, cycle)
+    if not entrants.ranked:
+        return entrants, [unit for unit in context.members if unit not in cycle.checks]
+    # A unit that an earlier closing left out does not hold up the next one.
+    absent |= set(cycle.ranking.left_out if cycle.ranking else ()) - cycle.sheets.keys()
+    unscored = (unit for unit, reason in entrants.reasons.items() if reason == "not-scored")
+    return entrants, [unit for unit in unscored if unit not in absent]
+
+
+def entrants_of_next_version(context: CycleContext) -> Entrants:
+    """Return whom the ranking includes that replaces the published one while scoring stays closed."""
+    ranking = context.cycle.ranking
+    if ranking is None or context.version >= FROM_FACTS_SINCE:
+        return entrants_by_facts(context.registry, context.cycle)
+    return Entrants(tuple(row.unit for row in ranking.rows), ranking.left_out, {})
+
+
+def _without_sheet_after_plan(context: CycleContext) -> set[str]:
+    """Return the units that had submitted no score sheet when their planned cross-check ended. Judge version 1 waits for them."""
+    plan = context.cycle.plan
+    if context.version == 1 or plan is None or context.day <= plan.ends:
+        return set()
+    return {unit for team in plan.teams for unit in team.checks} - context.cycle.sheets.keys()
