@@ -37,7 +37,7 @@ _AUTHORITY_NEWS: Final = wire_names(
     u.JudgeActivatedV2,
     u.CalendarPublishedV2,
     u.BaseSalarySet,
-    u.RegulationIssuedV3,
+    u.RegulationIssuedV4,
     u.DossierRequirementsSet,
     u.TextWithheld,
     u.FileTakenDown,

@@ -108,7 +108,7 @@ def matter_concluded_by(data: EventData) -> str | None:
             return f"ballot/{data.ballot}"
         case u.ScoringClosed():
             return "cross-check"
-        case u.ProtestResolved():
+        case u.ProtestResolvedV2():
             return f"protest/{data.unit}/{data.protest}"
         case r.DisputeAnswered() | r.RecordConfirmed():
             return f"record/{data.record}"
@@ -149,7 +149,7 @@ def _task_notices(data: EventData, cycle: str) -> Iterator[Notice]:  # noqa: C90
             checkers = tuple(unit for team in data.teams for unit in team.members)
             yield task(checkers, u.CrossCheckRecordedV3, "cross-check")
         case u.ScoreProtestedV3() | s.AdjustmentProtested():
-            yield task((OFFICERS,), u.ProtestResolved, f"protest/{data.unit}/{data.protest}")
+            yield task((OFFICERS,), u.ProtestResolvedV2, f"protest/{data.unit}/{data.protest}")
         case r.RecordDisputed():
             yield task((OFFICERS, *authority), r.DisputeAnswered, f"record/{data.record}")
         case b.ConferenceConvened():
@@ -188,8 +188,8 @@ def _result_notices(data: EventData, cycle: str) -> Iterator[Notice]:
         case r.RecordingGranted():
             yield Notice("recorded", data.units, f"{DESK}/nhap-thay/{cycle}")
         case (
-            u.CrossCheckRecordedV3() | u.PointsAdjusted() | u.ProtestResolved() | u.ScoreCorrectedV3()
-            | s.ScoreReviewed() | s.PointsDeducted() | UnitClassed() | r.DisputeAnswered()
+            u.CrossCheckRecordedV3() | u.PointsAdjusted() | u.ProtestResolvedV2() | u.ScoreCorrectedV4()
+            | s.ScoreReviewedV2() | s.PointsDeducted() | UnitClassed() | r.DisputeAnswered()
             | u.ExceptionGranted() | u.UnitSuspended() | u.SuspensionLifted()
             | b.OfficerRecognised() | b.RecognitionRefused()
         ):  # fmt: skip

@@ -179,7 +179,7 @@ def test_after_the_log_has_lost_its_end_only_new_events_are_mailed(log, service,
 
 def test_every_request_in_a_mail_starts_with_a_verb():
     asked = (
-        *(u.ParticipationRegistered, p.PledgeSigned, u.CrossCheckRecordedV3, u.ProtestResolved),
+        *(u.ParticipationRegistered, p.PledgeSigned, u.CrossCheckRecordedV3, u.ProtestResolvedV2),
         *(r.DisputeAnswered, b.TieDecided, b.OfficerRecognised, b.DossierCompleted),
     )
     verbs = ("đăng ký ", "ký ", "ghi ", "trả lời ", "quyết định ", "công nhận ", "bổ sung ")

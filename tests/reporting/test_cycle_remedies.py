@@ -69,7 +69,9 @@ def test_withdrawn_cycle_events_leave_no_trace(new_engine) -> None:
 
 
 def test_the_points_that_a_withdrawn_decision_overrode_are_current_again(new_engine) -> None:
-    review = s.ScoreReviewed(unit="CBG", criterion="I.4", points=Decimal(1), reason=WHY, basis="TB")
+    review = s.ScoreReviewedV2(
+        unit="CBG", criterion="I.4", points=Decimal(1), reason=WHY, basis="TB"
+    )
     steps = [(CBG, protest()), (year.CHAIR, answer("upheld", "11")), (MINISTRY, review)]
     steps.append((year.lead_of("CBG"), year.check("CBG"), WHY))
 

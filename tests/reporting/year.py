@@ -264,7 +264,9 @@ def autumn(log: Entries) -> None:
     )
     log.publish_event(
         CHAIR,
-        u.ProtestResolved(unit="CBG", protest="p-1", outcome="rejected", reason="Không đủ căn cứ"),
+        u.ProtestResolvedV2(
+            unit="CBG", protest="p-1", outcome="rejected", reason="Không đủ căn cứ"
+        ),
     )
     log.publish_event(CHAIR, u.ScoringClosed(), at="2020-11-13 09:00")
     log.publish_event("/services/units", ranking(1))

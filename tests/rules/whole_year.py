@@ -153,7 +153,7 @@ def _protest(cluster: Cluster) -> None:
     assert cluster.publish(f"/units/{unit}", protest) is None
     cluster.disturb()
     if unit in cluster.members:
-        answer = u.ProtestResolved(unit=unit, protest="p-1", outcome="rejected", reason="Đã đủ")
+        answer = u.ProtestResolvedV2(unit=unit, protest="p-1", outcome="rejected", reason="Đã đủ")
         refused = cluster.tried(lambda: answer)
         assert refused is None or unit not in cluster.members, refused
 

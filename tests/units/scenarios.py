@@ -226,9 +226,9 @@ def protest(line: str = "I.4", claimed: str = "11") -> u.ScoreProtested:
     )
 
 
-def answer(outcome: str, points: str | None = None) -> u.ProtestResolved:
+def answer(outcome: str, points: str | None = None) -> u.ProtestResolvedV2:
     """Build the resolution of Cao Bằng's protest."""
-    return u.ProtestResolved.model_validate(
+    return u.ProtestResolvedV2.model_validate(
         {
             "unit": "CBG",
             "protest": "khieu-nai-1",

@@ -33,7 +33,7 @@ CLASSES = c.ClassesAdopted(basis="QC 1", classes=(c.UnitClass(name_vi="Tốt", l
 AGAINST = s.AdjustmentProtested(
     unit="SLA", protest="kn-1", adjustment="tre-han", claimed=Decimal(0), reason=WHY
 )
-UPHELD = u.ProtestResolved(
+UPHELD = u.ProtestResolvedV2(
     unit="SLA", protest="kn-1", outcome="upheld", points=Decimal(0), reason=WHY
 )
 

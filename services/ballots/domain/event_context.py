@@ -85,7 +85,7 @@ class EventContext:
         return self.cycle.decisions
 
     @property
-    def regulation(self) -> u.RegulationIssuedV3 | None:
+    def regulation(self) -> u.RegulationIssuedV4 | None:
         """The authority's regulation for the year, if issued."""
         return regulation_in_force(self.registry, self.shared_cycle_state)
 

@@ -13,7 +13,7 @@ from services.reporting.projections.log.corrections import (
 )
 from thidua.contracts import ballots as b
 from thidua.contracts.remedies import withdrawn_event_data
-from thidua.contracts.units import DatedName, RegulationIssuedV3, UnitReferenced, UnitRegisteredV2
+from thidua.contracts.units import DatedName, RegulationIssuedV4, UnitReferenced, UnitRegisteredV2
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.log_index import recorded_event
 from thidua.deciding.state import registry_of, touched
@@ -91,7 +91,7 @@ class CycleEvents:
         matches = self.all_of_type(kind, where)
         return matches[-1] if matches else None
 
-    def regulation(self) -> RecordedEvent[RegulationIssuedV3] | None:
+    def regulation(self) -> RecordedEvent[RegulationIssuedV4] | None:
         """
         Return the regulation that applies to this cluster and year, or ``None`` if none was issued.
 
@@ -99,7 +99,7 @@ class CycleEvents:
         """
         _, cluster, year = self.cycle.split("/")
         of_year = [
-            item for item in self.events_in_force(RegulationIssuedV3) if item.data.year == int(year)
+            item for item in self.events_in_force(RegulationIssuedV4) if item.data.year == int(year)
         ]
         own = (item for item in of_year if cluster in item.data.clusters)
         general = (item for item in of_year if item.data.group is None)

@@ -18,7 +18,7 @@ from thidua.contracts.rulebook import proportional_points
 
 if TYPE_CHECKING:
     from services.tools.auditing.facts import CycleEvents, RecordedEvent
-    from thidua.contracts.rulebook import ScoringTableV3
+    from thidua.contracts.rulebook import ScoringTableV4
 
 ZERO: Final = Decimal(0)
 
@@ -46,7 +46,7 @@ def explain_ranking(
     earlier = facts.events_before_position(ranking.position)
     add_triggering_event(chain, ranking, facts.find_by_hash(ranking.event.cause))
     rules = earlier.last_of_type(
-        u.RulebookAdoptedV3, lambda data: data.version == ranking.data.rulebook
+        u.RulebookAdoptedV4, lambda data: data.version == ranking.data.rulebook
     )
     if not chain.add_required_event(
         rules,
@@ -76,7 +76,7 @@ def _check_ranking_row(
     earlier: CycleEvents,
     chain: Explanation,
     ranking: RecordedEvent[u.RankingConsolidatedV3],
-    rules: u.RulebookAdoptedV3,
+    rules: u.RulebookAdoptedV4,
     row: u.Standing,
 ) -> None:
     unit = row.unit
@@ -161,7 +161,7 @@ def _events_about_unit(
 
 
 def _verified_points(
-    earlier: CycleEvents, chain: Explanation, table: ScoringTableV3, unit: str
+    earlier: CycleEvents, chain: Explanation, table: ScoringTableV4, unit: str
 ) -> tuple[Decimal, dict[str, Decimal]] | None:
     """Recompute a unit's self-score total and its verified points per criterion from the log entries."""
     check = next(iter(_events_about_unit(earlier, unit, u.CrossCheckRecordedV3)), None)
@@ -197,9 +197,9 @@ def _verified_points(
                 share,
                 marks[code],
             )
-    for change in _events_about_unit(earlier, unit, u.ProtestResolved, u.ScoreCorrectedV3):
+    for change in _events_about_unit(earlier, unit, u.ProtestResolvedV2, u.ScoreCorrectedV4):
         _apply_score_change(earlier, chain, change, unit, marks)
-    for review in _events_about_unit(earlier, unit, s.ScoreReviewed):
+    for review in _events_about_unit(earlier, unit, s.ScoreReviewedV2):
         chain.add_event(
             review,
             f"cơ quan chủ trì thẩm định điểm của {unit}",
@@ -217,7 +217,7 @@ def _apply_score_change(
     marks: dict[str, Decimal],
 ) -> None:
     data = change.data
-    if isinstance(data, u.ScoreCorrectedV3):
+    if isinstance(data, u.ScoreCorrectedV4):
         chain.add_event(change, f"đính chính điểm của {unit}", f"correction of {unit}")
         marks[data.criterion] = data.points
         return
@@ -231,7 +231,7 @@ def _apply_score_change(
 
 
 def _find_protest_for_resolution(
-    earlier: CycleEvents, answer: u.ProtestResolved
+    earlier: CycleEvents, answer: u.ProtestResolvedV2
 ) -> RecordedEvent[Any] | None:
     protests = _events_about_unit(earlier, answer.unit, u.ScoreProtestedV3, s.AdjustmentProtested)
     return next((protest for protest in protests if protest.data.protest == answer.protest), None)
@@ -242,7 +242,7 @@ def _sum_adjustments(
 ) -> tuple[Decimal, Decimal]:
     """Return a unit's total bonus and penalty points, including successful appeals and the authority's deductions."""
     upheld: dict[str, Decimal] = {}
-    for answer in _events_about_unit(earlier, unit, u.ProtestResolved):
+    for answer in _events_about_unit(earlier, unit, u.ProtestResolvedV2):
         protest = _find_protest_for_resolution(earlier, answer.data)
         if (
             protest

@@ -79,7 +79,7 @@ def _validate_registry_change(
         rule = partial(_validate_registry_event, data, view=view)
         return registry_remedies.judge_correction(data, context, view, rule)
     judgement = _validate_registry_event(data, context, view)
-    is_amendment = type(data) in {u.RegulationIssuedV3, u.ClusterOrganised}
+    is_amendment = type(data) in {u.RegulationIssuedV4, u.ClusterOrganised}
     if is_amendment and isinstance(judgement, Recorded) and context.version >= Withdrawal.SINCE:
         return (
             registry_remedies.check_published_rankings_unaffected(data, context, view) or judgement

@@ -47,7 +47,7 @@ def judge_withdrawal(
     """
     item, publisher = cast("EventData", withdrawn_event_data(data)), context.event.unit
     topic = TOPIC_OF[type(item)]
-    changes_ranking = isinstance(item, s.ScoreReviewed | s.PointsDeducted)
+    changes_ranking = isinstance(item, s.ScoreReviewedV2 | s.PointsDeducted)
     reopens_year = isinstance(item, u.CycleClosed) and context.shared_cycle_state.opened
     return (
         (None if reopens_year else check_cycle_open(context))

@@ -268,6 +268,45 @@ class ScoringTableV3(ScoringTableV2):
         return _round_to_step(exact, Decimal("0.01"), self.rounding)
 
 
+class BonusItem(Value):
+    """
+    An achievement that earns fixed bonus *points*, at most *times* times a year.
+
+    A claim or a bonus whose ``adjustment`` is the item's *code* must be a multiple of these points.
+    """
+
+    code: Slug
+    name_vi: Name
+    points: Points
+    times: Annotated[int, Field(ge=1, le=100)] = 1
+
+
+class ScoringTableV4(ScoringTableV3):
+    """
+    A scoring table with capped headings and fixed bonus items.
+
+    ``capped`` lists the headings whose maximum is below the sum of their rows, and limits that sum.
+    """
+
+    capped: tuple[CriterionLabel, ...] = ()
+    bonus_items: tuple[BonusItem, ...] = ()
+
+    def sum_points(self, points: Mapping[str, Decimal]) -> Decimal:
+        """Return the sum of *points*, keyed by criterion code, in which no capped heading exceeds its maximum."""
+        sums = dict(points)
+        headings = (criterion for criterion in self.criteria if criterion.code in self.capped)
+        for heading in sorted(headings, key=lambda criterion: -criterion.code.count(".")):
+            below = [sums.pop(code) for code in tuple(sums) if heading.code in parents(code)]
+            if below:
+                sums[heading.code] = min(sum(below, Decimal(0)), heading.maximum)
+        return sum(sums.values(), Decimal(0))
+
+    def maximum_points_for_unit(self, unit: str) -> Decimal:
+        """Return the most points that *unit* can earn on the criteria that apply to it."""
+        lines = self.criteria_for_unit(unit)
+        return self.sum_points({code: line.maximum for code, line in lines.items()})
+
+
 def proportional_points(
     maximum: Decimal, target: Decimal, value: Decimal, step: Decimal, rounding: Rounding
 ) -> Decimal:

@@ -6,5 +6,6 @@ from thidua.contracts._topics.scoring import AdjustmentProtested as AdjustmentPr
 from thidua.contracts._topics.scoring import BonusApproved as BonusApproved
 from thidua.contracts._topics.scoring import PointsDeducted as PointsDeducted
 from thidua.contracts._topics.scoring import ScoreReviewed as ScoreReviewed
+from thidua.contracts._topics.scoring import ScoreReviewedV2 as ScoreReviewedV2
 
-ScoringEvent = AdjustmentProtested | BonusApproved | ScoreReviewed | PointsDeducted
+ScoringEvent = AdjustmentProtested | BonusApproved | ScoreReviewedV2 | PointsDeducted

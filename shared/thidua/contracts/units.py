@@ -68,10 +68,12 @@ from thidua.contracts._topics.rulebook import DossierRequirementsSet as DossierR
 from thidua.contracts._topics.rulebook import RegulationIssued as RegulationIssued
 from thidua.contracts._topics.rulebook import RegulationIssuedV2 as RegulationIssuedV2
 from thidua.contracts._topics.rulebook import RegulationIssuedV3 as RegulationIssuedV3
+from thidua.contracts._topics.rulebook import RegulationIssuedV4 as RegulationIssuedV4
 from thidua.contracts._topics.rulebook import RequiredPaper as RequiredPaper
 from thidua.contracts._topics.rulebook import RulebookAdopted as RulebookAdopted
 from thidua.contracts._topics.rulebook import RulebookAdoptedV2 as RulebookAdoptedV2
 from thidua.contracts._topics.rulebook import RulebookAdoptedV3 as RulebookAdoptedV3
+from thidua.contracts._topics.rulebook import RulebookAdoptedV4 as RulebookAdoptedV4
 from thidua.contracts._topics.rulebook import Salary as Salary
 from thidua.contracts._topics.scoring import CrossCheckPlanned as CrossCheckPlanned
 from thidua.contracts._topics.scoring import CrossCheckRecorded as CrossCheckRecorded
@@ -85,12 +87,14 @@ from thidua.contracts._topics.scoring import MarkV2 as MarkV2
 from thidua.contracts._topics.scoring import MarkV3 as MarkV3
 from thidua.contracts._topics.scoring import PointsAdjusted as PointsAdjusted
 from thidua.contracts._topics.scoring import ProtestResolved as ProtestResolved
+from thidua.contracts._topics.scoring import ProtestResolvedV2 as ProtestResolvedV2
 from thidua.contracts._topics.scoring import RankingConsolidated as RankingConsolidated
 from thidua.contracts._topics.scoring import RankingConsolidatedV2 as RankingConsolidatedV2
 from thidua.contracts._topics.scoring import RankingConsolidatedV3 as RankingConsolidatedV3
 from thidua.contracts._topics.scoring import ScoreCorrected as ScoreCorrected
 from thidua.contracts._topics.scoring import ScoreCorrectedV2 as ScoreCorrectedV2
 from thidua.contracts._topics.scoring import ScoreCorrectedV3 as ScoreCorrectedV3
+from thidua.contracts._topics.scoring import ScoreCorrectedV4 as ScoreCorrectedV4
 from thidua.contracts._topics.scoring import ScoreProtested as ScoreProtested
 from thidua.contracts._topics.scoring import ScoreProtestedV2 as ScoreProtestedV2
 from thidua.contracts._topics.scoring import ScoreProtestedV3 as ScoreProtestedV3
@@ -188,7 +192,7 @@ UnitsRegistryEvent = (
     | AuthorityEstablished
     | CalendarPublishedV2
     | BaseSalarySet
-    | RegulationIssuedV3
+    | RegulationIssuedV4
     | DossierRequirementsSet
     | UnitRegisteredV2
     | UnitRenamedV2
@@ -225,7 +229,7 @@ UnitsRegistryEvent = (
 UnitsCycleEvent = (
     CycleOpened
     | CycleClosed
-    | RulebookAdoptedV3
+    | RulebookAdoptedV4
     | DeadlineExtended
     | ExceptionGranted
     | UnitSuspended
@@ -242,10 +246,10 @@ UnitsCycleEvent = (
     | CrossCheckRecordedV3
     | PointsAdjusted
     | ScoreProtestedV3
-    | ProtestResolved
+    | ProtestResolvedV2
     | ScoringClosed
     | RankingConsolidatedV3
-    | ScoreCorrectedV3
+    | ScoreCorrectedV4
     | MidYearReviewHeld
     | PaperAttached
     | ClassesEvent

@@ -12,11 +12,11 @@ if TYPE_CHECKING:
 
     from thidua.contracts.base import Deadline
     from thidua.contracts.rulebook import DeadlineName
-    from thidua.contracts.units import RegulationIssuedV3
+    from thidua.contracts.units import RegulationIssuedV4
 
 
 def missed_deadline_refusal(
-    regulation: RegulationIssuedV3 | None,
+    regulation: RegulationIssuedV4 | None,
     name: DeadlineName,
     day: date | None,
     received: str | None = None,

@@ -31,7 +31,7 @@ OF_FRAMES: Final[frozenset[type[EventData]]] = frozenset(
         u.CycleClosed,
         u.CycleEventWithdrawn,
         u.DeadlineExtended,
-        u.RulebookAdoptedV3,
+        u.RulebookAdoptedV4,
         r.RecordingGranted,
         r.RecordingEnded,
         b.OfficerCarriedOver,
@@ -67,7 +67,7 @@ def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: C901, PLR0911, P
             return replace(frame, opened=False)
         case u.CycleEventWithdrawn(event=name) if name == u.CycleClosed.word():
             return replace(frame, closed_on=None)
-        case u.RulebookAdoptedV3() as rulebook:
+        case u.RulebookAdoptedV4() as rulebook:
             return replace(
                 frame, rulebook=rulebook, rulebooks={**frame.rulebooks, rulebook.version: rulebook}
             )
@@ -202,10 +202,10 @@ def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa
         case u.BaseSalarySet():
             salaries = {**dict(registry.salaries), data.valid_from: data.amount}
             return replace(registry, salaries=tuple(sorted(salaries.items())))
-        case u.RegulationIssuedV3(group=str(group)):
+        case u.RegulationIssuedV4(group=str(group)):
             groups = {**registry.group_regulations, (data.year, group): data}
             return replace(registry, group_regulations=groups)
-        case u.RegulationIssuedV3():
+        case u.RegulationIssuedV4():
             return replace(registry, regulations={**registry.regulations, data.year: data})
         case u.DossierRequirementsSet():
             return replace(registry, papers={**registry.papers, data.year: data})

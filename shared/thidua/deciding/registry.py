@@ -176,7 +176,7 @@ class Registry:
     memberships: tuple[Membership, ...] = ()
     calendars: Mapping[int, frozenset[date]] = field(default_factory=dict)
     salaries: tuple[tuple[date, int], ...] = ()
-    regulations: Mapping[int, u.RegulationIssuedV3] = field(default_factory=dict)
+    regulations: Mapping[int, u.RegulationIssuedV4] = field(default_factory=dict)
     keys: Mapping[str, Key] = field(default_factory=dict)
     delegates: Mapping[tuple[str, str], str] = field(default_factory=dict)
     erased: frozenset[tuple[str, str]] = frozenset()
@@ -191,7 +191,7 @@ class Registry:
     binding: frozenset[str] = frozenset()
     papers: Mapping[int, u.DossierRequirementsSet] = field(default_factory=dict)
     organisations: Mapping[tuple[str, int], Organisation] = field(default_factory=dict)
-    group_regulations: Mapping[tuple[int, str], u.RegulationIssuedV3] = field(default_factory=dict)
+    group_regulations: Mapping[tuple[int, str], u.RegulationIssuedV4] = field(default_factory=dict)
     restructurings: tuple[Restructuring, ...] = ()
     letterheads: frozenset[str] = frozenset()
     former_delegates: frozenset[tuple[str, str]] = frozenset()
@@ -314,8 +314,8 @@ class Frame:
     subject: str
     opened: bool = False
     closed_on: date | None = None
-    rulebook: u.RulebookAdoptedV3 | None = None
-    rulebooks: Mapping[int, u.RulebookAdoptedV3] = field(default_factory=dict)
+    rulebook: u.RulebookAdoptedV4 | None = None
+    rulebooks: Mapping[int, u.RulebookAdoptedV4] = field(default_factory=dict)
     chair: Officer | None = None
     deputy: Officer | None = None
     further: tuple[Officer, ...] = ()
@@ -413,7 +413,7 @@ def _cycle_members(registry: Registry, frame: Frame, day: date, version: int) ->
     return members
 
 
-def regulation_in_force(registry: Registry, frame: Frame) -> u.RegulationIssuedV3 | None:
+def regulation_in_force(registry: Registry, frame: Frame) -> u.RegulationIssuedV4 | None:
     """
     Return the regulation in force for a cycle, with any deadline extensions applied.
 

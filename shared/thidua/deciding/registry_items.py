@@ -28,9 +28,9 @@ def registry_without_event(registry: Registry, item: EventData) -> Registry | No
             return replace(registry, calendars=calendars, worked=worked)
         case u.BaseSalarySet(valid_from=day) if day in dict(registry.salaries):
             return replace(registry, salaries=tuple(omit(dict(registry.salaries), day).items()))
-        case u.RegulationIssuedV3(year=year, group=None) if year in registry.regulations:
+        case u.RegulationIssuedV4(year=year, group=None) if year in registry.regulations:
             return replace(registry, regulations=omit(registry.regulations, year))
-        case u.RegulationIssuedV3(year=year, group=str(group)) if (
+        case u.RegulationIssuedV4(year=year, group=str(group)) if (
             year,
             group,
         ) in registry.group_regulations:

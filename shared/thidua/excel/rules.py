@@ -20,7 +20,7 @@ from thidua.contracts import units as u
 from thidua.contracts.base import Figure, Points, Value
 from thidua.contracts.envelope import CYCLE_SUBJECT
 from thidua.contracts.remedies import withdrawn_event_data
-from thidua.contracts.rulebook import Rounding, ScoringTableV3, parents
+from thidua.contracts.rulebook import Rounding, ScoringTableV4, parents
 from thidua.errors import RejectError, ThiduaError
 from thidua.excel.faults import quoted
 from thidua.signing import parse_jws
@@ -234,7 +234,7 @@ def gather(kind: Kind, events: Iterable[Told], cycle: str | None = None) -> Rule
         (event.subject, data) for event in events if (data := event.parsed()) is not None
     ]
     of_cycle = [data for where, data in parsed_events if where == subject]
-    rulebooks = [data for data in of_cycle if isinstance(data, u.RulebookAdoptedV3)]
+    rulebooks = [data for data in of_cycle if isinstance(data, u.RulebookAdoptedV4)]
     drafts = [data for data in of_cycle if isinstance(data, p.PledgeDraftedV2)]
     revised = {d.target: d.value for d in of_cycle if isinstance(d, p.TargetRevisedV2)}
     return rules_of(
@@ -248,7 +248,7 @@ def gather(kind: Kind, events: Iterable[Told], cycle: str | None = None) -> Rule
     )
 
 
-def _scored_criteria(table: ScoringTableV3) -> Iterator[Line]:
+def _scored_criteria(table: ScoringTableV4) -> Iterator[Line]:
     """Yield the criteria that receive points, each inheriting the section, guidance and exemptions of its parent headings."""
     by_code, section = {criterion.code: criterion for criterion in table.criteria}, None
     for criterion in table.criteria:
@@ -274,8 +274,8 @@ def rules_of(
     kind: Kind,
     subject: str,
     *,
-    rulebook: u.RulebookAdoptedV3 | None,
-    regulation: u.RegulationIssuedV3 | None,
+    rulebook: u.RulebookAdoptedV4 | None,
+    regulation: u.RegulationIssuedV4 | None,
     pledge: p.PledgeDraftedV2 | None,
     revised: dict[str, Decimal],
     units: tuple[Named, ...],
@@ -293,7 +293,7 @@ def rules_of(
     if kind == "ket-qua" and pledge is None:
         raise RulesMissingError("giao ước / pledge-drafted")
     # Programs written for earlier releases pass an earlier version of the event.
-    table = cast("u.RulebookAdoptedV3", upcast(rulebook)).scoring if rulebook else None
+    table = cast("u.RulebookAdoptedV4", upcast(rulebook)).scoring if rulebook else None
     titles = regulation.titles if regulation else ()
     targets = pledge.targets if pledge else ()
     return Rules(
@@ -321,7 +321,7 @@ def rules_of(
 
 
 def _find_single_cycle_in_events(events: tuple[Told, ...]) -> str:
-    rule_types = wire_names(u.RulebookAdoptedV3, p.PledgeDraftedV2)
+    rule_types = wire_names(u.RulebookAdoptedV4, p.PledgeDraftedV2)
     subjects = sorted({event.subject for event in events if event.type in rule_types})
     if len(subjects) != 1 or subjects[0].count("/") != 2:  # noqa: PLR2004 - authority/cluster/year
         which = (
@@ -333,13 +333,13 @@ def _find_single_cycle_in_events(events: tuple[Told, ...]) -> str:
 
 def _find_regulation(
     events: list[tuple[str, EventData]], subject: str
-) -> u.RegulationIssuedV3 | None:
+) -> u.RegulationIssuedV4 | None:
     """Return the year's regulation for the cluster: the one for its group of clusters, or else the general one."""
     authority, cluster, year = subject.split("/")
-    by_group: dict[str | None, u.RegulationIssuedV3] = {}
+    by_group: dict[str | None, u.RegulationIssuedV4] = {}
     for where, data in events:
         item = withdrawn_event_data(data) if isinstance(data, u.RegistryEventWithdrawn) else data
-        if isinstance(item, u.RegulationIssuedV3) and (where, item.year) == (authority, int(year)):
+        if isinstance(item, u.RegulationIssuedV4) and (where, item.year) == (authority, int(year)):
             if item is data:
                 by_group[item.group] = item
             else:

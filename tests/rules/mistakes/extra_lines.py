@@ -77,10 +77,10 @@ EXTRA_LINES: Final[dict[str, list[tuple[Any, ...]]]] = {
         ("2024-09-16 08:00", _MINISTRY, commendations.CommendationRevoked, {"unit": "SOC", "commendation": "kt-2"} | _REASON | _DECISION | {"decided_on": "2024-09-16"}),
         ("2024-11-21 08:00", "SOA", u.PointsAdjusted, {"unit": "SOD", "adjustment": "tru-1", "kind": "minus", "points": "2"} | _REASON),
         ("2024-11-21 09:00", "SOD", scoring.AdjustmentProtested, {"unit": "SOD", "protest": "kn-1", "adjustment": "tru-1", "claimed": "1"} | _REASON),
-        ("2024-11-22 08:00", "SOA", u.ProtestResolved, {"unit": "SOD", "protest": "kn-1", "outcome": "upheld", "points": "1"} | _REASON),
+        ("2024-11-22 08:00", "SOA", u.ProtestResolvedV2, {"unit": "SOD", "protest": "kn-1", "outcome": "upheld", "points": "1"} | _REASON),
         ("2024-11-22 08:30", "SOA", u.PointsAdjusted, {"unit": "SOA", "adjustment": "thuong-1", "kind": "bonus", "points": "1"} | _REASON),
         ("2024-11-22 08:40", "SOB", scoring.BonusApproved, {"unit": "SOA", "adjustment": "thuong-1", "points": "1"}),
-        ("2024-11-22 09:00", _MINISTRY, scoring.ScoreReviewed, {"unit": "SOD", "criterion": "I.2", "points": "16"} | _BOTH),
+        ("2024-11-22 09:00", _MINISTRY, scoring.ScoreReviewedV2, {"unit": "SOD", "criterion": "I.2", "points": "16"} | _BOTH),
         ("2024-11-22 09:10", _MINISTRY, scoring.PointsDeducted, {"unit": "SOD", "deduction": "vi-pham", "points": "2"} | _BOTH),
         ("2024-11-22 10:00", "SOA", b.StateTitleProposed, {"unit": "SOA", "title": "ctdcp"} | _BASIS),
         # The deputy elected for the next year is not recognised, and a second conference elects it again.

@@ -41,7 +41,7 @@ _BLOCKERS: Final[dict[str, type[EventData]]] = {
     Fact.RANKING_OF: u.ScoringClosed,
     Fact.CROSS_CHECKED: u.CrossCheckRecordedV2,
     Fact.SCORE_SHEETS_STAND: u.ScoreSheetSubmittedV2,
-    Fact.ANSWER_TO_PROTEST_OF: u.ProtestResolved,
+    Fact.ANSWER_TO_PROTEST_OF: u.ProtestResolvedV2,
     Fact.BALLOT_OPEN: b.BallotOpened,
     Fact.CONFERENCE_CLOSED: b.ConferenceClosed,
     Fact.CONFERENCE_ADJOURNED: b.ConferenceAdjourned,

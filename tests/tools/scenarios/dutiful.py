@@ -33,8 +33,8 @@ class Dutiful:
         self.now = local("2020-03-02 08:00")
         self.done: list[tuple[str, EventData]] = []
         self.answers: dict[type[EventData], dict[str, Any]] = {
-            u.RegulationIssuedV3: dict(upcast(year.regulation(**regulation))),
-            u.RulebookAdoptedV3: {**dict(upcast(year.rulebook())), "adopted_on": date(2020, 3, 1)},
+            u.RegulationIssuedV4: dict(upcast(year.regulation(**regulation))),
+            u.RulebookAdoptedV4: {**dict(upcast(year.rulebook())), "adopted_on": date(2020, 3, 1)},
         }
         self._initialise()
 

@@ -17,7 +17,7 @@ from tests.units.test_cycle_remedies import AGAINST, DEPUTY, MINUS, UPHELD, WHY,
 from thidua.contracts import scoring as s
 from thidua.contracts import taken_by, upcast
 from thidua.contracts import units as u
-from thidua.contracts.rulebook import CriterionV3, ScoringTableV3, proportional_points
+from thidua.contracts.rulebook import CriterionV3, ScoringTableV4, proportional_points
 from thidua.deciding import Recorded
 from thidua.deciding.offers import offers
 from thidua.refusals import Code
@@ -27,7 +27,7 @@ AT = "2020-11-07 09:00"
 UNITS = ("LCH", "SLA", "CBG")
 OWN_BONUS = year.adjustment("LCH", "thuong-1", "bonus", "2")
 APPROVAL = s.BonusApproved(unit="LCH", adjustment="thuong-1", points=Decimal(2))
-REVIEW = s.ScoreReviewed(
+REVIEW = s.ScoreReviewedV2(
     unit="SLA", criterion="I.5.đ", points=Decimal(10), reason=WHY, basis="TB 1"
 )
 DEDUCTION = s.PointsDeducted(
@@ -45,7 +45,7 @@ def rulebook(*, approval=True, **tourism):
             code="I.5.đ", group="I", name_vi="Lượt khách", maximum=Decimal(30), **visitors | tourism
         ),
     )
-    scoring = ScoringTableV3(
+    scoring = ScoringTableV4(
         total=Decimal(100), step=Decimal("0.5"), criteria=criteria, own_bonus_approval=approval
     )
     return upcast(year.rulebook(ties=())).model_copy(update={"scoring": scoring})
@@ -193,7 +193,7 @@ def test_the_cluster_cannot_change_points_that_the_authority_set() -> None:
     story = closed()
     accept(story, AT, year.MINISTRY, REVIEW)
     scenarios.reopen_scoring(story, AT)
-    corrected = u.ScoreCorrectedV3(
+    corrected = u.ScoreCorrectedV4(
         unit="SLA", criterion="I.5.đ", points=Decimal(30), reason=WHY, reference="BB 2"
     )
 

@@ -30,7 +30,7 @@ ELIGIBILITY_EVENT_TYPES: Final[frozenset[type[EventData]]] = frozenset(
         u.UnitSuspended,
         u.SuspensionLifted,
         u.RankingConsolidatedV3,
-        u.RulebookAdoptedV3,
+        u.RulebookAdoptedV4,
         p.PledgeSigned,
         p.PledgeContinued,
         p.PledgeConcluded,
@@ -175,7 +175,7 @@ def _apply_event(  # noqa: PLR0911 - one return per event
             return replace(considered, signatures={}, pledge=None)
         case u.RankingConsolidatedV3():
             return replace(considered, ranking=_build_ranking(data, evidence), reopened=False)
-        case u.RulebookAdoptedV3():
+        case u.RulebookAdoptedV4():
             return considered
         case b.EligibilityDeterminedV2(version=version, rows=rows):
             last = considered.determined

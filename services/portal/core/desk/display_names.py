@@ -34,9 +34,10 @@ from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts import pledges as p
 from thidua.contracts import recording as r
+from thidua.contracts import upcast
 from thidua.contracts._declared import ABOUT, BY_WORD
 from thidua.contracts.rulebook import Holder
-from thidua.contracts.units import CycleOpened, PaperAttached, ProtestResolved, ScoreProtestedV3
+from thidua.contracts.units import CycleOpened, PaperAttached, ProtestResolvedV2, ScoreProtestedV3
 from thidua.deciding.registry import regulation_in_force
 from thidua.words.codes import WORDS
 from thidua.words.events import event_name
@@ -353,10 +354,10 @@ class DisplayNames:
 
     def _contested_criterion(self, task: Task) -> tuple[str, str] | None:
         """Return the unit and scoring criterion that a score protest, or the answer to one, is about."""
-        match task.offer.data:
+        match upcast(task.offer.data):
             case ScoreProtestedV3(unit=unit, criterion=criterion):
                 return unit, criterion
-            case ProtestResolved(unit=unit, protest=name):
+            case ProtestResolvedV2(unit=unit, protest=name):
                 row = self._read.first(protests, cycle=self.cycle, unit=unit, protest=name)
                 return (unit, row["criterion"]) if row and row["criterion"] else None
             case _:

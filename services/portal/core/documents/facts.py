@@ -169,7 +169,7 @@ class DocumentData:
         return last_arrival_time(self.read) or start_of_local_day(date(self.year, 1, 1))
 
     @cached_property
-    def regulation(self) -> u.RegulationIssuedV3 | None:
+    def regulation(self) -> u.RegulationIssuedV4 | None:
         """The authority's regulation for the year."""
         return cycle_regulation(self.read, self.cycle)
 

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from services.portal.core.signing.entry_form import PaperRecordForm
     from thidua.contracts import EventData
     from thidua.contracts.rulebook import Question
-    from thidua.contracts.units import RulebookAdoptedV3
+    from thidua.contracts.units import RulebookAdoptedV4
 
 INVALID_REASONS: Final = get_args(b.InvalidReason)
 _MIN_REASON: Final = 5
@@ -78,7 +78,7 @@ class VoteRecordForm:
         self.consents: list[ConsensusTitle] = []
 
     @property
-    def rulebook(self) -> RulebookAdoptedV3 | None:
+    def rulebook(self) -> RulebookAdoptedV4 | None:
         """The cluster's rulebook as it will be once the events prepared so far are recorded."""
         return self._form.plan.ledger.shared_cycle_state(self._form.cycle).rulebook
 
@@ -313,7 +313,7 @@ class VoteRecordForm:
         return record, scan
 
     def _plan_show_of_hands_amendment(
-        self, field: str, about: str, rulebook: RulebookAdoptedV3
+        self, field: str, about: str, rulebook: RulebookAdoptedV4
     ) -> None:
         """Prepare the event that amends the cluster's rulebook to allow a show of hands on this matter, as the user requested."""
         if (day := self._form.day) is None:

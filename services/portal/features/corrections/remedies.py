@@ -15,7 +15,7 @@ from services.portal.core.desk.tasks import OriginalEvent, Task
 from services.portal.core.forms.field_specs import field_specs
 from services.portal.core.ledger.dry_run import try_event
 from services.reporting.projections.log.corrections import latest_event_per_item, recorded_item_key
-from thidua.contracts import Role, service_of
+from thidua.contracts import Role, service_of, taken_by
 from thidua.contracts._declared import ABOUT
 from thidua.contracts.remedies import REMEDIES, Bilingual, Remedy, identifying_fields
 from thidua.contracts.withdrawal import Withdrawal
@@ -186,15 +186,17 @@ def _correction_and_withdrawal_tasks(
     is_own_record = event.document is not None and event.source == desk_request.source
     represented = (event.onbehalfof or desk_request.code) if is_own_record else None
     if remedy.correctable:
+        version = desk_request.ledger.folds[service_of(kind.TYPE) or ""].version()
+        accepted = taken_by(data, version)
         asked = frozenset(
             shape.name
-            for shape in field_specs(kind)
+            for shape in field_specs(type(accepted))
             if shape.name not in remedy.key and _is_field_editable(shape)
         )
         yield Task(
             f"{_CORRECT}.{position:08}",
             desk_request.source,
-            Offer(data, event.subject, asked),
+            Offer(accepted, event.subject, asked),
             None,
             original,
             represented=represented,

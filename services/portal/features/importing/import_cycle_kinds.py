@@ -26,7 +26,7 @@ from services.portal.features.importing.import_kinds import (
     legal_basis_setting,
 )
 from services.portal.features.rulebook.default_rules import default_rulebook
-from thidua.contracts import Role
+from thidua.contracts import Role, taken_by
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.recording import RecordingGranted
@@ -182,7 +182,8 @@ def _preview_scoring_table(
             frame.rulebook is None
             or frame.rulebook.scoring.model_dump() != rulebook.scoring.model_dump()
         ):
-            yield from _events_on_behalf_of_chair(context, rulebook, values["basis"], values["day"])
+            accepted = taken_by(rulebook, ledger.folds["units"].version())
+            yield from _events_on_behalf_of_chair(context, accepted, values["basis"], values["day"])
 
     rows: list[tuple[str, ...]] = []
     for item in reading.criteria:
@@ -259,10 +260,10 @@ def _explain_separate_parts(reading: criteria.ParsedCriteria) -> Word | None:
 
 def _build_next_rulebook(
     context: ImportContext,
-    earlier: u.RulebookAdoptedV3 | None,
+    earlier: u.RulebookAdoptedV4 | None,
     reading: criteria.ParsedCriteria,
     values: Mapping[str, Any],
-) -> u.RulebookAdoptedV3:
+) -> u.RulebookAdoptedV4:
     """Return a new version of the rulebook with the imported scoring table; other rules come from the latest version or a template."""
     ledger = context.request.ledger
     current = ledger.shared_cycle_state(context.subject).rulebook
@@ -287,6 +288,8 @@ def _build_next_rulebook(
         "total": str(reading.total),
         "step": str(values["step"]),
         "criteria": lines,
+        # The reader accepts only headings that equal the sum of their rows.
+        "capped": [],
     }
     if reading.bonus_cap is not None:
         scoring["bonus_cap"] = str(reading.bonus_cap)
@@ -307,7 +310,7 @@ def _build_next_rulebook(
             if "group" not in rule or rule["group"] in named[rule["by"]]
         ],
     }
-    return u.RulebookAdoptedV3.model_validate_json(json.dumps(data))
+    return u.RulebookAdoptedV4.model_validate_json(json.dumps(data))
 
 
 def _preview_targets(context: ImportContext, tables: Sequence[Table], _cluster: str) -> Preview:

@@ -12,6 +12,7 @@ from services.portal.features.importing import awards, units
 from services.reporting.projections.log.timeline import timeline
 from thidua.clock import local_day
 from thidua.contracts import units as u
+from thidua.contracts import wire_names
 from thidua.excel._layout import normalise_words
 from thidua.text import display_date
 from thidua.words.codes import Word
@@ -58,9 +59,9 @@ class ImportContext(NamedTuple):
         read, subject = self.request.read, self.registry.authority
         positions = (
             row["position"]
-            for kind in kinds
+            for name in wire_names(*kinds)
             for row in read.newest_rows(
-                timeline, "position", most=1, subject=subject, type=kind.TYPE, outcome="recorded"
+                timeline, "position", most=1, subject=subject, type=name, outcome="recorded"
             )
         )
         event = self.live.recorded_event(max(positions, default=0)) if self.live else None

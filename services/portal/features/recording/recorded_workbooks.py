@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
     from decimal import Decimal
 
-    from thidua.contracts.units import RulebookAdoptedV3
+    from thidua.contracts.units import RulebookAdoptedV4
     from thidua.excel.faults import Fault
     from thidua.excel.rules import Rules
 
@@ -62,7 +62,7 @@ class ParsedWorkbook:
 
 
 def read_workbook(
-    workbook: Workbook, rules: Rules, rulebook: RulebookAdoptedV3, *, english: bool
+    workbook: Workbook, rules: Rules, rulebook: RulebookAdoptedV4, *, english: bool
 ) -> ParsedWorkbook:
     """Parse an Excel score sheet that follows the template, or else as any table of criteria and points for one of ``rules.units``."""
     try:
@@ -74,7 +74,7 @@ def read_workbook(
 
 
 def _parse_workbook(
-    workbook: Workbook, rules: Rules, rulebook: RulebookAdoptedV3, *, english: bool
+    workbook: Workbook, rules: Rules, rulebook: RulebookAdoptedV4, *, english: bool
 ) -> ParsedWorkbook:
     report = check(
         workbook.content, rules=rules, unit=workbook.unit, files=lambda _: FoundFile("", 0)
@@ -99,7 +99,7 @@ def _has_rules_sheet(workbook: Workbook) -> bool:
 
 
 def _read_own_layout(
-    workbook: Workbook, rules: Rules, rulebook: RulebookAdoptedV3, *, english: bool
+    workbook: Workbook, rules: Rules, rulebook: RulebookAdoptedV4, *, english: bool
 ) -> ParsedWorkbook:
     try:
         reading = read_scores(parse_grids(workbook.content), rulebook.scoring, workbook.column)
@@ -131,7 +131,7 @@ def _read_own_layout(
 
 
 def _cite_workbook_as_evidence(
-    sheet: dict[str, Any], workbook: Workbook, rulebook: RulebookAdoptedV3
+    sheet: dict[str, Any], workbook: Workbook, rulebook: RulebookAdoptedV4
 ) -> dict[str, Any]:
     """
     Return a score sheet that cites the uploaded workbook as evidence wherever a criterion requires evidence and has none.

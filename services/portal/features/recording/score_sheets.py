@@ -34,7 +34,7 @@ if TYPE_CHECKING:
     from services.portal.core.tables.criteria import CriterionRow
     from services.portal.core.tables.numbering import Node
     from services.portal.core.tables.tables import Table
-    from thidua.contracts.rulebook import ScoringTableV3
+    from thidua.contracts.rulebook import ScoringTableV4
 
 SCORE: Final = ColumnSpec(
     "score",
@@ -73,7 +73,7 @@ class ParsedScores(NamedTuple):
 
 
 def read_scores(
-    grids: Iterable[Grid], scoring: ScoringTableV3, column: int | None = None
+    grids: Iterable[Grid], scoring: ScoringTableV4, column: int | None = None
 ) -> ParsedScores:
     """
     Read the points of each criterion, found by its name or else by its number; *column* overrides their column.
@@ -151,7 +151,7 @@ def _normalised_name_for_matching(name: str) -> str:
 
 
 def _find_criterion_code(
-    number: str, named: Sequence[str], scoring: ScoringTableV3, *, by_number: bool
+    number: str, named: Sequence[str], scoring: ScoringTableV4, *, by_number: bool
 ) -> str | None:
     """Return the code of the scoring criterion or heading with this name. If the name is not conclusive, the row's number is used."""
     if len(named) == 1:
@@ -162,7 +162,7 @@ def _find_criterion_code(
 
 
 def _read_score(
-    item: CriterionRow, code: str, scoring: ScoringTableV3, reading: ParsedScores
+    item: CriterionRow, code: str, scoring: ScoringTableV4, reading: ParsedScores
 ) -> None:
     cell, maximum = item.row.cell(SCORE.key), scoring.lines[code].maximum
     try:

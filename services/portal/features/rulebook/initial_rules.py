@@ -88,7 +88,7 @@ def initial_rules(
             return _initial_calendar(task, year)
         case u.BaseSalarySet():
             return _initial_salary(task, registry.salary(local_day(now)), local_day(now))
-        case u.RegulationIssuedV3(year=year) as offered:
+        case u.RegulationIssuedV4(year=year) as offered:
             known = (year, year - 1) if template is None else ()
             before = next(
                 (candidate for candidate in known if candidate in registry.regulations), None
@@ -104,7 +104,7 @@ def initial_rules(
                 (candidate for candidate in (year, year - 1) if candidate in registry.papers), None
             )
             return _initial_dossier_checklist(task, offered, before)
-        case u.RulebookAdoptedV3() as offered:
+        case u.RulebookAdoptedV4() as offered:
             return _initial_rulebook(ledger, task, offered)
         case _:
             return None
@@ -177,7 +177,7 @@ _VERIFY_FIGURES_NOTE: Final = Word(
 def rule_templates_for_task(task: Task) -> Mapping[str, Word]:
     """Return the ready-made rule templates that can prefill a task's form, as a mapping from code to name."""
     if task.original or not isinstance(
-        upcast(task.offer.data), u.RegulationIssuedV3 | u.ClusterOrganised
+        upcast(task.offer.data), u.RegulationIssuedV4 | u.ClusterOrganised
     ):
         return {}
     return {
@@ -186,7 +186,7 @@ def rule_templates_for_task(task: Task) -> Mapping[str, Word]:
 
 
 def _initial_regulation(
-    task: Task, offered: u.RegulationIssuedV3, before: int | None, today: date, template: str
+    task: Task, offered: u.RegulationIssuedV4, before: int | None, today: date, template: str
 ) -> InitialRulesFormState:
     year = offered.year
     if before is None:
@@ -253,7 +253,7 @@ def _statutory_notes(year: int) -> Mapping[str, Word]:
     return notes
 
 
-def _weekend_deadline_warnings(regulation: u.RegulationIssuedV3) -> Iterator[Word]:
+def _weekend_deadline_warnings(regulation: u.RegulationIssuedV4) -> Iterator[Word]:
     for _, deadline in regulation.deadlines:
         if deadline is not None and is_weekend(deadline.date):
             name = _WEEKDAYS[deadline.date.weekday() - 5]
@@ -278,7 +278,7 @@ _BY_ARTICLE_84: Final = Word(
 
 
 def _initial_rulebook(
-    ledger: Ledger, task: Task, offered: u.RulebookAdoptedV3
+    ledger: Ledger, task: Task, offered: u.RulebookAdoptedV4
 ) -> InitialRulesFormState:
     frame = ledger.shared_cycle_state(task.offer.subject)
     rulebooks = {

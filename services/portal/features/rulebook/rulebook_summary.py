@@ -9,7 +9,7 @@ from services.portal.core.forms.thresholds import format_proportion
 if TYPE_CHECKING:
     from services.portal.core.rendering.formatting import Formatter
     from thidua.contracts.rulebook import Question, Requirements
-    from thidua.contracts.units import RulebookAdoptedV3
+    from thidua.contracts.units import RulebookAdoptedV4
 
 
 def describe_threshold(question: Question, formatter: Formatter) -> str:
@@ -19,7 +19,7 @@ def describe_threshold(question: Question, formatter: Formatter) -> str:
     return formatter.t(f"Cần đạt {share} {base}", f"A nominee needs {share} of {base}")
 
 
-def summarise_rulebook(rulebook: RulebookAdoptedV3, formatter: Formatter) -> list[tuple[str, str]]:
+def summarise_rulebook(rulebook: RulebookAdoptedV4, formatter: Formatter) -> list[tuple[str, str]]:
     """Return a label and a sentence for the quorum, each question, the tie-break rules and the requirements."""
     t, voting = formatter.t, rulebook.voting
     quorum = format_proportion(voting.quorum.model_dump(), english=formatter.english)

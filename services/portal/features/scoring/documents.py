@@ -34,7 +34,7 @@ if TYPE_CHECKING:
     from services.portal.core.documents.facts import DocumentData
     from services.reporting.projections.scoring.ranking import Ranking
     from services.reporting.rows import Row
-    from thidua.contracts.rulebook import CriterionV3, ScoringTableV3
+    from thidua.contracts.rulebook import CriterionV3, ScoringTableV4
 
 _POINT_COLUMNS: Final = {
     "self_score": Column("Tự chấm", 17, figures=True),
@@ -93,7 +93,7 @@ def _describe_criterion(facts: DocumentData, criterion: CriterionV3) -> str:
     return f"{criterion.name_vi} ({details})" if details else criterion.name_vi
 
 
-def _score_scaling_note(facts: DocumentData, table: ScoringTableV3, unit: str) -> list[Paragraph]:
+def _score_scaling_note(facts: DocumentData, table: ScoringTableV4, unit: str) -> list[Paragraph]:
     """Return a note on how the unit's total is scaled when some scoring criteria do not apply to it."""
     exempt = ", ".join(code for code in table.lines if code not in table.criteria_for_unit(unit))
     own, total = (

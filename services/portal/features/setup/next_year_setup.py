@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 _STEPS: Final[dict[type[EventData], Word]] = {
     u.CalendarPublishedV2: Word("Ngày nghỉ lễ, ngày làm bù", "Holidays and worked weekend days"),
-    u.RegulationIssuedV3: Word("Quy định thi đua", "Regulation"),
+    u.RegulationIssuedV4: Word("Quy định thi đua", "Regulation"),
     u.CycleOpened: Word("Mở năm thi đua của cụm", "The year of each cluster"),
     p.MovementApproved: Word("Phong trào thi đua", "Movement"),
 }

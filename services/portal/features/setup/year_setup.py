@@ -225,7 +225,7 @@ class YearSetupForm:
 
     def _build_regulation(
         self, answers: dict[str, str], start: dict[str, Any]
-    ) -> u.RegulationIssuedV3:
+    ) -> u.RegulationIssuedV4:
         deadlines = {
             name: {**start["deadlines"].get(name, {}), "date": day.isoformat(), "kind": "at-latest"}
             for name in DEADLINES
@@ -247,7 +247,7 @@ class YearSetupForm:
             "deadlines": deadlines,
             "titles": titles,
         }
-        return u.RegulationIssuedV3.model_validate_json(json.dumps({**start, **chosen}))
+        return u.RegulationIssuedV4.model_validate_json(json.dumps({**start, **chosen}))
 
     def _statutory_values(self) -> Iterator[EventData]:
         """

@@ -56,9 +56,9 @@ CLUSTER_RULES = Projection(
 CLUSTER_RULES.copy(u.DeadlineExtended, extensions)
 
 
-@CLUSTER_RULES.on(u.RegulationIssuedV3, fills=False)
+@CLUSTER_RULES.on(u.RegulationIssuedV4, fills=False)
 def _on_regulation_issued(
-    entry: ProjectedEntry, data: u.RegulationIssuedV3, rows: BufferedRows
+    entry: ProjectedEntry, data: u.RegulationIssuedV4, rows: BufferedRows
 ) -> None:
     if data.group is not None:
         rows.put(
@@ -73,9 +73,9 @@ def _on_regulation_issued(
         )
 
 
-@CLUSTER_RULES.on_withdrawn(u.RegulationIssuedV3)
+@CLUSTER_RULES.on_withdrawn(u.RegulationIssuedV4)
 def _on_regulation_withdrawn(
-    entry: ProjectedEntry, item: u.RegulationIssuedV3, rows: BufferedRows
+    entry: ProjectedEntry, item: u.RegulationIssuedV4, rows: BufferedRows
 ) -> None:
     if item.group is not None:
         rows.delete(group_regulations, entry.subject, item.year, item.group)

@@ -171,9 +171,9 @@ def _update_make_up_workdays(
         )
 
 
-@RULES.on(u.RegulationIssuedV3, fills=False)
+@RULES.on(u.RegulationIssuedV4, fills=False)
 def _on_regulation_issued(
-    entry: ProjectedEntry, data: u.RegulationIssuedV3, rows: BufferedRows
+    entry: ProjectedEntry, data: u.RegulationIssuedV4, rows: BufferedRows
 ) -> None:
     if data.group is not None:
         return
@@ -188,17 +188,17 @@ def _on_regulation_issued(
     )
 
 
-@RULES.on_withdrawn(u.RegulationIssuedV3)
+@RULES.on_withdrawn(u.RegulationIssuedV4)
 def _on_regulation_withdrawn(
-    entry: ProjectedEntry, item: u.RegulationIssuedV3, rows: BufferedRows
+    entry: ProjectedEntry, item: u.RegulationIssuedV4, rows: BufferedRows
 ) -> None:
     if item.group is None:
         rows.delete(regulations, entry.subject, item.year)
 
 
-@RULES.on(u.RulebookAdoptedV3)
+@RULES.on(u.RulebookAdoptedV4)
 def _on_rulebook_adopted(
-    entry: ProjectedEntry, data: u.RulebookAdoptedV3, rows: BufferedRows
+    entry: ProjectedEntry, data: u.RulebookAdoptedV4, rows: BufferedRows
 ) -> None:
     rows.put(
         rulebooks,
@@ -216,26 +216,26 @@ class Rulebook:
     """One version of a cluster's rulebook, with the time, hash and log position of its adoption."""
 
     version: int
-    rules: u.RulebookAdoptedV3
+    rules: u.RulebookAdoptedV4
     rx: str
     hash: str
     position: int
 
 
 @lru_cache(maxsize=32)
-def _parse_regulation(body: str) -> u.RegulationIssuedV3:
-    return u.RegulationIssuedV3.model_validate_json(body)
+def _parse_regulation(body: str) -> u.RegulationIssuedV4:
+    return u.RegulationIssuedV4.model_validate_json(body)
 
 
 def find_general_regulation(
     read: ReadSnapshot, authority: str, year: int
-) -> u.RegulationIssuedV3 | None:
+) -> u.RegulationIssuedV4 | None:
     """Return the authority's general regulation for a year, or ``None`` if it has issued none."""
     row = read.first(regulations, authority=authority, year=year)
     return None if row is None else _parse_regulation(row["body"])
 
 
-def cycle_regulation(read: ReadSnapshot, cycle: str) -> u.RegulationIssuedV3 | None:
+def cycle_regulation(read: ReadSnapshot, cycle: str) -> u.RegulationIssuedV4 | None:
     """
     Return the regulation that applies to *cycle*, with any deadline extensions.
 
@@ -276,7 +276,7 @@ def find_rulebook(read: ReadSnapshot, cycle: str, version: int | None = None) ->
     if not versions:
         return None
     row = versions[-1]
-    rules = u.RulebookAdoptedV3.model_validate_json(row["body"])
+    rules = u.RulebookAdoptedV4.model_validate_json(row["body"])
     return Rulebook(row["version"], rules, row["rx"], row["hash"], row["position"])
 
 

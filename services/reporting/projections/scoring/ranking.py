@@ -69,8 +69,8 @@ standings = define_table(
 )
 
 RANKING = Projection("ranking", "Xếp hạng", "Ranking", 2, rankings, standings)
-_Decision = u.ScoreCorrectedV3 | s.ScoreReviewed | s.PointsDeducted
-_DECISIONS: tuple[type[_Decision], ...] = (u.ScoreCorrectedV3, s.ScoreReviewed, s.PointsDeducted)
+_Decision = u.ScoreCorrectedV4 | s.ScoreReviewedV2 | s.PointsDeducted
+_DECISIONS: tuple[type[_Decision], ...] = (u.ScoreCorrectedV4, s.ScoreReviewedV2, s.PointsDeducted)
 
 
 @RANKING.on(u.RankingConsolidatedV3)
@@ -116,7 +116,7 @@ def _on_points_changed(entry: ProjectedEntry, data: _Decision, rows: BufferedRow
     _store_change_reason(entry, rows, entry.correction or data.reason)
 
 
-@RANKING.on_withdrawn(s.ScoreReviewed, s.PointsDeducted)
+@RANKING.on_withdrawn(s.ScoreReviewedV2, s.PointsDeducted)
 def _on_score_review_withdrawn(entry: ProjectedEntry, _: EventData, rows: BufferedRows) -> None:
     _store_change_reason(entry, rows, cast("u.CycleEventWithdrawn", entry.data).reason)
 

@@ -230,17 +230,17 @@ def _on_bonus_approval_withdrawn(
     rows.upsert(adjustments, entry.subject, item.unit, item.adjustment, approved_at=None)
 
 
-@SCORES.on(s.ScoreReviewed)
-def _on_score_reviewed(entry: ProjectedEntry, data: s.ScoreReviewed, rows: BufferedRows) -> None:
+@SCORES.on(s.ScoreReviewedV2)
+def _on_score_reviewed(entry: ProjectedEntry, data: s.ScoreReviewedV2, rows: BufferedRows) -> None:
     key = (data.unit, "review", data.criterion)
     put_points_change(
         entry, rows, key, data.criterion, data.points, reason=data.reason, reference=data.basis
     )
 
 
-@SCORES.on_withdrawn(s.ScoreReviewed)
+@SCORES.on_withdrawn(s.ScoreReviewedV2)
 def _on_score_review_withdrawn(
-    entry: ProjectedEntry, item: s.ScoreReviewed, rows: BufferedRows
+    entry: ProjectedEntry, item: s.ScoreReviewedV2, rows: BufferedRows
 ) -> None:
     delete_points_changes(entry, rows, item.unit, ground="review", name=item.criterion)
 
@@ -268,9 +268,9 @@ def _on_protest_withdrawn(entry: ProjectedEntry, item: _Protest, rows: BufferedR
     rows.delete(protests, entry.subject, item.unit, item.protest)
 
 
-@SCORES.on(u.ProtestResolved)
+@SCORES.on(u.ProtestResolvedV2)
 def _on_protest_resolved(
-    entry: ProjectedEntry, data: u.ProtestResolved, rows: BufferedRows
+    entry: ProjectedEntry, data: u.ProtestResolvedV2, rows: BufferedRows
 ) -> None:
     protest = rows.get(protests, entry.subject, data.unit, data.protest)
     rows.upsert(
@@ -293,9 +293,9 @@ def _on_protest_resolved(
         put_points_change(entry, rows, key, protest["criterion"], upheld, reason=data.reason)
 
 
-@SCORES.on_withdrawn(u.ProtestResolved)
+@SCORES.on_withdrawn(u.ProtestResolvedV2)
 def _on_protest_resolution_withdrawn(
-    entry: ProjectedEntry, item: u.ProtestResolved, rows: BufferedRows
+    entry: ProjectedEntry, item: u.ProtestResolvedV2, rows: BufferedRows
 ) -> None:
     answer = dict.fromkeys(("outcome", "points", "answer", "answered", "answered_at"))
     if protest := rows.get(protests, entry.subject, item.unit, item.protest):
@@ -324,9 +324,9 @@ def _reset_protested_points(entry: ProjectedEntry, rows: BufferedRows, protest: 
         )
 
 
-@SCORES.on(u.ScoreCorrectedV3)
+@SCORES.on(u.ScoreCorrectedV4)
 def _on_score_corrected(
-    entry: ProjectedEntry, data: u.ScoreCorrectedV3, rows: BufferedRows
+    entry: ProjectedEntry, data: u.ScoreCorrectedV4, rows: BufferedRows
 ) -> None:
     key = (data.unit, "correction", data.criterion)
     put_points_change(
@@ -334,8 +334,8 @@ def _on_score_corrected(
     )
 
 
-@SCORES.on_withdrawn(u.ScoreCorrectedV3)
+@SCORES.on_withdrawn(u.ScoreCorrectedV4)
 def _on_score_correction_withdrawn(
-    entry: ProjectedEntry, item: u.ScoreCorrectedV3, rows: BufferedRows
+    entry: ProjectedEntry, item: u.ScoreCorrectedV4, rows: BufferedRows
 ) -> None:
     delete_points_changes(entry, rows, item.unit, ground="correction", name=item.criterion)

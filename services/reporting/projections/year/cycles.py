@@ -90,7 +90,7 @@ CYCLES = Projection(
 CYCLES.delete_when_withdrawn(u.UnitSuspended, suspensions)
 
 MILESTONES: Final[dict[type[EventData], str]] = {
-    u.RulebookAdoptedV3: "rulebook",
+    u.RulebookAdoptedV4: "rulebook",
     p.PledgeOpened: "pledge-opened",
     p.PledgeContinued: "pledge-continued",
     p.PledgeConcluded: "pledge-concluded",

@@ -91,7 +91,7 @@ def check_published_rankings_unaffected(
     """Refuse a registry change that would alter the members or the rules on which a published ranking is based."""
     before = context.registry
     after = evolve_registry(before, context.event)
-    if isinstance(item, u.RegulationIssuedV3):
+    if isinstance(item, u.RegulationIssuedV4):
         changed = _cycles_with_changed_rules(before, after, item.year)
         ranked = (frame for frame in changed if view.cycle(frame.subject).scoring_closed)
     else:
@@ -200,7 +200,7 @@ def _describe_dependants(
             yield from (
                 Fact.CYCLE_IS_OPENED(name) for name in subjects if view.cycle(name).frame.opened
             )
-        case u.RegulationIssuedV3(year=year):
+        case u.RegulationIssuedV4(year=year):
             for cluster in sorted(after.clusters):
                 frame = _empty_cycle_state(after, cluster, year)
                 if regulation_in_force(after, frame) is None:

@@ -31,7 +31,7 @@ from thidua.contracts.rulebook import (
     Ladder,
     Question,
     Requirements,
-    ScoringTableV3,
+    ScoringTableV4,
     TieRule,
     VotingRules,
     parents,
@@ -60,7 +60,7 @@ _TOTAL_POINTS: Final = Decimal(100)
 _MORE_THAN_HALF: Final = Share(num=1, den=2, op="more-than")
 _MINIMAL_RULEBOOK: Final = {
     "basis": TEXT,
-    "scoring": ScoringTableV3(
+    "scoring": ScoringTableV4(
         total=_TOTAL_POINTS,
         step=Decimal("0.5"),
         criteria=(CriterionV3(code="I", group="I", name_vi=TEXT, maximum=_TOTAL_POINTS),),
@@ -82,7 +82,7 @@ _MINIMAL_RULEBOOK: Final = {
 """Fields of the minimal valid rulebook, used to prefill the form for a cluster that has never had one."""
 
 
-def validate_rulebook_adopted_event(data: u.RulebookAdoptedV3, context: CycleContext) -> Judgement:
+def validate_rulebook_adopted_event(data: u.RulebookAdoptedV4, context: CycleContext) -> Judgement:
     """
     Validate a cluster's rulebook.
 
@@ -122,7 +122,7 @@ def validate_rulebook_adopted_event(data: u.RulebookAdoptedV3, context: CycleCon
 
 
 def _check_existing_scores_remain_valid(
-    data: u.RulebookAdoptedV3, context: CycleContext
+    data: u.RulebookAdoptedV4, context: CycleContext
 ) -> Refused | None:
     """
     Refuse a change to the rules that the ranking or the score sheets are based on.
@@ -150,11 +150,11 @@ def _check_existing_scores_remain_valid(
     return None
 
 
-def _tie_break_criteria(rulebook: u.RulebookAdoptedV3) -> list[tuple[str, str | None]]:
+def _tie_break_criteria(rulebook: u.RulebookAdoptedV4) -> list[tuple[str, str | None]]:
     return [(rule.by, rule.group) for rule in rulebook.ties]
 
 
-def _scores_match_scoring_table(context: CycleContext, table: ScoringTableV3, unit: str) -> bool:
+def _scores_match_scoring_table(context: CycleContext, table: ScoringTableV4, unit: str) -> bool:
     """Return whether the score sheet and the cross-check of *unit* would be accepted under *table*."""
     checked = context.cycle.checks.get(unit)
     if check_self_assessed_points(table, unit, context.cycle.sheets[unit].values()):
@@ -169,7 +169,7 @@ def _scores_match_scoring_table(context: CycleContext, table: ScoringTableV3, un
     )
 
 
-def _check_criterion_point_sums(table: ScoringTableV3) -> Refused | None:
+def _check_criterion_point_sums(table: ScoringTableV4) -> Refused | None:
     """Refuse a scoring table whose criteria do not add up to its total or to their parent headings."""
     scored = table.lines
     for criterion in table.criteria:
@@ -186,7 +186,7 @@ def _wrong_sum_refusal(expected: Decimal, actual: Decimal, of: str) -> Refused:
     )
 
 
-def _find_table_error(table: ScoringTableV3, version: int) -> str | None:
+def _find_table_error(table: ScoringTableV4, version: int) -> str | None:
     """Return a description of the first error in the scoring table, or ``None``; sums are checked separately."""
     if table.step <= ZERO:
         return Fact.STEP_OUT_OF_RANGE
@@ -235,7 +235,7 @@ def _find_criterion_error(criterion: CriterionV3, step: Decimal, *, heading: boo
     )
 
 
-def _find_exemption_error(table: ScoringTableV3, context: CycleContext) -> str | None:
+def _find_exemption_error(table: ScoringTableV4, context: CycleContext) -> str | None:
     for criterion in table.criteria:
         for unit in criterion.exempt:
             if unit not in context.registry.units:
@@ -285,7 +285,7 @@ def _find_score_bands_error(bands: tuple[Band, ...]) -> str | None:
     return None
 
 
-def _find_tie_break_error(ties: tuple[TieRule, ...], table: ScoringTableV3) -> str | None:
+def _find_tie_break_error(ties: tuple[TieRule, ...], table: ScoringTableV4) -> str | None:
     """Return a description of the first error in the tie-break rules, or ``None``."""
     if twice := first_duplicate(tuple((rule.by, rule.group) for rule in ties)):
         return Fact.TIE_STEP_STANDS_TWICE(twice[0])
@@ -307,7 +307,7 @@ def _find_tie_break_error(ties: tuple[TieRule, ...], table: ScoringTableV3) -> s
     return None
 
 
-def _find_voting_error(data: u.RulebookAdoptedV3, context: CycleContext) -> str | None:
+def _find_voting_error(data: u.RulebookAdoptedV4, context: CycleContext) -> str | None:
     voting = data.voting
     if not _is_threshold_reachable(voting.quorum):
         return Fact.QUORUM_OUT_OF_RANGE
@@ -352,7 +352,7 @@ def _is_threshold_reachable(share: Share) -> bool:
     return 0 < share.num <= share.den
 
 
-def _find_deadline_error(table: ScoringTableV3, context: CycleContext) -> str | None:
+def _find_deadline_error(table: ScoringTableV4, context: CycleContext) -> str | None:
     for code, criterion in table.lines.items():
         ladder = criterion.ladder
         if (
@@ -365,7 +365,7 @@ def _find_deadline_error(table: ScoringTableV3, context: CycleContext) -> str | 
 
 def _is_in_force(cycle: Cycle, item: EventData) -> bool:
     match item:
-        case u.RulebookAdoptedV3(version=version):
+        case u.RulebookAdoptedV4(version=version):
             return version == max(cycle.frame.rulebooks, default=0)
         case _:
             return False
@@ -383,7 +383,7 @@ def _available_rulebook_actions(context: CycleContext) -> Iterator[Offer]:
     current = context.shared_cycle_state.rulebook
     version = 1 if current is None else current.version + 1
     new_fields = {"version": version, "adopted_on": context.day}
-    input_fields = frozenset(u.RulebookAdoptedV3.model_fields) - {"version"}
+    input_fields = frozenset(u.RulebookAdoptedV4.model_fields) - {"version"}
     for base in (current, context.before.rulebook):
         if base is not None:
             adopted = base.model_copy(update=new_fields)
@@ -394,16 +394,16 @@ def _available_rulebook_actions(context: CycleContext) -> Iterator[Offer]:
                 until,
                 owed=current is None,
             )
-    minimal = u.RulebookAdoptedV3.model_validate({**_MINIMAL_RULEBOOK, **new_fields})
+    minimal = u.RulebookAdoptedV4.model_validate({**_MINIMAL_RULEBOOK, **new_fields})
     yield Offer(
         minimal, context.shared_cycle_state.subject, input_fields, until, owed=current is None
     )
 
 
 TOPIC: Final = Topic(
-    (u.RulebookAdoptedV3,),
+    (u.RulebookAdoptedV4,),
     decide=validate_rulebook_adopted_event,
     is_in_force=_is_in_force,
-    replacing=(u.RulebookAdoptedV3,),
+    replacing=(u.RulebookAdoptedV4,),
     chair_actions=_available_rulebook_actions,
 )

@@ -29,7 +29,8 @@ if TYPE_CHECKING:
     from services.units.domain.state import Cycle
 
 
-_Events = u.CalendarPublishedV2 | u.BaseSalarySet | u.RegulationIssuedV3 | u.DossierRequirementsSet
+_Events = u.CalendarPublishedV2 | u.BaseSalarySet | u.RegulationIssuedV4 | u.DossierRequirementsSet
+_GROUPS_SINCE: Final = 3
 _MORE_THAN_HALF: Final = Share(num=1, den=2, op="more-than")
 _MINIMAL_REGULATION: Final = {
     "basis": TEXT,
@@ -53,7 +54,7 @@ def _decide(data: _Events, context: RegistryContext) -> Judgement:
             return validate_calendar_published_event(data, context)
         case u.BaseSalarySet():
             return validate_base_salary_change(data, context)
-        case u.RegulationIssuedV3():
+        case u.RegulationIssuedV4():
             return validate_regulation_issued_event(data, context, context.view)
         case u.DossierRequirementsSet():
             return validate_dossier_requirements_change(data, context)
@@ -97,7 +98,7 @@ def validate_base_salary_change(data: u.BaseSalarySet, context: RegistryContext)
 
 
 def validate_regulation_issued_event(
-    data: u.RegulationIssuedV3, context: RegistryContext, view: View[Cycle]
+    data: u.RegulationIssuedV4, context: RegistryContext, view: View[Cycle]
 ) -> Judgement:
     """
     Validate the regulation that the authority issues for a year.
@@ -114,7 +115,7 @@ def validate_regulation_issued_event(
         return Refused(Code.ALREADY_DONE, {"what": Fact.REGULATION_OF_YEAR(data.year)})
     if error := _find_regulation_error(data) or _find_deadline_error(data, context):
         return Refused(Code.RULEBOOK_INVALID, {"fault": error})
-    if context.version >= data.SINCE:
+    if context.version >= _GROUPS_SINCE:
         # From this version, the judge protects the rankings of exactly those clusters whose rules change.
         return _check_cluster_group(data, registry) or Recorded()
     # Judge version 1 refused every amendment after a ranking, although laws also change late in the year.
@@ -177,7 +178,7 @@ def validate_dossier_requirements_change(
     return Recorded()
 
 
-def ranking_inputs(data: u.RegulationIssuedV3) -> tuple[object, ...]:
+def ranking_inputs(data: u.RegulationIssuedV4) -> tuple[object, ...]:
     """Return the parts of a regulation on which the year's ranking, eligibility and ballots depend."""
     due = data.deadlines
     titles = tuple(
@@ -186,7 +187,7 @@ def ranking_inputs(data: u.RegulationIssuedV3) -> tuple[object, ...]:
     return titles, data.suspended, due.registration, due.half_year_report, due.yearly_report
 
 
-def _find_regulation_error(data: u.RegulationIssuedV3) -> str | None:
+def _find_regulation_error(data: u.RegulationIssuedV4) -> str | None:
     codes = tuple(title.code for title in data.titles)
     if twice := first_duplicate(codes):
         return Fact.TITLE_STANDS_TWICE(twice)
@@ -204,7 +205,7 @@ def _find_regulation_error(data: u.RegulationIssuedV3) -> str | None:
     return None
 
 
-def _check_cluster_group(data: u.RegulationIssuedV3, registry: Registry) -> Refused | None:
+def _check_cluster_group(data: u.RegulationIssuedV4, registry: Registry) -> Refused | None:
     """
     Check the group of clusters to which a regulation applies.
 
@@ -223,9 +224,9 @@ def _check_cluster_group(data: u.RegulationIssuedV3, registry: Registry) -> Refu
     return None
 
 
-def _find_deadline_error(data: u.RegulationIssuedV3, context: RegistryContext) -> str | None:
+def _find_deadline_error(data: u.RegulationIssuedV4, context: RegistryContext) -> str | None:
     last_year = data.year + 1
-    if context.version >= data.SINCE:
+    if context.version >= _GROUPS_SINCE:
         # A deadline may fall in the calendar year after the cycle ends, and a school year ends a year later.
         registry = context.registry
         clusters = data.clusters or registry.clusters
@@ -282,7 +283,7 @@ def _lacks_regulation(registry: Registry, year: int) -> bool:
     return year not in registry.regulations and not (groups and covered >= registry.clusters.keys())
 
 
-def _regulation_drafts(context: RegistryContext, year: int) -> Iterator[u.RegulationIssuedV3]:
+def _regulation_drafts(context: RegistryContext, year: int) -> Iterator[u.RegulationIssuedV4]:
     """Yield draft regulations for *year*, each copied from the current regulation, last year's, or a minimal one."""
     regulations = context.registry.regulations
     if (current := regulations.get(year)) is not None:
@@ -298,7 +299,7 @@ def _regulation_drafts(context: RegistryContext, year: int) -> Iterator[u.Regula
         late = before.late if "late" in before.model_fields_set else "record"
         moved = before.deadlines.model_copy(update=deadlines)
         yield before.model_copy(update={"year": year, "deadlines": moved, "late": late})
-    yield u.RegulationIssuedV3.model_validate({**_MINIMAL_REGULATION, "year": year})
+    yield u.RegulationIssuedV4.model_validate({**_MINIMAL_REGULATION, "year": year})
 
 
 def _available_dossier_requirement_actions(context: RegistryContext, year: int) -> Iterator[Offer]:

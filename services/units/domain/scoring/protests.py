@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from services.units.domain.state import Cycle
 
 
-_Events = u.ScoreProtestedV3 | s.AdjustmentProtested | u.ProtestResolved
+_Events = u.ScoreProtestedV3 | s.AdjustmentProtested | u.ProtestResolvedV2
 
 
 @dataclass(frozen=True)
@@ -61,7 +61,7 @@ def _decide(data: _Events, context: CycleContext) -> Judgement:
             return validate_score_protest(data, context)
         case s.AdjustmentProtested():
             return validate_adjustment_protest(data, context)
-        case u.ProtestResolved():
+        case u.ProtestResolvedV2():
             return validate_protest_resolved_event(data, context)
 
 
@@ -165,7 +165,7 @@ def check_protest_unanswered(context: CycleContext, unit: str, name: str) -> Ref
     return state_fault(Fact.ANSWER_TO_PROTEST_OF(name, unit), Fact.ANSWER_WITHDRAWN_FIRST(name))
 
 
-def validate_protest_resolved_event(data: u.ProtestResolved, context: CycleContext) -> Judgement:
+def validate_protest_resolved_event(data: u.ProtestResolvedV2, context: CycleContext) -> Judgement:
     """
     Validate a protest's resolution by the chair, or by the deputy if the chair's unit protested.
 
@@ -212,7 +212,7 @@ def _evolve(cycle: Cycle, event: Event) -> Cycle:
             return _with_protest(cycle, (unit, name), Protest(criterion=criterion))
         case s.AdjustmentProtested(unit=unit, protest=name, adjustment=contested):
             return _with_protest(cycle, (unit, name), Protest(adjustment=contested))
-        case u.ProtestResolved() as resolved:
+        case u.ProtestResolvedV2() as resolved:
             return _apply_protest_resolution(cycle, resolved)
         case _:
             return cycle
@@ -224,7 +224,7 @@ def _is_in_force(cycle: Cycle, item: EventData) -> bool:
             protest = cycle.protests.get((item.unit, item.protest))
             about_adjustment = isinstance(item, s.AdjustmentProtested)
             return protest is not None and (protest.adjustment is not None) == about_adjustment
-        case u.ProtestResolved(unit=unit, protest=name):
+        case u.ProtestResolvedV2(unit=unit, protest=name):
             return (unit, name) in cycle.protests and not cycle.protests[unit, name].open
         case _:
             return False
@@ -236,7 +236,7 @@ def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | Non
             return check_scoring_open(context) or check_protest_unanswered(
                 context, item.unit, item.protest
             )
-        case u.ProtestResolved(unit=unit):
+        case u.ProtestResolvedV2(unit=unit):
             return check_scoring_open(context) or check_not_own_unit(context, unit)
         case _:
             return None
@@ -246,7 +246,7 @@ def _undo(cycle: Cycle, item: EventData) -> Cycle:
     match item:
         case u.ScoreProtestedV3() | s.AdjustmentProtested():
             return replace(cycle, protests=omit(cycle.protests, (item.unit, item.protest)))
-        case u.ProtestResolved(unit=unit, protest=name):
+        case u.ProtestResolvedV2(unit=unit, protest=name):
             return _without_protest_answer(cycle, unit, name, is_open=True)
         case _:
             return cycle
@@ -258,7 +258,7 @@ def _with_protest(cycle: Cycle, key: tuple[str, str], protest: Protest) -> Cycle
     return replace(cycle, protests={**cycle.protests, key: replace(protest, open=is_open)})
 
 
-def _apply_protest_resolution(cycle: Cycle, resolved: u.ProtestResolved) -> Cycle:
+def _apply_protest_resolution(cycle: Cycle, resolved: u.ProtestResolvedV2) -> Cycle:
     unit, name = resolved.unit, resolved.protest
     protest = cycle.protests.get((unit, name))
     if protest is None:
@@ -321,7 +321,7 @@ def _available_protest_resolution_actions(
     """Yield an action to resolve each open protest."""
     for (unit, name), protest in context.cycle.protests.items():
         if protest.open:
-            rejected = u.ProtestResolved(unit=unit, protest=name, outcome="rejected", reason=TEXT)
+            rejected = u.ProtestResolvedV2(unit=unit, protest=name, outcome="rejected", reason=TEXT)
             input_fields = frozenset({"outcome", "points", "reason"})
             owed = (unit == chair) != (context.event.unit == chair)
             yield Offer(rejected, context.shared_cycle_state.subject, input_fields, owed=owed)

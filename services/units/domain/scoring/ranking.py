@@ -46,7 +46,7 @@ MANUAL_TIE_BREAKS: Final = frozenset({"conference", "lots"})
 """Tie-break rules that people settle at the conference and that cannot be calculated."""
 _NO_PAST_CHAIRS: Final[Mapping[str, int]] = MappingProxyType({})
 _SortKey = tuple[Decimal, ...]
-_Events = u.ScoringClosed | u.RankingConsolidatedV3 | u.ScoreCorrectedV3
+_Events = u.ScoringClosed | u.RankingConsolidatedV3 | u.ScoreCorrectedV4
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -66,7 +66,7 @@ def _decide(data: _Events, context: CycleContext) -> Judgement:
     match data:
         case u.ScoringClosed():
             return validate_scoring_closed_event(data, context, context.view)
-        case u.ScoreCorrectedV3():
+        case u.ScoreCorrectedV4():
             return validate_score_corrected_event(data, context, context.view)
         case u.RankingConsolidatedV3():
             return role_required(data.ROLES, frozenset())
@@ -119,7 +119,7 @@ def validate_scoring_closed_event(
 
 
 def _check_points_final(
-    cycle: Cycle, rulebook: u.RulebookAdoptedV3, units: tuple[str, ...]
+    cycle: Cycle, rulebook: u.RulebookAdoptedV4, units: tuple[str, ...]
 ) -> Refused | None:
     """
     Refuse to rank *units* while their points are not final.
@@ -141,7 +141,7 @@ def _check_points_final(
 
 
 def validate_score_corrected_event(
-    data: u.ScoreCorrectedV3, context: CycleContext, view: View[Cycle]
+    data: u.ScoreCorrectedV4, context: CycleContext, view: View[Cycle]
 ) -> Judgement:
     """
     Validate the correction of a score after the ranking was published; no unit may correct its own score.
@@ -195,7 +195,7 @@ def record_and_recompute_ranking(context: CycleContext, view: View[Cycle]) -> Re
 
 
 def _last_year_as_chair_by_unit(
-    context: CycleContext, rulebook: u.RulebookAdoptedV3, view: View[Cycle]
+    context: CycleContext, rulebook: u.RulebookAdoptedV4, view: View[Cycle]
 ) -> Mapping[str, int]:
     """
     Return the last year in which each unit chaired the cluster.
@@ -219,7 +219,7 @@ def _record_with_ranking(ranking: u.RankingConsolidatedV3, context: CycleContext
 
 def compute_ranking(
     cycle: Cycle,
-    rulebook: u.RulebookAdoptedV3,
+    rulebook: u.RulebookAdoptedV4,
     entrants: Entrants,
     *,
     version: int,
@@ -259,7 +259,7 @@ def compute_ranking(
     )
 
 
-def _compute_unit_totals(cycle: Cycle, rulebook: u.RulebookAdoptedV3, unit: str) -> u.StandingV2:
+def _compute_unit_totals(cycle: Cycle, rulebook: u.RulebookAdoptedV4, unit: str) -> u.StandingV2:
     groups = sum_points_by_group(rulebook.scoring, cycle.verified_points(unit))
     base = rulebook.scoring.scale_to_table_total(unit, sum(groups.values(), ZERO))
     bonus = cycle.adjusted_points(unit, "bonus")
@@ -329,7 +329,7 @@ def _evolve(cycle: Cycle, event: Event) -> Cycle:
             return replace(cycle, scoring_closed=True)
         case u.RankingConsolidatedV3() as ranking:
             return replace(cycle, ranking=ranking)
-        case u.ScoreCorrectedV3(unit=unit, criterion=criterion, points=points):
+        case u.ScoreCorrectedV4(unit=unit, criterion=criterion, points=points):
             return with_points_change(cycle, (unit, "correction", criterion), criterion, points)
         case p.ExampleAdopted(unit=unit, example=name):
             return replace(cycle, learned=cycle.learned | {(name, unit)})
@@ -345,7 +345,7 @@ def _is_in_force(cycle: Cycle, item: EventData) -> bool:
     match item:
         case u.ScoringClosed():
             return cycle.scoring_closed
-        case u.ScoreCorrectedV3(unit=unit, criterion=criterion):
+        case u.ScoreCorrectedV4(unit=unit, criterion=criterion):
             return (unit, "correction", criterion) in cycle.changes
         case _:
             return False
@@ -353,7 +353,7 @@ def _is_in_force(cycle: Cycle, item: EventData) -> bool:
 
 def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | None:
     match item:
-        case u.ScoreCorrectedV3(unit=unit):
+        case u.ScoreCorrectedV4(unit=unit):
             return check_scoring_open(context) or check_not_own_unit(context, unit)
         case _:
             return None
@@ -363,7 +363,7 @@ def _undo(cycle: Cycle, item: EventData) -> Cycle:
     match item:
         case u.ScoringClosed():
             return replace(cycle, scoring_closed=False)
-        case u.ScoreCorrectedV3(unit=unit, criterion=criterion):
+        case u.ScoreCorrectedV4(unit=unit, criterion=criterion):
             return replace(cycle, changes=omit(cycle.changes, (unit, "correction", criterion)))
         case _:
             return cycle
@@ -415,11 +415,11 @@ def _available_correction_actions(context: CycleContext) -> Iterator[Offer]:
     if line is None or unit is None:
         return
     points = ZERO if context.cycle.verified_points(unit).get(line.code) else line.maximum
-    corrected = u.ScoreCorrectedV3(
+    corrected = u.ScoreCorrectedV4(
         unit=unit, criterion=line.code, points=points, reason=TEXT, reference=TEXT
     )
     yield Offer(
-        corrected, context.shared_cycle_state.subject, frozenset(u.ScoreCorrectedV3.model_fields)
+        corrected, context.shared_cycle_state.subject, frozenset(u.ScoreCorrectedV4.model_fields)
     )
 
 

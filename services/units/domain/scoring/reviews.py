@@ -35,14 +35,14 @@ if TYPE_CHECKING:
     from services.units.domain.state import Cycle
 
 
-_Events = s.BonusApproved | s.ScoreReviewed | s.PointsDeducted
+_Events = s.BonusApproved | s.ScoreReviewedV2 | s.PointsDeducted
 
 
 def _decide(data: _Events, context: CycleContext) -> Judgement:
     match data:
         case s.BonusApproved():
             return validate_bonus_approved_event(data, context)
-        case s.ScoreReviewed():
+        case s.ScoreReviewedV2():
             return validate_score_reviewed_event(data, context, context.view)
         case s.PointsDeducted():
             return validate_points_deducted_event(data, context, context.view)
@@ -68,7 +68,7 @@ def validate_bonus_approved_event(data: s.BonusApproved, context: CycleContext) 
 
 
 def validate_score_reviewed_event(
-    data: s.ScoreReviewed, context: CycleContext, view: View[Cycle]
+    data: s.ScoreReviewedV2, context: CycleContext, view: View[Cycle]
 ) -> Judgement:
     """Validate the authority's points for one criterion of a cross-checked unit; a later review replaces them."""
     if refusal := check_publisher(context, data, data.unit) or _check_scored_unit(
@@ -155,13 +155,13 @@ def available_review_actions(context: CycleContext) -> Iterator[Offer]:
     if rulebook is None:
         return
     unreviewed = (
-        s.ScoreReviewed(unit=unit, criterion=code, points=points, reason=TEXT, basis=TEXT)
+        s.ScoreReviewedV2(unit=unit, criterion=code, points=points, reason=TEXT, basis=TEXT)
         for unit in context.scored_members
         for code, points in cycle.verified_points(unit).items()
         if (unit, "review", code) not in cycle.changes
     )
     if reviewed := next(unreviewed, None):
-        yield Offer(reviewed, subject, frozenset(s.ScoreReviewed.model_fields))
+        yield Offer(reviewed, subject, frozenset(s.ScoreReviewedV2.model_fields))
     name = free_name("tham-dinh", {name for _, name in cycle.deductions})
     if unit := next(
         (unit for unit in context.scored_members if not _check_scored_unit(context, unit)), None
@@ -176,7 +176,7 @@ def _evolve(cycle: Cycle, event: Event) -> Cycle:
     match event.data:
         case s.BonusApproved(unit=unit, adjustment=name):
             return _set_bonus_approval(cycle, (unit, name), approved=True)
-        case s.ScoreReviewed(unit=unit, criterion=criterion, points=points):
+        case s.ScoreReviewedV2(unit=unit, criterion=criterion, points=points):
             return with_points_change(cycle, (unit, "review", criterion), criterion, points)
         case s.PointsDeducted(unit=unit, deduction=name, points=points):
             return replace(cycle, deductions={**cycle.deductions, (unit, name): points})
@@ -188,7 +188,7 @@ def _is_in_force(cycle: Cycle, item: EventData) -> bool:
     match item:
         case s.BonusApproved(unit=unit, adjustment=name):
             return (unit, name) in cycle.adjustments and cycle.adjustments[unit, name].approved
-        case s.ScoreReviewed(unit=unit, criterion=criterion):
+        case s.ScoreReviewedV2(unit=unit, criterion=criterion):
             return (unit, "review", criterion) in cycle.changes
         case s.PointsDeducted(unit=unit, deduction=name):
             return (unit, name) in cycle.deductions
@@ -208,7 +208,7 @@ def _undo(cycle: Cycle, item: EventData) -> Cycle:
     match item:
         case s.BonusApproved(unit=unit, adjustment=name):
             return _set_bonus_approval(cycle, (unit, name), approved=False)
-        case s.ScoreReviewed(unit=unit, criterion=criterion):
+        case s.ScoreReviewedV2(unit=unit, criterion=criterion):
             return replace(cycle, changes=omit(cycle.changes, (unit, "review", criterion)))
         case s.PointsDeducted(unit=unit, deduction=name):
             return replace(cycle, deductions=omit(cycle.deductions, (unit, name)))

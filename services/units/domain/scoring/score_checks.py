@@ -18,7 +18,7 @@ from services.units.domain.event_context import (
 from services.units.domain.reports import points_for_report_punctuality
 from services.units.domain.scoring.scoring_table import check_points_range, find_score_band
 from thidua.contracts.base import format_points
-from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV3, proportional_points
+from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV4, proportional_points
 from thidua.deciding import Refused, state_fault
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
@@ -39,7 +39,7 @@ def check_not_own_unit(context: CycleContext, unit: str) -> Refused | None:
 
 
 def check_criterion_points(
-    table: ScoringTableV3, unit: str, code: str, points: Decimal
+    table: ScoringTableV4, unit: str, code: str, points: Decimal
 ) -> Refused | None:
     """
     Refuse *points* that the scoring table does not allow for one criterion of *unit*.
@@ -53,7 +53,7 @@ def check_criterion_points(
     return check_points_range(criterion, points, table.step)
 
 
-def unscored_criterion_refusal(table: ScoringTableV3, unit: str, code: str) -> Refused:
+def unscored_criterion_refusal(table: ScoringTableV4, unit: str, code: str) -> Refused:
     """Return the refusal for points on a criterion that is not in the table or does not apply to *unit*."""
     if code in table.lines:
         return state_fault(Fact.CRITERION_EXEMPT(unit, code), Fact.CRITERION_LEFT_OUT)
@@ -68,7 +68,7 @@ def check_not_reviewed(context: CycleContext, unit: str, code: str) -> Refused |
 
 
 def check_points_set_by_decision(
-    context: CycleContext, table: ScoringTableV3, unit: str, code: str, points: Decimal
+    context: CycleContext, table: ScoringTableV4, unit: str, code: str, points: Decimal
 ) -> Refused | None:
     """
     Validate the *points* that the cluster gives *unit* for one criterion after the cross-check.
@@ -104,7 +104,7 @@ def check_points_prescribed_by_rules(
 
 
 def check_measured_points(
-    table: ScoringTableV3, criterion: CriterionV3, points: Decimal, value: Decimal | None
+    table: ScoringTableV4, criterion: CriterionV3, points: Decimal, value: Decimal | None
 ) -> Refused | None:
     """Refuse *points* that differ from those that the criterion prescribes for the measured *value*."""
     if not criterion.bands and criterion.target is None:

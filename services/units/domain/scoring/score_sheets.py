@@ -31,7 +31,7 @@ from services.units.domain.scoring.scoring_table import (
 from services.units.domain.topic import SharedState, Topic
 from thidua.contracts import Event, EventData
 from thidua.contracts import units as u
-from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV3
+from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV4
 from thidua.deciding import Judgement, Recorded, Refused
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
@@ -87,7 +87,7 @@ def _uses_current_scoring_table(context: CycleContext, version: int) -> bool:
 
 
 def check_self_assessed_points(
-    scoring: ScoringTableV3, unit: str, marks: Collection[u.Mark]
+    scoring: ScoringTableV4, unit: str, marks: Collection[u.Mark]
 ) -> Refused | None:
     """
     Check the self-assessed scores (*marks*) on the score sheet of *unit*.

@@ -31,6 +31,7 @@ from thidua.contracts.rulebook import (
     ScoringTable,
     ScoringTableV2,
     ScoringTableV3,
+    ScoringTableV4,
     TieRule,
     TieRuleV2,
     TieRuleV3,
@@ -175,6 +176,20 @@ class RegulationIssuedV3(RegulationIssuedV2):
         """Convert an earlier regulation, including its titles, to this version."""
         return cls._with_newer(data, "titles", TitleV3)
 
+
+class RegulationIssuedV4(RegulationIssuedV3):
+    """
+    The authority's rules for one year, including how its clusters may arrive at their scores.
+
+    With ``agreed_scores``, a cluster may record the scores that it agreed on, without a cross-check plan or
+    self-assessments. With ``outside_scorers``, units outside the cluster may score its members.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.regulation-issued.v4"
+    SINCE: ClassVar[int] = 4
+    agreed_scores: bool = False
+    outside_scorers: bool = False
+
     @classmethod
     def _about(cls) -> About:
         return About(
@@ -211,6 +226,14 @@ class RegulationIssuedV3(RegulationIssuedV2):
                     known="cluster",
                 ),
                 "titles": FieldWords("Danh hiệu, hình thức khen thưởng", "Titles"),
+                "agreed_scores": FieldWords(
+                    "Cụm được ghi điểm đã thống nhất, không cần tự chấm và chấm chéo",
+                    "A cluster may record its agreed scores without self-scores or a cross-check",
+                ),
+                "outside_scorers": FieldWords(
+                    "Cơ quan, đơn vị ngoài cụm được chấm điểm",
+                    "Units outside the cluster may score its members",
+                ),
             },
         )
 
@@ -353,6 +376,32 @@ class RulebookAdoptedV3(RulebookAdoptedV2):
         ties = tuple(_convert_model_version(rule, TieRuleV2) for rule in self.ties)
         return kind.model_validate({**values, "scoring": scoring, "ties": ties})
 
+
+class RulebookAdoptedV4(RulebookAdoptedV3):
+    """
+    The cluster's rules and scoring table for the year; the table may have capped headings and fixed bonus items.
+
+    After the first scores, a later version must keep the scoring table; only a correction changes it.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.rulebook-adopted.v4"
+    SINCE: ClassVar[int] = 4
+    scoring: SerializeAsAny[ScoringTableV4]
+
+    @classmethod
+    def from_former(cls, data: EventData) -> EventData:
+        """Convert an earlier rulebook, including its scoring table, to this version."""
+        converted = super().from_former(data)
+        scoring = _convert_model_version(dict(converted)["scoring"], ScoringTableV4)
+        return converted.model_copy(update={"scoring": scoring})
+
+    def to_former(self, kind: type[EventData]) -> EventData:
+        """Convert this rulebook, including its scoring table, to the earlier version *kind*."""
+        if kind is not RulebookAdoptedV3:
+            return super().to_former(kind)
+        scoring = _convert_model_version(self.scoring, ScoringTableV3)
+        return _convert_model_version(self, kind).model_copy(update={"scoring": scoring})
+
     @classmethod
     def _about(cls) -> About:
         return About(
@@ -368,10 +417,24 @@ class RulebookAdoptedV3(RulebookAdoptedV2):
                     "While the version is current. The scoring table and tie-breaks change only while scoring is open.",
                 ),
                 effect=Bilingual(
-                    "Phải rút trước các bảng tự chấm không khớp với bảng điểm mới. Cuộc bỏ phiếu đã mở giữ quy định cũ.",
-                    "Score sheets that do not fit the corrected table must be withdrawn first. Opened ballots keep their rules.",
+                    "Điểm không khớp với bảng điểm mới phải được đính chính trước khi chốt. Cuộc bỏ phiếu đã mở giữ quy định cũ.",
+                    "Scores that do not fit the corrected table must be corrected before closing. Opened ballots keep their rules.",
                 ),
             ),
+            labels={
+                "capped": FieldWords(
+                    "Các mục có điểm tối đa thấp hơn tổng các dòng",
+                    "Headings capped below the sum of their rows",
+                    "Ghi mã của mục, ví dụ II. Điểm của mục không vượt quá điểm tối đa của mục.",
+                    "Enter the heading's code, such as II. Its rows then count up to its maximum.",
+                ),
+                "bonus_items": FieldWords(
+                    "Các nội dung có điểm thưởng cố định", "Fixed bonus items"
+                ),
+                "bonus_items/code": FieldWords("Mã", "Code", made="muc-thuong"),
+                "bonus_items/name_vi": FieldWords("Nội dung", "Achievement"),
+                "bonus_items/times": FieldWords("Số lần tối đa", "Counted at most (times)"),
+            },
         )
 
 

@@ -42,6 +42,14 @@ _RANKED_AGAIN: Final = Bilingual(
     "Nếu đã chốt chấm điểm thì bảng xếp hạng có ngay phiên bản mới.",
     "If scoring is closed, the next version of the ranking follows at once.",
 )
+_CORRECTED_VALUE: Final = {
+    "value": FieldWords(
+        "Số liệu đúng",
+        "Corrected figure",
+        "Chỉ ghi với tiêu chí tính điểm theo số liệu. Điểm phải khớp với số liệu này.",
+        "Only for a criterion that is computed from a figure. The points must match it.",
+    )
+}
 _PROTEST: Final = Remedy(
     key=("unit", "protest"),
     correctable=True,
@@ -350,6 +358,14 @@ class ProtestResolved(EventData):
     points: Points | None = None
     reason: Reason
 
+
+class ProtestResolvedV2(ProtestResolved):
+    """The decision on a protest; if the points are computed from a measured value, it corrects that *value*."""
+
+    TYPE: ClassVar[str] = "thidua.units.protest-resolved.v2"
+    SINCE: ClassVar[int] = 4
+    value: Figure | None = None
+
     @classmethod
     def _about(cls) -> About:
         return About(
@@ -368,6 +384,7 @@ class ProtestResolved(EventData):
             ),
             answers=(ScoreProtestedV3, AdjustmentProtested),
             shared_fields=("unit", "protest"),
+            labels=_CORRECTED_VALUE,
         )
 
 
@@ -493,6 +510,14 @@ class ScoreCorrectedV3(ScoreCorrectedV2):
     SINCE: ClassVar[int] = 3
     criterion: CriterionLabel
 
+
+class ScoreCorrectedV4(ScoreCorrectedV3):
+    """A unit's verified points on one criterion are corrected, with the measured *value* from which they are computed."""
+
+    TYPE: ClassVar[str] = "thidua.units.score-corrected.v4"
+    SINCE: ClassVar[int] = 4
+    value: Figure | None = None
+
     @classmethod
     def _about(cls) -> About:
         return About(
@@ -506,6 +531,7 @@ class ScoreCorrectedV3(ScoreCorrectedV2):
                 until=_SCORING_OPEN,
                 effect=_NEXT_RANKING,
             ),
+            labels=_CORRECTED_VALUE,
         )
 
 
@@ -590,6 +616,14 @@ class ScoreReviewed(EventData):
     reason: Reason
     basis: LegalBasis
 
+
+class ScoreReviewedV2(ScoreReviewed):
+    """The authority sets a unit's points on one criterion, with the measured *value* from which they are computed."""
+
+    TYPE: ClassVar[str] = "thidua.units.score-reviewed.v2"
+    SINCE: ClassVar[int] = 4
+    value: Figure | None = None
+
     @classmethod
     def _about(cls) -> About:
         return About(
@@ -603,6 +637,7 @@ class ScoreReviewed(EventData):
                 until=YEAR_OPEN,
                 effect=_RANKED_AGAIN,
             ),
+            labels=_CORRECTED_VALUE,
         )
 
 

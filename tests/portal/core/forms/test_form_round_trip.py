@@ -177,6 +177,6 @@ def test_every_valid_value_is_signed_as_it_was_shown(kind):
 
 
 def test_a_new_form_shows_the_defaults_of_its_checkboxes():
-    typed = submitted(task_for(u.RulebookAdoptedV3.model_construct()), {})
+    typed = submitted(task_for(u.RulebookAdoptedV4.model_construct()), {})
     assert "yes" in typed["requirements/pledge"]
     assert typed["voting/self_vote"] == ("no",)

@@ -15,7 +15,7 @@ from services.portal.core.tables.tables import default_table_indexes, find_table
 from services.portal.features.importing import awards, targets, units
 from services.portal.features.recording.score_sheets import read_scores
 from tests.portal.support.table_files import FORMATS, LETTERHEAD, docx, pasted, rows_of, xlsx
-from thidua.contracts.rulebook import ScoringTableV3
+from thidua.contracts.rulebook import ScoringTableV4
 from thidua.deciding.registry import Name, Registry, Unit
 from thidua.excel.faults import SheetCode, WorkbookError
 
@@ -324,7 +324,7 @@ def test_awards_are_read_by_row_by_column_or_by_section(table, save):
 
 def scoring_table():
     reading = read_table("roman and decimal, with titles, totals and signatures")
-    return ScoringTableV3(total=reading.total, step=Decimal("0.5"), criteria=reading.criteria)
+    return ScoringTableV4(total=reading.total, step=Decimal("0.5"), criteria=reading.criteria)
 
 
 @every_format

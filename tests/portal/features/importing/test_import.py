@@ -168,7 +168,7 @@ def test_the_authority_imports_last_years_table_and_targets_for_the_chair(clerk)
     chair = {"office": "chair", "unit": "XA-A", "elected_on": f"{YEAR}-01-01", "basis": "QĐ 2"}
     clerk.sign(
         [
-            {"type": u.RegulationIssuedV3.TYPE, "subject": AUTHORITY, "data": regulation},
+            {"type": u.RegulationIssuedV4.TYPE, "subject": AUTHORITY, "data": regulation},
             {"type": u.CycleOpened.TYPE, "subject": cycle, "data": {}},
             {"type": "thidua.ballots.officer-carried-over.v1", "subject": cycle, "data": chair},
         ]

@@ -71,7 +71,7 @@ def test_one_confirmation_opens_last_year_and_later_years_and_clusters_reuse_its
         {"code": "I", "group": "I", "name_vi": "Nhiệm vụ", "maximum": "100"}
     ]
     rules |= {"version": 1, "adopted_on": f"{LAST_YEAR}-01-05", "basis": "QĐ 34"}
-    data, now = u.RulebookAdoptedV3.model_validate_json(json.dumps(rules)), WallClock().now()
+    data, now = u.RulebookAdoptedV4.model_validate_json(json.dumps(rules)), WallClock().now()
     event = Event("hash", "id", "/units/LCA", cycle, now, now, "LCA/1", data)
     assert JUDGE.judge(event, ledger.folds["units"].view(), now) == Recorded()
 
