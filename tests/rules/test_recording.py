@@ -18,7 +18,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import recording as r
 from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
-from thidua.contracts.base import Deadline
+from thidua.contracts.base import Deadline, Evidence
 from thidua.contracts.rulebook import Criterion, Deadlines, ScoringTable
 from thidua.deciding import Recorded
 from thidua.deciding.offers import offers
@@ -48,6 +48,11 @@ def send(log, source, data, *, at=NOW, subject=None, **attributes):
 def record(log, unit, data, *, by=CHAIR, **changes):
     attributes = {"onbehalfof": unit, "document": PAPER, "stated": MARCH, **changes}
     return send(log, by, data, **attributes)
+
+
+def store_scan(log):
+    scan = Evidence(sha256=SCAN, bytes=10, name="ban-quet.pdf")
+    log.accepts(NOW, "/services/door", u.EvidenceStored(unit="AAA", evidence=scan))
 
 
 def withdrawal(kind, **item):
@@ -171,6 +176,8 @@ def test_the_authority_records_its_own_decision_from_paper(log):
 def test_a_record_about_the_recorder_itself_needs_a_file(scored):
     bonus = year.adjustment("AAA", "thuong-1", "bonus", "1")
     assert record(scored, "AAA", year.participation("AAA")) == "SOURCE_FILE_REQUIRED"
+    assert record(scored, "AAA", year.participation("AAA"), document=SCAN) == "SOURCE_FILE_REQUIRED"
+    store_scan(scored)
     assert record(scored, "AAA", year.participation("AAA"), document=SCAN) == "recorded"
     assert record(scored, "BBB", bonus) == "SOURCE_FILE_REQUIRED"
     assert record(scored, "BBB", bonus, document=SCAN) == "recorded"
@@ -311,9 +318,12 @@ def test_a_dispute_blocks_the_ranking_until_a_third_party_answers(scored):
     assert scored.event(u.RankingConsolidated).stated == MARCH
 
 
-def test_a_dispute_is_upheld_after_the_record_is_corrected_and_only_the_authority_answers_again(
+def test_version_3_upholds_a_dispute_after_the_correction_and_only_the_authority_answers_again(
     scored,
 ):
+    scored.add_unvalidated(
+        NOW, MINISTRY, u.JudgeActivatedV2(service="units", version=3, at_once=True)
+    )
     disputed = dispute(scored)
     assert send(scored, MEMBER, disputed) == "recorded"
     assert send(scored, DEPUTY, answer(disputed, "upheld")) == "STATE_FORBIDS"

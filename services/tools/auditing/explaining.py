@@ -131,8 +131,8 @@ def _annotate_entries(
         for record in open_disputes(read, facts.cycle):
             chain.add_outdated_result(
                 record.position,
-                f"{record.unit} kiến nghị về nội dung nhập thay ở mục {record.position}, chưa được trả lời",
-                f"{record.unit} disputes the record at entry {record.position}, and has no answer yet",
+                f"{record.unit} kiến nghị về nội dung nhập thay ở mục {record.position}, chưa được giải quyết",
+                f"{record.unit} disputes the record at entry {record.position}, and the dispute is not settled",
             )
         sentences = timeline_entries_at_positions(
             read, [link.position for link in chain.links.values()]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import date, datetime
-from typing import TYPE_CHECKING, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, Final, NamedTuple, TypeVar
 
 from services.units.domain.scoring.entrants import FROM_FACTS_SINCE, scored_as_members
 from thidua.clock import LOCAL, local_day
@@ -20,6 +20,8 @@ if TYPE_CHECKING:
 
 
 T = TypeVar("T")
+SIGNER_CODES_UNIQUE_SINCE: Final = 4
+"""The first judge version in which a unit and an authority cannot share a code."""
 
 
 class RegistryContext(NamedTuple):

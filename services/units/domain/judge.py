@@ -135,5 +135,6 @@ JUDGE: Final = with_on_behalf_recording(
         TRACKED_EVENTS,
         available_actions,
         is_cycle_closed,
-    )
+    ),
+    remedies.remove_upheld_record,
 )

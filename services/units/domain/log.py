@@ -10,7 +10,11 @@ from __future__ import annotations
 from datetime import timedelta
 from typing import Final, get_args
 
-from services.units.domain.event_context import RegistryContext, check_root_authority
+from services.units.domain.event_context import (
+    SIGNER_CODES_UNIQUE_SINCE,
+    RegistryContext,
+    check_root_authority,
+)
 from services.units.domain.topic import Topic
 from thidua.contracts import SERVICES
 from thidua.contracts import units as u
@@ -124,6 +128,10 @@ def validate_authority_established_event(
         return refusal
     if data.authority in context.registry.authorities:
         return Refused(Code.ALREADY_DONE, {"what": Fact.AUTHORITY_NAMED(data.authority)})
+    if context.version >= SIGNER_CODES_UNIQUE_SINCE and any(
+        data.authority in registry.units for registry in context.all
+    ):
+        return Refused(Code.ALREADY_DONE, {"what": Fact.UNIT_NAMED(data.authority)})
     return Recorded()
 
 

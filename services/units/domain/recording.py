@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
+from datetime import date
 from typing import TYPE_CHECKING, Final, Literal, get_args
 
 from services.units.domain.event_context import (
@@ -16,12 +17,14 @@ from services.units.domain.event_context import (
 from services.units.domain.topic import SharedState, Topic
 from thidua.contracts import Event, Role
 from thidua.contracts import recording as r
+from thidua.contracts import units as u
 from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.deciding import Judgement, Recorded, Refused, role_fault, role_required, state_fault
+from thidua.deciding._recording import PUT_RIGHT_SINCE
 from thidua.deciding._recording_state import signer_code
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import TEXT, Offer
-from thidua.deciding.registry import acting_chair, cycle_date_range
+from thidua.deciding.registry import acting_chair, members_since
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -42,6 +45,7 @@ class RecordOnBehalfOfUnit:
     unit: str
     recorder: str
     is_changeable: bool
+    is_rulebook: bool
     state: RecordState = "recorded"
 
 
@@ -130,7 +134,8 @@ def validate_dispute_answered_event(data: r.DisputeAnswered, context: CycleConte
     Validate the answer to a unit's dispute of an event that was entered on its behalf.
 
     Neither that unit nor the one that entered the event may answer; the authority always may. A dispute of a
-    registration, report or score can be upheld only after the disputed event has been corrected or withdrawn.
+    rulebook can be upheld only after its correction. Before judge version 4, which withdraws an upheld record,
+    that applies to everything that can be corrected. From then on, upholding needs an open year.
     """
     record = _check_publisher_role(context) or _find_record(data, context)
     if isinstance(record, Refused):
@@ -143,8 +148,13 @@ def validate_dispute_answered_event(data: r.DisputeAnswered, context: CycleConte
     if record.state == data.outcome or (record.state != "disputed" and officer is not None):
         return Refused(Code.ALREADY_DONE, {"what": data.word()})
     current = {author.event for author in context.shared_cycle_state.recording.authors.values()}
-    if data.outcome == "upheld" and record.is_changeable and data.record in current:
+    must_be_replaced = record.is_changeable and (
+        context.version < PUT_RIGHT_SINCE or record.is_rulebook
+    )
+    if data.outcome == "upheld" and must_be_replaced and data.record in current:
         return state_fault(Fact.RECORD_IN_FORCE, Fact.RECORD_CORRECTED_FIRST)
+    if data.outcome == "upheld" and context.version >= PUT_RIGHT_SINCE:
+        return check_cycle_open(context) or Recorded()
     return Recorded()
 
 
@@ -188,16 +198,7 @@ def _find_record(
 
 def _members_during_year(context: CycleContext) -> tuple[str, ...]:
     """Return the units that belong to the cluster on any day of the cycle's year."""
-    first, last = cycle_date_range(context.registry, context.shared_cycle_state)
-    units = {
-        membership.unit
-        for membership in context.registry.memberships
-        if membership.cluster == context.shared_cycle_state.cluster
-        and membership.valid_from <= last
-        and (membership.last_day is None or first <= membership.last_day)
-        and context.registry.units[membership.unit].exists(max(first, membership.valid_from))
-    }
-    return tuple(sorted(units))
+    return members_since(context.registry, context.shared_cycle_state, date.min)
 
 
 def available_recording_actions(context: CycleContext) -> Iterator[Offer]:
@@ -251,7 +252,12 @@ def note_record(cycle: Cycle, event: Event) -> Cycle:
         return cycle
     remedy = REMEDIES.get(type(event.data))
     is_changeable = isinstance(remedy, Remedy) and remedy.correctable
-    record = RecordOnBehalfOfUnit(event.onbehalfof, signer_code(event.source), is_changeable)
+    record = RecordOnBehalfOfUnit(
+        event.onbehalfof,
+        signer_code(event.source),
+        is_changeable,
+        isinstance(event.data, u.RulebookAdoptedV3),
+    )
     return replace(cycle, records={**cycle.records, event.hash: record})
 
 

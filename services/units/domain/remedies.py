@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, cast
+from datetime import datetime
+from typing import TYPE_CHECKING, Final, cast
 
+from services.units.domain import classes
 from services.units.domain.event_context import (
     CycleContext,
     check_cycle_open,
@@ -17,11 +19,23 @@ from thidua.contracts import EventData, Role
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.remedies import identifying_fields, withdrawn_event_data
-from thidua.deciding import Judgement, Recorded, Refused, View
+from thidua.deciding import Judgement, Own, Recorded, Refused, View
+from thidua.deciding._steps import removed_key
 from thidua.deciding.corrections import check_publisher_may_withdraw, unknown_item_refusal
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
+
+_NO_INPUT_OF_RANKING: Final = frozenset(
+    kind.word()
+    for kind in (
+        u.ScoringClosed,
+        u.PeriodReportedV2,
+        u.MidYearReviewHeld,
+        u.PaperAttached,
+        *classes.TOPIC.events,
+    )
+)
 
 
 def correction_context(data: EventData, context: CycleContext) -> CycleContext | Refused:
@@ -57,3 +71,19 @@ def judge_withdrawal(
         or topic.check_withdrawable(item, context)
         or (record_and_recompute_ranking(context, view) if changes_ranking else Recorded())
     )
+
+
+def remove_upheld_record(
+    withdrawal: EventData, view: View[Cycle], subject: str, _rx: datetime
+) -> tuple[Own, ...]:
+    """
+    Return the events that withdraw a record whose dispute was upheld, whatever was entered after it.
+
+    If the published ranking can depend on the record, scoring is reopened first.
+    """
+    cycle, removed = view.cycle(subject), removed_key(withdrawal)
+    events = [withdrawal]
+    if cycle.scoring_closed and removed is not None and removed[0] not in _NO_INPUT_OF_RANKING:
+        reason = dict(withdrawal)["reason"]
+        events.insert(0, u.CycleEventWithdrawn(event=u.ScoringClosed.word(), reason=reason))
+    return tuple(Own(data, subject) for data in events)

@@ -10,23 +10,32 @@ from __future__ import annotations
 import dataclasses
 import re
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final, get_args
+from typing import TYPE_CHECKING, Any, Final, cast, get_args
 
 from thidua.clock import local_day
 from thidua.contracts import Role, Scope, service_of
 from thidua.contracts import ballots as b
 from thidua.contracts import recording as r
 from thidua.contracts import secret_ballots as s
+from thidua.contracts import units as u
 from thidua.contracts.remedies import REMEDIES, Remedy, withdrawn_event_data
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding._recording_state import (
     REPLACES_RECORD,
+    RecordingPermissions,
+    SubmissionAuthor,
+    UpheldDispute,
     affected_submission_keys,
+    is_redating,
+    note_files_and_answers,
     record_submission_authors,
     signer_code,
 )
+from thidua.deciding._steps import ABOUT_THE_YEAR, latest_prerequisite, step_key, with_step
+from thidua.deciding._upheld import Removal, derived_withdrawals, removal_as_authority
 from thidua.deciding.frozen import replace
-from thidua.deciding.judge import Recorded, Refused, merged_fault, stale_fault
+from thidua.deciding.judge import Own, Recorded, Refused, merged_fault, stale_fault
+from thidua.deciding.registry import cycle_date_range
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -37,6 +46,8 @@ if TYPE_CHECKING:
     from thidua.deciding.judge import Judge, Judgement, S, View
     from thidua.deciding.registry import Frame
 
+PUT_RIGHT_SINCE: Final = 4
+"""The first judge version in which every record can be put right and stated dates keep the order of the steps."""
 _FILE: Final = re.compile(r"[0-9a-f]{64}")
 _FIRST_YEAR: Final = 1991
 _PERSONAL_ACTS: Final = frozenset({b.VoteCast, b.VoteCorrected, *get_args(r.RecordingEvent)})
@@ -44,16 +55,21 @@ _SUBJECT_FIELDS: Final = ("unit", "nominee", "units", "nominees", "chosen", "mar
 """The fields that name the units about which an event decides."""
 
 
-def with_on_behalf_recording(judge: Judge[S]) -> Judge[S]:
+def with_on_behalf_recording(judge: Judge[S], remove: Removal | None = None) -> Judge[S]:
     """
     Return a service's decision rules (*judge*) extended to handle events that are entered on a unit's behalf.
 
-    The service's cycle state must have the attribute ``frame``, the state that all services share.
+    The service's cycle state must have the attribute ``frame``, the state that all services share. The
+    argument *remove* carries out the withdrawal of a record whose dispute was upheld; by default, that waits
+    until the authority could withdraw the record itself.
     """
+    remove = remove or removal_as_authority(judge)
     return dataclasses.replace(
         judge,
-        judge=partial(_validate_with_on_behalf_rules, judge),
+        judge=partial(_validate_with_on_behalf_rules, judge, remove),
         evolve=partial(_apply_event_with_on_behalf_state, judge),
+        due=partial(_due_events, judge, remove),
+        believes=judge.believes | {r.DisputeAnswered, u.EvidenceStoredV2, u.EvidenceDeleted},
     )
 
 
@@ -89,21 +105,35 @@ def is_event_about_unit(data: EventData, unit: str) -> bool:
 
 
 def _validate_with_on_behalf_rules(
-    inner: Judge[Any], event: Event, view: View[Any], rx: datetime
+    inner: Judge[Any], remove: Removal, event: Event, view: View[Any], rx: datetime
 ) -> Judgement:
     is_cycle = event.data.SCOPE is Scope.CYCLE
     if event.onbehalfof is None and event.stated is None and event.document is None:
         if is_cycle and view.cycle(event.subject).frame.recording.replaces_record(event):
             event = event._replace(correction=REPLACES_RECORD)
-        return inner.judge(event, view, rx)
+        judgement, data = inner.judge(event, view, rx), event.data
+        is_upheld = isinstance(data, r.DisputeAnswered) and data.outcome == "upheld"
+        if is_upheld and isinstance(judgement, Recorded) and view.version >= PUT_RIGHT_SINCE:
+            answer = cast("r.DisputeAnswered", data)
+            upheld = {answer.record: UpheldDispute(event.hash, answer.reason)}
+            return Recorded(
+                derived_withdrawals(inner.service, remove, upheld, view, event.subject, rx)
+            )
+        return judgement
     if refusal := _check_paper_record_attributes(event, view, rx):
         return refusal
     if not is_cycle:
         # The registry's events carry their own dates, so the stated date is only a label there.
         return stale_fault(event.day, _FIRST_YEAR, view.version) or inner.judge(event, view, rx)
     frame = view.cycle(event.subject).frame
-    if refusal := stale_fault(event.day, frame.year, view.version) or (
-        _check_paper_record(event, event.onbehalfof, frame) if event.onbehalfof else None
+    if (
+        refusal := stale_fault(event.day, frame.year, view.version)
+        or (
+            _check_paper_record(event, event.onbehalfof, frame, view.version)
+            if event.onbehalfof
+            else None
+        )
+        or _check_stated_date(event, view, frame)
     ):
         return refusal
     acted = event._replace(source=f"/units/{event.onbehalfof}") if event.onbehalfof else event
@@ -141,25 +171,31 @@ def _check_paper_record_attributes(event: Event, view: View[Any], rx: datetime) 
     return None
 
 
-def _check_paper_record(event: Event, unit: str, frame: Frame) -> Refused | None:
+def _check_paper_record(event: Event, unit: str, frame: Frame, version: int) -> Refused | None:
     """
     Check that the signer may enter this event on behalf of *unit*.
 
     The signer needs permission for that unit. If the event concerns the signer's own unit, which is a
     conflict of interest, the source document must be an uploaded file. The event may replace only data that
-    the same signer entered on a unit's behalf.
+    the same signer entered on a unit's behalf. From judge version 4, the authority may put any record right.
     """
-    recorder, data = signer_code(event.source), event.data
-    if (recorder, unit) not in frame.recording.grants:
+    recorder, data, recording = signer_code(event.source), event.data, frame.recording
+    is_current, is_unit = version >= PUT_RIGHT_SINCE, event.source.startswith("/units/")
+    authors = [recording.authors.get(key) for key in affected_submission_keys(data)]
+    if is_current and _repeats_withdrawn_act_of_office(event, recording):
+        authors[0] = None
+    is_remedy = event.correction is not None or isinstance(data, Withdrawal)
+    if is_current and not is_unit and _puts_record_right(event, authors, recording):
+        return None
+    if (recorder, unit) not in recording.grants:
         return Refused(Code.GRANT_REQUIRED, {"recorder": recorder, "unit": unit})
-    is_interested = event.source.startswith("/units/") and is_event_about_unit(data, recorder)
-    if is_interested and not is_file_hash(event.document):
-        return Refused(Code.SOURCE_FILE_REQUIRED, {"unit": recorder})
-    authors = [frame.recording.authors.get(key) for key in affected_submission_keys(data)]
+    if is_unit and is_event_about_unit(data, recorder):
+        is_stored = any(file == event.document for _, file in recording.files)
+        if not (is_stored if is_current else is_file_hash(event.document)):
+            return Refused(Code.SOURCE_FILE_REQUIRED, {"unit": recorder})
     for author in authors:
         if author is not None and author.recorder is None:
             return Refused(Code.SUBMITTED_BY_UNIT, {"unit": author.unit})
-    is_remedy = event.correction is not None or isinstance(data, Withdrawal)
     if (is_remedy and authors and authors[0] is None) or any(
         author is not None and author.recorder != recorder for author in authors
     ):
@@ -167,17 +203,66 @@ def _check_paper_record(event: Event, unit: str, frame: Frame) -> Refused | None
     return None
 
 
+def _repeats_withdrawn_act_of_office(event: Event, recording: RecordingPermissions) -> bool:
+    """Return whether *event* enters anew an officer's act that was withdrawn. Only a unit's own submission stays reserved to it."""
+    data = event.data
+    return (
+        Role.MEMBER not in data.ROLES
+        and bool(affected_submission_keys(data))
+        and step_key(data) not in recording.steps
+    )
+
+
+def _puts_record_right(
+    event: Event, authors: list[SubmissionAuthor | None], recording: RecordingPermissions
+) -> bool:
+    """Return whether *event* corrects, replaces or withdraws only what was entered on a unit's behalf."""
+    replaced = [author for author in authors if author is not None]
+    if replaced and all(author.recorder is not None for author in replaced):
+        return True
+    return is_redating(recording, event)
+
+
+def _check_stated_date(event: Event, view: View[Any], frame: Frame) -> Refused | None:
+    """Refuse a stated date that precedes a step on which the event depends, or the year that it describes."""
+    data, steps = event.data, frame.recording.steps
+    own = steps.get(step_key(data))
+    if view.version < PUT_RIGHT_SINCE or (own is not None and own.day == event.day):
+        return None
+    first, _ = cycle_date_range(view.registry(event.subject), frame)
+    expected = None
+    if data.word() in ABOUT_THE_YEAR and event.day < first:
+        expected = Fact.DAY_OR_LATER(first)
+    if (latest := latest_prerequisite(steps, data)) and event.day < latest[0]:
+        expected = Fact.DAY_OF_STEP_OR_LATER(*latest)
+    if expected is None:
+        return None
+    return Refused(Code.DATE_INVALID, {"given": str(event.day), "expected": expected})
+
+
 def _apply_event_with_on_behalf_state(inner: Judge[Any], cycle: Any, event: Event) -> Any:
-    if (
-        service_of(event.data.TYPE) != inner.service
-        or event.subject != cycle.frame.subject
-        or Role.SERVICE in event.data.ROLES
-    ):
+    if event.subject != cycle.frame.subject:
         return inner.evolve(cycle, event)
-    recording = cycle.frame.recording
-    updated = record_submission_authors(recording, event)
-    if updated is recording:
-        return inner.evolve(cycle, event)
-    if recording.replaces_record(event):
-        event = event._replace(correction=REPLACES_RECORD)
-    return inner.evolve(replace(cycle, frame=replace(cycle.frame, recording=updated)), event)
+    data, recording = event.data, cycle.frame.recording
+    updated = note_files_and_answers(recording, event)
+    if service_of(data.TYPE) == inner.service and Role.SERVICE not in data.ROLES:
+        if recording.replaces_record(event):
+            event = event._replace(correction=REPLACES_RECORD)
+        updated = record_submission_authors(updated, event)
+        if is_recordable(data) or isinstance(data, Withdrawal):
+            updated = replace(updated, steps=with_step(recording.steps, event))
+    elif isinstance(data, u.RankingConsolidatedV3):
+        updated = replace(updated, steps=with_step(recording.steps, event))
+    if updated is not recording:
+        cycle = replace(cycle, frame=replace(cycle.frame, recording=updated))
+    return inner.evolve(cycle, event)
+
+
+def _due_events(
+    inner: Judge[Any], remove: Removal, view: View[Any], subject: str, rx: datetime
+) -> tuple[Own, ...]:
+    is_cycle = "/" in subject and view.version >= PUT_RIGHT_SINCE
+    upheld = view.cycle(subject).frame.recording.upheld if is_cycle else {}
+    return inner.due(view, subject, rx) or (
+        derived_withdrawals(inner.service, remove, upheld, view, subject, rx) if upheld else ()
+    )

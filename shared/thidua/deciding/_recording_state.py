@@ -13,10 +13,12 @@ from thidua.contracts import recording as r
 from thidua.contracts import units as u
 from thidua.contracts.remedies import REMEDIES, Remedy, withdrawn_event_data
 from thidua.contracts.withdrawal import Withdrawal
+from thidua.deciding._steps import step_key
 from thidua.deciding.frozen import omit, replace
 
 if TYPE_CHECKING:
     from thidua.contracts import Event, EventData
+    from thidua.deciding._steps import Steps
 
 ItemKey = tuple[object, ...]
 """An event class followed by the values of its key fields."""
@@ -49,17 +51,28 @@ class SubmissionAuthor(NamedTuple):
     event: str
 
 
+class UpheldDispute(NamedTuple):
+    """The hash of the answer that upheld a dispute, and its reason."""
+
+    answer: str
+    reason: str
+
+
 @dataclass(frozen=True)
 class RecordingPermissions:
     """
     Who may enter events on behalf of which units in a cycle, and who submitted each piece of data.
 
     ``grants`` holds (recorder, unit) pairs. ``authors`` also covers data that units submitted themselves,
-    because a permission can be granted afterwards.
+    because a permission can be granted afterwards. ``files`` holds the (owner, hash) of each stored file, and
+    ``upheld`` the disputes, by the hash of their record, for which the service has derived no withdrawal.
     """
 
     grants: frozenset[tuple[str, str]] = frozenset()
     authors: Mapping[ItemKey, SubmissionAuthor] = field(default_factory=dict, compare=False)
+    steps: Steps = field(default_factory=dict, compare=False)
+    files: frozenset[tuple[str, str]] = field(default=frozenset(), compare=False)
+    upheld: Mapping[str, UpheldDispute] = field(default_factory=dict, compare=False)
 
     def units_granted_to(self, recorder: str) -> tuple[str, ...]:
         """Return the sorted codes of the units on whose behalf *recorder* may enter events."""
@@ -145,7 +158,7 @@ def record_submission_authors(
             return recording
         if event.onbehalfof is not None or author.unit != unit:
             return replace(recording, authors=omit(authors, keys[0]))
-    if unit is None:
+    if unit is None or is_redating(recording, event):
         return recording
     if isinstance(data, p.PledgeDraftedV2):
         # A new text is signed again.
@@ -154,3 +167,29 @@ def record_submission_authors(
     recorder = None if event.onbehalfof is None else signer_code(event.source)
     changes = dict.fromkeys(keys, SubmissionAuthor(unit, recorder, event.hash))
     return replace(recording, authors={**authors, **changes})
+
+
+def is_redating(recording: RecordingPermissions, event: Event) -> bool:
+    """Return whether *event* corrects only the recorded date of content that the unit has since signed itself."""
+    if event.onbehalfof is None or event.correction is None:
+        return False
+    step = recording.steps.get(step_key(event.data))
+    return step is not None and step.signed is not None and dict(step.signed) == dict(event.data)
+
+
+def note_files_and_answers(recording: RecordingPermissions, event: Event) -> RecordingPermissions:
+    """Return *recording* after a stored or deleted file, the answer to a dispute, or a withdrawal derived from that answer."""
+    match data := event.data:
+        case u.EvidenceStoredV2():
+            return replace(recording, files=recording.files | {(data.unit, data.evidence.sha256)})
+        case u.EvidenceDeleted():
+            return replace(recording, files=recording.files - {(data.unit, data.sha256)})
+        case r.DisputeAnswered(outcome="upheld"):
+            dispute = UpheldDispute(event.hash, data.reason)
+            return replace(recording, upheld={**recording.upheld, data.record: dispute})
+        case r.DisputeAnswered():
+            return replace(recording, upheld=omit(recording.upheld, data.record))
+    for record, dispute in recording.upheld.items():
+        if dispute.answer == event.cause:
+            return replace(recording, upheld=omit(recording.upheld, record))
+    return recording

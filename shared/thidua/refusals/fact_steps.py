@@ -52,6 +52,7 @@ class Fact(Phrase):
     # Dates.
     DAY_OR_EARLIER = "<= {day}", "không muộn hơn ngày {day}", "{day} or earlier"
     DAY_OR_LATER = ">= {day}", "từ ngày {day} trở đi", "{day} or later"
+    DAY_OF_STEP_OR_LATER = "on or after {day}, the date of {step}", "từ ngày {day} trở đi, là ngày của bước {step}"
     MOMENT_OR_LATER = ">= {moment}", "từ {moment} trở đi", "{moment} or later"
     MOMENT_OR_EARLIER = "<= {moment}", "không muộn hơn {moment}", "{moment} or earlier"
     AFTER_MOMENT = "> {moment}", "sau {moment}", "later than {moment}"

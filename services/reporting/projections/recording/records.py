@@ -17,9 +17,10 @@ from services.reporting.columns import (
     timestamp_column,
 )
 from services.reporting.projection import Projection
-from services.reporting.projections.log.corrections import recorded_item_key
+from services.reporting.projections.log.corrections import latest_event_per_item, recorded_item_key
 from thidua.contracts import pledges as p
 from thidua.contracts import recording as r
+from thidua.contracts import units as u
 from thidua.deciding._recording import is_event_about_unit, is_file_hash
 from thidua.deciding._recording_state import REPLACES_RECORD, SUBMITTED_ONCE, signer_code
 
@@ -209,12 +210,18 @@ def paper_records_at_positions(read: ReadSnapshot, positions: Collection[int]) -
 
 
 def open_disputes(read: ReadSnapshot, cycle: str) -> list[Record]:
-    """Return the events entered on a unit's behalf in a cycle that the unit has disputed without receiving an answer."""
+    """Return a cycle's records whose dispute has no answer, or was upheld while the record is still in force."""
     if not read.rows(record_responses, subject=cycle):
         return []
-    return [
-        record for record in read_paper_records(read, cycle).values() if record.state == "disputed"
-    ]
+    records = read_paper_records(read, cycle).values()
+    upheld = {record.position for record in records if record.state == "upheld"}
+    # An upheld report is always out of force, and its withdrawal is not part of the item's history.
+    upheld &= {
+        row["position"]
+        for row in (latest_event_per_item(read, cycle) if upheld else ())
+        if not row["item"].startswith(u.ReportSubmittedV3.word())
+    }
+    return [record for record in records if record.state == "disputed" or record.position in upheld]
 
 
 def find_recorders_for_unit(read: ReadSnapshot, cycle: str, unit: str) -> set[str]:

@@ -8,6 +8,7 @@ from itertools import pairwise
 from typing import Final, get_args
 
 from services.units.domain.event_context import (
+    SIGNER_CODES_UNIQUE_SINCE,
     RegistryContext,
     build_action_with_editable_fields,
     check_unit_exists,
@@ -57,6 +58,8 @@ def validate_unit_registered_event(data: u.UnitRegisteredV2, context: RegistryCo
         for registry in context.all
     ):
         return Refused(Code.ALREADY_DONE, {"what": Fact.UNIT_NAMED(data.unit)})
+    if context.version >= SIGNER_CODES_UNIQUE_SINCE and data.unit in context.root.authorities:
+        return Refused(Code.ALREADY_DONE, {"what": Fact.AUTHORITY_NAMED(data.unit)})
     return Recorded()
 
 

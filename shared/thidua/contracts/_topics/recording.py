@@ -157,7 +157,7 @@ class DisputeAnswered(EventData):
     """
     The authority, or an officer that is neither the recorder nor *unit*, answers the dispute of a record.
 
-    The answer changes nothing by itself: a wrong record is corrected or withdrawn first. The authority may
+    From judge version 4, upholding the dispute withdraws the record if it is still in force. The authority may
     replace an earlier answer.
     """
 
@@ -182,7 +182,10 @@ class DisputeAnswered(EventData):
                     "Bất cứ lúc nào; chỉ cơ quan chủ trì trả lời lại được.",
                     "At any time; only the authority can answer again.",
                 ),
-                effect=NOTHING_DEPENDS,
+                effect=Bilingual(
+                    "Nội dung đã bị rút theo câu trả lời trước không tự có hiệu lực lại; phải nhập lại.",
+                    "A record that an earlier answer withdrew does not return; it is entered again.",
+                ),
             ),
             answers=(RecordDisputed,),
             shared_fields=("unit", "record"),

@@ -1,0 +1,130 @@
+"""
+The date and origin of each step of a year that is in force, and the order that stated dates must respect.
+
+The state is kept under every judge version, because version 4 can be activated in the middle of a year.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from datetime import date
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from thidua.contracts import ballots as b
+from thidua.contracts import units as u
+from thidua.contracts.remedies import identifying_fields, withdrawn_event_data
+from thidua.contracts.withdrawal import Withdrawal
+from thidua.deciding.frozen import omit
+
+if TYPE_CHECKING:
+    from thidua.contracts import Event, EventData
+
+StepKey = tuple[str, tuple[tuple[str, str], ...]]
+"""The short name of an event type, and the names and values of its identifying fields."""
+
+_SCORES: Final = ("cross-check-recorded", "scores-agreed")
+_OPENING: Final = ("conference-opened",)
+DEPENDS_ON: Final[Mapping[str, tuple[str, ...]]] = {
+    "score-sheet-submitted": ("participation-registered",),
+    "cross-check-recorded": ("score-sheet-submitted",),
+    "score-protested": _SCORES,
+    "score-corrected": _SCORES,
+    "adjustment-protested": ("points-adjusted",),
+    "bonus-approved": ("points-adjusted",),
+    "protest-resolved": ("score-protested", "adjustment-protested"),
+    "scoring-closed": (*_SCORES, "protest-resolved"),
+    "attendance-recorded": _OPENING,
+    "scores-accepted": (*_OPENING, "ranking-consolidated"),
+    "ballot-opened": _OPENING,
+    "vote-recorded": _OPENING,
+    "title-agreed": _OPENING,
+    "ranking-approved": (*_OPENING, "ranking-consolidated"),
+    "minutes-issued": _OPENING,
+    "conference-closed": _OPENING,
+    "cluster-report-submitted": ("ranking-approved",),
+    "dossier-completed": ("dossier-submitted",),
+    "pledge-sent": ("pledge-signed",),
+    "example-adopted": ("example-reported",),
+    "shortcoming-mended": ("inspection-recorded",),
+}
+"""
+The types of step that cannot be dated before others about the same unit, conference or other item.
+
+Set-up events, plans and grants are absent, so that a past year can be entered today.
+"""
+ABOUT_THE_YEAR: Final = frozenset(
+    {"report-submitted", "period-reported", "score-sheet-submitted", *_SCORES, "scoring-closed"}
+)
+"""The types of step that describe a year's work, and so cannot be dated before the year begins."""
+
+
+class Step(NamedTuple):
+    """
+    One item in force, such as a unit's report.
+
+    ``day`` is its date, and ``event`` the hash of its latest version. ``is_dated_by_record`` is true if someone
+    entered that date on the unit's behalf. If the unit then signed the content itself, ``signed`` holds it.
+    ``replaced`` is the report that becomes current again if this report, or this withdrawal of it, is withdrawn.
+    """
+
+    day: date
+    event: str
+    is_dated_by_record: bool
+    signed: EventData | None = None
+    replaced: Step | None = None
+
+
+Steps = Mapping[StepKey, Step]
+
+
+def step_key(data: EventData) -> StepKey:
+    """Return the key of the item that *data* publishes."""
+    if isinstance(data, b.VoteRecorded):
+        return data.word(), (("ballot", data.ballot),)
+    return data.word(), tuple(identifying_fields(data).items())
+
+
+def removed_key(data: EventData) -> StepKey | None:
+    """Return the key of the item that *data* withdraws, or ``None`` if it withdraws nothing."""
+    if isinstance(data, u.ReportWithdrawn):
+        return u.ReportSubmittedV3.word(), step_key(data)[1]
+    item = withdrawn_event_data(data) if isinstance(data, Withdrawal) else None
+    return None if item is None else step_key(item)
+
+
+def with_step(steps: Steps, event: Event) -> Steps:
+    """Return *steps* after the recorded *event*."""
+    data = event.data
+    gone = None
+    if (removed := removed_key(data)) is not None:
+        gone, steps = steps.get(removed), omit(steps, removed)
+        if gone is not None and gone.replaced is not None:
+            steps = {**steps, (u.ReportSubmittedV3.word(), removed[1]): gone.replaced}
+    if isinstance(data, Withdrawal):
+        return steps
+    key, is_record = step_key(data), event.onbehalfof is not None
+    old = steps.get(key)
+    if old is None or gone is not None:
+        step = Step(event.day, event.hash, is_record, replaced=gone)
+    elif event.correction is None:
+        replaced = old if isinstance(data, u.ReportSubmittedV3) else None
+        step = Step(min(old.day, event.day), event.hash, is_record, replaced=replaced)
+    elif is_record:
+        step = old._replace(day=event.day, event=event.hash, is_dated_by_record=True)
+    else:
+        step = old._replace(event=event.hash, signed=data if old.is_dated_by_record else None)
+    return {**steps, key: step}
+
+
+def latest_prerequisite(steps: Steps, data: EventData) -> tuple[date, str] | None:
+    """Return the date and type of the latest step that *data* depends on, or ``None`` if there is none."""
+    kinds = DEPENDS_ON.get(data.word(), ())
+    return max(
+        (
+            (step.day, kind)
+            for (kind, fields), step in (steps.items() if kinds else ())
+            if kind in kinds
+            and all(str(getattr(data, name, value)) == value for name, value in fields)
+        ),
+        default=None,
+    )
