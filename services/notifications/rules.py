@@ -179,6 +179,8 @@ def _result_notices(data: EventData, cycle: str) -> Iterator[Notice]:
     match data:
         case u.RankingConsolidatedV3():
             yield Notice("result", (MEMBERS,), f"{year}/xep-hang")
+        case u.RankingRechecked():
+            yield Notice("result", (MEMBERS, cycle.partition("/")[0]), f"{year}/xep-hang")
         case b.OutcomeDecided() | b.ChairElected() | b.DeputyElected():
             yield Notice("result", (MEMBERS,), f"{year}/bo-phieu/{data.ballot}")
         case u.DeadlineExtended():

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import asdict
 from typing import TYPE_CHECKING, Any
 
 from services.reporting.projections.awards.awards import read_awards
@@ -11,6 +12,7 @@ from services.reporting.projections.officers.officers import read_officers
 from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.voting.ballot_queries import list_ballots
+from services.reporting.projections.voting.outdated import outdated_results
 from services.reporting.snapshot import read_snapshot
 
 if TYPE_CHECKING:
@@ -22,8 +24,9 @@ def read_cycle_outcome(engine: Engine, cycle: str) -> dict[str, Any]:
     Return the results of *cycle* (one year of a cluster).
 
     They are the ranking, ballots, awards and total reward money, and the next year's officers and pledge.
-    ``classes`` is included only if units are graded into performance classes that year. ``entries``,
-    ``recorded`` and ``refused`` are counts over the whole log up to ``position``.
+    ``classes`` is included only if units are graded into performance classes that year, and
+    ``outdated`` only if a result is outdated. ``entries``, ``recorded`` and ``refused`` are counts over the
+    whole log up to ``position``.
     """
     cluster, _, year = cycle.rpartition("/")
     next_cycle = f"{cluster}/{int(year) + 1}"
@@ -38,6 +41,7 @@ def read_cycle_outcome(engine: Engine, cycle: str) -> dict[str, Any]:
             if classes
             else []
         )
+        outdated = [asdict(result) for result in outdated_results(read, cycle)]
         entry_counts = count_entries_by_outcome(read)
         return {
             "cycle": cycle,
@@ -68,6 +72,7 @@ def read_cycle_outcome(engine: Engine, cycle: str) -> dict[str, Any]:
                 {"unit": award.unit, "award": award.award, "state": award.state}
                 for award in awards.rows
             ],
+            **({"outdated": outdated} if outdated else {}),
             "reward_total": awards.reward_total,
             "entries": read.position,
             "recorded": entry_counts["recorded"],

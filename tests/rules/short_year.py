@@ -97,9 +97,9 @@ def initial_cluster(
     return together
 
 
-def played(facts: Facts, telling: IrrelevantInputs) -> Together:
-    """Play the year from the registry to the conference's decision on any open tie."""
-    return _Year(facts, telling).together
+def played(facts: Facts, telling: IrrelevantInputs, cluster: Together | None = None) -> Together:
+    """Play the year from the registry, or from a given *cluster*, to the conference's decision on any open tie."""
+    return _Year(facts, telling, cluster).together
 
 
 def outcome(together: Together, telling: IrrelevantInputs) -> dict[str, Any]:
@@ -130,12 +130,12 @@ def outcome(together: Together, telling: IrrelevantInputs) -> dict[str, Any]:
 
 
 class _Year:
-    def __init__(self, facts: Facts, telling: IrrelevantInputs) -> None:
+    def __init__(self, facts: Facts, telling: IrrelevantInputs, cluster: Together | None) -> None:
         self.facts, self.code = facts, telling.codes
         self.order = telling.order
         units = tuple(self.code[number] for number in self.order)
         officers = self.code[CHAIR], self.code[DEPUTY]
-        self.together = initial_cluster(units, officers, Deadlines())
+        self.together = cluster or initial_cluster(units, officers, Deadlines())
         self._scores()
         self._conference()
 

@@ -493,6 +493,24 @@ async def test_a_passed_deadline_wakes_the_service_once_with_the_deadlines_own_s
     assert desk.judging.settled == desk.judging.position
 
 
+async def test_a_change_in_one_year_wakes_a_later_year_that_depends_on_it() -> None:
+    later = "BVHTTDL/BGPB/2021"
+
+    def due_in_later_year(view, subject, _rx):
+        is_due = subject == later and view.cycle(YEAR) != Tally()
+        return (Own(PledgeConcluded.model_construct(), later),) if is_due else ()
+
+    desk = await a_desk()
+    desk.root_says(ScoringClosed(), later)
+    judging = a_judging(desk.log, replace(SIGNATURES, due=due_in_later_year))
+    await judging.start()
+    await judging.wake(NOON)
+    desk.signs("LCA")
+    await judging.consume(desk.inbox)
+    await judging.wake(NOON)
+    assert [woken.content for woken in desk.log.inboxes["pledges"]] == [later.encode()]
+
+
 async def test_while_the_log_is_closed_nothing_is_woken_told_or_written() -> None:
     desk = await a_desk()
     judging = a_judging(desk.log, replace(SIGNATURES, alarm=lambda *_: None))

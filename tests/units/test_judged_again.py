@@ -6,7 +6,7 @@ from datetime import UTC, datetime
 from typing import TYPE_CHECKING, get_args
 
 from services.units.domain import JUDGE
-from services.units.domain.judge import due_derived_events, next_timer_deadline
+from services.units.domain.judge import next_timer_deadline
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from thidua.contracts import units as u
@@ -61,7 +61,7 @@ def test_time_alone_makes_nothing_due() -> None:
     view = whole_story().fold.view()
 
     for subject in (year.AUTHORITY, year.CYCLE):
-        assert due_derived_events(view, subject, datetime(2030, 1, 1, tzinfo=UTC)) == ()
+        assert JUDGE.due(view, subject, datetime(2030, 1, 1, tzinfo=UTC)) == ()
         assert next_timer_deadline(view, subject) is None
 
 

@@ -8,6 +8,7 @@ from pydantic import BaseModel, Field
 
 from services.portal.core.rendering.errors import PROBLEM
 from services.reporting.projections.recording.records import Record
+from services.reporting.projections.voting.outdated import OutdatedResult
 
 if TYPE_CHECKING:
     from fastapi import FastAPI
@@ -25,6 +26,11 @@ class Answer(BaseModel, Generic[T]):
         default=[],
         exclude_if=lambda records: not records,
         description="Các mục trong dữ liệu được nhập từ văn bản giấy, nếu có / the cited entries that were recorded from paper, if any",
+    )
+    outdated: list[OutdatedResult] = Field(
+        default=[],
+        exclude_if=lambda outdated: not outdated,
+        description="Các kết quả của năm cần xem lại, nếu có / the year's outdated results, if any",
     )
 
 

@@ -64,7 +64,7 @@ class Site:
         return Answer(position=read.position, sandbox=self.sandbox, data=data)
 
     def query_cycle(self, cycle: str, question: Callable[[ReadSnapshot], Any]) -> Answer[Any]:
-        """Answer *question* about a cycle, with the paper records that the data cites; an unknown cycle is a 404."""
+        """Answer *question* about a cycle, with its outdated results and the paper records that the data cites; an unknown cycle is a 404."""
         with self.read_models.open_snapshot() as read:
             require_found(find_cycle(read, cycle), cycle)
             data, records = question(read), read_paper_records(read, cycle)
@@ -74,6 +74,7 @@ class Site:
                 sandbox=self.sandbox,
                 data=data,
                 records=[record for position, record in records.items() if position in cited],
+                outdated=outdated_results(read, cycle),
             )
 
     def render_cycle_page(

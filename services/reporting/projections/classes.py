@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from decimal import Decimal
+from math import inf
 from typing import TYPE_CHECKING, Any, Literal
 
 from services.reporting.columns import (
@@ -21,8 +22,11 @@ from services.reporting.columns import (
 from services.reporting.projection import Projection
 from services.reporting.projections.scoring.ranking import find_ranking
 from thidua.contracts import classes as c
+from thidua.contracts import units as u
 
 if TYPE_CHECKING:
+    from services.reporting.projected_entry import ProjectedEntry
+    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
 
 class_lists = define_table(
@@ -47,10 +51,37 @@ unit_classes = define_table(
     timestamp_column("rx"),
     position_column(),
 )
+former_class_lists = define_table(
+    "former_class_lists",
+    "Các mức xếp loại tại lúc mở lại việc chấm điểm",
+    "The classes at the time when scoring was reopened",
+    code_column("cycle", key=True),
+    position_column("reopened_at", "mục mở lại", "log position of the reopening", key=True),
+    json_column("classes", "các mức, cao nhất đứng trước", "the classes, the highest first"),
+    code_column("decided_by", "ai quyết định xếp loại", "body that assigns the classes"),
+    text_column("basis"),
+    timestamp_column("rx"),
+    position_column(),
+)
 
-CLASSES = Projection("classes", "Xếp loại đơn vị", "Classes of units", 2, class_lists, unit_classes)
+CLASSES = Projection(
+    "classes",
+    "Xếp loại đơn vị",
+    "Classes of units",
+    3,
+    class_lists,
+    unit_classes,
+    former_class_lists,
+)
 CLASSES.mirror(c.ClassesAdopted, class_lists)
 CLASSES.mirror(c.UnitClassed, unit_classes)
+
+
+@CLASSES.on_withdrawn(u.ScoringClosed)
+def _on_scoring_reopened(entry: ProjectedEntry, _: u.ScoringClosed, rows: BufferedRows) -> None:
+    """Keep the thresholds for the rankings published so far. They can change only while scoring is open."""
+    if row := rows.get(class_lists, entry.subject):
+        rows.put(former_class_lists, **row, reopened_at=entry.position)
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,20 +117,25 @@ def read_performance_classes(
     Return the rating categories of a year and the units in each, or ``None`` if the cluster uses no categories.
 
     A unit's category follows from its points in the ranking, unless an explicit decision overrides it. The
-    argument *version* selects the version of the ranking (default: the latest).
+    argument *version* selects the version of the ranking, with the categories of its time (default: the latest).
     """
-    row = read.first(class_lists, cycle=cycle)
+    ranked, row = find_ranking(read, cycle, version), read.first(class_lists, cycle=cycle)
+    if ranked and version is not None:
+        former = read.rows(former_class_lists, cycle=cycle)
+        row = next((old for old in former if old["reopened_at"] > ranked.position), row)
     if row is None:
         return None
     levels = tuple(c.UnitClass(**fields) for fields in row["classes"])
     adopted = c.ClassesAdopted(basis=row["basis"], decided_by=row["decided_by"], classes=levels)
     by_unit: dict[str, UnitInClass] = {}
-    ranked = find_ranking(read, cycle, version)
+    order = [level.name_vi for level in levels]
     for line in ranked.rows if ranked else []:
         reached = adopted.reached(Decimal(line.total))
         if ranked and reached is not None:
             by_unit[line.unit] = UnitInClass(line.unit, reached, "points", None, ranked.position)
     for decision in read.rows(unit_classes, cycle=cycle):
+        if decision["position"] > row.get("reopened_at", inf):
+            continue
         by_unit[decision["unit"]] = UnitInClass(
             decision["unit"],
             decision["unit_class"],
@@ -107,6 +143,5 @@ def read_performance_classes(
             decision["reason"],
             decision["position"],
         )
-    order = [level.name_vi for level in levels]
     units = sorted(by_unit.values(), key=lambda unit: order.index(unit.unit_class))
     return Classes(row["classes"], row["decided_by"], row["basis"], units, row["position"])

@@ -89,7 +89,7 @@ def flag_outdated_results(read: ReadSnapshot, facts: CycleEvents, chain: Explana
     """
     Mark the outdated results in an explanation.
 
-    For each one, also add the event that made it outdated: a new ranking or an annulment.
+    For each one, also add the event that made it outdated.
     """
     by_position = {recorded.position: recorded for recorded in facts.history}
     for result in outdated_results(read, facts.cycle):

@@ -20,7 +20,6 @@ from services.tools.auditing.scoring import explain_ranking
 from services.tools.auditing.ties import ballot_conclusion
 from thidua.audit.registered_keys import keys_of
 from thidua.clock import format_instant
-from thidua.contracts import units as u
 from thidua.errors import RejectError
 from thidua.log.entry import read_entry
 from thidua.signing import VerifyingKey, parse_jws
@@ -96,12 +95,6 @@ def _set_ranking_conclusion(
             f"{row.rank}. {row.unit} {row.total}{classes.get(row.unit, '')}" for row in rows
         )
         chain.conclusion = BilingualText(f"xếp hạng: {listed}", f"ranking: {listed}")
-        if facts.last_of_type(u.ScoringClosed) is None:
-            chain.add_outdated_result(
-                ranking.position,
-                "việc chấm điểm đã được mở lại, chưa có bảng xếp hạng mới",
-                "scoring was reopened, and there is no new ranking yet",
-            )
 
 
 def _set_ballot_conclusion(facts: CycleEvents, chain: Explanation, ballot: str) -> None:

@@ -15,6 +15,7 @@ from services.tools.auditing.chain import (
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import proportional_points
+from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
     from services.tools.auditing.facts import CycleEvents, RecordedEvent
@@ -59,6 +60,12 @@ def explain_ranking(
         if unit in (None, row.unit):
             _check_ranking_row(earlier, chain, ranking, rules.data, row)
     _check_ranking_order(chain, ranking)
+    for other, reason in ranking.data.left_out_reasons.items():
+        if unit in (None, other):
+            why = WORDS["left out"][reason]
+            chain.add_figure(
+                ranking, f"{other}: không xếp hạng, {why.vi}", f"{other}: not ranked, {why.en}"
+            )
     for reopening in facts.all_of_type(
         u.CycleEventWithdrawn, lambda data: data.event == u.ScoringClosed.word()
     ):

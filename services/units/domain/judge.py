@@ -6,7 +6,7 @@ from datetime import datetime
 from functools import partial
 from typing import Final, cast
 
-from services.units.domain import remedies
+from services.units.domain import recheck, remedies
 from services.units.domain.event_context import (
     CycleContext,
     RegistryContext,
@@ -21,7 +21,7 @@ from services.units.domain.state import TOPIC_OF, TRACKED_EVENTS, Cycle, initial
 from thidua.contracts import Event
 from thidua.contracts import units as u
 from thidua.contracts.withdrawal import Withdrawal
-from thidua.deciding import Judge, Judgement, Own, Recorded, Refused, View, naming_officers
+from thidua.deciding import Judge, Judgement, Recorded, Refused, View, naming_officers
 from thidua.deciding._recording import with_on_behalf_recording
 from thidua.deciding.corrections import check_correction_allowed
 from thidua.deciding.judge_versions import NEWEST
@@ -45,7 +45,9 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
         )
         if isinstance(decision, Refused):
             return decision
-        return Recorded((*decision.follows, *shared_units.shared_unit_update_events(context)))
+        copies = tuple(shared_units.shared_unit_update_events(context))
+        marks = recheck.rechecks_of_closed_years(context, copies)
+        return Recorded((*decision.follows, *copies, *marks))
     year_context = cycle_context(event, view, rx)
     checked = (
         year_context
@@ -103,16 +105,6 @@ def _validate_cycle_event(
     return TOPIC_OF[type(data)].decide(data, context)
 
 
-def due_derived_events(_view: View[Cycle], _subject: str, _rx: datetime) -> tuple[Own, ...]:
-    """
-    Return an empty tuple, because the units service never derives events on its own initiative.
-
-    Deadlines only cause late events to be refused, and the ranking is recorded together with the close of
-    scoring.
-    """
-    return ()
-
-
 def next_timer_deadline(_view: View[Cycle], _subject: str) -> datetime | None:
     """Return ``None``: the units service has no time-triggered events."""
     return None
@@ -130,7 +122,7 @@ JUDGE: Final = with_on_behalf_recording(
         initial_cycle,
         judge_event,
         Cycle.after,
-        due_derived_events,
+        recheck.due_recheck,
         next_timer_deadline,
         TRACKED_EVENTS,
         available_actions,

@@ -5,7 +5,16 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Final, get_args
 
-from services.units.domain import classes, evidence, log, recording, reports, takedowns, year
+from services.units.domain import (
+    classes,
+    evidence,
+    log,
+    recheck,
+    recording,
+    reports,
+    takedowns,
+    year,
+)
 from services.units.domain.keys import invitations, signing_keys
 from services.units.domain.registry import clusters, departments, shared_units
 from services.units.domain.rulebook import adoption, regulation
@@ -45,6 +54,7 @@ TOPICS: Final = (
     protests.TOPIC,
     reviews.TOPIC,
     ranking.TOPIC,
+    recheck.TOPIC,
     classes.TOPIC,
     evidence.TOPIC,
     recording.TOPIC,
@@ -69,6 +79,7 @@ class Cycle(
     protests.State,
     entrants.State,
     ranking.State,
+    recheck.State,
     classes.State,
     recording.State,
     takedowns.State,

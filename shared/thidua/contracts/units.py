@@ -91,6 +91,7 @@ from thidua.contracts._topics.scoring import ProtestResolvedV2 as ProtestResolve
 from thidua.contracts._topics.scoring import RankingConsolidated as RankingConsolidated
 from thidua.contracts._topics.scoring import RankingConsolidatedV2 as RankingConsolidatedV2
 from thidua.contracts._topics.scoring import RankingConsolidatedV3 as RankingConsolidatedV3
+from thidua.contracts._topics.scoring import RankingRechecked as RankingRechecked
 from thidua.contracts._topics.scoring import ScoreCorrected as ScoreCorrected
 from thidua.contracts._topics.scoring import ScoreCorrectedV2 as ScoreCorrectedV2
 from thidua.contracts._topics.scoring import ScoreCorrectedV3 as ScoreCorrectedV3
@@ -249,6 +250,7 @@ UnitsCycleEvent = (
     | ProtestResolvedV2
     | ScoringClosed
     | RankingConsolidatedV3
+    | RankingRechecked
     | ScoreCorrectedV4
     | MidYearReviewHeld
     | PaperAttached

@@ -332,6 +332,10 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "Đơn vị được xếp hạng không phụ thuộc vào ngày chốt điểm; thành viên không được xếp hạng luôn được nêu kèm lý do.",
             "Who is ranked does not depend on the day of the closing; a member that is not ranked is listed with the reason.",
         ),
+        Change(
+            "Khi số liệu thay đổi làm kết quả khác đi, bảng xếp hạng đã công bố được đánh dấu cần xem lại; vẫn sửa được danh sách thành viên.",
+            "A published ranking is marked as outdated when the facts give a different one; its members can still be corrected.",
+        ),
     ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""

@@ -323,6 +323,11 @@ class Judging(Generic[S]):
         if self.sandbox:
             now_ms = self.clock_ms()
         self._dirty.update(subject for subject, due_ms in self._alarms.items() if due_ms <= now_ms)
+        # A year's results also depend on earlier years, such as on who chaired the cluster then.
+        earliest = {s.rpartition("/")[0]: s for s in sorted(self._dirty, reverse=True)}
+        if earliest:
+            active = self.knowledge.fold.active()
+            self._dirty.update(s for s in active if s > earliest.get(s.rpartition("/")[0], s))
         waiting: set[str] = set()
         for subject in sorted(self._dirty):
             await self.answered(partial(self._schedule_next_deadline, subject))

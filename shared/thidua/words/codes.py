@@ -216,7 +216,16 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         "blank": ("để trắng", "blank"),
         "unclear": ("không rõ ý kiến", "unclear"),
     },
+    "left out": {
+        "left": ("không còn là thành viên trước khi được chấm điểm", "left before it was scored"),
+        "not-registered": ("không đăng ký thi đua", "did not register"),
+        "not-scored": ("chưa được chấm điểm", "was not scored"),
+    },
     "outdated result": {
+        "ranking": (
+            "Bảng xếp hạng, kèm xếp loại và điều kiện xét",
+            "The ranking, with its classes and eligibility",
+        ),
         "ballot": ("Cuộc bỏ phiếu", "Ballot"),
         "proposal": ("Đề nghị tặng", "Proposal"),
         "approval": ("Việc thông qua bảng xếp hạng", "Approval of the ranking"),
@@ -230,6 +239,16 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
             "cơ quan chủ trì đã hủy kết quả bình xét",
             "the authority annulled the result",
         ),
+        "reopened": (
+            "việc chấm điểm đã được mở lại, chưa có bảng xếp hạng mới",
+            "scoring was reopened, and there is no new ranking yet",
+        ),
+        "facts": (
+            "số liệu làm căn cứ xếp hạng đã thay đổi",
+            "the facts now give a different ranking",
+        ),
+        "eligibility": ("đơn vị không còn đủ điều kiện xét", "the unit is no longer eligible"),
+        "quota": ("số đề nghị vượt chỉ tiêu hiện hành", "the proposals exceed the present quota"),
     },
     "nominee outcome": {
         "passed": ("đạt", "passed"),

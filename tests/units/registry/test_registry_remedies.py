@@ -8,7 +8,15 @@ from datetime import date
 import pytest
 
 from tests.units import year_2020 as year
-from tests.units.scenarios import accept, assert_refused, closed, joined, registered, with_units
+from tests.units.scenarios import (
+    accept,
+    activated,
+    assert_refused,
+    closed,
+    joined,
+    registered,
+    with_units,
+)
 from tests.units.year_2020 import MINISTRY
 from thidua.contracts import units as u
 from thidua.contracts.organisation import Organisation
@@ -134,8 +142,9 @@ def test_the_only_regulation_of_a_running_year_cannot_be_withdrawn() -> None:
     )
 
 
-def test_a_ranked_unit_loses_its_membership_only_after_scoring_is_reopened() -> None:
+def test_under_judge_3_a_ranked_unit_loses_its_membership_only_after_a_reopening() -> None:
     story = closed()
+    story.given(AT, MINISTRY, activated(3))
     assert_refused(
         story.when(AT, MINISTRY, withdrawal(joined("CBG"))), Code.STATE_FORBIDS, **RANKED
     )

@@ -36,7 +36,12 @@ from services.reporting.projections.registry.unit_queries import (
     list_cluster_members,
 )
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook, rulebooks
-from services.reporting.projections.scoring.ranking import Ranking, find_ranking, rankings
+from services.reporting.projections.scoring.ranking import (
+    Ranking,
+    find_ranking,
+    rankings,
+    rulebook_of_ranking,
+)
 from services.reporting.projections.voting.ballot_queries import list_nominations
 from services.reporting.projections.year.cycles import steps
 from thidua.clock import LOCAL, local_day, parse_instant, start_of_local_day
@@ -90,18 +95,18 @@ class DocumentData:
     formatter: Formatter
     boxes: BallotArchiveCache
     signed_on: date | None = None
-    rulebook_version: int | None = None
+    cited_rulebook: int | Ranking | None = None
 
-    def as_of_date(self, moment: date | str | None, rulebook: int | None = None) -> DocumentData:
+    def as_of_date(
+        self, moment: date | str | None, rulebook: int | Ranking | None = None
+    ) -> DocumentData:
         """
         Return a copy of this data source with the names, members, officers, targets and rulebook that applied at a given time.
 
         Pass ``None`` as the time if the documented act has not happened yet. Pass *rulebook* if the act cites
-        a particular version of the rulebook.
+        a particular version of the rulebook, or a ranking, which keeps the rulebook of its time.
         """
-        return replace(
-            self, signed_on=to_day(moment) if moment else None, rulebook_version=rulebook
-        )
+        return replace(self, signed_on=to_day(moment) if moment else None, cited_rulebook=rulebook)
 
     def precedes_signing(self, moment: date | str | None) -> bool:
         """Return whether the time *moment* is not later than the document's signing date."""
@@ -176,8 +181,10 @@ class DocumentData:
     @cached_property
     def rulebook(self) -> Rulebook | None:
         """The version of the cluster's rulebook that applies to the document."""
-        if self.rulebook_version is not None:
-            return find_rulebook(self.read, self.cycle, self.rulebook_version)
+        if isinstance(self.cited_rulebook, Ranking):
+            return rulebook_of_ranking(self.read, self.cited_rulebook)
+        if self.cited_rulebook is not None:
+            return find_rulebook(self.read, self.cycle, self.cited_rulebook)
         versions = reversed(self.read.rows(rulebooks, cycle=self.cycle))
         adopted = (find_rulebook(self.read, self.cycle, row["version"]) for row in versions)
         return next(

@@ -72,7 +72,7 @@ def build_award_proposal_letter(facts: DocumentData) -> OfficialDocument | None:
 def _document_data_on_proposal_date(facts: DocumentData) -> DocumentData:
     """Return the document data as of the day of the cluster's last award proposal, with the rulebook that its ranking used."""
     last = max(award.proposed or "" for award in facts.proposed_awards)
-    return facts.as_of_date(last, facts.ranking.rulebook if facts.ranking else None)
+    return facts.as_of_date(last, facts.ranking)
 
 
 def _proposal_table(facts: DocumentData, proposed: list[Award]) -> Table:

@@ -26,6 +26,7 @@ from services.portal.core.documents.facts import (
     split_paragraphs,
     to_day,
 )
+from services.portal.core.documents.outdated import result_name
 from services.portal.features.conference.documents import find_conference
 from services.portal.features.conference.minutes_votes import (
     describe_ballot,
@@ -34,7 +35,7 @@ from services.portal.features.conference.minutes_votes import (
     winners,
 )
 from services.portal.features.pledge.documents import signed_targets_table
-from services.portal.features.scoring.documents import ranking_table, tie_notes
+from services.portal.features.scoring.documents import left_out_notes, ranking_table, tie_notes
 from services.reporting.projections.conference.conferences import conferences
 from services.reporting.projections.log.corrections import list_corrections
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
@@ -167,8 +168,7 @@ def _scores_agenda_item(facts: DocumentData, conference: Conference, entries: ra
         ranking_table(facts, ranked, before=entries.stop),
         *tie_notes(facts, ranked),
     ]
-    if ranked.left_out:
-        blocks.append(Paragraph(f"Không xếp hạng: {facts.join_unit_names(ranked.left_out)}."))
+    blocks += left_out_notes(facts, ranked)
     approved = f"Thông qua kết quả chấm điểm, xếp hạng thi đua năm {facts.year_label} của {len(ranked.rows)} đơn vị"
     return _AgendaItem(title, blocks, [approved] if conference.ranking_approved else [])
 
@@ -297,15 +297,10 @@ def _changes_annex(facts: DocumentData, after: int) -> list[Block]:
 
 
 def _outdated_result_notes(facts: DocumentData) -> list[str]:
-    formatter, lines = facts.formatter, []
-    for result in outdated_results(facts.read, facts.cycle):
-        what = formatter.label("outdated result", result.kind)
-        if result.name is not None and result.unit is not None:
-            what += f" {formatter.title_or_office_name(result.name)} cho {facts.unit_full_name(result.unit)}"
-        elif result.name is not None and result.kind == "ballot":
-            what += f" {formatter.ballot_name(facts.cycle, result.name)}"
-        lines.append(f"{what}: {formatter.label('outdated cause', result.cause)}")
-    return lines
+    return [
+        f"{result_name(facts, result)}: {facts.formatter.label('outdated cause', result.cause)}"
+        for result in outdated_results(facts.read, facts.cycle)
+    ]
 
 
 def opened_conferences(facts: DocumentData) -> list[str]:

@@ -7,8 +7,9 @@ from itertools import takewhile
 from typing import TYPE_CHECKING, Final
 
 from services.portal.core.documents import subjects
-from services.portal.core.documents.blocks import Annex
+from services.portal.core.documents.blocks import Annex, Title
 from services.portal.core.documents.facts import DocumentData
+from services.portal.core.documents.outdated import outdated_warnings
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.features.awards import decision_documents as decision
 from services.portal.features.awards import proposal_documents as proposal
@@ -49,6 +50,7 @@ class DocumentKind:
     ``is_list`` is true, the document is also offered as an Excel workbook. ``label`` returns a display name
     for such an item if it has none, and ``alias`` finds the item from a URL of an earlier release.
     ``sources`` returns the log entries that the document is based on, so that it can say who entered them.
+    ``rests_on`` lists the kinds of result that it prints; it opens with a warning while one is outdated.
     """
 
     code: str
@@ -60,8 +62,10 @@ class DocumentKind:
     label: Callable[[DocumentData, str], str] | None = None
     alias: Callable[[DocumentData], str | None] | None = None
     sources: recorded.Sources | None = None
+    rests_on: tuple[str, ...] = ()
 
 
+_YEAR_RESULTS: Final = ("ranking", "approval", "cluster-report", "proposal", "award")
 DOCUMENT_KINDS: Final = {
     kind.code: kind
     for kind in (
@@ -76,18 +80,18 @@ DOCUMENT_KINDS: Final = {
         DocumentKind("tu-cham-diem", "Bảng tự chấm điểm", "Self-score sheet", scoring.units_with_scoring_table, scoring.self_score_sheet, is_list=True, sources=recorded.position_reader_for_table(sheets, about="unit")),
         DocumentKind("ke-hoach-kiem-tra", "Kế hoạch kiểm tra chéo", "Cross-check plan", scoring.year_if_cross_checks_planned, scoring.cross_check_plan, is_list=True, sources=recorded.position_reader_for_table(teams)),
         DocumentKind("bien-ban-kiem-tra", "Biên bản kiểm tra chéo", "Cross-check minutes", scoring.cross_checked_units, scoring.cross_check_minutes, is_list=True, sources=recorded.score_log_positions),
-        DocumentKind("xep-hang", "Bảng tổng hợp điểm, xếp hạng", "Consolidated ranking", scoring.year_if_ranking_exists, scoring.consolidated_ranking, is_list=True, sources=recorded.score_log_positions),
-        DocumentKind("bao-cao-tong-ket", "Báo cáo tổng kết của Cụm", "The cluster's yearly report", cluster_report.year_if_scores_exist, cluster_report.build_cluster_report, sources=recorded.yearly_result_log_positions),
+        DocumentKind("xep-hang", "Bảng tổng hợp điểm, xếp hạng", "Consolidated ranking", scoring.year_if_ranking_exists, scoring.consolidated_ranking, is_list=True, sources=recorded.score_log_positions, rests_on=("ranking",)),
+        DocumentKind("bao-cao-tong-ket", "Báo cáo tổng kết của Cụm", "The cluster's yearly report", cluster_report.year_if_scores_exist, cluster_report.build_cluster_report, sources=recorded.yearly_result_log_positions, rests_on=_YEAR_RESULTS),
         DocumentKind("giay-moi", "Giấy mời hội nghị", "Invitation", conference.convened_conferences, conference.build_conference_invitation, sources=recorded.position_reader_for_table(conferences, about="conference")),
         DocumentKind("phieu-bau", "Phiếu bầu để in", "Ballot slip", conference.nominated_titles, conference.build_ballot_paper),
-        DocumentKind("bien-ban-kiem-phieu", "Biên bản kiểm phiếu", "Counting minutes", counting.finished_ballots, counting.build_counting_minutes_document, sources=recorded.ballot_log_positions),
-        DocumentKind("bien-ban-hoi-nghi", "Biên bản hội nghị", "Conference minutes", minutes.opened_conferences, minutes.conference_minutes, sources=recorded.conference_log_positions),
-        DocumentKind("to-trinh", "Tờ trình và danh sách đề nghị", "Submission with its list", proposal.year_if_awards_proposed, proposal.build_award_proposal_letter, is_list=True, sources=recorded.conference_log_positions),
-        DocumentKind("bao-cao-thanh-tich", "Báo cáo thành tích", "Achievement report", proposal.proposed_units, proposal.achievement_report, sources=recorded.score_log_positions),
-        DocumentKind("bien-ban-hoi-dong", "Biên bản họp Hội đồng của đơn vị", "Minutes of the unit's council", proposal.proposed_units, proposal.build_council_minutes),
+        DocumentKind("bien-ban-kiem-phieu", "Biên bản kiểm phiếu", "Counting minutes", counting.finished_ballots, counting.build_counting_minutes_document, sources=recorded.ballot_log_positions, rests_on=("ballot",)),
+        DocumentKind("bien-ban-hoi-nghi", "Biên bản hội nghị", "Conference minutes", minutes.opened_conferences, minutes.conference_minutes, sources=recorded.conference_log_positions, rests_on=("minutes",)),
+        DocumentKind("to-trinh", "Tờ trình và danh sách đề nghị", "Submission with its list", proposal.year_if_awards_proposed, proposal.build_award_proposal_letter, is_list=True, sources=recorded.conference_log_positions, rests_on=_YEAR_RESULTS),
+        DocumentKind("bao-cao-thanh-tich", "Báo cáo thành tích", "Achievement report", proposal.proposed_units, proposal.achievement_report, sources=recorded.score_log_positions, rests_on=_YEAR_RESULTS),
+        DocumentKind("bien-ban-hoi-dong", "Biên bản họp Hội đồng của đơn vị", "Minutes of the unit's council", proposal.proposed_units, proposal.build_council_minutes, rests_on=("proposal", "award")),
         DocumentKind("bo-sung-ho-so", "Công văn đề nghị bổ sung hồ sơ", "Return of a dossier", proposal.units_with_returned_dossier, proposal.build_dossier_return_letter),
-        DocumentKind("thong-bao", "Thông báo kết quả", "Notice of results", proposal.year_if_awards_decided, proposal.build_award_notice, is_list=True),
-        DocumentKind("quyet-dinh", "Dự thảo quyết định tặng thưởng", "Draft of a decision", decision.decision_codes, decision.build_award_decision, is_list=True, label=decision.decision_label),
+        DocumentKind("thong-bao", "Thông báo kết quả", "Notice of results", proposal.year_if_awards_decided, proposal.build_award_notice, is_list=True, rests_on=("award",)),
+        DocumentKind("quyet-dinh", "Dự thảo quyết định tặng thưởng", "Draft of a decision", decision.decision_codes, decision.build_award_decision, is_list=True, label=decision.decision_label, rests_on=("proposal", "award")),
         DocumentKind("to-trinh-dot-xuat", "Tờ trình đề nghị khen thưởng đột xuất, theo chuyên đề", "Submission of an ad hoc or thematic commendation", commendation.proposal_codes, commendation.build_commendation_request, is_list=True, label=commendation.proposal_label, alias=commendation.latest_proposal_of_unit, sources=recorded.position_reader_for_table(commendations, about="commendation")),
         DocumentKind("quyet-dinh-dot-xuat", "Dự thảo quyết định khen thưởng đột xuất, theo chuyên đề", "Draft of a decision on an ad hoc or thematic commendation", commendation.proposal_codes, commendation.build_commendation_decision, label=commendation.proposal_label, alias=commendation.latest_proposal_of_unit),
     )
@@ -106,7 +110,12 @@ def build_document(
             return None
         facts = replace(facts, about=subject)
     paper = kind.write(facts)
-    if paper is None or kind.sources is None:
+    if paper is None:
+        return None
+    if warnings := outdated_warnings(facts, kind.rests_on):
+        at = next((n for n, block in enumerate(paper.blocks, 1) if isinstance(block, Title)), 1)
+        paper = replace(paper, blocks=(*paper.blocks[:at], *warnings, *paper.blocks[at:]))
+    if kind.sources is None:
         return paper
     note = recorded.note_on_entries_recorded_from_paper(
         facts.as_of_date(paper.day), kind.sources(facts)

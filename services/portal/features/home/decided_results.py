@@ -67,7 +67,7 @@ def _cycles_with_decisions(read: ReadSnapshot) -> list[str]:
 
 def _build_public_year_results(read: ReadSnapshot, cycle: str) -> PublicYearResults:
     latest = find_ranking(read, cycle)
-    rows = latest.rows if latest and latest.approved and not latest.reopened else []
+    rows = latest.rows if latest and latest.approved and not latest.outdated else []
     return PublicYearResults(
         cycle,
         [(row.rank, row.unit, row.total) for row in rows],

@@ -33,6 +33,7 @@ from services.reporting.projections.registry.unit_queries import (
 from services.reporting.projections.registry.units import clusters, memberships
 from services.reporting.projections.registry.units import units as unit_table
 from services.reporting.projections.scoring.ranking import RankedUnit, find_ranking
+from services.reporting.projections.voting.outdated import outdated_results
 from services.reporting.projections.year.cycles import all_cycles
 from services.reporting.snapshot import ReadSnapshot
 
@@ -127,7 +128,7 @@ def _pages(site: Site, language: str) -> APIRouter:
 
 def _unit_results_by_year(
     read: ReadSnapshot, unit: Unit
-) -> list[tuple[str, RankedUnit | None, list[Award]]]:
+) -> list[tuple[str, RankedUnit | None, list[Award], bool]]:
     """Return each year of the unit's clusters with its place in the ranking and its awards, newest first."""
     joined = {(membership.authority, membership.cluster) for membership in unit.memberships}
     cycles = [
@@ -142,7 +143,7 @@ def _unit_results_by_year(
             next((row for row in ranked.rows if row.unit == unit.unit), None) if ranked else None
         )
         awards = [award for award in read_awards(read, cycle.cycle).rows if award.unit == unit.unit]
-        years.append((cycle.cycle, place, awards))
+        years.append((cycle.cycle, place, awards, bool(outdated_results(read, cycle.cycle))))
     return years
 
 

@@ -23,6 +23,7 @@ from services.portal.features.reports.figures import (
     summary_table,
 )
 from services.portal.features.scoring.documents import (
+    left_out_notes,
     ranking_table,
     tie_notes,
     units_with_scoring_table,
@@ -152,6 +153,7 @@ def _result_blocks(facts: DocumentData) -> list[Block]:
             Paragraph("1. Xếp hạng:"),
             ranking_table(facts, facts.ranking, previous=previous),
             *tie_notes(facts, facts.ranking),
+            *left_out_notes(facts, facts.ranking),
         ]
     proposals = tuple(
         f"{facts.formatter.title_or_office_name(title)}: {facts.join_unit_names(award.unit for award in facts.proposed_awards if award.award == title)}"

@@ -238,7 +238,10 @@ def ranking_table(
     figures += [Column("Xếp loại", 24)] if classed else []
     rank = Column("Hạng", 15, figures=True)
     unit = Column("Đơn vị", 160 - sum(column.width for column in (rank, *figures)))
-    return Table("Điểm và xếp hạng", (rank, unit, *figures), rows, is_introduced=True)
+    caption = "Điểm và xếp hạng"
+    if not ranked.newest:
+        caption += f" (bản số {ranked.version}, đã có bản mới thay thế)"
+    return Table(caption, (rank, unit, *figures), rows, is_introduced=ranked.newest)
 
 
 def tie_notes(facts: DocumentData, ranked: Ranking) -> list[Paragraph]:
@@ -257,19 +260,29 @@ def tie_notes(facts: DocumentData, ranked: Ranking) -> list[Paragraph]:
     return notes
 
 
+def left_out_notes(facts: DocumentData, ranked: Ranking) -> list[Paragraph]:
+    """List the members that are not ranked, each with its reason."""
+    reasons = {
+        unit: f" ({facts.formatter.label('left out', reason)})"
+        for unit, reason in ranked.left_out_reasons.items()
+    }
+    names = ", ".join(facts.short_name(unit) + reasons.get(unit, "") for unit in ranked.left_out)
+    return [Paragraph(f"Không xếp hạng: {names}.")] if names else []
+
+
 def consolidated_ranking(facts: DocumentData) -> OfficialDocument | None:
     """Build the table of all units' points and ranks."""
     ranked = find_ranking(facts.read, facts.cycle)
     if ranked is None:
         return None
-    facts, formatter = facts.as_of_date(ranked.rx, ranked.rulebook), facts.formatter
+    facts, formatter = facts.as_of_date(ranked.rx, ranked), facts.formatter
     reasons = tuple(
         f"{facts.short_name(line.unit)}: {formatter.label('ground', each['kind'])} {formatter.points(each['points'])}, {each['reason']}"
         for line in ranked.rows
         for each in line.reasons
         if each["criterion"] is None and each["position"] < ranked.position
     )
-    out, rules = ranked.left_out, facts.rulebook
+    rules = facts.rulebook
     notes = [
         note
         for line in ranked.rows
@@ -284,12 +297,6 @@ def consolidated_ranking(facts: DocumentData) -> OfficialDocument | None:
                 f"Bảng này thay cho bản số {replaced.version}. Lý do: {replaced.change_reason}"
             )
         )
-    if ranked.reopened:
-        notes.append(
-            Paragraph(
-                f"Việc chấm điểm đã được mở lại {format_date(ranked.reopened)}. Lý do: {ranked.change_reason}"
-            )
-        )
     return facts.assemble_document(
         "Bảng tổng hợp điểm, xếp hạng",
         *facts.cluster_document_opening(
@@ -298,7 +305,7 @@ def consolidated_ranking(facts: DocumentData) -> OfficialDocument | None:
         ranking_table(facts, ranked),
         *tie_notes(facts, ranked),
         *notes,
-        *([Paragraph(f"Không xếp hạng: {facts.join_unit_names(out)}.")] if out else []),
+        *left_out_notes(facts, ranked),
         *list_with_introduction(Heading("Điểm thưởng, điểm trừ"), reasons),
         Paragraph(f"Trên đây là kết quả chấm điểm, xếp hạng của {len(ranked.rows)} đơn vị."),
         *facts.chair_signature_blocks(facts.authority_name, facts.all_members_phrase),

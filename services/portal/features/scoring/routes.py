@@ -17,8 +17,12 @@ from services.portal.features.scoring.ranking_chart import ranking_chart
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.nominations import list_eligibility_results
 from services.reporting.projections.registry.unit_queries import find_unit
-from services.reporting.projections.rulebook.rules import find_rulebook
-from services.reporting.projections.scoring.ranking import Ranking, find_ranking, ranking_versions
+from services.reporting.projections.scoring.ranking import (
+    Ranking,
+    find_ranking,
+    ranking_versions,
+    rulebook_of_ranking,
+)
 from services.reporting.projections.scoring.score_queries import Scores, read_unit_scores
 from services.reporting.snapshot import ReadSnapshot
 
@@ -59,7 +63,7 @@ def _pages(site: Site, language: str) -> APIRouter:
             if version is not None:
                 require_found(found_ranking, version)
             versions = ranking_versions(read, cycle)
-            rules = find_rulebook(read, cycle, found_ranking.rulebook) if found_ranking else None
+            rules = rulebook_of_ranking(read, found_ranking) if found_ranking else None
             lines = found_ranking.rows if found_ranking else []
             return {
                 "ranking": found_ranking,
@@ -67,8 +71,14 @@ def _pages(site: Site, language: str) -> APIRouter:
                 "versions": versions,
                 "table": rules.rules.scoring if rules else None,
                 "replaced": found_ranking and find_ranking(read, cycle, found_ranking.version - 1),
-                "classes": read_performance_classes(read, cycle, version),
-                "eligibility": list_eligibility_results(read, cycle),
+                "classes": read_performance_classes(
+                    read, cycle, versions[-1] if versions and version is None else version
+                ),
+                "eligibility": [
+                    verdict
+                    for verdict in list_eligibility_results(read, cycle)
+                    if version in {None, verdict.ranking}
+                ],
             }
 
         return site.render_cycle_page(

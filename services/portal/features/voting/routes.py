@@ -31,7 +31,6 @@ from services.reporting.projections.voting.ballot_queries import (
     list_nominations,
 )
 from services.reporting.projections.voting.outdated import OutdatedResult, outdated_results
-from services.reporting.projections.year.cycles import find_cycle
 from services.reporting.snapshot import ReadSnapshot
 
 if TYPE_CHECKING:
@@ -66,10 +65,12 @@ def _api(site: Site) -> APIRouter:
     )
     def minutes(cycle: given.Cycle, ballot: given.Slug) -> Answer[CountingMinutes]:
         """Return the draft minutes: times, counters, quorum, figures, results and, for a secret ballot, its ballot box."""
-        with site.read_models.open_snapshot() as read:
-            require_found(find_cycle(read, cycle), cycle)
-            data = require_found(build_counting_minutes(read, site.boxes, cycle, ballot), ballot)
-            return site.answer(read, data)
+        return site.query_cycle(
+            cycle,
+            lambda read: require_found(
+                build_counting_minutes(read, site.boxes, cycle, ballot), ballot
+            ),
+        )
 
     return routes
 

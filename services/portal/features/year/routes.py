@@ -144,7 +144,13 @@ def _pages(site: Site, language: str) -> APIRouter:
             }
 
         return site.render_cycle_page(
-            "unit_year.html", language, cycle, f"/don-vi/{code}", f"/scores/{code}", query_page_data
+            "unit_year.html",
+            language,
+            cycle,
+            f"/don-vi/{code}",
+            f"/scores/{code}",
+            query_page_data,
+            shows_results=True,
         )
 
     return routes

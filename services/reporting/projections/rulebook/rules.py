@@ -29,7 +29,7 @@ from thidua.deciding.registry import Frame, Registry, regulation_in_force
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows
+    from services.reporting.rows import BufferedRows, Row
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts.base import Deadline
     from thidua.contracts.rulebook import DeadlineName
@@ -273,9 +273,11 @@ def find_rulebook(read: ReadSnapshot, cycle: str, version: int | None = None) ->
     versions = read.rows(rulebooks, cycle=cycle)
     if version is not None:
         versions = [row for row in versions if row["version"] == version]
-    if not versions:
-        return None
-    row = versions[-1]
+    return parse_rulebook(versions[-1]) if versions else None
+
+
+def parse_rulebook(row: Row) -> Rulebook:
+    """Return the rulebook that a row stores."""
     rules = u.RulebookAdoptedV4.model_validate_json(row["body"])
     return Rulebook(row["version"], rules, row["rx"], row["hash"], row["position"])
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, cast
 
 from services.reporting.columns import (
@@ -18,6 +18,7 @@ from services.reporting.columns import (
 )
 from services.reporting.projection import Projection
 from services.reporting.projections.recording.records import open_disputes
+from services.reporting.projections.rulebook.rules import Rulebook, parse_rulebook, rulebooks
 from services.reporting.projections.scoring.scores import adjustments, deductions, findings
 from thidua.contracts import ballots as b
 from thidua.contracts import scoring as s
@@ -26,7 +27,7 @@ from thidua.contracts.base import format_points
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows
+    from services.reporting.rows import BufferedRows, Row
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import EventData
 
@@ -38,6 +39,7 @@ rankings = define_table(
     integer_column("version", key=True),
     integer_column("rulebook"),
     json_column("left_out", "đơn vị không xếp hạng", "units not ranked"),
+    json_column("left_out_reasons", "lý do không xếp hạng", "why each is not ranked"),
     timestamp_column("rx"),
     timestamp_column("accepted", "lúc hội nghị chấp nhận", "when accepted"),
     timestamp_column("approved", "lúc thông qua", "when approved"),
@@ -46,6 +48,12 @@ rankings = define_table(
         "change_reason", "lý do mở lại hoặc thay thế", "reason for reopening or replacing it"
     ),
     position_column("changed_at", "mục mở lại hoặc thay thế", "log position of that reason"),
+    position_column(
+        "outdated_at", "mục từ đó cần xem lại", "log position since which it is outdated"
+    ),
+    json_column(
+        "outdated_units", "đơn vị có kết quả đã khác", "units whose line the facts have changed"
+    ),
     event_hash_column(),
     position_column(),
     position_column("accepted_at", "mục ghi việc chấp nhận", "log position of the acceptance"),
@@ -67,8 +75,20 @@ standings = define_table(
     code_column("tie", "phân định khi bằng điểm", "tie-break method"),
     json_column("groups", "điểm theo nhóm tiêu chí", "points by group"),
 )
+ranking_rulebooks = define_table(
+    "ranking_rulebooks",
+    "Quy chế tại lúc lập từng bản xếp hạng",
+    "The rulebook of each ranking, as it was before any later correction",
+    code_column("cycle", key=True),
+    integer_column("ranking", key=True),
+    integer_column("version"),
+    text_column("body"),
+    timestamp_column("rx"),
+    event_hash_column(),
+    position_column(),
+)
 
-RANKING = Projection("ranking", "Xếp hạng", "Ranking", 2, rankings, standings)
+RANKING = Projection("ranking", "Xếp hạng", "Ranking", 3, rankings, standings, ranking_rulebooks)
 _Decision = u.ScoreCorrectedV4 | s.ScoreReviewedV2 | s.PointsDeducted
 _DECISIONS: tuple[type[_Decision], ...] = (u.ScoreCorrectedV4, s.ScoreReviewedV2, s.PointsDeducted)
 
@@ -83,10 +103,13 @@ def _on_ranking_consolidated(
         version=data.version,
         rulebook=data.rulebook,
         left_out=list(data.left_out),
+        left_out_reasons=data.left_out_reasons,
         rx=entry.effective_time,
         hash=entry.hash,
         position=entry.position,
     )
+    if rulebook := rows.get(rulebooks, entry.subject, data.rulebook):
+        rows.put(ranking_rulebooks, **rulebook, ranking=data.version)
     for line in data.rows:
         rows.put(
             standings,
@@ -109,6 +132,27 @@ def _on_scoring_reopened(entry: ProjectedEntry, _: u.ScoringClosed, rows: Buffer
     _store_change_reason(
         entry, rows, cast("u.CycleEventWithdrawn", entry.data).reason, reopened=entry.effective_time
     )
+    if latest := _latest_ranking_row(entry, rows):
+        rows.put(rankings, **{**latest, "outdated_at": latest["outdated_at"] or entry.position})
+
+
+@RANKING.on(u.RankingRechecked, fills=False)
+def _on_ranking_rechecked(
+    entry: ProjectedEntry, data: u.RankingRechecked, rows: BufferedRows
+) -> None:
+    rows.upsert(
+        rankings,
+        entry.subject,
+        data.version,
+        outdated_at=entry.position if data.units else None,
+        outdated_units=list(data.units),
+    )
+
+
+def _latest_ranking_row(entry: ProjectedEntry, rows: BufferedRows) -> Row | None:
+    """Return the row of the latest published ranking of the entry's cycle, or ``None``."""
+    published = (row for row in rows.where(rankings, cycle=entry.subject) if row["rx"] is not None)
+    return max(published, key=lambda row: row["version"], default=None)
 
 
 @RANKING.on(*_DECISIONS, fills=False)
@@ -125,8 +169,7 @@ def _store_change_reason(
     entry: ProjectedEntry, rows: BufferedRows, reason: str, reopened: str | None = None
 ) -> None:
     """Store the reason that the latest ranking is being replaced, unless an earlier log entry already gave one."""
-    published = (row for row in rows.where(rankings, cycle=entry.subject) if row["rx"] is not None)
-    latest = max(published, key=lambda row: row["version"], default=None)
+    latest = _latest_ranking_row(entry, rows)
     if latest is not None and latest["changed_at"] is None:
         change = {"reopened": reopened, "change_reason": reason, "changed_at": entry.position}
         rows.put(rankings, **{**latest, **change})
@@ -211,6 +254,12 @@ class Ranking:
     changed_at: int | None = None
     contested: bool = False
     """Whether a unit disputes something that was recorded on its behalf, and has no answer yet."""
+    outdated: bool = False
+    """Whether this version was replaced, scoring was reopened, or the facts now give a different ranking."""
+    outdated_units: list[str] = field(default_factory=list)
+    """The units whose points, rank or presence the facts have changed since."""
+    left_out_reasons: dict[str, str] = field(default_factory=dict)
+    """Why each unit of ``left_out`` is not ranked; empty before judge version 4."""
 
 
 def find_ranking(read: ReadSnapshot, cycle: str, version: int | None = None) -> Ranking | None:
@@ -222,6 +271,11 @@ def find_ranking(read: ReadSnapshot, cycle: str, version: int | None = None) -> 
     head = matching[-1]
     lines = read.rows(standings, cycle=cycle, version=head["version"])
     reasons = _point_changes_by_unit(read, cycle)
+    if until := head["changed_at"]:
+        reasons = {
+            unit: [change for change in changes if change["position"] < until]
+            for unit, changes in reasons.items()
+        }
     columns = ("unit", "rank", "self_score", "base", "bonus", "minus", "total", "tie", "groups")
     return Ranking(
         cycle=cycle,
@@ -232,6 +286,7 @@ def find_ranking(read: ReadSnapshot, cycle: str, version: int | None = None) -> 
         accepted=head["accepted"],
         approved=head["approved"],
         left_out=head["left_out"],
+        left_out_reasons=head["left_out_reasons"],
         rows=[
             RankedUnit(**{c: line[c] for c in columns}, reasons=reasons.get(line["unit"], []))
             for line in sorted(lines, key=lambda line: (line["rank"], line["unit"]))
@@ -242,7 +297,15 @@ def find_ranking(read: ReadSnapshot, cycle: str, version: int | None = None) -> 
         change_reason=head["change_reason"],
         changed_at=head["changed_at"],
         contested=bool(open_disputes(read, cycle)),
+        outdated=head is not all_versions[-1] or head["outdated_at"] is not None,
+        outdated_units=head["outdated_units"] or [],
     )
+
+
+def rulebook_of_ranking(read: ReadSnapshot, ranking: Ranking) -> Rulebook | None:
+    """Return the rulebook under which *ranking* was made, without the corrections that came later."""
+    row = read.first(ranking_rulebooks, cycle=ranking.cycle, ranking=ranking.version)
+    return None if row is None else parse_rulebook(row)
 
 
 def ranking_versions(read: ReadSnapshot, cycle: str) -> list[int]:

@@ -1,8 +1,9 @@
-"""The read model of outdated results: those based on a superseded ranking or on an annulled ballot."""
+"""Outdated results: those whose basis has changed. Pages, JSON, documents and ``explain`` take their marks from here."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass
+from math import inf
 from typing import TYPE_CHECKING, Any, Literal, get_args
 
 from services.reporting.columns import (
@@ -21,6 +22,9 @@ from services.reporting.projections.awards.awards import (
     proposals_of_annulled_result,
 )
 from services.reporting.projections.conference.conferences import cluster_reports, conferences
+from services.reporting.projections.nominations import eligibilities
+from services.reporting.projections.rulebook.cluster_rules import group_regulations
+from services.reporting.projections.rulebook.rules import cycle_regulation, quotas, regulations
 from services.reporting.projections.scoring.ranking import rankings
 from services.reporting.projections.voting.ballots import ballots, withdrawal_reason
 from services.reporting.projections.voting.ties import ties
@@ -83,35 +87,38 @@ def _on_result_annulled(entry: ProjectedEntry, item: Any, rows: BufferedRows) ->
     )
 
 
+_Cause = Literal["ranking", "annulment", "reopened", "facts", "eligibility", "quota"]
+
+
 @dataclass(frozen=True, slots=True)
 class OutdatedResult:
     """
-    A result, such as a ballot or an award proposal, that is based on a superseded ranking or an annulled ballot.
+    A published result whose basis has changed. The ranking's mark also covers its classes and eligibility.
 
     ``name`` is the code of the ballot, the title of a proposal or an award, or the conference of minutes.
-    ``cause`` is ``ranking`` or ``annulment``. ``position`` is the log position of the result, and ``since``
-    that of the new ranking or the annulment.
+    ``position`` is the log position of the result, and ``since`` that of the cause: a newer ``ranking``, an
+    ``annulment``, ``reopened`` scoring, ``facts`` that now give another ranking, the unit's loss of
+    ``eligibility``, or a lower ``quota``.
     """
 
-    kind: Literal["ballot", "proposal", "approval", "minutes", "cluster-report", "award"]
+    kind: Literal["ranking", "ballot", "proposal", "approval", "minutes", "cluster-report", "award"]
     name: str | None
     unit: str | None
-    cause: Literal["ranking", "annulment"]
+    cause: _Cause
     position: int
     since: int
 
 
 def outdated_results(read: ReadSnapshot, cycle: str) -> list[OutdatedResult]:
     """
-    Return a year's results that are based on a replaced ranking or an annulled ballot, in log order.
+    Return a year's outdated results, in log order.
 
-    A result is a ballot, a proposal, an approval, minutes, the cluster's report or an award. It stops being
-    outdated when the cluster repeats it. It also stops being outdated when the authority later confers,
-    corrects, refuses, revokes or withdraws the award.
+    A result stops being outdated when its cause is undone or the cluster repeats it. It also stops being
+    outdated when the authority later confers, corrects, refuses, revokes or withdraws the award.
     """
     versions = [row for row in read.rows(rankings, cycle=cycle) if row["rx"] is not None]
     annulled = list(read.rows(annulments, cycle=cycle))
-    if len(versions) <= 1 and not annulled:
+    if not versions and not annulled:
         return []
     results = _CycleResults(
         list(read.rows(ballots, cycle=cycle)),
@@ -120,7 +127,17 @@ def outdated_results(read: ReadSnapshot, cycle: str) -> list[OutdatedResult]:
         [row for row in read.rows(conferences, cycle=cycle) if row["minutes_at"] is not None],
         read.first(cluster_reports, cycle=cycle),
     )
-    found = list(_results_outdated_by_new_ranking(results, versions)) if len(versions) > 1 else []
+    found = list(_proposals_without_basis(read, cycle, results)) if results.proposals else []
+    if versions and (since := versions[-1]["outdated_at"]):
+        latest_ranking = versions[-1]
+        cause: _Cause = "reopened" if latest_ranking["reopened"] else "facts"
+        found.append(
+            OutdatedResult("ranking", None, None, cause, latest_ranking["position"], since)
+        )
+        found.extend(_results_resting_on_ranking(results, versions, cause, since, until=inf))
+    if len(versions) > 1:
+        since = versions[-1]["position"]
+        found.extend(_results_resting_on_ranking(results, versions, "ranking", since, until=since))
     for annulment in sorted(annulled, key=lambda row: row["position"]):
         found.extend(_results_outdated_by_annulment(results, annulment))
     latest = {(result.kind, result.name, result.unit): result for result in found}
@@ -154,7 +171,7 @@ class _CycleResults:
         own = [row for row in self.proposals if row["unit"] == award["unit"]]
         return [row for row in own if row["title"] == award["award"]] or own
 
-    def is_settled(self, proposal: Row, since: int) -> bool:
+    def is_settled(self, proposal: Row, since: float) -> bool:
         """
         Return whether the authority has dealt with an award proposal.
 
@@ -171,7 +188,7 @@ class _CycleResults:
         """Return the awards still in force that were last decided or corrected before the given log position."""
         return [row for row in self.awards if row["state"] == "decided" and row["position"] < since]
 
-    def minutes_issued_before(self, since: int) -> list[Row]:
+    def minutes_issued_before(self, since: float) -> list[Row]:
         """
         Return the cycle's conference minutes, unless newer minutes were issued after the given log position.
 
@@ -180,45 +197,86 @@ class _CycleResults:
         return [] if any(row["minutes_at"] > since for row in self.minutes) else self.minutes
 
 
-def _results_outdated_by_new_ranking(
-    results: _CycleResults, versions: list[Row]
+def _results_resting_on_ranking(
+    results: _CycleResults, versions: list[Row], cause: _Cause, since: int, *, until: float
 ) -> Iterator[OutdatedResult]:
-    since = versions[-1]["position"]
-    stale = [row for row in results.proposals if results.proposal_basis_position(row) < since]
+    """Yield the results that rest on the rankings published before the log position *until*."""
+    stale = [row for row in results.proposals if results.proposal_basis_position(row) < until]
     unsettled = [row for row in stale if not results.is_settled(row, since)]
     held = [
         row
         for row in results.ballots
         if row["about"] not in get_args(b.Office) and row["state"] != "void"
     ]
-    repeated = {row["about"] for row in held if row["position"] > since and row["decided_at"]}
+    repeated = {row["about"] for row in held if row["position"] > until and row["decided_at"]}
     for row in held:
         own = [proposal for proposal in stale if proposal["ballot"] == row["ballot"]]
         is_open = any(x in unsettled for x in own) if own else row["about"] not in repeated
-        if row["position"] < since and is_open:
-            yield OutdatedResult("ballot", row["ballot"], None, "ranking", row["position"], since)
+        if row["position"] < until and is_open:
+            yield OutdatedResult("ballot", row["ballot"], None, cause, row["position"], since)
     for row in unsettled:
-        yield OutdatedResult(
-            "proposal", row["title"], row["unit"], "ranking", row["position"], since
-        )
+        yield OutdatedResult("proposal", row["title"], row["unit"], cause, row["position"], since)
+    superseded = {row["version"] for row in versions if row["position"] < until}
     approvals = [row for row in versions if row["approved_at"] is not None]
-    if approvals and approvals[-1] is not versions[-1]:
-        yield OutdatedResult("approval", None, None, "ranking", approvals[-1]["approved_at"], since)
-    for row in results.minutes_issued_before(since):
+    if approvals and approvals[-1]["version"] in superseded:
+        yield OutdatedResult("approval", None, None, cause, approvals[-1]["approved_at"], since)
+    for row in results.minutes_issued_before(until):
         if row["ranking_accepted"] or row["ranking_approved"]:
             yield OutdatedResult(
-                "minutes", row["conference"], None, "ranking", row["minutes_at"], since
+                "minutes", row["conference"], None, cause, row["minutes_at"], since
             )
-    if results.report is not None and results.report["ranking"] != versions[-1]["version"]:
-        yield OutdatedResult(
-            "cluster-report", None, None, "ranking", results.report["position"], since
-        )
+    if results.report is not None and results.report["ranking"] in superseded:
+        yield OutdatedResult("cluster-report", None, None, cause, results.report["position"], since)
+    yield from _awards_resting_on(stale, results, cause, since)
+
+
+def _awards_resting_on(
+    stale: list[Row], results: _CycleResults, cause: _Cause, since: int
+) -> Iterator[OutdatedResult]:
     for row in results.awards_decided_before(since):
         behind = results.proposals_leading_to_award(row)
         if behind and all(proposal in stale for proposal in behind):
-            yield OutdatedResult(
-                "award", row["award"], row["unit"], "ranking", row["position"], since
-            )
+            yield OutdatedResult("award", row["award"], row["unit"], cause, row["position"], since)
+
+
+def _proposals_without_basis(
+    read: ReadSnapshot, cycle: str, results: _CycleResults
+) -> Iterator[OutdatedResult]:
+    """Yield the proposals that the units' present eligibility or the present quotas would not allow."""
+    verdicts = {(row["title"], row["unit"]): row for row in read.rows(eligibilities, cycle=cycle)}
+    determined = {title: row["position"] for (title, _), row in verdicts.items()}
+    # The authority's refusal of a proposal frees its place, and its award settles the proposal.
+    in_force = [row for row in results.proposals if not results.is_settled(row, inf)]
+    limits = _quotas(read, cycle)
+    for row in in_force:
+        title, unit, position = row["title"], row["unit"], row["position"]
+        quota, since = limits.get(title, (inf, 0))
+        is_over = since > position and sum(other["title"] == title for other in in_force) > quota
+        if is_over and not results.is_settled(row, 0):
+            yield OutdatedResult("proposal", title, unit, "quota", position, since)
+        if title in determined and not verdicts.get((title, unit), {}).get("eligible"):
+            since = determined[title]
+            if not results.is_settled(row, since):
+                yield OutdatedResult("proposal", title, unit, "eligibility", position, since)
+            yield from _awards_resting_on([row], results, "eligibility", since)
+
+
+def _quotas(read: ReadSnapshot, cycle: str) -> dict[str, tuple[int, int]]:
+    """Return each limited title's quota and the log position at which it was set."""
+    authority, _, year = cycle.split("/")
+    issued = max(
+        (
+            row["position"]
+            for table in (regulations, group_regulations)
+            for row in read.rows(table, authority=authority, year=int(year))
+        ),
+        default=0,
+    )
+    regulation = cycle_regulation(read, cycle)
+    titles = regulation.titles if regulation else ()
+    return {title.code: (title.quota, issued) for title in titles if title.quota is not None} | {
+        row["title"]: (row["quota"], row["position"]) for row in read.rows(quotas, cycle=cycle)
+    }
 
 
 def _results_outdated_by_annulment(

@@ -88,7 +88,13 @@ def judge_correction(
 def check_published_rankings_unaffected(
     item: EventData, context: RegistryContext, view: View[Cycle]
 ) -> Refused | None:
-    """Refuse a registry change that would alter the members or the rules on which a published ranking is based."""
+    """
+    Refuse a registry change that would alter the members or the rules on which a published ranking is based.
+
+    From judge version 4, a change of members is accepted and marks the ranking as outdated.
+    """
+    if context.version >= u.RankingRechecked.SINCE and not isinstance(item, u.RegulationIssuedV4):
+        return None
     before = context.registry
     after = evolve_registry(before, context.event)
     if isinstance(item, u.RegulationIssuedV4):
@@ -97,7 +103,7 @@ def check_published_rankings_unaffected(
     else:
         frames = (
             _empty_cycle_state(before, cluster, year)
-            for cluster in _clusters_with_changed_membership(before, after)
+            for cluster in clusters_with_changed_membership(before, after)
             for year in _possible_cycle_years(context)
         )
         ranked = (
@@ -153,7 +159,7 @@ def _membership_change_contradicts_ranking(
     return bool((old - new) & listed or new - old - listed)
 
 
-def _clusters_with_changed_membership(before: Registry, after: Registry) -> list[str]:
+def clusters_with_changed_membership(before: Registry, after: Registry) -> list[str]:
     """Return the clusters whose memberships, member units or organisation differ between two registries."""
     units = {code for code, unit in before.units.items() if after.units.get(code) != unit}
     memberships = set(before.memberships).symmetric_difference(after.memberships)

@@ -13,6 +13,7 @@ from services.units.domain.recording import check_no_open_dispute
 from services.units.domain.scoring.entrants import (
     Entrants,
     entrants_at_closing,
+    entrants_by_facts,
     entrants_of_next_version,
 )
 from services.units.domain.scoring.points import with_points_change
@@ -32,7 +33,7 @@ from thidua.contracts.rulebook import TieRule, TieStepV2
 from thidua.deciding import Judgement, Own, Recorded, Refused, View, role_required, state_fault
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
-from thidua.deciding.registry import regulation_in_force
+from thidua.deciding.registry import Frame, regulation_in_force
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -112,7 +113,7 @@ def validate_scoring_closed_event(
             entrants,
             version=1 if context.cycle.ranking is None else context.cycle.ranking.version + 1,
             judge=context.version,
-            led=_last_year_as_chair_by_unit(context, rulebook, view),
+            led=last_year_as_chair_by_unit(context.cycle.frame, rulebook, view),
         ),
         context,
     )
@@ -188,14 +189,14 @@ def record_and_recompute_ranking(context: CycleContext, view: View[Cycle]) -> Re
             entrants_of_next_version(context),
             version=ranking.version + 1,
             judge=context.version,
-            led=_last_year_as_chair_by_unit(context, rulebook, view),
+            led=last_year_as_chair_by_unit(context.cycle.frame, rulebook, view),
         ),
         context,
     )
 
 
-def _last_year_as_chair_by_unit(
-    context: CycleContext, rulebook: u.RulebookAdoptedV4, view: View[Cycle]
+def last_year_as_chair_by_unit(
+    frame: Frame, rulebook: u.RulebookAdoptedV4, view: View[Cycle]
 ) -> Mapping[str, int]:
     """
     Return the last year in which each unit chaired the cluster.
@@ -205,12 +206,26 @@ def _last_year_as_chair_by_unit(
     led: dict[str, int] = {}
     if all(rule.by != "led-longest-ago" for rule in rulebook.ties):
         return led
-    frame = context.shared_cycle_state
     while frame.opened or frame.chair is not None:
         if frame.chair is not None and frame.chair.status != "refused":
             led.setdefault(frame.chair.unit, frame.year)
         frame = view.cycle(frame.before).frame
     return led
+
+
+def ranking_by_facts(context: CycleContext) -> u.RankingConsolidatedV3 | None:
+    """Return the ranking that the facts in force give from judge version 4, or ``None`` without a rulebook."""
+    cycle, rulebook = context.cycle, context.shared_cycle_state.rulebook
+    if rulebook is None:
+        return None
+    return compute_ranking(
+        cycle,
+        rulebook,
+        entrants_by_facts(context.registry, cycle),
+        version=1,
+        judge=context.version,
+        led=last_year_as_chair_by_unit(cycle.frame, rulebook, context.view),
+    )
 
 
 def _record_with_ranking(ranking: u.RankingConsolidatedV3, context: CycleContext) -> Recorded:

@@ -31,8 +31,8 @@ from thidua.contracts.organisation import Organisation
 from thidua.words._field_words import KIND_NAME, FieldWords
 
 _MEMBERS_KEPT: Final = Bilingual(
-    "Bất cứ lúc nào. Nếu làm thay đổi thành viên của một bảng xếp hạng, cơ quan chủ trì phải mở lại việc chấm điểm trước.",
-    "At any time. If it changes the members of a ranking, the authority must reopen scoring first.",
+    "Bất cứ lúc nào. Nếu làm thay đổi thành viên của một bảng xếp hạng, bảng đó được đánh dấu cần xem lại.",
+    "At any time. If it changes the members of a ranking, that ranking is marked as outdated.",
 )
 _UNITS_RESTORED: Final = Bilingual(
     "Đơn vị hoạt động và là thành viên theo nội dung mới. Danh sách bỏ phiếu đã chốt không thay đổi.",

@@ -483,6 +483,27 @@ class RankingConsolidatedV3(RankingConsolidatedV2):
         )
 
 
+class RankingRechecked(OwnEvent):
+    """
+    The units service found that the facts now give the listed units other points or ranks than the published ranking.
+
+    The ranking is then outdated. An empty list says that it matches the facts again.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.ranking-rechecked.v1"
+    SINCE: ClassVar[int] = 4
+    version: Annotated[int, Field(ge=1)]
+    units: tuple[Code, ...]
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="đối chiếu lại bảng xếp hạng",
+            vi="Bảng xếp hạng phiên bản {version} được đối chiếu lại với số liệu; đơn vị có kết quả khác: {units}",
+            en="Version {version} of the ranking was compared with the facts; units whose result differs: {units}",
+        )
+
+
 class ScoreCorrected(EventData):
     """A unit's verified points on one criterion are corrected after the ranking, with a reason and a reference."""
 

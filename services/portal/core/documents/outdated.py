@@ -1,0 +1,56 @@
+"""The warning in a document whose results are outdated."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from services.portal.core.documents.blocks import Paragraph
+from services.reporting.projections.scoring.ranking import rankings
+from services.reporting.projections.voting.outdated import outdated_results
+
+if TYPE_CHECKING:
+    from collections.abc import Collection
+
+    from services.portal.core.documents.facts import DocumentData
+    from services.reporting.projections.voting.outdated import OutdatedResult
+
+
+def outdated_warnings(facts: DocumentData, kinds: Collection[str]) -> list[Paragraph]:
+    """Return a paragraph for each reason why results of these *kinds* are outdated, if they concern the document's subject."""
+    by_reason: dict[str, list[str]] = {}
+    for result in outdated_results(facts.read, facts.cycle) if kinds else ():
+        if result.kind in kinds and not _is_about_another(facts, result):
+            by_reason.setdefault(_reason(facts, result), []).append(result_name(facts, result))
+    return [
+        Paragraph(f"{reason}. Liên quan đến: {'; '.join(names)}.", "CẦN XEM LẠI:")
+        for reason, names in by_reason.items()
+    ]
+
+
+def result_name(facts: DocumentData, result: OutdatedResult) -> str:
+    """Return the words by which a document refers to an outdated result."""
+    formatter = facts.formatter
+    what = formatter.label("outdated result", result.kind)
+    if result.name is not None and result.unit is not None:
+        title = formatter.title_or_office_name(result.name)
+        return f"{what} {title} cho {facts.unit_full_name(result.unit)}"
+    if result.name is not None and result.kind == "ballot":
+        return f"{what} {formatter.ballot_name(facts.cycle, result.name)}"
+    return what
+
+
+def _is_about_another(facts: DocumentData, result: OutdatedResult) -> bool:
+    if result.unit is not None:
+        return facts.about in facts.units and facts.about != result.unit
+    return result.name not in {None, facts.about}
+
+
+def _reason(facts: DocumentData, result: OutdatedResult) -> str:
+    cause = facts.formatter.label("outdated cause", result.cause)
+    if result.cause not in {"ranking", "reopened"}:
+        return cause
+    versions = facts.read.rows(rankings, cycle=facts.cycle)
+    given = [
+        row["change_reason"] for row in versions if 0 < (row["changed_at"] or 0) <= result.since
+    ]
+    return f"{cause} (lý do: {given[-1].removesuffix('.')})" if given else cause
