@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from datetime import datetime
 
     from services.pledges.domain.state import Cycle
-    from thidua.contracts.pledges import PledgeDraftedV2
+    from thidua.contracts.pledges import PledgeDraftedV3
     from thidua.deciding.state import Folded
 
 __all__ = [
@@ -25,7 +25,7 @@ __all__ = [
 ]
 
 
-def latest_draft(state: Folded[Cycle], subject: str) -> PledgeDraftedV2 | None:
+def latest_draft(state: Folded[Cycle], subject: str) -> PledgeDraftedV3 | None:
     """Return the latest draft of a cluster's pledge for one year, or ``None`` if there is none."""
     draft = state.cycle(subject).draft
     return None if draft is None else draft.data

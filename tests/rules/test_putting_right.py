@@ -225,3 +225,17 @@ def test_a_unit_and_an_authority_cannot_share_a_code(log):
     assert send(log, MINISTRY, second.model_copy(update={"authority": "AAA"})) == "ALREADY_DONE"
     assert send(log, MINISTRY, second) == "recorded"
     assert send(log, MINISTRY, year.unit("TINH", "TINH", MARCH)) == "ALREADY_DONE"
+
+
+@pytest.mark.parametrize(("version", "outcome"), [(3, "REMEDY_UNAVAILABLE"), (4, "recorded")])
+def test_the_authority_withdraws_a_movement_approved_for_the_wrong_year(log, version, outcome):
+    log.add_unvalidated(
+        NOW, MINISTRY, u.JudgeActivatedV2(service="units", version=version, at_once=True)
+    )
+    approved = p.MovementApproved(
+        year=2021, theme="Đoàn kết", contents=(), basis="QĐ 3", decided_on=MARCH
+    )
+    undone = u.RegistryEventWithdrawn(event=approved.word(), item={"year": "2021"}, reason=REASON)
+    log.accepts(NOW, MINISTRY, approved)
+    assert send(log, MINISTRY, undone) == outcome
+    assert (send(log, MINISTRY, approved) == "recorded") == (outcome == "recorded")

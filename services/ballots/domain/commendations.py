@@ -31,7 +31,7 @@ from services.ballots.domain.event_context import (
 from services.ballots.domain.topic import Topic
 from thidua.contracts import Event, Role
 from thidua.contracts import commendations as c
-from thidua.contracts.rulebook import Title
+from thidua.contracts.rulebook import Holder, Title
 from thidua.deciding import Judgement, Recorded, Refused
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer, free_name
@@ -104,7 +104,7 @@ def validate_commendation_proposed_event(
     return (
         check_membership(context, data.unit)
         or check_recipient_kind(title, data.who)
-        or _check_quota(context, title)
+        or _check_quota(context, title, data.who)
         or Recorded()
     )
 
@@ -135,7 +135,7 @@ def validate_commendation_decided_event(
         check_past_date(context, data.decided_on)
         or check_recipient_kind(title, commendation.proposed.who)
         or check_not_suspended(context, data.unit)
-        or _check_quota(context, title)
+        or _check_quota(context, title, commendation.proposed.who)
         or check_reward_amount(
             context, title_for_recipient(title, commendation), data.decided_on, data.reward
         )
@@ -184,12 +184,15 @@ def available_titles(context: EventContext, commendation: str) -> frozenset[str]
     If *commendation* is already proposed, only titles allowed for its kind of recipient are returned.
     """
     proposal = context.decisions.commendations.get(commendation)
+    recipients = get_args(Holder) if proposal is None else (proposal.proposed.who,)
     return frozenset(
         title.code
         for title in context.titles.values()
         if not title.state_level
-        and not _check_quota(context, title)
-        and (proposal is None or title.may_be_held_by(proposal.proposed.who))
+        and any(
+            title.may_be_held_by(who) and not _check_quota(context, title, who)
+            for who in recipients
+        )
     )
 
 
@@ -202,8 +205,8 @@ def title_for_recipient(title: Title, commendation: Commendation) -> Title:
     )
 
 
-def _check_quota(context: EventContext, title: Title) -> Refused | None:
-    return check_quota(context, title) if context.is_version_3 else None
+def _check_quota(context: EventContext, title: Title, who: Holder) -> Refused | None:
+    return check_quota(context, title) if context.uses_quota(title.code, who) else None
 
 
 def _find_ungranted_commendation(

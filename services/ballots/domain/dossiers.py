@@ -177,7 +177,7 @@ def validate_dossier_appraised_event(data: b.DossierAppraised, context: EventCon
     if data.result == "qualified":
         return check_submitted_in_time(dossier, context) or Recorded()
     if any(code == data.unit for code, _ in context.decisions.awards):
-        return state_fault(b.AwardDecided.word(), b.AwardRevoked.word())
+        return state_fault(b.AwardDecidedV2.word(), b.AwardRevoked.word())
     return Recorded()
 
 

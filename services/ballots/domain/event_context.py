@@ -7,7 +7,12 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from typing import TYPE_CHECKING, Final
 
-from services.ballots.domain.nominations.eligibility import OFFICES, VERSION_3, EligibilityFacts
+from services.ballots.domain.nominations.eligibility import (
+    OFFICES,
+    VERSION_3,
+    VERSION_4,
+    EligibilityFacts,
+)
 from thidua.contracts import Event, EventData, Role
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
@@ -196,7 +201,31 @@ class EventContext:
         This is zero before version 3 of the decision rules.
         """
         granted = self.decisions.commendations.values() if self.is_version_3 else ()
-        return sum((item.answer, item.award) == ("decided", title) for item in granted)
+        return sum(
+            (item.answer, item.award) == ("decided", title)
+            and self.uses_quota(title, item.proposed.who)
+            for item in granted
+        )
+
+    def uses_quota(self, title: str, who: Holder) -> bool:
+        """
+        Return whether commending a recipient of the kind *who* takes a place in the quota of *title*.
+
+        From version 4, the quota of a title that units can receive counts only units.
+        """
+        is_for_units = title in self.titles and self.titles[title].may_be_held_by("unit")
+        return self.is_version_3 and (who == "unit" or not is_for_units or self.version < VERSION_4)
+
+    @property
+    def contenders(self) -> tuple[str, ...]:
+        """The units that can stand for a title: the year's members and, from version 4, ranked units that have since left."""
+        members = members_in_cycle_year(
+            self.registry, self.shared_cycle_state, self.day, self.version
+        )
+        ranking = self.eligibility_facts.ranking
+        if ranking is None or self.version < VERSION_4:
+            return members
+        return tuple(sorted({*members, *ranking.order}))
 
 
 def build_event_context(event: Event, view: View[Cycle], rx: datetime) -> EventContext:
@@ -348,10 +377,7 @@ def check_candidate(
         return check_membership(context, unit)
     if about in OFFICES:
         return check_membership(context, unit, for_year)
-    ranked = members_in_cycle_year(
-        context.registry, context.shared_cycle_state, context.day, context.version
-    )
-    if unit in ranked and heirs(context.registry, unit, context.day):
+    if unit in context.contenders and heirs(context.registry, unit, context.day):
         return None
     return check_membership(context, unit)
 

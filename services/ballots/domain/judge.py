@@ -15,7 +15,11 @@ from services.ballots.domain import officers
 from services.ballots.domain.awards.award_basis import check_existing_awards_remain_valid
 from services.ballots.domain.conference import meeting
 from services.ballots.domain.event_context import EventContext, build_event_context
-from services.ballots.domain.nominations.eligibility_rules import pending_eligibility_events
+from services.ballots.domain.nominations.eligibility import VERSION_4
+from services.ballots.domain.nominations.eligibility_rules import (
+    pending_eligibility_events,
+    without_later_suspensions,
+)
 from services.ballots.domain.state import (
     STATE_EVENT_TYPES,
     TOPIC_OF,
@@ -57,7 +61,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 _ALLOWED_AFTER_CLOSE: Final = (
-    b.AwardDecided,
+    b.AwardDecidedV2,
     b.AwardRefused,
     b.AwardRevoked,
     b.AwardDowngraded,
@@ -89,6 +93,9 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
         facts = {"given": event.subject, "date": str(frame.closed_on)}
         return Refused(Code.CYCLE_CLOSED, facts)
     context, version = build_event_context(event, view, rx), view.version
+    if event.stated is not None and version >= VERSION_4:
+        then = without_later_suspensions(context.cycle, context.registry, event.stated, version)
+        context = replace(context, cycle=then)
     cycle, registry, before, day = context.cycle, context.registry, context.before, context.day
     roles = _publisher_roles(
         event, cycle, roles_held(event.source, registry, frame, before, day, version)

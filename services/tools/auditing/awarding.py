@@ -39,7 +39,13 @@ def explain_award(facts: CycleEvents, chain: Explanation, unit: str, title: str)
         return
     if proposal is not None:
         _explain_proposal(facts, chain, proposal)
-    _explain_dossier(facts, chain, unit, needed=decision is not None)
+    is_from_file = any(
+        decided.data.document
+        for decided in facts.all_of_type(
+            b.AwardDecidedV2, lambda data: data.unit == unit and data.award == title
+        )[-1:]
+    )
+    _explain_dossier(facts, chain, unit, needed=decision is not None and not is_from_file)
     if decision is None:
         words = BilingualText(
             "mới là đề nghị, cấp có thẩm quyền chưa quyết định", "proposed, not decided"
@@ -54,9 +60,16 @@ def explain_award(facts: CycleEvents, chain: Explanation, unit: str, title: str)
     if council is not None:
         chain.add_event(council, "Hội đồng biểu quyết", "the council voted")
         _explain_council_vote(facts, chain, council, unit)
-    chain.add_event(decision, "quyết định của cấp có thẩm quyền", "the authority's decision")
-    if isinstance(decision.data, b.AwardDecided):
-        if council is None and _needs_council(facts, title):
+    if is_from_file:
+        chain.add_event(
+            decision,
+            "quyết định của cấp trên, ghi theo tệp, không có số phiếu của Hội đồng",
+            "the superior's decision, recorded from its file without the council's counts",
+        )
+    else:
+        chain.add_event(decision, "quyết định của cấp có thẩm quyền", "the authority's decision")
+    if isinstance(decision.data, b.AwardDecidedV2):
+        if council is None and not is_from_file and _needs_council(facts, title):
             chain.add_finding(
                 decision, "thiếu: biểu quyết của Hội đồng", "missing: the council's vote"
             )
@@ -126,7 +139,7 @@ def _explain_proposal(
 
 def _latest_decision(facts: CycleEvents, unit: str, title: str) -> RecordedEvent[Any] | None:
     decided: list[RecordedEvent[Any]] = [
-        *facts.all_of_type(b.AwardDecided, lambda data: (data.unit, data.award) == (unit, title)),
+        *facts.all_of_type(b.AwardDecidedV2, lambda data: (data.unit, data.award) == (unit, title)),
         *facts.all_of_type(b.AwardRefused, lambda data: (data.unit, data.title) == (unit, title)),
         *facts.all_of_type(b.AwardRevoked, lambda data: (data.unit, data.award) == (unit, title)),
         *facts.all_of_type(

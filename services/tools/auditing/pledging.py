@@ -23,6 +23,9 @@ def explain_pledge(facts: CycleEvents, chain: Explanation) -> None:
     revised versions.
     """
     continued = facts.last_of_type(p.PledgeContinued)
+    lapsed = facts.last_of_type(p.PledgeDiscontinued)
+    if continued is not None and lapsed is not None and lapsed.position > continued.position:
+        continued = None
     opened = facts.last_of_type(p.PledgeOpened)
     if continued is not None and opened is None:
         _explain_continued_pledge(facts, chain, continued)

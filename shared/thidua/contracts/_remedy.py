@@ -25,6 +25,8 @@ class Remedy:
     """Whether a publisher of this type may publish the item again with the envelope attribute ``correction``."""
     withdrawn_by: tuple[Role, ...] = ()
     """The roles that may withdraw the item. A member or key owner withdraws only its own."""
+    withdrawable_since: int = 3
+    """The first judge version that accepts the withdrawal."""
     superseded_by: tuple[type[EventData], ...] = ()
     """Ordinary events that put the mistake right, such as ``award-revoked``, or a later one of the same type."""
     until: Bilingual

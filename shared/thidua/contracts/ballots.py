@@ -7,6 +7,7 @@ from typing import ClassVar
 from thidua.contracts._about import About
 from thidua.contracts._remedy import Bilingual, NoRemedy
 from thidua.contracts._topics.awards import AwardDecided as AwardDecided
+from thidua.contracts._topics.awards import AwardDecidedV2 as AwardDecidedV2
 from thidua.contracts._topics.awards import AwardDowngraded as AwardDowngraded
 from thidua.contracts._topics.awards import AwardRefused as AwardRefused
 from thidua.contracts._topics.awards import AwardRevoked as AwardRevoked
@@ -166,7 +167,7 @@ BallotsEvent = (
     | DossierCompleted
     | DossierAppraised
     | CouncilVoted
-    | AwardDecided
+    | AwardDecidedV2
     | AwardRefused
     | AwardRevoked
     | AwardDowngraded

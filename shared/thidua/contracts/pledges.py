@@ -19,8 +19,10 @@ from thidua.contracts._topics.movement import MovementLaunched as MovementLaunch
 from thidua.contracts._topics.pledge import PledgeConcluded as PledgeConcluded
 from thidua.contracts._topics.pledge import PledgeContinued as PledgeContinued
 from thidua.contracts._topics.pledge import PledgeDeclined as PledgeDeclined
+from thidua.contracts._topics.pledge import PledgeDiscontinued as PledgeDiscontinued
 from thidua.contracts._topics.pledge import PledgeDrafted as PledgeDrafted
 from thidua.contracts._topics.pledge import PledgeDraftedV2 as PledgeDraftedV2
+from thidua.contracts._topics.pledge import PledgeDraftedV3 as PledgeDraftedV3
 from thidua.contracts._topics.pledge import PledgeOpened as PledgeOpened
 from thidua.contracts._topics.pledge import PledgeSent as PledgeSent
 from thidua.contracts._topics.pledge import PledgeSigned as PledgeSigned
@@ -62,9 +64,10 @@ class PledgeEventWithdrawn(Withdrawal):
 
 PledgesCycleEvent = (
     MovementLaunched
-    | PledgeDraftedV2
+    | PledgeDraftedV3
     | PledgeOpened
     | PledgeContinued
+    | PledgeDiscontinued
     | PledgeSigned
     | PledgeDeclined
     | PledgeConcluded

@@ -160,7 +160,7 @@ def record_submission_authors(
             return replace(recording, authors=omit(authors, keys[0]))
     if unit is None or is_redating(recording, event):
         return recording
-    if isinstance(data, p.PledgeDraftedV2):
+    if isinstance(data, p.PledgeDraftedV3):
         # A new text is signed again.
         answers = (p.PledgeSigned, p.PledgeDeclined)
         authors = {key: author for key, author in authors.items() if key[0] not in answers}

@@ -14,6 +14,7 @@ from thidua.contracts.remedies import (
 )
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.judge import Refused, role_required
+from thidua.deciding.judge_versions import NEWEST
 from thidua.refusals import Code
 
 if TYPE_CHECKING:
@@ -22,23 +23,25 @@ if TYPE_CHECKING:
 _OWN_ITEMS_ONLY: Final = frozenset({Role.MEMBER, Role.OWNER})
 
 
-def check_correction_allowed(event: Event) -> Refused | None:
+def check_correction_allowed(event: Event, version: int = NEWEST) -> Refused | None:
     """
     Return a refusal if *event* is a correction or withdrawal that the original event's type does not allow.
 
-    A withdrawal is also refused if it does not identify the original event properly.
+    A withdrawal is also refused if it does not identify the original event properly. The argument
+    *version* is the judge version in force.
     """
     data = event.data
     if event.correction is not None:
         remedy = REMEDIES.get(type(data))
         if not (isinstance(remedy, Remedy) and remedy.correctable):
             return Refused(Code.REMEDY_UNAVAILABLE, {"given": data.word()})
-    if isinstance(data, Withdrawal) and withdrawn_event_data(data) is None:
+    if isinstance(data, Withdrawal):
         kind = withdrawn_event_type(data)
         remedy = None if kind is None else REMEDIES[kind]
-        if not isinstance(remedy, Remedy):
+        if not isinstance(remedy, Remedy) or version < remedy.withdrawable_since:
             return Refused(Code.REMEDY_UNAVAILABLE, {"given": data.event})
-        return Refused(Code.ITEM_INVALID, {"given": data.event, "fields": list(remedy.key)})
+        if withdrawn_event_data(data) is None:
+            return Refused(Code.ITEM_INVALID, {"given": data.event, "fields": list(remedy.key)})
     return None
 
 

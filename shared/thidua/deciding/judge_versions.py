@@ -336,6 +336,42 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "Khi số liệu thay đổi làm kết quả khác đi, bảng xếp hạng đã công bố được đánh dấu cần xem lại; vẫn sửa được danh sách thành viên.",
             "A published ranking is marked as outdated when the facts give a different one; its members can still be corrected.",
         ),
+        Change(
+            "Ngày khai khi nhập từ văn bản giấy không được trước ngày của bước mà nó dựa vào.",
+            "A stated date cannot precede the date of a step that it depends on.",
+        ),
+        Change(
+            "Kiến nghị về nội dung nhập thay được chấp nhận thì nội dung đó bị rút; nếu cần, việc chấm điểm được mở lại.",
+            "Upholding the dispute of a record withdraws the record, and reopens scoring if necessary.",
+        ),
+        Change(
+            "Cơ quan chủ trì đính chính được mọi nội dung nhập thay, kể cả ngày nhận; việc của lãnh đạo cụm đã bị rút thì nhập thay lại được.",
+            "The authority can correct every record, including its date; an officer's withdrawn act can be recorded anew.",
+        ),
+        Change(
+            "Tệp bắt buộc của nội dung nhập thay phải là tệp đã lưu trong kho.",
+            "The file that a record requires must be a stored file.",
+        ),
+        Change(
+            "Đơn vị và cơ quan chủ trì không dùng trùng mã.",
+            "A unit and an authority cannot have the same code.",
+        ),
+        Change(
+            "Khen thưởng cá nhân, tập thể nhỏ không tính vào chỉ tiêu của các đơn vị.",
+            "The commendation of a person or a team takes no place in the units' quota.",
+        ),
+        Change(
+            "Hội nghị nhập sau không tính việc tạm dừng xét bắt đầu sau ngày họp.",
+            "A conference that is recorded afterwards disregards suspensions that began after it met.",
+        ),
+        Change(
+            "Quyết định của cấp trên được ghi theo số, ngày và tệp, không cần hồ sơ và số phiếu của Hội đồng.",
+            "A superior's decision can be recorded from its number, date and file, without the dossier and the council's counts.",
+        ),
+        Change(
+            "Giao ước có thể không có chỉ tiêu bằng số; giao ước nhiều năm soạn lại được khi năm sau chưa mở; rút được phong trào phê duyệt nhầm.",
+            "A pledge needs no numeric target; a multi-year pledge can be redrafted while the next year is not open; a movement's approval can be withdrawn.",
+        ),
     ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""

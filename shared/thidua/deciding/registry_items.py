@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import reduce
 from typing import TYPE_CHECKING
 
+from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.remedies import identifying_fields
 from thidua.deciding.frozen import omit, replace
@@ -38,6 +39,8 @@ def registry_without_event(registry: Registry, item: EventData) -> Registry | No
             return replace(registry, group_regulations=groups)
         case u.DossierRequirementsSet(year=year) if year in registry.papers:
             return replace(registry, papers=omit(registry.papers, year))
+        case p.MovementApproved(year=year) if year in registry.movements:
+            return replace(registry, movements=omit(registry.movements, year))
         case u.UnitRegisteredV2(unit=code) if code in registry.units:
             units, letterheads = omit(registry.units, code), registry.letterheads - {code}
             return replace(registry, units=units, letterheads=letterheads)

@@ -321,7 +321,7 @@ def rules_of(
 
 
 def _find_single_cycle_in_events(events: tuple[Told, ...]) -> str:
-    rule_types = wire_names(u.RulebookAdoptedV4, p.PledgeDraftedV2)
+    rule_types = wire_names(u.RulebookAdoptedV4, p.PledgeDraftedV3)
     subjects = sorted({event.subject for event in events if event.type in rule_types})
     if len(subjects) != 1 or subjects[0].count("/") != 2:  # noqa: PLR2004 - authority/cluster/year
         which = (

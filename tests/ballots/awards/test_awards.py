@@ -33,6 +33,7 @@ from tests.units.year_2020 import titles
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.base import Share
+from thidua.contracts.registry import upcast
 from thidua.contracts.rulebook import Council
 from thidua.refusals import Code
 
@@ -252,7 +253,7 @@ def test_invariant_9_a_correction_is_not_dated_before_what_it_corrects() -> None
 def test_invariant_9_the_corrected_decision_stays_in_the_story() -> None:
     story = awarded()
     accept(story, "2022-05-10 08:00", revoked("LSN", "co-bo", date(2022, 5, 9)))
-    assert award("LSN", "co-bo") in story.told(b.AwardDecided)
+    assert upcast(award("LSN", "co-bo")) in story.told(b.AwardDecided)
     assert len(story.told(b.AwardRevoked)) == 1
 
 

@@ -223,7 +223,9 @@ def test_a_commendation_bears_its_true_date_even_if_it_was_entered_later():
 def test_a_title_without_a_council_is_conferred_without_its_vote():
     story = with_title(year.appraised(), "bang-khen-bo", council=False)
     assert [item.title for item in offered(story, MINISTRY, b.CouncilVoted)] == ["co-bo"]
-    assert {item.unit for item in offered(story, MINISTRY, b.AwardDecided)} == set(year.CERTIFICATE)
+    assert {
+        item.unit for item in offered(story, MINISTRY, b.AwardDecided) if not item.document
+    } == set(year.CERTIFICATE)
     accept(story, LATER, year.award("SLA", "bang-khen-bo"))
     assert answer(publish(story, year.award("LCA", "co-bo"))) == "DECISION_UNFOUNDED"
 
@@ -249,6 +251,7 @@ def test_a_commendations_form_lists_only_titles_with_a_free_place_that_suit_its_
     def listed():
         return commendation_titles(story.fold, CYCLE, "kt-lca-1", local(MORNING))
 
+    story = judged_by(story, 3)
     accept(story, MORNING, RESCUE, "/units/LCA")
     assert listed() == {"co-bo", "bang-khen-bo"}
     with_title(story, "co-bo", holders=("unit",))

@@ -110,3 +110,32 @@ def test_each_year_has_results_of_its_own_and_no_other_pledge() -> None:
 def test_a_pledge_over_several_years_has_a_year_after_its_first(until: int) -> None:
     judged = opened_year().when(AT, CHAIR, drafted(until))
     assert_refused(judged, Code.DATE_INVALID, given=str(until), expected="a year after 2020")
+
+
+@pytest.mark.parametrize(
+    ("until", "then"), [(2022, [p.PledgeContinued, p.PledgeConcluded]), (None, [])]
+)
+def test_a_pledge_redrafted_while_the_next_year_is_withdrawn_replaces_the_old_one_there(
+    until, then
+):
+    story = agreed()
+    goes_on(story, NEXT, NEW_YEAR)
+    again = drafted(2022).model_copy(update={"version": 2, "until": until})
+    assert_refused(story.when(NEW_YEAR, CHAIR, again), Code.STATE_FORBIDS)
+    story.given(
+        NEW_YEAR, MINISTRY, u.CycleEventWithdrawn(event="cycle-opened", reason="Mở nhầm"), NEXT
+    )
+    assert_refused(at_version(story.branch(), 3).when(NEW_YEAR, CHAIR, again), Code.STATE_FORBIDS)
+    accept(story, NEW_YEAR, CHAIR, again)
+    for unit in UNITS:
+        accept(story, NEW_YEAR, f"/units/{unit}", signed(unit, 2))
+
+    assert goes_on(story, NEXT, NEW_YEAR) == [p.PledgeDiscontinued, *then]
+    assert story.fold.cycle(NEXT).pledge_version == (2 if until else 0)
+
+
+def test_a_pledge_needs_no_numeric_target():
+    story = opened_year()
+    accept(story, AT, CHAIR, p.PledgeDraftedV3(version=1, theme="Đoàn kết", text="Cam kết"))
+    answer(story, UNITS)
+    assert story.state.concluded

@@ -94,7 +94,7 @@ EXTRA_LINES: Final[dict[str, list[tuple[Any, ...]]]] = {
         ("2025-01-10 08:23", "SOA", b.HandsRecorded, _BALLOT | {"voters": ["SOA", "SOB", "SOC"], "yes": {"SOC": ["SOA", "SOB"]}}),
         ("2025-01-10 08:24", "SOC", b.VoteCorrected, _BALLOT | {"marks": {"SOC": "yes"}} | _REASON),
         ("2025-01-10 08:40", "SOA", b.ConferenceAdjourned, _SECOND | _REASON),
-        ("2025-01-13 08:00", "SOB", p.PledgeDraftedV2, {"version": 1, "theme": "Giao ước năm 2025", "text": "Cùng thi đua", "targets": [_TARGET]}, _NEXT),
+        ("2025-01-13 08:00", "SOB", p.PledgeDraftedV3, {"version": 1, "theme": "Giao ước năm 2025", "text": "Cùng thi đua", "targets": [_TARGET]}, _NEXT),
         ("2025-01-13 09:00", "SOD", p.PledgeDeclined, {"unit": "SOD", "version": 1} | _REASON, _NEXT),
         # The authority reconsiders two awards.
         ("2025-01-27 08:00", _MINISTRY, b.AwardRevoked, {"unit": "SOC", "award": "bang-khen-bo"} | _DECISION | _REASON),

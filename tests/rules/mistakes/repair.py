@@ -159,7 +159,7 @@ class Repair:
         data, remedy = right.data, REMEDIES[type(right.data)]
         if remedy.correctable:
             done = self._force(index, right, correction=REASON)
-            if isinstance(data, b.AwardDecided):
+            if isinstance(data, b.AwardDecidedV2):
                 self._lapse(index, b.ResultNotified)
         elif isinstance(data, b.VoteCast):
             corrected = b.VoteCorrected(ballot=data.ballot, marks=data.marks, reason=REASON)
@@ -170,7 +170,7 @@ class Repair:
             )
         elif type(data) in remedy.superseded_by and not remedy.withdrawn_by:
             done = self._force(index, right)
-            if isinstance(data, p.PledgeDraftedV2):
+            if isinstance(data, p.PledgeDraftedV3):
                 self._lapse(
                     index,
                     p.PledgeSigned,
@@ -235,7 +235,7 @@ class Repair:
                 )
             case b.OfficerCarriedOver():
                 self._lapse(index, b.OfficerRecognised, unit=data.unit, subject=step.subject)
-            case b.AwardDecided() | b.AwardRefused():
+            case b.AwardDecidedV2() | b.AwardRefused():
                 self._lapse(index, b.ResultNotified)
             case b.CountRecorded():
                 self._count_numbers[data.ballot, data.count] = data.count + 5
@@ -380,9 +380,9 @@ class Repair:
             if isinstance(data, _RANKING_STEPS) and ranking is not None:
                 update["ranking"] = ranking.version
             if isinstance(
-                data, p.PledgeSigned | p.PledgeDeclined | p.PledgeSent | p.PledgeDraftedV2
+                data, p.PledgeSigned | p.PledgeDeclined | p.PledgeSent | p.PledgeDraftedV3
             ):
-                update["version"] = pledge.pledge_version + isinstance(data, p.PledgeDraftedV2)
+                update["version"] = pledge.pledge_version + isinstance(data, p.PledgeDraftedV3)
             if isinstance(data, b.DossierReceived) and not rewind:
                 dossier = self._state("ballots").decisions.dossiers.get(data.unit)
                 if dossier is not None and dossier.sent_on > data.received_on:

@@ -68,7 +68,7 @@ EXCLUDED: Final[dict[tuple[object, ...], str]] = {
     (u.CycleOpened, "early"): _IN_USE,
     (u.DeadlineExtended, "text"): "A later extension must name another day, so a typing error in the reason stays.",
     (p.MovementApproved, "number"): "It cannot be withdrawn, so a movement entered for the wrong year stays in that year.",
-    **{(p.PledgeDraftedV2, kind, "cum-tinh"): _CONTINUED for kind in ("number", "unit", "duplicate", "text")},
+    **{(p.PledgeDraftedV3, kind, "cum-tinh"): _CONTINUED for kind in ("number", "unit", "duplicate", "text")},
     (u.ReportSubmittedV3, "omission", "border-2020"): _OTHERS_LATE,
     (u.ReportSubmittedV3, "choice", "border-2020"): _OTHERS_LATE,
 }

@@ -45,8 +45,10 @@ def _find_award_rule_violations(context: EventContext) -> Iterator[tuple[tuple[s
             yield ("late", unit), dependent_event_refusal(b.DossierAppraised)
     for unit, code in decisions.awards:
         original, decided_on = decisions.original_award((unit, code))
-        if check_prerequisites(context, original, decided_on):
-            yield ("unfounded", *original), dependent_event_refusal(b.AwardDecided)
+        if check_prerequisites(
+            context, original, decided_on, from_file=original in decisions.from_file
+        ):
+            yield ("unfounded", *original), dependent_event_refusal(b.AwardDecidedV2)
         others = tuple(held for held in decisions.titles_held_by(unit) if held != code)
         title = context.titles.get(code)
         if title and (refusal := check_exclusive_titles(context, unit, title, others)):

@@ -37,7 +37,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Title
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding.frozen import omit, replace
-from thidua.deciding.offers import TEXT, Offer
+from thidua.deciding.offers import HASH, TEXT, Offer
 from thidua.deciding.registry import heirs
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
@@ -46,7 +46,7 @@ if TYPE_CHECKING:
     from services.ballots.domain.state import AwardProcessState, Cycle
 
 
-Events = b.AwardDecided | b.AwardRefused | b.AwardRevoked | b.AwardDowngraded | b.ResultNotified
+Events = b.AwardDecidedV2 | b.AwardRefused | b.AwardRevoked | b.AwardDowngraded | b.ResultNotified
 _Reapplied = b.AwardRevoked | b.AwardDowngraded | b.ResultNotified
 """The events that add to the state instead of overwriting it, so that a correction must first undo the original."""
 
@@ -69,6 +69,8 @@ class State:
     """
 
     awards: Mapping[UnitTitle, date] = field(default_factory=dict)
+    from_file: frozenset[UnitTitle] = field(default=frozenset(), compare=False)
+    """The awards that were recorded from the file of a superior's decision."""
     refused: frozenset[UnitTitle] = frozenset()
     ended: Mapping[UnitTitle, EndedAward] = field(default_factory=dict)
     decided: frozenset[str] = frozenset()
@@ -91,7 +93,7 @@ class State:
 
 def decide(data: Events, context: EventContext) -> Judgement:
     match data:
-        case b.AwardDecided():
+        case b.AwardDecidedV2():
             return validate_award_decision(data, context)
         case b.AwardRefused():
             return validate_award_refusal(data, context)
@@ -113,7 +115,7 @@ def reward_amount(title: Title, salary: int, step: int) -> int:
     return max(0, ceil(exact / step)) * step
 
 
-def validate_award_decision(data: b.AwardDecided, context: EventContext) -> Judgement:
+def validate_award_decision(data: b.AwardDecidedV2, context: EventContext) -> Judgement:
     """
     Validate the conferral of an award, including its prerequisites, quota and reward amount.
 
@@ -128,7 +130,7 @@ def validate_award_decision(data: b.AwardDecided, context: EventContext) -> Judg
         return Refused(Code.ALREADY_DONE, {"what": f"{data.award} {data.unit}"})
     return (
         check_past_date(context, data.decided_on)
-        or check_prerequisites(context, award, data.decided_on)
+        or check_prerequisites(context, award, data.decided_on, from_file=data.document is not None)
         or check_recipient_kind(title, "unit")
         or check_not_suspended(context, data.unit)
         or check_exclusive_titles(
@@ -146,7 +148,7 @@ def validate_award_refusal(data: b.AwardRefused, context: EventContext) -> Judge
     if proposal not in context.cycle.proposed_unit_titles:
         return missing_prerequisites_refusal(data.unit, data.title, b.ProposalRecorded.word())
     if proposal in context.decisions.awards:
-        facts = {"state": b.AwardDecided.word(), "needed": b.AwardRevoked.word()}
+        facts = {"state": b.AwardDecidedV2.word(), "needed": b.AwardRevoked.word()}
         return Refused(Code.STATE_FORBIDS, facts)
     if proposal in context.decisions.refused:
         return Refused(
@@ -195,23 +197,25 @@ def validate_result_notification(data: b.ResultNotified, context: EventContext) 
         decided.update(*(heirs(context.registry, unit, context.day) for unit in sorted(decided)))
     for unit in data.units:
         if unit not in decided:
-            return missing_prerequisites_refusal(unit, "", b.AwardDecided.word())
+            return missing_prerequisites_refusal(unit, "", b.AwardDecidedV2.word())
     return check_past_date(context, data.notified_on) or Recorded()
 
 
 def check_prerequisites(
-    context: EventContext, award: UnitTitle, decided_on: date
+    context: EventContext, award: UnitTitle, decided_on: date, *, from_file: bool
 ) -> Refused | None:
     """
     Refuse an award whose prerequisites are not met.
 
     An award needs a proposal, a qualified dossier and the council's approval. It cannot be dated before the
-    vote.
+    vote. A superior's decision that is recorded *from_file* needs only the proposal.
     """
     unit, title = award
     missing = []
     if all(code != unit for code, _ in context.cycle.proposed_unit_titles):
         missing.append(b.ProposalRecorded.word())
+    if from_file:
+        return missing_prerequisites_refusal(unit, title, *missing) if missing else None
     dossier = context.decisions.dossiers.get(unit)
     if dossier is None or dossier.result != "qualified":
         missing.append(Fact.DOSSIER_APPRAISED_QUALIFIED)
@@ -307,8 +311,10 @@ def evolve(cycle: Cycle, event: Event) -> Cycle:
         cycle = undo(cycle, event.data) or cycle
     decisions = cycle.decisions
     match event.data:
-        case b.AwardDecided(unit=unit, award=award, decided_on=day):
-            decisions = _with_award(decisions, (unit, award), day)
+        case b.AwardDecidedV2(unit=unit, award=award, decided_on=day):
+            from_file = decisions.from_file - {(unit, award)}
+            from_file |= {(unit, award)} if event.data.document else set()
+            decisions = _with_award(replace(decisions, from_file=from_file), (unit, award), day)
         case b.AwardRefused(unit=unit, title=title):
             refused = decisions.refused | {(unit, title)}
             decisions = increment_title_revision(
@@ -366,14 +372,14 @@ def undo(cycle: Cycle, item: Events) -> Cycle | None:
 
 def _undo_award_decision(
     decisions: AwardProcessState,
-    item: b.AwardDecided | b.AwardRefused | b.AwardRevoked | b.AwardDowngraded,
+    item: b.AwardDecidedV2 | b.AwardRefused | b.AwardRevoked | b.AwardDowngraded,
 ) -> AwardProcessState | None:
     unit = item.unit
     award = (unit, item.title if isinstance(item, b.AwardRefused) else item.award)
     ended = decisions.ended.get(award)
     lesser = item.to if isinstance(item, b.AwardDowngraded) else None
     match item:
-        case b.AwardDecided() if ended or (
+        case b.AwardDecidedV2() if ended or (
             award in decisions.awards and decisions.original_award(award)[0] == award
         ):
             earlier = replace(decisions, awards=omit(decisions.awards, award))
@@ -391,7 +397,7 @@ def _undo_award_decision(
 
 def check_change(item: Events, context: EventContext) -> Refused | None:
     match item:
-        case b.AwardDecided(unit=unit, award=title) | b.AwardDowngraded(unit=unit, to=title) if (
+        case b.AwardDecidedV2(unit=unit, award=title) | b.AwardDowngraded(unit=unit, to=title) if (
             ended := context.decisions.ended.get((unit, title))
         ):
             return dependent_event_refusal(
@@ -435,12 +441,21 @@ def _available_award_actions(context: EventContext, cycle: Cycle) -> Iterator[Of
         title = context.titles.get(code)
         if title is None or (money := current_reward_amount(context, title)) is None:
             continue
-        decided = b.AwardDecided(
+        decided = b.AwardDecidedV2(
             unit=unit, award=code, decision=TEXT, decided_on=today, reward=money
         )
         until = working_day_deadline(context, "decide_within", voted_on)
         refused = (unit, code) in decisions.refused
         yield Offer(decided, subject, DECISION_FIELDS, until, owed=not refused)
+    for unit, code in sorted(cycle.proposed_unit_titles):
+        title = context.titles.get(code)
+        if title is not None and (money := current_reward_amount(context, title)) is not None:
+            recorded = b.AwardDecidedV2(
+                unit=unit, award=code, decision=TEXT, decided_on=today, reward=money, document=HASH
+            )
+            is_ready = not check_prerequisites(context, (unit, code), today, from_file=False)
+            if not is_ready and context.version >= recorded.SINCE:
+                yield Offer(recorded, subject, DECISION_FIELDS | {"document"})
     for proposal in cycle.proposals:
         turned_down = b.AwardRefused(unit=proposal.unit, title=proposal.title, reason=TEXT)
         yield Offer(turned_down, subject, frozenset({"reason"}))

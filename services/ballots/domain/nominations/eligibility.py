@@ -33,13 +33,15 @@ ELIGIBILITY_EVENT_TYPES: Final[frozenset[type[EventData]]] = frozenset(
         u.RulebookAdoptedV4,
         p.PledgeSigned,
         p.PledgeContinued,
+        p.PledgeDiscontinued,
         p.PledgeConcluded,
-        p.PledgeDraftedV2,
+        p.PledgeDraftedV3,
         *(kind for kind in Withdrawal.__subclasses__() if kind.SCOPE == "cycle"),
     }
 )
 """The event types of other services on which eligibility depends."""
 VERSION_3: Final = 3
+VERSION_4: Final = 4
 """The judge version that introduced remedies, members of the year and repeated ballots on a title."""
 OFFICES: Final = get_args(b.Office)
 """The elected offices; every other ballot is about a title."""
@@ -140,7 +142,9 @@ def apply_event_to_eligibility(considered: EligibilityFacts, event: Event) -> El
     if isinstance(event.data, Withdrawal):
         changed = _apply_withdrawal(considered, withdrawn_event_data(event.data), evidence)
     elif event.correction is not None:
-        changed = _apply_correction(considered, event.data, evidence)
+        changed = _apply_correction(
+            considered, event.data, evidence, is_restated=event.stated is not None
+        )
     else:
         changed = _apply_event(considered, event.data, evidence)
     return considered if changed is None else replace(changed, last_change_hash=event.hash)
@@ -171,7 +175,9 @@ def _apply_event(  # noqa: PLR0911 - one return per event
         case p.PledgeConcluded(signed=signed, declined=declined):
             pledge = Pledge(evidence.event, frozenset(signed), frozenset(declined))
             return replace(considered, pledge=pledge)
-        case p.PledgeDraftedV2() if considered.signatures or considered.pledge:
+        case p.PledgeDraftedV3() | p.PledgeDiscontinued() if (
+            considered.signatures or considered.pledge
+        ):
             return replace(considered, signatures={}, pledge=None)
         case u.RankingConsolidatedV3():
             return replace(considered, ranking=_build_ranking(data, evidence), reopened=False)
@@ -187,7 +193,11 @@ def _apply_event(  # noqa: PLR0911 - one return per event
 
 
 def _apply_correction(
-    considered: EligibilityFacts, data: EventData, evidence: EligibilityEvidence
+    considered: EligibilityFacts,
+    data: EventData,
+    evidence: EligibilityEvidence,
+    *,
+    is_restated: bool,
 ) -> EligibilityFacts | None:
     """
     Apply a corrected event to the eligibility facts.
@@ -203,6 +213,8 @@ def _apply_correction(
         case u.UnitSuspended(unit=unit, reason=reason) if unit not in considered.suspended:
             ended = {**considered.ended_suspensions, unit: replace(evidence, reason=reason)}
             return replace(considered, ended_suspensions=ended)
+        case u.UnitSuspended(unit=unit) if not is_restated:
+            evidence = replace(evidence, day=considered.suspended[unit].day)
         case u.SuspensionLifted(unit=unit, reason=reason):
             lifted = {**considered.lifted, unit: replace(evidence, reason=reason)}
             return replace(considered, lifted=lifted)

@@ -16,6 +16,7 @@ from services.ballots.domain.nominations.eligibility import (
     NOT_RANKED,
     OFFICES,
     VERSION_3,
+    VERSION_4,
     EligibilityFacts,
     Ranking,
 )
@@ -24,12 +25,14 @@ from thidua.contracts import ballots as b
 from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Requirements, Rule
 from thidua.deciding import Own, View
+from thidua.deciding.frozen import replace
 from thidua.deciding.own_events import fits_an_entry
 from thidua.deciding.registry import (
     Frame,
     Registry,
     cycle_date_range,
     members_in_cycle_year,
+    members_since,
     regulation_in_force,
 )
 from thidua.refusals.fact_steps import Fact
@@ -74,6 +77,29 @@ def pending_eligibility_events(view: View[Cycle], subject: str) -> tuple[Own, ..
     return tuple(Own(data, subject, considered.last_change_hash) for data in due_events)
 
 
+def without_later_suspensions(cycle: Cycle, registry: Registry, day: date, version: int) -> Cycle:
+    """Return *cycle* as a conference on *day* knew it: without the suspensions that began afterwards."""
+    considered = cycle.considered
+    earlier = {unit: one for unit, one in considered.suspended.items() if one.day <= day}
+    if len(earlier) == len(considered.suspended):
+        return cycle
+    considered = replace(considered, suspended=earlier)
+    if considered.determined is not None:
+        rows = tuple(
+            _build_unit_eligibility(
+                row.unit,
+                row.title,
+                tuple(_evaluate_rules(considered, registry, cycle.frame, row.unit, version)),
+                whole=True,
+            )
+            for row in considered.determined.rows
+        )
+        considered = replace(
+            considered, determined=considered.determined.model_copy(update={"rows": rows})
+        )
+    return replace(cycle, considered=considered)
+
+
 def _new_eligibility_events(
     considered: EligibilityFacts, ranking: Ranking, registry: Registry, frame: Frame, judge: int
 ) -> Sequence[EventData]:
@@ -88,6 +114,8 @@ def _new_eligibility_events(
         return ()
     titles = [title.code for title in regulation.titles if not title.state_level]
     members = members_in_cycle_year(registry, frame, ranking.day, judge)
+    if judge >= VERSION_4:
+        members = tuple(sorted({*members_since(registry, frame, date.max), *ranking.order}))
     findings = {
         unit: tuple(_evaluate_rules(considered, registry, frame, unit, judge)) for unit in members
     }

@@ -19,7 +19,6 @@ from services.ballots.domain.voting.places import (
 )
 from thidua.contracts import ballots as b
 from thidua.deciding import Refused
-from thidua.deciding.registry import members_in_cycle_year
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -99,9 +98,7 @@ def candidates_for_award_title(context: EventContext, title: str) -> tuple[Candi
     definition, ranks = context.titles.get(title), current_ranks(context.cycle)
     if definition is None:
         return ()
-    members = members_in_cycle_year(
-        context.registry, context.shared_cycle_state, context.day, context.version
-    )
+    members = context.contenders
     return tuple(
         Candidate(
             unit,

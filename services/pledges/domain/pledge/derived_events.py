@@ -17,6 +17,7 @@ if TYPE_CHECKING:
 
 REVISED_RULES: Final = 3
 """The judge version from which a pledge can be replaced, and signed by a member that joins later."""
+DISCONTINUED_SINCE: Final = p.PledgeDiscontinued.SINCE
 
 
 def due_derived_events(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...]:
@@ -31,6 +32,11 @@ def due_derived_events(view: View[Cycle], subject: str, rx: datetime) -> tuple[O
     if not cycle.frame.opened or cycle.frame.closed:
         return ()
     registry, day = view.registry(subject), local_day(rx)
+    if isinstance(cycle.opened, p.PledgeContinued) and view.version >= DISCONTINUED_SINCE:
+        source = view.cycle(cycle.frame.before).draft
+        if source is not None and source.data.version > cycle.opened.version:
+            lapsed = p.PledgeDiscontinued(version=cycle.opened.version)
+            return (Own(lapsed, subject, cycle.opened_by),)
     if cycle.opened is None:
         before = view.cycle(cycle.frame.before)
         return _multi_year_continuation_events(

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Final, get_args
 
 from services.pledges.domain.context import Context, SharedState, check_scoring_open, pledge_members
 from services.pledges.domain.pledge.derived_events import (
+    DISCONTINUED_SINCE,
     REVISED_RULES,
     build_pledge_concluded_event,
     units_yet_to_sign_or_decline,
@@ -32,9 +33,10 @@ if TYPE_CHECKING:
 
 
 _Events = (
-    p.PledgeDraftedV2
+    p.PledgeDraftedV3
     | p.PledgeOpened
     | p.PledgeContinued
+    | p.PledgeDiscontinued
     | p.PledgeSigned
     | p.PledgeDeclined
     | p.PledgeConcluded
@@ -46,7 +48,7 @@ _Events = (
 class Draft:
     """A draft of the pledge, with the hash of the event that submitted it and its stated date, if it was recorded."""
 
-    data: p.PledgeDraftedV2
+    data: p.PledgeDraftedV3
     event: str
     stated: date | None = None
 
@@ -99,7 +101,7 @@ class State(SharedState):
 def _decide(data: _Events, context: Context) -> Judgement:
     cycle, view, rx = context.cycle, context.view, context.rx
     match data:
-        case p.PledgeDraftedV2():
+        case p.PledgeDraftedV3():
             return validate_pledge_draft(data, cycle, view, rx)
         case p.PledgeSigned() | p.PledgeDeclined():
             return validate_pledge_signature_or_decline(
@@ -112,7 +114,7 @@ def _decide(data: _Events, context: Context) -> Judgement:
 
 
 def validate_pledge_draft(
-    data: p.PledgeDraftedV2, cycle: Cycle, view: View[Cycle], rx: datetime
+    data: p.PledgeDraftedV3, cycle: Cycle, view: View[Cycle], rx: datetime
 ) -> Judgement:
     """Validate a draft of the pledge: its version number, its targets and its final year."""
     registry, version = view.registry(cycle.frame.subject), view.version
@@ -144,7 +146,8 @@ def _check_pledge_replaceable(cycle: Cycle, view: View[Cycle]) -> Refused | None
     if view.version < REVISED_RULES:
         return state_fault(Fact.PLEDGE_OPENED, Fact.DRAFT)
     following = view.cycle(next_year(cycle.frame.subject, cycle.frame.year + 1))
-    if isinstance(following.opened, p.PledgeContinued):
+    is_in_use = following.frame.opened or view.version < DISCONTINUED_SINCE
+    if isinstance(following.opened, p.PledgeContinued) and is_in_use:
         return state_fault(Fact.PLEDGE_CONTINUES_IN(following.frame.year), Fact.DRAFT_IN_LATER_YEAR)
     if cycle.sent and isinstance(cycle.opened, p.PledgeOpened):
         return state_fault(Fact.PLEDGE_IS_SENT, Fact.WITHDRAWN_FIRST)
@@ -248,21 +251,13 @@ def _evolve(cycle: Cycle, event: Event) -> Cycle:
         # The corrected answer would otherwise be listed twice.
         cycle = _undo(cycle, data) or cycle
     match data:
-        case p.PledgeDraftedV2() if cycle.opened is not None:
+        case p.PledgeDraftedV3() if cycle.opened is not None:
             # Nobody has agreed to the new text, so signing starts again.
-            return replace(
-                cycle,
-                draft=Draft(data, event.hash, event.stated),
-                replaced=True,
-                opened=None,
-                targets={},
-                revisions={},
-                signed=(),
-                declined=(),
-                concluded=False,
-                sent=False,
-            )
-        case p.PledgeDraftedV2():
+            draft = Draft(data, event.hash, event.stated)
+            return replace(_without_pledge(cycle), draft=draft, replaced=True)
+        case p.PledgeDiscontinued():
+            return _without_pledge(cycle)
+        case p.PledgeDraftedV3():
             return replace(cycle, draft=Draft(data, event.hash, event.stated))
         case p.PledgeOpened():
             targets = cycle.draft.data.targets if cycle.draft is not None else ()
@@ -285,6 +280,19 @@ def _evolve(cycle: Cycle, event: Event) -> Cycle:
             return replace(cycle, sent=True)
         case _:
             return cycle
+
+
+def _without_pledge(cycle: Cycle) -> Cycle:
+    return replace(
+        cycle,
+        opened=None,
+        targets={},
+        revisions={},
+        signed=(),
+        declined=(),
+        concluded=False,
+        sent=False,
+    )
 
 
 def _undo(cycle: Cycle, item: EventData) -> Cycle | None:
@@ -360,7 +368,7 @@ def _available_draft_action(
         target = p.TargetV2(
             target="chi-tieu-1", name_vi=TEXT, measure=TEXT, value=Decimal(0), sense="at-least"
         )
-        draft = p.PledgeDraftedV2(version=version, theme=TEXT, text=TEXT, targets=(target,))
+        draft = p.PledgeDraftedV3(version=version, theme=TEXT, text=TEXT, targets=(target,))
     else:
         targets = tuple(
             base_target.model_copy(

@@ -11,7 +11,7 @@ from services.portal.core.desk.tasks import available_tasks
 from services.portal.core.forms.forms import MAX_LISTED_OPTIONS
 from services.portal.core.ledger.dry_run import try_in_order
 from thidua.clock import local_day
-from thidua.contracts.ballots import AwardDecided, OfficerRecognised
+from thidua.contracts.ballots import AwardDecidedV2, OfficerRecognised
 from thidua.contracts.units import CycleOpened
 from thidua.deciding.duties import YEARS
 
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from thidua.deciding import Refused
 
 _BATCHABLE_EVENTS: Final = frozenset(
-    {AwardDecided.word(), OfficerRecognised.word(), CycleOpened.word()}
+    {AwardDecidedV2.word(), OfficerRecognised.word(), CycleOpened.word()}
 )
 """The event types whose input fields all describe a single document that covers the whole batch."""
 
@@ -86,7 +86,7 @@ def are_tasks_selected_by_default(ledger: Ledger, authority: str, name: str) -> 
     """Return whether a batch covers so many clusters that its form asks which ones to leave out, not which to include."""
     has_many_clusters = len(ledger.registry(authority).clusters) > MAX_LISTED_OPTIONS
     # An award decision names each unit, so the user must compare it with the full list.
-    return has_many_clusters and not name.startswith(AwardDecided.word())
+    return has_many_clusters and not name.startswith(AwardDecidedV2.word())
 
 
 def tasks_outside_clusters(

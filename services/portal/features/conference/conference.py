@@ -49,7 +49,7 @@ _STEPS: Final = {
     b.CountingBoardElected.word(): "board",
     b.TitleAgreed.word(): "consent",
     p.MovementLaunched.word(): "pledge",
-    p.PledgeDraftedV2.word(): "pledge",
+    p.PledgeDraftedV3.word(): "pledge",
     p.PledgeSigned.word(): "pledge",
     p.PledgeDeclined.word(): "pledge",
     b.MinutesIssued.word(): "closing",

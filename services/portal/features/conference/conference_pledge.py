@@ -44,7 +44,7 @@ class NextYearPledgeForm:
         state = ledger.folds[pledges.JUDGE.service]
         self.is_drafted = pledges.has_pledge(state, self.cycle)
         self.is_opened = ledger.shared_cycle_state(self.cycle).opened
-        draft = p.PledgeDraftedV2.model_construct(version=1, theme="", text="", targets=())
+        draft = p.PledgeDraftedV3.model_construct(version=1, theme="", text="", targets=())
         self._task = Task("", form.request.source, Offer(draft, self.cycle, _DRAFT_FIELDS), None)
         self.signers = tuple(
             unit

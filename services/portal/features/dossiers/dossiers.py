@@ -25,7 +25,7 @@ SECTION_BY_EVENT: Final = {
     b.DossierReturned.word(): "unit",
     b.DossierAppraised.word(): "unit",
     b.CouncilVoted.word(): "council",
-    b.AwardDecided.word(): "decision",
+    b.AwardDecidedV2.word(): "decision",
     b.AwardRefused.word(): "refusal",
     b.ResultNotified.word(): "notice",
     b.AwardRevoked.word(): "correction",

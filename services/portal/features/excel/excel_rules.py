@@ -53,7 +53,7 @@ def form_rules(read: ReadSnapshot, kind: Kind, cycle: str) -> Rules | None:
         return None
 
 
-def _pledge_as_event(drafted: Pledge) -> p.PledgeDraftedV2 | None:
+def _pledge_as_event(drafted: Pledge) -> p.PledgeDraftedV3 | None:
     if not drafted.targets:
         return None
     targets = [
@@ -68,4 +68,4 @@ def _pledge_as_event(drafted: Pledge) -> p.PledgeDraftedV2 | None:
         for target in drafted.targets
     ]
     document = {"version": drafted.version, "theme": drafted.theme, "text": drafted.text}
-    return p.PledgeDraftedV2.model_validate_json(json.dumps({**document, "targets": targets}))
+    return p.PledgeDraftedV3.model_validate_json(json.dumps({**document, "targets": targets}))

@@ -328,7 +328,7 @@ def _preview_targets(context: ImportContext, tables: Sequence[Table], _cluster: 
         if current is None or any(
             getattr(current, name) != value for name, value in content.items()
         ):
-            draft = p.PledgeDraftedV2(
+            draft = p.PledgeDraftedV3(
                 version=pledges.next_version(state, context.subject),
                 until=current.until if current else None,
                 **content,
@@ -379,7 +379,7 @@ def _preview_targets(context: ImportContext, tables: Sequence[Table], _cluster: 
 
 
 def _reuse_existing_codes(
-    imported: Sequence[p.TargetV2], earlier: p.PledgeDraftedV2 | None, members: Sequence[str]
+    imported: Sequence[p.TargetV2], earlier: p.PledgeDraftedV3 | None, members: Sequence[str]
 ) -> tuple[p.TargetV2, ...]:
     """
     Return the imported pledge targets with their codes assigned.

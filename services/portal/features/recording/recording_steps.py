@@ -335,7 +335,7 @@ class PledgeStepForm(OnBehalfStepForm):
             return fields
         parts = [
             _with_target_hints(spec) if spec.name == "targets" else spec
-            for spec in field_specs(p.PledgeDraftedV2)
+            for spec in field_specs(p.PledgeDraftedV3)
             if spec.name in _PLEDGE_INPUTS
         ]
         text = FieldSpec(
@@ -384,7 +384,7 @@ class PledgeStepForm(OnBehalfStepForm):
             pledge = values.get("pledge", {})
             targets = [{"sense": "at-least", **target} for target in pledge.get("targets", ())]
             draft = {"version": version, **pledge, "targets": targets or None}
-            if not recorder.add_event_on_behalf(plan, chair, p.PledgeDraftedV2, draft, values, field="pledge/theme", inputs=_PLEDGE_INPUTS):  # fmt: skip
+            if not recorder.add_event_on_behalf(plan, chair, p.PledgeDraftedV3, draft, values, field="pledge/theme", inputs=_PLEDGE_INPUTS):  # fmt: skip
                 return
         for unit, row in signers.items():
             signed = {"unit": unit, "version": version, "signer_role": values.get("signer_role")}

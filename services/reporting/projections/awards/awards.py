@@ -58,6 +58,11 @@ awards = define_table(
     integer_column("reward", "tiền thưởng, đồng", "reward in đồng"),
     text_column("decision", "số quyết định", "decision"),
     date_column("decided_on"),
+    text_column(
+        "document",
+        "mã băm của tệp quyết định, khi không có số phiếu của Hội đồng",
+        "hash of the decision's file, if it was recorded without the council's counts",
+    ),
     text_column("reason"),
     text_column("replaced_by"),
     text_column("replaces", "thay cho hình thức", "title that it replaces"),
@@ -124,7 +129,7 @@ AWARDS = Projection(
     "awards",
     "Khen thưởng",
     "Awards",
-    3,
+    4,
     proposals,
     awards,
     state_titles,
@@ -134,7 +139,7 @@ AWARDS = Projection(
 )
 AWARDS.copy(b.ProposalRecorded, proposals)
 AWARDS.mirror(b.StateTitleProposed, state_titles)
-AWARDS.delete_when_withdrawn(b.AwardDecided, awards)
+AWARDS.delete_when_withdrawn(b.AwardDecidedV2, awards)
 
 
 @AWARDS.on(b.CouncilVoted)
@@ -157,11 +162,13 @@ def _on_council_voted(entry: ProjectedEntry, data: b.CouncilVoted, rows: Buffere
     )
 
 
-@AWARDS.on(b.AwardDecided)
-def _on_award_decided(entry: ProjectedEntry, data: b.AwardDecided, rows: BufferedRows) -> None:
+@AWARDS.on(b.AwardDecidedV2)
+def _on_award_decided(entry: ProjectedEntry, data: b.AwardDecidedV2, rows: BufferedRows) -> None:
     decided_on = format_log_time(data.decided_on)
     columns = {"reward": data.reward, "decision": data.decision, "decided_on": decided_on}
-    _set_award_state(entry, rows, data.unit, data.award, "decided", **columns)
+    _set_award_state(
+        entry, rows, data.unit, data.award, "decided", document=data.document, **columns
+    )
 
 
 @AWARDS.on(b.AwardRefused)
@@ -325,6 +332,7 @@ class Award:
 
     ``decision``, ``decided_on`` and ``decision_position`` describe the award itself, and the ``ended_*``
     fields its revocation or downgrade. For a refusal, ``decided_on`` is the date on which it was recorded.
+    ``document`` is the file of a superior's decision that was recorded without its council's counts.
     """
 
     unit: str
@@ -348,6 +356,7 @@ class Award:
     ended_by: str | None = None
     ended_on: str | None = None
     ended_position: int | None = None
+    document: str | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -395,6 +404,7 @@ def read_awards(read: ReadSnapshot, cycle: str) -> Awards:
                 ended_by=award["ended_by"] if award else None,
                 ended_on=award["ended_on"] if award else None,
                 ended_position=award["ended_at"] if award else None,
+                document=award.get("document") if award else None,
             )
         )
     return Awards(

@@ -41,8 +41,8 @@ class Term:
     until: int
 
 
-@PLEDGE_TERMS.on(p.PledgeDraftedV2, fills=False)
-def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV2, rows: BufferedRows) -> None:
+@PLEDGE_TERMS.on(p.PledgeDraftedV3, fills=False)
+def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV3, rows: BufferedRows) -> None:
     if data.until is None:
         rows.delete(terms, entry.subject, data.version)
     else:

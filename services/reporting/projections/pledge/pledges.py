@@ -136,8 +136,8 @@ def _on_campaign_launched(
     )
 
 
-@PLEDGES.on(p.PledgeDraftedV2)
-def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV2, rows: BufferedRows) -> None:
+@PLEDGES.on(p.PledgeDraftedV3)
+def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV3, rows: BufferedRows) -> None:
     rows.put(
         drafts,
         cycle=entry.subject,
@@ -155,6 +155,18 @@ def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV2, rows: Buf
         for row in rows.where(revisions, cycle=entry.subject):
             rows.delete(revisions, entry.subject, row["target"], row["position"])
         rows.put(pledges, cycle=entry.subject, state="drafted", version=data.version)
+
+
+@PLEDGES.on(p.PledgeDiscontinued, fills=False)
+def _on_pledge_discontinued(
+    entry: ProjectedEntry, data: p.PledgeDiscontinued, rows: BufferedRows
+) -> None:
+    for row in rows.where(revisions, cycle=entry.subject):
+        rows.delete(revisions, entry.subject, row["target"], row["position"])
+    for row in rows.where(signatures, cycle=entry.subject):
+        rows.delete(signatures, entry.subject, row["version"], row["unit"])
+    rows.delete(drafts, entry.subject, data.version)
+    rows.delete(pledges, entry.subject)
 
 
 @PLEDGES.on(p.PledgeOpened)

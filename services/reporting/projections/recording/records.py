@@ -132,8 +132,8 @@ def _on_submission_withdrawn(entry: ProjectedEntry, item: EventData, rows: Buffe
     rows.delete(recorded_items, entry.subject, recorded_item_key(item))
 
 
-@RECORDS.on(p.PledgeDraftedV2, fills=False)
-def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV2, rows: BufferedRows) -> None:
+@RECORDS.on(p.PledgeDraftedV3, fills=False)
+def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV3, rows: BufferedRows) -> None:
     for row in rows.where(recorded_items, subject=entry.subject) if data.version > 1 else ():
         if row["item"].startswith(_PLEDGE_ANSWERS):
             rows.delete(recorded_items, entry.subject, row["item"])

@@ -136,7 +136,7 @@ RULES.mirror(u.BaseSalarySet, salaries)
 RULES.delete_when_withdrawn(u.CalendarPublishedV2, calendars)
 RULES.mirror(u.ExceptionGranted, exceptions)
 RULES.mirror(b.QuotaSet, quotas)
-RULES.copy(p.MovementApproved, movements)
+RULES.mirror(p.MovementApproved, movements)
 WORKED_DAYS = Projection("worked-days", "Ngày làm bù", "Make-up working days", 2, worked_days)
 """The projection of make-up working days, separate from ``RULES`` so that its published fingerprints stay valid."""
 WORKED_DAYS.delete_when_withdrawn(u.CalendarPublishedV2, worked_days)

@@ -108,7 +108,7 @@ MILESTONES: Final[dict[type[EventData], str]] = {
     b.ConferenceClosed: "conference-closed",
     b.ClusterReportSubmitted: "cluster-report",
     b.CouncilVoted: "council",
-    b.AwardDecided: "award",
+    b.AwardDecidedV2: "award",
     b.ResultNotified: "notified",
     b.OfficerRecognised: "officer-recognised",
 }
@@ -258,8 +258,8 @@ def _on_pledge_declined(entry: ProjectedEntry, data: p.PledgeDeclined, rows: Buf
     _record_step(entry, rows, data.unit, "pledge", {"version": data.version, "signed": False})
 
 
-@CYCLES.on(p.PledgeDraftedV2, fills=False)
-def _on_pledge_drafted(entry: ProjectedEntry, _: p.PledgeDraftedV2, rows: BufferedRows) -> None:
+@CYCLES.on(p.PledgeDraftedV3, p.PledgeDiscontinued, fills=False)
+def _on_pledge_drafted(entry: ProjectedEntry, _: EventData, rows: BufferedRows) -> None:
     """Handle a new draft of a pledge. If the previous draft was open for signing, clear its signatures and milestones."""
     for row in rows.where(steps, cycle=entry.subject, step="pledge"):
         rows.delete(steps, entry.subject, row["unit"], "pledge")

@@ -10,7 +10,7 @@ from pydantic import Field
 from thidua.contracts._about import About
 from thidua.contracts._remedy import ALWAYS, AUTHORITY, QUOTA_HAS_ROOM, RESTORED, Bilingual, Remedy
 from thidua.contracts._topics.dossiers import DossierAppraised
-from thidua.contracts.base import Code, Count, EventData, LegalBasis, Reason, Role, Slug
+from thidua.contracts.base import Code, Count, EventData, LegalBasis, Reason, Role, Sha256, Slug
 from thidua.words._field_words import FieldWords
 
 
@@ -97,6 +97,19 @@ class AwardDecided(EventData):
     decided_on: date
     reward: Annotated[int, Field(ge=0)]
 
+
+class AwardDecidedV2(AwardDecided):
+    """
+    The authority confers a title, or a superior's decision to confer it is recorded.
+
+    *document* is the hash of that decision's file. With it, the award needs only the cluster's proposal: the
+    dossier and the council's counts stay with the superior.
+    """
+
+    TYPE: ClassVar[str] = "thidua.ballots.award-decided.v2"
+    SINCE: ClassVar[int] = 4
+    document: Sha256 | None = None
+
     @classmethod
     def _about(cls) -> About:
         return About(
@@ -119,6 +132,14 @@ class AwardDecided(EventData):
             ),
             answers=(DossierAppraised,),
             shared_fields=("unit",),
+            labels={
+                "document": FieldWords(
+                    "Tệp quyết định của cấp trên",
+                    "File of the superior's decision",
+                    "Có tệp này thì không cần nhập hồ sơ và số phiếu của Hội đồng.",
+                    "With this file, the dossier and the council's counts need not be entered.",
+                )
+            },
         )
 
 
@@ -141,7 +162,7 @@ class AwardRefused(EventData):
                 key=("unit", "title"),
                 correctable=True,
                 withdrawn_by=AUTHORITY,
-                superseded_by=(AwardDecided,),
+                superseded_by=(AwardDecidedV2,),
                 until=QUOTA_HAS_ROOM,
                 effect=Bilingual(
                     "Rút lại thì đề nghị lại chờ quyết định.",
@@ -177,7 +198,7 @@ class AwardRevoked(EventData):
                 until=QUOTA_HAS_ROOM,
                 effect=RESTORED,
             ),
-            answers=(AwardDecided,),
+            answers=(AwardDecidedV2,),
             shared_fields=("unit", "award"),
         )
 
@@ -208,7 +229,7 @@ class AwardDowngraded(EventData):
                 until=QUOTA_HAS_ROOM,
                 effect=RESTORED,
             ),
-            answers=(AwardDecided,),
+            answers=(AwardDecidedV2,),
             shared_fields=("unit", "award"),
         )
 

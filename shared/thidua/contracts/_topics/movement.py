@@ -54,6 +54,8 @@ class MovementApproved(EventData):
             remedy=Remedy(
                 key=("year",),
                 correctable=True,
+                withdrawn_by=(Role.AUTHORITY,),
+                withdrawable_since=4,
                 until=Bilingual("Bất cứ lúc nào.", "At any time."),
                 effect=NO_EFFECT,
             ),

@@ -92,6 +92,14 @@ class PledgeDraftedV2(PledgeDrafted):
         """Convert a version 1 draft, including its targets, to this version."""
         return cls._with_newer(data, "targets", TargetV2)
 
+
+class PledgeDraftedV3(PledgeDraftedV2):
+    """The pledge's text, with or without numeric targets."""
+
+    TYPE: ClassVar[str] = "thidua.pledges.pledge-drafted.v3"
+    SINCE: ClassVar[int] = 4
+    targets: tuple[TargetV2, ...] = ()
+
     @classmethod
     def _about(cls) -> About:
         return About(
@@ -101,8 +109,8 @@ class PledgeDraftedV2(PledgeDrafted):
             remedy=Remedy(
                 superseded_by=(cls,),
                 until=Bilingual(
-                    "Khi giao ước chưa gửi (hoặc đã rút lại việc gửi), chưa chuyển tiếp sang năm sau và việc chấm điểm đang mở.",
-                    "While the pledge is not sent (or the sending is withdrawn), has not continued into the next year, and scoring is open.",
+                    "Khi giao ước chưa gửi (hoặc đã rút lại việc gửi), chưa chuyển tiếp sang một năm đang mở và việc chấm điểm đang mở.",
+                    "While the pledge is not sent (or the sending is withdrawn), has not continued into a year that is open, and scoring is open.",
                 ),
                 effect=Bilingual(
                     "Chữ ký và điều chỉnh chỉ tiêu của bản cũ hết hiệu lực; các đơn vị ký lại. Kết quả của chỉ tiêu không đổi mã được giữ.",
@@ -166,6 +174,22 @@ class PledgeContinued(OwnEvent):
             name="giao ước tiếp tục có hiệu lực",
             vi="Giao ước thi đua ký năm {first} tiếp tục có hiệu lực, đến hết năm {until}",
             en="The pledge signed in {first} remains in force until the end of {until}",
+        )
+
+
+class PledgeDiscontinued(OwnEvent):
+    """The pledge that had continued into this year was redrafted in an earlier year, so its signatures lapse here too."""
+
+    TYPE: ClassVar[str] = "thidua.pledges.pledge-discontinued.v1"
+    SINCE: ClassVar[int] = 4
+    version: Annotated[int, Field(ge=1)]
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="giao ước không còn chuyển tiếp",
+            vi="Giao ước phiên bản {version} của năm trước đã được thay nên không còn hiệu lực trong năm nay",
+            en="Version {version} of an earlier year's pledge was replaced, and no longer holds in this year",
         )
 
 

@@ -13,6 +13,7 @@ from pydantic import TypeAdapter, ValidationError
 
 from thidua.contracts._declared import ABOUT, BY_WORD
 from thidua.contracts._remedy import Bilingual, NoRemedy, Remedy
+from thidua.contracts.base import Scope
 from thidua.contracts.registry import service_of
 
 if TYPE_CHECKING:
@@ -37,7 +38,12 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
 """The remedy of each event type, keyed by the class of its newest version."""
 
 _WITHDRAWABLE: Final = {
-    (service_of(kind.TYPE), kind.SCOPE, kind.word()): kind
+    # The units service withdraws every event of the registry, whichever service decided it.
+    (
+        "units" if kind.SCOPE is Scope.REGISTRY else service_of(kind.TYPE),
+        kind.SCOPE,
+        kind.word(),
+    ): kind
     for kind, remedy in REMEDIES.items()
     if isinstance(remedy, Remedy) and remedy.withdrawn_by
 }
