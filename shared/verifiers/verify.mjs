@@ -40,7 +40,7 @@ function readInside(folder, relative, maxBytes, check) {
   }
 }
 
-function printReport({ checks, caveats, omitted, disclosed, records, size, holds, fails }) {
+function printReport({ checks, caveats, omitted, disclosed, records, on_behalf, size, holds, fails }) {
   const at = (position) => (position === null ? "" : ` at position ${position}`);
   for (const { check, verdict, what, position } of checks) console.log(`${check} ${verdict}${at(position)}${what ? `: ${what}` : ""}`);
   for (const { ref, unit, field, position, erased } of disclosed) {
@@ -49,6 +49,7 @@ function printReport({ checks, caveats, omitted, disclosed, records, size, holds
   for (const { severity, position, en } of caveats) console.log(`${severity}${at(position)}: ${JSON.stringify(en)}`);
   if (omitted) console.log(`${omitted} more findings are not listed.`);
   if (records) console.log(`${records} events were recorded on a unit's behalf. The log proves what the recorder entered, not that the units sent it.`);
+  for (const { position, ...record } of on_behalf) console.log(`on behalf${at(position)}: ${JSON.stringify(record)}`);
   console.log("Not run: V13 to V17 (decisions, published figures, secret ballots, documents).");
   const passed = `Verified: ${size} entries${caveats.length ? ", with warnings" : ""}.`;
   console.log(fails ? "Verification failed." : holds ? passed : "Not everything could be checked.");

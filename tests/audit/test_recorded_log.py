@@ -36,12 +36,23 @@ def test_verify_accepts_the_log_and_says_what_one_key_does_not_prove(archive):
     assert verified.holds, report(verified)
     assert "One key recorded everything" in report(verified)
     assert "not that the units sent it" in report(archive.verify_without_application())
+    assert len(verified.on_behalf) == verified.counts["records"]
+    [sheet] = [
+        e for e in verified.on_behalf if (e.unit, e.type) == ("CBG", "score-sheet-submitted")
+    ]
+    assert sheet.document
+    line = (
+        f"{sheet.position} {CYCLE} CBG score-sheet-submitted BVHTTDL 2020-10-30 '{sheet.document}'"
+    )
+    assert line in report(verified)
 
 
 @pytest.mark.foreign
-def test_the_second_verifier_accepts_the_log_and_counts_the_same_records(archive, tmp_path):
+def test_the_second_verifier_accepts_the_log_and_lists_the_same_records(archive, tmp_path):
     code, result = second(archive, tmp_path / "policy")
-    assert (code, result["records"]) == (0, archive.verify_without_application().counts["records"])
+    verified = archive.verify_without_application()
+    assert (code, result["records"]) == (0, verified.counts["records"])
+    assert result["on_behalf"] == verified.document()["on_behalf"]
 
 
 def test_explain_names_the_recorder_and_the_source_document(archive):

@@ -3,15 +3,22 @@
 from __future__ import annotations
 
 import json
+from dataclasses import replace
+from decimal import Decimal
 from typing import TYPE_CHECKING
 
 import pytest
 from typer.testing import CliRunner
 
 from services.reporting.fingerprint import projection_versions
+from services.tools.scenarios.sandbox import JUDGES
+from services.units.domain import JUDGE as UNITS
 from thidua.audit import verifying
 from thidua.audit.checks import CHECKS, Verdict
+from thidua.audit.workers import Held, judged_part
 from thidua.cli.app import app
+from thidua.contracts.units import ScoringClosed
+from thidua.deciding import Recorded
 from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.notes import NoteSigner, read_checkpoint
 from thidua.tlog.policy import Policy, write_policy
@@ -65,7 +72,31 @@ def test_another_refusal_than_the_judges_give_is_found(copy: Copy) -> None:
     other = [raw.replace(b"SELF_SCORING", b"NOT_ELIGIBLE") for raw in entries]
     assert other != entries
     copy.sealed_again(other)
-    assert "V13" in failing(copy.verify())
+    [result] = [one for one in copy.verify().results if one.check == "V13"]
+    assert result.verdict is Verdict.FAILS
+    for text in ("theo quy tắc phải từ chối", "refuses it: SELF_SCORING", '"code": "NOT_ELIGIBLE"'):
+        assert text in result.vi
+
+
+def test_a_ranking_that_the_rules_do_not_give_is_shown_with_its_difference(copy: Copy) -> None:
+    def judge_with_another_total(event, view, rx):
+        judgement = UNITS.judge(event, view, rx)
+        if not (isinstance(event.data, ScoringClosed) and isinstance(judgement, Recorded)):
+            return judgement
+        [own] = judgement.follows
+        first, *others = own.data.rows
+        rows = (first.model_copy(update={"total": Decimal(90)}), *others)
+        return Recorded((replace(own, data=own.data.model_copy(update={"rows": rows})),))
+
+    judges = [
+        replace(one, judge=judge_with_another_total) if one is UNITS else one for one in JUDGES
+    ]
+    [fault] = judged_part(copy.folder, copy.size, Held(judges, copy.policy.log.name)).faults
+    assert fault.check == "V13"
+    assert fault.what.startswith("khác kết quả tính theo quy tắc / ")
+    assert fault.what.endswith(
+        ': data.rows.0.total: sổ ghi / logged "98.5", theo quy tắc / expected "90.0"'
+    )
 
 
 def test_an_own_event_left_out_is_found_as_such(copy: Copy) -> None:

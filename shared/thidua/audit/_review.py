@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from thidua.audit._caveats import Caveat, CaveatList
+from thidua.audit._caveats import Caveat, CaveatList, short_type
 from thidua.audit._file_review import FileReview
 from thidua.audit._power_review import PowerReview
 from thidua.audit._receipt_review import ReceiptReview
@@ -43,6 +43,18 @@ class PublisherEvidence:
 NO_EVIDENCE: Final = PublisherEvidence()
 
 
+class OnBehalf(NamedTuple):
+    """An entry that was recorded on a unit's behalf, and the document (a reference or a file's SHA-256) that it cites."""
+
+    position: int
+    subject: str
+    type: str
+    unit: str
+    recorder: str
+    stated: str
+    document: str
+
+
 class Review:
     """
     The set of extra audits (reviews) that run during one replay of the log.
@@ -62,6 +74,7 @@ class Review:
         focus: str | None = None,
     ) -> None:
         self.caveats = CaveatList()
+        self.on_behalf: list[OnBehalf] = []
         report = (
             self.caveats.add
             if focus is None
@@ -93,6 +106,11 @@ class Review:
             self._receipts.observe(entry, event)
         if event is not None and entry.refused is None:
             self._powers.observe(entry, event)
+            if event.onbehalfof is not None:
+                what = entry.position, event.subject, short_type(event.data.TYPE)
+                who = event.onbehalfof, event.source.rpartition("/")[2]
+                paper = str(event.stated or ""), event.document or ""
+                self.on_behalf.append(OnBehalf(*what, *who, *paper))
             if self._files is not None:
                 self._files.observe(entry, event)
 

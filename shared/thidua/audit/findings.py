@@ -12,6 +12,7 @@ from thidua.errors import StopError
 if TYPE_CHECKING:
     from pathlib import Path
 
+    from thidua.audit._review import OnBehalf
     from thidua.tlog.notes import Checkpoint
 
 
@@ -21,6 +22,7 @@ class Findings:
     def __init__(self) -> None:
         self._results: dict[str, Result] = {}
         self.caveats: list[Caveat] = []
+        self.on_behalf: list[OnBehalf] = []
 
     def holds(self, check: str, count: int | None = None, vi: str = "", en: str = "") -> None:
         """Record that a verification check passed for *count* more items, with an optional note in Vietnamese and English."""

@@ -10,10 +10,12 @@ An event that failed schema validation is stored only as a hash, so it is counte
 
 from __future__ import annotations
 
+import json
 from collections import deque
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from thidua.audit._differences import describe_differences
 from thidua.audit._spilling_fold import SWEEP_INTERVAL, SpillingFold
 from thidua.audit.authentic import Authenticity
 from thidua.deciding import Judge, Own, Recorded, Refused
@@ -145,7 +147,9 @@ class Rejudging:
         service = judged_by(entry)
         fold = self._folds.get(service)
         if fold is None:
-            raise NotFollowingError(entry.position, f"no judge is installed for {service}")
+            raise NotFollowingError(
+                entry.position, f"chưa cài bộ xét / no judge is installed for {service}"
+            )
         if entry.position % SWEEP_INTERVAL == 0:
             for swept in self._folds.values():
                 swept.sweep(moment(entry.rx_ms))
@@ -187,7 +191,7 @@ class Rejudging:
             if pending.events:
                 raise NotFollowingError(
                     self.authentic.position,
-                    f"{service} left out {pending.events[0][1].data.TYPE}",
+                    f"dịch vụ bỏ sót sự kiện / {service} left out {pending.events[0][1].data.TYPE}",
                     left_out=True,
                 )
 
@@ -224,7 +228,10 @@ class Rejudging:
         self._check_no_derived_event_pending(entry, judge.service)
         if event.since > version:
             kind = opened.envelope.type
-            raise NotFollowingError(entry.position, f"{kind} is of judge version {event.since}")
+            what = (
+                f"loại sự kiện của phiên bản quy tắc sau / {kind} is of judge version {event.since}"
+            )
+            raise NotFollowingError(entry.position, what)
         judgement: Recorded | Refused
         # A recorded event with a duplicate id has already failed the authenticity check.
         if not entry.is_recorded and self.authentic.is_used(opened):
@@ -235,22 +242,20 @@ class Rejudging:
             if due:
                 raise NotFollowingError(
                     entry.position,
-                    f"{due[0].data.TYPE} was due before and left out",
+                    f"bỏ sót sự kiện đã đến hạn / {due[0].data.TYPE} was due before and left out",
                     left_out=True,
                 )
             judgement = judge.judge(event, view, event.rx)
         match judgement:
             case Refused(code=code, facts=facts):
                 if entry.raw != write_refused(entry.rx_ms, entry.by, code, facts, entry.jws or b""):
-                    raise NotFollowingError(
-                        entry.position, f"the judge refuses it: {code} {dict(facts)}"
-                    )
+                    what = f"theo quy tắc phải từ chối / the judge refuses it: {code} {dict(facts)}"
+                    raise NotFollowingError(entry.position, f"{what}; {_logged_decision(entry)}")
                 self.counts.refused += 1
             case Recorded(follows=follows):
                 if not entry.is_recorded:
-                    raise NotFollowingError(
-                        entry.position, "the judge accepts it, but the log records a refusal"
-                    )
+                    what = "theo quy tắc phải ghi nhận / the judge accepts it"
+                    raise NotFollowingError(entry.position, f"{what}; {_logged_decision(entry)}")
                 if follows:
                     self._pending[judge.service] = _PendingEvents(
                         event.hash, entry.rx_ms, deque(enumerate(follows))
@@ -270,17 +275,24 @@ class Rejudging:
             )
         if not pending.events:
             raise NotFollowingError(
-                entry.position, f"{opened.event.data.TYPE} has no cause in the log"
+                entry.position,
+                f"sự kiện không có căn cứ trong sổ / {opened.event.data.TYPE} has no cause in the log",
             )
         derived = pending.events[0][1]
         # The entry has been authenticated, so its chain fields can be trusted.
         after = ChainHead(envelope.seq - 1, envelope.prev)
         expected = self._expected_payload(judge.service, pending, entry.rx_ms, after)
         pending.events.popleft()
-        if not entry.is_recorded or parse_jws(entry.jws or b"").payload != expected:
-            raise NotFollowingError(
-                entry.position, f"{derived.data.TYPE} differs from the expected derived event"
+        logged = parse_jws(entry.jws or b"").payload
+        if not entry.is_recorded or logged != expected:
+            what = f"khác kết quả tính theo quy tắc / {derived.data.TYPE} differs from the expected derived event"
+            how = (
+                describe_differences(json.loads(logged), json.loads(expected))
+                or "chỉ khác cách viết JSON / only the JSON formatting differs"
+                if entry.is_recorded
+                else _logged_decision(entry)
             )
+            raise NotFollowingError(entry.position, f"{what}: {how}")
         self.counts.own += 1
 
     def _check_no_derived_event_pending(self, entry: Entry, service: str) -> None:
@@ -288,6 +300,12 @@ class Rejudging:
         if pending is not None and pending.events:
             raise NotFollowingError(
                 entry.position,
-                f"{pending.events[0][1].data.TYPE} was left out before it",
+                f"trước đó bỏ sót sự kiện / {pending.events[0][1].data.TYPE} was left out before it",
                 left_out=True,
             )
+
+
+def _logged_decision(entry: Entry) -> str:
+    if entry.refused is None:
+        return "sổ đã ghi nhận / the log records it as accepted"
+    return f"sổ ghi từ chối / the log records a refusal: {json.dumps(entry.refused, ensure_ascii=False)}"

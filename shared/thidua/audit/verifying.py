@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
 from thidua.audit import workers as parts
-from thidua.audit._review import NO_EVIDENCE, PublisherEvidence
+from thidua.audit._review import NO_EVIDENCE, OnBehalf, PublisherEvidence
 from thidua.audit.checks import CHECKS, Result, Verdict
 from thidua.audit.disclosed import DisclosedTo, RowFound, hold
 from thidua.audit.findings import Done, Findings
@@ -56,6 +56,7 @@ class Verified:
     counts: Mapping[str, int] = field(default_factory=dict)
     disclosed: tuple[RowFound, ...] = ()
     caveats: tuple[Caveat, ...] = ()
+    on_behalf: tuple[OnBehalf, ...] = ()
 
     @property
     def fails(self) -> bool:
@@ -80,6 +81,7 @@ class Verified:
             "counts": dict(self.counts),
             "disclosed": [row._asdict() for row in self.disclosed],
             "caveats": [caveat.document() for caveat in self.caveats],
+            "on_behalf": [entry._asdict() for entry in self.on_behalf],
             "checks": [
                 {
                     **asdict(result),
@@ -165,6 +167,7 @@ def verify(task: Task, progress: Progress = lambda *_: None) -> Verified:
         counts,
         rows,
         tuple(findings.caveats),
+        tuple(findings.on_behalf),
     )
 
 
@@ -402,6 +405,7 @@ def _merge_findings(
             _compare_fingerprints(part, published, findings)
     for caveat in part.caveats:
         findings.add_caveat(caveat)
+    findings.on_behalf += part.on_behalf
 
 
 def _compare_fingerprints(

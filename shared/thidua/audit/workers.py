@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any, NamedTuple, Protocol
 
 from thidua.audit._caveats import Caveat
-from thidua.audit._review import NO_EVIDENCE, PublisherEvidence, Review
+from thidua.audit._review import NO_EVIDENCE, OnBehalf, PublisherEvidence, Review
 from thidua.audit.authentic import Authenticity, NotAuthenticError
 from thidua.audit.registered_keys import KeyLine
 from thidua.audit.rejudging import NotFollowingError, Rejudging
@@ -87,6 +87,7 @@ class WorkerFindings:
     prints: Mapping[str, str] = field(default_factory=dict)
     versions: Mapping[str, str] = field(default_factory=dict)
     caveats: Sequence[Caveat] = ()
+    on_behalf: Sequence[OnBehalf] = ()
 
     @property
     def is_whole(self) -> bool:
@@ -322,8 +323,9 @@ def _finish_review(part: WorkerFindings, review: Review) -> None:
     """
     Add the findings of the extra audits to a worker's results.
 
-    They need the whole log, so this is skipped if the replay stopped early.
+    They need the whole log, so they are left out if the replay stopped early.
     """
+    part.on_behalf = review.on_behalf
     if part.is_whole:
         part.held.update(review.finish())
         part.caveats = review.caveats.finish()

@@ -45,6 +45,8 @@ VERDICT_LABELS = {
 }
 SIGNS = VERDICT_LABELS  # the name in 0.2.0
 
+_MAX_LISTED_RECORDS = 1000
+
 
 def verify_folder(
     folder: Annotated[
@@ -165,6 +167,16 @@ def _format_records(found: Verified) -> list[str]:
         "      Sổ chứng minh bên nhập đã nhập gì, không chứng minh đơn vị đã gửi nội dung đó vào ngày được khai. / "
         "The log proves what the recorder entered, not that the units sent it on the stated dates."
     )
+    lines.append(
+        "      mục, năm, đơn vị, sự kiện, bên nhập, ngày khai, văn bản gốc / "
+        "entry, year, unit, event, recorder, stated date, source document:"
+    )
+    lines += [
+        f"      {one.position} {one.subject} {one.unit} {one.type} {one.recorder} {one.stated} {one.document!r}"
+        for one in found.on_behalf[:_MAX_LISTED_RECORDS]
+    ]
+    if (rest := len(found.on_behalf) - _MAX_LISTED_RECORDS) > 0:
+        lines.append(f"      Còn {rest} mục, xem bằng --json. / {rest} more are listed by --json.")
     return lines
 
 

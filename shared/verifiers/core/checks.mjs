@@ -150,14 +150,14 @@ async function checkEntries({ archive, receipts, disclosures, onProgress }, head
     }
   }
   const summary = isComplete ? review.summary : {};
-  return { ...summary, disclosed, records: log.records, sandbox: log.sandbox, confirmedReceipts: receiptReview.passed };
+  return { ...summary, disclosed, records: log.onBehalf.length, on_behalf: log.onBehalf, sandbox: log.sandbox, confirmedReceipts: receiptReview.passed };
 }
 
 // Verify an archive and return the report. `receipts` and `disclosures` are lists of { name, read() }.
 export async function verifyArchive({ archive, loadPolicy, receipts = [], disclosures = [], onProgress = () => {} }) {
   const verdicts = new Verdicts();
   const caveats = new Caveats();
-  const details = { disclosed: [], records: 0, cosigners: [] };
+  const details = { disclosed: [], records: 0, on_behalf: [], cosigners: [] };
   let policy, head;
   await verdicts.attempt(["V03"], async () => {
     policy = await loadPolicy();

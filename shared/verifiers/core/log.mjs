@@ -38,7 +38,7 @@ export async function parseEntry(position, raw) {
 export class Log {
   constructor(origin, rootSpki) {
     Object.assign(this, { origin, rootSpki, keys: new Map(), heads: new Map(), ids: new Set(), arrivals: new Map() });
-    Object.assign(this, { judges: new Map(), last: new Map(), genesisCount: 0, records: 0 });
+    Object.assign(this, { judges: new Map(), last: new Map(), genesisCount: 0, onBehalf: [] });
     this.sandbox = origin.startsWith("sandbox/");
     this.corrected = { right: 0, wrong: 0 };
   }
@@ -74,7 +74,11 @@ export class Log {
     if (event.type === ONLY_TYPE.accept && (this.keys.get(kid).use !== "accept" || event.data.invitation !== kid)) {
       throw new CheckFailure("V07", `${kid} is not the invitation's key`, position);
     }
-    if (event.onbehalfof) this.records += 1;
+    if (event.onbehalfof) {
+      const [type, recorder] = [String(event.type).split(".")[2], String(event.source).split("/").pop()];
+      const [subject, unit, stated, document] = [event.subject, event.onbehalfof, event.stated, event.document].map((value) => String(value ?? ""));
+      this.onBehalf.push({ position, subject, type, unit, recorder, stated, document });
+    }
     if (KEY_TYPES.test(event.type)) this.applyKeyEvent(event, kid, rx);
     if (event.type.startsWith("thidua.units.judge-activated.") && event.subject === this.root.subject) {
       const { service, version, at_once: binding = false } = event.data;

@@ -27,6 +27,9 @@ const CHECKS_NOT_RUN = [
   "Bằng chứng mật mã của các cuộc bỏ phiếu kín (V16).",
   "Tài liệu kèm theo (V17) và dữ liệu cá nhân được cung cấp (V19).",
 ];
+// The operator can seal a forged result into an intact log, so the heading itself states the limit.
+const INTACT = "SỔ TOÀN VẸN; CHƯA KIỂM TRA ĐIỂM, THỨ HẠNG, KẾT QUẢ BIỂU QUYẾT";
+const MAX_LISTED_RECORDS = 1000;
 const SEVERITY_LABELS = { failure: "Không đạt", inconclusive: "Cần làm rõ", warning: "Lưu ý" };
 const formatCount = (count) => count.toLocaleString("vi-VN");
 
@@ -68,8 +71,8 @@ function conclude({ holds, fails, checks, caveats, omitted, size }, damaged) {
   }
   const passed = `Trong phạm vi các nội dung đã kiểm tra, không phát hiện sai lệch ở ${formatCount(size)} mục của sổ.`;
   return caveats.length
-    ? conclusionBox("warnings", "ĐẠT CÁC NỘI DUNG ĐÃ KIỂM TRA, CÓ ĐIỂM CẦN LƯU Ý", `${passed} Có ${formatCount(caveats.length + omitted)} điểm cần xác minh thêm, nêu tại phần IV. ${limit}`)
-    : conclusionBox("holds", "ĐẠT CÁC NỘI DUNG ĐÃ KIỂM TRA", `${passed} ${limit}`);
+    ? conclusionBox("warnings", `${INTACT}; CÓ ĐIỂM CẦN LƯU Ý`, `${passed} Có ${formatCount(caveats.length + omitted)} điểm cần xác minh thêm, nêu tại phần IV. ${limit}`)
+    : conclusionBox("holds", INTACT, `${passed} ${limit}`);
 }
 
 function checkRow({ check, verdict, what, position }, caveats) {
@@ -91,12 +94,30 @@ function caveatSection({ caveats, omitted, records, sandbox, lastArrival }) {
   return [
     rows.length ? table("caveats", ["Mục số", "Mức độ", "Nội dung"], rows) : paragraph(none),
     omitted > 0 && paragraph(`Còn ${formatCount(omitted)} trường hợp cùng loại không liệt kê.`),
-    records > 0 && paragraph(`Có ${formatCount(records)} nội dung do nơi khác nhập thay đơn vị. Sổ chỉ chứng minh bên nhập đã nhập gì; cần đối chiếu với văn bản gốc của đơn vị.`),
+    records > 0 && paragraph(`Có ${formatCount(records)} nội dung do nơi khác nhập thay đơn vị. Sổ chỉ chứng minh bên nhập đã nhập gì; cần đối chiếu với các văn bản gốc nêu tại phụ lục.`),
     sandbox && paragraph("Đây là sổ thử: thời điểm nhận do bên gửi tự chọn, nên không được đối chiếu với thời điểm ký."),
   ];
 }
 
-function reportFrame(now, sections) {
+function recordsAnnex(records) {
+  if (records.length === 0) return [];
+  const rows = records.slice(0, MAX_LISTED_RECORDS).map(({ position, subject, type, unit, recorder, stated, document }) => [
+    String(position),
+    [unit, element("small", "", subject)],
+    type,
+    recorder,
+    stated.split("-").reverse().join("/"),
+    /^[0-9a-f]{64}$/.test(document) ? ["Tệp có mã SHA-256", element("small", "", document)] : document,
+  ]);
+  const rest = records.length - rows.length;
+  return [
+    element("h2", "", "Phụ lục. Các nội dung nhập thay đơn vị"),
+    table("records", ["Mục số", "Đơn vị", "Loại nội dung", "Bên nhập", "Ngày khai", "Văn bản gốc"], rows),
+    ...(rest > 0 ? [paragraph(`Còn ${formatCount(rest)} mục; lệnh thidua verify --json liệt kê đầy đủ.`)] : []),
+  ];
+}
+
+function reportFrame(now, sections, annex = []) {
   const signatures = element(
     "div",
     "signatures",
@@ -108,6 +129,7 @@ function reportFrame(now, sections) {
     element("p", "date", `Lập lúc ${formatTime(now)}`),
     ...sections.flatMap(([heading, ...content]) => [element("h2", "", heading), ...content.filter(Boolean)]),
     signatures,
+    ...annex,
   ];
 }
 
@@ -149,5 +171,5 @@ export function renderReport(report, { fingerprint, source, damaged, policyName,
           "Muốn phát hiện, cần biên nhận của các đơn vị hoặc chữ ký của nhân chứng. Việc kiểm tra cũng không xác nhận nội dung báo cáo của đơn vị là đúng sự thật.",
       ),
     ],
-  ]);
+  ], recordsAnnex(report.on_behalf));
 }

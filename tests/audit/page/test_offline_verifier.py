@@ -16,10 +16,11 @@ from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.audit.copies import Copy
-from tests.audit.played import PureDoor, sealed
+from tests.audit.played import PureDoor, played, sealed
 from tests.audit.signed_log import signed_log
 from tests.audit.zipped import repacked_zip, served_zip
 from tests.conftest import SEED
+from tests.rules.recorded_year import recorded_year
 from thidua.client.receipts import DOOR_KID, ReceiptClaims, hash_in, sign_receipt
 from thidua.clock import format_ms
 from thidua.log.entry import read_entry, write_recorded
@@ -112,6 +113,16 @@ def test_the_pages_ed25519_and_deflate_agree_with_node():
     assert result.returncode == 0, result.stderr
 
 
+def test_the_report_lists_the_papers_behind_entries_recorded_for_units(inspect, page, tmp_path):
+    folder, policy, _ = sealed(*played(recorded_year(tmp_path), tmp_path), tmp_path, tmp_path / "a")
+    (folder / LOG_KEY).write_bytes(write_log_key(policy.log))
+    inspect(key_fingerprint(policy), served_zip(folder, tmp_path / "a.zip"))
+    sheet = (
+        page.locator(".records tr", has_text="score-sheet-submitted").filter(has_text="CBG").first
+    )
+    expect(sheet.locator("td")).to_contain_text(["BVHTTDL", "30/10/2020", "/CV"])
+
+
 def test_a_good_archive_passes_and_the_report_names_what_was_not_checked(
     inspect, page, copy, tmp_path, monkeypatch
 ):
@@ -121,6 +132,7 @@ def test_a_good_archive_passes_and_the_report_names_what_was_not_checked(
         inspect(fingerprint.lower().replace("-", " "), served_zip(copy.folder, tmp_path / "a.zip"))
         == "warnings"
     )
+    expect(page.locator(".conclusion strong")).to_contain_text("CHƯA KIỂM TRA ĐIỂM, THỨ HẠNG")
     expect(row(page, "V05")).to_contain_text("Đạt")
     expect(row(page, "V18")).to_contain_text("Không kiểm tra")
     page.emulate_media(media="print")
