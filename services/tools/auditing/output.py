@@ -160,6 +160,11 @@ def format_explanation(chain: Explanation, checkpoint: Checkpoint) -> str:
     else:
         verdict = "Chuỗi đầy đủ, mọi số tính lại đều khớp. / The chain is complete; every recomputed figure matches."
         lines.append(f"ĐÚNG: {verdict}")
+        if chain.outdated:
+            lines.append(
+                "Kết quả khớp với số liệu lúc công bố, nhưng nay cần xem lại. / "
+                "The result matched the facts when it was published, but now needs review."
+            )
         if chain.caveats:
             lines.append(
                 "Các dòng có dấu ! dựa vào lời bên vận hành. / The lines marked ! rest on the operator's word."

@@ -278,9 +278,15 @@ class CycleView:
         return items if self.contestable_scores or any(item["task"] for item in items) else []
 
     @cached_property
+    def outdated_ranking(self) -> Ranking | None:
+        """The latest ranking if scoring was reopened after it, or if the facts now give another."""
+        latest = find_ranking(self.request.read, self.cycle)
+        return latest if latest and latest.outdated else None
+
+    @property
     def reopened_ranking(self) -> Ranking | None:
         """The latest ranking if the authority has reopened scoring after it."""
-        latest = find_ranking(self.request.read, self.cycle)
+        latest = self.outdated_ranking
         return latest if latest and latest.reopened else None
 
     @cached_property

@@ -133,7 +133,7 @@ def _on_scoring_reopened(entry: ProjectedEntry, _: u.ScoringClosed, rows: Buffer
         entry, rows, cast("u.CycleEventWithdrawn", entry.data).reason, reopened=entry.effective_time
     )
     if latest := _latest_ranking_row(entry, rows):
-        rows.put(rankings, **{**latest, "outdated_at": latest["outdated_at"] or entry.position})
+        rows.put(rankings, **{**latest, "outdated_at": entry.position})
 
 
 @RANKING.on(u.RankingRechecked, fills=False)
