@@ -18,7 +18,12 @@ from services.reporting.columns import (
 )
 from services.reporting.projection import Projection
 from services.reporting.projections.recording.records import open_disputes
-from services.reporting.projections.rulebook.rules import Rulebook, parse_rulebook, rulebooks
+from services.reporting.projections.rulebook.rules import (
+    Rulebook,
+    find_rulebook,
+    parse_rulebook,
+    rulebooks,
+)
 from services.reporting.projections.scoring.scores import adjustments, deductions, findings
 from thidua.contracts import ballots as b
 from thidua.contracts import scoring as s
@@ -286,7 +291,7 @@ def find_ranking(read: ReadSnapshot, cycle: str, version: int | None = None) -> 
         accepted=head["accepted"],
         approved=head["approved"],
         left_out=head["left_out"],
-        left_out_reasons=head["left_out_reasons"],
+        left_out_reasons=head["left_out_reasons"] or {},
         rows=[
             RankedUnit(**{c: line[c] for c in columns}, reasons=reasons.get(line["unit"], []))
             for line in sorted(lines, key=lambda line: (line["rank"], line["unit"]))
@@ -305,7 +310,8 @@ def find_ranking(read: ReadSnapshot, cycle: str, version: int | None = None) -> 
 def rulebook_of_ranking(read: ReadSnapshot, ranking: Ranking) -> Rulebook | None:
     """Return the rulebook under which *ranking* was made, without the corrections that came later."""
     row = read.first(ranking_rulebooks, cycle=ranking.cycle, ranking=ranking.version)
-    return None if row is None else parse_rulebook(row)
+    # An earlier release's read models, which are served during a rebuild, have no copy.
+    return parse_rulebook(row) if row else find_rulebook(read, ranking.cycle, ranking.rulebook)
 
 
 def ranking_versions(read: ReadSnapshot, cycle: str) -> list[int]:

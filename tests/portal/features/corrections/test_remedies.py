@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from dataclasses import replace
+from datetime import date, timedelta
 from decimal import Decimal
 
 import httpx
@@ -198,6 +199,18 @@ def test_only_the_authority_reopens_scoring_and_a_blocked_remedy_is_explained(sc
         html.fromstring(chair.get(home)).xpath("//a[contains(@href, '/scoring-closed')]/@href")
     )
     assert "chỉ cơ quan chủ trì mở lại được" in chair.get(form)
+
+
+def test_the_desk_tells_the_chair_that_the_ranking_is_outdated(scoring):
+    desk, chair = scoring
+    desk.play_on(lambda line: line.type.startswith("thidua.ballots."))
+    home, notice = f"/ban-lam-viec/{chair.code}", "Bảng xếp hạng không còn đúng"
+    assert notice not in chair.get(home)
+    left = u.MembershipEnded(cluster="BGPB", unit="SLA", last_day=date(2020, 6, 30), basis="QĐ 5")
+    desk.decides(
+        left, "BVHTTDL", parse_instant(chair.latest(u.ScoringClosed)["rx"]) + timedelta(days=1)
+    )
+    assert notice in chair.get(home)
 
 
 def test_closing_a_year_lists_the_unfinished_work_first(scoring):
