@@ -110,6 +110,8 @@ def matter_concluded_by(data: EventData) -> str | None:
             return "cross-check"
         case u.ProtestResolvedV2():
             return f"protest/{data.unit}/{data.protest}"
+        case u.PointsAdjusted():
+            return f"claim/{data.unit}/{data.adjustment}"
         case r.DisputeAnswered() | r.RecordConfirmed():
             return f"record/{data.record}"
         case b.DossierReturned() | b.DossierCompleted() | b.DossierAppraised():
@@ -130,7 +132,7 @@ def _key_notices(data: EventData, source: str) -> Iterator[Notice]:
             pass
 
 
-def _task_notices(data: EventData, cycle: str) -> Iterator[Notice]:  # noqa: C901 - one case per row of the manual's table
+def _task_notices(data: EventData, cycle: str) -> Iterator[Notice]:  # noqa: C901, PLR0912 - one case per row of the manual's table
     authority = (cycle.partition("/")[0],)
     conference, dossiers = f"{DESK}/hoi-nghi/{cycle}", f"{DESK}/ho-so/{cycle}"
 
@@ -150,6 +152,8 @@ def _task_notices(data: EventData, cycle: str) -> Iterator[Notice]:  # noqa: C90
             yield task(checkers, u.CrossCheckRecordedV3, "cross-check")
         case u.ScoreProtestedV3() | s.AdjustmentProtested():
             yield task((OFFICERS,), u.ProtestResolvedV2, f"protest/{data.unit}/{data.protest}")
+        case s.BonusClaimed():
+            yield task((OFFICERS,), u.PointsAdjusted, f"claim/{data.unit}/{data.adjustment}")
         case r.RecordDisputed():
             yield task((OFFICERS, *authority), r.DisputeAnswered, f"record/{data.record}")
         case b.ConferenceConvened():
@@ -191,7 +195,7 @@ def _result_notices(data: EventData, cycle: str) -> Iterator[Notice]:
             yield Notice("recorded", data.units, f"{DESK}/nhap-thay/{cycle}")
         case (
             u.CrossCheckRecordedV3() | u.PointsAdjusted() | u.ProtestResolvedV2() | u.ScoreCorrectedV4()
-            | s.ScoreReviewedV2() | s.PointsDeducted() | UnitClassed() | r.DisputeAnswered()
+            | s.ScoresAgreed() | s.ScoreReviewedV2() | s.PointsDeducted() | UnitClassed() | r.DisputeAnswered()
             | u.ExceptionGranted() | u.UnitSuspended() | u.SuspensionLifted()
             | b.OfficerRecognised() | b.RecognitionRefused()
         ):  # fmt: skip

@@ -304,6 +304,8 @@ def _is_step_waived(records: CycleRecords, unit: str, step: str, schedule: _Step
     match step:
         case "dossier":
             return unit not in records.proposed
+        case "self-score" | "cross-check" if (unit, "agreed-scores") in records.steps:
+            return True
         case "cross-check":
             return "ranking" in records.milestones
         case "half-year-report":

@@ -9,19 +9,26 @@ from services.units.domain import JUDGE
 from services.units.domain.event_context import CycleContext, cycle_context
 from services.units.domain.keys.invitations import needs_confirmation
 from services.units.domain.offers import available_actions_in_scope
-from services.units.domain.reports import points_for_report_punctuality
+from services.units.domain.reports import deadlines_in_force, points_for_report_punctuality
+from services.units.domain.scoring.entrants import entrants_at_closing
+from services.units.domain.scoring.score_checks import verified_scores
+from services.units.domain.scoring.standings import rank
+from thidua.deciding._points import Score, points_of, sum_for_unit
 from thidua.deciding.offers import NOTHING, said
 
 if TYPE_CHECKING:
+    from collections.abc import Iterable
     from datetime import datetime
 
     from services.units.domain import Cycle
     from services.units.domain.scoring.adjustments import Adjustment
-    from thidua.contracts.units import CrossCheckPlanned
+    from thidua.contracts import Event
+    from thidua.contracts.units import CrossCheckPlanned, RankingConsolidatedV3
     from thidua.deciding.state import Folded
 
 __all__ = [
     "JUDGE",
+    "Standings",
     "UnitPoints",
     "available_actions_in_scope",
     "cross_check_plan",
@@ -30,8 +37,36 @@ __all__ = [
     "needs_confirmation",
     "punctuality_point_changes",
     "scored_members",
+    "standings",
     "unit_points",
 ]
+
+
+class Standings(NamedTuple):
+    """A provisional ranking, and each ranked unit's score by criterion; its ``points`` are ``None`` if it is missing."""
+
+    ranking: RankingConsolidatedV3
+    scores: dict[str, dict[str, Score]]
+
+
+def standings(
+    state: Folded[Cycle], subject: str, at: datetime, draft: Iterable[Event] = ()
+) -> Standings | None:
+    """
+    Return the ranking that closing would calculate at the time *at*, or ``None`` if there is no rulebook.
+
+    The events of *draft* are applied to a copy of the state without being judged. Missing points count as
+    zero, and open protests, claims and disputes are ignored.
+    """
+    drafted = state.branch()
+    drafted.apply_all(draft)
+    context = _build_cycle_context(drafted, subject, at)
+    rulebook = context.shared_cycle_state.rulebook
+    if rulebook is None:
+        return None
+    entrants, _ = entrants_at_closing(context)
+    scores = {unit: verified_scores(context, unit) for unit in entrants.ranked}
+    return Standings(rank(context, rulebook, entrants), scores)
 
 
 class UnitPoints(NamedTuple):
@@ -46,12 +81,20 @@ class UnitPoints(NamedTuple):
 
 def unit_points(state: Folded[Cycle], subject: str, unit: str) -> UnitPoints:
     """Return a unit's self-assessed points, verified points, bonuses and penalties in a cycle."""
-    cycle = state.cycle(subject)
+    cycle, version = state.cycle(subject), state.version()
+    own, verified = Decimal(0), None
+    if cycle.frame.rulebook is not None:
+        table, marks = cycle.frame.rulebook.scoring, cycle.sheets.get(unit, {})
+        own = sum_for_unit(table, unit, {code: mark.points for code, mark in marks.items()})
+        if unit in cycle.checks:
+            deadlines = deadlines_in_force(state.view().registry(subject), cycle.frame)
+            scores = cycle.verified_scores(table, unit, deadlines, version)
+            verified = sum_for_unit(table, unit, points_of(scores))
     return UnitPoints(
-        sum((mark.points for mark in cycle.sheets.get(unit, {}).values()), Decimal(0)),
-        sum(cycle.verified_points(unit).values(), Decimal(0)) if unit in cycle.checks else None,
-        cycle.adjusted_points(unit, "bonus"),
-        cycle.adjusted_points(unit, "minus"),
+        own,
+        verified,
+        cycle.adjusted_points(unit, "bonus", version),
+        cycle.adjusted_points(unit, "minus", version),
         {name: item for (owner, name), item in cycle.adjustments.items() if owner == unit},
     )
 
@@ -68,7 +111,7 @@ def cross_check_plan(state: Folded[Cycle], subject: str) -> CrossCheckPlanned | 
 
 def cross_check_teams_by_unit(state: Folded[Cycle], subject: str) -> dict[str, str]:
     """Return, for each unit that has been cross-checked, the team that checked it."""
-    return {unit: check.team for unit, check in state.cycle(subject).checks.items()}
+    return state.cycle(subject).checking_teams
 
 
 def scored_members(state: Folded[Cycle], subject: str, at: datetime) -> tuple[str, ...]:

@@ -42,7 +42,7 @@ from services.reporting.projector import Projector
 from services.reporting.snapshot import NoReadModelsError, ReadSnapshot, read_snapshot
 from tests.reporting import secret_ballot
 from tests.reporting.entries import CYCLE, MINISTRY, NEXT, Entries, unit
-from tests.reporting.year import CHAIR, FLAG, PRAISE, UNITS, founding, spring, year_2020
+from tests.reporting.year import CHAIR, FLAG, PRAISE, UNITS, founding, rulebook, spring, year_2020
 from tests.reporting.year import ranking as ranked
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
@@ -343,6 +343,8 @@ def test_a_corrected_ranking_is_a_new_version_and_the_approved_one_stays_readabl
 ) -> None:
     log = Entries()
     founding(log)
+    log.publish_event(CHAIR, rulebook())
+    log.publish_event(CHAIR, u.CrossCheckRecorded(unit="LCA", team="doan-1", findings=()))
     log.publish_event("/services/units", ranked(1), at="2020-11-13 08:00")
     log.publish_event(CHAIR, b.RankingApproved(ranking=1))
     corrected = u.ScoreCorrected(

@@ -7,6 +7,7 @@ from functools import cache
 from typing import TYPE_CHECKING
 
 from services.units.domain import JUDGE, Cycle
+from services.units.queries import standings
 from tests.units import year_2020 as year
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
@@ -15,7 +16,8 @@ from thidua.deciding.judge_versions import NEWEST
 from thidua.testing.story import Story, told_once
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Iterator
+    from decimal import Decimal
 
     from thidua.contracts import Event, EventData
     from thidua.refusals import Code
@@ -67,6 +69,27 @@ def initial_scenario(*, sandbox: bool = True, version: int = NEWEST) -> Story[Cy
 def activated(version: int) -> u.JudgeActivatedV2:
     """Build the event that activates judge *version* for the units service immediately."""
     return u.JudgeActivatedV2(service="units", version=version, at_once=True)
+
+
+def under(version: int, story: Story[Cycle]) -> Story[Cycle]:
+    """Return *story*, from here on judged by *version*."""
+    story.given(story.events[-1].rx, year.MINISTRY, activated(version))
+    return story
+
+
+def with_versions(story: Story[Cycle]) -> Iterator[tuple[int, Event]]:
+    """Yield each event of *story* with the judge version that recorded it."""
+    version = 1
+    for event in story.events:
+        yield version, event
+        if isinstance(event.data, u.JudgeActivated) and event.data.service == "units":
+            version = event.data.version
+
+
+def points(story: Story[Cycle], unit: str) -> dict[str, Decimal | None]:
+    """Return the points of a unit that has been scored, by criterion."""
+    scores = standings(story.fold, story.cycle, story.events[-1].rx).scores[unit]
+    return {code: score.points for code, score in scores.items()}
 
 
 @told_once

@@ -177,8 +177,8 @@ def test_closing_again_gives_the_next_version_of_the_ranking() -> None:
     assert ranking(story).version == 2
 
 
-def test_a_checked_score_sheet_is_corrected_after_the_cross_check_is_withdrawn() -> None:
-    story = scenarios.checked()
+def test_under_judge_3_a_sheet_is_corrected_after_its_cross_check_is_withdrawn() -> None:
+    story = scenarios.under(3, scenarios.checked())
     refused = correct(story, "/units/SLA", year.sheet("SLA"))
     assert_refused(refused, Code.STATE_FORBIDS, needed="withdrawn cross-check of SLA")
 
@@ -246,8 +246,8 @@ def test_a_sheet_for_an_earlier_rulebook_with_the_same_table_is_accepted() -> No
     accept(story, AT, "/units/SLA", year.sheet("SLA"))
 
 
-def test_the_scoring_table_changes_by_correction_if_the_scores_fit_it() -> None:
-    story = scenarios.checked()
+def test_under_judge_3_the_scoring_table_changes_by_correction_if_the_scores_fit_it() -> None:
+    story = scenarios.under(3, scenarios.checked())
     refused = story.when(AT, year.CHAIR, rulebook_with(2, "I.4", name_vi="Du lịch, lữ hành"))
     assert_refused(refused, Code.STATE_FORBIDS, needed="same scoring table, or a correction")
 

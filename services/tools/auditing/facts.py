@@ -15,6 +15,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.units import DatedName, RegulationIssuedV4, UnitReferenced, UnitRegisteredV2
 from thidua.contracts.withdrawal import Withdrawal
+from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.log_index import recorded_event
 from thidua.deciding.state import registry_of, touched
 from thidua.log.entry import read_entry
@@ -28,11 +29,12 @@ D = TypeVar("D", bound="EventData")
 
 
 class RecordedEvent(NamedTuple, Generic[D]):
-    """A recorded event with its log position and parsed data."""
+    """A recorded event with its log position, its parsed data and the judge version that recorded it."""
 
     position: int
     event: Event
     data: D
+    judge: int = NEWEST
 
 
 @dataclass(frozen=True)
@@ -178,5 +180,6 @@ def collect_cycle_events(entries: Iterable[tuple[int, bytes]], cycle: str) -> Cy
             continue
         event = recorded_event(entry)
         if {cycle, authority}.intersection(touched(event)):
-            history.append(RecordedEvent(position, event, event.data))
+            judge = int(entry.by.partition("/")[2])
+            history.append(RecordedEvent(position, event, event.data, judge))
     return CycleEvents(cycle, history)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from decimal import Decimal
 from itertools import pairwise
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Final
 
 from services.tools.auditing.chain import (
     BilingualText,
@@ -12,14 +12,13 @@ from services.tools.auditing.chain import (
     add_triggering_event,
     format_points_text,
 )
-from thidua.contracts import scoring as s
+from services.tools.auditing.points import explain_points, format_formula, sum_adjustments
 from thidua.contracts import units as u
-from thidua.contracts.rulebook import proportional_points
+from thidua.deciding._points import sum_for_unit, sum_points_by_group
 from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
     from services.tools.auditing.facts import CycleEvents, RecordedEvent
-    from thidua.contracts.rulebook import ScoringTableV4
 
 ZERO: Final = Decimal(0)
 
@@ -88,17 +87,26 @@ def _check_ranking_row(
 ) -> None:
     unit = row.unit
     table = rules.scoring
-    verified = _verified_points(earlier, chain, table, unit)
+    verified = explain_points(earlier, chain, table, unit, ranking.judge)
     if verified is None:
         return
-    self_score, marks = verified
-    groups: dict[str, Decimal] = {}
-    for code, criterion in rules.scoring.lines.items():
-        groups[criterion.group] = groups.get(criterion.group, ZERO) + marks.get(code, ZERO)
-    bonus, minus = _sum_adjustments(earlier, chain, unit)
+    own, points = verified
+    groups = sum_points_by_group(table, points)
+    bonus, minus = sum_adjustments(earlier, chain, unit, ranking.judge)
     cap = rules.scoring.bonus_cap
     counted = bonus if cap is None else min(bonus, cap)
-    earned = sum(groups.values(), ZERO)
+    earned, self_score = sum_for_unit(table, unit, points), sum_for_unit(table, unit, own)
+    if earned < (uncapped := sum(points.values(), ZERO)):
+        headings = ", ".join(table.capped)
+        vi, en = (
+            f"{format_points_text(uncapped, english=english)} → {format_points_text(earned, english=english)}"
+            for english in (False, True)
+        )
+        chain.add_figure(
+            ranking,
+            f"{unit}: giới hạn điểm mục {headings}, {vi}",
+            f"{unit}: cap on {headings}, {en}",
+        )
     base, self_score = (
         table.scale_to_table_total(unit, earned),
         table.scale_to_table_total(unit, self_score),
@@ -107,7 +115,7 @@ def _check_ranking_row(
         exempt = ", ".join(
             code for code in table.lines if code not in table.criteria_for_unit(unit)
         )
-        vi, en = _format_formula(earned, table.total, maximum, base)
+        vi, en = format_formula(earned, table.total, maximum, base)
         chain.add_figure(
             ranking,
             f"{unit}: không áp dụng {exempt}, quy đổi {vi}",
@@ -136,148 +144,6 @@ def _check_ranking_row(
         f"{unit}: {format_points_text(base, english=True)} + {format_points_text(counted, english=True)} − "
         f"{format_points_text(minus, english=True)} = {format_points_text(total, english=True)}, rank {row.rank}",
     )
-
-
-def _format_formula(
-    first: Decimal, factor: Decimal, divisor: Decimal, result: Decimal
-) -> BilingualText:
-    """Format the calculation ``first × factor ÷ divisor → result`` in Vietnamese and in English number format."""
-    vi, en = (
-        "{} × {} ÷ {} → {}".format(
-            *(
-                format_points_text(number, english=english)
-                for number in (first, factor, divisor, result)
-            )
-        )
-        for english in (False, True)
-    )
-    return BilingualText(vi, en)
-
-
-def _events_about_unit(
-    earlier: CycleEvents, unit: str, *kinds: type[Any]
-) -> list[RecordedEvent[Any]]:
-    """Return the events of the given types about *unit* that were not replaced or withdrawn, in log order."""
-    events = (
-        event
-        for kind in kinds
-        for event in earlier.events_in_force(kind)
-        if event.data.unit == unit
-    )
-    return sorted(events, key=lambda event: event.position)
-
-
-def _verified_points(
-    earlier: CycleEvents, chain: Explanation, table: ScoringTableV4, unit: str
-) -> tuple[Decimal, dict[str, Decimal]] | None:
-    """Recompute a unit's self-score total and its verified points per criterion from the log entries."""
-    check = next(iter(_events_about_unit(earlier, unit, u.CrossCheckRecordedV3)), None)
-    if not chain.add_required_event(check, f"chấm điểm chéo của {unit}", f"cross-check of {unit}"):
-        return None
-    scores: list[u.Mark | u.Finding] = []
-    for sheet in _events_about_unit(earlier, unit, u.ScoreSheetSubmittedV3):
-        chain.add_event(sheet, f"tự chấm điểm của {unit}", f"self-score of {unit}")
-        scores += sheet.data.marks
-    marks = {mark.criterion: mark.points for mark in scores}
-    self_score = sum(marks.values(), ZERO)
-    for finding in check.data.findings:
-        before = marks.get(finding.criterion)
-        if before != finding.points:
-            shown = "–" if before is None else format_points_text(before)
-            chain.add_figure(
-                check,
-                f"{finding.criterion}: {shown} → {format_points_text(finding.points)} ({finding.reason or '–'})",
-                f"{finding.criterion}: {shown} → {format_points_text(finding.points, english=True)}",
-            )
-        marks[finding.criterion] = finding.points
-    scores += check.data.findings
-    values = {score.criterion: score.value for score in scores if score.value is not None}
-    for code, line in table.criteria_for_unit(unit).items():
-        if line.target is not None and code in values:
-            share = proportional_points(
-                line.maximum, line.target, values[code], table.step, table.rounding
-            )
-            vi, en = _format_formula(line.maximum, values[code], line.target, share)
-            chain.check_equal(
-                check,
-                BilingualText(f"{code}: {vi}; điểm", f"{code}: {en}; points"),
-                share,
-                marks[code],
-            )
-    for change in _events_about_unit(earlier, unit, u.ProtestResolvedV2, u.ScoreCorrectedV4):
-        _apply_score_change(earlier, chain, change, unit, marks)
-    for review in _events_about_unit(earlier, unit, s.ScoreReviewedV2):
-        chain.add_event(
-            review,
-            f"cơ quan chủ trì thẩm định điểm của {unit}",
-            f"the authority's review of {unit}",
-        )
-        marks[review.data.criterion] = review.data.points
-    return self_score, marks
-
-
-def _apply_score_change(
-    earlier: CycleEvents,
-    chain: Explanation,
-    change: RecordedEvent[Any],
-    unit: str,
-    marks: dict[str, Decimal],
-) -> None:
-    data = change.data
-    if isinstance(data, u.ScoreCorrectedV4):
-        chain.add_event(change, f"đính chính điểm của {unit}", f"correction of {unit}")
-        marks[data.criterion] = data.points
-        return
-    protest = _find_protest_for_resolution(earlier, data)
-    if chain.add_required_event(
-        protest, f"kiến nghị {data.protest} của {unit}", f"protest {data.protest}"
-    ):
-        chain.add_event(change, f"trả lời kiến nghị của {unit}", f"answer to the protest of {unit}")
-        if data.points is not None and isinstance(protest.data, u.ScoreProtestedV3):
-            marks[protest.data.criterion] = data.points
-
-
-def _find_protest_for_resolution(
-    earlier: CycleEvents, answer: u.ProtestResolvedV2
-) -> RecordedEvent[Any] | None:
-    protests = _events_about_unit(earlier, answer.unit, u.ScoreProtestedV3, s.AdjustmentProtested)
-    return next((protest for protest in protests if protest.data.protest == answer.protest), None)
-
-
-def _sum_adjustments(
-    earlier: CycleEvents, chain: Explanation, unit: str
-) -> tuple[Decimal, Decimal]:
-    """Return a unit's total bonus and penalty points, including successful appeals and the authority's deductions."""
-    upheld: dict[str, Decimal] = {}
-    for answer in _events_about_unit(earlier, unit, u.ProtestResolvedV2):
-        protest = _find_protest_for_resolution(earlier, answer.data)
-        if (
-            protest
-            and isinstance(protest.data, s.AdjustmentProtested)
-            and answer.data.points is not None
-        ):
-            upheld[protest.data.adjustment] = answer.data.points
-    sums, given_at = {"bonus": ZERO, "minus": ZERO}, {}
-    for adjustment in _events_about_unit(earlier, unit, u.PointsAdjusted):
-        chain.add_event(
-            adjustment, f"điểm thưởng, điểm trừ của {unit}", f"bonus or minus points of {unit}"
-        )
-        name = adjustment.data.adjustment
-        sums[adjustment.data.kind] += upheld.get(name, adjustment.data.points)
-        given_at[name] = adjustment.position
-    for approval in _events_about_unit(earlier, unit, s.BonusApproved):
-        if approval.position > given_at.get(approval.data.adjustment, approval.position):
-            chain.add_event(
-                approval, f"duyệt điểm thưởng của {unit}", f"approval of a bonus of {unit}"
-            )
-    for deduction in _events_about_unit(earlier, unit, s.PointsDeducted):
-        chain.add_event(
-            deduction,
-            f"cơ quan chủ trì trừ điểm của {unit}",
-            f"the authority's deduction for {unit}",
-        )
-        sums["minus"] += deduction.data.points
-    return sums["bonus"], sums["minus"]
 
 
 def _check_ranking_order(

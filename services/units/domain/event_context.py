@@ -11,7 +11,13 @@ from thidua.contracts import Event, EventData, Role
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding import Refused, View, role_fault, state_fault
 from thidua.deciding.offers import Offer
-from thidua.deciding.registry import Frame, Registry, members_in_cycle_year, roles_held
+from thidua.deciding.registry import (
+    Frame,
+    Registry,
+    members_in_cycle_year,
+    regulation_in_force,
+    roles_held,
+)
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -86,6 +92,12 @@ class CycleContext(NamedTuple):
         if self.version < FROM_FACTS_SINCE or self.cycle.scored_on.keys() <= set(members):
             return members
         return tuple(sorted(scored_as_members(self.registry, self.cycle).union(members)))
+
+    @property
+    def allows_outside_scorers(self) -> bool:
+        """Whether the regulation lets units outside the cluster score its members."""
+        regulation = regulation_in_force(self.registry, self.shared_cycle_state)
+        return regulation is not None and regulation.outside_scorers
 
     @property
     def scored_members(self) -> tuple[str, ...]:
@@ -235,8 +247,8 @@ def publisher_roles(context: CycleContext) -> frozenset[Role]:
     plan = context.cycle.plan
     if (
         plan is not None
-        and Role.MEMBER in roles
         and any(context.event.unit in team.members for team in plan.teams)
+        and (Role.MEMBER in roles or context.allows_outside_scorers)
     ):
         roles |= {Role.TEAM}
     return roles

@@ -33,7 +33,7 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
 
     Every event gets one of these two results, whatever the current state.
     """
-    if refusal := check_correction_allowed(event):
+    if refusal := check_correction_allowed(event, view.version):
         return refusal
     data = cast("u.UnitsEvent", event.data)
     if isinstance(data, u.RegistryEvent):
@@ -54,9 +54,7 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
         if event.correction is None
         else remedies.correction_context(data, year_context)
     )
-    judgement = (
-        checked if isinstance(checked, Refused) else _validate_cycle_event(data, checked, view)
-    )
+    judgement = checked if isinstance(checked, Refused) else _validate_cycle_event(data, checked)
     if isinstance(judgement, Recorded):
         return judgement
     return naming_officers(
@@ -97,11 +95,9 @@ def _validate_registry_event(
     return TOPIC_OF[type(data)].decide(data, context)
 
 
-def _validate_cycle_event(
-    data: u.UnitsCycleEvent, context: CycleContext, view: View[Cycle]
-) -> Judgement:
+def _validate_cycle_event(data: u.UnitsCycleEvent, context: CycleContext) -> Judgement:
     if isinstance(data, u.CycleEventWithdrawn):
-        return remedies.judge_withdrawal(data, context, view)
+        return remedies.judge_withdrawal(data, context)
     return TOPIC_OF[type(data)].decide(data, context)
 
 

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.units.domain.event_context import RegistryContext, cycle_context
 from services.units.domain.registry.remedies import clusters_with_changed_membership
-from services.units.domain.scoring.ranking import last_year_as_chair_by_unit, ranking_by_facts
+from services.units.domain.scoring.standings import last_year_as_chair_by_unit, ranking_by_facts
 from services.units.domain.topic import SharedState, Topic
 from thidua.contracts import Event
 from thidua.contracts import units as u

@@ -51,9 +51,7 @@ def correction_context(data: EventData, context: CycleContext) -> CycleContext |
     return context._replace(cycle=topic.undo(context.cycle, data))
 
 
-def judge_withdrawal(
-    data: u.CycleEventWithdrawn, context: CycleContext, view: View[Cycle]
-) -> Judgement:
+def judge_withdrawal(data: u.CycleEventWithdrawn, context: CycleContext) -> Judgement:
     """
     Validate the withdrawal of an event in a cluster's year.
 
@@ -69,7 +67,7 @@ def judge_withdrawal(
         or check_publisher_may_withdraw(context.event, item, publisher_roles(context))
         or (None if topic.is_in_force(context.cycle, item) else unknown_item_refusal(item))
         or topic.check_withdrawable(item, context)
-        or (record_and_recompute_ranking(context, view) if changes_ranking else Recorded())
+        or (record_and_recompute_ranking(context) if changes_ranking else Recorded())
     )
 
 

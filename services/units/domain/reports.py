@@ -15,7 +15,6 @@ from services.units.domain.event_context import (
     first_duplicate,
 )
 from services.units.domain.evidence import check_evidence_criterion
-from services.units.domain.scoring.scoring_table import points_for_delay
 from services.units.domain.topic import SharedState, Topic
 from thidua.clock import local_day
 from thidua.contracts import Event, EventData
@@ -23,6 +22,7 @@ from thidua.contracts import units as u
 from thidua.contracts.base import Deadline
 from thidua.contracts.rulebook import Deadlines, Ladder
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding._points import COMPUTED_SINCE, Reporting, deadline_of_report, points_for_delay
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import Frame, Registry, regulation_in_force
@@ -72,6 +72,11 @@ class State(SharedState):
         report = self.reports.get((unit, kind))
         return None if report is None else report.arrived
 
+    def reporting(self, unit: str, deadlines: Deadlines, version: int) -> Reporting:
+        """Return the facts from which the points of *unit* for punctuality follow."""
+        times = {kind: self.report_arrival_time(unit, kind, version) for kind in _REPORT_KINDS}
+        return Reporting(deadlines, {kind: local_day(at) for kind, at in times.items() if at})
+
 
 def _decide(data: _Events, context: CycleContext) -> Judgement:
     match data:
@@ -85,7 +90,7 @@ def _decide(data: _Events, context: CycleContext) -> Judgement:
 
 def validate_report_submitted_event(data: u.ReportSubmittedV3, context: CycleContext) -> Judgement:
     """
-    Validate a unit's report; it may replace the previous one until the unit is cross-checked.
+    Validate a unit's report; it may replace the previous one while :func:`check_reports_open` allows.
 
     A late report is accepted but earns fewer points. A correction keeps the report's original date, so it
     changes no points and is accepted after the cross-check too. The exception is a correction by someone who
@@ -108,7 +113,7 @@ def validate_report_submitted_event(data: u.ReportSubmittedV3, context: CycleCon
 
 
 def validate_report_withdrawn_event(data: u.ReportWithdrawn, context: CycleContext) -> Judgement:
-    """Validate a report's withdrawal before the cross-check; the report that it had replaced becomes current again."""
+    """Validate a report's withdrawal; the report that it had replaced becomes current again."""
     if refusal := check_publisher(context, data, data.unit) or check_reports_open(
         context, data.unit
     ):
@@ -127,28 +132,30 @@ def points_for_report_punctuality(context: CycleContext, unit: str, ladder: Ladd
     The argument *ladder* maps the number of days late to points. A unit that has not reported gets the
     minimum.
     """
-    arrived = context.cycle.report_arrival_time(unit, ladder.report, context.version)
-    if arrived is None:
-        return ladder.beyond
-    deadline = report_deadline(context.registry, context.shared_cycle_state, ladder.report)
-    return points_for_delay(
-        ladder, 0 if deadline is None else deadline.days_late(local_day(arrived))
-    )
+    deadlines = deadlines_in_force(context.registry, context.shared_cycle_state)
+    return context.cycle.reporting(unit, deadlines, context.version).points(ladder)
+
+
+def deadlines_in_force(registry: Registry, frame: Frame) -> Deadlines:
+    """Return the year's deadlines, with their extensions."""
+    regulation = regulation_in_force(registry, frame)
+    return Deadlines() if regulation is None else regulation.deadlines
 
 
 def report_deadline(registry: Registry, frame: Frame, kind: str) -> Deadline | None:
     """Return the year's deadline for reports of *kind*, or ``None`` if the regulation sets none."""
-    regulation = regulation_in_force(registry, frame)
-    deadlines = Deadlines() if regulation is None else regulation.deadlines
-    return deadlines.yearly_report if kind == "yearly" else deadlines.half_year_report
+    return deadline_of_report(deadlines_in_force(registry, frame), kind)
 
 
 def check_reports_open(context: CycleContext, unit: str) -> Refused | None:
     """
     Refuse to replace or withdraw a report of *unit* after its cross-check or the close of scoring.
 
-    By then, the unit's points may depend on the report's date.
+    By then, the unit's points may depend on the report's date. From judge version 4, they follow that date
+    until scoring is closed, so the cross-check does not matter.
     """
+    if context.version >= COMPUTED_SINCE:
+        return check_scoring_open(context)
     closed, checked = check_scoring_open(context), check_not_cross_checked(context, unit)
     return (closed or checked) if context.supports_corrections else (checked or closed)
 
@@ -159,7 +166,7 @@ def check_not_cross_checked(context: CycleContext, unit: str) -> Refused | None:
 
     From version 3 of the decision rules, the refusal explains how to proceed.
     """
-    if unit not in context.cycle.checks:
+    if unit not in context.cycle.checking_teams:
         return None
     needed = (
         Fact.CROSS_CHECK_WITHDRAWN_FIRST if context.supports_corrections else Fact.NOT_CROSS_CHECKED

@@ -20,6 +20,8 @@ from services.units.domain.registry import clusters, departments, shared_units
 from services.units.domain.rulebook import adoption, regulation
 from services.units.domain.scoring import (
     adjustments,
+    agreed,
+    claims,
     crosscheck,
     entrants,
     points,
@@ -49,7 +51,9 @@ TOPICS: Final = (
     regulation.EXTENSIONS,
     reports.TOPIC,
     score_sheets.TOPIC,
+    claims.TOPIC,
     crosscheck.TOPIC,
+    agreed.TOPIC,
     adjustments.TOPIC,
     protests.TOPIC,
     reviews.TOPIC,
@@ -72,9 +76,7 @@ TRACKED_EVENTS: Final[frozenset[type[EventData]]] = frozenset(_EVOLVING_TOPICS)
 @dataclass(frozen=True, kw_only=True)
 class Cycle(
     year.State,
-    reports.State,
     evidence.State,
-    score_sheets.State,
     points.State,
     protests.State,
     entrants.State,
@@ -85,6 +87,10 @@ class Cycle(
     takedowns.State,
 ):
     """The units service's state of one cluster's year."""
+
+    def takes_part_in_scoring(self, unit: str) -> bool:
+        """Return whether *unit* takes part in scoring. A unit with agreed scores does, even without a registration."""
+        return super().takes_part_in_scoring(unit) or self.has_agreed_scores(unit)
 
     def after(self, event: Event) -> Cycle:
         """Return the state after applying *event*, which may belong to any service."""

@@ -329,6 +329,26 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
     ),
     4: (
         Change(
+            "Điểm theo ngày nộp, theo mức và theo tỷ lệ được tính khi xếp hạng, từ ngày nộp, thời hạn và số liệu đang có hiệu lực. "
+            "Muốn đổi điểm thì đính chính số liệu; không ai ghi đè được.",
+            "Points for punctuality, bands and targets are computed at ranking from the dates, deadlines and figures in force. "
+            "People correct the figure and cannot type over the points.",
+        ),
+        Change(
+            "Khi việc chấm điểm đang mở, báo cáo, bảng tự chấm, bảng điểm và các quyết định về điểm được đính chính mà không phải "
+            "rút các bước sau; bản đính chính giữ thứ tự của bản gốc.",
+            "While scoring is open, reports, self-scores, the table and decisions on points are corrected without withdrawing "
+            "later steps; a correction keeps the original's place.",
+        ),
+        Change(
+            "Quy định thi đua có thể cho phép ghi điểm cụm thống nhất, không cần tự chấm và chấm chéo, và cho cơ quan ngoài cụm chấm điểm.",
+            "A regulation can allow agreed scores without self-scores or a cross-check, and scorers from outside the cluster.",
+        ),
+        Change(
+            "Đơn vị đề nghị được điểm thưởng. Bảng điểm có nội dung thưởng cố định và mục có điểm tối đa thấp hơn tổng các dòng.",
+            "A unit can claim bonus points. A table can have fixed bonus items, and headings capped below the sum of their rows.",
+        ),
+        Change(
             "Đơn vị được xếp hạng không phụ thuộc vào ngày chốt điểm; thành viên không được xếp hạng luôn được nêu kèm lý do.",
             "Who is ranked does not depend on the day of the closing; a member that is not ranked is listed with the reason.",
         ),

@@ -342,6 +342,8 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
     "ground": {
         "self": ("tự chấm", "self-score"),
         "cross-check": ("chấm điểm chéo", "cross-check"),
+        "agreed": ("cụm thống nhất", "agreed by the cluster"),
+        "computed": ("tính theo ngày nộp hoặc số liệu", "computed from the date or figure"),
         "protest": ("giải quyết kiến nghị", "protest"),
         "correction": ("đính chính", "correction"),
         "review": ("cơ quan chủ trì thẩm định", "review by the authority"),

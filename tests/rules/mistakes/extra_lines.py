@@ -37,7 +37,8 @@ def _unit(code: str, valid_from: str = "2010-01-01") -> dict[str, str]:
 
 EXTRA_FIELDS: Final = {
     "cum-so+": {
-        u.RulebookAdoptedV2: {"by_hands": ["deputy"], "scoring": {"own_bonus_approval": True}}
+        u.RegulationIssued: {"agreed_scores": True},
+        u.RulebookAdoptedV2: {"by_hands": ["deputy"], "scoring": {"own_bonus_approval": True}},
     },
     "cum-tinh+": {
         kind: {"ranking": 2}
@@ -78,6 +79,8 @@ EXTRA_LINES: Final[dict[str, list[tuple[Any, ...]]]] = {
         ("2024-11-21 08:00", "SOA", u.PointsAdjusted, {"unit": "SOD", "adjustment": "tru-1", "kind": "minus", "points": "2"} | _REASON),
         ("2024-11-21 09:00", "SOD", scoring.AdjustmentProtested, {"unit": "SOD", "protest": "kn-1", "adjustment": "tru-1", "claimed": "1"} | _REASON),
         ("2024-11-22 08:00", "SOA", u.ProtestResolvedV2, {"unit": "SOD", "protest": "kn-1", "outcome": "upheld", "points": "1"} | _REASON),
+        ("2024-11-22 08:10", "SOA", scoring.BonusClaimed, {"unit": "SOA", "adjustment": "thuong-1", "points": "2"} | _REASON),
+        ("2024-11-22 08:20", "SOA", scoring.ScoresAgreed, {"unit": "SOD", "scores": [{"criterion": "I.4", "points": "9"}]}),
         ("2024-11-22 08:30", "SOA", u.PointsAdjusted, {"unit": "SOA", "adjustment": "thuong-1", "kind": "bonus", "points": "1"} | _REASON),
         ("2024-11-22 08:40", "SOB", scoring.BonusApproved, {"unit": "SOA", "adjustment": "thuong-1", "points": "1"}),
         ("2024-11-22 09:00", _MINISTRY, scoring.ScoreReviewedV2, {"unit": "SOD", "criterion": "I.2", "points": "16"} | _BOTH),

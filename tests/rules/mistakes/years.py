@@ -148,7 +148,7 @@ def year_named(name: str) -> Year:
         index = next(n for n, step in enumerate(steps) if isinstance(step.data, kind))
         data = steps[index].data
         fields = _merged(data.model_dump(mode="json"), update)
-        steps[index] = steps[index]._replace(data=_parse(type(data), fields))
+        steps[index] = steps[index]._replace(data=_parse(type(upcast(data)), fields))
     for at, publisher, kind, fields, *subject in EXTRA_LINES[name[:-1]] if name in EXTENDED else ():
         default = scenario.first_cycle if kind.SCOPE == "cycle" else authority
         steps.append(

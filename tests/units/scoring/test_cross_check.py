@@ -190,7 +190,7 @@ def test_criteria_not_named_keep_the_self_score() -> None:
     accept(story, CHECKED, "/units/LCH", year.check("CBG", same))
 
     own = {mark.criterion: mark.points for mark in year.sheet("CBG").marks}
-    assert story.state.checks["CBG"].points == own
+    assert scenarios.points(story, "CBG") == own
 
 
 @pytest.mark.parametrize(
@@ -222,8 +222,8 @@ def test_the_lateness_ladder_counts_whole_local_days(arrived: str | None, points
     accept(story, "2020-11-12 09:00", "/units/HGI", right)
 
 
-def test_a_late_report_uncorrected_by_the_team_is_a_mismatch() -> None:
-    story = scenarios.scored()
+def test_under_judge_3_a_late_report_uncorrected_by_the_team_is_a_mismatch() -> None:
+    story = scenarios.under(3, scenarios.scored())
     data = year.check("SLA", year.finding("I.1", "9.5"))
 
     judgement = story.when(CHECKED, "/units/HGI", data)
@@ -281,7 +281,7 @@ def test_bands_decide_by_the_measured_value_ends_included_as_stated(
 def test_points_other_than_the_bands_are_a_mismatch() -> None:
     judgement = banded().when(CHECKED, "/units/HGI", measured("95", "1.5"))
     assert_refused(judgement, Code.LADDER_MISMATCH, expected="1.0", given="1.5")
-    none_such = banded().when(CHECKED, "/units/HGI", measured("95", "0.5"))
+    none_such = scenarios.under(3, banded()).when(CHECKED, "/units/HGI", measured("95", "0.5"))
     assert_refused(none_such, Code.LADDER_MISMATCH, expected="0.0 / 1.0 / 1.5", given="0.5")
 
 

@@ -65,7 +65,7 @@ def test_an_upheld_protest_sets_the_points() -> None:
 
     accept(story, PROTESTED, year.CHAIR, answer("upheld", "11"))
 
-    assert story.state.verified_points("CBG")["I.4"] == Decimal(11)
+    assert scenarios.points(story, "CBG")["I.4"] == Decimal(11)
 
 
 def test_a_rejected_protest_leaves_the_points() -> None:
@@ -74,7 +74,7 @@ def test_a_rejected_protest_leaves_the_points() -> None:
     with_points = story.when(PROTESTED, year.CHAIR, answer("rejected", "11"))
     assert_refused(with_points, Code.STATE_FORBIDS, state="rejected")
     accept(story, PROTESTED, year.CHAIR, answer("rejected"))
-    assert story.state.verified_points("CBG")["I.4"] == Decimal("10.5")
+    assert scenarios.points(story, "CBG")["I.4"] == Decimal("10.5")
 
 
 def test_an_upheld_protest_names_points_the_table_and_its_ladder_allow() -> None:

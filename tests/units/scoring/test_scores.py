@@ -50,8 +50,8 @@ def test_a_report_may_be_replaced_and_withdrawn_until_it_is_cross_checked() -> N
 
 
 @pytest.mark.parametrize("data", [report(), withdrawn()])
-def test_a_cross_checked_units_report_stays_as_it_is(data: u.ReportSubmitted) -> None:
-    judgement = scenarios.checked().when("2020-11-10 08:00", "/units/LCA", data)
+def test_under_judge_3_a_cross_checked_units_report_stays_as_it_is(data: u.ReportSubmitted) -> None:
+    judgement = scenarios.under(3, scenarios.checked()).when("2020-11-10 08:00", "/units/LCA", data)
 
     assert_refused(judgement, Code.STATE_FORBIDS, state="LCA cross-checked")
 
@@ -70,8 +70,8 @@ def test_a_replaced_or_withdrawn_report_counts_its_days_late_anew() -> None:
     accept(story, "2020-11-02 08:00", "/units/LCA", report())
     accept(story, AT, "/units/LCA", year.sheet("LCA"))
 
-    on_time = story.when("2020-11-07 09:00", "/units/HGI", year.check("LCA"))
-    assert_refused(on_time, Code.LADDER_MISMATCH, criterion="III.3", expected="4.0", given="5.0")
+    accept(story, "2020-11-07 09:00", "/units/HGI", year.check("LCA"))
+    assert scenarios.points(story, "LCA")["III.3"] == 4
 
 
 @pytest.mark.parametrize(("version", "expected"), [(1, "0.0"), (2, "5.0")])

@@ -28,7 +28,7 @@ UNITS = ("LCH", "SLA", "CBG")
 OWN_BONUS = year.adjustment("LCH", "thuong-1", "bonus", "2")
 APPROVAL = s.BonusApproved(unit="LCH", adjustment="thuong-1", points=Decimal(2))
 REVIEW = s.ScoreReviewedV2(
-    unit="SLA", criterion="I.5.đ", points=Decimal(10), reason=WHY, basis="TB 1"
+    unit="SLA", criterion="I.5.d", points=Decimal("56.5"), reason=WHY, basis="TB 1"
 )
 DEDUCTION = s.PointsDeducted(
     unit="SLA", deduction="td-1", points=Decimal(8), reason=WHY, basis="TB 1"
@@ -80,7 +80,10 @@ def totals(story):
 
 
 def explained(story):
-    events = [RecordedEvent(at, event, event.data) for at, event in enumerate(story.events, 1)]
+    events = [
+        RecordedEvent(at, event, event.data, version)
+        for at, (version, event) in enumerate(scenarios.with_versions(story), 1)
+    ]
     chain = Explanation("ranking")
     explain_ranking(CycleEvents(year.CYCLE, events), chain)
     assert chain.findings == []
@@ -194,7 +197,7 @@ def test_the_cluster_cannot_change_points_that_the_authority_set() -> None:
     accept(story, AT, year.MINISTRY, REVIEW)
     scenarios.reopen_scoring(story, AT)
     corrected = u.ScoreCorrectedV4(
-        unit="SLA", criterion="I.5.đ", points=Decimal(30), reason=WHY, reference="BB 2"
+        unit="SLA", criterion="I.5.d", points=Decimal(30), reason=WHY, reference="BB 2"
     )
 
     assert_refused(

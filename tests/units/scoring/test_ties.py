@@ -10,14 +10,15 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from services.units.domain.reports import Report
-from services.units.domain.scoring.crosscheck import CrossCheckResult
+from services.units.domain.scoring.crosscheck import Assessment
 from services.units.domain.scoring.entrants import Entrants
-from services.units.domain.scoring.ranking import compute_ranking
+from services.units.domain.scoring.standings import compute_ranking
 from services.units.domain.state import Cycle
 from services.units.domain.year import Participation
 from tests.units import year_2020 as year
 from thidua.contracts import upcast
-from thidua.contracts.rulebook import TieRule, TieRuleV2
+from thidua.contracts.rulebook import Deadlines, TieRule, TieRuleV2
+from thidua.deciding._points import Score
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.registry import Frame
 
@@ -40,8 +41,8 @@ def tied(
     cycle = Cycle(
         frame=Frame(year.CYCLE),
         checks={
-            unit: CrossCheckResult(
-                "doan-1", {line: Decimal(given) for line, given in parts.items()}, {}
+            unit: Assessment(
+                agreed=tuple(Score(line, "agreed", Decimal(given)) for line, given in parts.items())
             )
             for unit, parts in (points or {}).items()
         },
@@ -61,12 +62,16 @@ def tied(
         learned=frozenset(learned),
     )
     rulebook = upcast(year.rulebook(ties=ties))
+    manual = tuple(line.model_copy(update={"ladder": None}) for line in rulebook.scoring.criteria)
+    table = rulebook.scoring.model_copy(update={"criteria": manual})
+    rulebook = rulebook.model_copy(update={"scoring": table})
     made = compute_ranking(
         cycle,
         rulebook,
         Entrants(tuple(points or {}), (), {}),
         version=1,
         judge=judge,
+        deadlines=Deadlines(),
         led=led or {},
     )
     return [(row.unit, row.rank, row.tie) for row in made.rows]

@@ -220,11 +220,15 @@ class DisplayNames:
         return criterion_notes(criteria, self._formatter.t("Nhóm", "Group"))
 
     def describe_adjustment(self, unit: str, code: str) -> str | None:
-        """Return the kind and amount of a unit's bonus or penalty points, or ``None`` if it has none with this code."""
+        """Return the kind and amount of a unit's bonus or penalty points, or else the name of the bonus item with this code."""
         recorded = read_unit_scores(self._read, self.cycle, unit).adjustments if self.cycle else []
         found = next((item for item in recorded if item["adjustment"] == code), None)
         if found is None:
-            return None
+            rulebook = (
+                self._ledger.shared_cycle_state(self._subject).rulebook if self.cycle else None
+            )
+            items = rulebook.scoring.bonus_items if rulebook else ()
+            return next((item.name_vi for item in items if item.code == code), None)
         kind = self._formatter.inline_label("ground", found["kind"])
         return f"{kind} {self._formatter.points(found['points'])}"
 

@@ -18,6 +18,7 @@ from services.portal.core.forms.record_source import (
 )
 from thidua.contracts.ballots import SlipsIssued
 from thidua.contracts.commendations import CommendationDecided
+from thidua.contracts.scoring import BonusClaimed, ScoresAgreed
 from thidua.contracts.units import CrossCheckPlanned, MembershipEnded, MembershipStarted
 from thidua.deciding.offers import HASH, TEXT
 from thidua.words.fields import PAPERS
@@ -40,6 +41,8 @@ _NOMINEE_FIELDS: Final = frozenset({"nominee"})
 """The nominee fields, which stay blank so that the form does not suggest a nominee."""
 _PREFILLED_EVENTS: Final = frozenset({SlipsIssued.word(), CommendationDecided.word()})
 """The required tasks whose defaults are real values: one ballot paper per attendee, or the award requested."""
+_BLANK_EVENTS: Final = frozenset({ScoresAgreed.word(), BonusClaimed.word()})
+"""The optional actions whose points are only examples, so that their forms start blank."""
 
 
 def initial_input(ledger: Ledger, task: Task) -> FormInput:
@@ -74,7 +77,7 @@ def _initial_event_input(ledger: Ledger, task: Task) -> FormInput:
             shapes, {**data, "documents": [*asked, _OTHER_DOCUMENT] if asked else _PAPERS}
         )
     if (
-        not task.offer.owed
+        not (task.offer.owed or task.event_name in _BLANK_EVENTS)
         or task.event_name in _PREFILLED_EVENTS
         or _revises_cross_check_plan(ledger, task)
     ):

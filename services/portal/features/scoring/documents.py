@@ -27,7 +27,7 @@ from services.portal.core.rendering.formatting import NOTHING
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.scoring.ranking import find_ranking, rankings
 from services.reporting.projections.scoring.score_queries import read_unit_scores
-from services.reporting.projections.scoring.scores import point_changes, sheets, teams
+from services.reporting.projections.scoring.scores import assessments, sheets, teams
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import OfficialDocument
@@ -43,6 +43,7 @@ _POINT_COLUMNS: Final = {
     "minus": Column("Điểm trừ", 15, figures=True),
     "total": Column("Tổng điểm", 17, figures=True),
 }
+_COMPUTED: Final = "Tính theo ngày nộp báo cáo hoặc số liệu"
 _UNBROKEN_TIES: Final = (None, "conference", "lots", "equal")
 
 
@@ -63,8 +64,16 @@ def self_score_sheet(facts: DocumentData) -> OfficialDocument | None:
         line = by_criterion.get(criterion.code)
         exempt = criterion.code in own.exempt
         scored = criterion.code in rules.rules.scoring.lines and not exempt
-        points = facts.formatter.points(line.self_points) if line else SHORT_BLANK if scored else ""
+        points = (
+            facts.formatter.points(line.self_points)
+            if line and line.self_points
+            else SHORT_BLANK
+            if scored
+            else ""
+        )
         note = "Không áp dụng" if exempt else (line and line.note) or ""
+        if criterion.code in rules.rules.scoring.capped:
+            note = f"Tổng điểm các dòng không quá {most}"
         rows.append((criterion.code, _describe_criterion(facts, criterion), most, points, note))
     total = facts.formatter.points(own.self_total) if own.self_total else SHORT_BLANK
     rows.append(("", "Tổng cộng", facts.formatter.points(own.maximum), total, ""))
@@ -146,29 +155,27 @@ def cross_check_minutes(facts: DocumentData) -> OfficialDocument | None:
     planned = facts.read.rows(teams, cycle=facts.cycle)
     team = next((each for each in planned if facts.about in each["checks"]), None)
     sheet = facts.read.first(sheets, cycle=facts.cycle, unit=facts.about)
-    if team is None or sheet is None:
+    if team is None or not (sheet or _is_cross_checked(facts, facts.about)):
         return None
-    facts = facts.as_of_date(team["ends"], sheet["rulebook"])
-    rules, own = facts.rulebook, read_unit_scores(facts.read, facts.cycle, facts.about)
+    facts = facts.as_of_date(team["ends"], sheet["rulebook"] if sheet else None)
+    # Protests and reviews come after the team has signed, so only its own findings count here.
+    own = read_unit_scores(facts.read, facts.cycle, facts.about, grounds={"cross-check"})
+    rules, points = facts.rulebook, facts.formatter.points
     if rules is None:
         return None
-    criterion_names = {each.code: each.name_vi for each in rules.rules.scoring.criteria}
-    # Protests and reviews come after the team has signed, so only its own findings count here.
-    changes = facts.read.rows(
-        point_changes, cycle=facts.cycle, unit=facts.about, ground="cross-check"
-    )
-    findings = {change["criterion"]: change for change in changes}
-    rows, total = [], Decimal(0)
-    for line in own.criteria:
-        finding = findings.get(line.criterion, {"points": line.self_points, "reason": ""})
-        total += Decimal(finding["points"] or 0)
-        points = (
-            facts.formatter.points(line.self_points),
-            facts.formatter.points(finding["points"]),
+    names = {each.code: each.name_vi for each in rules.rules.scoring.criteria}
+    rows = [
+        (
+            line.criterion,
+            names.get(line.criterion, line.criterion),
+            points(line.self_points),
+            points(line.points),
+            line.reason
+            or (_COMPUTED if line.ground == "computed" and line.points != line.self_points else ""),
         )
-        name = criterion_names.get(line.criterion, line.criterion)
-        rows.append((line.criterion, name, *points, finding["reason"] or ""))
-    totals = (facts.formatter.points(own.self_total), facts.formatter.points(str(total)))
+        for line in own.criteria
+    ]
+    totals = (points(own.self_total), points(own.total))
     rows.append(("", "Tổng cộng", *totals, ""))
     others = facts.join_unit_names(each for each in team["members"] if each != team["lead"])
     columns = (
@@ -193,6 +200,10 @@ def cross_check_minutes(facts: DocumentData) -> OfficialDocument | None:
         Paragraph(f"Biên bản được lập thành {SHORT_BLANK} bản, đã đọc lại cho các bên cùng nghe và ký."),
         *signature_block(Signature(("Đại diện đơn vị", "được kiểm tra")), Signature(("Trưởng đoàn kiểm tra",)), recipients=(facts.cluster_name,)),
     )  # fmt: skip
+
+
+def _is_cross_checked(facts: DocumentData, unit: str) -> bool:
+    return bool(facts.read.first(assessments, cycle=facts.cycle, unit=unit, ground="cross-check"))
 
 
 def _time_and_place(team: Row) -> str:
@@ -328,8 +339,9 @@ def year_if_cross_checks_planned(facts: DocumentData) -> list[str]:
 
 
 def cross_checked_units(facts: DocumentData) -> list[str]:
-    """Return the units that have a cross-check team and have submitted their self-score."""
-    scored = {row["unit"] for row in facts.read.rows(sheets, cycle=facts.cycle)}
+    """Return the units that have a cross-check team and have submitted their self-score or been checked without one."""
+    checked = facts.read.rows(assessments, cycle=facts.cycle, ground="cross-check")
+    scored = {row["unit"] for row in (*facts.read.rows(sheets, cycle=facts.cycle), *checked)}
     checks = (team["checks"] for team in facts.read.rows(teams, cycle=facts.cycle))
     return facts.sort_units_by_name({unit for units in checks for unit in units} & scored)
 

@@ -15,6 +15,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.desk.tasks import Task
     from services.reporting.snapshot import ReadSnapshot
+    from thidua.contracts.units import RulebookAdoptedV4
 
 
 class ContestableScore(NamedTuple):
@@ -64,9 +65,10 @@ def point_adjustments(
     ]
 
 
-def score_sheet_total(data: Mapping[str, Any]) -> str | None:
+def score_sheet_total(data: Mapping[str, Any], rulebook: RulebookAdoptedV4 | None) -> str | None:
     """Return the total points of a score sheet, or ``None`` for any other event."""
     marks = data.get("marks")
     if not isinstance(marks, list) or not all("criterion" in mark for mark in marks):
         return None
-    return format_points(sum((Decimal(mark["points"]) for mark in marks), Decimal(0)))
+    points = {mark["criterion"]: Decimal(mark["points"]) for mark in marks}
+    return format_points(rulebook.scoring.sum_points(points)) if rulebook else None

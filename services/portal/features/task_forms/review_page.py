@@ -154,7 +154,12 @@ def render_review(
                 event, typed, dict(iter_field_labels(fields)), context, desk_request.formatter, at
             )
         ),
-        total=score_sheet_total(event.data),
+        total=score_sheet_total(
+            event.data,
+            desk_request.ledger.shared_cycle_state(event.subject).rulebook
+            if "/" in event.subject
+            else None,
+        ),
         ranking=last_ranking(tried.follows) or context.get("ranking"),
         **back_links(desk_request, task),
         late=task.is_late(acted_at),

@@ -49,7 +49,7 @@ CLUSTER_RULES = Projection(
     "cluster-rules",
     "Quy định riêng, gia hạn",
     "Group regulations and extensions",
-    1,
+    2,
     group_regulations,
     extensions,
 )

@@ -123,7 +123,7 @@ RULES = Projection(
     "rules",
     "Quy định, quy chế",
     "Rules",
-    2,
+    3,
     calendars,
     salaries,
     regulations,

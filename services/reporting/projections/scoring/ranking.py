@@ -24,7 +24,8 @@ from services.reporting.projections.rulebook.rules import (
     parse_rulebook,
     rulebooks,
 )
-from services.reporting.projections.scoring.scores import adjustments, deductions, findings
+from services.reporting.projections.scoring.score_queries import findings_in_force
+from services.reporting.projections.scoring.scores import adjustments, deductions
 from thidua.contracts import ballots as b
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
@@ -332,7 +333,7 @@ def _point_changes_by_unit(read: ReadSnapshot, cycle: str) -> dict[str, list[dic
                 "position": row["position"],
             }
         )
-    for row in read.rows(findings, cycle=cycle):
+    for row in findings_in_force(read, cycle):
         reasons.setdefault(row["unit"], []).append(
             {
                 "kind": row["ground"],

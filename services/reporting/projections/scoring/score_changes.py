@@ -10,6 +10,7 @@ from services.reporting.projections.scoring.scores import (
     point_changes,
 )
 from thidua.contracts.base import format_points
+from thidua.deciding._points import COMPUTED_SINCE, Score
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
@@ -21,30 +22,36 @@ def put_points_change(
     rows: BufferedRows,
     key: tuple[str, str, str],
     criterion: str,
-    points: Decimal,
-    **details: str | None,
+    points: Decimal | None,
+    value: Decimal | None,
+    **details: str | int | None,
 ) -> None:
     """
-    Store a change to a unit's points for one scoring criterion.
+    Store a change to a unit's points or measured value for one scoring criterion.
 
-    The argument *key* identifies the change by unit, kind of change and name. The change sets the current
-    points unless an existing change takes precedence.
+    The argument *key* identifies the change by unit, kind of change and name. The change becomes the current
+    one unless an existing change takes precedence.
     """
     unit, ground, name = key
+    original = rows.get(point_changes, entry.subject, *key) if entry.correction else None
     change = {
         "cycle": entry.subject,
         "unit": unit,
         "ground": ground,
+        "name": name,
         "criterion": criterion,
-        "points": format_points(points),
+        "points": format_optional_points(points),
+        "value": format_optional_points(value),
         "rx": entry.effective_time,
         "position": entry.position,
+        "first_at": original["first_at"] if original else entry.position,
         **details,
     }
-    rows.put(point_changes, **change, name=name)
-    current = rows.get(findings, entry.subject, unit, criterion)
-    if current is None or _points_change_priority(change) >= _points_change_priority(current):
-        rows.put(findings, **change)
+    rows.put(point_changes, **change)
+    if rows.get(findings, entry.subject, unit, criterion) is None:
+        _put_finding(rows, change)
+    else:
+        _update_finding(entry, rows, unit, criterion)
 
 
 def delete_points_changes(
@@ -52,22 +59,30 @@ def delete_points_changes(
 ) -> None:
     """Delete the matching changes to the points of *unit*, and restore the points that they had overridden."""
     for change in rows.where(point_changes, cycle=entry.subject, unit=unit, **matching):
-        criterion = change["criterion"]
         rows.delete(point_changes, entry.subject, unit, change["ground"], change["name"])
-        rest = rows.where(point_changes, cycle=entry.subject, unit=unit, criterion=criterion)
-        if current := max(rest, key=_points_change_priority, default=None):
-            rows.put(
-                findings, **{column: current[column] for column in current if column != "name"}
-            )
-        else:
-            rows.delete(findings, entry.subject, unit, criterion)
+        _update_finding(entry, rows, unit, change["criterion"])
 
 
-def _points_change_priority(change: Row) -> tuple[bool, int]:
-    """
-    Return the sort key that decides which of several changes to a criterion's points applies.
+def format_optional_points(points: Decimal | None) -> str | None:
+    """Format *points*, if there are any."""
+    return None if points is None else format_points(points)
 
-    An explicit decision overrides the points found when other units checked the score. A later decision
-    overrides an earlier one.
-    """
-    return change["ground"] != "cross-check", change["position"]
+
+def score_of_change(change: Row, version: int) -> Score:
+    """Return the score that a stored change gives, with its place under judge *version*."""
+    points, value = (change[name] and Decimal(change[name]) for name in ("points", "value"))
+    place = change["first_at" if version >= COMPUTED_SINCE else "position"]
+    return Score(change["criterion"], change["ground"], points, value, place)
+
+
+def _update_finding(entry: ProjectedEntry, rows: BufferedRows, unit: str, criterion: str) -> None:
+    changes = rows.where(point_changes, cycle=entry.subject, unit=unit, criterion=criterion)
+    if changes:
+        version = entry.rules_version
+        _put_finding(rows, max(changes, key=lambda row: score_of_change(row, version).precedence))
+    else:
+        rows.delete(findings, entry.subject, unit, criterion)
+
+
+def _put_finding(rows: BufferedRows, change: Row) -> None:
+    rows.put(findings, **{column.name: change.get(column.name) for column in findings.columns})

@@ -3,17 +3,23 @@
 from __future__ import annotations
 
 from decimal import Decimal
-from typing import TYPE_CHECKING
+from functools import lru_cache
+from typing import TYPE_CHECKING, Any
 
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from services.reporting.projections.reports.sent_reports import current_report
+from services.reporting.projections.rulebook.rules import rulebooks
 from services.reporting.projections.scoring.score_changes import (
     delete_points_changes,
+    format_optional_points,
     put_points_change,
 )
 from services.reporting.projections.scoring.scores import (
     adjustments,
+    assessments,
+    claims,
+    closings,
     deductions,
     evidence,
     findings,
@@ -26,21 +32,28 @@ from services.reporting.projections.scoring.scores import (
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
+from thidua.deciding._points import COMPUTED_SINCE, sum_for_unit
 
 if TYPE_CHECKING:
+    from collections.abc import Mapping
+
     from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import BufferedRows, Row
+    from thidua.contracts.rulebook import ScoringTableV4
 
 SCORES = Projection(
     "scores",
     "Điểm",
     "Scores",
-    3,
+    4,
     reports,
     evidence,
     sheets,
     findings,
     point_changes,
+    assessments,
+    closings,
+    claims,
     adjustments,
     deductions,
     protests,
@@ -49,12 +62,12 @@ SCORES = Projection(
 SCORES.delete_when_withdrawn(u.ScoreSheetSubmittedV3, sheets)
 SCORES.delete_when_withdrawn(u.PointsAdjusted, adjustments)
 SCORES.mirror(s.PointsDeducted, deductions)
+SCORES.mirror(s.BonusClaimed, claims)
+SCORES.delete_when_withdrawn(u.ScoringClosed, closings)
+_Assessment = u.CrossCheckRecordedV3 | s.ScoresAgreed
+_ASSESSMENTS: tuple[type[_Assessment], ...] = (u.CrossCheckRecordedV3, s.ScoresAgreed)
 _Protest = u.ScoreProtestedV3 | s.AdjustmentProtested
 _PROTESTS: tuple[type[_Protest], ...] = (u.ScoreProtestedV3, s.AdjustmentProtested)
-
-
-def _format_optional_points(points: Decimal | None) -> str | None:
-    return None if points is None else format_points(points)
 
 
 @SCORES.on(u.ReportSubmittedV3)
@@ -125,10 +138,11 @@ def _on_evidence_deleted(
 def _on_score_sheet_submitted(
     entry: ProjectedEntry, data: u.ScoreSheetSubmittedV3, rows: BufferedRows
 ) -> None:
+    rulebook = rows.get(rulebooks, entry.subject, data.rulebook)
     marks = {
         mark.criterion: {
             "points": format_points(mark.points),
-            "value": _format_optional_points(mark.value),
+            "value": format_optional_points(mark.value),
             "note": mark.note,
             "evidence": list(mark.evidence),
         }
@@ -139,12 +153,34 @@ def _on_score_sheet_submitted(
         cycle=entry.subject,
         unit=data.unit,
         rulebook=data.rulebook,
-        total=format_points(sum((mark.points for mark in data.marks[1:]), data.marks[0].points)),
+        total=_self_total(rulebook["body"] if rulebook else None, data.unit, marks),
         marks=marks,
         rx=entry.effective_time,
         hash=entry.hash,
         position=entry.position,
     )
+
+
+@SCORES.on(u.RulebookAdoptedV4, fills=False)
+def _on_rulebook_adopted(
+    entry: ProjectedEntry, data: u.RulebookAdoptedV4, rows: BufferedRows
+) -> None:
+    for sheet in rows.where(sheets, cycle=entry.subject) if entry.correction else ():
+        total = _self_total(data.model_dump_json(), sheet["unit"], sheet["marks"])
+        rows.put(sheets, **{**sheet, "total": total})
+
+
+def _self_total(rulebook: str | None, unit: str, marks: Mapping[str, Any]) -> str:
+    """Return the total of a sheet's *marks* under the caps of the *rulebook*, which is given as JSON."""
+    points = {code: Decimal(mark["points"]) for code, mark in marks.items()}
+    if rulebook is None:
+        return format_points(sum(points.values(), Decimal(0)))
+    return format_points(sum_for_unit(_scoring_table(rulebook), unit, points))
+
+
+@lru_cache(maxsize=32)
+def _scoring_table(rulebook: str) -> ScoringTableV4:
+    return u.RulebookAdoptedV4.model_validate_json(rulebook).scoring
 
 
 @SCORES.on_withdrawn(u.CrossCheckPlanned)
@@ -183,21 +219,36 @@ def _on_cross_check_planned(
 def _on_cross_check_recorded(
     entry: ProjectedEntry, data: u.CrossCheckRecordedV3, rows: BufferedRows
 ) -> None:
+    _put_assessment(entry, rows, data.unit, "cross-check")
+    for one in data.findings:
+        key = (data.unit, "cross-check", one.criterion)
+        put_points_change(entry, rows, key, one.criterion, one.points, one.value, reason=one.reason)
+
+
+@SCORES.on(s.ScoresAgreed)
+def _on_scores_agreed(entry: ProjectedEntry, data: s.ScoresAgreed, rows: BufferedRows) -> None:
+    _put_assessment(entry, rows, data.unit, "agreed")
+    for one in data.scores:
+        if not one.is_blank:
+            key, details = (
+                (data.unit, "agreed", one.criterion),
+                {"reason": one.reason, "scorer": one.scorer},
+            )
+            put_points_change(entry, rows, key, one.criterion, one.points, one.value, **details)
+
+
+def _put_assessment(entry: ProjectedEntry, rows: BufferedRows, unit: str, ground: str) -> None:
     if entry.correction:
-        delete_points_changes(entry, rows, data.unit, ground="cross-check")
-    for finding in data.findings:
-        key = (data.unit, "cross-check", finding.criterion)
-        value = _format_optional_points(finding.value)
-        put_points_change(
-            entry, rows, key, finding.criterion, finding.points, reason=finding.reason, value=value
-        )
+        delete_points_changes(entry, rows, unit, ground=ground)
+    stamp = {"rx": entry.effective_time, "position": entry.position}
+    rows.put(assessments, cycle=entry.subject, unit=unit, ground=ground, **stamp)
 
 
-@SCORES.on_withdrawn(u.CrossCheckRecordedV3)
-def _on_cross_check_withdrawn(
-    entry: ProjectedEntry, item: u.CrossCheckRecordedV3, rows: BufferedRows
-) -> None:
-    delete_points_changes(entry, rows, item.unit, ground="cross-check")
+@SCORES.on_withdrawn(*_ASSESSMENTS)
+def _on_assessment_withdrawn(entry: ProjectedEntry, item: _Assessment, rows: BufferedRows) -> None:
+    ground = "agreed" if isinstance(item, s.ScoresAgreed) else "cross-check"
+    rows.delete(assessments, entry.subject, item.unit, ground)
+    delete_points_changes(entry, rows, item.unit, ground=ground)
 
 
 @SCORES.on(u.PointsAdjusted)
@@ -216,6 +267,8 @@ def _on_points_adjusted(entry: ProjectedEntry, data: u.PointsAdjusted, rows: Buf
         rx=entry.effective_time,
         position=entry.position,
     )
+    if entry.correction:
+        _apply_upheld_protests(entry, rows, data.unit, data.adjustment)
 
 
 @SCORES.on(s.BonusApproved)
@@ -234,7 +287,14 @@ def _on_bonus_approval_withdrawn(
 def _on_score_reviewed(entry: ProjectedEntry, data: s.ScoreReviewedV2, rows: BufferedRows) -> None:
     key = (data.unit, "review", data.criterion)
     put_points_change(
-        entry, rows, key, data.criterion, data.points, reason=data.reason, reference=data.basis
+        entry,
+        rows,
+        key,
+        data.criterion,
+        data.points,
+        data.value,
+        reason=data.reason,
+        reference=data.basis,
     )
 
 
@@ -273,16 +333,18 @@ def _on_protest_resolved(
     entry: ProjectedEntry, data: u.ProtestResolvedV2, rows: BufferedRows
 ) -> None:
     protest = rows.get(protests, entry.subject, data.unit, data.protest)
+    first_at = (protest and entry.correction and protest["first_answered_at"]) or entry.position
     rows.upsert(
         protests,
         entry.subject,
         data.unit,
         data.protest,
         outcome=data.outcome,
-        points=_format_optional_points(data.points),
+        points=format_optional_points(data.points),
         answer=data.reason,
         answered=entry.effective_time,
         answered_at=entry.position,
+        first_answered_at=first_at,
     )
     if protest is None:
         return
@@ -290,14 +352,25 @@ def _on_protest_resolved(
     if data.outcome == "upheld" and protest["criterion"] is not None:
         upheld = Decimal(protest["claimed"]) if data.points is None else data.points
         key = (data.unit, "protest", data.protest)
-        put_points_change(entry, rows, key, protest["criterion"], upheld, reason=data.reason)
+        put_points_change(
+            entry,
+            rows,
+            key,
+            protest["criterion"],
+            upheld,
+            data.value,
+            reason=data.reason,
+            first_at=first_at,
+        )
 
 
 @SCORES.on_withdrawn(u.ProtestResolvedV2)
 def _on_protest_resolution_withdrawn(
     entry: ProjectedEntry, item: u.ProtestResolvedV2, rows: BufferedRows
 ) -> None:
-    answer = dict.fromkeys(("outcome", "points", "answer", "answered", "answered_at"))
+    answer = dict.fromkeys(
+        ("outcome", "points", "answer", "answered", "answered_at", "first_answered_at")
+    )
     if protest := rows.get(protests, entry.subject, item.unit, item.protest):
         rows.put(protests, **{**protest, **answer})
         _reset_protested_points(entry, rows, protest)
@@ -313,15 +386,28 @@ def _reset_protested_points(entry: ProjectedEntry, rows: BufferedRows, protest: 
     unit, name = protest["unit"], protest["adjustment"]
     if name is None:
         delete_points_changes(entry, rows, unit, ground="protest", name=protest["protest"])
-    elif adjustment := rows.get(adjustments, entry.subject, unit, name):
+    else:
+        _apply_upheld_protests(entry, rows, unit, name)
+
+
+def _apply_upheld_protests(entry: ProjectedEntry, rows: BufferedRows, unit: str, name: str) -> None:
+    if adjustment := rows.get(adjustments, entry.subject, unit, name):
         upheld = rows.where(
             protests, cycle=entry.subject, unit=unit, adjustment=name, outcome="upheld"
         )
-        latest = max(upheld, key=lambda row: row["answered_at"], default=None)
+        place = "first_answered_at" if entry.rules_version >= COMPUTED_SINCE else "answered_at"
+        latest = max(upheld, key=lambda row: row[place], default=None)
         rows.put(
             adjustments,
             **{**adjustment, "points": latest["points"] if latest else adjustment["given"]},
         )
+
+
+@SCORES.on(u.RankingConsolidatedV3, fills=False)
+def _on_ranking_consolidated(
+    entry: ProjectedEntry, _: u.RankingConsolidatedV3, rows: BufferedRows
+) -> None:
+    rows.put(closings, cycle=entry.subject, version=entry.rules_version, position=entry.position)
 
 
 @SCORES.on(u.ScoreCorrectedV4)
@@ -330,7 +416,14 @@ def _on_score_corrected(
 ) -> None:
     key = (data.unit, "correction", data.criterion)
     put_points_change(
-        entry, rows, key, data.criterion, data.points, reason=data.reason, reference=data.reference
+        entry,
+        rows,
+        key,
+        data.criterion,
+        data.points,
+        data.value,
+        reason=data.reason,
+        reference=data.reference,
     )
 
 

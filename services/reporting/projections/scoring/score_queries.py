@@ -3,25 +3,43 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from decimal import Decimal
+from itertools import groupby
 from typing import TYPE_CHECKING, Any
 
 from services.reporting.projections.evidence.file_signatures import read_signature_states
+from services.reporting.projections.officers.leadership import judge_versions
 from services.reporting.projections.recording.records import find_recorders_for_unit
-from services.reporting.projections.rulebook.rules import find_rulebook
+from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
+from services.reporting.projections.scoring.score_changes import (
+    format_optional_points,
+    score_of_change,
+)
 from services.reporting.projections.scoring.scores import (
     adjustments,
+    assessments,
+    claims,
+    closings,
     deductions,
     evidence,
     findings,
+    point_changes,
     protests,
     reports,
     sheets,
 )
 from services.reporting.projections.takedowns import is_file_attached_to_an_event
+from thidua.clock import local_day, parse_instant
 from thidua.contracts.base import format_points
+from thidua.contracts.rulebook import Deadlines
+from thidua.deciding._points import Reporting, Score, is_measured, scores_in_force, sum_for_unit
 
 if TYPE_CHECKING:
+    from collections.abc import Container, Iterator
+
+    from services.reporting.rows import Row
     from services.reporting.snapshot import ReadSnapshot
+    from thidua.contracts.rulebook import ScoringTableV4
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,8 +47,9 @@ class ScoredCriterion:
     """
     A unit's self-assessed and current points for one criterion, with the reason for any change.
 
-    ``ground`` is the source of the current points: ``self``, ``cross-check``, ``protest``, ``correction``
-    or ``review``. ``value`` is the measured value, if the points are based on one.
+    ``ground`` is the source of the current points: ``self``, ``cross-check``, ``agreed``, ``protest``,
+    ``correction``, ``review``, or ``computed`` if a date or a measured value gives points that nobody entered.
+    ``value`` is the measured value, and ``scorer`` the office outside the cluster that gave the score.
     """
 
     criterion: str
@@ -41,6 +60,7 @@ class ScoredCriterion:
     note: str | None
     position: int | None
     value: str | None = None
+    scorer: str | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,6 +69,7 @@ class Scores:
     One unit's scores in a cycle: points by criterion, adjustments, protests and the authority's deductions.
 
     ``exempt`` lists the criteria that do not apply to the unit, and ``maximum`` is the sum of the others.
+    ``total`` is the sum of the current points before scaling, and ``claims`` are the unit's claims to a bonus.
     """
 
     unit: str
@@ -61,54 +82,133 @@ class Scores:
     deductions: list[dict[str, Any]] = field(default_factory=list)
     exempt: list[str] = field(default_factory=list)
     maximum: str | None = None
+    total: str | None = None
+    claims: list[dict[str, Any]] = field(default_factory=list)
 
 
-def read_unit_scores(read: ReadSnapshot, cycle: str, unit: str) -> Scores:
-    """Return a unit's scores in a cycle, with the criteria in the order of the scoring table."""
-    sheet = read.first(sheets, cycle=cycle, unit=unit)
-    marks: dict[str, Any] = sheet["marks"] if sheet else {}
-    findings_by_criterion = {
-        row["criterion"]: row for row in read.rows(findings, cycle=cycle, unit=unit)
-    }
-    lines = []
-    rules = find_rulebook(read, cycle)
-    table_order = (
-        {definition.code: index for index, definition in enumerate(rules.rules.scoring.criteria)}
-        if rules
-        else {}
+def read_unit_scores(
+    read: ReadSnapshot, cycle: str, unit: str, grounds: Container[str] | None = None
+) -> Scores:
+    """
+    Return a unit's scores in a cycle, with the criteria in the order of the scoring table.
+
+    With *grounds*, only those kinds of change to the self-score count.
+    """
+    sheet, rules = read.first(sheets, cycle=cycle, unit=unit), find_rulebook(read, cycle)
+    submitted, position = (sheet["rx"], sheet["position"]) if sheet else (None, None)
+    adjusted, protested, deducted, claimed = (
+        [dict(row) for row in read.rows(table, cycle=cycle, unit=unit)]
+        for table in (adjustments, protests, deductions, claims)
     )
-    for criterion in sorted(
-        {*marks, *findings_by_criterion},
-        key=lambda code: (table_order.get(code, len(table_order)), code),
-    ):
-        mark, finding = marks.get(criterion), findings_by_criterion.get(criterion)
-        self_points = mark["points"] if mark else None
-        lines.append(
-            ScoredCriterion(
-                criterion,
-                self_points,
-                finding["points"] if finding else self_points,
-                finding["ground"] if finding else "self",
-                finding["reason"] if finding else None,
-                mark["note"] if mark else None,
-                finding["position"] if finding else None,
-                (finding["value"] if finding else None) or (mark["value"] if mark else None),
-            )
-        )
-    table = rules.rules.scoring if rules else None
-    applicable = table.criteria_for_unit(unit) if table else {}
+    if rules is None:
+        return Scores(unit, None, submitted, position, [], adjusted, protested, deducted)
+    table = rules.rules.scoring
+    lines = _scored_criteria(read, cycle, unit, table, grounds)
+    current = {line.criterion: Decimal(line.points) for line in lines if line.points is not None}
+    applicable = table.criteria_for_unit(unit)
     return Scores(
         unit,
         sheet["total"] if sheet else None,
-        sheet["rx"] if sheet else None,
-        sheet["position"] if sheet else None,
+        submitted,
+        position,
         lines,
-        [dict(row) for row in read.rows(adjustments, cycle=cycle, unit=unit)],
-        [dict(row) for row in read.rows(protests, cycle=cycle, unit=unit)],
-        [dict(row) for row in read.rows(deductions, cycle=cycle, unit=unit)],
-        [code for code in table.lines if code not in applicable] if table else [],
-        format_points(table.maximum_points_for_unit(unit)) if table else None,
+        adjusted,
+        protested,
+        deducted,
+        [code for code in table.lines if code not in applicable],
+        format_points(table.maximum_points_for_unit(unit)),
+        format_points(sum_for_unit(table, unit, current)) if lines else None,
+        claimed,
     )
+
+
+def findings_in_force(read: ReadSnapshot, cycle: str) -> Iterator[Row]:
+    """Yield each change to a self-score that counts. An agreed score is a change only if it gives a reason."""
+    rows = [
+        row
+        for row in read.rows(findings, cycle=cycle)
+        if row["reason"] or row["ground"] != "agreed"
+    ]
+    rules = find_rulebook(read, cycle) if rows else None
+    if rules is None:
+        return
+    table = rules.rules.scoring
+    for unit, of_unit in groupby(rows, key=lambda row: row["unit"]):
+        lines, counted = table.criteria_for_unit(unit), None
+        for row in of_unit:
+            line = lines.get(row["criterion"])
+            if line is not None and (line.ladder or is_measured(line)):
+                counted = counted or _scored_criteria(read, cycle, unit, table, None)
+                yield from (
+                    {**row, "points": one.points}
+                    for one in counted
+                    if (one.criterion, one.position) == (line.code, row["position"])
+                )
+            elif line is not None:
+                yield row
+
+
+def _scored_criteria(
+    read: ReadSnapshot, cycle: str, unit: str, table: ScoringTableV4, grounds: Container[str] | None
+) -> list[ScoredCriterion]:
+    """Return the points that count for each criterion. Until the cluster has scored the unit, they are its own."""
+    sheet, version = read.first(sheets, cycle=cycle, unit=unit), _scoring_version(read, cycle)
+    marks: dict[str, Any] = sheet["marks"] if sheet else {}
+    assessed, changed = (
+        [
+            row
+            for row in read.rows(rows, cycle=cycle, unit=unit)
+            if not grounds or row["ground"] in grounds
+        ]
+        for rows in (assessments, point_changes)
+    )
+    if not marks and not assessed:
+        return []
+    changes = [(score_of_change(row, version), row) for row in changed if assessed]
+    counts_own = not assessed or any(row["ground"] == "cross-check" for row in assessed)
+    own = [
+        Score(code, "self", Decimal(mark["points"]), mark["value"] and Decimal(mark["value"]))
+        for code, mark in (marks.items() if counts_own else ())
+    ]
+    entered = [*own, *(score for score, _ in changes)]
+    # Before the cross-check, a band criterion may still lack its measured value.
+    scores = (
+        scores_in_force(table, unit, entered, _reporting(read, cycle, unit), version)
+        if assessed
+        else {score.criterion: score for score in own}
+    )
+    sources = {(score.criterion, score.ground, score.place): row for score, row in changes}
+    lines = []
+    for code in table.lines:
+        if score := scores.get(code):
+            mark, source = marks.get(code, {}), sources.get((code, score.ground, score.place), {})
+            lines.append(
+                ScoredCriterion(
+                    code,
+                    mark.get("points"),
+                    format_optional_points(score.points),
+                    score.ground,
+                    source.get("reason"),
+                    mark.get("note"),
+                    source.get("position"),
+                    format_optional_points(score.value),
+                    source.get("scorer"),
+                )
+            )
+    return lines
+
+
+def _scoring_version(read: ReadSnapshot, cycle: str) -> int:
+    """Return the judge version that made the ranking in force, or that would make the next one."""
+    row = read.first(closings, cycle=cycle) or read.first(judge_versions, service="units")
+    return int(row["version"]) if row else 1
+
+
+def _reporting(read: ReadSnapshot, cycle: str, unit: str) -> Reporting:
+    regulation = cycle_regulation(read, cycle)
+    sent = read.rows(reports, cycle=cycle, unit=unit, state="submitted")
+    days = {row["kind"]: local_day(parse_instant(row["rx"])) for row in sent}
+    return Reporting(regulation.deadlines if regulation else Deadlines(), days)
 
 
 def list_reports(read: ReadSnapshot, cycle: str, unit: str | None = None) -> list[dict[str, Any]]:
@@ -158,7 +258,8 @@ def list_evidence_files(read: ReadSnapshot, cycle: str, unit: str) -> list[Evide
             criteria.setdefault(sha256, set()).add(criterion)
     protested = {
         sha256
-        for row in read.rows(protests, cycle=cycle, unit=unit)
+        for table in (protests, claims)
+        for row in read.rows(table, cycle=cycle, unit=unit)
         for sha256 in row["evidence"] or ()
     }
     files, signatures = [], read_signature_states(read, cycle)

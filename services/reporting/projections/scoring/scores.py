@@ -60,8 +60,8 @@ sheets = define_table(
 )
 findings = define_table(
     "findings",
-    "Điểm từng tiêu chí và căn cứ",
-    "Points by criterion, with their source",
+    "Điểm, số liệu ghi sau cùng cho từng tiêu chí và căn cứ",
+    "The latest points or measured value entered for each criterion, with their source",
     code_column("cycle", key=True),
     code_column("unit", key=True),
     code_column("criterion", key=True),
@@ -86,6 +86,39 @@ point_changes = define_table(
     decimal_column("value"),
     text_column("reason"),
     text_column("reference", "tham chiếu", "reference"),
+    text_column("scorer", "cơ quan ngoài cụm chấm", "outside scorer"),
+    timestamp_column("rx"),
+    position_column(),
+    position_column("first_at", "mục gốc, trước khi đính chính", "log position of the original"),
+)
+assessments = define_table(
+    "assessments",
+    "Đơn vị đã được chấm chéo hoặc có điểm cụm thống nhất",
+    "Units' cross-checks and agreed scores",
+    code_column("cycle", key=True),
+    code_column("unit", key=True),
+    code_column("ground", "căn cứ của điểm", "source of the points", key=True),
+    timestamp_column("rx"),
+    position_column(),
+)
+closings = define_table(
+    "closings",
+    "Phiên bản xét của các năm đã chốt chấm điểm",
+    "The judge version that ranked each year whose scoring is closed",
+    code_column("cycle", key=True),
+    integer_column("version", "phiên bản", "version"),
+    position_column(),
+)
+claims = define_table(
+    "claims",
+    "Đề nghị điểm thưởng",
+    "Claims to bonus points",
+    code_column("cycle", key=True),
+    code_column("unit", key=True),
+    code_column("adjustment", "mã điểm thưởng, điểm trừ", "code of the adjustment", key=True),
+    decimal_column("points"),
+    text_column("reason"),
+    json_column("evidence"),
     timestamp_column("rx"),
     position_column(),
 )
@@ -138,6 +171,7 @@ protests = define_table(
     timestamp_column("answered", "lúc trả lời", "when answered"),
     position_column(),
     position_column("answered_at", "mục trả lời", "log position of the answer"),
+    position_column("first_answered_at", "mục trả lời gốc", "log position of the original answer"),
 )
 teams = define_table(
     "teams",

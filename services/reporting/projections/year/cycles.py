@@ -25,6 +25,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.base import next_year
 from thidua.contracts.remedies import identifying_fields
+from thidua.contracts.scoring import ScoresAgreed
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
@@ -321,6 +322,18 @@ def _on_cross_check_recorded(
     entry: ProjectedEntry, data: u.CrossCheckRecordedV3, rows: BufferedRows
 ) -> None:
     _record_step(entry, rows, data.unit, "cross-check", {"team": data.team})
+
+
+@CYCLES.on(ScoresAgreed)
+def _on_scores_agreed(entry: ProjectedEntry, data: ScoresAgreed, rows: BufferedRows) -> None:
+    _record_step(entry, rows, data.unit, "agreed-scores")
+
+
+@CYCLES.on_withdrawn(ScoresAgreed)
+def _on_agreed_scores_withdrawn(
+    entry: ProjectedEntry, item: ScoresAgreed, rows: BufferedRows
+) -> None:
+    rows.delete(steps, entry.subject, item.unit, "agreed-scores")
 
 
 @CYCLES.on(b.DossierSubmitted)

@@ -37,6 +37,7 @@ from thidua.contracts.rulebook import (
     parents,
 )
 from thidua.deciding import Judgement, Recorded, Refused, stale_fault, state_fault
+from thidua.deciding._points import COMPUTED_SINCE
 from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import regulation_in_force
 from thidua.refusals import Code
@@ -111,6 +112,7 @@ def validate_rulebook_adopted_event(data: u.RulebookAdoptedV4, context: CycleCon
         return refusal
     error = (
         _find_table_error(data.scoring, context.version)
+        or _find_cap_or_bonus_error(data.scoring)
         or _find_exemption_error(data.scoring, context)
         or _find_tie_break_error(data.ties, data.scoring)
         or _find_voting_error(data, context)
@@ -127,10 +129,11 @@ def _check_existing_scores_remain_valid(
     """
     Refuse a change to the rules that the ranking or the score sheets are based on.
 
-    After the first sheet, only a correction changes the scoring table, and all scores must fit the new table.
+    After the first scores, only a correction changes the scoring table. Before judge version 4, all scores
+    must fit the new table at once; from then on, they must fit when scoring is closed.
     """
     current, cycle = context.shared_cycle_state.rulebook, context.cycle
-    if current is None or not cycle.sheets:
+    if current is None or not (cycle.sheets or cycle.checks):
         return None
     same_table = is_same_scoring_table(current.scoring, data.scoring)
     if same_table and _tie_break_criteria(current) == _tie_break_criteria(data):
@@ -141,6 +144,8 @@ def _check_existing_scores_remain_valid(
         return state_fault(Fact.SCORE_SHEETS_STAND, Fact.SAME_TABLE_OR_CORRECTION)
     if current.scoring.own_bonus_approval and not data.scoring.own_bonus_approval:
         return state_fault(Fact.SCORE_SHEETS_STAND, Fact.APPROVAL_KEPT)
+    if context.version >= COMPUTED_SINCE:
+        return None
     if misfits := [
         unit
         for unit in sorted(cycle.sheets)
@@ -156,28 +161,36 @@ def _tie_break_criteria(rulebook: u.RulebookAdoptedV4) -> list[tuple[str, str | 
 
 def _scores_match_scoring_table(context: CycleContext, table: ScoringTableV4, unit: str) -> bool:
     """Return whether the score sheet and the cross-check of *unit* would be accepted under *table*."""
-    checked = context.cycle.checks.get(unit)
+    scores = context.cycle.cross_checked_scores(unit)
+    checked = {score.criterion: score.points for score in scores if score.points is not None}
+    values = {score.criterion: score.value for score in scores if score.value is not None}
     if check_self_assessed_points(table, unit, context.cycle.sheets[unit].values()):
         return False
-    return checked is None or not any(
+    return not any(
         check_criterion_points(table, unit, code, points)
         or check_points_prescribed_by_rules(context, unit, table.lines[code], points)
         or check_measured_points(
-            table, table.criteria_for_unit(unit)[code], points, checked.values.get(code)
+            table, table.criteria_for_unit(unit)[code], points, values.get(code)
         )
-        for code, points in checked.points.items()
+        for code, points in checked.items()
     )
 
 
 def _check_criterion_point_sums(table: ScoringTableV4) -> Refused | None:
     """Refuse a scoring table whose criteria do not add up to its total or to their parent headings."""
-    scored = table.lines
+    maxima = {code: line.maximum for code, line in table.lines.items()}
     for criterion in table.criteria:
-        below = [line.maximum for code, line in scored.items() if criterion.code in parents(code)]
-        if below and sum(below, ZERO) != criterion.maximum:
-            return _wrong_sum_refusal(criterion.maximum, sum(below, ZERO), criterion.code)
-    actual = sum((line.maximum for line in scored.values()), ZERO)
+        below = {code: most for code, most in maxima.items() if criterion.code in parents(code)}
+        if below and (actual := _sum_within(table, criterion.code, below)) != criterion.maximum:
+            return _wrong_sum_refusal(criterion.maximum, actual, criterion.code)
+    actual = table.sum_points(maxima)
     return None if actual == table.total else _wrong_sum_refusal(table.total, actual, "total")
+
+
+def _sum_within(table: ScoringTableV4, heading: str, points: dict[str, Decimal]) -> Decimal:
+    """Return the sum of the *points* below a *heading*, ignoring the caps of the headings above it."""
+    capped = tuple(code for code in table.capped if code not in parents(heading))
+    return table.model_copy(update={"capped": capped}).sum_points(points)
 
 
 def _wrong_sum_refusal(expected: Decimal, actual: Decimal, of: str) -> Refused:
@@ -233,6 +246,18 @@ def _find_criterion_error(criterion: CriterionV3, step: Decimal, *, heading: boo
         if criterion.ladder is not None
         else _find_score_bands_error(criterion.bands)
     )
+
+
+def _find_cap_or_bonus_error(table: ScoringTableV4) -> str | None:
+    headings = {criterion.code for criterion in table.criteria} - table.lines.keys()
+    if stray := [code for code in table.capped if code not in headings]:
+        return Fact.CRITERION_FAULT(stray[0], Fact.CAP_WITHOUT_ROWS)
+    if twice := first_duplicate(tuple(item.code for item in table.bonus_items)):
+        return Fact.BONUS_ITEM_STANDS_TWICE(twice)
+    for item in table.bonus_items:
+        if item.points <= ZERO or item.points % table.step:
+            return Fact.BONUS_ITEM_OFF_STEP(item.code)
+    return None
 
 
 def _find_exemption_error(table: ScoringTableV4, context: CycleContext) -> str | None:

@@ -44,6 +44,7 @@ _MINIMAL_REGULATION: Final = {
     "suspended": "not-considered",
     "reward_step": 1,
     "late": "record",
+    "agreed_scores": True,
 }
 """Fields of the minimal valid regulation, used to prefill the form for an authority that has never had one."""
 

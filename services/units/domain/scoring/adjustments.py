@@ -12,6 +12,7 @@ from services.units.domain.scoring.score_checks import (
     check_no_open_protest,
     check_not_own_unit,
     check_unit_can_be_scored,
+    is_correction_in_place,
 )
 from services.units.domain.scoring.scoring_table import ZERO
 from services.units.domain.topic import SharedState, Topic
@@ -26,6 +27,7 @@ from thidua.refusals.fact_steps import Fact
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
+    from thidua.contracts.rulebook import ScoringTableV4
 
 
 _MAX_POINTS: Final = Decimal(10_000)
@@ -50,9 +52,14 @@ class Adjustment:
 
 @dataclass(frozen=True, kw_only=True)
 class State(SharedState):
-    """The bonuses and penalties, by unit and the name that the publisher chose."""
+    """The bonuses and penalties, and the bonus points that units claim, by unit and the name that the publisher chose."""
 
     adjustments: Mapping[tuple[str, str], Adjustment] = field(default_factory=dict)
+    claims: Mapping[tuple[str, str], Decimal] = field(default_factory=dict)
+
+    def unanswered_claims(self) -> list[tuple[str, str]]:
+        """Return the unit and name of each claim for which no bonus is recorded."""
+        return [key for key in self.claims if key not in self.adjustments]
 
     def unapproved_bonuses(self) -> dict[tuple[str, str], Adjustment]:
         """Return the bonuses that officers gave their own units and that still await approval by a second party."""
@@ -85,26 +92,46 @@ def validate_points_adjusted_event(data: u.PointsAdjusted, context: CycleContext
             return Refused(
                 Code.ALREADY_DONE, {"what": Fact.ADJUSTMENT_OF(data.adjustment, data.unit)}
             )
-        if refusal := check_adjustment_changeable(context, data.unit, data.adjustment):
+        keeps_answers = is_correction_in_place(context) and data.kind == earlier.kind
+        if refusal := (
+            None if keeps_answers else _check_not_settled(context, data.unit, data.adjustment)
+        ) or _check_not_own_penalty(context, data.unit, data.adjustment):
             return refusal
-    step = rulebook.scoring.step
-    others = _undo(context.cycle, data).adjusted_points(data.unit, data.kind)
+    table, is_claimed = rulebook.scoring, (data.unit, data.adjustment) in context.cycle.claims
+    is_item = any(item.code == data.adjustment for item in table.bonus_items)
+    if data.kind == "minus" and (is_claimed or is_item):
+        return Refused(Code.OVERLAP, {"what": Fact.BONUS, "given": data.adjustment})
+    others = _undo(context.cycle, data).adjusted_points(data.unit, data.kind, context.version)
+    least = ZERO if is_claimed else table.step
     return (
-        check_adjusted_points(data.kind, data.points, step, least=step, others=others) or Recorded()
+        check_adjusted_points(data.kind, data.points, table.step, least=least, others=others)
+        or check_bonus_item(table, data.adjustment, data.points)
+        or Recorded()
     )
 
 
-def check_adjustment_changeable(context: CycleContext, unit: str, name: str) -> Refused | None:
-    """
-    Refuse to change bonus or penalty points that were settled by a protest.
+def check_bonus_item(table: ScoringTableV4, name: str, points: Decimal) -> Refused | None:
+    """Refuse bonus *points* that differ from those of the fixed item called *name*, if the table has one."""
+    item = next((item for item in table.bonus_items if item.code == name), None)
+    if item is None or (points % item.points == 0 and points <= item.points * item.times):
+        return None
+    allowed = (format_points(item.points * times) for times in range(1, item.times + 1))
+    facts = {"criterion": name, "expected": " / ".join(allowed), "given": format_points(points)}
+    return Refused(Code.LADDER_MISMATCH, facts)
 
-    Also refuse an officer's change to a penalty that another officer gave its unit.
-    """
-    for (owner, ground, protest), (target, _) in context.cycle.changes.items():
-        if (owner, ground, target) == (unit, "adjustment", name):
+
+def _check_not_settled(context: CycleContext, unit: str, name: str) -> Refused | None:
+    """Refuse to change bonus or penalty points that were settled by a protest."""
+    for (owner, ground, protest), score in context.cycle.changes.items():
+        if (owner, ground, score.criterion) == (unit, "adjustment", name):
             return state_fault(
                 Fact.ANSWER_TO_PROTEST_OF(protest, unit), Fact.ANSWER_WITHDRAWN_FIRST(protest)
             )
+    return None
+
+
+def _check_not_own_penalty(context: CycleContext, unit: str, name: str) -> Refused | None:
+    """Refuse an officer's change to a penalty that another officer gave its unit."""
     adjustment = context.cycle.adjustments[unit, name]
     if adjustment.kind == "minus" and adjustment.by != unit:
         return check_not_own_unit(context, unit)
@@ -154,7 +181,8 @@ def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | Non
         case u.PointsAdjusted(unit=unit, adjustment=name):
             return (
                 check_scoring_open(context)
-                or check_adjustment_changeable(context, unit, name)
+                or _check_not_settled(context, unit, name)
+                or _check_not_own_penalty(context, unit, name)
                 or check_no_open_protest(context, unit, adjustment=name)
             )
         case _:
@@ -170,17 +198,25 @@ def _undo(cycle: Cycle, item: EventData) -> Cycle:
 
 
 def _available_adjustment_actions(context: CycleContext) -> Iterator[Offer]:
-    """Yield one action that gives bonus points and one that gives penalty points, each with an unused identifier."""
+    """Yield the actions that give bonus points and penalty points under an unused identifier, and each fixed bonus item."""
     rulebook = context.shared_cycle_state.rulebook
     if rulebook is None:
         return
-    used_names = {name for _, name in context.cycle.adjustments}
+    used_names = {name for _, name in (*context.cycle.adjustments, *context.cycle.claims)}
+    used_names |= {item.code for item in rulebook.scoring.bonus_items}
     input_fields = frozenset({"unit", "points", "reason", "evidence"})
     for unit in context.scored_members[:1]:
         for kind, stem in (("bonus", "thuong"), ("minus", "tru")):
             fields = {"unit": unit, "adjustment": free_name(stem, used_names), "kind": kind}
             adjusted = u.PointsAdjusted.model_validate(
                 {**fields, "points": rulebook.scoring.step, "reason": TEXT}
+            )
+            yield Offer(adjusted, context.shared_cycle_state.subject, input_fields)
+    for item in rulebook.scoring.bonus_items:
+        given = context.cycle.adjustments
+        for unit in [unit for unit in context.scored_members if (unit, item.code) not in given][:1]:
+            adjusted = u.PointsAdjusted(
+                unit=unit, adjustment=item.code, kind="bonus", points=item.points, reason=TEXT
             )
             yield Offer(adjusted, context.shared_cycle_state.subject, input_fields)
 

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal
 from itertools import chain
-from typing import TYPE_CHECKING, Final, get_args
+from typing import TYPE_CHECKING, Any, Final, get_args
 
 from services.units.domain.event_context import (
     CycleContext,
@@ -23,16 +23,19 @@ from services.units.domain.scoring.score_checks import (
     check_measured_points,
     check_not_own_unit,
     check_points_prescribed_by_rules,
+    check_score,
     check_unit_can_be_scored,
     unscored_criterion_refusal,
 )
-from services.units.domain.scoring.scoring_table import check_points_range, find_score_band
-from services.units.domain.topic import SharedState, Topic
+from services.units.domain.scoring.score_sheets import State as SheetState
+from services.units.domain.scoring.scoring_table import ZERO, check_points_range
+from services.units.domain.topic import Topic
 from thidua.contracts import Event, EventData, Role
 from thidua.contracts import units as u
 from thidua.contracts.base import Deadline
-from thidua.contracts.rulebook import Band
+from thidua.contracts.rulebook import Band, CriterionV3, ScoringTableV4
 from thidua.deciding import Judgement, Recorded, Refused, role_required, state_fault
+from thidua.deciding._points import COMPUTED_SINCE, Score, find_score_band, is_measured
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
@@ -46,18 +49,49 @@ _Events = u.CrossCheckPlanned | u.CrossCheckRecordedV3
 
 
 @dataclass(frozen=True)
-class CrossCheckResult:
-    """The result of a unit's cross-check: the checking team and the points and measured values that it verified."""
+class Assessment:
+    """How the cluster scored a unit: by the cross-check of ``team``, with its ``findings``, by agreement, or both."""
 
-    team: str
-    points: Mapping[str, Decimal]
-    values: Mapping[str, Decimal]
+    team: str | None = None
+    findings: tuple[Score, ...] = ()
+    agreed: tuple[Score, ...] | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
-class State(SharedState):
+class State(SheetState):
+    """The cross-check plan, and in ``checks`` the units that the cluster has scored."""
+
     plan: u.CrossCheckPlanned | None = None
-    checks: Mapping[str, CrossCheckResult] = field(default_factory=dict)
+    checks: Mapping[str, Assessment] = field(default_factory=dict)
+
+    @property
+    def checking_teams(self) -> dict[str, str]:
+        """The team of each unit that has been cross-checked."""
+        return {unit: check.team for unit, check in self.checks.items() if check.team}
+
+    def has_agreed_scores(self, unit: str) -> bool:
+        """Return whether the cluster's agreed scores for *unit* are in force."""
+        return unit in self.checks and self.checks[unit].agreed is not None
+
+    def cross_checked_scores(self, unit: str) -> list[Score]:
+        """Return the self-scores of *unit*, then the findings. A self-score counts only through a cross-check."""
+        check = self.checks.get(unit)
+        if check is None or check.team is None:
+            return []
+        marks = self.sheets.get(unit, {}).values()
+        return [*(Score(m.criterion, "self", m.points, m.value) for m in marks), *check.findings]
+
+    def assessed_scores(self, unit: str) -> list[Score]:
+        """Return the cross-checked scores of *unit*, then the agreed ones."""
+        agreed = self.checks.get(unit, Assessment()).agreed
+        return [*self.cross_checked_scores(unit), *(agreed or ())]
+
+
+def with_assessment(cycle: Cycle, unit: str, **parts: Any) -> Cycle:
+    """Return *cycle* with some *parts* of a unit's assessment replaced; an empty assessment is removed."""
+    check = replace(cycle.checks.get(unit, Assessment()), **parts)
+    checks = omit(cycle.checks, unit) if check == Assessment() else {**cycle.checks, unit: check}
+    return replace(cycle, checks=checks)
 
 
 def _decide(data: _Events, context: CycleContext) -> Judgement:
@@ -100,16 +134,23 @@ def _check_plan_covers_all_units(
     data: u.CrossCheckPlanned, context: CycleContext
 ) -> Refused | None:
     checked_by = {unit: team.team for team in data.teams for unit in team.checks}
-    for unit, checked in sorted(context.cycle.checks.items()):
-        if unit in context.members and checked_by.get(unit) != checked.team:
-            return Refused(Code.ALREADY_DONE, {"what": Fact.CROSS_CHECK_BY(unit, checked.team)})
-    missing = [unit for unit in context.scored_members if unit not in checked_by]
+    for unit, team in sorted(context.cycle.checking_teams.items()):
+        if unit in context.members and checked_by.get(unit) != team:
+            return Refused(Code.ALREADY_DONE, {"what": Fact.CROSS_CHECK_BY(unit, team)})
+    missing = [
+        unit
+        for unit in context.scored_members
+        if unit not in checked_by and not context.cycle.has_agreed_scores(unit)
+    ]
     return Refused(Code.SCORES_INCOMPLETE, {"missing": missing}) if missing else None
 
 
 def _check_team(team: u.Team, context: CycleContext) -> Refused | None:
+    outsiders = {*team.members} - {*context.members} if context.allows_outside_scorers else ()
     for unit in (team.lead, *team.members, *team.checks):
-        if refusal := check_named_unit(context, unit) or check_membership(context, unit):
+        if refusal := check_named_unit(context, unit) or (
+            None if unit in outsiders else check_membership(context, unit)
+        ):
             return refusal
     if team.lead not in team.members:
         return Refused(
@@ -139,7 +180,7 @@ def validate_cross_check_recorded_event(
         return refusal
     if refusal := _check_team_is_assigned_to_unit(data, context):
         return refusal
-    if data.unit in context.cycle.checks:
+    if data.unit in context.cycle.checking_teams:
         return Refused(Code.ALREADY_DONE, {"what": Fact.CROSS_CHECK_OF(data.unit)})
     return _check_findings(data, context) or Recorded()
 
@@ -172,6 +213,8 @@ def _check_team_is_assigned_to_unit(
 
 def _check_findings(data: u.CrossCheckRecordedV3, context: CycleContext) -> Refused | None:
     rulebook, sheet = context.shared_cycle_state.rulebook, context.cycle.sheets.get(data.unit)
+    if sheet is None and context.allows_outside_scorers:
+        sheet = {}
     if rulebook is None or sheet is None:
         needed = Fact.SCORE_SHEET_OF(data.unit)
         return state_fault(Fact.NO_SCORE_SHEET_OF(data.unit), needed)
@@ -186,12 +229,14 @@ def _check_findings(data: u.CrossCheckRecordedV3, context: CycleContext) -> Refu
             return unscored_criterion_refusal(rulebook.scoring, data.unit, finding.criterion)
         if refusal := check_points_range(criterion, finding.points, rulebook.scoring.step):
             return refusal
-        if finding.points != points.get(finding.criterion) and finding.reason is None:
+        if finding.reason is None and finding.points != points.get(criterion.code, finding.points):
             return Refused(Code.REASON_REQUIRED, {"criterion": finding.criterion})
         points[finding.criterion] = finding.points
         values[finding.criterion] = (
             finding.value if finding.value is not None else values.get(finding.criterion)
         )
+    if context.version >= COMPUTED_SINCE:
+        return _check_scores_complete(data, context, rulebook.scoring, values)
     for code, criterion in table.items():
         verified = points.get(code)
         if verified is None:
@@ -203,12 +248,31 @@ def _check_findings(data: u.CrossCheckRecordedV3, context: CycleContext) -> Refu
     return None
 
 
+def _check_scores_complete(
+    data: u.CrossCheckRecordedV3,
+    context: CycleContext,
+    table: ScoringTableV4,
+    values: Mapping[str, Decimal | None],
+) -> Refused | None:
+    """Refuse findings that contradict computed points or leave a criterion without points. Computed points need no finding."""
+    findings = {score.criterion: score for score in _findings(data)}
+    sheet = context.cycle.sheets.get(data.unit, {})
+    for code, line in table.criteria_for_unit(data.unit).items():
+        if line.ladder is not None and code not in findings:
+            continue
+        own = None if is_measured(line) or code not in sheet else sheet[code].points
+        score = findings.get(code) or Score(code, "self", own)
+        if refusal := check_score(context, table, data.unit, line, score, values.get(code)):
+            return refusal
+    return None
+
+
 def _evolve(cycle: Cycle, event: Event) -> Cycle:
     match event.data:
         case u.CrossCheckPlanned() as plan:
             return replace(cycle, plan=plan)
         case u.CrossCheckRecordedV3() as record:
-            return _apply_cross_check(cycle, record)
+            return with_assessment(cycle, record.unit, team=record.team, findings=_findings(record))
         case _:
             return cycle
 
@@ -218,7 +282,7 @@ def _is_in_force(cycle: Cycle, item: EventData) -> bool:
         case u.CrossCheckPlanned():
             return cycle.plan is not None
         case u.CrossCheckRecordedV3(unit=unit):
-            return unit in cycle.checks
+            return unit in cycle.checking_teams
         case _:
             return False
 
@@ -226,13 +290,13 @@ def _is_in_force(cycle: Cycle, item: EventData) -> bool:
 def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | None:
     match item:
         case u.CrossCheckPlanned():
-            first = min(context.cycle.checks, default="")
+            first = min(context.cycle.checking_teams, default="")
             return check_scoring_open(context) or check_not_cross_checked(context, first)
         case u.CrossCheckRecordedV3(unit=unit):
             return (
                 check_scoring_open(context)
                 or check_not_own_unit(context, unit)
-                or _check_publisher_is_team_or_officer(context, context.cycle.checks[unit].team)
+                or _check_publisher_is_team_or_officer(context, context.cycle.checking_teams[unit])
             )
         case _:
             return None
@@ -243,21 +307,13 @@ def _undo(cycle: Cycle, item: EventData) -> Cycle:
         case u.CrossCheckPlanned():
             return replace(cycle, plan=None)
         case u.CrossCheckRecordedV3(unit=unit):
-            return replace(cycle, checks=omit(cycle.checks, unit))
+            return with_assessment(cycle, unit, team=None, findings=())
         case _:
             return cycle
 
 
-def _apply_cross_check(cycle: Cycle, record: u.CrossCheckRecordedV3) -> Cycle:
-    scores: tuple[u.Mark | u.Finding, ...] = (
-        *cycle.sheets.get(record.unit, {}).values(),
-        *record.findings,
-    )
-    values = {score.criterion: score.value for score in scores if score.value is not None}
-    checked = CrossCheckResult(
-        record.team, {score.criterion: score.points for score in scores}, values
-    )
-    return replace(cycle, checks={**cycle.checks, record.unit: checked})
+def _findings(record: u.CrossCheckRecordedV3) -> tuple[Score, ...]:
+    return tuple(Score(f.criterion, "cross-check", f.points, f.value) for f in record.findings)
 
 
 def _check_publisher_is_team_or_officer(context: CycleContext, name: str) -> Refused | None:
@@ -302,7 +358,8 @@ def _available_cross_check_plan_actions(context: CycleContext) -> Iterator[Offer
     )
     if teams:
         planned = u.CrossCheckPlanned(teams=teams, starts=context.day, ends=context.day)
-        yield Offer(planned, context.shared_cycle_state.subject, input_fields, owed=plan is None)
+        owed = plan is None and not any(map(context.cycle.has_agreed_scores, members))
+        yield Offer(planned, context.shared_cycle_state.subject, input_fields, owed=owed)
 
 
 def _available_cross_check_actions(context: CycleContext, unit: str) -> Iterator[Offer]:
@@ -317,7 +374,7 @@ def _available_cross_check_actions(context: CycleContext, unit: str) -> Iterator
                 context.shared_cycle_state.subject,
                 frozenset({"findings"}),
                 Deadline(date=plan.ends, kind="at-latest"),
-                owed=True,
+                owed=not context.cycle.has_agreed_scores(checked),
             )
 
 
@@ -328,9 +385,11 @@ def _suggest_score_corrections(context: CycleContext, unit: str) -> Iterator[u.F
     The table prescribes points by how late a report was or by the range in which a measured value lies.
     """
     rulebook, sheet = context.shared_cycle_state.rulebook, context.cycle.sheets.get(unit, {})
-    for code, line in () if rulebook is None else rulebook.scoring.lines.items():
+    for code, line in () if rulebook is None else rulebook.scoring.criteria_for_unit(unit).items():
         mark = sheet.get(code)
         if mark is None:
+            if line.ladder is None:
+                yield _example_finding(line)
             continue
         points, value = mark.points, mark.value
         if line.ladder is not None:
@@ -346,6 +405,19 @@ def _suggest_score_corrections(context: CycleContext, unit: str) -> Iterator[u.F
             points = band.points
         if (points, value) != (mark.points, mark.value):
             yield u.FindingV3(criterion=code, points=points, value=value, reason=TEXT)
+
+
+def _example_finding(line: CriterionV3) -> u.FindingV3:
+    """Return an example of a finding on a criterion that the unit has not scored itself."""
+    points, value = measured_examples(line)[0] if is_measured(line) else (ZERO, None)
+    return u.FindingV3(criterion=line.code, points=points, value=value)
+
+
+def measured_examples(line: CriterionV3) -> list[tuple[Decimal, Decimal]]:
+    """Return examples of the points of a computed criterion, each with a measured value that gives them."""
+    if line.target is not None:
+        return [(ZERO, ZERO), (line.maximum, line.target)]
+    return [(band.points, _example_value_in_score_band(band)) for band in line.bands]
 
 
 def _example_value_in_score_band(band: Band) -> Decimal:

@@ -8,14 +8,16 @@ from decimal import Decimal
 from typing import TYPE_CHECKING, Final, get_args
 
 from services.units.domain.event_context import CycleContext, check_publisher, check_scoring_open
-from services.units.domain.scoring.adjustments import check_adjusted_points
-from services.units.domain.scoring.points import Ground, with_points_change
+from services.units.domain.scoring.adjustments import check_adjusted_points, check_bonus_item
+from services.units.domain.scoring.points import Ground, with_decision
 from services.units.domain.scoring.score_checks import (
     check_criterion_points,
     check_not_own_unit,
     check_not_reviewed,
     check_points_set_by_decision,
     check_unit_can_be_scored,
+    is_correction_in_place,
+    verified_points,
 )
 from services.units.domain.scoring.scoring_table import ZERO
 from services.units.domain.topic import SharedState, Topic
@@ -23,6 +25,7 @@ from thidua.contracts import Event, EventData
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding._points import COMPUTED_SINCE, Score, is_measured
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.refusals import Code
@@ -129,6 +132,8 @@ def _check_protest_identifier_unused(
 def _check_no_duplicate_protest(
     data: u.ScoreProtestedV3 | s.AdjustmentProtested, context: CycleContext, protest: Protest
 ) -> Refused | None:
+    if is_correction_in_place(context) and not context.cycle.protests[data.unit, data.protest].open:
+        return None
     for (unit, name), other in context.cycle.protests.items():
         if (unit, other) == (data.unit, protest) and name != data.protest:
             what = (
@@ -150,8 +155,10 @@ def _check_adjustment_points(
     if adjustment is None or rulebook is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.ADJUSTMENT, "given": name})
     rest = replace(context.cycle, adjustments=omit(context.cycle.adjustments, (unit, name)))
-    others = rest.adjusted_points(unit, adjustment.kind)
-    return check_adjusted_points(adjustment.kind, points, rulebook.scoring.step, others=others)
+    others = rest.adjusted_points(unit, adjustment.kind, context.version)
+    return check_adjusted_points(
+        adjustment.kind, points, rulebook.scoring.step, others=others
+    ) or check_bonus_item(rulebook.scoring, name, points)
 
 
 def check_protest_unanswered(context: CycleContext, unit: str, name: str) -> Refused | None:
@@ -189,7 +196,7 @@ def validate_protest_resolved_event(data: u.ProtestResolvedV2, context: CycleCon
     if data.outcome == "rejected":
         return (
             Recorded()
-            if data.points is None
+            if data.points is None and data.value is None
             else state_fault(Fact.REJECTED, Fact.UPHELD_TO_SET_POINTS)
         )
     rulebook, code = context.shared_cycle_state.rulebook, protest.criterion or ""
@@ -200,8 +207,9 @@ def validate_protest_resolved_event(data: u.ProtestResolvedV2, context: CycleCon
             _check_adjustment_points(context, data.unit, protest.adjustment, data.points)
             or Recorded()
         )
+    score = Score(code, "protest", data.points, data.value)
     return (
-        check_points_set_by_decision(context, rulebook.scoring, data.unit, code, data.points)
+        check_points_set_by_decision(context, rulebook.scoring, data.unit, score, data.points)
         or Recorded()
     )
 
@@ -213,7 +221,7 @@ def _evolve(cycle: Cycle, event: Event) -> Cycle:
         case s.AdjustmentProtested(unit=unit, protest=name, adjustment=contested):
             return _with_protest(cycle, (unit, name), Protest(adjustment=contested))
         case u.ProtestResolvedV2() as resolved:
-            return _apply_protest_resolution(cycle, resolved)
+            return _apply_protest_resolution(cycle, event, resolved)
         case _:
             return cycle
 
@@ -258,18 +266,16 @@ def _with_protest(cycle: Cycle, key: tuple[str, str], protest: Protest) -> Cycle
     return replace(cycle, protests={**cycle.protests, key: replace(protest, open=is_open)})
 
 
-def _apply_protest_resolution(cycle: Cycle, resolved: u.ProtestResolvedV2) -> Cycle:
+def _apply_protest_resolution(cycle: Cycle, event: Event, resolved: u.ProtestResolvedV2) -> Cycle:
     unit, name = resolved.unit, resolved.protest
     protest = cycle.protests.get((unit, name))
     if protest is None:
         return cycle
     cycle = _without_protest_answer(cycle, unit, name, is_open=False)
-    if resolved.outcome == "rejected" or resolved.points is None:
-        return cycle
-    target = protest.criterion or protest.adjustment or ""
-    return with_points_change(
-        cycle, (unit, _protest_change_kind(protest), name), target, resolved.points
-    )
+    ground, target = _protest_change_kind(protest), protest.criterion or protest.adjustment or ""
+    is_upheld = resolved.outcome == "upheld" and resolved.points is not None
+    score = Score(target, ground, resolved.points, resolved.value) if is_upheld else None
+    return with_decision(cycle, event, (unit, ground, name), score)
 
 
 def _without_protest_answer(cycle: Cycle, unit: str, name: str, *, is_open: bool) -> Cycle:
@@ -300,7 +306,7 @@ def _available_protest_actions(context: CycleContext, unit: str) -> Iterator[Off
     input_fields = frozenset(
         {"claimed", "reason"} | ({"evidence"} if context.supports_corrections else set())
     )
-    for code, checked_points in cycle.verified_points(unit).items():
+    for code, checked_points in verified_points(context, unit).items():
         points = sheet[code].points if code in sheet else checked_points
         protest = u.ScoreProtestedV3(
             unit=unit, protest=name, criterion=code, claimed=points, reason=TEXT
@@ -319,10 +325,15 @@ def _available_protest_resolution_actions(
     context: CycleContext, chair: str | None
 ) -> Iterator[Offer]:
     """Yield an action to resolve each open protest."""
+    rulebook = context.shared_cycle_state.rulebook
+    lines = rulebook.scoring.criteria if rulebook and context.version >= COMPUTED_SINCE else ()
+    measured = {line.code for line in lines if is_measured(line)}
     for (unit, name), protest in context.cycle.protests.items():
         if protest.open:
             rejected = u.ProtestResolvedV2(unit=unit, protest=name, outcome="rejected", reason=TEXT)
             input_fields = frozenset({"outcome", "points", "reason"})
+            if protest.criterion in measured:
+                input_fields |= {"value"}
             owed = (unit == chair) != (context.event.unit == chair)
             yield Offer(rejected, context.shared_cycle_state.subject, input_fields, owed=owed)
 

@@ -1,39 +1,40 @@
-"""Calculation of a cluster's ranking with tie-breaks, and the rules for closing scoring and correcting scores."""
+"""The rules for closing scoring, which publishes the ranking, and for correcting scores afterwards."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from decimal import Decimal
-from types import MappingProxyType
-from typing import TYPE_CHECKING, Final, cast, get_args
+from typing import TYPE_CHECKING, Final, get_args
 
 from services.units.domain.event_context import CycleContext, check_publisher, check_scoring_open
 from services.units.domain.recording import check_no_open_dispute
+from services.units.domain.scoring.adjustments import check_bonus_item
+from services.units.domain.scoring.crosscheck import measured_examples
 from services.units.domain.scoring.entrants import (
-    Entrants,
     entrants_at_closing,
-    entrants_by_facts,
     entrants_of_next_version,
 )
-from services.units.domain.scoring.points import with_points_change
+from services.units.domain.scoring.points import with_decision
 from services.units.domain.scoring.score_checks import (
     check_criterion_points,
     check_not_own_unit,
     check_points_set_by_decision,
+    verified_points,
+    verified_scores,
 )
-from services.units.domain.scoring.scoring_table import ZERO, sum_points_by_group
+from services.units.domain.scoring.scoring_table import ZERO, check_points_range
+from services.units.domain.scoring.standings import rank
 from services.units.domain.topic import SharedState, Topic
-from thidua.clock import local_day, to_ms
 from thidua.contracts import Event, EventData, in_oldest
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
-from thidua.contracts.rulebook import TieRule, TieStepV2
-from thidua.deciding import Judgement, Own, Recorded, Refused, View, role_required, state_fault
+from thidua.contracts.rulebook import ScoringTableV4
+from thidua.deciding import Judgement, Own, Recorded, Refused, role_required, state_fault
+from thidua.deciding._points import COMPUTED_SINCE, Score, is_measured
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
-from thidua.deciding.registry import Frame, regulation_in_force
+from thidua.deciding.registry import regulation_in_force
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -41,12 +42,6 @@ if TYPE_CHECKING:
     from services.units.domain.state import Cycle
 
 
-WOMEN_SHARE: Final = Decimal(70)
-"""Minimum percentage of women that ranks a unit ahead of units with equal points: NĐ 91/2017 Art 3(2)."""
-MANUAL_TIE_BREAKS: Final = frozenset({"conference", "lots"})
-"""Tie-break rules that people settle at the conference and that cannot be calculated."""
-_NO_PAST_CHAIRS: Final[Mapping[str, int]] = MappingProxyType({})
-_SortKey = tuple[Decimal, ...]
 _Events = u.ScoringClosed | u.RankingConsolidatedV3 | u.ScoreCorrectedV4
 
 
@@ -66,20 +61,18 @@ class State(SharedState):
 def _decide(data: _Events, context: CycleContext) -> Judgement:
     match data:
         case u.ScoringClosed():
-            return validate_scoring_closed_event(data, context, context.view)
+            return validate_scoring_closed_event(data, context)
         case u.ScoreCorrectedV4():
-            return validate_score_corrected_event(data, context, context.view)
+            return validate_score_corrected_event(data, context)
         case u.RankingConsolidatedV3():
             return role_required(data.ROLES, frozenset())
 
 
-def validate_scoring_closed_event(
-    data: u.ScoringClosed, context: CycleContext, view: View[Cycle]
-) -> Judgement:
+def validate_scoring_closed_event(data: u.ScoringClosed, context: CycleContext) -> Judgement:
     """
     Validate the close of scoring and publish the ranking as a derived event.
 
-    Every participating unit must be cross-checked, and no protest or dispute may be open.
+    Every participating unit must be cross-checked or have agreed scores, and no protest or dispute may be open.
     """
     if refusal := check_publisher(context, data):
         return refusal
@@ -103,47 +96,58 @@ def validate_scoring_closed_event(
         return state_fault(Fact.OPEN_PROTESTS(", ".join(open_protests)), Fact.ALL_PROTESTS_ANSWERED)
     if context.supports_corrections and (
         refusal := check_no_open_dispute(context.cycle)
-        or _check_points_final(context.cycle, rulebook, considered)
+        or _check_points_final(context, rulebook.scoring, considered)
     ):
         return refusal
-    return _record_with_ranking(
-        compute_ranking(
-            context.cycle,
-            rulebook,
-            entrants,
-            version=1 if context.cycle.ranking is None else context.cycle.ranking.version + 1,
-            judge=context.version,
-            led=last_year_as_chair_by_unit(context.cycle.frame, rulebook, view),
-        ),
-        context,
-    )
+    return _record_with_ranking(rank(context, rulebook, entrants), context)
 
 
 def _check_points_final(
-    cycle: Cycle, rulebook: u.RulebookAdoptedV4, units: tuple[str, ...]
+    context: CycleContext, table: ScoringTableV4, units: tuple[str, ...]
 ) -> Refused | None:
     """
     Refuse to rank *units* while their points are not final.
 
-    That is the case if a bonus awaits approval, or if points decided earlier do not fit the current scoring
-    table.
+    That is the case if a claim awaits its answer or a bonus its approval, or if points are missing or do not
+    fit the scoring table, which may have been corrected since they were given.
     """
+    cycle = context.cycle
+    for unit, name in cycle.unanswered_claims():
+        if unit in units:
+            return state_fault(Fact.CLAIM_UNANSWERED(name, unit), Fact.CLAIM_ANSWERED_FIRST)
     for unit, name in cycle.unapproved_bonuses():
         if unit in units:
             return state_fault(Fact.BONUS_AWAITS_APPROVAL(name, unit), Fact.BONUS_APPROVED_FIRST)
-    # The table may have been corrected since a decision set the points.
-    for (unit, ground, _), (code, points) in cycle.changes.items():
-        counts = (
-            unit in units and ground != "adjustment" and cycle.verified_points(unit)[code] == points
+    if context.version >= COMPUTED_SINCE:
+        return next(
+            filter(None, (_check_unit_fits_table(context, table, unit) for unit in units)), None
         )
-        if counts and (refusal := check_criterion_points(rulebook.scoring, unit, code, points)):
+    for (unit, ground, _), (code, _, points, *_) in cycle.changes.items():
+        if unit not in units or ground == "adjustment" or points is None:
+            continue
+        counts = verified_points(context, unit)[code] == points
+        if counts and (refusal := check_criterion_points(table, unit, code, points)):
             return refusal
     return None
 
 
-def validate_score_corrected_event(
-    data: u.ScoreCorrectedV4, context: CycleContext, view: View[Cycle]
-) -> Judgement:
+def _check_unit_fits_table(
+    context: CycleContext, table: ScoringTableV4, unit: str
+) -> Refused | None:
+    misfits = [
+        code
+        for code, score in verified_scores(context, unit).items()
+        if score.points is None or check_points_range(table.lines[code], score.points, table.step)
+    ]
+    if misfits:
+        return state_fault(
+            Fact.POINTS_DO_NOT_FIT(unit, ", ".join(misfits)), Fact.SCORES_CORRECTED_FIRST
+        )
+    bonuses = context.cycle.adjustment_points(unit, "bonus", context.version)
+    return next(filter(None, (check_bonus_item(table, *bonus) for bonus in bonuses.items())), None)
+
+
+def validate_score_corrected_event(data: u.ScoreCorrectedV4, context: CycleContext) -> Judgement:
     """
     Validate the correction of a score after the ranking was published; no unit may correct its own score.
 
@@ -163,16 +167,25 @@ def validate_score_corrected_event(
             Code.REFERENCE_UNKNOWN, {"what": Fact.UNIT_IN_THE_RANKING, "given": data.unit}
         )
     if refusal := check_points_set_by_decision(
-        context, rulebook.scoring, data.unit, data.criterion, data.points
+        context, rulebook.scoring, data.unit, _score(data), data.points
     ):
         return refusal
-    is_unchanged = context.cycle.verified_points(data.unit).get(data.criterion) == data.points
+    current = verified_scores(context, data.unit).get(data.criterion)
+    is_unchanged = (
+        current is not None
+        and current.points == data.points
+        and data.value in {None, current.value}
+    )
     if is_unchanged and context.event.correction is None:
         return Refused(Code.ALREADY_DONE, {"what": f"{data.unit} {data.criterion}"})
-    return record_and_recompute_ranking(context, view)
+    return record_and_recompute_ranking(context)
 
 
-def record_and_recompute_ranking(context: CycleContext, view: View[Cycle]) -> Recorded:
+def _score(data: u.ScoreCorrectedV4) -> Score:
+    return Score(data.criterion, "correction", data.points, data.value)
+
+
+def record_and_recompute_ranking(context: CycleContext) -> Recorded:
     """
     Return the decision to record an event that changes points.
 
@@ -182,160 +195,12 @@ def record_and_recompute_ranking(context: CycleContext, view: View[Cycle]) -> Re
     if ranking is None or not context.cycle.scoring_closed:
         return Recorded()
     rulebook = context.shared_cycle_state.rulebooks[ranking.rulebook]
-    return _record_with_ranking(
-        compute_ranking(
-            context.cycle.after(context.event),
-            rulebook,
-            entrants_of_next_version(context),
-            version=ranking.version + 1,
-            judge=context.version,
-            led=last_year_as_chair_by_unit(context.cycle.frame, rulebook, view),
-        ),
-        context,
-    )
-
-
-def last_year_as_chair_by_unit(
-    frame: Frame, rulebook: u.RulebookAdoptedV4, view: View[Cycle]
-) -> Mapping[str, int]:
-    """
-    Return the last year in which each unit chaired the cluster.
-
-    Earlier years are read only if a tie-break rule needs them.
-    """
-    led: dict[str, int] = {}
-    if all(rule.by != "led-longest-ago" for rule in rulebook.ties):
-        return led
-    while frame.opened or frame.chair is not None:
-        if frame.chair is not None and frame.chair.status != "refused":
-            led.setdefault(frame.chair.unit, frame.year)
-        frame = view.cycle(frame.before).frame
-    return led
-
-
-def ranking_by_facts(context: CycleContext) -> u.RankingConsolidatedV3 | None:
-    """Return the ranking that the facts in force give from judge version 4, or ``None`` without a rulebook."""
-    cycle, rulebook = context.cycle, context.shared_cycle_state.rulebook
-    if rulebook is None:
-        return None
-    return compute_ranking(
-        cycle,
-        rulebook,
-        entrants_by_facts(context.registry, cycle),
-        version=1,
-        judge=context.version,
-        led=last_year_as_chair_by_unit(cycle.frame, rulebook, context.view),
-    )
+    after = context._replace(cycle=context.cycle.after(context.event))
+    return _record_with_ranking(rank(after, rulebook, entrants_of_next_version(context)), context)
 
 
 def _record_with_ranking(ranking: u.RankingConsolidatedV3, context: CycleContext) -> Recorded:
     return Recorded(follows=(Own(in_oldest(ranking), context.shared_cycle_state.subject),))
-
-
-def compute_ranking(
-    cycle: Cycle,
-    rulebook: u.RulebookAdoptedV4,
-    entrants: Entrants,
-    *,
-    version: int,
-    judge: int,
-    led: Mapping[str, int] = _NO_PAST_CHAIRS,
-) -> u.RankingConsolidatedV3:
-    """
-    Rank the *entrants* by their verified points, applying every tie-break rule of *rulebook*.
-
-    The argument *judge* is the version of the decision rules. The argument *led* maps each unit to the last
-    year in which it was chair.
-    """
-    standings = {unit: _compute_unit_totals(cycle, rulebook, unit) for unit in entrants.ranked}
-    keys = {
-        unit: (
-            -line.total,
-            *(_tie_break_key(cycle, rule, line, judge, led) for rule in rulebook.ties),
-        )
-        for unit, line in standings.items()
-    }
-    rows: list[u.StandingV2] = []
-    previous: u.StandingV2 | None = None
-    for place, unit in enumerate(sorted(standings, key=lambda code: (keys[code], code)), start=1):
-        line = standings[unit]
-        if previous is not None:
-            tie = _deciding_tie_break(rulebook.ties, keys[previous.unit], keys[unit])
-            rank = previous.rank if keys[previous.unit] == keys[unit] else place
-            line = line.model_copy(update={"rank": rank, "tie": tie})
-        rows.append(line)
-        previous = line
-    return u.RankingConsolidatedV3(
-        version=version,
-        rulebook=rulebook.version,
-        rows=tuple(rows),
-        left_out=entrants.left_out,
-        left_out_reasons=entrants.reasons,
-    )
-
-
-def _compute_unit_totals(cycle: Cycle, rulebook: u.RulebookAdoptedV4, unit: str) -> u.StandingV2:
-    groups = sum_points_by_group(rulebook.scoring, cycle.verified_points(unit))
-    base = rulebook.scoring.scale_to_table_total(unit, sum(groups.values(), ZERO))
-    bonus = cycle.adjusted_points(unit, "bonus")
-    if rulebook.scoring.bonus_cap is not None:
-        bonus = min(bonus, rulebook.scoring.bonus_cap)
-    minus = cycle.adjusted_points(unit, "minus")
-    self_score = sum((mark.points for mark in cycle.sheets.get(unit, {}).values()), ZERO)
-    total = max(ZERO, base + bonus - minus)
-    return u.StandingV2(
-        unit=unit,
-        self_score=rulebook.scoring.scale_to_table_total(unit, self_score),
-        base=base,
-        bonus=bonus,
-        minus=minus,
-        total=total,
-        rank=1,
-        groups=groups,
-    )
-
-
-def _tie_break_key(  # noqa: PLR0911 - one return per step
-    cycle: Cycle, rule: TieRule, line: u.StandingV2, judge: int, led: Mapping[str, int]
-) -> Decimal:
-    """Return a unit's sort key for one tie-break rule; a lower value ranks higher."""
-    match cast("TieStepV2", rule.by):
-        case "base":
-            return -line.base
-        case "bonus":
-            return -line.bonus
-        case "group":
-            return -line.groups.get(rule.group or "", ZERO)
-        case "criterion":
-            return -cycle.verified_points(line.unit).get(rule.group or "", ZERO)
-        case "minus":
-            return line.minus
-        case "examples":
-            return Decimal(-sum(cycle.examples.get(name) == line.unit for name, _ in cycle.learned))
-        case "women-share":
-            participation = cycle.participations.get(line.unit)
-            women = participation.women if participation is not None else None
-            return Decimal(0 if women is not None and women >= WOMEN_SHARE else 1)
-        case "report-date":
-            arrived = cycle.report_arrival_time(line.unit, "yearly", judge)
-            if arrived is None:
-                return Decimal("Infinity")
-            # Only the date counts. Judge version 1 ordered reports of the same day by millisecond.
-            return Decimal(to_ms(arrived) if judge == 1 else local_day(arrived).toordinal())
-        case "led-longest-ago":
-            return Decimal(led.get(line.unit, 0))
-        case "conference" | "lots":
-            return ZERO
-
-
-def _deciding_tie_break(ties: tuple[TieRule, ...], before: _SortKey, after: _SortKey) -> str | None:
-    """Return the tie-break rule that separated two adjacent units, or ``None`` if their totals differ."""
-    if before[0] != after[0]:
-        return None
-    for rule, first, second in zip(ties, before[1:], after[1:], strict=True):
-        if first != second:
-            return rule.by
-    return next((rule.by for rule in ties if rule.by in MANUAL_TIE_BREAKS), "equal")
 
 
 def _evolve(cycle: Cycle, event: Event) -> Cycle:
@@ -344,8 +209,8 @@ def _evolve(cycle: Cycle, event: Event) -> Cycle:
             return replace(cycle, scoring_closed=True)
         case u.RankingConsolidatedV3() as ranking:
             return replace(cycle, ranking=ranking)
-        case u.ScoreCorrectedV4(unit=unit, criterion=criterion, points=points):
-            return with_points_change(cycle, (unit, "correction", criterion), criterion, points)
+        case u.ScoreCorrectedV4(unit=unit, criterion=criterion) as data:
+            return with_decision(cycle, event, (unit, "correction", criterion), _score(data))
         case p.ExampleAdopted(unit=unit, example=name):
             return replace(cycle, learned=cycle.learned | {(name, unit)})
         case p.PledgeEventWithdrawn() as withdrawal:
@@ -412,26 +277,34 @@ def _available_correction_actions(context: CycleContext) -> Iterator[Offer]:
     """
     Yield an action that corrects a score after the ranking was published.
 
-    It is prefilled with the first manually scored criterion of another unit.
+    It is prefilled with the first correctable criterion of another unit.
     """
     ranking = context.cycle.ranking
     rulebook = context.shared_cycle_state.rulebook
     if ranking is None or rulebook is None:
         return
     unit = next((row.unit for row in ranking.rows if row.unit != context.event.unit), None)
-    manually_scored = (
+    if unit is None:
+        return
+    current = verified_scores(context, unit)
+    # A computed criterion is corrected through its measured value, which earlier judge versions lack.
+    correctable = (
         criterion
-        for code, criterion in rulebook.scoring.criteria_for_unit(unit or "").items()
+        for code, criterion in rulebook.scoring.criteria_for_unit(unit).items()
         if not criterion.ladder
-        and not criterion.bands
+        and (not criterion.bands or context.version >= COMPUTED_SINCE)
         and (unit, "review", code) not in context.cycle.changes
     )
-    line = next(manually_scored, None)
-    if line is None or unit is None:
+    line = next(correctable, None)
+    if line is None:
         return
-    points = ZERO if context.cycle.verified_points(unit).get(line.code) else line.maximum
+    score = current.get(line.code, Score(line.code, "self", None))
+    points, value = ZERO if score.points else line.maximum, None
+    if is_measured(line) and context.version >= COMPUTED_SINCE:
+        examples = measured_examples(line)
+        points, value = next((one for one in examples if one[1] != score.value), examples[0])
     corrected = u.ScoreCorrectedV4(
-        unit=unit, criterion=line.code, points=points, reason=TEXT, reference=TEXT
+        unit=unit, criterion=line.code, points=points, value=value, reason=TEXT, reference=TEXT
     )
     yield Offer(
         corrected, context.shared_cycle_state.subject, frozenset(u.ScoreCorrectedV4.model_fields)

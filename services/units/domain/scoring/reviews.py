@@ -13,19 +13,20 @@ from services.units.domain.event_context import (
     check_scoring_open,
 )
 from services.units.domain.scoring.adjustments import check_adjusted_points
-from services.units.domain.scoring.points import with_points_change
+from services.units.domain.scoring.points import with_decision
 from services.units.domain.scoring.ranking import record_and_recompute_ranking
 from services.units.domain.scoring.score_checks import (
-    check_criterion_points,
     check_not_own_unit,
-    check_points_prescribed_by_rules,
+    check_points_set_by_decision,
     check_unit_can_be_scored,
+    verified_points,
 )
 from services.units.domain.topic import Topic
 from thidua.contracts import Event, EventData
 from thidua.contracts import scoring as s
 from thidua.contracts.base import format_points
-from thidua.deciding import Judgement, Recorded, Refused, View, state_fault
+from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding._points import Score
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.refusals import Code
@@ -43,9 +44,9 @@ def _decide(data: _Events, context: CycleContext) -> Judgement:
         case s.BonusApproved():
             return validate_bonus_approved_event(data, context)
         case s.ScoreReviewedV2():
-            return validate_score_reviewed_event(data, context, context.view)
+            return validate_score_reviewed_event(data, context)
         case s.PointsDeducted():
-            return validate_points_deducted_event(data, context, context.view)
+            return validate_points_deducted_event(data, context)
 
 
 def validate_bonus_approved_event(data: s.BonusApproved, context: CycleContext) -> Judgement:
@@ -67,9 +68,7 @@ def validate_bonus_approved_event(data: s.BonusApproved, context: CycleContext) 
     return Recorded()
 
 
-def validate_score_reviewed_event(
-    data: s.ScoreReviewedV2, context: CycleContext, view: View[Cycle]
-) -> Judgement:
+def validate_score_reviewed_event(data: s.ScoreReviewedV2, context: CycleContext) -> Judgement:
     """Validate the authority's points for one criterion of a cross-checked unit; a later review replaces them."""
     if refusal := check_publisher(context, data, data.unit) or _check_scored_unit(
         context, data.unit
@@ -78,24 +77,19 @@ def validate_score_reviewed_event(
     rulebook = context.shared_cycle_state.rulebook
     if rulebook is None or data.unit not in context.cycle.checks:
         return state_fault(Fact.NOT_CROSS_CHECKED(data.unit), Fact.CROSS_CHECKED(data.unit))
-    if context.cycle.changes.get((data.unit, "review", data.criterion)) == (
-        data.criterion,
-        data.points,
-    ):
+    score = _score(data)
+    if context.cycle.changes.get((data.unit, "review", data.criterion)) == score:
         return Refused(Code.ALREADY_DONE, {"what": Fact.REVIEW_OF(data.criterion, data.unit)})
-    table = rulebook.scoring
-    return (
-        check_criterion_points(table, data.unit, data.criterion, data.points)
-        or check_points_prescribed_by_rules(
-            context, data.unit, table.lines[data.criterion], data.points
-        )
-        or record_and_recompute_ranking(context, view)
-    )
+    return check_points_set_by_decision(
+        context, rulebook.scoring, data.unit, score, data.points
+    ) or record_and_recompute_ranking(context)
 
 
-def validate_points_deducted_event(
-    data: s.PointsDeducted, context: CycleContext, view: View[Cycle]
-) -> Judgement:
+def _score(review: s.ScoreReviewedV2) -> Score:
+    return Score(review.criterion, "review", review.points, review.value)
+
+
+def validate_points_deducted_event(data: s.PointsDeducted, context: CycleContext) -> Judgement:
     """
     Validate the authority's deduction of points from a unit.
 
@@ -112,11 +106,11 @@ def validate_points_deducted_event(
         return Refused(Code.ALREADY_DONE, {"what": Fact.DEDUCTION_OF(data.deduction, data.unit)})
     step, others = (
         context.shared_cycle_state.rulebook.scoring.step,
-        context.cycle.adjusted_points(data.unit, "minus"),
+        context.cycle.adjusted_points(data.unit, "minus", context.version),
     )
     return check_adjusted_points(
         "minus", data.points, step, least=step, others=others
-    ) or record_and_recompute_ranking(context, view)
+    ) or record_and_recompute_ranking(context)
 
 
 def _check_scored_unit(context: CycleContext, unit: str) -> Refused | None:
@@ -157,7 +151,7 @@ def available_review_actions(context: CycleContext) -> Iterator[Offer]:
     unreviewed = (
         s.ScoreReviewedV2(unit=unit, criterion=code, points=points, reason=TEXT, basis=TEXT)
         for unit in context.scored_members
-        for code, points in cycle.verified_points(unit).items()
+        for code, points in verified_points(context, unit).items()
         if (unit, "review", code) not in cycle.changes
     )
     if reviewed := next(unreviewed, None):
@@ -176,8 +170,8 @@ def _evolve(cycle: Cycle, event: Event) -> Cycle:
     match event.data:
         case s.BonusApproved(unit=unit, adjustment=name):
             return _set_bonus_approval(cycle, (unit, name), approved=True)
-        case s.ScoreReviewedV2(unit=unit, criterion=criterion, points=points):
-            return with_points_change(cycle, (unit, "review", criterion), criterion, points)
+        case s.ScoreReviewedV2(unit=unit, criterion=criterion) as review:
+            return with_decision(cycle, event, (unit, "review", criterion), _score(review))
         case s.PointsDeducted(unit=unit, deduction=name, points=points):
             return replace(cycle, deductions={**cycle.deductions, (unit, name): points})
         case _:

@@ -15,13 +15,33 @@ from services.units.domain.event_context import (
     check_participation,
     check_scoring_open,
 )
-from services.units.domain.reports import points_for_report_punctuality
-from services.units.domain.scoring.scoring_table import check_points_range, find_score_band
+from services.units.domain.reports import deadlines_in_force, points_for_report_punctuality
+from services.units.domain.scoring.scoring_table import check_points_range
 from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV4, proportional_points
 from thidua.deciding import Refused, state_fault
+from thidua.deciding._points import COMPUTED_SINCE, Score, find_score_band, is_measured, points_of
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
+
+
+def verified_scores(context: CycleContext, unit: str) -> dict[str, Score]:
+    """Return the score of *unit* that counts for each criterion; there is none until the cluster has scored it."""
+    frame = context.shared_cycle_state
+    if frame.rulebook is None or unit not in context.cycle.checks:
+        return {}
+    deadlines = deadlines_in_force(context.registry, frame)
+    return context.cycle.verified_scores(frame.rulebook.scoring, unit, deadlines, context.version)
+
+
+def verified_points(context: CycleContext, unit: str) -> dict[str, Decimal]:
+    """Return the points of *unit* by criterion, with every decision applied."""
+    return points_of(verified_scores(context, unit))
+
+
+def is_correction_in_place(context: CycleContext) -> bool:
+    """Return whether the event is a correction that stays behind later decisions, so that they need not be undone."""
+    return context.event.correction is not None and context.version >= COMPUTED_SINCE
 
 
 def check_unit_can_be_scored(context: CycleContext, unit: str) -> Refused | None:
@@ -62,25 +82,58 @@ def unscored_criterion_refusal(table: ScoringTableV4, unit: str, code: str) -> R
 
 def check_not_reviewed(context: CycleContext, unit: str, code: str) -> Refused | None:
     """Refuse to contest or change points that the authority has set."""
-    if (unit, "review", code) in context.cycle.changes:
+    if (unit, "review", code) in context.cycle.changes and not is_correction_in_place(context):
         return state_fault(Fact.REVIEW_OF(code, unit), Fact.REVIEW_WITHDRAWN_FIRST)
     return None
 
 
 def check_points_set_by_decision(
-    context: CycleContext, table: ScoringTableV4, unit: str, code: str, points: Decimal
+    context: CycleContext, table: ScoringTableV4, unit: str, score: Score, points: Decimal
 ) -> Refused | None:
     """
-    Validate the *points* that the cluster gives *unit* for one criterion after the cross-check.
+    Validate the *score*, with its *points*, that a protest's answer, a correction or a review gives *unit*.
 
-    The argument *code* is the criterion code. The scoring table must allow the points, and the authority must
-    not have set that criterion's points itself.
+    The scoring table must allow the points. Only the authority changes what it has reviewed.
     """
-    return (
-        check_criterion_points(table, unit, code, points)
-        or check_not_reviewed(context, unit, code)
-        or check_points_prescribed_by_rules(context, unit, table.lines[code], points)
-    )
+    code = score.criterion
+    if refusal := check_criterion_points(table, unit, code, points) or (
+        None if score.ground == "review" else check_not_reviewed(context, unit, code)
+    ):
+        return refusal
+    line = table.criteria_for_unit(unit)[code]
+    if context.version < COMPUTED_SINCE:
+        return check_points_prescribed_by_rules(context, unit, line, points)
+    current = verified_scores(context, unit).get(code)
+    return check_score(context, table, unit, line, score, current.value if current else None)
+
+
+def check_score(
+    context: CycleContext,
+    table: ScoringTableV4,
+    unit: str,
+    line: CriterionV3,
+    score: Score,
+    value: Decimal | None,
+) -> Refused | None:
+    """
+    Refuse a *score* that does not fit its criterion or contradicts the computed points, from judge version 4.
+
+    The argument *value* is the measured value that applies if the score gives none.
+    """
+    if context.event.correction is not None and score in context.view.cycle(
+        context.event.subject
+    ).entered_scores(unit, context.version):
+        # A correction may repeat the rest of its original, even if a date or the table has changed since.
+        return None
+    points = score.points
+    if points is not None and (refusal := check_points_range(line, points, table.step)):
+        return refusal
+    if is_measured(line):
+        measured = value if score.value is None else score.value
+        return check_measured_points(table, line, points, measured)
+    if points is None:
+        return Refused(Code.SCORES_INCOMPLETE, {"missing": [line.code]})
+    return check_points_prescribed_by_rules(context, unit, line, points)
 
 
 def check_points_prescribed_by_rules(
@@ -104,10 +157,10 @@ def check_points_prescribed_by_rules(
 
 
 def check_measured_points(
-    table: ScoringTableV4, criterion: CriterionV3, points: Decimal, value: Decimal | None
+    table: ScoringTableV4, criterion: CriterionV3, points: Decimal | None, value: Decimal | None
 ) -> Refused | None:
     """Refuse *points* that differ from those that the criterion prescribes for the measured *value*."""
-    if not criterion.bands and criterion.target is None:
+    if not is_measured(criterion):
         return None
     if value is None:
         return Refused(Code.SCORES_INCOMPLETE, {"missing": [Fact.MEASURED_VALUE(criterion.code)]})
@@ -115,9 +168,7 @@ def check_measured_points(
         expected = proportional_points(
             criterion.maximum, criterion.target, value, table.step, table.rounding
         )
-        return (
-            None if points == expected else _points_mismatch_refusal(criterion, (expected,), points)
-        )
+        return _check_equal_points(criterion, expected, points)
     band = find_score_band(criterion.bands, value)
     if band is None:
         low, high = min(b.low for b in criterion.bands), max(b.high for b in criterion.bands)
@@ -126,11 +177,15 @@ def check_measured_points(
             Code.CRITERION_OUT_OF_RANGE,
             {"criterion": criterion.code, **bounds, "given": format_points(value)},
         )
-    return (
-        None
-        if band.points == points
-        else _points_mismatch_refusal(criterion, (band.points,), points)
-    )
+    return _check_equal_points(criterion, band.points, points)
+
+
+def _check_equal_points(
+    criterion: Criterion, expected: Decimal, given: Decimal | None
+) -> Refused | None:
+    if given is None or given == expected:
+        return None
+    return _points_mismatch_refusal(criterion, (expected,), given)
 
 
 def _points_mismatch_refusal(

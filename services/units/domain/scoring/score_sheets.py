@@ -14,6 +14,7 @@ from services.units.domain.event_context import (
 )
 from services.units.domain.reports import (
     check_not_cross_checked,
+    deadlines_in_force,
     has_cycle_year_started,
     points_for_report_punctuality,
     report_deadline,
@@ -32,7 +33,8 @@ from services.units.domain.topic import SharedState, Topic
 from thidua.contracts import Event, EventData
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV4
-from thidua.deciding import Judgement, Recorded, Refused
+from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding._points import COMPUTED_SINCE, points_of, scores_in_force
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
@@ -53,20 +55,57 @@ def validate_score_sheet_submitted_event(
     """
     Validate a score sheet: it must score every criterion once and cite the required evidence.
 
-    A later sheet replaces it until the unit is cross-checked.
+    A later sheet replaces it until the unit is cross-checked. From judge version 4, it can still be corrected.
     """
     if refusal := check_publisher(context, data, data.unit) or check_unit_can_be_scored(
         context, data.unit
     ):
         return refusal
-    if refusal := check_not_cross_checked(context, data.unit):
+    # A correction is judged without the sheet that it replaces.
+    is_final = context.version < COMPUTED_SINCE or data.unit in context.cycle.sheets
+    if is_final and (refusal := check_not_cross_checked(context, data.unit)):
         return refusal
     rulebook = context.shared_cycle_state.rulebook
     if rulebook is None or not _uses_current_scoring_table(context, data.rulebook):
         return Refused(
             Code.REFERENCE_UNKNOWN, {"what": Fact.RULEBOOK_IN_FORCE, "given": str(data.rulebook)}
         )
-    return check_self_assessed_points(rulebook.scoring, data.unit, data.marks) or Recorded()
+    return (
+        check_self_assessed_points(rulebook.scoring, data.unit, data.marks)
+        or _check_no_own_raise(data, context, rulebook.scoring)
+        or Recorded()
+    )
+
+
+def _check_no_own_raise(
+    data: u.ScoreSheetSubmittedV3, context: CycleContext, table: ScoringTableV4
+) -> Refused | None:
+    """Refuse a sheet with which a unit raises its own cross-checked points, which nobody else would have seen."""
+    if data.unit not in context.cycle.checking_teams or not _is_signed_by(context, data.unit):
+        return None
+    deadlines = deadlines_in_force(context.registry, context.shared_cycle_state)
+    reporting = context.cycle.reporting(data.unit, deadlines, context.version)
+    before, after = (
+        points_of(
+            scores_in_force(
+                table, data.unit, cycle.cross_checked_scores(data.unit), reporting, context.version
+            )
+        )
+        for cycle in (
+            context.view.cycle(context.event.subject),
+            _evolve(context.cycle, context.event),
+        )
+    )
+    raised = next((code for code in after if after[code] > before.get(code, ZERO)), None)
+    if raised is None:
+        return None
+    return state_fault(Fact.POINTS_ACCEPTED_BY_TEAM(raised), Fact.PROTEST_OR_FINDING)
+
+
+def _is_signed_by(context: CycleContext, unit: str) -> bool:
+    """Return whether *unit* signed its own event, which it also does as its own recorder."""
+    key = context.registry.keys.get(context.event.kid)
+    return context.event.onbehalfof is None or (key is not None and key.owner == f"/units/{unit}")
 
 
 def _uses_current_scoring_table(context: CycleContext, version: int) -> bool:
@@ -97,21 +136,23 @@ def check_self_assessed_points(
     marked = tuple([mark.criterion for mark in marks])
     if twice := first_duplicate(marked):
         return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_MARK, "given": twice})
-    table, step = scoring.criteria_for_unit(unit), scoring.step
+    table = scoring.criteria_for_unit(unit)
     for code, mark in zip(marked, marks, strict=True):
         criterion = table.get(code)
         if criterion is None:
             return unscored_criterion_refusal(scoring, unit, code)
-        if refusal := check_points_range(criterion, mark.points, step) or _check_evidence(
-            criterion, mark
-        ):
-            return refusal
-        if criterion.target is not None and (
-            refusal := check_measured_points(scoring, criterion, mark.points, mark.value)
-        ):
+        if refusal := _check_mark(scoring, criterion, mark):
             return refusal
     missing = sorted(table.keys() - marked)
     return Refused(Code.SCORES_INCOMPLETE, {"missing": missing}) if missing else None
+
+
+def _check_mark(table: ScoringTableV4, line: CriterionV3, mark: u.Mark) -> Refused | None:
+    if refusal := check_points_range(line, mark.points, table.step) or _check_evidence(line, mark):
+        return refusal
+    if line.target is None:
+        return None
+    return check_measured_points(table, line, mark.points, mark.value)
 
 
 def _check_evidence(criterion: Criterion, mark: u.Mark) -> Refused | None:
@@ -171,16 +212,21 @@ def _available_score_sheet_actions(context: CycleContext, unit: str) -> Iterator
     current_sheet = context.cycle.sheets.get(unit)
     lines = rulebook.scoring.criteria_for_unit(unit).values()
     marks = (
-        (_prefilled_self_score(context, unit, line) for line in lines)
-        if current_sheet is None
-        else (u.MarkV3(**dict(mark)) for mark in current_sheet.values())
+        u.MarkV3(**dict(current_sheet[line.code]))
+        if current_sheet
+        and line.code in current_sheet
+        and not _check_mark(rulebook.scoring, line, current_sheet[line.code])
+        else _prefilled_self_score(context, unit, line)
+        for line in lines
     )
     yield Offer(
         u.ScoreSheetSubmittedV3(unit=unit, rulebook=rulebook.version, marks=tuple(marks)),
         context.shared_cycle_state.subject,
         frozenset({"marks"}),
         report_deadline(context.registry, context.shared_cycle_state, "yearly"),
-        owed=has_cycle_year_started(context) and current_sheet is None,
+        owed=has_cycle_year_started(context)
+        and current_sheet is None
+        and unit not in context.cycle.checks,
     )
 
 

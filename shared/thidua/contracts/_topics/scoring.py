@@ -38,6 +38,10 @@ _SCORING_OPEN: Final = Bilingual(
 _NEXT_RANKING: Final = Bilingual(
     "Bảng xếp hạng lần sau tính theo điểm mới.", "The next ranking uses the new points."
 )
+_DECISIONS_KEPT: Final = Bilingual(
+    "Bảng xếp hạng lần sau tính theo điểm mới. Điểm do trả lời kiến nghị, đính chính hoặc thẩm định vẫn giữ nguyên.",
+    "The next ranking uses the new points. Points set by a protest, a score correction or a review are kept.",
+)
 _RANKED_AGAIN: Final = Bilingual(
     "Nếu đã chốt chấm điểm thì bảng xếp hạng có ngay phiên bản mới.",
     "If scoring is closed, the next version of the ranking follows at once.",
@@ -138,12 +142,12 @@ class ScoreSheetSubmittedV3(ScoreSheetSubmittedV2):
                 withdrawn_by=(Role.MEMBER, *OFFICERS),
                 superseded_by=(cls,),
                 until=Bilingual(
-                    "Khi đơn vị chưa được chấm điểm chéo, hoặc sau khi kết quả chấm điểm chéo được rút lại.",
-                    "Until the unit is cross-checked, or after its cross-check is withdrawn.",
+                    "Đính chính khi việc chấm điểm đang mở. Nộp lại hoặc rút lại khi đơn vị chưa được chấm điểm chéo.",
+                    "Correct it while scoring is open. Replace or withdraw it while the unit is not cross-checked.",
                 ),
                 effect=Bilingual(
-                    "Tổ chấm điểm chéo chấm theo bảng mới.",
-                    "The cross-check is based on the new sheet.",
+                    "Tiêu chí mà tổ chấm chéo không sửa thì tính theo bảng mới; đơn vị không tự nâng được điểm đã chấm chéo.",
+                    "Criteria without a finding follow the new sheet; a unit cannot raise its own cross-checked points.",
                 ),
             ),
             mending=Bilingual(
@@ -259,12 +263,107 @@ class CrossCheckRecordedV3(CrossCheckRecordedV2):
                 correctable=True,
                 withdrawn_by=(Role.TEAM, *OFFICERS),
                 until=_SCORING_OPEN,
-                effect=Bilingual(
-                    "Bảng xếp hạng lần sau tính theo điểm mới. Điểm do trả lời kiến nghị, đính chính hoặc thẩm định vẫn giữ nguyên.",
-                    "The next ranking uses the new points. Points set by a protest, a score correction or a review are kept.",
-                ),
+                effect=_DECISIONS_KEPT,
             ),
             document=Bilingual("Kết quả chấm chéo", "Cross-check findings"),
+        )
+
+
+class AgreedScore(Value):
+    """
+    The cluster's score on one criterion: its *points*, or the measured *value* from which they are computed.
+
+    *scorer* names the office outside the cluster that gave the score. A line without points and value is blank.
+    """
+
+    criterion: CriterionLabel
+    points: Points | None = None
+    value: Figure | None = None
+    reason: Reason | None = None
+    scorer: Name | None = None
+
+    @property
+    def is_blank(self) -> bool:
+        """Whether the line gives neither points nor a measured value."""
+        return self.points is None and self.value is None
+
+
+class ScoresAgreed(EventData):
+    """
+    The scores that the cluster agreed on for one unit, if the regulation has ``agreed_scores``.
+
+    They need no registration, self-score or cross-check, and take precedence over a cross-check's findings.
+    Points for punctuality are computed, so their criteria can be left out.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.scores-agreed.v1"
+    SINCE: ClassVar[int] = 4
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.CHAIR, Role.DEPUTY)
+    unit: Code
+    scores: tuple[AgreedScore, ...]
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="điểm cụm thống nhất",
+            vi="{who} ghi điểm cụm thống nhất cho {unit}",
+            en="{who} recorded the cluster's agreed scores for {unit}",
+            remedy=Remedy(
+                key=("unit",),
+                correctable=True,
+                withdrawn_by=OFFICERS,
+                until=_SCORING_OPEN,
+                effect=_DECISIONS_KEPT,
+            ),
+            labels={
+                "scores": FieldWords(
+                    "Điểm cụm thống nhất",
+                    "Agreed scores",
+                    "Tiêu chí tính theo số liệu thì chỉ cần ghi số liệu. Tiêu chí để trống có thể bổ sung sau, trước khi chốt.",
+                    "For a criterion that is computed from a figure, enter only the figure. Blank rows can be added before closing.",
+                ),
+                "scores/criterion": FieldWords(
+                    "Tiêu chí", "Criterion", known="criterion", given=True
+                ),
+                "scores/scorer": FieldWords("Cơ quan ngoài cụm chấm", "Outside scorer"),
+            },
+        )
+
+
+class BonusClaimed(EventData):
+    """
+    A unit claims bonus points. An officer answers with ``points-adjusted`` under the same *adjustment*.
+
+    Only that answer gives points; zero rejects the claim. For a fixed bonus item, *adjustment* is its code.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.bonus-claimed.v1"
+    SINCE: ClassVar[int] = 4
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER,)
+    unit: Code
+    adjustment: Slug
+    points: Points
+    reason: Reason
+    evidence: tuple[Sha256, ...] = ()
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="đề nghị điểm thưởng",
+            vi="{unit} đề nghị {points} điểm thưởng: {reason}",
+            en="{unit} claimed a bonus of {points}: {reason}",
+            remedy=Remedy(
+                key=("unit", "adjustment"),
+                correctable=True,
+                withdrawn_by=(Role.MEMBER,),
+                superseded_by=(cls,),
+                until=_SCORING_OPEN,
+                effect=Bilingual(
+                    "Điểm thưởng đã ghi vẫn giữ nguyên. Đề nghị đã rút không cần trả lời.",
+                    "A bonus that was already given is kept. A withdrawn claim needs no answer.",
+                ),
+            ),
+            creates="adjustment",
         )
 
 
@@ -295,6 +394,8 @@ class PointsAdjusted(EventData):
                 effect=_NEXT_RANKING,
             ),
             creates="adjustment",
+            answers=(BonusClaimed,),
+            shared_fields=("unit", "adjustment"),
             labels={
                 "kind": FieldWords("Loại điểm", "Kind", codes="ground"),
                 "points": FieldWords(

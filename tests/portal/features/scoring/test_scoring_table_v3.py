@@ -34,8 +34,8 @@ from thidua.excel.rules import Named, rules_of
 YEAR = "/nam/BVHTTDL/BGPB/2020"
 
 
-def visitor_of(story, home):
-    log = log_of(story)
+def visitor_of(story, home, log=None):
+    log = log or log_of(story)
     archive = archive_in(home / "sealed")
     archive.seal(log.raw)
     archive.stop()

@@ -1,0 +1,143 @@
+"""The scores that a cluster agreed on, which need neither a cross-check plan nor a self-assessment."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, Final
+
+from services.units.domain.event_context import (
+    CycleContext,
+    check_membership,
+    check_publisher,
+    check_scoring_open,
+    first_duplicate,
+)
+from services.units.domain.scoring.crosscheck import measured_examples, with_assessment
+from services.units.domain.scoring.score_checks import check_score, unscored_criterion_refusal
+from services.units.domain.scoring.scoring_table import ZERO
+from services.units.domain.topic import Topic
+from thidua.contracts import Event, EventData
+from thidua.contracts import scoring as s
+from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding._points import Score, is_measured
+from thidua.deciding.offers import Offer
+from thidua.deciding.registry import regulation_in_force
+from thidua.refusals import Code
+from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from services.units.domain.state import Cycle
+    from thidua.contracts.rulebook import ScoringTableV4
+
+
+def validate_agreed_scores(data: s.ScoresAgreed, context: CycleContext) -> Judgement:
+    """
+    Validate the cluster's scores for one unit. They may be partial, because closing checks that none is missing.
+
+    An officer also publishes those of its own unit, since they are the cluster's decision.
+    """
+    if (
+        refusal := check_publisher(context, data, data.unit)
+        or check_scoring_open(context)
+        or check_membership(context, data.unit)
+        or _check_regulation_allows(data, context)
+    ):
+        return refusal
+    rulebook = context.shared_cycle_state.rulebook
+    if rulebook is None:
+        return state_fault(Fact.NO_RULEBOOK, Fact.RULEBOOK)
+    if context.cycle.has_agreed_scores(data.unit):
+        return Refused(Code.ALREADY_DONE, {"what": Fact.AGREED_SCORES_OF(data.unit)})
+    return _check_lines(data, context, rulebook.scoring) or Recorded()
+
+
+def _check_regulation_allows(data: s.ScoresAgreed, context: CycleContext) -> Refused | None:
+    """Refuse what the regulation does not provide for. Scores that it allowed earlier can still be corrected."""
+    if context.event.correction is not None:
+        return None
+    regulation = regulation_in_force(context.registry, context.shared_cycle_state)
+    if regulation is None or not regulation.agreed_scores:
+        return state_fault(Fact.CROSS_CHECK_REQUIRED, Fact.AGREED_SCORES_ALLOWED)
+    if any(line.scorer for line in data.scores) and not regulation.outside_scorers:
+        return state_fault(Fact.ONLY_MEMBERS_SCORE, Fact.OUTSIDE_SCORERS_ALLOWED)
+    return None
+
+
+def _check_lines(
+    data: s.ScoresAgreed, context: CycleContext, table: ScoringTableV4
+) -> Refused | None:
+    if twice := first_duplicate(tuple(line.criterion for line in data.scores)):
+        return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_MARK, "given": twice})
+    lines, scores = table.criteria_for_unit(data.unit), _scores(data)
+    if not scores and (missing := [code for code, line in lines.items() if not line.ladder]):
+        return Refused(Code.SCORES_INCOMPLETE, {"missing": missing})
+    checked = [
+        score for score in context.cycle.assessed_scores(data.unit) if score.value is not None
+    ]
+    values = {score.criterion: score.value for score in checked}
+    for score in scores:
+        if (line := lines.get(score.criterion)) is None:
+            return unscored_criterion_refusal(table, data.unit, score.criterion)
+        if refusal := check_score(context, table, data.unit, line, score, values.get(line.code)):
+            return refusal
+    return None
+
+
+def _scores(data: s.ScoresAgreed) -> tuple[Score, ...]:
+    return tuple(
+        Score(line.criterion, "agreed", line.points, line.value)
+        for line in data.scores
+        if not line.is_blank
+    )
+
+
+def _evolve(cycle: Cycle, event: Event) -> Cycle:
+    match event.data:
+        case s.ScoresAgreed() as data:
+            return with_assessment(cycle, data.unit, agreed=_scores(data))
+        case _:
+            return cycle
+
+
+def _is_in_force(cycle: Cycle, item: EventData) -> bool:
+    return isinstance(item, s.ScoresAgreed) and cycle.has_agreed_scores(item.unit)
+
+
+def _undo(cycle: Cycle, item: EventData) -> Cycle:
+    return (
+        with_assessment(cycle, item.unit, agreed=None)
+        if isinstance(item, s.ScoresAgreed)
+        else cycle
+    )
+
+
+def _available_actions(context: CycleContext) -> Iterator[Offer]:
+    """Yield an action for each member without agreed scores, with a row for each criterion that people score."""
+    frame = context.shared_cycle_state
+    regulation = regulation_in_force(context.registry, frame)
+    if frame.rulebook is None or regulation is None or not regulation.agreed_scores:
+        return
+    if context.cycle.scoring_closed:
+        return
+    rows = {
+        line.code: s.AgreedScore(criterion=line.code, value=measured_examples(line)[0][1])
+        if is_measured(line)
+        else s.AgreedScore(criterion=line.code, points=ZERO)
+        for line in frame.rulebook.scoring.criteria
+        if line.ladder is None
+    }
+    for unit in context.members:
+        codes = frame.rulebook.scoring.criteria_for_unit(unit)
+        scores = tuple(rows[code] for code in codes if code in rows)
+        yield Offer(s.ScoresAgreed(unit=unit, scores=scores), frame.subject, frozenset({"scores"}))
+
+
+TOPIC: Final = Topic(
+    (s.ScoresAgreed,),
+    decide=validate_agreed_scores,
+    evolve=_evolve,
+    is_in_force=_is_in_force,
+    check_withdrawable=lambda _item, context: check_scoring_open(context),
+    undo=_undo,
+    chair_actions=_available_actions,
+)

@@ -1,0 +1,99 @@
+"""Units' claims to bonus points. A claim gives no points; an officer answers it with a bonus of the same name."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, Final
+
+from services.units.domain.event_context import CycleContext, check_publisher, check_scoring_open
+from services.units.domain.scoring.adjustments import check_adjusted_points, check_bonus_item
+from services.units.domain.scoring.score_checks import check_unit_can_be_scored
+from services.units.domain.topic import Topic
+from thidua.contracts import Event, EventData
+from thidua.contracts import scoring as s
+from thidua.contracts import units as u
+from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding.frozen import omit, replace
+from thidua.deciding.offers import TEXT, Offer, free_name
+from thidua.refusals import Code
+from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from services.units.domain.state import Cycle
+
+
+def validate_bonus_claim(data: s.BonusClaimed, context: CycleContext) -> Judgement:
+    """Validate a unit's claim to bonus points; a later claim of the same name replaces it."""
+    if refusal := check_publisher(context, data, data.unit) or check_unit_can_be_scored(
+        context, data.unit
+    ):
+        return refusal
+    rulebook = context.shared_cycle_state.rulebook
+    if rulebook is None:
+        return state_fault(Fact.NO_RULEBOOK, Fact.RULEBOOK)
+    given = context.cycle.adjustments.get((data.unit, data.adjustment))
+    if given is not None and given.kind == "minus":
+        return Refused(Code.OVERLAP, {"what": Fact.MINUS, "given": data.adjustment})
+    table = rulebook.scoring
+    return (
+        check_adjusted_points("bonus", data.points, table.step, least=table.step)
+        or check_bonus_item(table, data.adjustment, data.points)
+        or Recorded()
+    )
+
+
+def _evolve(cycle: Cycle, event: Event) -> Cycle:
+    match event.data:
+        case s.BonusClaimed(unit=unit, adjustment=name, points=points):
+            return replace(cycle, claims={**cycle.claims, (unit, name): points})
+        case _:
+            return cycle
+
+
+def _is_in_force(cycle: Cycle, item: EventData) -> bool:
+    return isinstance(item, s.BonusClaimed) and (item.unit, item.adjustment) in cycle.claims
+
+
+def _undo(cycle: Cycle, item: EventData) -> Cycle:
+    match item:
+        case s.BonusClaimed(unit=unit, adjustment=name):
+            return replace(cycle, claims=omit(cycle.claims, (unit, name)))
+        case _:
+            return cycle
+
+
+def _available_claim_actions(context: CycleContext, unit: str) -> Iterator[Offer]:
+    """Yield an action to claim each bonus item that the unit has neither claimed nor got, and one for any other bonus."""
+    frame, cycle = context.shared_cycle_state, context.cycle
+    if frame.rulebook is None:
+        return
+    table = frame.rulebook.scoring
+    used = {name for owner, name in (*cycle.claims, *cycle.adjustments) if owner == unit}
+    examples = {item.code: item.points for item in table.bonus_items}
+    examples[free_name("de-nghi-thuong", {*used, *examples})] = table.step
+    for name, points in examples.items():
+        if name not in used:
+            claim = s.BonusClaimed(unit=unit, adjustment=name, points=points, reason=TEXT)
+            yield Offer(claim, frame.subject, frozenset({"points", "reason", "evidence"}))
+
+
+def _available_answer_actions(context: CycleContext) -> Iterator[Offer]:
+    """Yield a task to answer each open claim. Its example rejects the claim, which always fits the table."""
+    for unit, name in context.cycle.unanswered_claims():
+        answer = u.PointsAdjusted.model_validate(
+            {"unit": unit, "adjustment": name, "kind": "bonus", "points": "0", "reason": TEXT}
+        )
+        asked = frozenset({"points", "reason", "evidence"})
+        yield Offer(answer, context.shared_cycle_state.subject, asked, owed=True)
+
+
+TOPIC: Final = Topic(
+    (s.BonusClaimed,),
+    decide=validate_bonus_claim,
+    evolve=_evolve,
+    is_in_force=_is_in_force,
+    check_withdrawable=lambda _item, context: check_scoring_open(context),
+    undo=_undo,
+    member_actions=_available_claim_actions,
+    chair_actions=_available_answer_actions,
+)

@@ -1,0 +1,201 @@
+"""Calculation of a cluster's ranking, with tie-breaks. It accepts incomplete scores and refuses nothing."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from decimal import Decimal
+from types import MappingProxyType
+from typing import TYPE_CHECKING, Final, cast
+
+from services.units.domain.event_context import CycleContext
+from services.units.domain.reports import deadlines_in_force
+from services.units.domain.scoring.entrants import Entrants, entrants_by_facts
+from services.units.domain.scoring.scoring_table import ZERO
+from thidua.clock import local_day, to_ms
+from thidua.contracts import units as u
+from thidua.contracts.rulebook import Deadlines, TieRule, TieStepV2
+from thidua.deciding import View
+from thidua.deciding._points import points_of, sum_for_unit, sum_points_by_group
+from thidua.deciding.registry import Frame
+
+if TYPE_CHECKING:
+    from services.units.domain.state import Cycle
+
+
+WOMEN_SHARE: Final = Decimal(70)
+"""Minimum percentage of women that ranks a unit ahead of units with equal points: NĐ 91/2017 Art 3(2)."""
+MANUAL_TIE_BREAKS: Final = frozenset({"conference", "lots"})
+"""Tie-break rules that people settle at the conference and that cannot be calculated."""
+_NO_PAST_CHAIRS: Final[Mapping[str, int]] = MappingProxyType({})
+_SortKey = tuple[Decimal, ...]
+
+
+def rank(
+    context: CycleContext, rulebook: u.RulebookAdoptedV4, entrants: Entrants
+) -> u.RankingConsolidatedV3:
+    """Return the next version of the ranking of *entrants*, from the facts in force. Missing points count as zero."""
+    cycle = context.cycle
+    return compute_ranking(
+        cycle,
+        rulebook,
+        entrants,
+        version=1 if cycle.ranking is None else cycle.ranking.version + 1,
+        judge=context.version,
+        deadlines=deadlines_in_force(context.registry, cycle.frame),
+        led=last_year_as_chair_by_unit(cycle.frame, rulebook, context.view),
+    )
+
+
+def ranking_by_facts(context: CycleContext) -> u.RankingConsolidatedV3 | None:
+    """Return the ranking that the facts in force give from judge version 4, or ``None`` without a rulebook."""
+    rulebook = context.shared_cycle_state.rulebook
+    if rulebook is None:
+        return None
+    return rank(context, rulebook, entrants_by_facts(context.registry, context.cycle))
+
+
+def last_year_as_chair_by_unit(
+    frame: Frame, rulebook: u.RulebookAdoptedV4, view: View[Cycle]
+) -> Mapping[str, int]:
+    """
+    Return the last year in which each unit chaired the cluster.
+
+    Earlier years are read only if a tie-break rule needs them.
+    """
+    led: dict[str, int] = {}
+    if all(rule.by != "led-longest-ago" for rule in rulebook.ties):
+        return led
+    while frame.opened or frame.chair is not None:
+        if frame.chair is not None and frame.chair.status != "refused":
+            led.setdefault(frame.chair.unit, frame.year)
+        frame = view.cycle(frame.before).frame
+    return led
+
+
+def compute_ranking(
+    cycle: Cycle,
+    rulebook: u.RulebookAdoptedV4,
+    entrants: Entrants,
+    *,
+    version: int,
+    judge: int,
+    deadlines: Deadlines,
+    led: Mapping[str, int] = _NO_PAST_CHAIRS,
+) -> u.RankingConsolidatedV3:
+    """
+    Rank the *entrants* by their verified points, applying every tie-break rule of *rulebook*.
+
+    The argument *judge* is the version of the decision rules. The argument *led* maps each unit to the last
+    year in which it was chair.
+    """
+    points = {
+        unit: points_of(cycle.verified_scores(rulebook.scoring, unit, deadlines, judge))
+        for unit in entrants.ranked
+    }
+    standings = {
+        unit: _compute_unit_totals(cycle, rulebook, unit, points[unit], judge) for unit in points
+    }
+    keys = {
+        unit: (
+            -line.total,
+            *(
+                _tie_break_key(cycle, rule, line, points[unit], judge=judge, led=led)
+                for rule in rulebook.ties
+            ),
+        )
+        for unit, line in standings.items()
+    }
+    rows: list[u.StandingV2] = []
+    previous: u.StandingV2 | None = None
+    for place, unit in enumerate(sorted(standings, key=lambda code: (keys[code], code)), start=1):
+        line = standings[unit]
+        if previous is not None:
+            tie = _deciding_tie_break(rulebook.ties, keys[previous.unit], keys[unit])
+            shared = previous.rank if keys[previous.unit] == keys[unit] else place
+            line = line.model_copy(update={"rank": shared, "tie": tie})
+        rows.append(line)
+        previous = line
+    return u.RankingConsolidatedV3(
+        version=version,
+        rulebook=rulebook.version,
+        rows=tuple(rows),
+        left_out=entrants.left_out,
+        left_out_reasons=entrants.reasons,
+    )
+
+
+def _compute_unit_totals(
+    cycle: Cycle,
+    rulebook: u.RulebookAdoptedV4,
+    unit: str,
+    points: Mapping[str, Decimal],
+    judge: int,
+) -> u.StandingV2:
+    groups = sum_points_by_group(rulebook.scoring, points)
+    base = rulebook.scoring.scale_to_table_total(unit, sum_for_unit(rulebook.scoring, unit, points))
+    bonus = cycle.adjusted_points(unit, "bonus", judge)
+    if rulebook.scoring.bonus_cap is not None:
+        bonus = min(bonus, rulebook.scoring.bonus_cap)
+    minus = cycle.adjusted_points(unit, "minus", judge)
+    marks = {code: mark.points for code, mark in cycle.sheets.get(unit, {}).items()}
+    self_score = sum_for_unit(rulebook.scoring, unit, marks)
+    total = max(ZERO, base + bonus - minus)
+    return u.StandingV2(
+        unit=unit,
+        self_score=rulebook.scoring.scale_to_table_total(unit, self_score),
+        base=base,
+        bonus=bonus,
+        minus=minus,
+        total=total,
+        rank=1,
+        groups=groups,
+    )
+
+
+def _tie_break_key(  # noqa: PLR0911 - one return per step
+    cycle: Cycle,
+    rule: TieRule,
+    line: u.StandingV2,
+    points: Mapping[str, Decimal],
+    *,
+    judge: int,
+    led: Mapping[str, int],
+) -> Decimal:
+    """Return a unit's sort key for one tie-break rule; a lower value ranks higher."""
+    match cast("TieStepV2", rule.by):
+        case "base":
+            return -line.base
+        case "bonus":
+            return -line.bonus
+        case "group":
+            return -line.groups.get(rule.group or "", ZERO)
+        case "criterion":
+            return -points.get(rule.group or "", ZERO)
+        case "minus":
+            return line.minus
+        case "examples":
+            return Decimal(-sum(cycle.examples.get(name) == line.unit for name, _ in cycle.learned))
+        case "women-share":
+            participation = cycle.participations.get(line.unit)
+            women = participation.women if participation is not None else None
+            return Decimal(0 if women is not None and women >= WOMEN_SHARE else 1)
+        case "report-date":
+            arrived = cycle.report_arrival_time(line.unit, "yearly", judge)
+            if arrived is None:
+                return Decimal("Infinity")
+            # Only the date counts. Judge version 1 ordered reports of the same day by millisecond.
+            return Decimal(to_ms(arrived) if judge == 1 else local_day(arrived).toordinal())
+        case "led-longest-ago":
+            return Decimal(led.get(line.unit, 0))
+        case "conference" | "lots":
+            return ZERO
+
+
+def _deciding_tie_break(ties: tuple[TieRule, ...], before: _SortKey, after: _SortKey) -> str | None:
+    """Return the tie-break rule that separated two adjacent units, or ``None`` if their totals differ."""
+    if before[0] != after[0]:
+        return None
+    for rule, first, second in zip(ties, before[1:], after[1:], strict=True):
+        if first != second:
+            return rule.by
+    return next((rule.by for rule in ties if rule.by in MANUAL_TIE_BREAKS), "equal")

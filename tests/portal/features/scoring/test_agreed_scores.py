@@ -1,0 +1,76 @@
+"""Agreed scores, claims and computed points in the generated forms, on pages, in JSON and in documents."""
+
+from __future__ import annotations
+
+from tests.portal.features.scoring.test_scoring_table_v3 import YEAR, form_path, page, visitor_of
+from tests.portal.support.html import Page
+from tests.units import scenarios
+from tests.units import year_2020 as year
+from tests.units.scenarios import accept
+from tests.units.scoring import years
+from tests.units.scoring.test_agreed_scores import ITEM, claim
+from tests.units.scoring.test_facts_in_force import EXTENDED, protest
+from tests.units.scoring.years import AT, CHAIR, UNIT, WHY, agreed
+
+
+def visitor(story, home):
+    return visitor_of(story, home, years.log_of(story))
+
+
+async def test_the_chair_enters_agreed_scores_and_answers_a_claim_in_generated_forms(tmp_path):
+    story = years.ruled(
+        years.rulebook(bonus_items=(ITEM,)), agreed_scores=True, outside_scorers=True
+    )
+    accept(story, AT, CHAIR, agreed("SLA", scorer="Sở Tài chính"))
+    accept(story, AT, UNIT, claim(4))
+    typed = {f"scores/{n}/criterion": code for n, code in enumerate("134")}
+    async with visitor(story, tmp_path) as client:
+        path = await form_path(client, "LCH", "scores-agreed")
+        form = await page(client, path)
+        review = await page(
+            client, path, typed | {"scores/0/points": "31,5", "scores/1/value": "75"}
+        )
+        answer = await page(client, await form_path(client, "LCH", "points-adjusted"))
+        claims = await page(client, "/ban-lam-viec/LCH")
+        unit = Page.read(await page(client, f"{YEAR}/don-vi/SLA")).text
+        board = (await client.get(f"/v1/cycles/{year.CYCLE}/board")).json()["data"]
+
+    assert 'name="scores/2/value"' in form
+    assert 'value="0,0"' not in form
+    assert "thidua.units.scores-agreed.v1" in review
+    assert WHY in answer
+    assert ITEM.name_vi in claims
+    for text in ("cụm thống nhất (Sở Tài chính)", "20,0 (50/100)", "15,0 (95)", "chờ trả lời"):
+        assert text in unit
+    cells = next(row["cells"] for row in board["rows"] if row["unit"] == "SLA")
+    assert {cell["step"] for cell in cells if cell["state"] == "not-needed"} >= {
+        "self-score",
+        "cross-check",
+    }
+
+
+async def test_every_view_shows_the_points_that_the_extended_deadline_gives(tmp_path):
+    story = years.checked()
+    accept(story, AT, year.MINISTRY, EXTENDED)
+    accept(story, AT, UNIT, protest("kn", "3"))
+    async with visitor(story, tmp_path) as client:
+        scores = (await client.get(f"/v1/cycles/{year.CYCLE}/scores/SLA")).json()["data"]
+        minutes = Page.read(await page(client, f"{YEAR}/van-ban/bien-ban-kiem-tra/SLA")).text
+        answer = await page(client, await form_path(client, "LCH", "protest-resolved"))
+
+    assert [(one["points"], one["ground"]) for one in scores["criteria"]][1] == ("5.0", "computed")
+    assert "Tổng cộng 70,0 70,0" in minutes
+    assert 'name="value"' in answer
+
+
+async def test_under_judge_3_the_forms_publish_the_versions_that_it_accepts(tmp_path):
+    story = scenarios.under(3, years.ruled())
+    position = next(n for n, event in enumerate(story.events, 1) if "rulebook" in event.type)
+    async with visitor(story, tmp_path) as client:
+        for path in (
+            f"/ban-lam-viec/LCH/dinh-chinh.{position:08}",
+            await form_path(client, "LCH", "rulebook-adopted"),
+        ):
+            form = await page(client, path)
+            assert 'name="scoring/rounding"' in form
+            assert "scoring/capped" not in form
