@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from dataclasses import replace
-from datetime import date, timedelta
+from datetime import date
 from decimal import Decimal
 
 import httpx
@@ -207,9 +207,7 @@ def test_the_desk_tells_the_chair_that_the_ranking_is_outdated(scoring):
     home, notice = f"/ban-lam-viec/{chair.code}", "Bảng xếp hạng không còn đúng"
     assert notice not in chair.get(home)
     left = u.MembershipEnded(cluster="BGPB", unit="SLA", last_day=date(2020, 6, 30), basis="QĐ 5")
-    desk.decides(
-        left, "BVHTTDL", parse_instant(chair.latest(u.ScoringClosed)["rx"]) + timedelta(days=1)
-    )
+    desk.decides(left, "BVHTTDL", parse_instant("2020-11-25T01:00:00Z"))
     assert notice in chair.get(home)
 
 
