@@ -112,6 +112,8 @@ def _decisions(
         elif isinstance(data, u.ScoreCorrectedV4):
             chain.add_event(change, f"đính chính điểm của {unit}", f"correction of {unit}")
             yield Score(data.criterion, "correction", data.points, data.value, place), change
+        elif _is_protest_withdrawn(earlier, change):
+            continue
         elif chain.add_required_event(
             protest := _find_protest_for_resolution(earlier, data),
             f"kiến nghị {data.protest} của {unit}",
@@ -125,6 +127,17 @@ def _decisions(
                     Score(protest.data.criterion, "protest", data.points, data.value, place),
                     change,
                 )
+
+
+def _is_protest_withdrawn(earlier: CycleEvents, answer: RecordedEvent[u.ProtestResolvedV2]) -> bool:
+    """Return whether the protest was withdrawn after its *answer*, which only an upheld dispute does."""
+    return any(
+        isinstance(original.data, u.ScoreProtestedV3 | s.AdjustmentProtested)
+        and (original.data.unit, original.data.protest) == (answer.data.unit, answer.data.protest)
+        and isinstance(remedy.data, u.CycleEventWithdrawn)
+        and remedy.position > answer.position
+        for original, remedy in earlier.replacements
+    )
 
 
 def _place(earlier: CycleEvents, decision: RecordedEvent[Any], judge: int) -> int:

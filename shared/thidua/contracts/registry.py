@@ -184,6 +184,8 @@ class Event(NamedTuple):
     """The paper from which the event was recorded: the hash of its file, or its number and date."""
     stated: date | None = None
     """The day on which, according to the recorder, the paper was received or the act took place."""
+    signer: str | None = None
+    """The recorder's source, set only while a record is judged with the represented unit as its ``source``."""
 
     @property
     def since(self) -> int:

@@ -136,7 +136,11 @@ def _validate_with_on_behalf_rules(
         or _check_stated_date(event, view, frame)
     ):
         return refusal
-    acted = event._replace(source=f"/units/{event.onbehalfof}") if event.onbehalfof else event
+    acted = (
+        event._replace(source=f"/units/{event.onbehalfof}", signer=event.source)
+        if event.onbehalfof
+        else event
+    )
     judgement = inner.judge(acted, view, event.effective)
     if isinstance(judgement, Refused):
         return judgement

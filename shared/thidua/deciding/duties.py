@@ -56,10 +56,25 @@ def subjects_of(fold: Folded[Any], source: str, day: date) -> Iterator[str]:
         if clusters is None:
             continue
         yield authority
+        outside = _allows_outside_scorers(fold.registry(authority))
         for subject in sorted(fold.subjects(), reverse=True):
             owner, cluster, year = subject.split("/")
-            if owner == authority and cluster in clusters and int(year) >= day.year - YEARS:
+            if owner != authority or int(year) < day.year - YEARS:
+                continue
+            if cluster in clusters or (outside and _is_planned_scorer(fold, subject, source)):
                 yield subject
+
+
+def _allows_outside_scorers(registry: Registry) -> bool:
+    regulations = (*registry.regulations.values(), *registry.group_regulations.values())
+    return any(regulation.outside_scorers for regulation in regulations)
+
+
+def _is_planned_scorer(fold: Folded[Any], subject: str, source: str) -> bool:
+    """Return whether *source* is in a cross-check team of the cycle. Only the units service's state has the plan."""
+    plan = fold.cycle(subject).plan if fold.judge.service == "units" else None
+    unit = source.removeprefix("/units/")
+    return plan is not None and any(unit in team.members for team in plan.teams)
 
 
 def over_at(due: Deadline | datetime | None) -> datetime | None:

@@ -20,6 +20,7 @@ Known = Literal[
     "class",
     "holder",
     "recorder",
+    "scorer",
 ]
 """The kinds of object in a cycle that a form offers by name, so that users do not have to type codes."""
 

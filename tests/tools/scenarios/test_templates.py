@@ -109,7 +109,11 @@ def test_a_scenario_says_what_its_template_says(kind: str) -> None:
     organised = said.get("cluster-organised", {"organisation": {}})["organisation"]
     # The shipped years must also play under judge version 2, so they cannot state these newer rules.
     titles = [omit(title, "holders") for title in template.regulation["titles"]]
-    regulation = {**omit(template.regulation, "late"), "deadlines": {}, "titles": titles}
+    regulation = {
+        **omit(omit(template.regulation, "late"), "agreed_scores"),
+        "deadlines": {},
+        "titles": titles,
+    }
     scoring = omit(template.rulebook["scoring"], "own_bonus_approval")
     assert [
         *differences(template.organisation, organised),

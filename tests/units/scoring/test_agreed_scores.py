@@ -110,6 +110,20 @@ def test_only_a_regulation_allows_agreed_scores_and_those_it_allowed_stay_correc
     assert close(story)["SLA"] == 66
 
 
+@pytest.mark.parametrize(("chosen", "proposed"), [({}, True), ({"agreed_scores": False}, False)])
+def test_next_years_regulation_proposes_agreed_scores_unless_they_were_turned_down(
+    chosen, proposed
+):
+    story = ruled(late="record", **chosen)
+    found = offers(JUDGE, story.fold.view(), year.AUTHORITY, year.MINISTRY, local(AT))
+    drafts = [
+        one.data
+        for one in found
+        if isinstance(one.data, u.RegulationIssued) and one.data.year == 2021
+    ]
+    assert [draft.agreed_scores for draft in drafts] == [proposed]
+
+
 def test_agreed_scores_fix_the_table_and_end_with_scoring():
     story = agreed_year()
     other = rulebook((line("1", 100),)).model_copy(update={"version": 2})

@@ -253,8 +253,6 @@ def test_a_sheet_is_corrected_after_its_cross_check_but_a_unit_does_not_raise_it
 
 def test_a_recorder_corrects_a_mistyped_sheet_upwards_unless_it_is_its_own():
     story = ruled()
-    key = u.KeyRegistered(kid="LCH/1", owner=CHAIR, alg="EdDSA", spki="A" * 60, proof="A" * 86)
-    story.given(AT, year.MINISTRY, key)
     accept(story, AT, year.MINISTRY, r.RecordingGranted(recorder="LCH", units=UNITS))
     stored = {"sha256": "ab" * 32, "bytes": 1, "name": "tu-cham.pdf"}
     story.given(
@@ -274,7 +272,30 @@ def test_a_recorder_corrects_a_mistyped_sheet_upwards_unless_it_is_its_own():
     own = story.when(AT, CHAIR, sheet("LCH"), correction=WHY, onbehalfof="LCH", **paper)
 
     assert_refused(own, Code.STATE_FORBIDS, needed="a protest, or a finding by the team")
-    assert close(story) == {"SLA": 65, "LCH": 38}
+    assert close(story.branch()) == {"SLA": 65, "LCH": 38}
+    correct(story, year.MINISTRY, sheet("LCH"), onbehalfof="LCH", **paper)
+    assert close(story)["LCH"] == 65
+
+
+def test_an_upheld_dispute_of_a_protest_takes_its_answer_away():
+    story = checked()
+    accept(story, AT, year.MINISTRY, r.RecordingGranted(recorder="LCH", units=UNITS))
+    record = story.given(AT, CHAIR, protest("kn", "1"), onbehalfof="SLA", **PAPER).hash
+    accept(story, AT, CHAIR, answer("kn", 5))
+    accept(story, AT, UNIT, r.RecordDisputed(unit="SLA", record=record, reason=WHY))
+    accept(
+        story,
+        AT,
+        year.MINISTRY,
+        r.DisputeAnswered(unit="SLA", record=record, outcome="upheld", reason=WHY),
+    )
+    assert close(story.branch())["SLA"] == 69
+
+    accept(story, AT, UNIT, protest("kn", "3"))
+    accept(story, AT, UNIT, withdrawal(protest("kn", "3")))
+    accept(story, AT, UNIT, protest("kn", "1"))
+    accept(story, AT, CHAIR, answer("kn", 31))
+    assert close(story)["SLA"] == 70
 
 
 def test_the_table_is_corrected_at_once_and_closing_waits_for_the_scores_that_no_longer_fit():

@@ -38,7 +38,7 @@ from thidua.contracts import upcast
 from thidua.contracts._declared import ABOUT, BY_WORD
 from thidua.contracts.rulebook import Holder
 from thidua.contracts.units import CycleOpened, PaperAttached, ProtestResolvedV2, ScoreProtestedV3
-from thidua.deciding.registry import regulation_in_force
+from thidua.deciding.registry import Frame, regulation_in_force
 from thidua.words.codes import WORDS
 from thidua.words.events import event_name
 from thidua.words.fields import PAPERS, field_words
@@ -73,7 +73,7 @@ class DisplayNames:
         self.cycle = subject if "/" in subject else None
         self._events: dict[str, TimelineEntry] = {}
 
-    def options(self, kind: str) -> Mapping[str, str]:  # noqa: C901, PLR0911 - one line per kind
+    def options(self, kind: str) -> Mapping[str, str]:  # noqa: C901, PLR0911, PLR0912 - one line per kind
         """Return the options for one kind of form choice, such as units or criteria, as a mapping from code to name."""
         match kind:
             case "unit":
@@ -111,6 +111,8 @@ class DisplayNames:
             case "recorder":
                 authority = self._subject.partition("/")[0]
                 return {authority: self._formatter.name(authority), **self.units}
+            case "scorer":
+                return self.scorers
             case "document":
                 usual = {kind: name[self._formatter.english] for kind, name in PAPERS.items()}
                 return usual | self.dossier_document_names
@@ -140,6 +142,16 @@ class DisplayNames:
 
     def _unit_names(self, codes: Iterable[str]) -> dict[str, str]:
         return sorted_by_name({code: self._formatter.name(code) for code in sorted(codes)})
+
+    @cached_property
+    def scorers(self) -> Mapping[str, str]:
+        """The names of the members and, after them, of the other units if the regulation lets those score."""
+        registry = self._ledger.registry(self._subject.partition("/")[0])
+        regulation = regulation_in_force(registry, Frame(self.cycle)) if self.cycle else None
+        if regulation is None or not regulation.outside_scorers:
+            return self.units
+        others = (code for code, unit in registry.units.items() if unit.exists(self._day))
+        return {**self.units, **self._unit_names(others)}
 
     @cached_property
     def _tied_units(self) -> frozenset[str]:
@@ -277,7 +289,7 @@ class DisplayNames:
 
         An identifier that the event itself introduces has no name yet and is shown as "new".
         """
-        known = {**self.units, **self.titles, **self.criteria, **self.targets, **self.ballots}
+        known = {**self.scorers, **self.titles, **self.criteria, **self.targets, **self.ballots}
         known |= self.examples
         if self.cycle is not None:
             for conference in list_conferences(self._read, self.cycle):

@@ -91,7 +91,7 @@ def position_reader_for_table(
 def score_log_positions(facts: DocumentData) -> list[int | None]:
     """Return the log positions of the self-assessed and checked scores of the document's unit, or of all units if it has none."""
     found = facts.read.rows(steps, cycle=facts.cycle)
-    scored = [row for row in found if row["step"] in ("self-score", "cross-check")]
+    scored = [row for row in found if row["step"] in ("self-score", "cross-check", "agreed-scores")]
     own = [row for row in scored if row["unit"] == facts.about]
     return [row["position"] for row in own or scored]
 

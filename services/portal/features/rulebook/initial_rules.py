@@ -215,7 +215,12 @@ def _initial_regulation(
     if any(item is not None and item.date <= today for item in (due.registration, due.pledge_sent)):
         notes["deadlines"] = _YEAR_STARTED_NOTE
     # Last year's regulation may predate these choices, so they are never folded away as unchanged.
-    kept = data.keys() - _YEARLY_FIELDS - notes.keys() - {"late", "clusters"}
+    kept = (
+        data.keys()
+        - _YEARLY_FIELDS
+        - notes.keys()
+        - {"late", "clusters", "agreed_scores", "outside_scorers"}
+    )
     return _build_initial_form_state(task, data, before, kept, notes)
 
 

@@ -26,7 +26,7 @@ from services.portal.core.documents.subjects import current_and_former_members, 
 from services.portal.core.rendering.formatting import NOTHING
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.scoring.ranking import find_ranking, rankings
-from services.reporting.projections.scoring.score_queries import read_unit_scores
+from services.reporting.projections.scoring.score_queries import has_agreed_scores, read_unit_scores
 from services.reporting.projections.scoring.scores import assessments, sheets, teams
 
 if TYPE_CHECKING:
@@ -43,6 +43,7 @@ _POINT_COLUMNS: Final = {
     "minus": Column("Điểm trừ", 15, figures=True),
     "total": Column("Tổng điểm", 17, figures=True),
 }
+_AGREED_COLUMN: Final = {"base": Column("Điểm chấm", 17, figures=True)}
 _COMPUTED: Final = "Tính theo ngày nộp báo cáo hoặc số liệu"
 _UNBROKEN_TIES: Final = (None, "conference", "lots", "equal")
 
@@ -228,10 +229,13 @@ def ranking_table(
         c.unit: c.unit_class for c in (classes.units if classes else ()) if c.position < before
     }
     old_ranks = {line.unit: f"{line.rank}" for line in previous.rows} if previous else {}
+    columns = _POINT_COLUMNS | (
+        _AGREED_COLUMN if has_agreed_scores(facts.read, facts.cycle) else {}
+    )
     # The extra columns need the room of those that contain only zeros.
     points = {
         field: column
-        for field, column in _POINT_COLUMNS.items()
+        for field, column in columns.items()
         if not (classed or old_ranks) or any(Decimal(getattr(line, field)) for line in ranked.rows)
     }
     rows = tuple(

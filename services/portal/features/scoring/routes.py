@@ -23,7 +23,11 @@ from services.reporting.projections.scoring.ranking import (
     ranking_versions,
     rulebook_of_ranking,
 )
-from services.reporting.projections.scoring.score_queries import Scores, read_unit_scores
+from services.reporting.projections.scoring.score_queries import (
+    Scores,
+    has_agreed_scores,
+    read_unit_scores,
+)
 from services.reporting.snapshot import ReadSnapshot
 
 if TYPE_CHECKING:
@@ -69,6 +73,7 @@ def _pages(site: Site, language: str) -> APIRouter:
                 "ranking": found_ranking,
                 "chart": ranking_chart(lines),
                 "versions": versions,
+                "is_agreed": has_agreed_scores(read, cycle),
                 "table": rules.rules.scoring if rules else None,
                 "replaced": found_ranking and find_ranking(read, cycle, found_ranking.version - 1),
                 "classes": read_performance_classes(

@@ -267,7 +267,7 @@ def _on_points_adjusted(entry: ProjectedEntry, data: u.PointsAdjusted, rows: Buf
         rx=entry.effective_time,
         position=entry.position,
     )
-    if entry.correction:
+    if entry.rules_version >= COMPUTED_SINCE:
         _apply_upheld_protests(entry, rows, data.unit, data.adjustment)
 
 
@@ -325,7 +325,9 @@ def _on_protest_submitted(entry: ProjectedEntry, data: _Protest, rows: BufferedR
 
 @SCORES.on_withdrawn(*_PROTESTS)
 def _on_protest_withdrawn(entry: ProjectedEntry, item: _Protest, rows: BufferedRows) -> None:
-    rows.delete(protests, entry.subject, item.unit, item.protest)
+    if protest := rows.get(protests, entry.subject, item.unit, item.protest):
+        rows.delete(protests, entry.subject, item.unit, item.protest)
+        _reset_protested_points(entry, rows, protest)
 
 
 @SCORES.on(u.ProtestResolvedV2)

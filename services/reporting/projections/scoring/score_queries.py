@@ -122,6 +122,11 @@ def read_unit_scores(
     )
 
 
+def has_agreed_scores(read: ReadSnapshot, cycle: str) -> bool:
+    """Return whether any unit's points in *cycle* were agreed on, so that they must not be called cross-checked."""
+    return read.first(assessments, cycle=cycle, ground="agreed") is not None
+
+
 def findings_in_force(read: ReadSnapshot, cycle: str) -> Iterator[Row]:
     """Yield each change to a self-score that counts. An agreed score is a change only if it gives a reason."""
     rows = [

@@ -296,10 +296,14 @@ def _regulation_drafts(context: RegistryContext, year: int) -> Iterator[u.Regula
             else deadline.model_copy(update={"date": _same_date_next_year(deadline.date)})
             for name, deadline in before.deadlines
         }
-        # A regulation from before judge version 3 refuses late submissions without anyone having chosen that.
+        # A regulation from before judge version 3 refuses late submissions without anyone having chosen that,
+        # and one from before version 4 refuses agreed scores.
         late = before.late if "late" in before.model_fields_set else "record"
+        agreed = before.agreed_scores or "agreed_scores" not in before.model_fields_set
         moved = before.deadlines.model_copy(update=deadlines)
-        yield before.model_copy(update={"year": year, "deadlines": moved, "late": late})
+        yield before.model_copy(
+            update={"year": year, "deadlines": moved, "late": late, "agreed_scores": agreed}
+        )
     yield u.RegulationIssuedV4.model_validate({**_MINIMAL_REGULATION, "year": year})
 
 

@@ -253,6 +253,8 @@ def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | Non
 def _undo(cycle: Cycle, item: EventData) -> Cycle:
     match item:
         case u.ScoreProtestedV3() | s.AdjustmentProtested():
+            # An upheld dispute also removes a protest that has been answered.
+            cycle = _without_protest_answer(cycle, item.unit, item.protest, is_open=True)
             return replace(cycle, protests=omit(cycle.protests, (item.unit, item.protest)))
         case u.ProtestResolvedV2(unit=unit, protest=name):
             return _without_protest_answer(cycle, unit, name, is_open=True)

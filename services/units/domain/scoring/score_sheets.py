@@ -81,7 +81,8 @@ def _check_no_own_raise(
     data: u.ScoreSheetSubmittedV3, context: CycleContext, table: ScoringTableV4
 ) -> Refused | None:
     """Refuse a sheet with which a unit raises its own cross-checked points, which nobody else would have seen."""
-    if data.unit not in context.cycle.checking_teams or not _is_signed_by(context, data.unit):
+    is_own = (context.event.signer or context.event.source) == f"/units/{data.unit}"
+    if not is_own or data.unit not in context.cycle.checking_teams:
         return None
     deadlines = deadlines_in_force(context.registry, context.shared_cycle_state)
     reporting = context.cycle.reporting(data.unit, deadlines, context.version)
@@ -100,12 +101,6 @@ def _check_no_own_raise(
     if raised is None:
         return None
     return state_fault(Fact.POINTS_ACCEPTED_BY_TEAM(raised), Fact.PROTEST_OR_FINDING)
-
-
-def _is_signed_by(context: CycleContext, unit: str) -> bool:
-    """Return whether *unit* signed its own event, which it also does as its own recorder."""
-    key = context.registry.keys.get(context.event.kid)
-    return context.event.onbehalfof is None or (key is not None and key.owner == f"/units/{unit}")
 
 
 def _uses_current_scoring_table(context: CycleContext, version: int) -> bool:

@@ -25,7 +25,7 @@ from thidua.words._field_words import FieldWords
 
 
 class ReportSubmitted(EventData):
-    """A unit's half-year or yearly report; a later one of the same kind replaces it until scores are cross-checked."""
+    """A unit's half-year or yearly report; a later one of the same kind replaces it until scoring is closed."""
 
     TYPE: ClassVar[str] = "thidua.units.report-submitted.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER,)
@@ -63,8 +63,8 @@ class ReportSubmittedV3(ReportSubmittedV2):
                 correctable=True,
                 superseded_by=(ReportWithdrawn, cls),
                 until=Bilingual(
-                    "Đính chính khi năm thi đua chưa kết thúc; rút hoặc nộp lại khi đơn vị chưa được chấm điểm chéo.",
-                    "Corrected while the year is open; withdrawn or submitted again until the unit is cross-checked.",
+                    "Đính chính khi năm thi đua chưa kết thúc; rút hoặc nộp lại khi việc chấm điểm đang mở.",
+                    "Corrected while the year is open; withdrawn or submitted again while scoring is open.",
                 ),
                 effect=Bilingual(
                     "Bản đính chính giữ ngày nộp ban đầu. Riêng bên nhập thay sửa được ngày nhận đã ghi, khi chưa chốt chấm điểm.",
@@ -72,8 +72,8 @@ class ReportSubmittedV3(ReportSubmittedV2):
                 ),
             ),
             mending=Bilingual(
-                "Nộp lại hoặc rút được cho đến khi đơn vị được chấm chéo; bản sau thay bản trước.",
-                "It can be replaced or withdrawn until the unit is cross-checked.",
+                "Nộp lại hoặc rút được cho đến khi chốt chấm điểm; bản sau thay bản trước.",
+                "It can be replaced or withdrawn until scoring is closed.",
             ),
             labels={
                 "evidence": FieldWords(
@@ -88,7 +88,7 @@ class ReportSubmittedV3(ReportSubmittedV2):
 
 
 class ReportWithdrawn(EventData):
-    """A unit withdraws its latest report before the cross-check; the report that it replaced, if any, is current again."""
+    """A unit withdraws its latest report while scoring is open; the report that it replaced, if any, is current again."""
 
     TYPE: ClassVar[str] = "thidua.units.report-withdrawn.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER,)
@@ -106,8 +106,8 @@ class ReportWithdrawn(EventData):
                 key=("unit", "kind"),
                 withdrawn_by=(Role.MEMBER,),
                 until=Bilingual(
-                    "Khi đơn vị chưa nộp báo cáo khác và chưa được chấm điểm chéo.",
-                    "Until the unit submits another report or is cross-checked.",
+                    "Khi đơn vị chưa nộp báo cáo khác và việc chấm điểm đang mở.",
+                    "Until the unit submits another report or scoring is closed.",
                 ),
                 effect=Bilingual(
                     "Báo cáo có hiệu lực trở lại, với ngày nộp ban đầu.",

@@ -422,18 +422,18 @@ class RulebookAdoptedV4(RulebookAdoptedV3):
                 ),
             ),
             labels={
-                "capped": FieldWords(
+                "scoring/capped": FieldWords(
                     "Các mục có điểm tối đa thấp hơn tổng các dòng",
                     "Headings capped below the sum of their rows",
                     "Ghi mã của mục, ví dụ II. Điểm của mục không vượt quá điểm tối đa của mục.",
                     "Enter the heading's code, such as II. Its rows then count up to its maximum.",
                 ),
-                "bonus_items": FieldWords(
+                "scoring/bonus_items": FieldWords(
                     "Các nội dung có điểm thưởng cố định", "Fixed bonus items"
                 ),
-                "bonus_items/code": FieldWords("Mã", "Code", made="muc-thuong"),
-                "bonus_items/name_vi": FieldWords("Nội dung", "Achievement"),
-                "bonus_items/times": FieldWords("Số lần tối đa", "Counted at most (times)"),
+                "scoring/bonus_items/code": FieldWords("Mã", "Code", made="muc-thuong"),
+                "scoring/bonus_items/name_vi": FieldWords("Nội dung", "Achievement"),
+                "scoring/bonus_items/times": FieldWords("Số lần tối đa", "Counted at most (times)"),
             },
         )
 

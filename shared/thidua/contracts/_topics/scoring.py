@@ -194,6 +194,10 @@ class CrossCheckPlanned(EventData):
                     "A unit that was checked keeps its team, unless its cross-check is withdrawn first.",
                 ),
             ),
+            labels={
+                "teams/lead": FieldWords("Tổ trưởng", "Lead", known="scorer"),
+                "teams/members": FieldWords("Thành viên", "Members", known="scorer"),
+            },
         )
 
 

@@ -8,9 +8,10 @@ from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.scenarios import accept
 from tests.units.scoring import years
-from tests.units.scoring.test_agreed_scores import ITEM, claim
+from tests.units.scoring.test_agreed_scores import ITEM, agreed_year, claim
 from tests.units.scoring.test_facts_in_force import EXTENDED, protest
 from tests.units.scoring.years import AT, CHAIR, UNIT, WHY, agreed
+from thidua.contracts.units import ScoringClosed
 
 
 def visitor(story, home):
@@ -61,6 +62,26 @@ async def test_every_view_shows_the_points_that_the_extended_deadline_gives(tmp_
     assert [(one["points"], one["ground"]) for one in scores["criteria"]][1] == ("5.0", "computed")
     assert "Tổng cộng 70,0 70,0" in minutes
     assert 'name="value"' in answer
+
+
+async def test_an_outside_scorer_is_chosen_in_the_plan_and_finds_its_task_on_its_desk(tmp_path):
+    story = years.ruled(outside_scorers=True)
+    accept(story, AT, year.MINISTRY, year.unit("NGOAI", "Ngoài cụm"))
+    accept(story, AT, CHAIR, years.plan(SLA="NGOAI", LCH="SLA"))
+    async with visitor(story, tmp_path) as client:
+        plan = await page(client, await form_path(client, "LCH", "cross-check-planned"))
+        check = await page(client, await form_path(client, "NGOAI", "cross-check-recorded"))
+
+    assert plan.count('value="NGOAI"') > plan.count('/checks" value="NGOAI') == 0
+    assert 'name="findings/0/points"' in check
+
+
+async def test_a_ranking_of_agreed_scores_claims_no_cross_check(tmp_path):
+    story = agreed_year()
+    accept(story, AT, CHAIR, ScoringClosed())
+    async with visitor(story, tmp_path) as client:
+        for path in ("xep-hang", "van-ban/xep-hang/ca-nam"):
+            assert "Tự chấm Điểm chấm" in Page.read(await page(client, f"{YEAR}/{path}")).text
 
 
 async def test_under_judge_3_the_forms_publish_the_versions_that_it_accepts(tmp_path):
