@@ -175,7 +175,7 @@ class Fact(Phrase):
     ONLY_MEMBERS_SCORE = "the regulation lets only members score", "quy định thi đua chỉ cho thành viên của cụm chấm điểm"
     OUTSIDE_SCORERS_ALLOWED = "a regulation that allows outside scorers", "cơ quan chủ trì sửa quy định để cho phép cơ quan ngoài cụm chấm điểm"
     POINTS_ACCEPTED_BY_TEAM = "cross-check accepted fewer points on {criterion}", "tổ chấm chéo đã chấp nhận mức điểm thấp hơn ở tiêu chí {criterion}"
-    PROTEST_OR_FINDING = "a protest, or a finding by the team", "đơn vị gửi kiến nghị về điểm, hoặc tổ chấm chéo đính chính kết quả chấm"
+    PROTEST_OR_FINDING = "a protest, or a corrected or withdrawn cross-check", "đơn vị gửi kiến nghị về điểm, hoặc tổ chấm chéo đính chính hay rút lại kết quả chấm"
     POINTS_DO_NOT_FIT = "points of {unit} missing or outside the table on {criteria}", "điểm của {unit} ở tiêu chí {criteria} còn thiếu hoặc không khớp với bảng điểm"
     SCORES_CORRECTED_FIRST = "a correction of those scores", "đính chính kết quả chấm hoặc điểm cụm thống nhất của các tiêu chí đó"
     CLAIM_UNANSWERED = "unanswered bonus claim {adjustment} of {unit}", "đề nghị điểm thưởng của {unit} chưa được trả lời", "a bonus claim of {unit} has no answer"

@@ -40,6 +40,7 @@ _BLOCKERS: Final[dict[str, type[EventData]]] = {
     Fact.SCORING_CLOSED: u.ScoringClosed,
     Fact.RANKING_OF: u.ScoringClosed,
     Fact.CROSS_CHECKED: u.CrossCheckRecordedV2,
+    Fact.POINTS_ACCEPTED_BY_TEAM: u.CrossCheckRecordedV2,
     Fact.SCORE_SHEETS_STAND: u.ScoreSheetSubmittedV2,
     Fact.ANSWER_TO_PROTEST_OF: u.ProtestResolvedV2,
     Fact.BALLOT_OPEN: b.BallotOpened,

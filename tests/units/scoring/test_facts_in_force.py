@@ -271,7 +271,9 @@ def test_a_recorder_corrects_a_mistyped_sheet_upwards_unless_it_is_its_own():
     correct(story, CHAIR, sheet("SLA"), onbehalfof="SLA", **paper)
     own = story.when(AT, CHAIR, sheet("LCH"), correction=WHY, onbehalfof="LCH", **paper)
 
-    assert_refused(own, Code.STATE_FORBIDS, needed="a protest, or a finding by the team")
+    assert_refused(
+        own, Code.STATE_FORBIDS, needed="a protest, or a corrected or withdrawn cross-check"
+    )
     assert close(story.branch()) == {"SLA": 65, "LCH": 38}
     correct(story, year.MINISTRY, sheet("LCH"), onbehalfof="LCH", **paper)
     assert close(story)["LCH"] == 65
