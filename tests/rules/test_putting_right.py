@@ -32,6 +32,7 @@ from tests.units import year_2020 as year
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import recording as r
+from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.testing.story import local
 
@@ -239,3 +240,41 @@ def test_the_authority_withdraws_a_movement_approved_for_the_wrong_year(log, ver
     log.accepts(NOW, MINISTRY, approved)
     assert send(log, MINISTRY, undone) == outcome
     assert (send(log, MINISTRY, approved) == "recorded") == (outcome == "recorded")
+
+
+def approve_own_bonus(log, points, by):
+    """Let the chair give itself a bonus, and return the outcome of recording the deputy's approval."""
+    log.accepts(NOW, CHAIR, year.adjustment("AAA", "thuong", "bonus", points))
+    approval = s.BonusApproved(unit="AAA", adjustment="thuong", points=Decimal(points))
+    return record(log, "BBB", approval, by=by, stated=date(2021, 6, 1), document=SCAN)
+
+
+@pytest.fixture
+def approved(log):
+    """A year in which the authority has recorded the deputy's approval of the chair's own bonus."""
+    rules = RULEBOOK.model_dump()
+    rules["scoring"]["own_bonus_approval"] = True
+    log.accepts(NOW, CHAIR, u.RulebookAdoptedV3.model_validate(rules))
+    store_scan(log)
+    log.accepts(NOW, MINISTRY, r.RecordingGranted(recorder=year.AUTHORITY, units=("BBB",)))
+    assert record(log, "AAA", year.participation("AAA"), document=SCAN) == "recorded"
+    assert approve_own_bonus(log, "2", MINISTRY) == "recorded"
+    return log
+
+
+def test_the_lapsed_approval_of_a_replaced_bonus_does_not_hold_up_another_recorder(approved):
+    assert approve_own_bonus(approved, "1", CHAIR) == "recorded"
+
+
+def test_an_upheld_dispute_does_not_withdraw_an_approval_that_lapsed_with_its_bonus(approved):
+    approved.accepts(NOW, CHAIR, withdrawal(u.PointsAdjusted, unit="AAA", adjustment="thuong"))
+    assert uphold(approved, s.BonusApproved) == "recorded"
+    assert derived_withdrawals(approved) == []
+
+
+def test_another_recorder_enters_a_report_anew_after_an_upheld_dispute(log):
+    log.accepts(NOW, MINISTRY, r.RecordingGranted(recorder="BBB", units=("CCC",)))
+    assert record(log, "CCC", REPORT) == "recorded"
+    assert record(log, "CCC", REPORT, by=DEPUTY, stated=EARLIER) == "NOT_OWN_RECORD"
+    assert uphold(log, u.ReportSubmitted) == "recorded"
+    assert record(log, "CCC", REPORT, by=DEPUTY, stated=EARLIER) == "recorded"

@@ -186,7 +186,7 @@ def _check_paper_record(event: Event, unit: str, frame: Frame, version: int) -> 
     recorder, data, recording = signer_code(event.source), event.data, frame.recording
     is_current, is_unit = version >= PUT_RIGHT_SINCE, event.source.startswith("/units/")
     authors = [recording.authors.get(key) for key in affected_submission_keys(data)]
-    if is_current and _repeats_withdrawn_act_of_office(event, recording):
+    if is_current and authors and _repeats_withdrawn_step(data, authors[0], recording):
         authors[0] = None
     is_remedy = event.correction is not None or isinstance(data, Withdrawal)
     if is_current and not is_unit and _puts_record_right(event, authors, recording):
@@ -207,14 +207,13 @@ def _check_paper_record(event: Event, unit: str, frame: Frame, version: int) -> 
     return None
 
 
-def _repeats_withdrawn_act_of_office(event: Event, recording: RecordingPermissions) -> bool:
-    """Return whether *event* enters anew an officer's act that was withdrawn. Only a unit's own submission stays reserved to it."""
-    data = event.data
-    return (
-        Role.MEMBER not in data.ROLES
-        and bool(affected_submission_keys(data))
-        and step_key(data) not in recording.steps
-    )
+def _repeats_withdrawn_step(
+    data: EventData, author: SubmissionAuthor | None, recording: RecordingPermissions
+) -> bool:
+    """Return whether *data* enters anew a step that is out of force. Only a unit's own submission stays reserved to it."""
+    if author is None or isinstance(data, Withdrawal) or step_key(data) in recording.steps:
+        return False
+    return author.recorder is not None or Role.MEMBER not in data.ROLES
 
 
 def _puts_record_right(

@@ -56,6 +56,8 @@ ABOUT_THE_YEAR: Final = frozenset(
     {"report-submitted", "period-reported", "score-sheet-submitted", *_SCORES, "scoring-closed"}
 )
 """The types of step that describe a year's work, and so cannot be dated before the year begins."""
+_LAPSES_WITH: Final = {"points-adjusted": "bonus-approved"}
+"""The step with the same key that goes out of force when a step of each type is replaced or withdrawn."""
 
 
 class Step(NamedTuple):
@@ -96,6 +98,9 @@ def with_step(steps: Steps, event: Event) -> Steps:
     """Return *steps* after the recorded *event*."""
     data = event.data
     gone = None
+    kind, fields = removed_key(data) or step_key(data)
+    if kind in _LAPSES_WITH:
+        steps = omit(steps, (_LAPSES_WITH[kind], fields))
     if (removed := removed_key(data)) is not None:
         gone, steps = steps.get(removed), omit(steps, removed)
         if gone is not None and gone.replaced is not None:
