@@ -278,3 +278,15 @@ def test_another_recorder_enters_a_report_anew_after_an_upheld_dispute(log):
     assert record(log, "CCC", REPORT, by=DEPUTY, stated=EARLIER) == "NOT_OWN_RECORD"
     assert uphold(log, u.ReportSubmitted) == "recorded"
     assert record(log, "CCC", REPORT, by=DEPUTY, stated=EARLIER) == "recorded"
+
+
+@pytest.mark.parametrize(
+    "remedy", [REPORT, u.ReportWithdrawn(unit="CCC", kind="yearly", reason=REASON)]
+)
+def test_the_authority_puts_right_a_record_that_the_units_withdrawal_restored(log, remedy):
+    fix = {"by": MINISTRY, "stated": EARLIER, "correction": REASON if remedy is REPORT else None}
+    assert record(log, "CCC", REPORT) == "recorded"
+    log.accepts(NOW, MEMBER, REPORT)
+    assert record(log, "CCC", remedy, **fix) != "recorded"
+    log.accepts(NOW, MEMBER, u.ReportWithdrawn(unit="CCC", kind="yearly", reason=REASON))
+    assert record(log, "CCC", remedy, **fix) == "recorded"

@@ -31,7 +31,13 @@ from thidua.deciding._recording_state import (
     record_submission_authors,
     signer_code,
 )
-from thidua.deciding._steps import ABOUT_THE_YEAR, latest_prerequisite, step_key, with_step
+from thidua.deciding._steps import (
+    ABOUT_THE_YEAR,
+    latest_prerequisite,
+    removed_key,
+    step_key,
+    with_step,
+)
 from thidua.deciding._upheld import Removal, derived_withdrawals, removal_as_authority
 from thidua.deciding.frozen import replace
 from thidua.deciding.judge import Own, Recorded, Refused, merged_fault, stale_fault
@@ -223,7 +229,12 @@ def _puts_record_right(
     replaced = [author for author in authors if author is not None]
     if replaced and all(author.recorder is not None for author in replaced):
         return True
-    return is_redating(recording, event)
+    # A recorded report is in force again once the unit has withdrawn its own, although the unit acted last.
+    removed = removed_key(event.data)
+    step = recording.steps.get(removed or step_key(event.data))
+    is_record = step is not None and step.is_dated_by_record and step.signed is None
+    is_remedy = removed is not None or event.correction is not None
+    return (is_record and is_remedy) or is_redating(recording, event)
 
 
 def _check_stated_date(event: Event, view: View[Any], frame: Frame) -> Refused | None:
