@@ -14,6 +14,7 @@ import pytest
 from services.ballots.domain import Cycle
 from services.units.domain.registry.clusters import MAX_MEMBERS
 from services.units.domain.rulebook.adoption import MAX_GROUPS
+from services.units.domain.scoring.ranking import is_publishable
 from tests.ballots import year_2020 as year
 from thidua.contracts import CONTRACTS, EventData, Role, event_of
 from thidua.contracts import ballots as b
@@ -34,7 +35,12 @@ from thidua.voting.group import BELENIOS_2048
 WIDE: Final = "ế"
 """A letter of three bytes."""
 SUBJECT: Final = f"{'B' * 16}/{'C' * 16}/2020"
-WORKED_OUT: Final = {b.EligibilityDeterminedV2, s.ElectionFixed, s.TallyEncrypted}
+WORKED_OUT: Final = {
+    b.EligibilityDeterminedV2,
+    s.ElectionFixed,
+    s.TallyEncrypted,
+    u.RankingConsolidatedV3,
+}
 """Their judges see to their size; the tests below ask them."""
 OWN: Final = {
     data
@@ -109,6 +115,20 @@ def test_an_own_event_fits_an_entry_at_all_limits_of_its_contract(kind: type[Eve
     data = kind.model_validate_json(json.dumps(largest(schema, schema.get("$defs", {}))))
     assert fits_an_entry(data)
     assert len(entry_of(data)) <= MAX_ENTRY_BYTES
+
+
+def test_a_ranking_is_published_only_if_it_fits_and_that_of_the_largest_cluster_does() -> None:
+    schema = u.RankingConsolidatedV3.model_json_schema()
+    longest = u.RankingConsolidatedV3.model_validate_json(
+        json.dumps(largest(schema, schema["$defs"]))
+    )
+    full = longest.model_copy(update={"left_out": (), "left_out_reasons": {}})
+    small = full.rows[0].model_copy(update={"groups": {}})
+
+    assert is_publishable(full)
+    assert len(entry_of(full)) <= MAX_ENTRY_BYTES
+    assert not is_publishable(longest)
+    assert not is_publishable(full.model_copy(update={"rows": (small,) * (MAX_MEMBERS + 1)}))
 
 
 def test_what_is_said_to_fit_an_entry_fits_it() -> None:

@@ -28,13 +28,11 @@ if TYPE_CHECKING:
 
 _NO_INPUT_OF_RANKING: Final = frozenset(
     kind.word()
-    for kind in (
-        u.ScoringClosed,
-        u.PeriodReportedV2,
-        u.MidYearReviewHeld,
-        u.PaperAttached,
-        *classes.TOPIC.events,
+    for kinds in (
+        (u.ScoringClosed, u.PeriodReportedV2, u.MidYearReviewHeld, u.PaperAttached),
+        classes.TOPIC.events,
     )
+    for kind in kinds
 )
 
 

@@ -189,7 +189,10 @@ def note_files_and_answers(recording: RecordingPermissions, event: Event) -> Rec
             return replace(recording, upheld={**recording.upheld, data.record: dispute})
         case r.DisputeAnswered():
             return replace(recording, upheld=omit(recording.upheld, data.record))
-    for record, dispute in recording.upheld.items():
-        if dispute.answer == event.cause:
-            return replace(recording, upheld=omit(recording.upheld, record))
-    return recording
+        case _:
+            settled = [key for key, one in recording.upheld.items() if one.answer == event.cause]
+            return (
+                replace(recording, upheld=omit(recording.upheld, settled[0]))
+                if settled
+                else recording
+            )

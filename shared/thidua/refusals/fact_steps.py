@@ -190,6 +190,8 @@ class Fact(Phrase):
     OPEN_PROTESTS = "open protests: {protests}", "kiến nghị chưa được trả lời: {protests}"
     GRANT_FOR = "recording grant of {recorder}", "việc giao {recorder} nhập thay"
     RECORD_FOR = "record made for {unit}", "nội dung nhập thay cho {unit}"
+    RANKING_TOO_LARGE = "a ranking of more than {n} units or too many bytes", "bảng xếp hạng có hơn {n} đơn vị hoặc quá dài"
+    FEWER_MEMBERS = "fewer members in the year", "giảm số thành viên của năm"
     RECORD_NOT_DISPUTED = "record not disputed", "nội dung nhập thay không có kiến nghị"
     RECORD_IN_FORCE = "disputed record still in force", "nội dung bị kiến nghị vẫn đang có hiệu lực"
     RECORD_CORRECTED_FIRST = "record corrected or withdrawn first", "đính chính hoặc rút lại nội dung đó trước"

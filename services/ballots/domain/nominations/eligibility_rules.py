@@ -44,6 +44,8 @@ if TYPE_CHECKING:
 _PER_TITLE_EVENTS_VERSION: Final = 2
 """The first judge version that publishes a separate eligibility event for each title."""
 _MAX_REASON_LENGTH: Final = 80
+_MAX_UNITS: Final = 64
+"""The units whose eligibility fits in a log entry. A further one is not ranked, and so not eligible."""
 _MAX_FINDINGS_BYTES: Final = 40_000
 """The maximum size in bytes of the findings for all titles in one log entry, under judge version 1."""
 _FindingsByUnit = Mapping[str, tuple[b.Finding, ...]]
@@ -115,7 +117,8 @@ def _new_eligibility_events(
     titles = [title.code for title in regulation.titles if not title.state_level]
     members = members_in_cycle_year(registry, frame, ranking.day, judge)
     if judge >= VERSION_4:
-        members = tuple(sorted({*members_since(registry, frame, date.max), *ranking.order}))
+        listed = dict.fromkeys((*ranking.order, *members_since(registry, frame, date.max)))
+        members = tuple(sorted([*listed][:_MAX_UNITS]))
     findings = {
         unit: tuple(_evaluate_rules(considered, registry, frame, unit, judge)) for unit in members
     }

@@ -16,7 +16,7 @@ from services.portal.core.ledger.dry_run import run_event
 from services.reporting.projections.log.corrections import replacements_at_positions
 from services.reporting.projections.log.timeline import find_events_by_id_prefix
 from thidua.clock import format_instant
-from thidua.contracts import service_of
+from thidua.contracts import in_oldest, service_of
 from thidua.contracts.envelope import FormError, as_event, read_envelope
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding import Refused
@@ -106,6 +106,8 @@ class EventBatchPlan:
         is already in the log and still in force. To repeat one deliberately, pass a different label as
         *occasion*.
         """
+        if self.ledger.folds[service_of(data.TYPE) or ""].version() < data.SINCE:
+            data = in_oldest(data)
         content = {
             "type": data.TYPE,
             "subject": subject,

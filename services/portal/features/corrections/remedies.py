@@ -17,7 +17,13 @@ from services.portal.core.ledger.dry_run import try_event
 from services.reporting.projections.log.corrections import latest_event_per_item, recorded_item_key
 from thidua.contracts import Role, service_of, taken_by
 from thidua.contracts._declared import ABOUT
-from thidua.contracts.remedies import REMEDIES, Bilingual, Remedy, identifying_fields
+from thidua.contracts.remedies import (
+    REMEDIES,
+    Bilingual,
+    Remedy,
+    _withdrawing_service,
+    identifying_fields,
+)
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
@@ -202,7 +208,7 @@ def _correction_and_withdrawal_tasks(
             represented=represented,
         )
     if remedy.withdrawn_by:
-        withdrawal = _WITHDRAWALS[service_of(kind.TYPE), kind.SCOPE](
+        withdrawal = _WITHDRAWALS[_withdrawing_service(kind), kind.SCOPE](
             event=data.word(), item=identifying_fields(data), reason=TEXT
         )
         offer = Offer(withdrawal, event.subject, frozenset({"reason"}))

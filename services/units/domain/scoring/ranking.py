@@ -8,9 +8,11 @@ from typing import TYPE_CHECKING, Final, get_args
 
 from services.units.domain.event_context import CycleContext, check_publisher, check_scoring_open
 from services.units.domain.recording import check_no_open_dispute
+from services.units.domain.registry.clusters import MAX_MEMBERS
 from services.units.domain.scoring.adjustments import check_bonus_item
 from services.units.domain.scoring.crosscheck import measured_examples
 from services.units.domain.scoring.entrants import (
+    FROM_FACTS_SINCE,
     entrants_at_closing,
     entrants_of_next_version,
 )
@@ -34,6 +36,7 @@ from thidua.deciding import Judgement, Own, Recorded, Refused, role_required, st
 from thidua.deciding._points import COMPUTED_SINCE, Score, is_measured
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
+from thidua.deciding.own_events import fits_an_entry
 from thidua.deciding.registry import regulation_in_force
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
@@ -185,7 +188,7 @@ def _score(data: u.ScoreCorrectedV4) -> Score:
     return Score(data.criterion, "correction", data.points, data.value)
 
 
-def record_and_recompute_ranking(context: CycleContext) -> Recorded:
+def record_and_recompute_ranking(context: CycleContext) -> Judgement:
     """
     Return the decision to record an event that changes points.
 
@@ -199,8 +202,16 @@ def record_and_recompute_ranking(context: CycleContext) -> Recorded:
     return _record_with_ranking(rank(after, rulebook, entrants_of_next_version(context)), context)
 
 
-def _record_with_ranking(ranking: u.RankingConsolidatedV3, context: CycleContext) -> Recorded:
+def _record_with_ranking(ranking: u.RankingConsolidatedV3, context: CycleContext) -> Judgement:
+    # From judge version 4, former members are listed too, so the limit on members does not bound a ranking.
+    if context.version >= FROM_FACTS_SINCE and not is_publishable(ranking):
+        return state_fault(Fact.RANKING_TOO_LARGE(MAX_MEMBERS), Fact.FEWER_MEMBERS)
     return Recorded(follows=(Own(in_oldest(ranking), context.shared_cycle_state.subject),))
+
+
+def is_publishable(ranking: u.RankingConsolidatedV3) -> bool:
+    """Return whether a ranking, and the eligibility that follows from it, each fit in a log entry."""
+    return len(ranking.rows) <= MAX_MEMBERS and fits_an_entry(ranking)
 
 
 def _evolve(cycle: Cycle, event: Event) -> Cycle:
