@@ -23,7 +23,8 @@ if TYPE_CHECKING:
     from thidua.deciding.registry import Key
 
 PATH: Final = "/v1/drafts"
-MAX_BODY_BYTES: Final = 100_000
+MAX_BODY_BYTES: Final = 400_000
+"""Enough for the scores of 64 units on 100 criteria."""
 """The maximum size of a draft in bytes, which is larger than any event."""
 NO_CONTENT: Final = 204
 _COMMON_ERRORS: Final = (

@@ -43,6 +43,9 @@ _EXAMPLE: Final = {
     "fields": [["summary", "Hoàn thành 12/12 chỉ tiêu"]],
 }
 
+_FORM: Final = r"[a-z-]{3,50}\.[0-9a-f]{8}(\.[A-Z0-9-]{2,16})?"
+_YEAR: Final = r"nam(/[A-Z0-9-]{2,16}){2}/[0-9]{4}"
+
 Text = Annotated[str, StringConstraints(max_length=60_000)]
 FormField = tuple[Annotated[str, StringConstraints(min_length=1, max_length=200)], Text]
 """The name of a form field and the value entered in it."""
@@ -56,15 +59,13 @@ class HandedOver(_DraftModel):
     """
     The request body that submits a draft for signature, or returns it to its author with a ``reason``.
 
-    ``task`` identifies the form in the workspace. ``after`` is the version that this one is based on, or 0
+    ``task`` identifies a form of the desk, or a year. ``after`` is the version that this one is based on, or 0
     for the first.
     """
 
     model_config = ConfigDict(json_schema_extra={"example": _EXAMPLE})  # type: ignore[dict-item]
 
-    task: Annotated[
-        str, StringConstraints(pattern=r"^[a-z-]{3,50}\.[0-9a-f]{8}(\.[A-Z0-9-]{2,16})?$")
-    ]
+    task: Annotated[str, StringConstraints(pattern=f"^({_FORM}|{_YEAR})$")]
     title: Annotated[str, StringConstraints(min_length=1, max_length=300)]
     fields: Annotated[tuple[FormField, ...], Field(max_length=5000)]
     after: Annotated[int, Field(ge=0, le=2**31)] = 0

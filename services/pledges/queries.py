@@ -6,13 +6,14 @@ from typing import TYPE_CHECKING
 
 from services.pledges.domain import JUDGE
 from services.pledges.domain.context import pledge_members
+from services.pledges.domain.pledge.targets import cycle_with_targets
 from thidua.clock import local_day
 
 if TYPE_CHECKING:
     from datetime import datetime
 
     from services.pledges.domain.state import Cycle
-    from thidua.contracts.pledges import PledgeDraftedV3
+    from thidua.contracts.pledges import PledgeDraftedV3, Target
     from thidua.deciding.state import Folded
 
 __all__ = [
@@ -20,6 +21,7 @@ __all__ = [
     "has_pledge",
     "latest_draft",
     "next_version",
+    "targets_in_force",
     "units_yet_to_sign",
     "version_open_for_signing",
 ]
@@ -43,6 +45,11 @@ def has_pledge(state: Folded[Cycle], subject: str) -> bool:
     return cycle.pledge_version > 0 or (
         before.is_pledge_in_force and before.pledge_year_range[1] >= cycle.frame.year
     )
+
+
+def targets_in_force(state: Folded[Cycle], subject: str) -> tuple[Target, ...]:
+    """Return the targets of the pledge that is open or in force, with their latest values."""
+    return tuple(cycle_with_targets(state.view(), subject).targets.values())
 
 
 def version_open_for_signing(state: Folded[Cycle], subject: str) -> int | None:

@@ -58,6 +58,7 @@ from services.portal.features.setup import routes as setup
 from services.portal.features.takedowns import routes as takedowns
 from services.portal.features.task_forms import routes as task_forms
 from services.portal.features.voting import routes as voting
+from services.portal.features.workspace import routes as workspace
 from services.portal.features.year import routes as year
 
 if TYPE_CHECKING:
@@ -99,6 +100,7 @@ FEATURES: Final = (
     setup.FEATURE,
     takedowns.FEATURE,
     voting.FEATURE,
+    workspace.FEATURE,
     year.FEATURE,
     # The desk paths of these features end in a unit's code or continue with any task name.
     home.FEATURE,

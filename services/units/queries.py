@@ -13,7 +13,8 @@ from services.units.domain.reports import deadlines_in_force, points_for_report_
 from services.units.domain.scoring.entrants import entrants_at_closing
 from services.units.domain.scoring.score_checks import verified_scores
 from services.units.domain.scoring.standings import rank
-from thidua.deciding._points import Score, points_of, sum_for_unit
+from thidua.contracts.units import RankingRechecked
+from thidua.deciding._points import Score, computed_points, points_of, sum_for_unit
 from thidua.deciding.offers import NOTHING, said
 
 if TYPE_CHECKING:
@@ -23,6 +24,7 @@ if TYPE_CHECKING:
     from services.units.domain import Cycle
     from services.units.domain.scoring.adjustments import Adjustment
     from thidua.contracts import Event
+    from thidua.contracts.rulebook import CriterionV3
     from thidua.contracts.units import CrossCheckPlanned, RankingConsolidatedV3
     from thidua.deciding.state import Folded
 
@@ -31,10 +33,14 @@ __all__ = [
     "Standings",
     "UnitPoints",
     "available_actions_in_scope",
+    "counted_scores",
     "cross_check_plan",
     "cross_check_teams_by_unit",
+    "is_ranking_outdated",
     "is_scoring_closed",
     "needs_confirmation",
+    "prescribed_points",
+    "published_ranking",
     "punctuality_point_changes",
     "scored_members",
     "standings",
@@ -97,6 +103,39 @@ def unit_points(state: Folded[Cycle], subject: str, unit: str) -> UnitPoints:
         cycle.adjusted_points(unit, "minus", version),
         {name: item for (owner, name), item in cycle.adjustments.items() if owner == unit},
     )
+
+
+def counted_scores(state: Folded[Cycle], subject: str, unit: str) -> dict[str, Score]:
+    """Return the score that counts for each criterion that the cluster has scored for *unit*."""
+    cycle = state.cycle(subject)
+    if cycle.frame.rulebook is None or unit not in cycle.checks:
+        return {}
+    deadlines = deadlines_in_force(state.view().registry(subject), cycle.frame)
+    return cycle.verified_scores(cycle.frame.rulebook.scoring, unit, deadlines, state.version())
+
+
+def prescribed_points(
+    state: Folded[Cycle], subject: str, unit: str, line: CriterionV3, value: Decimal | None
+) -> Decimal | None:
+    """Return the points that a criterion gives *unit* for the date of its report or for a measured *value*."""
+    cycle = state.cycle(subject)
+    if cycle.frame.rulebook is None:
+        return None
+    deadlines = deadlines_in_force(state.view().registry(subject), cycle.frame)
+    reporting = cycle.reporting(unit, deadlines, state.version())
+    return computed_points(cycle.frame.rulebook.scoring, line, value, reporting)
+
+
+def published_ranking(state: Folded[Cycle], subject: str) -> RankingConsolidatedV3 | None:
+    """Return the cycle's latest ranking, even if scoring was reopened since."""
+    return state.cycle(subject).ranking
+
+
+def is_ranking_outdated(state: Folded[Cycle], subject: str, at: datetime) -> bool:
+    """Return whether scoring is closed, and the facts give a ranking other than the published one."""
+    cycle, due = state.cycle(subject), JUDGE.due(state.view(), subject, at)
+    compared = [own.data.units for own in due if isinstance(own.data, RankingRechecked)]
+    return cycle.scoring_closed and bool(compared[0] if compared else cycle.outdated_units)
 
 
 def is_scoring_closed(state: Folded[Cycle], subject: str) -> bool:

@@ -134,12 +134,12 @@ class DeskPages:
         return response
 
 
-async def read_form(request: Request) -> FormInput:
+async def read_form(request: Request, most: int = MAX_BODY_BYTES) -> FormInput:
     """Decode the submitted form; raise :class:`FormTooLargeError` if it has too many bytes or fields."""
     body = bytearray()
     async for chunk in request.stream():
         body += chunk
-        if len(body) > MAX_BODY_BYTES:
+        if len(body) > most:
             raise FormTooLargeError
     typed: dict[str, tuple[str, ...]] = {}
     pairs = parse_qsl(body.decode("utf-8", "replace"), keep_blank_values=True)

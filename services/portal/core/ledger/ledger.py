@@ -9,7 +9,7 @@ from __future__ import annotations
 import threading
 from dataclasses import dataclass
 from datetime import UTC, date, datetime
-from functools import partial
+from functools import lru_cache, partial
 from typing import TYPE_CHECKING, Any, Final
 
 import structlog
@@ -48,6 +48,8 @@ log = structlog.get_logger(__name__)
 
 WAIT_SECONDS: Final = 5.0
 """The time that a request waits for the initial load before reporting that the log is still loading."""
+_CACHED_EVENTS: Final = 1024
+"""Enough for the year of the largest cluster, which its tables read again after every pause in typing."""
 SKIP_AHEAD_ENTRIES: Final = 20_000
 """The backlog, in entries, beyond which the reader skips to the read models' position (a second or two of reading)."""
 
@@ -191,6 +193,7 @@ class LiveLedger:
         self._withheld: frozenset[tuple[str, int]] = frozenset()
         self._mask = TextMask()
         self._lock = threading.Lock()
+        self._archived_event = lru_cache(_CACHED_EVENTS)(self._read_event)
 
     def start_loading(self) -> None:
         """Start loading the log in the background, so that the first visitor does not have to wait."""
@@ -213,13 +216,16 @@ class LiveLedger:
 
     def recorded_event(self, position: int) -> Event | None:
         """Return the event at a log position, or ``None`` if it was refused or is not archived yet."""
-        files = self._archive.tile_folder()
-        if not 1 <= position <= files.size:
+        if not 1 <= position <= self._archive.position:
             return None
-        [sealed] = files.entries(position - 1, position)
-        entry = read_entry(*sealed)
+        event = self._archived_event(position)
         self.latest_snapshot()  # Brings the mask up to date.
-        return self._mask.mask_event(recorded_event(entry)) if entry.is_recorded else None
+        return event and self._mask.mask_event(event)
+
+    def _read_event(self, position: int) -> Event | None:
+        [sealed] = self._archive.tile_folder().entries(position - 1, position)
+        entry = read_entry(*sealed)
+        return recorded_event(entry) if entry.is_recorded else None
 
     def _load_in_background(self) -> None:
         try:

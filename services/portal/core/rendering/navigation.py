@@ -22,17 +22,27 @@ VERIFICATION_PAGES: Final = {
 """The pages for auditors, which the footer lists under one link."""
 
 CYCLE_PAGES: Final = {
-    "": ("Theo dõi", "Board"),
-    "/xep-hang": ("Xếp hạng", "Ranking"),
+    "": ("Tiến độ", "Progress"),
+    "/quy-che": ("Quy chế", "Rules"),
+    "/giao-uoc": ("Giao ước", "Pledge"),
+    "/bao-cao": ("Báo cáo", "Reports"),
+    "/diem": ("Điểm", "Scores"),
+    "/hoi-nghi": ("Hội nghị", "Conference"),
     "/khen-thuong": ("Khen thưởng", "Awards"),
     "/van-ban": ("Văn bản", "Documents"),
-    "/giao-uoc": ("Giao ước", "Pledge"),
-    "/bo-phieu": ("Bỏ phiếu", "Ballots"),
-    "/ho-so": ("Hồ sơ", "Dossiers"),
-    "/dien-hinh": ("Điển hình", "Good examples"),
-    "/kiem-tra": ("Kiểm tra phong trào", "Inspections"),
 }
-"""The navigation links of a cycle's pages: Vietnamese and English labels by path suffix."""
+"""The tabs of a year: Vietnamese and English labels by path suffix."""
+
+DETAIL_PAGES: Final = {
+    "/giao-uoc": {
+        "/dien-hinh": ("Điển hình", "Good examples"),
+        "/kiem-tra": ("Kiểm tra phong trào", "Inspections"),
+    },
+    "/diem": {"/xep-hang": ("Bảng xếp hạng", "Ranking")},
+    "/hoi-nghi": {"/bo-phieu": ("Các cuộc bỏ phiếu", "Ballots")},
+    "/khen-thuong": {"/ho-so": ("Hồ sơ", "Dossiers")},
+}
+"""The further pages that belong to a tab."""
 
 
 def site_pages(*, members_only: bool, is_anonymous: bool) -> dict[str, tuple[str, str]]:

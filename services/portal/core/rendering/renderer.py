@@ -16,7 +16,12 @@ from services.archive.integrity import read_integrity_problems
 from services.archive.restores import Restore, read_unannounced_restores
 from services.portal.core.rendering.branding import LOGO_URL, Branding
 from services.portal.core.rendering.formatting import Formatter
-from services.portal.core.rendering.navigation import CYCLE_PAGES, VERIFICATION_PAGES, site_pages
+from services.portal.core.rendering.navigation import (
+    CYCLE_PAGES,
+    DETAIL_PAGES,
+    VERIFICATION_PAGES,
+    site_pages,
+)
 from services.portal.core.rendering.page_route import current_address
 from services.reporting.projections.log.timeline import last_arrival_time
 from services.reporting.projections.registry.units import authorities
@@ -151,6 +156,7 @@ class Renderer:
                 ),
                 "verification_pages": VERIFICATION_PAGES,
                 "cycle_pages": CYCLE_PAGES,
+                "detail_pages": DETAIL_PAGES,
                 "next_table": count(1).__next__,
                 **context,
             }

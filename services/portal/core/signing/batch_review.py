@@ -77,12 +77,17 @@ def render_batch_review(
         total=len(plan.events),
         unchanged=plan.unchanged,
         groups=[(name, event_title(name, pages.language), count) for name, count in counts.items()],
-        events=_to_json([_envelope_for_browser(plan, event) for event in plan.events]),
+        events=_to_json(envelopes_for_browser(plan)),
         fields=_to_json(fields),
         names=_to_json(lookup.names),
         persons=tuple(persons)[:_MAX_PERSONAL_DATA_SHOWN],
         **context,
     )
+
+
+def envelopes_for_browser(plan: EventBatchPlan) -> list[dict[str, Any]]:
+    """Return the events of a batch as the browser signs and sends them."""
+    return [_envelope_for_browser(plan, event) for event in plan.events]
 
 
 def event_title(wire_type: str, language: str) -> str:

@@ -16,6 +16,9 @@ const [button, outcome, progress] = ["sign", "outcome", "progress"].map((id) => 
 const sender = new BatchSender(origin, events);
 const recorded = () => events.length - sender.remaining.length;
 let isSending = false;
+/** What a page does before the first event is signed and after the last is recorded. `before` returns the final events, or null. */
+export const steps = { before: async () => events, after: async () => {} };
+let hasBegun = false;
 
 function report(text, className = "") {
   Object.assign(outcome, { textContent: text, className });
@@ -55,6 +58,17 @@ async function signAll() {
   isSending = button.disabled = true;
   showProgress();
   try {
+    if (!hasBegun) {
+      const final = await steps.before(key);
+      if (final === null) {
+        progress.hidden = true;
+        button.disabled = false;
+        report("");
+        return;
+      }
+      sender.remaining = [...final];
+      hasBegun = true;
+    }
     await sender.send(key, showProgress);
     await sender.awaitPages();
   } catch (error) {
@@ -64,11 +78,12 @@ async function signAll() {
   } finally {
     isSending = false;
   }
+  await steps.after(key);
   dropDraft(draft);
   // This page answers a POST. Without this, the Back button would later end on the browser's resubmission error.
   history.replaceState(null, "", location.href);
   document.querySelector("h1").textContent = t("Đã ghi vào sổ", "Recorded");
-  for (const node of document.querySelectorAll("#buttons, #tried, #progress, .key")) node.hidden = true;
+  for (const node of document.querySelectorAll("#buttons, #tried, #progress, .key, .unsigned")) node.hidden = true;
   document.getElementById("after").hidden = false;
   report(`${t("Đã ghi tất cả", "All are recorded")} (${events.length})`, "result");
 }

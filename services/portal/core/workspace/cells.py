@@ -1,0 +1,180 @@
+"""The cells and tables in which a year's facts are shown and edited."""
+
+from __future__ import annotations
+
+import json
+import re
+from dataclasses import dataclass, field
+from decimal import Decimal
+from types import MappingProxyType
+from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple
+
+from pydantic import ValidationError
+
+from thidua.contracts.base import EvidenceV3
+from thidua.excel.cells import CellFaultError, day_of, number_of, text_of, whole_of
+from thidua.text import display_date
+from thidua.words.codes import Word
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from services.portal.core.workspace.recorded import Version
+
+Kind = Literal["line", "text", "number", "whole", "day", "share", "yes", "choice", "file", "data"]
+"""A ``file`` is a stored file's description, and ``data`` a JSON value that an import supplies."""
+NO_OPTIONS: Final[Mapping[str, str]] = MappingProxyType({})
+YES: Final = "yes"
+_SHARE: Final = re.compile(r"(\d{1,3}) ?/ ?([1-9]\d{0,2})")
+_NO_TEXT: Final = Word(
+    "Hãy gõ lại bằng phông Unicode, không có ký tự lạ.",
+    "Type it again in Unicode, without control characters.",
+)
+EXPECTED: Final[Mapping[Kind, Word]] = {
+    "line": _NO_TEXT,
+    "text": _NO_TEXT,
+    "number": Word("Hãy ghi một số, ví dụ 97,5 hoặc 1000.", "Enter a number, such as 97.5 or 1000."),
+    "whole": Word("Hãy ghi một số nguyên.", "Enter a whole number."),
+    "day": Word("Hãy ghi ngày/tháng/năm, ví dụ 20/3/2025.", "Enter day/month/year, such as 20/3/2025."),
+    "share": Word("Hãy ghi một tỷ lệ, ví dụ 2/3.", "Enter a fraction, such as 2/3."),
+    "choice": Word("Hãy chọn trong danh sách.", "Choose from the list."),
+    "file": Word("Hãy chọn lại tệp.", "Choose the file again."),
+    "data": Word("Hãy nhập lại từ tệp.", "Import the file again."),
+}  # fmt: skip
+"""What to tell a user whose text is not of the cell's kind."""
+
+
+@dataclass(slots=True)
+class Cell:
+    """
+    One value of a year. A cell without a ``key`` only shows its ``text``.
+
+    ``recorded`` is the text of the value in the log, and ``text`` that with the draft applied. ``value`` is
+    the parsed ``text``; it is ``None`` for a blank, and the recorded value if the text is invalid. ``lock``
+    says who can change the value, if the signer cannot. ``version`` is the event that recorded it.
+    """
+
+    text: str = ""
+    kind: Kind = "line"
+    key: str = ""
+    label: str = ""
+    recorded: str = ""
+    value: Any = None
+    options: Mapping[str, str] = field(default_factory=lambda: NO_OPTIONS)
+    placeholder: str = ""
+    note: str = ""
+    url: str = ""
+    lock: str = ""
+    error: str = ""
+    is_changed: bool = False
+    is_conflict: bool = False
+    is_wide_only: bool = False
+    version: Version | None = None
+
+    def show(self, text: str) -> str:
+        """Return a text of this cell as a reader sees it."""
+        if self.kind == "yes":
+            return "✓" if text else ""
+        if self.kind == "file" and text:
+            return "📎"
+        return self.options.get(text, "" if self.kind == "data" else text)
+
+
+class Heading(NamedTuple):
+    """A column's heading. With *fills*, the editor offers to enter one value for the whole column."""
+
+    text: str
+    span: int = 1
+    url: str = ""
+    fills: bool = False
+    is_wide_only: bool = False
+
+
+class Row(NamedTuple):
+    heading: str
+    cells: Sequence[Cell]
+    style: Literal["", "section", "total"] = ""
+    hint: str = ""
+
+
+class Table(NamedTuple):
+    """
+    A table of a tab. One without ``headings`` is a list of labelled fields.
+
+    ``links`` are labels and addresses, such as that of the import that fills the table.
+    """
+
+    title: str
+    rows: Sequence[Row]
+    headings: Sequence[Sequence[Heading]] = ()
+    note: str = ""
+    links: Sequence[tuple[str, str]] = ()
+    by_unit: bool = False
+    """Whether the user can choose to see one unit's columns alone."""
+
+
+def fields(
+    title: str, *cells: Cell, note: str = "", links: Sequence[tuple[str, str]] = ()
+) -> Table:
+    """Return a table with a row for each cell, headed by its label."""
+    return Table(title, [Row(cell.label, [cell]) for cell in cells], note=note, links=links)
+
+
+def format_value(kind: Kind, value: Any) -> str:
+    """Return the text from which :func:`parse_value` reads *value*."""
+    if value is None or value is False:
+        return ""
+    match kind:
+        case "number":
+            # Without separators of thousands, which would make 1.000 ambiguous.
+            return f"{Decimal(value).normalize():f}".replace(".", ",")
+        case "day":
+            return display_date(value)
+        case "share":
+            return f"{value[0]}/{value[1]}"
+        case "yes":
+            return YES
+        case "file":
+            return json.dumps({"sha256": value.sha256, "bytes": value.bytes, "name": value.name})
+        case "data":
+            return json.dumps(value, ensure_ascii=False)
+        case _:
+            return str(value)
+
+
+def parse_value(kind: Kind, text: str, options: Mapping[str, str]) -> Any:  # noqa: PLR0911 - one return per kind
+    """Return the value of a cell's *text*, or ``None`` if it is blank. Raise ``ValueError`` if it is not of the cell's kind."""
+    if not text:
+        return None
+    try:
+        match kind:
+            case "number":
+                return number_of(text)
+            case "whole":
+                return whole_of(text)
+            case "day":
+                return day_of(text)
+            case "share":
+                [(numerator, denominator)] = [
+                    share.groups() for share in [_SHARE.fullmatch(text)] if share
+                ]
+                return int(numerator), int(denominator)
+            case "yes":
+                return True
+            case "choice":
+                [code] = (
+                    [text]
+                    if text in options
+                    else [code for code, name in options.items() if name == text]
+                )
+                return code
+            case "file":
+                return EvidenceV3.model_validate_json(text)
+            case "data":
+                return json.loads(text)
+            case "line":
+                return " ".join(text_of(text).split()) or None
+            case _:
+                return text_of(text) or None
+    except (CellFaultError, ValidationError, RecursionError) as error:
+        raise ValueError(kind) from error

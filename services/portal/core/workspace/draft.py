@@ -1,0 +1,51 @@
+"""
+The draft of a year: the values that a user changed, on any tab.
+
+It is one JSON document, ``{"<group>": {"<name>": <change>}}``, where a cell's key is ``<group>/<name>``. A change
+is ``[typed, seen]``: the new text, and the recorded text that the user saw. Plain text stands for
+``[typed, ""]``. If ``seen`` is ``null``, the change replaces whatever is recorded.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from typing import Final, NamedTuple
+from unicodedata import normalize
+
+from pydantic import TypeAdapter, ValidationError
+
+FIELD: Final = "nhap"
+"""The form field that holds the document. A long document is split over several fields of this name."""
+_DOCUMENT: Final = TypeAdapter(dict[str, dict[str, str | tuple[str, str | None]]])
+
+
+class Change(NamedTuple):
+    typed: str
+    seen: str | None = None
+
+
+Draft = Mapping[str, Change]
+
+
+def parse_draft(text: str) -> Draft:
+    """Return the changes in a draft's document by cell key. A damaged document becomes one change that fits no cell."""
+    try:
+        groups = _DOCUMENT.validate_json(text or "{}")
+    except ValidationError:
+        return {f"{FIELD}/?": Change(text)}
+    return {
+        f"{group}/{name}": Change(normalize("NFC", typed).replace("\r\n", "\n").strip(), seen)
+        for group, changes in groups.items()
+        for name, change in changes.items()
+        for typed, seen in [(change, "") if isinstance(change, str) else change]
+    }
+
+
+def format_draft(draft: Draft) -> str:
+    """Return the document of a draft."""
+    groups: dict[str, dict[str, object]] = {}
+    for key, change in draft.items():
+        group, _, name = key.rpartition("/")
+        groups.setdefault(group, {})[name] = change.typed if change.seen == "" else change
+    return json.dumps(groups, ensure_ascii=False, separators=(",", ":"))

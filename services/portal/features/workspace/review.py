@@ -1,0 +1,88 @@
+"""The review of a year's draft: what changes, what follows from it, and the events to sign."""
+
+from __future__ import annotations
+
+import json
+from hashlib import sha256
+from typing import TYPE_CHECKING, Any
+
+from fastapi.responses import JSONResponse
+
+from services.portal.core.forms.personal_data import find_personal_data_in_text
+from services.portal.core.signing.batch_review import envelopes_for_browser, render_batch_review
+from services.portal.core.workspace.draft import FIELD, format_draft
+
+if TYPE_CHECKING:
+    from fastapi import Response
+
+    from services.portal.core.desk.request_context import DeskPages
+    from services.portal.core.workspace.cells import Cell
+    from services.portal.core.workspace.planner import Planner
+
+
+def render_review(pages: DeskPages, year: Planner, tab: str) -> Response:
+    """Render the review, or the list of what must be put right first. *tab* is the one that the user came from."""
+    request, path = year.request, f"nam/{year.cycle}"
+    changes: dict[str, list[Cell]] = {}
+    for cell in year.changes:
+        changes.setdefault(year.tab_of[cell.key], []).append(cell)
+    context: dict[str, Any] = {"cycle": year.cycle, "year": year, "changes": changes, "tab": tab}
+    if _is_blocked(year):
+        response = pages.render_page(
+            "year_blocked.html", f"/ban-lam-viec/{request.code}/{path}", request.read, request.ledger, code=request.code, **context
+        )  # fmt: skip
+        response.status_code = 422
+        return response
+    return render_batch_review(
+        pages,
+        request,
+        year.plan,
+        title=year.formatter.cycle_name(year.cycle),
+        back=path,
+        typed={FIELD: (format_draft(year.draft),), "the": (tab,)},
+        next_page=(year.desk_url(f"{path}/{tab}"), year.t("Về năm thi đua", "Back to the year")),
+        template="year_review.html",
+        script="year_review",
+        fingerprint=_fingerprint(year),
+        task={"source": request.source, "name": path},
+        **context,
+    )
+
+
+def events_to_sign(year: Planner) -> JSONResponse:
+    """
+    Return the final events of a draft that includes the answers to the review's questions.
+
+    The browser signs them only if ``fingerprint`` is that of the review, which proves that nobody changed the
+    same values or their effect in the meantime. It stores ``draft`` first, so that it can resume.
+    """
+    is_ready = not _is_blocked(year) and not any(
+        cell.value is None or cell.error for cell in year.questions.values()
+    )
+    answer = {
+        "fingerprint": _fingerprint(year),
+        "events": envelopes_for_browser(year.plan) if is_ready else None,
+        "draft": format_draft(year.resumable_draft),
+    }
+    return JSONResponse(answer, headers={"cache-control": "no-store"})
+
+
+def _is_blocked(year: Planner) -> bool:
+    needs_file = any(cell.kind == "file" and cell.value is None for cell in year.questions.values())
+    return bool(year.errors or year.leftovers or needs_file)
+
+
+def _fingerprint(year: Planner) -> str:
+    """Return a digest of everything that the review shows. The answers count only if they look like personal data."""
+    shown = (
+        [(cell.key, cell.recorded, cell.text) for cell in year.changes],
+        [event.envelope["type"] for event in year.plan.events],
+        [[cell.text for cell in row.cells] for table in year.effects for row in table.rows],
+        year.warnings,
+        [
+            [*find_personal_data_in_text(cell.text)]
+            for cell in year.questions.values()
+            if cell.kind == "line"
+        ],
+    )
+    return sha256(json.dumps(shown).encode()).hexdigest()

@@ -1,0 +1,174 @@
+"""The routes of a year's tabs: public for readers, and below the desk for whoever edits them."""
+
+from __future__ import annotations
+
+import asyncio
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Final
+
+from fastapi import APIRouter, Request, Response
+from fastapi.responses import HTMLResponse, RedirectResponse
+
+from services.portal.core.desk.request_context import (
+    EDIT_FIELD,
+    ROOT,
+    DeskPages,
+    DeskRequest,
+    read_form,
+)
+from services.portal.core.rendering import parameters as given
+from services.portal.core.rendering.errors import require_found
+from services.portal.core.rendering.formatting import Formatter
+from services.portal.core.rendering.navigation import CYCLE_PAGES
+from services.portal.core.rendering.page_route import PageRoute
+from services.portal.core.routing import CYCLE_PAGE, Feature
+from services.portal.core.workspace.draft import FIELD, Draft, parse_draft
+from services.portal.core.workspace.editor import OFFICER, UNFINISHED
+from services.portal.core.workspace.planner import Planner
+from services.portal.core.workspace.tabs import build_tabs
+from services.portal.features.pledge import tab as pledge
+from services.portal.features.reports import tab as reports
+from services.portal.features.rulebook import tab as rules
+from services.portal.features.scoring import tab as scores
+from services.portal.features.workspace import closing
+from services.portal.features.workspace.review import events_to_sign, render_review
+from services.reporting.projections.voting.outdated import outdated_results
+from thidua.clock import WallClock, local_day
+
+if TYPE_CHECKING:
+    from services.portal.core.forms.form_parsing import FormInput
+    from services.portal.core.history_cache import ReadModelProvider
+    from services.portal.core.ledger.ledger import LiveLedger
+    from services.portal.core.rendering.renderer import Renderer
+    from services.portal.core.routing import Site
+    from services.reporting.snapshot import ReadSnapshot
+
+TABS: Final = (rules.TAB, pledge.TAB, reports.TAB, scores.TAB, closing.TAB)
+"""In the order of the year, which is the order of the planned events."""
+_OWN_PUBLIC_PAGE: Final = frozenset({"giao-uoc", "khen-thuong"})
+"""The tabs whose public address has a page of its own, with downloads that programs rely on."""
+_MAX_DRAFT_BYTES: Final = 2_000_000
+_UNIT: Final = "don-vi"
+
+
+def _public_pages(site: Site, language: str) -> APIRouter:
+    routes = APIRouter(route_class=PageRoute)
+
+    def add_tab(slug: str) -> None:
+        @routes.get(f"{CYCLE_PAGE}/{slug}")
+        def show_tab(request: Request, cycle: given.Cycle) -> HTMLResponse:
+            def load(read: ReadSnapshot) -> dict[str, Any]:
+                ledger = site.live.latest_snapshot()
+                reader = DeskRequest(
+                    "",
+                    "",
+                    ledger,
+                    ledger.now(WallClock().now()),
+                    read,
+                    Formatter(language, read, cycle),
+                )
+                year = Planner(reader, site.live, cycle, {}, request.query_params.get(_UNIT))
+                # The judges' state is that of today, so an earlier position has no tables.
+                return {
+                    "year": year,
+                    "tab": slug,
+                    "tables": [] if read.is_earlier else build_tabs(year, TABS, slug),
+                }
+
+            return site.render_cycle_page(
+                "year_tab.html", language, cycle, f"/{slug}", "", load, shows_results=True
+            )
+
+    for slug in dict.fromkeys(tab.slug for tab in TABS if tab.slug not in _OWN_PUBLIC_PAGE):
+        add_tab(slug)
+    return routes
+
+
+def _desk_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
+    routes = APIRouter()
+    for language, prefix in (("vi", ""), ("en", "/en")):
+        pages, path = (
+            _YearPages(read_models, renderer, live, language),
+            f"{prefix}{ROOT}/{{code}}{CYCLE_PAGE}",
+        )
+        routes.add_api_route(path, pages.review, methods=["POST"])
+        routes.add_api_route(f"{path}/ky", pages.sign, methods=["POST"])
+        routes.add_api_route(f"{path}/{{tab}}", pages.show_tab, methods=["GET", "POST"])
+    return routes
+
+
+class _YearPages(DeskPages):
+    """The handlers for one language. The browser keeps the draft, and posts it with every request."""
+
+    async def show_tab(self, request: Request, code: str, cycle: given.Cycle, tab: str) -> Response:
+        """Render a tab, with the posted draft applied."""
+        typed = await read_form(request, _MAX_DRAFT_BYTES)
+        return await asyncio.to_thread(
+            self._render_tab, code, cycle, tab, _draft(typed), request.query_params.get(_UNIT)
+        )
+
+    async def review(self, request: Request, code: str, cycle: given.Cycle) -> Response:
+        """Render the review of the posted draft, or lead back to the tab that it came from."""
+        typed = await read_form(request, _MAX_DRAFT_BYTES)
+        tab = next((tab.slug for tab in TABS if (tab.slug,) == typed.get("the")), scores.TAB.slug)
+        if EDIT_FIELD in typed:
+            return RedirectResponse(f"{request.url.path}/{tab}", 303)
+        return await asyncio.to_thread(self._plan, code, cycle, _draft(typed), tab)
+
+    async def sign(self, request: Request, code: str, cycle: given.Cycle) -> Response:
+        """Return the events of the posted draft for the browser to sign."""
+        typed = await read_form(request, _MAX_DRAFT_BYTES)
+        return await asyncio.to_thread(self._plan, code, cycle, _draft(typed), None)
+
+    def _plan(self, code: str, cycle: str, draft: Draft, tab: str | None) -> Response:
+        with self.read_models.open_snapshot() as read:
+            year = self._open_year(code, cycle, draft, None, read)
+            build_tabs(year, TABS)
+            return events_to_sign(year) if tab is None else render_review(self, year, tab)
+
+    def _render_tab(
+        self, code: str, cycle: str, tab: str, draft: Draft, unit: str | None
+    ) -> Response:
+        require_found(CYCLE_PAGES.get(f"/{tab}"), tab)
+        with self.read_models.open_snapshot() as read:
+            year = self._open_year(code, cycle, draft, unit, read)
+            if unit is None and code in year.members and year.lock(OFFICER):
+                year.unit = code
+            root = f"{ROOT}/{code}/nam/{cycle}"
+            return self.render_page(
+                "year_tab.html",
+                f"{root}/{tab}",
+                read,
+                year.request.ledger,
+                code=code,
+                cycle=cycle,
+                tabs_at=root,
+                tab=tab,
+                year=year,
+                tables=build_tabs(year, TABS, tab),
+                outdated=outdated_results(read, cycle),
+                is_unfinished=UNFINISHED in draft,
+            )
+
+    def _open_year(
+        self, code: str, cycle: str, draft: Draft, unit: str | None, read: ReadSnapshot
+    ) -> Planner:
+        """Return the planner of a year that is open, or that its authority could open."""
+        request = self.build_request_context(code, read)
+        year = Planner(request, self.live, cycle, draft, unit)
+        frame = year.frame
+        can_open = year.is_authority and frame.year <= local_day(request.now).year + 1
+        require_found(
+            cycle
+            if frame.cluster in year.registry.clusters and (frame.opened or can_open)
+            else None,
+            cycle,
+        )
+        return year
+
+
+def _draft(typed: FormInput) -> Draft:
+    return parse_draft("".join(typed.get(FIELD, ())))
+
+
+FEATURE: Final = Feature(Path(__file__).parent, pages=[_public_pages], desk=[_desk_pages])

@@ -1,0 +1,30 @@
+/** The page that lists what stops a draft from being signed: settling conflicts, and the source document's file. */
+
+import { sentences } from "./problems.js";
+import { YearDraft } from "./year_draft.js";
+
+const blocked = document.getElementById("blocked");
+const draft = new YearDraft(blocked.dataset);
+
+sessionStorage.removeItem("thidua/planned-again");
+document.getElementById("wrong")?.focus();
+blocked.addEventListener("click", ({ target }) => {
+  const { key, text, seen } = target.dataset;
+  if (key === undefined) return;
+  draft.change(key.split(" ").map((one) => [one, text, seen]), { isSeenAnew: true });
+  draft.review();
+});
+const file = document.getElementById("source-file");
+if (file !== null) {
+  // That module needs the key's status line, which this page has only beside the file.
+  import("./key_state.js").then(({ tellKey }) => tellKey());
+  file.addEventListener("change", async () => {
+    try {
+      if (await draft.upload(file)) draft.review();
+      else (await import("./key_state.js")).askKey();
+    } catch (error) {
+      document.getElementById("upload-state").textContent = sentences(error);
+    }
+    file.value = "";
+  });
+}

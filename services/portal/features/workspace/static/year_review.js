@@ -1,0 +1,50 @@
+/** The review of a year's draft. Signing plans it once more, with the answers and against the latest facts. */
+
+import { steps } from "./batch_review.js";
+import { draftOf } from "./drafts.js";
+import { Unanswered } from "./faults.js";
+import { removeDraft } from "./handed.js";
+import { attendHanding, isNewest } from "./handing.js";
+import { YearDraft } from "./year_draft.js";
+
+const AWAY = {
+  code: "DOOR_AWAY",
+  title_vi: "Máy chủ chưa trả lời",
+  fix_vi: "Chưa có gì được ký. Kiểm tra đường mạng rồi bấm lại.",
+  title_en: "The server is not responding",
+  fix_en: "Nothing was signed. Check your connection and press again.",
+};
+const review = document.getElementById("year-review");
+const draft = new YearDraft(review.dataset);
+const questions = [...review.querySelectorAll(".question input")];
+const saveAnswers = () => draft.change(questions.map(({ name, value }) => [name, value]));
+
+// A draft that came from another computer is in the page, and must be here to be signed.
+if (draft.text === "{}") draft.text = document.querySelector("#back [name=nhap]").value;
+if (document.getElementById("unchanged") !== null) draft.text = "{}";
+review.addEventListener("change", saveAnswers);
+attendHanding(() => draft.fields);
+
+steps.before = async (key) => {
+  if (!questions.every((question) => question.reportValidity()) || !(await isNewest(key))) return null;
+  saveAnswers();
+  const answer = await draft.post(`${review.dataset.address}/ky`).then((response) => response.json()).catch(() => {
+    throw new Unanswered(AWAY);
+  });
+  if (answer.events === null || answer.fingerprint !== review.dataset.fingerprint) {
+    sessionStorage.setItem("thidua/planned-again", "1");
+    setTimeout(() => draft.review());
+    return null;
+  }
+  draft.text = answer.draft;
+  return answer.events;
+};
+steps.after = async (key) => {
+  const { id, handed } = draftOf(review.dataset.draft) ?? {};
+  // If this fails, the waiting copy opens as a draft with nothing left to sign.
+  if (handed !== undefined) await removeDraft(review.dataset.origin, key, id).catch(() => {});
+};
+if (sessionStorage.getItem("thidua/planned-again") !== null) {
+  sessionStorage.removeItem("thidua/planned-again");
+  document.getElementById("planned-again").hidden = false;
+}

@@ -1,0 +1,183 @@
+"""An office that keeps a cluster's years in the tables, over HTTP and without a browser."""
+
+from __future__ import annotations
+
+import html
+import json
+import re
+from datetime import UTC, date, datetime
+from http import HTTPStatus
+
+import httpx
+
+from services.portal.core.workspace.draft import Change, format_draft, parse_draft
+from tests.portal.support.open_desk import AUTHORITY, OpenDesk
+from thidua.client.door_client import Publisher
+from thidua.clock import local_day
+from thidua.contracts import service_of
+from thidua.contracts import units as u
+from thidua.signing import Algorithm, SigningKey, possession_proof
+
+LAST_YEAR = local_day(datetime.now(UTC)).year - 1
+CYCLE = f"{AUTHORITY}/K1/{LAST_YEAR}"
+UNITS = ("AA", "BB", "CC", "DD")
+ANSWERS = {"ky/ly-do": "Gõ nhầm so với bản giấy", "ky/nguon": "Biên bản số 5/BB-KTĐ"}
+
+
+def day(text, year=LAST_YEAR):
+    return f"{text}/{year}"
+
+
+def scoring_table(*criteria, **more):
+    """Return the JSON of an imported scoring table, from (code, maximum) pairs with optional further fields."""
+    lines = [
+        {"code": code, "group": code.partition(".")[0], "name_vi": f"Tiêu chí {code}", "maximum": str(most), **dict(*rest)}
+        for code, most, *rest in criteria
+    ]  # fmt: skip
+    total = sum(most for code, most, *_ in criteria if "." not in code)
+    return json.dumps({"total": str(total), "step": "0.5", "criteria": lines, **more})
+
+
+SET_UP = {
+    "quy-che/can-cu": "Quyết định số 12/QĐ-UBND",
+    "quy-che/ngay": day("15/1"),
+    "lanh-dao/0": "AA",
+    "lanh-dao/1": "BB",
+    "han/yearly_report": day("15/11"),
+    "quy-che/bang-diem": scoring_table(("1", 60), ("2", 40)),
+}
+
+
+def scores(prefix="cum-cham", **rows):
+    """Return the cells of each unit's points on the criteria 1, 2 and so on."""
+    return {f"{prefix}/{unit}/{code}": str(points) for unit, row in rows.items() for code, points in enumerate(row, 1) if points is not None}  # fmt: skip
+
+
+RANKED = (
+    SET_UP
+    | scores(AA=(50, 30), BB=(55, 35), CC=(58, 38), DD=(40, 30))
+    | {"diem/ngay-chot": day("20/11")}
+)
+
+
+def new_cluster(folder, units=UNITS):
+    """Return a new log with one cluster of *units*, and its authority's office."""
+    desk, since = OpenDesk(folder), date(LAST_YEAR - 5, 1, 1)
+    office = Office(
+        desk,
+        Publisher(
+            desk.founding.origin,
+            f"/authorities/{AUTHORITY}",
+            desk.founding.root_kid,
+            desk.founding.root,
+        ),
+    )
+    events = [u.ClusterFormed(cluster="K1", name_vi="Cụm số 1", valid_from=since, basis="QĐ 1")]
+    for unit in units:
+        names = {
+            "name_vi": f"Đơn vị {unit}",
+            "short_vi": f"Đơn vị {unit}",
+            "kind": "other",
+            "province": unit,
+        }
+        events.append(u.UnitRegistered(unit=unit, valid_from=since, basis="QĐ 1", **names))
+        events.append(u.MembershipStarted(cluster="K1", unit=unit, valid_from=since, basis="QĐ 1"))
+    office.send(
+        {
+            "type": data.TYPE,
+            "subject": AUTHORITY,
+            "data": data.model_dump(mode="json", exclude_none=True),
+        }
+        for data in events
+    )
+    return office
+
+
+def text_of(page):
+    return " ".join(html.unescape(re.sub(r"<[^>]*>", " ", page)).split())
+
+
+class Office:
+    """A signer who edits a year. A draft is a mapping of cell keys to typed text, or to ``Change``."""
+
+    def __init__(self, desk, signer):
+        self.desk, self.signer, self.code = desk, signer, signer.source.rpartition("/")[2]
+        self.client = httpx.AsyncClient(
+            transport=httpx.ASGITransport(desk.app), base_url="http://site"
+        )
+
+    def unit(self, code):
+        """Register a key for a unit, and return its office."""
+        key, kid, origin = (
+            SigningKey.generate(Algorithm.EDDSA),
+            f"{code}/1",
+            self.desk.founding.origin,
+        )
+        data = {"kid": kid, "owner": f"/units/{code}", "alg": "EdDSA", "spki": key.verifying_key.spki, "proof": possession_proof(key, origin, kid)}  # fmt: skip
+        self.send([{"type": u.KeyRegistered.TYPE, "subject": AUTHORITY, "data": data}])
+        return Office(self.desk, Publisher(origin, f"/units/{code}", kid, key))
+
+    async def post(self, suffix, draft, cycle=CYCLE):
+        changes = {
+            key: text if isinstance(text, Change) else Change(text) for key, text in draft.items()
+        }
+        return await self.client.post(
+            f"/ban-lam-viec/{self.code}/nam/{cycle}{suffix}", data={"nhap": format_draft(changes)}
+        )
+
+    async def tab(self, slug, draft=None, cycle=CYCLE):
+        response = await self.post(f"/{slug}", draft or {}, cycle)
+        assert response.status_code == HTTPStatus.OK
+        return response.text
+
+    async def values(self, slug, draft=None, cycle=CYCLE):
+        """Return the text of a tab's filled inputs, by cell key."""
+        found = re.findall(
+            r'<input name="([^"]+)"[^>]*? value="([^"]+)"', await self.tab(slug, draft, cycle)
+        )
+        return {key: html.unescape(text) for key, text in found}
+
+    async def obstacles(self, draft, cycle=CYCLE):
+        """Return the text of the page that says why a draft cannot be signed."""
+        response = await self.post("", draft, cycle)
+        assert response.status_code == HTTPStatus.UNPROCESSABLE_ENTITY
+        return text_of(
+            response.text.partition('id="blocked"')[2].partition(">")[2].partition("</main>")[0]
+        )
+
+    async def plan(self, draft, cycle=CYCLE):
+        """Return the events of a draft, and the draft from which an interrupted batch resumes."""
+        answer = (await self.post("/ky", ANSWERS | dict(draft), cycle)).json()
+        assert answer["events"] is not None, await self.obstacles(draft, cycle)
+        return answer["events"], parse_draft(answer["draft"])
+
+    async def sign(self, draft, cycle=CYCLE):
+        """Sign a draft, and return the short names of its events."""
+        events, _ = await self.plan(draft, cycle)
+        self.send(events)
+        return [event["type"].split(".")[2] for event in events]
+
+    def send(self, events):
+        """Sign and send events as the browser would; the read models catch up once, at the end."""
+        door = self.desk.door
+        for event in events:
+            service = service_of(event["type"])
+            self.signer.heads[service] = door.head(self.signer.kid, service)
+            jws = self.signer.sign(
+                *(event[name] for name in ("type", "subject", "data")),
+                event_id=event.get("id"),
+                stated=event.get("stated") and date.fromisoformat(event["stated"]),
+                **{name: event.get(name) for name in ("onbehalfof", "document", "correction")},
+            )
+            reply = door.send(jws, arrival=datetime.now(UTC))
+            assert not reply.document.get("code"), (event, reply.document)
+        self.desk._archive_and_project()
+
+    async def api(self, part, cycle=CYCLE):
+        return (await self.client.get(f"/v1/cycles/{cycle}/{part}")).json()["data"]
+
+    async def ranking(self, cycle=CYCLE):
+        """Return the published ranking as ``unit total`` texts, after checking that it is current."""
+        ranking = await self.api("ranking", cycle)
+        assert not ranking["outdated"]
+        return [f"{row['unit']} {float(row['total']):g}" for row in ranking["rows"]]
