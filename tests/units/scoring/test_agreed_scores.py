@@ -284,3 +284,18 @@ def test_caps_limit_sections_from_the_inside_out():
 )  # fmt: skip
 def test_caps_and_bonus_items_must_make_sense(rules, code):
     assert_refused(scenarios.opened().when("2020-03-20 09:00", CHAIR, rules), code)
+
+
+def test_agreed_scores_and_claims_wait_for_a_rulebook():
+    story = scenarios.opened()
+    accept(story, "2020-03-12 08:00", year.MINISTRY, regulation(agreed_scores=True))
+    accept(story, "2020-03-12 08:00", UNIT, year.participation("SLA"))
+    for source, data in ((CHAIR, agreed("SLA")), (UNIT, claim(2))):
+        assert_refused(story.when(AT, source, data), Code.STATE_FORBIDS, state="no rulebook")
+
+
+def test_a_cross_check_holds_its_plan_but_agreed_scores_do_not():
+    story, planned = agreed_year(), plan(SLA="LCH")
+    assert_refused(checked().when(AT, CHAIR, withdrawal(planned)), Code.STATE_FORBIDS)
+    accept(story, AT, CHAIR, planned)
+    accept(story, AT, CHAIR, withdrawal(planned))

@@ -318,3 +318,10 @@ def test_the_table_is_corrected_at_once_and_closing_waits_for_the_scores_that_no
     for source, unit in ((UNIT, "LCH"), (CHAIR, "SLA")):
         correct(story, source, check(unit, ("1", 25), ("5", 10)))
     assert close(story) == {"LCH": 75, "SLA": 74}
+
+
+def test_a_review_is_repeated_only_with_another_value():
+    story = checked()
+    accept(story, AT, year.MINISTRY, review("4", 15, 96))
+    assert_refused(story.when(AT, year.MINISTRY, review("4", 15, 96)), Code.ALREADY_DONE)
+    accept(story, AT, year.MINISTRY, review("4", 15, 97))
