@@ -1,0 +1,67 @@
+"""The comparison of a year's published results with those of the reference model."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from tests.rules.reference import model
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from tests.rules.reference.installation import Published
+
+
+class FaultError(AssertionError):
+    """A broken rule. ``kind`` is how it was broken and in what, such as ``("wrong", "bonus")``."""
+
+    def __init__(self, how: str, what: str, detail: str) -> None:
+        super().__init__(f"{how} {what}: {detail}")
+        self.kind = how, what
+
+
+def check_published(published: Published, facts: model.Facts, *, marks_excuse: bool) -> None:
+    """Raise :class:`FaultError` unless each result equals the model's or, with *marks_excuse*, is marked as outdated."""
+    if not (marks_excuse and ("ranking", None) in published.marked):
+        for what, detail in _ranking_differences(published, model.ranking(facts)):
+            raise FaultError("unmarked" if marks_excuse else "wrong", what, detail)
+    titles = {*published.proposals, *(vote.title for vote in facts.votes)}
+    titles -= {name for kind, name in published.marked if kind == "proposal"}
+    expected = model.proposals(facts) if titles else {}
+    for title in sorted(titles):
+        found, right = published.proposals.get(title, []), expected.get(title, [])
+        if found != right:
+            raise FaultError("unmarked", "proposals", f"{title} goes to {found}, not {right}")
+
+
+def _ranking_differences(published: Published, right: model.Ranking) -> Iterator[tuple[str, str]]:
+    if published.judge < 4:
+        # A ranking keeps the rules of its time, which did not list the units that had left.
+        listed = {
+            unit: why
+            for unit, why in right.left_out.items()
+            if why != "left" or unit in published.left_out
+        }
+        right = right._replace(left_out=listed)
+    for unit in sorted({*right.rows, *right.left_out} - {*published.rows, *published.left_out}):
+        yield "vanished member", unit
+    if (
+        published.rows.keys() != right.rows.keys()
+        or published.left_out.keys() != right.left_out.keys()
+    ):
+        yield (
+            "ranked units",
+            f"{sorted(published.rows)} without {sorted(published.left_out)}, not {sorted(right.rows)} without {right.left_out}",
+        )
+    for unit, reason in published.left_out.items():
+        if reason not in {None, right.left_out[unit]}:
+            yield "reason", f"{unit} is left out as {reason}, not {right.left_out[unit]}"
+    for unit, row in right.rows.items():
+        for code, points in row.points.items():
+            if (found := published.rows[unit].points[code]) != points:
+                yield f"section {code}", f"{unit} has {float(found):g}, not {float(points):g}"
+    for column in ("base", "bonus", "minus", "total", "rank"):
+        for unit, row in right.rows.items():
+            found, value = getattr(published.rows[unit], column), getattr(row, column)
+            if found != value:
+                yield column, f"{unit} has {float(found):g}, not {float(value):g}"

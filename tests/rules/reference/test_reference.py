@@ -1,0 +1,99 @@
+"""Generated years with mistakes, corrections and changes in any order give the results of the reference model."""
+
+from __future__ import annotations
+
+import ast
+import sys
+from dataclasses import replace
+from datetime import date
+from fractions import Fraction
+from pathlib import Path
+
+import pytest
+
+from tests.rules.reference import model
+from tests.rules.reference.years import generated, play, shortened
+from tests.seeds import seeds
+
+FAULTS_OF_VERSION_3 = {
+    "an extended deadline keeps the penalty": (("new deadline",), "wrong", "section 4"),
+    "a backdated closing drops a member": (
+        ("backdate closing", "new joined"),
+        "wrong",
+        "vanished member",
+    ),
+    "an officer types over computed points": (("type over",), "wrong", "section 3"),
+    "a backdated departure is not marked": (("new left",), "unmarked", "ranked units"),
+    "a unit's correction freezes a wrong date": (
+        ("amend report", "wrong report"),
+        "refused",
+        "report-submitted",
+    ),
+    "a continued pledge cannot be redrafted": (("redraft pledge",), "refused", "pledge-drafted"),
+    "a movement for the wrong year stays": (("misplace movement",), "refused", "movement-approved"),
+}
+"""The disturbances that each fault needs, its cause first, and the kind of fault that results."""
+
+
+@pytest.mark.search
+@pytest.mark.parametrize("seed", seeds(60))
+def test_a_published_result_equals_the_models_or_is_marked_and_every_mistake_can_be_put_right(seed):
+    played = play(generated(seed))
+    if played.fault:
+        pytest.fail(str(shortened(played)), pytrace=False)
+
+
+def failing_under_version_3(fault):
+    """Return a year that has *fault*, and no fault at all without its cause."""
+    only, *kind = FAULTS_OF_VERSION_3[fault]
+    for seed in range(60):
+        year = generated(seed, 3, only)
+        played = play(year)
+        if played.fault and played.fault.kind == tuple(kind):
+            others = tuple(move for move in year.moves if move[0] != only[0])
+            if not play(year._replace(moves=others)).fault:
+                return played
+    return None
+
+
+@pytest.mark.parametrize("fault", FAULTS_OF_VERSION_3)
+def test_generated_years_find_a_fault_of_version_3_that_version_4_lacks(fault):
+    played = failing_under_version_3(fault)
+    assert played is not None
+    assert play(played.year._replace(version=4)).fault is None
+
+
+def test_a_failing_year_is_told_in_a_few_steps():
+    played = shortened(failing_under_version_3("an extended deadline keeps the penalty"))
+    assert len(played.year.moves) <= 5
+    lines = str(played).splitlines()
+    assert len(lines) < 15
+    assert any("deadline-extended" in line for line in lines)
+
+
+def test_the_model_imports_only_the_standard_library():
+    nodes = [*ast.walk(ast.parse(Path(model.__file__).read_text(encoding="utf-8")))]
+    modules = [node.module for node in nodes if isinstance(node, ast.ImportFrom)]
+    modules += [one.name for node in nodes if isinstance(node, ast.Import) for one in node.names]
+    assert {name.partition(".")[0] for name in modules} <= sys.stdlib_module_names - {"importlib"}
+
+
+def test_the_model_follows_the_examples_of_the_manual():
+    criteria = (model.Criterion("1", 70), model.Criterion("2", 30, exempt=("A",)))
+    rules = model.Rules(criteria, date(2024, 11, 15), {"co": 2})
+    unit = model.Unit("A", date(2020, 1, 1), scored=date(2024, 11, 20), scores={"1": 65, "2": 20})
+    units = (
+        unit,
+        replace(unit, code="B"),
+        replace(unit, code="C", left=date(2024, 11, 20)),
+        replace(unit, code="D", minus=90),
+        replace(unit, code="E", left=date(2024, 11, 19)),
+        replace(unit, code="F", registered=False),
+    )
+    vote = model.Vote("co", date(2024, 12, 1), voters=4, yes={"D": 4, "B": 3, "A": 3, "C": 2})
+    facts = model.Facts(2024, rules, units, (vote,))
+    rows, left_out = model.ranking(facts)
+    found = [(row.rank, row.total) for row in rows.values()]
+    assert found == [(1, Fraction("92.86")), (2, 85), (2, 85), (4, 0)]
+    assert left_out == {"E": "left", "F": "not-registered"}
+    assert model.proposals(facts) == {"co": ["D", "A"]}
