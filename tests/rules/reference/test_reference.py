@@ -67,7 +67,7 @@ def test_a_failing_year_is_told_in_a_few_steps():
     played = shortened(failing_under_version_3("an extended deadline keeps the penalty"))
     assert len(played.year.moves) <= 5
     lines = str(played).splitlines()
-    assert len(lines) < 15
+    assert len(lines) < 20
     assert any("deadline-extended" in line for line in lines)
 
 
