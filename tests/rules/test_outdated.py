@@ -115,6 +115,28 @@ def test_another_authoritys_correction_of_a_shared_unit_marks_the_ranking(togeth
     assert marks(together) == everything("facts")
 
 
+@pytest.mark.parametrize("is_closed", [False, True])
+@pytest.mark.parametrize(("judge", "is_marked"), [(3, False), (4, True)])
+def test_a_former_member_that_the_ranking_should_have_listed_marks_it(
+    together, judge, is_marked, is_closed
+):
+    together.add_unvalidated(AT, MINISTRY, activated(judge))
+    withdraw(together, u.ScoringClosed())
+    together.accepts(AT, CHAIR, u.ScoringClosed())
+    later, since = "2020-12-02 08:00", date(2020, 2, 1)
+    if judge == 3:
+        together.accepts(later, MINISTRY, activated(4))
+    if is_closed:
+        together.accepts(later, MINISTRY, u.CycleClosed())
+    for data in (
+        year.unit("FFF", "FFF", since),
+        u.MembershipStarted(cluster=CLUSTER, unit="FFF", valid_from=since, basis="QĐ 1"),
+        LEFT_IN_JUNE.model_copy(update={"unit": "FFF"}),
+    ):
+        together.accepts(later, MINISTRY, data)
+    assert (("ranking", None, "facts") in marks(together)) is is_marked
+
+
 def test_a_change_that_leaves_the_ranking_as_it_is_marks_nothing(together):
     together.accepts(AT, MINISTRY, LEFT_IN_JUNE.model_copy(update={"last_day": date(2020, 12, 31)}))
     assert together.told(u.RankingRechecked) == []

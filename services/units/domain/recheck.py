@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.units.domain.event_context import RegistryContext, cycle_context
 from services.units.domain.registry.remedies import clusters_with_changed_membership
+from services.units.domain.scoring.entrants import FROM_FACTS_SINCE
 from services.units.domain.scoring.standings import last_year_as_chair_by_unit, ranking_by_facts
 from services.units.domain.topic import SharedState, Topic
 from thidua.contracts import Event
@@ -34,6 +35,7 @@ class State(SharedState):
 
     outdated_units: tuple[str, ...] = ()
     compared_in: str = ""
+    ranked_at: datetime | None = field(default=None, compare=False)
     compared_with: list[object] = field(default_factory=list, init=False, repr=False, compare=False)
     """The facts outside this cycle for which ``outdated_units`` was verified; empty in a copy."""
 
@@ -51,7 +53,7 @@ def due_recheck(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...
     outside = [view.registry(subject), view.version, chairs]
     if cycle.compared_with == outside:
         return ()
-    due = tuple(_recheck(cycle, _ranking_now(view, subject, rx), cycle.compared_in))
+    due = tuple(_recheck(view, cycle, _ranking_now(view, subject, rx), cycle.compared_in))
     if not due:
         cycle.compared_with[:] = outside
     return due
@@ -84,7 +86,7 @@ def rechecks_of_closed_years(context: RegistryContext, follows: tuple[Own, ...])
                     now = _ranking_now(after, subject, rx)
                     # A year that was closed under earlier rules is not marked just because the rules changed.
                     if now != _ranking_now(view, subject, rx):
-                        yield from _recheck(cycle, now)
+                        yield from _recheck(view, cycle, now)
 
 
 @dataclass(frozen=True)
@@ -106,21 +108,34 @@ def _ranking_now(view: View[Cycle], subject: str, rx: datetime) -> u.RankingCons
     return ranking_by_facts(cycle_context(said("", subject, rx, NOTHING), view, rx))
 
 
-def _recheck(cycle: Cycle, now: u.RankingConsolidatedV3 | None, cause: str = "") -> Iterator[Own]:
+def _recheck(
+    view: View[Cycle], cycle: Cycle, now: u.RankingConsolidatedV3 | None, cause: str = ""
+) -> Iterator[Own]:
     if cycle.ranking is None or now is None:
         return
-    units = _units_that_differ(cycle.ranking, now)
+    units = _units_that_differ(cycle.ranking, now, lists_all=_lists_every_member(view, cycle))
     if units != cycle.outdated_units:
         rechecked = u.RankingRechecked(version=cycle.ranking.version, units=units)
         yield Own(rechecked, cycle.frame.subject, cause)
 
 
+def _lists_every_member(view: View[Cycle], cycle: Cycle) -> bool:
+    """Return whether the ranking was made under judge version 4 or later. Its content does not tell if it leaves nobody out."""
+    registry = view.registry(cycle.frame.subject)
+    root = view.registry(registry.genesis) if registry.genesis else registry
+    return cycle.ranked_at is not None and all(
+        at <= cycle.ranked_at
+        for (service, version), at in root.activated.items()
+        if service == "units" and version == FROM_FACTS_SINCE
+    )
+
+
 def _units_that_differ(
-    published: u.RankingConsolidatedV3, now: u.RankingConsolidatedV3
+    published: u.RankingConsolidatedV3, now: u.RankingConsolidatedV3, *, lists_all: bool
 ) -> tuple[str, ...]:
     old, new = _lines(published), _lines(now)
     differing = {unit for unit in {*old, *new} if old.get(unit) != new.get(unit)}
-    if not published.left_out_reasons:
+    if not lists_all:
         # Before judge version 4, a ranking gave no reasons and did not list the units that had left.
         differing -= {
             unit
@@ -137,8 +152,9 @@ def _lines(ranking: u.RankingConsolidatedV3) -> dict[str, object]:
 
 
 def _evolve(cycle: Cycle, event: Event) -> Cycle:
-    units = event.data.units if isinstance(event.data, u.RankingRechecked) else ()
-    return replace(cycle, outdated_units=units, compared_in=event.hash)
+    if isinstance(event.data, u.RankingRechecked):
+        return replace(cycle, outdated_units=event.data.units, compared_in=event.hash)
+    return replace(cycle, outdated_units=(), compared_in=event.hash, ranked_at=event.rx)
 
 
 TOPIC: Final = Topic(

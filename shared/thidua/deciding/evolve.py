@@ -184,7 +184,7 @@ def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa
                 keys={**registry.keys, root.kid: root},
             )
         case u.JudgeActivatedV2():
-            return _with_judge_version_activated(registry, data)
+            return _with_judge_version_activated(registry, data, event)
         case u.ClockAdvanced():
             return replace(registry, clock=data.to)
         case u.AuthorityEstablished() if event.subject != registry.authority:
@@ -326,10 +326,13 @@ def _unit_name_from_event(data: u.UnitRegisteredV2 | u.UnitRenamedV2 | u.DatedNa
     return Name(data.name_vi, data.short_vi, data.name_en, data.valid_from)
 
 
-def _with_judge_version_activated(registry: Registry, data: u.JudgeActivatedV2) -> Registry:
+def _with_judge_version_activated(
+    registry: Registry, data: u.JudgeActivatedV2, event: Event
+) -> Registry:
     binding = registry.binding | {data.service} if data.at_once else registry.binding
     judges = {**registry.judges, data.service: data.version}
-    return replace(registry, judges=judges, binding=binding)
+    activated = {**registry.activated, (data.service, data.version): event.rx}
+    return replace(registry, judges=judges, binding=binding, activated=activated)
 
 
 def _with_updated_units(registry: Registry, *units: Unit) -> Registry:

@@ -209,6 +209,8 @@ class Registry:
     _organised_years: dict[str, list[int]] = field(
         default_factory=dict, init=False, repr=False, compare=False
     )
+    activated: Mapping[tuple[str, int], datetime] = field(default_factory=dict, compare=False)
+    """The time at which each service's judge versions were activated."""
     _cycle_members: dict[tuple[str, date, int], _CycleMembers] = field(
         default_factory=dict, init=False, repr=False, compare=False
     )

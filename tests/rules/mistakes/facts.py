@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 _HISTORY: Final = frozenset(
     {
         # Hashes and arrival times of events.
-        "event", "opened_by", "last_change_hash", "compared_in", "last_signable", "arrived", "day", "closed_on",
+        "event", "opened_by", "last_change_hash", "compared_in", "ranked_at", "last_signable", "arrived", "day", "closed_on",
         "minuted_at", "sent_on", "proposed_on", "returned_on", "answered", "by", "rx", "findings", "opened.draft",
         # Versions and names that change when a step is repeated.
         "version", "accepted", "approved", "reported", "ballot", "ballots", "consents", "revisions", "determined.ranking", "replaced",
