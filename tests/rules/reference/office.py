@@ -103,6 +103,7 @@ class Office:
         self.story: list[Told] = []
         self._granted: set[tuple[int, str]] = set()
         self._latest = self.today
+        self._closed_wrong: set[int] = set()
         self._compared: dict[int, object] = {}
         self._is_checked = True
 
@@ -151,7 +152,7 @@ class Office:
                 self.check_year(year)
 
     def check_year(self, year: int, *, marks_excuse: bool = True) -> None:
-        if not self.will_upgrade:
+        if not self.will_upgrade and year not in self._closed_wrong:
             published = self.product.published(year, afresh=not marks_excuse)
             compared = published, [*self.entered.items()], marks_excuse
             if compared != self._compared.get(year):
@@ -165,6 +166,12 @@ class Office:
                 data = {"service": service, "version": 4, "at_once": True}
                 assert isinstance(self.attempt(Step(OFFICE, "judge-activated", 0, data)), str)
             self.product.version, self.will_upgrade = 4, False
+            # The activation does not review closed years, so what version 3 got wrong shows only once they are reopened.
+            for year in filter(self.product.is_year_closed, self.ranked):
+                try:
+                    self.check_year(year)
+                except FaultError:
+                    self._closed_wrong.add(year)
 
     @property
     def keyboard_day(self) -> date:
@@ -212,6 +219,7 @@ class Office:
     def reopen_year(self, year: int) -> None:
         if self.product.is_year_closed(year):
             self.insist(withdrawal(self.signer(AUTHORITY, year), "cycle-closed", year, {}))
+            self._closed_wrong.discard(year)
 
     def reopen(self, year: int) -> None:
         self.reopen_year(year)
