@@ -31,6 +31,7 @@ from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts import units as u
+from thidua.contracts import upcast
 from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.refusals import Code
 from thidua.testing.story import local
@@ -50,7 +51,7 @@ SENT = (LCA, year.submitted("LCA"))
 RECEIVED = (MINISTRY, year.received("LCA", DAY, DAY))
 RETURNED = (MINISTRY, year.returned("LCA"))
 COMPLETED = (LCA, year.completed("LCA"))
-AWARD = (MINISTRY, year.award("LCA", "co-bo"))
+AWARD = (MINISTRY, upcast(year.award("LCA", "co-bo")))
 ENDING = {"unit": "LCA", "decision": "QĐ 7", "decided_on": DECISION_DAY, "reason": "Khai sai"}
 REVOKED = b.AwardRevoked(award="co-bo", **ENDING)
 DOWNGRADED = b.AwardDowngraded(award="co-bo", to="bang-khen-bo", reward=2_980_000, **ENDING)
