@@ -28,6 +28,7 @@ from services.reporting.projections.officers.leadership import LEADING
 from services.reporting.projections.officers.officers import OFFICERS
 from services.reporting.projections.pledge.pledge_terms import PLEDGE_TERMS
 from services.reporting.projections.pledge.pledges import PLEDGES
+from services.reporting.projections.recording.offices import OFFICES
 from services.reporting.projections.recording.records import RECORDS
 from services.reporting.projections.registry.imported_awards import IMPORTED_AWARDS
 from services.reporting.projections.registry.letterheads import LETTERHEADS
@@ -90,6 +91,7 @@ ALL: tuple[Projection, ...] = (
     PLEDGE_TERMS,
     UNIT_KINDS,
     CORRECTIONS,
+    OFFICES,
     RECORDS,
     TAKEDOWNS,
     CITATIONS,

@@ -16,8 +16,8 @@ from services.tools.operations.redis_connection import ANSWER_SECONDS, describe_
 from thidua.client.door_client import Publisher
 from thidua.client.receipts import DOOR
 from thidua.clock import WallClock, from_ms, parse_rfc3339, to_ms
-from thidua.contracts import SERVICES
-from thidua.contracts.units import InvitationIssued, LogOpened
+from thidua.contracts import SERVICES, EventData
+from thidua.contracts.units import InvitationIssued, LogOpened, RecordingOfficeNamed
 from thidua.deciding.genesis import BY, FirstEntry, Founding, first_entries
 from thidua.deciding.log_index import ChainHead, id_key, recorded_event
 from thidua.errors import ThiduaError
@@ -35,7 +35,10 @@ from thidua.tlog.policy import Policy, write_policy
 from thidua.tlog.writing import write_whole
 
 PRIVATE: Final = 0o600
-_FIRST_INVITATION_ID: Final = "first-invitation"
+_SET_UP_IDS: Final[dict[type[EventData], str]] = {
+    InvitationIssued: "first-invitation",
+    RecordingOfficeNamed: "first-office",
+}
 SIGNING_SERVICES: Final = (*SERVICES, DOOR)
 """The services that sign log entries with their own key; the door signs to confirm stored evidence."""
 
@@ -127,20 +130,19 @@ def plan_new_log(
     )
 
 
-async def write_genesis_entries(
-    founding: Founding, redis_url: str, invitation: InvitationIssued | None = None
-) -> int:
+async def write_genesis_entries(founding: Founding, redis_url: str, *set_up: EventData) -> int:
     """
     Write a new log's first entries and return their number. Raise :class:`LogInUseError` if the log is not empty.
 
-    The first user's *invitation* is appended in the same write, so that no service has to be running.
+    The events of the *set_up*, such as the first user's invitation, are appended in the same write, so that no
+    service has to be running.
     """
     client = new_client(redis_url)
     try:
         await wait_for_redis(client, seconds=ANSWER_SECONDS)
         entries, head = first_entries(founding)
-        if invitation is not None:
-            entries.append(_sign_first_invitation(founding, head, invitation))
+        for data in set_up:
+            entries.append(_sign_set_up_event(founding, head, data))
             head = ChainHead(head.seq + 1, entries[-1].hash)
         first = FirstEntries(
             origin=founding.origin,
@@ -159,25 +161,24 @@ async def write_genesis_entries(
     return len(entries)
 
 
-def _sign_first_invitation(
-    founding: Founding, head: ChainHead, data: InvitationIssued
-) -> FirstEntry:
+def _sign_set_up_event(founding: Founding, head: ChainHead, data: EventData) -> FirstEntry:
     """
-    Build the log entry for the first user's invitation, exactly as the units service would write it.
+    Build the log entry for an event of the set-up, exactly as the units service would write it.
 
     Verifiers check this entry like any other.
     """
     source = f"/authorities/{founding.authority}"
+    event_id = _SET_UP_IDS[type(data)]
     root = Publisher(founding.origin, source, founding.root_kid, founding.root, {"units": head})
     jws = root.sign(
         data.TYPE,
         founding.authority,
         data.model_dump(mode="json"),
         time=from_ms(founding.rx_ms),
-        event_id=_FIRST_INVITATION_ID,
+        event_id=event_id,
     )
     raw = write_recorded(founding.rx_ms, f"units/{founding.judges}", jws.encode())
-    return FirstEntry(raw, founding.authority, source, _FIRST_INVITATION_ID, parse_jws(jws).hash)
+    return FirstEntry(raw, founding.authority, source, event_id, parse_jws(jws).hash)
 
 
 async def existing_log_name(redis_url: str) -> str | None:
@@ -298,14 +299,14 @@ async def recreate_genesis_record(home: Path, redis_url: str) -> None:
     """Recreate the genesis record from the log's first entries, if present, after an interrupted initialisation."""
     client = new_client(redis_url)
     try:
-        entries = await RedisLog(client, Names()).read(0, MAX_GENESIS_ENTRIES + 1)
+        entries = await RedisLog(client, Names()).read(0, MAX_GENESIS_ENTRIES + len(_SET_UP_IDS))
     finally:
         await client.aclose()
     first = [
         entry
         for entry in entries
         if entry.by == BY
-        or (entry.is_recorded and recorded_event(entry).id == _FIRST_INVITATION_ID)
+        or (entry.is_recorded and recorded_event(entry).id in _SET_UP_IDS.values())
     ]
     if not first or first[0].position != 1:
         return

@@ -83,5 +83,5 @@ def ensure_log(
         set_key(folder.settings_file, ACCESS, answers[ACCESS])
     for setting, value in identity.items():
         set_key(folder.settings_file, setting, value)
-    initialise_log(folder.keys_dir, redis_url, given | identity, link)
+    initialise_log(folder.keys_dir, redis_url, {**given, **answers, **identity}, link)
     return link

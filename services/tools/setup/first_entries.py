@@ -1,4 +1,4 @@
-"""Initialisation of a log together with the invitation for its first user."""
+"""Initialisation of a log together with its recording office and the invitation for its first user."""
 
 from __future__ import annotations
 
@@ -6,8 +6,9 @@ import asyncio
 from typing import TYPE_CHECKING
 
 from services.tools.operations.init import plan_new_log, write_genesis_entries, write_genesis_record
-from services.tools.setup.identity import AUTHORITY, NAME, NAME_EN, ORIGIN
+from services.tools.setup.identity import AUTHORITY, NAME, NAME_EN, OFFICE, ORIGIN
 from thidua.clock import WallClock
+from thidua.contracts.units import RecordingOfficeNamed
 from thidua.tlog.writing import sync_folders
 
 if TYPE_CHECKING:
@@ -32,6 +33,9 @@ def initialise_log(
     # The keys must outlive a power cut that the log survives.
     sync_folders([home / "keys", home, *home.parents[:2]])
     invitation = link.to_invitation_event(genesis.origin, genesis.authority)
-    entries = asyncio.run(write_genesis_entries(genesis, redis_url, invitation))
+    office = (
+        [RecordingOfficeNamed.model_validate_json(settings[OFFICE])] if OFFICE in settings else []
+    )
+    entries = asyncio.run(write_genesis_entries(genesis, redis_url, invitation, *office))
     root_spki = genesis.root.verifying_key.spki
     write_genesis_record(home, genesis.origin, entries, genesis.root_kid, root_spki)

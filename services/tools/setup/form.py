@@ -1,10 +1,11 @@
-"""The temporary web server whose set-up form asks the first user for the authority's name and who may read the site."""
+"""The temporary web server whose set-up form asks the first user for the authority, the recording office and who may read the site."""
 
 from __future__ import annotations
 
 import secrets
 import socket
 import threading
+import unicodedata
 from concurrent.futures import Future
 from http import HTTPStatus
 from pathlib import Path
@@ -19,8 +20,15 @@ from starlette.routing import Route
 
 from services.access.mode import ACCESS, Mode
 from services.portal.core import rendering
-from services.tools.setup.identity import AUTHORITY, NAME, InvalidIdentityError, complete_identity
+from services.tools.setup.identity import (
+    AUTHORITY,
+    NAME,
+    OFFICE,
+    InvalidIdentityError,
+    complete_identity,
+)
 from services.tools.setup.link import JOIN_PATH, SETUP_PATH
+from thidua.contracts.units import RecordingOfficeNamed
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -31,7 +39,7 @@ if TYPE_CHECKING:
 
 _HERE: Final = Path(__file__).parent
 _STYLESHEET: Final = Path(rendering.__file__).parent / "static" / "thidua.css"
-_MAX_BODY_BYTES: Final = 4096
+_MAX_BODY_BYTES: Final = 8192
 
 
 class _SetupAnswers(BaseModel):
@@ -40,6 +48,24 @@ class _SetupAnswers(BaseModel):
     name: Annotated[str, Field(alias=NAME)]
     authority: Annotated[str, Field(alias=AUTHORITY)] = ""
     access: Annotated[Mode, Field(alias=ACCESS)] = "public"
+    office: str = ""
+    parent: str = ""
+    place: str = ""
+    symbol: str = ""
+
+    def recording_office(self, authority: str) -> dict[str, str]:
+        """Return the answer about the office, if any. A letterhead without an office is that of the *authority* itself."""
+        typed = {"name_vi": self.office, **self.model_dump(include={"parent", "place", "symbol"})}
+        fields = {
+            name: unicodedata.normalize("NFC", " ".join(text.split()))
+            for name, text in typed.items()
+            if text.strip()
+        }
+        try:
+            event = RecordingOfficeNamed.model_validate({"name_vi": authority, **fields})
+        except ValidationError as error:
+            raise InvalidIdentityError(OFFICE, self.office, str(error)) from None
+        return {OFFICE: event.model_dump_json()} if fields else {}
 
 
 def ask_in_browser(
@@ -48,7 +74,7 @@ def ask_in_browser(
     given: Mapping[str, str],
     on_listening: Callable[[], None],
 ) -> dict[str, str]:
-    """Serve the set-up form at *address* until the user who has *link* submits it; return the log's identity and access mode."""
+    """Serve the set-up form at *address* until the user who has *link* submits it; return the log's identity, office and access mode."""
     identity: Future[dict[str, str]] = Future()
     config = uvicorn.Config(
         setup_app(link, given, identity),
@@ -115,6 +141,7 @@ def setup_app(
                 {AUTHORITY: answers.authority.strip().upper()} if answers.authority.strip() else {}
             )
             chosen = complete_identity({NAME: answers.name, **code, **given})
+            chosen |= answers.recording_office(chosen[NAME])
         except ValidationError:
             return JSONResponse({"error": NAME}, HTTPStatus.UNPROCESSABLE_ENTITY)
         except InvalidIdentityError as error:

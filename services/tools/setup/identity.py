@@ -21,6 +21,8 @@ ORIGIN: Final = "THIDUA_ORIGIN"
 AUTHORITY: Final = "THIDUA_AUTHORITY"
 NAME: Final = "THIDUA_AUTHORITY_NAME"
 NAME_EN: Final = "THIDUA_AUTHORITY_NAME_EN"
+OFFICE: Final = "office"
+"""The form's answer about the recording office: the JSON of its event. It is kept only in the log."""
 _FORMATS: Final = {
     NAME: "--name: cần 1–300 ký tự / 1 to 300 characters are needed",
     AUTHORITY: "--authority: cần 2–16 chữ in hoa, chữ số, dấu gạch ngang, như BVHTTDL / "

@@ -140,10 +140,16 @@ def validate_evidence_stored_event(data: u.EvidenceStoredV2, context: CycleConte
     Validate the record of a stored evidence file, once per file, owner and cycle.
 
     Only the evidence store at the door (ingestion gateway) publishes it, never the uploader. From judge
-    version 2, the cluster's authority may also own files, such as its decisions.
+    version 2, the cluster's authority may also own files, such as its decisions. From version 4, the year
+    need not be open for that, because a file is stored before the batch that opens the year and cites it.
     """
-    if context.version > 1 and data.unit == context.shared_cycle_state.authority:
-        refusal = check_publisher(context, data)
+    frame = context.shared_cycle_state
+    if context.version > 1 and data.unit == frame.authority:
+        is_any_year = (
+            context.version >= u.RecordingOfficeNamed.SINCE
+            and frame.cluster in context.registry.clusters
+        )
+        refusal = None if is_any_year else check_publisher(context, data)
     else:
         refusal = check_publisher(context, data, data.unit) or check_membership(context, data.unit)
     if refusal:

@@ -44,6 +44,7 @@ from thidua.contracts._topics.registry import DelegateAppointed as DelegateAppoi
 from thidua.contracts._topics.registry import LetterheadSet as LetterheadSet
 from thidua.contracts._topics.registry import MembershipEnded as MembershipEnded
 from thidua.contracts._topics.registry import MembershipStarted as MembershipStarted
+from thidua.contracts._topics.registry import RecordingOfficeNamed as RecordingOfficeNamed
 from thidua.contracts._topics.registry import UnitDissolved as UnitDissolved
 from thidua.contracts._topics.registry import UnitMerged as UnitMerged
 from thidua.contracts._topics.registry import UnitReferenced as UnitReferenced
@@ -198,6 +199,7 @@ UnitsRegistryEvent = (
     | UnitRegisteredV2
     | UnitRenamedV2
     | LetterheadSet
+    | RecordingOfficeNamed
     | UnitMerged
     | UnitSplit
     | UnitDissolved

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import dataclasses
 import re
+import unicodedata
 from functools import partial
 from typing import TYPE_CHECKING, Any, Final, cast, get_args
 
@@ -46,15 +47,17 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 if TYPE_CHECKING:
+    from collections.abc import Iterable
     from datetime import datetime
 
     from thidua.contracts import Event, EventData
     from thidua.deciding.judge import Judge, Judgement, S, View
-    from thidua.deciding.registry import Frame
+    from thidua.deciding.registry import Frame, Registry
 
 PUT_RIGHT_SINCE: Final = 4
 """The first judge version in which every record can be put right and stated dates keep the order of the steps."""
 _FILE: Final = re.compile(r"[0-9a-f]{64}")
+_TONE_MARKS: Final = "\u0300\u0301\u0303\u0309\u0323"
 _FIRST_YEAR: Final = 1991
 _PERSONAL_ACTS: Final = frozenset({b.VoteCast, b.VoteCorrected, *get_args(r.RecordingEvent)})
 _SUBJECT_FIELDS: Final = ("unit", "nominee", "units", "nominees", "chosen", "marks", "yes", "no")
@@ -101,12 +104,46 @@ def is_recordable(data: EventData) -> bool:
     return not is_secret and kind not in _PERSONAL_ACTS
 
 
-def is_event_about_unit(data: EventData, unit: str) -> bool:
-    """Return whether the event concerns *unit*. For a withdrawal, the withdrawn event is examined."""
+def units_concerned(data: EventData) -> set[str]:
+    """Return the units about which the event decides. For a withdrawal, the withdrawn event is examined."""
     item = (withdrawn_event_data(data) if isinstance(data, Withdrawal) else None) or data
     values = (getattr(item, name, None) for name in _SUBJECT_FIELDS)
-    return any(
-        unit in value if isinstance(value, tuple | dict) else value == unit for value in values
+    codes = (
+        code
+        for value in values
+        for code in (value if isinstance(value, tuple | dict) else (value,))
+    )
+    return {code for code in codes if isinstance(code, str)}
+
+
+def is_same_name(name: str, other: str) -> bool:
+    """Return whether two names differ at most in case, spacing and the place of a tone mark (``hóa``, ``hoá``)."""
+    return _letters_of_words(name) == _letters_of_words(other)
+
+
+def _letters_of_words(name: str) -> list[list[str]]:
+    return [
+        sorted(word, key=_TONE_MARKS.__contains__)
+        for word in unicodedata.normalize("NFD", name.casefold()).split()
+    ]
+
+
+def units_of_office(registry: Registry, codes: Iterable[str]) -> list[str]:
+    """Return those of the units *codes* that are the office which keeps the records with the authority's key."""
+    if not registry.offices:
+        return []
+    office = registry.offices[-1]
+    if office.unit is not None:
+        return [office.unit] if office.unit in codes else []
+    return sorted(
+        code
+        for code in codes
+        if code in registry.units
+        and any(
+            is_same_name(office.name_vi, text)
+            for name in registry.units[code].names
+            for text in (name.name_vi, name.short_vi)
+        )
     )
 
 
@@ -134,11 +171,7 @@ def _validate_with_on_behalf_rules(
     frame = view.cycle(event.subject).frame
     if (
         refusal := stale_fault(event.day, frame.year, view.version)
-        or (
-            _check_paper_record(event, event.onbehalfof, frame, view.version)
-            if event.onbehalfof
-            else None
-        )
+        or (_check_paper_record(event, event.onbehalfof, frame, view) if event.onbehalfof else None)
         or _check_stated_date(event, view, frame)
     ):
         return refusal
@@ -181,28 +214,25 @@ def _check_paper_record_attributes(event: Event, view: View[Any], rx: datetime) 
     return None
 
 
-def _check_paper_record(event: Event, unit: str, frame: Frame, version: int) -> Refused | None:
+def _check_paper_record(event: Event, unit: str, frame: Frame, view: View[Any]) -> Refused | None:
     """
     Check that the signer may enter this event on behalf of *unit*.
 
-    The signer needs permission for that unit. If the event concerns the signer's own unit, which is a
-    conflict of interest, the source document must be an uploaded file. The event may replace only data that
-    the same signer entered on a unit's behalf. From judge version 4, the authority may put any record right.
+    The signer needs permission for that unit. The event may replace only data that the same signer entered on
+    a unit's behalf. From judge version 4, the authority may put any record right.
     """
     recorder, data, recording = signer_code(event.source), event.data, frame.recording
-    is_current, is_unit = version >= PUT_RIGHT_SINCE, event.source.startswith("/units/")
+    is_current, is_unit = view.version >= PUT_RIGHT_SINCE, event.source.startswith("/units/")
     authors = [recording.authors.get(key) for key in affected_submission_keys(data)]
     if is_current and authors and _repeats_withdrawn_step(data, authors[0], recording):
         authors[0] = None
     is_remedy = event.correction is not None or isinstance(data, Withdrawal)
     if is_current and not is_unit and _puts_record_right(event, authors, recording):
-        return None
+        return _check_source_file(event, frame, view)
     if (recorder, unit) not in recording.grants:
         return Refused(Code.GRANT_REQUIRED, {"recorder": recorder, "unit": unit})
-    if is_unit and is_event_about_unit(data, recorder):
-        is_stored = any(file == event.document for _, file in recording.files)
-        if not (is_stored if is_current else is_file_hash(event.document)):
-            return Refused(Code.SOURCE_FILE_REQUIRED, {"unit": recorder})
+    if refusal := _check_source_file(event, frame, view):
+        return refusal
     for author in authors:
         if author is not None and author.recorder is None:
             return Refused(Code.SUBMITTED_BY_UNIT, {"unit": author.unit})
@@ -211,6 +241,24 @@ def _check_paper_record(event: Event, unit: str, frame: Frame, version: int) -> 
     ):
         return Refused(Code.NOT_OWN_RECORD, {"recorder": recorder})
     return None
+
+
+def _check_source_file(event: Event, frame: Frame, view: View[Any]) -> Refused | None:
+    """Require a stored file as the source of a record about the recorder's own unit, which is a conflict of interest."""
+    concerned = units_concerned(event.data)
+    own = (
+        sorted(concerned & {signer_code(event.source)})
+        if event.source.startswith("/units/")
+        else units_of_office(view.registry(event.subject), concerned)
+    )
+    if not own:
+        return None
+    is_stored = (
+        any(file == event.document for _, file in frame.recording.files)
+        if view.version >= PUT_RIGHT_SINCE
+        else is_file_hash(event.document)
+    )
+    return None if is_stored else Refused(Code.SOURCE_FILE_REQUIRED, {"unit": own[0]})
 
 
 def _repeats_withdrawn_step(

@@ -225,6 +225,8 @@ def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa
             return replace(registry, imported_awards=registry.imported_awards | {award})
         case u.LetterheadSet():
             return replace(registry, letterheads=registry.letterheads | {data.unit})
+        case u.RecordingOfficeNamed():
+            return replace(registry, offices=(*registry.offices, data))
         case u.UnitMerged() | u.UnitSplit() | u.UnitDissolved():
             return apply_restructuring(registry, data)
         case u.KeyRegisteredV2():

@@ -392,6 +392,16 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "Giao ước có thể không có chỉ tiêu bằng số; giao ước nhiều năm soạn lại được khi năm sau chưa mở; rút được phong trào phê duyệt nhầm.",
             "A pledge needs no numeric target; a multi-year pledge can be redrafted while the next year is not open; a movement's approval can be withdrawn.",
         ),
+        Change(
+            "Cơ quan chủ trì ghi được cơ quan giữ sổ bằng khóa của mình. Nếu cơ quan đó là thành viên, nội dung nhập thay "
+            "về chính nó phải có tệp văn bản gốc.",
+            "The authority can name the office that keeps the records with its key. If that office is a member, a record "
+            "about it needs the file of its source document.",
+        ),
+        Change(
+            "Cơ quan chủ trì lưu được tệp cho năm chưa mở hoặc đã đóng của cụm mình.",
+            "The authority can store a file for a year of its cluster that is not open.",
+        ),
     ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""

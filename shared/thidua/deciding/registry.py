@@ -205,6 +205,8 @@ class Registry:
     """The unit, year and reference of each award that was imported from earlier records."""
     withheld_entries: frozenset[int] = frozenset()
     files_taken_down: frozenset[str] = frozenset()
+    offices: tuple[u.RecordingOfficeNamed, ...] = ()
+    """The offices that have kept the records with the authority's key. The last one does so now."""
     # Not a cached property: replace() would copy its value into a registry with other organisations.
     _organised_years: dict[str, list[int]] = field(
         default_factory=dict, init=False, repr=False, compare=False

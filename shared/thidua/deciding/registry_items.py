@@ -56,6 +56,8 @@ def registry_without_event(registry: Registry, item: EventData) -> Registry | No
             return replace(registry, files_taken_down=registry.files_taken_down - {sha256})
         case u.LetterheadSet(unit=code) if code in registry.letterheads:
             return replace(registry, letterheads=registry.letterheads - {code})
+        case u.RecordingOfficeNamed() if registry.offices:
+            return replace(registry, offices=registry.offices[:-1])
         case u.UnitMerged() | u.UnitSplit() | u.UnitDissolved():
             return _undo_restructuring(registry, item)
         case u.DelegateAppointed(unit=code, delegate=name) if (code, name) in registry.delegates:

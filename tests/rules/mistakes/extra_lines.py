@@ -59,6 +59,7 @@ EXTRA_LINES: Final[dict[str, list[tuple[Any, ...]]]] = {
         ("2024-01-10 08:20", _MINISTRY, u.UnitDissolved, {"unit": "SO6", "on": "2024-01-10"} | _BASIS),
         ("2024-01-11 08:00", _MINISTRY, u.UnitRenamedV2, {"unit": "SOD", "name_vi": "Sở tỉnh Đ", "short_vi": "Sở Đ", "valid_from": "2024-01-11"} | _BASIS),
         ("2024-01-11 08:10", _MINISTRY, u.LetterheadSet, {"unit": "SOA", "parent": "UBND tỉnh A", "place": "Tỉnh A"}),
+        ("2024-01-11 08:12", _MINISTRY, u.RecordingOfficeNamed, {"name_vi": "Văn phòng Bộ", "place": "Hà Nội"}),
         ("2024-01-11 08:15", _MINISTRY, u.AwardImported, {"unit": "SOA", "year": 2022, "reference": "kt-1", "title_vi": "Bằng khen"} | _BASIS),
         ("2024-01-11 08:20", "SOA", u.DelegateAppointed, {"unit": "SOA", "delegate": "van-thu", "role_vi": "Văn thư", "commitment": "ab" * 32, "valid_from": "2024-01-11"}),
         ("2024-01-11 08:30", _MINISTRY, u.DossierRequirementsSet, {"year": 2024, "papers": [{"kind": "to-trinh", "name_vi": "Tờ trình"}]} | _BASIS),

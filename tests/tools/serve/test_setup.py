@@ -51,6 +51,7 @@ def test_the_console_link_leads_to_the_first_key_and_the_operator_replaces_a_los
         page.set_default_timeout(120_000)
         page.goto(served.setup_link())
         page.get_by_label("Tên cơ quan chủ trì").fill("Sở Nội vụ Lào Cai")
+        page.get_by_label("Cơ quan giữ sổ").fill("Phòng Thi đua")
         page.get_by_role("button", name="Tiếp tục").click()
         make_key(page)
         expect(page.locator("#joined")).to_be_visible()

@@ -1,5 +1,6 @@
 """What the set-up form and the options for a public address accept."""
 
+import json
 from concurrent.futures import Future
 
 import httpx
@@ -17,6 +18,7 @@ from services.tools.setup.form import setup_app
 from services.tools.setup.identity import (
     AUTHORITY,
     NAME,
+    OFFICE,
     ORIGIN,
     InvalidIdentityError,
     check_identity,
@@ -63,11 +65,15 @@ async def test_only_the_links_holder_names_the_authority_and_only_once():
         assert await submit({NAME: "Bộ"}, InvitationLink()) == {"error": "link"}
         assert await submit({NAME: " "}) == {"error": NAME}
         assert await submit({NAME: "Bộ", AUTHORITY: "Bộ NV"}) == {"error": AUTHORITY}
+        assert await submit({NAME: "Bộ", "place": "x" * 301}) == {"error": OFFICE}
         assert not identity.done()
-        await submit({NAME: "Bộ Nội vụ", AUTHORITY: "moha", "THIDUA_ACCESS": "members"})
+        office = {"office": " Sở  Tài chính", "place": "Hải Vân", "symbol": ""}
+        await submit({NAME: "Bộ Nội vụ", AUTHORITY: "moha", "THIDUA_ACCESS": "members"} | office)
         await submit({NAME: "Bộ khác"})
     assert (identity.result()[NAME], identity.result()[AUTHORITY]) == ("Bộ Nội vụ", "MOHA")
     assert identity.result()["THIDUA_ACCESS"] == "members"
+    named = {name: text for name, text in json.loads(identity.result()[OFFICE]).items() if text}
+    assert named == {"name_vi": "Sở Tài chính", "place": "Hải Vân"}
 
 
 @pytest.mark.parametrize(

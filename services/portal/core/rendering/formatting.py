@@ -273,7 +273,7 @@ class Formatter:
         record = self._paper_records_by_position.get(position or 0)
         if record is None:
             return Markup()
-        recorder = self.name(record.recorder)
+        recorder = record.office or self.name(record.recorder)
         label = self.t("ghi từ văn bản giấy", "recorded from paper")
         if record.unit:
             label = f"recorded by {recorder}" if self.english else f"{recorder} nhập thay"

@@ -97,7 +97,7 @@ def describe_recorded_entry(
     sentence = template.format_map(
         {**formatted, "who": publisher_display_name(actor, names, language, day)}
     )
-    stated = _format_if_date(record.stated, language)
+    signer, stated = record.office or signer, _format_if_date(record.stated, language)
     if language == "en":
         how = f"recorded on its behalf by {signer}" if record.unit else "recorded from paper"
         return f"{sentence} ({how}, stated date {stated})"

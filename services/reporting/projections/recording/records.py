@@ -18,10 +18,11 @@ from services.reporting.columns import (
 )
 from services.reporting.projection import Projection
 from services.reporting.projections.log.corrections import latest_event_per_item, recorded_item_key
+from services.reporting.projections.recording.offices import find_office, is_office_among
 from thidua.contracts import pledges as p
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
-from thidua.deciding._recording import is_event_about_unit, is_file_hash
+from thidua.deciding._recording import is_file_hash, units_concerned
 from thidua.deciding._recording_state import REPLACES_RECORD, SUBMITTED_ONCE, signer_code
 
 if TYPE_CHECKING:
@@ -75,7 +76,7 @@ recorded_items = define_table(
 )
 
 RECORDS = Projection(
-    "records", "Nhập thay", "Records from paper", 1, paper_records, record_responses, recorded_items
+    "records", "Nhập thay", "Records from paper", 2, paper_records, record_responses, recorded_items
 )
 
 _PLEDGE_ANSWERS: Final = (p.PledgeSigned.word(), p.PledgeDeclined.word())
@@ -99,7 +100,12 @@ def _store_paper_record_details(
 ) -> None:
     if entry.document is None or data is None or entry.outcome != "recorded":
         return
-    recorder = signer_code(entry.source)
+    recorder, concerned = signer_code(entry.source), units_concerned(data)
+    is_about_itself = (
+        recorder in concerned
+        if entry.source.startswith("/units/")
+        else entry.onbehalfof is not None and is_office_among(rows, recorder, concerned)
+    )
     rows.put(
         paper_records,
         position=entry.position,
@@ -108,7 +114,7 @@ def _store_paper_record_details(
         unit=entry.onbehalfof,
         document=entry.document,
         stated=entry.effective_date.isoformat(),
-        own_unit=entry.source.startswith("/units/") and is_event_about_unit(data, recorder),
+        own_unit=is_about_itself,
         rx=entry.rx,
         hash=entry.hash,
     )
@@ -178,7 +184,7 @@ class Record:
     ``unit`` is the unit on whose behalf it was entered, or ``None`` for the authority's own decision.
     ``document`` is a file's hash if ``is_file_hash`` is true, and otherwise the paper's number and date.
     ``stated`` is the date that the recorder gave for the act, and ``rx`` is the arrival time. ``own_unit`` is
-    true if the event concerns the recorder's own unit.
+    true if the event concerns the recorder's own unit. ``office`` names the office that used the authority's key.
     """
 
     position: int
@@ -193,6 +199,7 @@ class Record:
     own_unit: bool
     state: State
     responses: tuple[RecordResponse, ...]
+    office: str | None = None
 
 
 def read_paper_records(read: ReadSnapshot, subject: str) -> dict[int, Record]:
@@ -244,5 +251,6 @@ def _records_with_responses(read: ReadSnapshot, rows: Iterable[Row]) -> dict[int
             is_file=is_file_hash(row["document"]),
             state=history[-1].state if history else "recorded",
             responses=history,
+            office=find_office(read, row["recorder"], row["position"]).name_vi,
         )
     return records

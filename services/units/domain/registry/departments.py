@@ -27,6 +27,7 @@ _Events = (
     | u.UnitRenamedV2
     | u.AwardImported
     | u.LetterheadSet
+    | u.RecordingOfficeNamed
     | u.UnitMerged
     | u.UnitSplit
     | u.UnitDissolved
@@ -43,6 +44,9 @@ def _decide(data: _Events, context: RegistryContext) -> Judgement:
             return validate_award_imported_event(data, context)
         case u.LetterheadSet():
             return validate_letterhead_change(data, context)
+        case u.RecordingOfficeNamed(unit=unit):
+            refusal = check_unit_exists(context.registry, unit, context.day) if unit else None
+            return refusal or Recorded()
         case u.UnitMerged():
             return validate_unit_merged_event(data, context)
         case u.UnitSplit():
@@ -169,13 +173,14 @@ def _check_restructuring(
 
 
 def available_unit_actions(context: RegistryContext) -> Iterator[Offer]:
-    """Yield the actions that register, rename, merge, split or dissolve a unit, or set its letterhead."""
+    """Yield the actions that register, rename, merge, split or dissolve a unit, set its letterhead, or name the recording office."""
     today, since = context.day, {"basis": TEXT, "valid_from": context.day}
     names = {"name_vi": TEXT, "short_vi": TEXT, **since}
     used_names = {code for registry in context.all for code in registry.units}
     fields = {"unit": free_name("DV", used_names), "kind": "other", "province": "--", **names}
     fields["province"] = fields["unit"]
     yield build_action_with_editable_fields(u.UnitRegisteredV2.model_validate(fields), context)
+    yield build_action_with_editable_fields(u.RecordingOfficeNamed(name_vi=TEXT), context)
     units = [
         unit.code
         for unit in context.registry.directly_registered_units.values()

@@ -42,6 +42,9 @@ _LATEST_MEMBERSHIP: Final = Bilingual(
     "Áp dụng cho lần tham gia gần nhất của đơn vị trong cụm. Danh sách bỏ phiếu đã chốt không thay đổi.",
     "It applies to the unit's latest membership of the cluster. The rolls of ballots already opened do not change.",
 )
+_LATEST_OFFICE: Final = Bilingual(
+    "Áp dụng cho cơ quan giữ sổ được ghi gần nhất.", "It applies to the office that was named last."
+)
 
 
 class AuthorityEstablished(RegistryEvent):
@@ -192,6 +195,67 @@ class LetterheadSet(RegistryEvent):
                 "place": FieldWords(
                     "Nơi ban hành văn bản", "Place of issue", "Ví dụ Lào Cai.", "Such as Lào Cai."
                 )
+            },
+        )
+
+
+class RecordingOfficeNamed(RegistryEvent):
+    """
+    The office that keeps the records with the authority's key, and the letterhead of the documents that it prepares.
+
+    The office is a label on that key and has no rights of its own. It is the unit *unit* or, if none is
+    given, any unit that has its name. *parent* and *symbol* head a cluster's documents, and
+    *authority_symbol* numbers the authority's (Nghị định 30/2020/NĐ-CP, Phụ lục I). A later event names the
+    office for later records; the first one also covers the records before it.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.recording-office-named.v1"
+    SINCE: ClassVar[int] = 4
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
+    name_vi: Name
+    unit: Code | None = None
+    parent: Name | None = None
+    place: Name | None = None
+    symbol: Name | None = None
+    authority_symbol: Name | None = None
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="ghi cơ quan giữ sổ",
+            vi="{who} ghi cơ quan giữ sổ: {name_vi}",
+            en="{who} named the office that keeps the records: {name_vi}",
+            remedy=correctable_by_authority(until=ANY_TIME, effect=_LATEST_OFFICE),
+            labels={
+                "name_vi": FieldWords("Cơ quan giữ sổ", "Office that keeps the records"),
+                "unit": FieldWords(
+                    "Là đơn vị nào trong danh sách",
+                    "Which unit it is",
+                    "Chỉ cần chọn khi đơn vị đó mang tên khác.",
+                    "Needed only if that unit has another name.",
+                    known="unit",
+                ),
+                "parent": FieldWords(
+                    "Cơ quan cấp trên ghi ở đầu văn bản",
+                    "Parent body in the letterhead",
+                    "Để trống thì ghi cơ quan chủ trì.",
+                    "The default is the authority.",
+                ),
+                "place": FieldWords(
+                    "Địa danh", "Place of issue", "Ví dụ Lào Cai.", "Such as Lào Cai."
+                ),
+                "symbol": FieldWords(
+                    "Ký hiệu văn bản của cụm",
+                    "Symbol of the cluster's documents",
+                    "Ví dụ CTĐ, trong số 05/TTr-CTĐ.",
+                    "Such as CTĐ, in the number 05/TTr-CTĐ.",
+                ),
+                "authority_symbol": FieldWords(
+                    "Ký hiệu văn bản của cơ quan chủ trì",
+                    "Symbol of the authority's documents",
+                    "Để trống thì ghi UBND cho ủy ban nhân dân, tên viết tắt cho cơ quan khác.",
+                    "The default is UBND for a people's committee, and otherwise the authority's code.",
+                ),
             },
         )
 
