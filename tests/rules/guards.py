@@ -166,7 +166,7 @@ class Trial:
         self.guards, self.chosen = guards, chosen
         self.disabled: int | None = None
         self.refusing: set[int] = set()
-        self.survivors = 0
+        self.problems = 0
 
     def switch(self, number: int, value: Any) -> Any:
         if value:
@@ -176,40 +176,37 @@ class Trial:
     def pytest_runtestloop(self, session: pytest.Session) -> bool:
         if session.testsfailed:
             pytest.exit("the tests cannot be collected", 2)
-        everything = range(len(session.items))
-        failed, refusing = _forked(lambda: self._run(session, everything))
-        if failed:
-            pytest.exit(f"{failed} fails with every guard in place", 2)
+        refusing = _forked(lambda: [*self._run(session, session.items)])
+        passing = {}
+        for item, numbers in zip(session.items, refusing, strict=True):
+            if numbers is None:
+                self.problems += 1
+                print(f"{item.nodeid} fails with every guard in place, and is left out")
+            else:
+                passing[item] = set(numbers)
+        # A test in which few guards refuse is probably quick, and about one of them.
+        ordered = sorted(passing, key=lambda item: len(passing[item]))
         for title, numbers in self.chosen.items():
             survivors = 0
             for self.disabled in numbers:
-                # A test in which few guards refuse is probably the quickest and the one about this guard.
-                tests = sorted(
-                    (n for n in everything if self.disabled in refusing[n]),
-                    key=lambda n: len(refusing[n]),
-                )
-                if not tests or not _forked(lambda tests=tests: self._run(session, tests))[0]:
+                tests = [item for item in ordered if self.disabled in passing[item]]
+                if not tests or _forked(lambda tests=tests: None not in self._run(session, tests)):
                     survivors += 1
-                    print(
-                        f"{self.guards[self.disabled]} (refuses in {len(tests)} tests)", flush=True
-                    )
-            print(f"{survivors} of {len(numbers)} {title} guards survive\n", flush=True)
-            self.survivors += survivors
+                    print(f"{self.guards[self.disabled]} (refuses in {len(tests)} tests)")
+            print(f"{survivors} of {len(numbers)} {title} guards survive\n")
+            self.problems += survivors
         return True
 
-    def _run(
-        self, session: pytest.Session, tests: range | list[int]
-    ) -> tuple[str, list[list[int]]]:
-        """Run *tests* up to the first failure; return its name and the guards that refused in each test."""
-        items, refusing = [session.items[number] for number in tests], []
+    def _run(self, session: pytest.Session, items: list[pytest.Item]) -> Iterator[list[int] | None]:
+        """Run each test, and yield the guards that refused in it, or ``None`` if it failed."""
         for item, following in zip(items, [*items[1:], None], strict=True):
             self.refusing.clear()
+            failed = session.testsfailed
             item.config.hook.pytest_runtest_protocol(item=item, nextitem=following)
-            if session.testsfailed:
-                item.session._setupstate.teardown_exact(None)
-                return item.nodeid, refusing
-            refusing.append([*self.refusing])
-        return "", refusing
+            if session.testsfailed > failed:
+                # The caller may stop here, and fixtures may have started servers.
+                session._setupstate.teardown_exact(None)
+            yield None if session.testsfailed > failed else [*self.refusing]
 
 
 def _forked(work: Callable[[], Any]) -> Any:
@@ -255,7 +252,7 @@ def main() -> int:
     builtins._switch, builtins._accepted = trial.switch, _accepted
     sys.meta_path.insert(0, Importer(modules))
     status = pytest.main(["-qq", "--capture=no", "-m", EVERYDAY, *options.tests], [trial])
-    return int(status) or bool(trial.survivors)
+    return int(status) or bool(trial.problems)
 
 
 if __name__ == "__main__":
