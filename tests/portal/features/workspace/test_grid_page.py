@@ -1,0 +1,138 @@
+"""The tables of a year in a browser: the keyboard, pasting, the draft, and signing."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.portal.features.workspace.office import CYCLE, SET_UP, day, new_cluster, scoring_table
+from tests.portal.support.open_desk import AUTHORITY
+from tests.shared.browser.axe import barriers
+
+pytestmark = pytest.mark.page
+
+YEAR = f"/ban-lam-viec/{AUTHORITY}/nam/{CYCLE}"
+TABLE = scoring_table(("1", 60), ("1.1", 20), ("1.2", 40), ("2", 40))
+
+
+def cell(page, key):
+    return page.locator(f'[name="{key}"]')
+
+
+def open_tab(page, desk, slug):
+    page.goto(desk.url(f"{YEAR}/{slug}"))
+    expect(page.locator("body.ready")).to_be_attached()
+
+
+def put_in_draft(page, values):
+    """Fill the draft as an import does."""
+    page.evaluate(
+        "import('/ban-lam-viec/tep/year_draft.js').then(({ YearDraft }) => "
+        f"new YearDraft(document.getElementById('tables').dataset).change({json.dumps([*values.items()])}))"
+    )
+
+
+def paste(page, text):
+    page.evaluate(
+        f"{{ const clipboardData = new DataTransfer(); clipboardData.setData('text/plain', {json.dumps(text)});"
+        "document.activeElement.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true })); }"
+    )
+
+
+def review(page, *answers):
+    page.get_by_role("button", name="Xem lại và ký").click()
+    expect(page.locator("#sign")).to_be_enabled()
+    for field, answer in zip(page.locator(".question input").all(), answers, strict=False):
+        field.fill(answer)
+
+
+def sign(page, *answers):
+    review(page, *answers)
+    page.locator("#sign").click()
+    expect(page.locator("#outcome")).to_contain_text("Đã ghi tất cả")
+
+
+@pytest.fixture
+def desk(page, tmp_path):
+    """A year that is set up, with its Scores tab in *page*."""
+    with new_cluster(tmp_path).desk as desk:
+        desk.sit_down(page)
+        open_tab(page, desk, "quy-che")
+        put_in_draft(page, SET_UP | {"quy-che/bang-diem": TABLE})
+        page.reload()
+        sign(page, "Quy chế số 1")
+        open_tab(page, desk, "diem")
+        yield desk
+
+
+def test_scores_are_typed_and_pasted_kept_over_a_reload_and_signed_once(page, desk):
+    cell(page, "cum-cham/AA/1.1").focus()
+    for keys in (
+        "20",
+        "Enter",
+        "30,5",
+        "ArrowDown",
+        "40",
+        "ArrowRight",
+        "ArrowRight",
+        "ArrowUp",
+        "ArrowUp",
+    ):
+        page.keyboard.press(keys) if keys[0].isalpha() else page.keyboard.type(keys)
+    expect(cell(page, "cum-cham/BB/1.1")).to_be_focused()
+    paste(page, "10\t\t15\r\n20\t\t99\r\n30\t\t35\r\n")
+    totals = page.locator("tr.total").first.locator("td")
+    expect(totals.nth(2)).to_have_text("90,5")
+    expect(cell(page, "cum-cham/CC/1.2")).to_have_attribute("aria-invalid", "true")
+    expect(cell(page, "cum-cham/BB/1.1")).to_be_focused()
+    assert barriers(page) == []
+
+    page.reload()
+    expect(cell(page, "cum-cham/CC/1.2")).to_have_value("99")
+    cell(page, "cum-cham/CC/1.2").fill("39")
+    cell(page, "diem/ngay-chot").fill(day("20/11"))
+    review(page, "Bảng tổng hợp điểm")
+    expect(page.locator("main")).to_contain_text("Không xếp hạng: Đơn vị DD")
+    assert barriers(page) == []
+    page.locator("#sign").click()
+    expect(page.locator("#outcome")).to_contain_text("Đã ghi tất cả")
+
+    page.get_by_role("link", name="Về năm thi đua").click()
+    expect(page.locator("tr.total").last).to_have_text("Hạng132")
+    expect(page.locator("#to-review")).to_be_disabled()
+
+
+def test_pasted_values_that_find_no_cell_are_reported_but_sums_are_not(page, desk):
+    cell(page, "cum-cham/DD/1.2").focus()
+    paste(page, "30\t7\n35\t8\n")
+    expect(page.locator("#cell-info")).to_contain_text("(2): 7; 8")
+
+
+def test_a_date_is_copied_down_a_column_and_the_draft_is_shared_by_the_tabs(page, desk):
+    open_tab(page, desk, "bao-cao")
+    cell(page, "bao-cao/yearly/BB/ngay").fill(day("18/11"))
+    page.locator(".fill-down").first.click()
+    expect(page.locator("#tables")).to_contain_text("muộn 3 ngày")
+    assert barriers(page) == []
+    open_tab(page, desk, "giao-uoc")
+    expect(page.locator("#draft-state")).to_have_text("4 thay đổi chưa ký")
+    assert barriers(page) == []
+
+
+def test_a_change_made_after_the_review_opened_stops_the_signature(page, desk, new_page):
+    other = new_page()
+    desk.sit_down(other)
+    open_tab(other, desk, "diem")
+    for one, points in ((page, "11"), (other, "12")):
+        cell(one, "cum-cham/AA/1.1").fill(points)
+        cell(one, "diem/ngay-cham").fill(day("20/11"))
+    review(page, "Bảng tổng hợp điểm")
+    sign(other, "Bảng tổng hợp điểm")
+
+    page.locator("#sign").click()
+
+    expect(page.locator("#wrong")).to_contain_text("Người khác vừa sửa ô này thành: 12")
+    page.get_by_role("button", name="Dùng giá trị của tôi").click()
+    expect(page.locator(".changes tbody tr")).to_have_text(["Đơn vị AA, 1.1: Cụm chấm1211"])
