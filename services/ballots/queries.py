@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.ballots.domain import JUDGE
+from services.ballots.domain.awards.conferring import current_reward_amount
 from services.ballots.domain.commendations import available_titles
 from services.ballots.domain.conference.meeting import (
     Conference,
@@ -22,12 +23,13 @@ from services.ballots.domain.voting.ballot import Ballot
 from services.ballots.domain.voting.opening import voter_roll
 from thidua.contracts.ballots import Divergence
 from thidua.contracts.base import next_year
+from thidua.deciding.frozen import replace
 from thidua.deciding.offers import NOTHING, free_name, said
 from thidua.deciding.registry import acting_deputy, more_deputies
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
-    from datetime import datetime
+    from datetime import date, datetime
 
     from services.ballots.domain import Cycle
     from services.ballots.domain.nominations.eligibility import Ranking
@@ -124,6 +126,16 @@ class YearEndState:
         for unit, title in self._context.active_proposals:
             titles[unit] = (*titles.get(unit, ()), title)
         return titles
+
+    @property
+    def awards(self) -> Collection[tuple[str, str]]:
+        """The unit and title of each award in force."""
+        return self._cycle.decisions.awards.keys()
+
+    def reward(self, title: str, day: date) -> int | None:
+        """Return the reward in đồng for an award of *title* that is decided on *day*, if the rules give one."""
+        definition = self._context.titles.get(title)
+        return definition and current_reward_amount(replace(self._context, day=day), definition)
 
     @property
     def units_with_dossier(self) -> Collection[str]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 from dataclasses import dataclass, field
+from datetime import time
 from decimal import Decimal
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple
@@ -21,7 +22,9 @@ if TYPE_CHECKING:
 
     from services.portal.core.workspace.recorded import Version
 
-Kind = Literal["line", "text", "number", "whole", "day", "share", "yes", "choice", "file", "data"]
+Kind = Literal[
+    "line", "text", "number", "whole", "day", "time", "share", "yes", "choice", "file", "data"
+]
 """A ``file`` is a stored file's description, and ``data`` a JSON value that an import supplies."""
 NO_OPTIONS: Final[Mapping[str, str]] = MappingProxyType({})
 YES: Final = "yes"
@@ -36,6 +39,7 @@ EXPECTED: Final[Mapping[Kind, Word]] = {
     "number": Word("Hãy ghi một số, ví dụ 97,5 hoặc 1000.", "Enter a number, such as 97.5 or 1000."),
     "whole": Word("Hãy ghi một số nguyên.", "Enter a whole number."),
     "day": Word("Hãy ghi ngày/tháng/năm, ví dụ 20/3/2025.", "Enter day/month/year, such as 20/3/2025."),
+    "time": Word("Hãy ghi giờ, ví dụ 08:00.", "Enter a time, such as 08:00."),
     "share": Word("Hãy ghi một tỷ lệ, ví dụ 2/3.", "Enter a fraction, such as 2/3."),
     "choice": Word("Hãy chọn trong danh sách.", "Choose from the list."),
     "file": Word("Hãy chọn lại tệp.", "Choose the file again."),
@@ -120,6 +124,11 @@ def fields(
     return Table(title, [Row(cell.label, [cell]) for cell in cells], note=note, links=links)
 
 
+def stored_file(sha256: str | None) -> EvidenceV3 | None:
+    """Return the value of a file cell for an event that holds only the file's hash."""
+    return None if sha256 is None else EvidenceV3(sha256=sha256, bytes=1, name=sha256[:8])
+
+
 def format_value(kind: Kind, value: Any) -> str:
     """Return the text from which :func:`parse_value` reads *value*."""
     if value is None or value is False:
@@ -130,6 +139,8 @@ def format_value(kind: Kind, value: Any) -> str:
             return f"{Decimal(value).normalize():f}".replace(".", ",")
         case "day":
             return display_date(value)
+        case "time":
+            return f"{value:%H:%M}"
         case "share":
             return f"{value[0]}/{value[1]}"
         case "yes":
@@ -154,6 +165,9 @@ def parse_value(kind: Kind, text: str, options: Mapping[str, str]) -> Any:  # no
                 return whole_of(text)
             case "day":
                 return day_of(text)
+            case "time":
+                hour, _, minute = text.lower().replace("h", ":").partition(":")
+                return time(int(hour), int(minute or 0))
             case "share":
                 [(numerator, denominator)] = [
                     share.groups() for share in [_SHARE.fullmatch(text)] if share
@@ -176,5 +190,5 @@ def parse_value(kind: Kind, text: str, options: Mapping[str, str]) -> Any:  # no
                 return " ".join(text_of(text).split()) or None
             case _:
                 return text_of(text) or None
-    except (CellFaultError, ValidationError, RecursionError) as error:
+    except (CellFaultError, ValidationError, RecursionError, OverflowError) as error:
         raise ValueError(kind) from error

@@ -21,6 +21,7 @@ from services.portal.core.workspace.draft import Change
 from services.portal.core.workspace.recorded import RecordedYear
 from thidua.clock import local_day
 from thidua.contracts import Role
+from thidua.contracts.base import next_year
 from thidua.deciding.registry import (
     acting_chair,
     cycle_date_range,
@@ -120,6 +121,21 @@ class YearEditor:
         versions = (fold.version() for fold in self.request.ledger.folds.values())
         return bool(self.request.code) and min(versions) >= EDITABLE_SINCE
 
+    @property
+    def neighbours(self) -> list[tuple[str, bool]]:
+        """The year before and the year after, with whether each is set up, if it is or the signer could do that."""
+        ledger, number, found = self.request.ledger, self.frame.year, []
+        for other in (number - 1, number + 1):
+            frame = ledger.shared_cycle_state(next_year(self.cycle, other))
+            can_open = self.is_authority and self.is_editable and abs(other - self.today.year) <= 1
+            if frame.opened or can_open:
+                is_set_up = (
+                    frame.opened
+                    and regulation_in_force(ledger.registry(frame.authority), frame) is not None
+                )
+                found.append((frame.subject, is_set_up or not can_open))
+        return found
+
     def desk_url(self, path: str) -> str:
         """Return the address of a page below the signer's desk."""
         return f"{self.formatter.root}{ROOT}/{self.request.code}/{path}"
@@ -199,7 +215,11 @@ class YearEditor:
             cell.text, cell.error = change.typed, self.t(*EXPECTED[cell.kind][:2])
             return
         cell.text = format_value(cell.kind, value)
-        if cell.text == cell.recorded:
+        is_same_file = (
+            cell.kind == "file" and value and cell.value and value.sha256 == cell.value.sha256
+        )
+        if cell.text == cell.recorded or is_same_file:
+            cell.text = cell.recorded
             return
         if cell.lock:
             cell.error = cell.lock

@@ -7,6 +7,7 @@ signer is the authority, and takes every date and document from the user or from
 
 from __future__ import annotations
 
+from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, Final
 
 from pydantic import BaseModel, ValidationError
@@ -26,12 +27,13 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterator, Sequence
     from datetime import date
 
     from services.portal.core.workspace.cells import Cell
     from services.portal.core.workspace.recorded import Version
     from thidua.contracts import EventData
+    from thidua.contracts.base import Evidence
     from thidua.deciding import Refused
 
 REASON, SOURCE, SOURCE_FILE = "ky/ly-do", "ky/nguon", "ky/tep"
@@ -53,6 +55,14 @@ class Planner(YearEditor):
         super().__init__(*arguments)
         self.reopened: set[type[EventData]] = set()
         self.waits_for_reopening = False
+        self._cited: str | None = None
+
+    @contextmanager
+    def citing(self, file: Evidence) -> Iterator[None]:
+        """Make a stored *file* the source document of what is recorded meanwhile, so that the review need not ask for one."""
+        self._cited = file.sha256
+        yield
+        self._cited = None
 
     @property
     def reason(self) -> str:
@@ -165,7 +175,7 @@ class Planner(YearEditor):
             # The authority needs no grant to correct a record.
             if not (is_correction or self._grant(at, actor, subject)):
                 return False
-            document = (old and old.event.document) or self.source
+            document = self._cited or (old and old.event.document) or self.source
             attributes |= {
                 "onbehalfof": actor,
                 "document": document,
@@ -247,7 +257,6 @@ class Planner(YearEditor):
             {"code": refused.code, "facts": refused.facts}, self.cycle
         )
         missing = refused.facts.get("missing")
-        name = (
-            missing[0] if isinstance(missing, list) and missing else refused.facts.get("criterion")
-        )
+        named = refused.facts.get("criterion") or refused.facts.get("nominee")
+        name = missing[0] if isinstance(missing, list) and missing else named
         return self.fail(at, words["detail"], name)

@@ -145,7 +145,11 @@ class _RulebookEditor:
         for index in range(0 if self.lock else _spare_rows(self.year)):
             key, label = f"tieu-chi/+{index}", t("Tiêu chí mới", "New criterion")
             code_cell = self._cell(
-                f"{key}/ma", "line", f"{label}: {t('số', 'number')}", None, placeholder="1.1"
+                f"{key}/ma",
+                "line",
+                f"{label}: {t('số', 'number')}",
+                None,
+                placeholder=t("Số mới", "New no."),
             )
             name = self._cell(f"{key}/ten", "line", f"{label}: {name_label}", None)
             points = self._cell(f"{key}/diem", "number", f"{label}: {points_label}", None)
@@ -255,6 +259,12 @@ class _RulebookEditor:
             t("Chỉ xét đơn vị đã ký giao ước", "Only units that signed the pledge are eligible"),
             required["pledge"],
         )
+        label = t("Cho phép biểu quyết giơ tay", "A show of hands is allowed")
+        hands = self._cell("quy-che/gio-tay", "yes", label, bool(rules.get("by_hands")))
+        if hands.is_changed:
+            rules["by_hands"] = [
+                question["about"] for question in voting["questions"] if hands.value
+            ]
         self.year.require(step, quorum)
         scoring |= {"step": step.value, "bonus_cap": cap.value}
         rules["scoring"] = {name: value for name, value in scoring.items() if value is not None}
@@ -275,6 +285,7 @@ class _RulebookEditor:
             cap,
             quorum,
             threshold,
+            hands,
             registered,
             signed,
         ]
@@ -287,7 +298,7 @@ def _spare_rows(year: Planner) -> int:
     used = max(
         (int(number) + 1 for number in numbers if number.isdecimal() and len(number) <= 3),
         default=0,
-    )  # noqa: PLR2004 - up to 999 rows
+    )
     return used + _SPARE_ROWS
 
 

@@ -26,6 +26,8 @@ from services.portal.core.workspace.draft import FIELD, Draft, parse_draft
 from services.portal.core.workspace.editor import OFFICER, UNFINISHED
 from services.portal.core.workspace.planner import Planner
 from services.portal.core.workspace.tabs import build_tabs
+from services.portal.features.awards import tab as awards
+from services.portal.features.conference import tab as conference
 from services.portal.features.pledge import tab as pledge
 from services.portal.features.reports import tab as reports
 from services.portal.features.rulebook import tab as rules
@@ -43,7 +45,15 @@ if TYPE_CHECKING:
     from services.portal.core.routing import Site
     from services.reporting.snapshot import ReadSnapshot
 
-TABS: Final = (rules.TAB, pledge.TAB, reports.TAB, scores.TAB, closing.TAB)
+TABS: Final = (
+    rules.TAB,
+    pledge.TAB,
+    reports.TAB,
+    scores.TAB,
+    conference.TAB,
+    awards.TAB,
+    closing.TAB,
+)
 """In the order of the year, which is the order of the planned events."""
 _OWN_PUBLIC_PAGE: Final = frozenset({"giao-uoc", "khen-thuong"})
 """The tabs whose public address has a page of its own, with downloads that programs rely on."""

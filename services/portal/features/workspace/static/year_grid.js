@@ -5,12 +5,10 @@ const MOVES = { ArrowUp: [-1, 0], ArrowDown: [1, 0], Enter: [1, 0], ArrowLeft: [
 export const controlIn = (cell) => cell?.querySelector("input, select, textarea") ?? null;
 const focusable = (cell) => (cell?.offsetParent ? controlIn(cell) ?? (cell.dataset.lock === undefined ? null : cell) : null);
 
-/** Return the cell that is `down` rows and `right` columns away, counting columns from the row's end. */
+/** Return the cell that is `down` rows and `right` columns away: null beside a row, and undefined beyond the rows. */
 function cellAt(cell, down, right) {
   const row = cell.closest("tbody").rows[cell.parentElement.sectionRowIndex + down];
-  if (row === undefined) return undefined;
-  const index = row.cells.length - cell.parentElement.cells.length + cell.cellIndex + right;
-  return row.cells[index] ?? null;
+  return row === undefined ? undefined : row.cells[cell.cellIndex + right] ?? null;
 }
 
 /** Return whether a key moves the caret or the choice inside the control, rather than to another cell. */

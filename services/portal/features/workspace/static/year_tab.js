@@ -10,7 +10,7 @@ const RETRY_MS = 3000;
 const tables = document.getElementById("tables");
 const [state, info, discard, toReview] = ["draft-state", "cell-info", "discard", "to-review"].map((id) => document.getElementById(id));
 const draft = new YearDraft(tables.dataset);
-const valueOf = (control) => (control.type === "checkbox" ? (control.checked ? "yes" : "") : control.value);
+const valueOf = (control) => (control.type === "checkbox" ? (control.checked ? "yes" : "") : control.dataset.file ?? control.value);
 const slotsOf = (root) => [...root.querySelectorAll("[data-slot]")];
 const layoutOf = (root) => `${root.children.length} ${slotsOf(root).map((cell) => `${cell.dataset.slot} ${controlIn(cell)?.type} ${controlIn(cell)?.length}`)}`;
 let timer = 0;
@@ -39,6 +39,7 @@ function addFillButtons() {
     button.addEventListener("click", () => {
       const value = controls().map(valueOf).find(Boolean);
       if (value === undefined) controls()[0].focus();
+      else if (controls()[0].type === "file") change(controls().filter((control) => valueOf(control) === "" && (control.dataset.file = value)));
       else change(controls().filter((control) => valueOf(control) === "" && enter(control, value)));
     });
     heading.append(button);
@@ -54,7 +55,7 @@ function show(fresh) {
       const [cell, control, given] = [cells[index], controlIn(cells[index]), controlIn(source)];
       if (cell.className !== source.className) cell.className = source.className;
       if (!cell.lastElementChild.isEqualNode(source.lastElementChild)) cell.lastElementChild.replaceWith(source.lastElementChild);
-      for (const name of control === null ? [] : ["aria-invalid", "placeholder", "data-recorded"]) {
+      for (const name of control === null ? [] : ["aria-invalid", "placeholder", "data-recorded", "data-file"]) {
         if (given.hasAttribute(name)) control.setAttribute(name, given.getAttribute(name));
         else control.removeAttribute(name);
       }

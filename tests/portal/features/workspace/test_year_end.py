@@ -1,0 +1,139 @@
+"""The Conference and Awards tabs: votes from their counts, the submission, and the superior's decision."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from tests.portal.features.workspace.office import (
+    CYCLE,
+    RANKED,
+    UNITS,
+    day,
+    new_cluster,
+    scores,
+    text_of,
+)
+
+FILE = json.dumps({"sha256": "ab" * 32, "bytes": 9, "name": "abababab.pdf"})
+YEAR = RANKED | {
+    "quy-che/can-dang-ky": "",
+    "quy-che/can-giao-uoc": "",
+    "danh-hieu/co-bo/so-luong": "1",
+    "danh-hieu/co-bo/he-so": "8",
+}
+MET = {"hoi-nghi/ngay": day("25/11"), "hoi-nghi/dia-diem": "Hội trường"}
+
+
+def votes(about, number=0, **yes):
+    return {f"phieu/{about}/{number}/co/{unit}": str(count) for unit, count in yes.items()}
+
+
+DECIDED = (
+    MET | votes("co-bo", CC=3, BB=1) | votes("bang-khen-bo", BB=4, AA=1) | votes("chair", DD=4)
+)
+
+
+@pytest.fixture
+async def office(tmp_path):
+    office = new_cluster(tmp_path)
+    await office.sign(YEAR)
+    return office
+
+
+async def proposals(office):
+    return {(row["unit"], row["award"]) for row in (await office.api("awards"))["rows"]}
+
+
+async def test_a_year_with_its_conference_is_one_signature(tmp_path):
+    office = new_cluster(tmp_path)
+    assert "Đơn vị CC 1 3 ✓ Đạt" in text_of((await office.post("", YEAR | DECIDED)).text)
+
+    await office.sign(YEAR | DECIDED | {"hoi-nghi/conclusions": "Thông qua báo cáo."})
+
+    assert await proposals(office) == {("CC", "co-bo"), ("BB", "bang-khen-bo")}
+    assert (await office.api("ranking"))["approved"]
+    assert (await office.api("conferences"))[0]["state"] == "closed"
+    assert await office.sign(DECIDED) == []
+    page = (await office.client.get(f"/en/nam/{CYCLE}/hoi-nghi")).text
+    assert "✓ Passed" in page
+    assert "data-recorded" not in page
+
+
+async def test_a_further_round_appears_when_the_counts_need_it(office):
+    tied = MET | votes("co-bo", CC=2, BB=2)
+    assert "vòng 2" not in await office.tab("hoi-nghi", MET)
+    assert 'name="phieu/co-bo/1/co/CC"' in await office.tab("hoi-nghi", tied)
+
+    await office.sign(tied)
+    assert await proposals(office) == set()
+    assert await office.sign(votes("co-bo", 1, CC=1, BB=3)) == [
+        "ballot-event-withdrawn",
+        "vote-recorded",
+        "conference-closed",
+    ]
+    assert await proposals(office) == {("BB", "co-bo")}
+
+
+async def test_only_the_authority_corrects_a_count_and_the_review_says_that_the_result_is_annulled(
+    office,
+):
+    await office.sign(MET | votes("co-bo", CC=3, BB=1))
+    corrected = votes("co-bo", CC=1, BB=3)
+    assert "Chỉ cơ quan chủ trì" in await office.unit("AA").obstacles(corrected)
+    assert "sẽ bị hủy" in (await office.post("", corrected)).text
+
+    await office.sign(corrected)
+
+    assert await proposals(office) == {("BB", "co-bo")}
+
+
+async def test_a_corrected_score_repeats_neither_the_approval_nor_a_vote(office):
+    await office.sign(DECIDED)
+    assert "cần được thông qua lại" in (await office.post("", scores(DD=(60, 40)))).text
+
+    events = await office.sign(scores(DD=(60, 40)))
+
+    assert events == ["cycle-event-withdrawn", "scores-agreed", "scoring-closed"]
+    assert not (await office.api("ranking"))["approved"]
+    await office.sign({"hoi-nghi/thong-qua": "yes"})
+    assert (await office.api("ranking"))["approved"]
+
+
+@pytest.mark.parametrize(
+    ("draft", "message"),
+    [
+        (votes("co-bo", CC=5), "Chỉ có 4 phiếu hợp lệ"),
+        (
+            votes("co-bo", CC=3) | {"phieu/co-bo/0/hinh-thuc": "paper"},
+            "biên bản kiểm phiếu : Cần điền",
+        ),
+        (votes("co-bo", CC=1) | {f"du-hop/{unit}": "absent" for unit in UNITS[1:]}, "Cần sửa"),
+        ({"hoi-nghi/gio": "25:00"}, "Hãy ghi giờ"),
+    ],
+)
+async def test_an_impossible_vote_is_shown_at_its_cell(office, draft, message):
+    assert message in await office.obstacles(MET | draft)
+
+
+async def test_the_submission_carries_the_dossiers_and_a_decision_needs_only_its_file(office):
+    await office.sign(DECIDED)
+    sending = {"to-trinh/tep": FILE, "to-trinh/ngay": day("28/11")}
+    assert "Số, ngày của văn bản gốc" not in (await office.post("", sending)).text
+    assert await office.sign(sending) == [
+        "cluster-report-submitted",
+        "dossier-submitted",
+        "dossier-submitted",
+    ]
+    assert await office.sign(sending) == []
+    decision = {"quyet-dinh/CC/co-bo/so": "15/QĐ-BVHTTDL", "quyet-dinh/CC/co-bo/ngay": day("30/12")}
+    assert "Cần sửa" in await office.obstacles(decision)
+
+    await office.sign(decision | {"quyet-dinh/CC/co-bo/tep": FILE})
+
+    assert (await office.api("awards"))["reward_total"] == 8 * 2_340_000
+    assert (
+        "không có số phiếu của Hội đồng"
+        in (await office.client.get(f"/nam/{CYCLE}/khen-thuong")).text
+    )
