@@ -54,7 +54,6 @@ from services.portal.features.rulebook import routes as rulebook
 from services.portal.features.scoring import routes as scoring
 from services.portal.features.search import routes as search
 from services.portal.features.secret_ballots import routes as secret_ballots
-from services.portal.features.setup import routes as setup
 from services.portal.features.takedowns import routes as takedowns
 from services.portal.features.task_forms import routes as task_forms
 from services.portal.features.voting import routes as voting
@@ -97,7 +96,6 @@ FEATURES: Final = (
     scoring.FEATURE,
     search.FEATURE,
     secret_ballots.FEATURE,
-    setup.FEATURE,
     takedowns.FEATURE,
     voting.FEATURE,
     workspace.FEATURE,

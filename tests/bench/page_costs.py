@@ -40,7 +40,7 @@ _START_PAGES: Final = (
     "/",
     f"/nam/{_CYCLE}",
     *(f"{ROOT}/{code}" for code in _ROLES),
-    f"{ROOT}/{AUTHORITY}/dieu-hanh/{_CYCLE}",
+    f"{ROOT}/{AUTHORITY}/nam/{_CYCLE}",
     f"{ROOT}/{AUTHORITY}?loc=qua-han",
     "/tim?q=báo cáo",
 )
@@ -54,10 +54,7 @@ _UNLINKED_PAGES: Final = (
     f"{ROOT}/{AUTHORITY}/cung-luc/cycle-opened.2026",
     f"{ROOT}/{AUTHORITY}/cung-luc/officer-recognised.2024",
     f"/nam/{_CYCLE}/nhap-thay",
-    *(
-        f"{ROOT}/{AUTHORITY}/nhap-thay/{_CYCLE}/{step}"
-        for step in ("giao-uoc", "bao-cao-nam", "tu-cham", "chot-diem", "xac-nhan")
-    ),
+    f"{ROOT}/{AUTHORITY}/nhap-thay/{_CYCLE}/xac-nhan",
     "/cai-dat",
     "/dang-nhap",
     "/ket-qua",

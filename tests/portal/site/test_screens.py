@@ -37,18 +37,18 @@ FORMS: Final = (
 )  # fmt: skip
 """In the order in which the year comes to them."""
 BESIDE: Final = {
-    "regulation-issued": ("/khoa", "/chu-ky", "/giua-nam", f"/{AUTHORITY}/thiet-lap"),
+    "regulation-issued": ("/khoa", "/chu-ky", "/giua-nam"),
     "pledge-signed": (f"/{AUTHORITY}/nhap/don-vi", f"/{AUTHORITY}/nhap-thay/{CYCLE}"),
     "score-sheet-submitted": ("/LCH",),
-    "protest-resolved": (f"/LCH/dieu-hanh/{CYCLE}",),
-    "conference-convened": (f"/LCH/ghi-hoi-nghi/{CYCLE}",),
+    "protest-resolved": (f"/LCH/nam/{CYCLE}",),
+    "conference-convened": (f"/LCH/nam/{CYCLE}/hoi-nghi",),
     "count-signed": (f"/DBN/hoi-nghi/{CYCLE}", "/DBN"),
     "vote-cast": (f"/LCH/hoi-nghi/{CYCLE}", f"/LCA/hoi-nghi/{CYCLE}"),
     "dossier-received": (f"/{AUTHORITY}/ho-so",),
     "award-decided": (
         "",
         f"/{AUTHORITY}",
-        f"/{AUTHORITY}/dieu-hanh/{CYCLE}",
+        f"/{AUTHORITY}/nam/{CYCLE}",
         *(f"/{AUTHORITY}/danh-muc/{section}" for section in ("don-vi", "cum", "khoa", "quy-dinh")),
         f"/{AUTHORITY}/ho-so/{CYCLE}",
         f"/{AUTHORITY}/cung-luc/award-decided.2020",

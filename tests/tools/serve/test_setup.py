@@ -60,7 +60,7 @@ def test_the_console_link_leads_to_the_first_key_and_the_operator_replaces_a_los
             page.get_by_role("link", name="Tải tệp khóa").click()
         assert "ENCRYPTED PRIVATE KEY" in download.value.path().read_text()
         expect(page.locator("#next")).to_be_visible()
-        expect(page.locator("#next")).to_have_attribute("href", "/ban-lam-viec/SNVLC/thiet-lap")
+        expect(page.locator("#next")).to_have_attribute("href", "/ban-lam-viec/SNVLC")
         fingerprint = page.locator("#key-file code").inner_text()
         wait_until(lambda: f"key fingerprint: {fingerprint}" in served.output(), "the fingerprint")
 

@@ -44,6 +44,8 @@ POLICY: Final = (
 SANDBOX_TIME: Final = "gio-cua-so"
 EDIT_FIELD: Final = "sua"
 """The form field that requests redisplay instead of validation; its value names the table to add rows to."""
+DRAFT_FIELD: Final = "ban-nhap"
+"""The form field that marks the input as a stored draft; its value names the task for which it was typed."""
 MAX_BODY_BYTES: Final = 400_000
 """The maximum request body in bytes, many times the maximum size of an event."""
 MAX_FIELDS: Final = 5000

@@ -11,7 +11,6 @@ from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.routing import CYCLE_API, Feature
 from services.portal.features.conference.conference_page import conference_pages
-from services.portal.features.conference.year_end_pages import year_end_pages
 from services.reporting.projections.conference.conferences import Conference, list_conferences
 
 if TYPE_CHECKING:
@@ -29,4 +28,4 @@ def _api(site: Site) -> APIRouter:
     return routes
 
 
-FEATURE: Final = Feature(Path(__file__).parent, api=[_api], desk=[conference_pages, year_end_pages])
+FEATURE: Final = Feature(Path(__file__).parent, api=[_api], desk=[conference_pages])

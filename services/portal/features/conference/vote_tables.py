@@ -347,7 +347,7 @@ class _Count:
             year.effects.append(
                 Table(
                     self.title,
-                    [row for row in rows if len(row.cells) > 2 and row.cells[1].text],
+                    [row for row in rows[: len(self.candidates)] if row.cells[1].text],
                     headings,
                 )
             )

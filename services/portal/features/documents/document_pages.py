@@ -8,6 +8,7 @@ from fastapi import APIRouter, Path, Request
 from fastapi.responses import HTMLResponse, RedirectResponse, Response
 from starlette.convertors import StringConvertor, register_url_convertor
 
+from services.portal.core.desk.request_context import ROOT
 from services.portal.core.documents.packing import MEDIA
 from services.portal.core.documents.provenance import provenance_at_position
 from services.portal.core.rendering import parameters as given
@@ -79,6 +80,13 @@ def document_pages(site: Site, language: str) -> APIRouter:
 
     @routes.get(f"/nam/{_YEAR}/van-ban")
     def document_list_page(cycle: given.Cycle) -> HTMLResponse:
+        return render_document_list(cycle, f"/nam/{cycle}")
+
+    @routes.get(f"{ROOT}/{{code}}/nam/{_YEAR}/van-ban")
+    def document_tab(code: given.Code, cycle: given.Cycle) -> HTMLResponse:
+        return render_document_list(cycle, f"{ROOT}/{code}/nam/{cycle}")
+
+    def render_document_list(cycle: str, tabs_at: str) -> HTMLResponse:
         with site.read_models.open_snapshot() as read:
             require_found(find_cycle(read, cycle), cycle)
             proposed = get_name_lookup(read).sort_by_name(
@@ -87,8 +95,9 @@ def document_pages(site: Site, language: str) -> APIRouter:
             return site.renderer.render_page(
                 "papers.html",
                 language,
-                f"/nam/{cycle}/van-ban",
+                f"{tabs_at}/van-ban",
                 read,
+                tabs_at=tabs_at,
                 cycle=cycle,
                 papers=list(available_documents(read, site.boxes, cycle)),
                 labels=subject_labels(read, site.boxes, cycle, language),

@@ -40,6 +40,8 @@ class ClusterRow:
     is_open: bool
     is_closed: bool
     work: Mapping[str, int]
+    other_years: Mapping[int, bool]
+    """The year before, and the year after once it can be prepared, with whether each is open."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -158,17 +160,15 @@ def cluster_overview(
 
 
 def _default_year(registry: Registry, known: Sequence[Cycle], today: date) -> int:
-    """Return the latest year that a cluster has begun, or the current calendar year if every year that has begun is closed."""
-    begun = [
-        cycle
+    """Return the calendar year, or the year before while a cluster is still in it because its year begins in a later month."""
+    is_running = any(
+        cycle.opened
+        and not cycle.closed
+        and cycle.year == today.year - 1
+        and today.month < registry.organised(cycle.cluster, today.year).first_month
         for cycle in known
-        if cycle.opened
-        and (cycle.year, registry.organised(cycle.cluster, cycle.year).first_month)
-        <= (today.year, today.month)
-    ]
-    if all(cycle.closed for cycle in begun):
-        return today.year
-    return max(cycle.year for cycle in begun)
+    )
+    return today.year - is_running
 
 
 def _cluster_rows(
@@ -177,6 +177,7 @@ def _cluster_rows(
     registry, today = request.ledger.registry(request.code), local_day(request.now)
     of_year = {cycle.cluster: cycle for cycle in known if cycle.year == year}
     with_members = {membership.cluster for membership in registry.memberships}
+    opened = {(cycle.cluster, cycle.year) for cycle in known if cycle.opened}
     rows = []
     for cluster, name, formed in request.read.values(
         clusters, "cluster", "name_vi", "valid_from", authority=request.code
@@ -193,7 +194,16 @@ def _cluster_rows(
             begins = date(year, registry.organised(cluster, year).first_month, 1)
             if today >= begins - _OPENING_NOTICE:
                 waiting["open"] = 1
-        rows.append(ClusterRow(subject, name, is_open, is_closed, waiting))
+        others = {}
+        for other in (year - 1, year + 1) if cluster in with_members else ():
+            is_opened = (cluster, other) in opened
+            begins = date(other, registry.organised(cluster, other).first_month, 1)
+            is_due = other < year or (
+                (cluster, year) in opened and today >= begins - _OPENING_NOTICE
+            )
+            if is_opened or (is_due and other >= today.year - 1):
+                others[other] = is_opened
+        rows.append(ClusterRow(subject, name, is_open, is_closed, waiting, others))
     return sorted(rows, key=lambda row: (not row.work, name_key(row.name)))
 
 

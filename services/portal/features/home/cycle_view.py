@@ -12,7 +12,6 @@ from services.portal.core.desk.tasks import sort_by_urgency
 from services.portal.core.signing.batches import find_batches
 from services.portal.features.conference.conference import cycle_with_open_conference
 from services.portal.features.dossiers.unit_files import unit_files
-from services.portal.features.importing.import_cycle_kinds import available_imports
 from services.portal.features.scoring.closing_preview import (
     ScoringClosurePreview,
     preview_scoring_closure,
@@ -44,7 +43,6 @@ if TYPE_CHECKING:
     from services.portal.core.desk.tasks import Task
     from services.portal.core.signing.batches import Batch
     from services.portal.features.dossiers.unit_files import UnitFiles
-    from services.portal.features.importing.import_kinds import ImportKind
     from services.portal.features.scoring.protests import ContestableScore
     from services.reporting.progress import Board, BoardRow, Cell, PendingStep
     from services.reporting.projections.scoring.ranking import Ranking
@@ -55,6 +53,16 @@ _OFFICER_EVENTS: Final = frozenset(
     for contract in CONTRACTS.values()
     if contract.data.ROLES == (Role.CHAIR, Role.DEPUTY)
 )
+_TOPICS_OF_TAB: Final = {
+    "/quy-che": ("rulebook", "officers", "registry"),
+    "/giao-uoc": ("pledge", "movement", "inspections"),
+    "/bao-cao": ("reports",),
+    "/diem": ("scoring", "classes"),
+    "/hoi-nghi": ("conference", "voting", "secret_ballots"),
+    "/khen-thuong": ("awards", "commendations", "dossiers", "nominations"),
+    "/van-ban": ("evidence",),
+}
+"""The topics of event types whose tasks are listed under each tab's name. Other topics go under Progress."""
 
 
 class CrossCheckAssignment(NamedTuple):
@@ -88,11 +96,6 @@ class CycleView:
     def is_authority(self) -> bool:
         """Whether the user is the cycle's authority."""
         return self.request.source == f"/authorities/{self.cycle_row.authority}"
-
-    @property
-    def available_imports(self) -> list[ImportKind]:
-        """The kinds of table, such as the scoring table, that the user can import from a file for this year."""
-        return available_imports(self.request, self.cycle)
 
     @cached_property
     def progress_board(self) -> Board:
@@ -132,6 +135,11 @@ class CycleView:
             any(task.event_name in _OFFICER_EVENTS for task in self.tasks)
             or (not self.is_running and self.request.code in holders)
         )
+
+    @property
+    def is_organiser(self) -> bool:
+        """Whether the user follows the progress of all members."""
+        return self.is_authority or self.is_officer or self.may_record_for_others
 
     @property
     def may_record_for_others(self) -> bool:
@@ -193,6 +201,16 @@ class CycleView:
         contested = {score.task.name for score in self.contestable_scores}
         contested |= {item["task"].name for item in self.point_adjustments if item["task"]}
         return [task for task in self.tasks if not task.offer.owed and task.name not in contested]
+
+    @property
+    def optional_tasks_by_tab(self) -> dict[str, list[Task]]:
+        """The optional actions by the suffix of their tab, in the order of the year."""
+        tab_of = {topic: tab for tab, topics in _TOPICS_OF_TAB.items() for topic in topics}
+        grouped: dict[str, list[Task]] = {tab: [] for tab in (*_TOPICS_OF_TAB, "")}
+        for task in self.optional_tasks:
+            topic = type(task.offer.data).__module__.rpartition(".")[2]
+            grouped[tab_of.get(topic, "")].append(task)
+        return {tab: tasks for tab, tasks in grouped.items() if tasks}
 
     @property
     def task_batches(self) -> tuple[Batch, ...]:

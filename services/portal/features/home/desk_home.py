@@ -25,9 +25,9 @@ from services.portal.features.home.cycle_view import (
     most_urgent_task,
     registries_and_cycles_of_unit,
 )
+from services.portal.features.home.next_year_setup import next_year_checklist
 from services.portal.features.log.judge_upgrade import pending_rule_changes
 from services.portal.features.registry.registry_tables import SearchText, cluster_members
-from services.portal.features.setup.next_year_setup import next_year_checklist
 from services.reporting.projections.keys.invitations import find_invitations
 from services.reporting.projections.log.timeline import timeline_entries
 from thidua.clock import local_day
@@ -55,10 +55,12 @@ def home_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLed
         pages = _HomePages(read_models, renderer, live, language)
         routes.add_api_route(f"{prefix}{ROOT}", pages.show_unit_selection)
         routes.add_api_route(f"{prefix}{ROOT}/{{code}}", pages.show_home)
-        routes.add_api_route(
-            f"{prefix}{ROOT}/{{code}}/dieu-hanh/{{authority}}/{{cluster}}/{{year}}",
-            pages.show_cycle,
-        )
+        # The second address is the one that release 0.3.0 linked to.
+        for name in ("nam", "dieu-hanh"):
+            routes.add_api_route(
+                f"{prefix}{ROOT}/{{code}}/{name}/{{authority}}/{{cluster}}/{{year}}",
+                pages.show_cycle,
+            )
     return routes
 
 
@@ -98,31 +100,29 @@ class _HomePages(DeskPages):
             request = self.build_request_context(code, read)
             if request.source.startswith("/authorities/"):
                 return self._authority_home(request, year, state, page)
-            return self._unit_home(request, f"{ROOT}/{code}", current_cycle_views(request))
+            return self._unit_home(request)
 
     def show_cycle(self, code: given.Code, cycle: given.Cycle) -> Response:
-        """
-        Render the page of one cluster's year.
-
-        An authority sees its tasks in that year; a unit sees its home screen for that year only.
-        """
+        """Render the Progress tab of a year, with the user's tasks in it."""
         with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
-            view, path = CycleView(request, cycle), f"{ROOT}/{code}/dieu-hanh/{cycle}"
+            view, path = CycleView(request, cycle), f"{ROOT}/{code}/nam/{cycle}"
             registry = request.ledger.registry(view.cycle_row.authority)
             is_known = view.cycle_row.cluster in registry.clusters and view.cycle_row.year in range(
                 1900, 9999
             )
             require_found(is_known or None, cycle)
-            if not view.is_authority:
-                return self._unit_home(request, path, [view], is_single=True)
             return self._render(
-                "authority_cycle.html",
+                "year_progress.html",
                 path,
                 request,
                 cycle=cycle,
+                tabs_at=path,
                 view=view,
-                registry_tasks=_tasks_with_titles(request, request.tasks(request.now, code)),
+                most_bytes=MAX_DOSSIER_BYTES,
+                registry_tasks=_tasks_with_titles(
+                    request, request.tasks(request.now, code) if view.is_authority else ()
+                ),
             )
 
     def _authority_home(
@@ -137,7 +137,11 @@ class _HomePages(DeskPages):
             overview=cluster_overview(request, year, state, page, self._overdue_cache),
             state=state,
             registry_tasks=_tasks_with_titles(request, registry_tasks),
-            checklist=next_year_checklist(request.ledger, code, registry_tasks, request.now),
+            # A single cluster opens its next year in one step, on that year's Rules tab.
+            checklist=next_year_checklist(request.ledger, code, registry_tasks, request.now)
+            if len(request.ledger.registry(code).clusters) > 1
+            or pending_rule_changes(request.ledger)
+            else None,
             unconfirmed_keys=len(
                 find_invitations(request.read, request.now, authority=code, status="pending")
             ),
@@ -146,29 +150,21 @@ class _HomePages(DeskPages):
             recent=timeline_entries(request.read, most=_RECENT_EVENTS_SHOWN, source=request.source),
         )
 
-    def _unit_home(
-        self,
-        request: DeskRequest,
-        path: str,
-        views: Sequence[CycleView],
-        *,
-        is_single: bool = False,
-    ) -> Response:
-        subjects = registries_and_cycles_of_unit(request)
+    def _unit_home(self, request: DeskRequest) -> Response:
+        views, subjects = current_cycle_views(request), registries_and_cycles_of_unit(request)
         shown = {view.cycle for view in views}
         registry_tasks = [
             task
             for authority in subjects
-            if "/" not in authority and not is_single
+            if "/" not in authority
             for task in request.tasks(request.now, authority)
         ]
         return self._render(
             "unit_home.html",
-            path,
+            f"{ROOT}/{request.code}",
             request,
             **({"cluster": views[0].cycle} if len({cycle[:-5] for cycle in shown}) == 1 else {}),
             views=views,
-            is_single=is_single,
             urgent=most_urgent_task(views),
             other_cycles=[cycle for cycle in subjects if "/" in cycle and cycle not in shown],
             registry_tasks=_tasks_with_titles(request, registry_tasks),

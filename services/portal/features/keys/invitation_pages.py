@@ -105,7 +105,6 @@ class _InvitationPages(DeskPages):
                 for other in find_invitations(read, ledger.clock, owner=invitation.owner)
                 if other.new_kid
             ]
-            is_new_authority = code in ledger.authorities() and not ledger.registry(code).clusters
             has_other_key = any(
                 key.owner == invitation.owner
                 and key.status == "active"
@@ -123,7 +122,7 @@ class _InvitationPages(DeskPages):
                 # Nobody but the operator could replace this key.
                 "must_save": code in ledger.authorities() and not has_other_key,
                 "used_kids": [kid for kid in used_kids if kid.startswith(f"{code}/")],
-                "next": f"{formatter.root}{ROOT}/{code}{'/thiet-lap' if is_new_authority else ''}",
+                "next": f"{formatter.root}{ROOT}/{code}",
             }
         return JSONResponse(body, headers=_NO_STORE)
 

@@ -12,7 +12,6 @@ from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
-from services.portal.features.recording.recorded_workbooks_page import recorded_workbook_pages
 from services.portal.features.recording.recording_pages import recording_pages
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
 from services.reporting.projections.recording.records import Record, read_paper_records
@@ -56,5 +55,5 @@ FEATURE: Final = Feature(
     Path(__file__).parent,
     api=[_api],
     pages=[_pages],
-    desk=[recorded_workbook_pages, recording_pages],
+    desk=[recording_pages],
 )

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.portal.core.desk.form_validation import input_field_specs
 from services.portal.core.desk.initial_values import initial_input
-from services.portal.core.desk.request_context import EDIT_FIELD, SANDBOX_TIME
+from services.portal.core.desk.request_context import DRAFT_FIELD, EDIT_FIELD, SANDBOX_TIME
 from services.portal.core.desk.tasks import task_name
 from services.portal.core.forms.draft_changes import PREVIOUS_INPUT_FIELD
 from services.portal.core.forms.form_parsing import PENDING_FILE_PREFIX, file_names, row_keys
@@ -30,8 +30,6 @@ if TYPE_CHECKING:
     from services.portal.core.forms.form_parsing import FormInput
     from services.portal.core.rendering.formatting import Formatter
 
-DRAFT_FIELD: Final = "ban-nhap"
-"""The form field that marks the input as a stored draft; its value names the task for which it was typed."""
 LEFTOVERS_FIELD: Final = "con-lai"
 """The form field that carries the labelled texts that no longer fit, until the user discards them."""
 _CONTROL_FIELDS: Final = frozenset(

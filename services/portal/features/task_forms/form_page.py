@@ -20,6 +20,7 @@ from services.portal.core.desk.initial_values import (
     with_unticked_rows,
 )
 from services.portal.core.desk.request_context import (
+    DRAFT_FIELD,
     EDIT_FIELD,
     ROOT,
     SANDBOX_TIME,
@@ -62,7 +63,6 @@ from services.portal.features.secret_ballots.secret_drafts import (
 )
 from services.portal.features.task_forms.answers import submissions_that_task_responds_to
 from services.portal.features.task_forms.draft_migration import (
-    DRAFT_FIELD,
     LEFTOVERS_FIELD,
     adapt_draft_to_form,
     describe_input,

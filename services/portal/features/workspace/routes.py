@@ -19,7 +19,6 @@ from services.portal.core.desk.request_context import (
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.formatting import Formatter
-from services.portal.core.rendering.navigation import CYCLE_PAGES
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_PAGE, Feature
 from services.portal.core.workspace.draft import FIELD, Draft, parse_draft
@@ -33,6 +32,7 @@ from services.portal.features.reports import tab as reports
 from services.portal.features.rulebook import tab as rules
 from services.portal.features.scoring import tab as scores
 from services.portal.features.workspace import closing
+from services.portal.features.workspace.former_pages import former_pages
 from services.portal.features.workspace.review import events_to_sign, render_review
 from services.reporting.projections.voting.outdated import outdated_results
 from thidua.clock import WallClock, local_day
@@ -139,7 +139,7 @@ class _YearPages(DeskPages):
     def _render_tab(
         self, code: str, cycle: str, tab: str, draft: Draft, unit: str | None
     ) -> Response:
-        require_found(CYCLE_PAGES.get(f"/{tab}"), tab)
+        require_found(next((one for one in TABS if one.slug == tab), None), tab)
         with self.read_models.open_snapshot() as read:
             year = self._open_year(code, cycle, draft, unit, read)
             if unit is None and code in year.members and year.lock(OFFICER):
@@ -181,4 +181,6 @@ def _draft(typed: FormInput) -> Draft:
     return parse_draft("".join(typed.get(FIELD, ())))
 
 
-FEATURE: Final = Feature(Path(__file__).parent, pages=[_public_pages], desk=[_desk_pages])
+FEATURE: Final = Feature(
+    Path(__file__).parent, pages=[_public_pages], desk=[_desk_pages, former_pages]
+)

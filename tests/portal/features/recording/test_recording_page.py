@@ -8,13 +8,10 @@ from playwright.sync_api import expect
 from tests.portal.features.recording.test_recording import PAPER, empty_year
 from tests.portal.journeys.played_desk import Seated
 from tests.rules.recorded_year import AUTHORITY, CYCLE
-from thidua.contracts import units as u
 
 
 @pytest.mark.page
-def test_the_source_is_shown_signed_and_remembered_and_a_step_needs_one_confirmation(
-    page, tmp_path
-):
+def test_the_source_is_shown_signed_and_remembered(page, tmp_path):
     overview = f"/ban-lam-viec/{AUTHORITY}/nhap-thay/{CYCLE}"
     with empty_year(tmp_path) as desk:
         Seated(desk, page, AUTHORITY).sits_at(f"{overview}?don-vi=CBG")
@@ -33,15 +30,6 @@ def test_the_source_is_shown_signed_and_remembered_and_a_step_needs_one_confirma
             expect(page.get_by_label("Ngày nhận văn bản")).to_have_value("23/3/2020")
             expect(page.get_by_label("Số và ngày của văn bản gốc")).to_have_value(source)
 
-        page.goto(desk.url(f"{overview}/bao-cao-nam"))
-        page.get_by_label("Ngày nhận văn bản").fill("29/10/2020")
-        page.get_by_label("Số và ngày của văn bản gốc").fill(PAPER)
-        for unit in ("CBG", "SLA"):
-            page.locator(f"#o-units-{unit}-received").check()
-        page.get_by_role("button", name="Kiểm tra và xem lại").click()
-        page.locator("#sign").click()
-        expect(page.locator("#outcome")).to_contain_text("Đã ghi tất cả")
-        assert [report.unit for report in desk.recorded_data(u.ReportSubmitted)] == ["CBG", "SLA"]
-        assert "Ngày nhận theo lời bên nhập: 29/10/2020" in " ".join(
+        assert "Ngày nhận theo lời bên nhập: 23/03/2020" in " ".join(
             page.request.get(desk.url(f"/su-kien/{len(desk.door.raw)}")).text().split()
         )

@@ -12,12 +12,12 @@ import pytest
 from services.portal.core.desk.form_validation import validate_form
 from services.portal.core.desk.tasks import available_tasks
 from services.portal.core.ledger.ledger import Ledger, empty_ledger, load_service_rules
+from services.portal.features.home.next_year_setup import NextYearChecklist, next_year_checklist
 from services.portal.features.rulebook.initial_rules import (
     InitialRulesFormState,
     initial_rules,
     rule_templates_for_task,
 )
-from services.portal.features.setup.next_year_setup import NextYearChecklist, next_year_checklist
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.conftest import SEED
