@@ -159,3 +159,8 @@ def test_nobody_was_elected_on_a_day_to_come() -> None:
     story.given("2020-11-20 08:00", MINISTRY, u.CycleOpened(), NEXT)
     early = story.when("2020-11-20 08:00", MINISTRY, carried("chair", "LCA"), NEXT)
     assert code_of(early) is Code.DATE_INVALID
+
+
+def test_an_officer_is_not_recognised_by_a_decision_of_a_later_day() -> None:
+    early = elected_2021().when("2021-03-25 08:00", MINISTRY, recognised("chair", "LCA"), NEXT)
+    assert code_of(early) is Code.DATE_INVALID

@@ -348,3 +348,8 @@ def test_a_record_of_a_closed_year_can_be_disputed_and_answered(scored):
     scored.accepts(NOW, MINISTRY, u.CycleClosed())
     assert send(scored, MEMBER, dispute(scored)) == "recorded"
     assert send(scored, MINISTRY, answer(dispute(scored), "rejected")) == "recorded"
+
+
+def test_a_record_is_not_older_than_the_year_before_its_own(log):
+    assert record(log, "CCC", REGISTRATION, stated=date(2018, 12, 31)) == "DATE_INVALID"
+    assert record(log, "CCC", REGISTRATION, stated=date(2019, 1, 1)) == "recorded"

@@ -340,3 +340,9 @@ def test_a_vote_that_did_not_carry_founds_no_award() -> None:
     lacking = refusal(story, "2021-02-05 10:00", award("LCA", "co-bo"))
     assert lacking.facts["missing"] == ["council-voted"]
     accept(story, "2021-02-05 10:00", award("LCH", "co-bo"))
+
+
+def test_the_council_has_not_voted_on_a_day_that_is_still_to_come() -> None:
+    story, vote = appraised("LCA"), council("co-bo", {"LCA": 20})
+    assert refusal(story, "2021-01-27 08:00", vote).code is Code.DATE_INVALID
+    accept(story, "2021-01-28 08:00", vote)

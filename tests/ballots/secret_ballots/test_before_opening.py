@@ -7,6 +7,7 @@ import pytest
 from services.ballots.domain import Cycle
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import book, question, ready
+from tests.ballots.remedies.stories import withdrawal
 from tests.ballots.secret_ballots.phieu_kin import (
     DRAFTED,
     GROUPS,
@@ -19,7 +20,7 @@ from tests.ballots.secret_ballots.phieu_kin import (
     fixed,
     is_open,
 )
-from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept, join, refusal
+from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept, initial_story, join, refusal
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
@@ -251,3 +252,14 @@ def test_a_draft_may_be_voided_and_no_key_is_made_for_it_then() -> None:
     assert refusal(held.story, DRAFTED, first, MINISTRY).code is Code.BALLOT_CLOSED
     card = held.voters.register("LCA")
     assert refusal(held.story, DRAFTED, card, "/units/LCA").code is Code.BALLOT_CLOSED
+
+
+def test_a_secret_ballot_is_drafted_only_under_a_rulebook() -> None:
+    refused = refusal(initial_story(), DRAFTED, draft(conference=None), CHAIR)
+    assert (refused.code, refused.facts["needed"]) == (Code.STATE_FORBIDS, "rulebook-adopted")
+
+
+def test_a_conference_stays_convened_while_its_secret_ballot_is_prepared() -> None:
+    story = drafted(story=conf.convened()).story
+    convened = withdrawal(story.told(b.ConferenceConvened)[0])
+    assert refusal(story, DRAFTED, convened, CHAIR).facts["needed"] == "ballot-voided"

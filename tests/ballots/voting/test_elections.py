@@ -7,6 +7,7 @@ from datetime import date
 import pytest
 
 from services.ballots.domain import Cycle
+from services.ballots.queries import YearEndState
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import all_cast, ballot, book, call, cast, outcome, ready
 from tests.ballots.year_2020 import (
@@ -239,3 +240,10 @@ def test_an_office_whose_unit_was_merged_is_elected_anew() -> None:
     early = story.when("2021-06-30 08:00", CHAIR, opening, CYCLE)
     assert code_of(early) is Code.ALREADY_DONE
     assert isinstance(story.when("2021-07-01 08:00", CHAIR, opening, CYCLE), Recorded)
+
+
+def test_the_agenda_offers_no_unit_of_the_counting_board_for_an_office() -> None:
+    story = ready()
+    item = YearEndState(story.fold, CYCLE, story.events[-1].rx).agenda_item(conf.question("chair"))
+    barred = {one.unit: one.obstacle.code for one in item.next_vote.candidates if one.obstacle}
+    assert barred == {member.unit: Code.BOARD_INVALID for member in conf.BOARD}

@@ -11,6 +11,7 @@ from services.tools.auditing.chain import Explanation
 from services.tools.auditing.facts import CycleEvents, RecordedEvent
 from tests.ballots import conference_2020 as conf
 from tests.ballots.remedies.stories import answer, read_models, withdraw
+from tests.ballots.secret_ballots.phieu_kin import NAME, drafted
 from tests.ballots.voting.test_hands import allowed
 from tests.ballots.voting.test_ties import equal_in_rank
 from tests.ballots.year_2020 import CHAIR, CYCLE, UNITS, accept, refusal
@@ -144,3 +145,8 @@ def test_later_proceedings_replace_earlier_ones_also_after_the_closing():
     with read_models(story) as read:
         [conference] = list_conferences(read, CYCLE)
     assert (conference.discussion, conference.conclusions) == (None, "B\nC")
+
+
+def test_a_recorded_vote_cannot_take_the_name_of_a_secret_ballot():
+    story = drafted(story=without_board()).story
+    assert refusal(story, AT, counted(ballot=NAME), CHAIR).code is Code.ALREADY_DONE

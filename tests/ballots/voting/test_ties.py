@@ -20,6 +20,7 @@ from tests.ballots.conference_2020 import (
     question,
     recorded_data,
 )
+from tests.ballots.remedies.stories import withdrawal
 from tests.ballots.year_2020 import CHAIR, UNITS, accept, refusal
 from tests.units.year_2020 import DEPUTY
 from thidua.contracts import ballots as b
@@ -219,3 +220,12 @@ def test_units_that_pass_with_equal_votes_and_rank_share_their_place_in_the_orde
     story.due(at=conf.CALL_ENDS)
     orders = {one.unit: one.order for one in recorded_data(story, b.ProposalRecorded)}
     assert orders == {"HGI": 1, "SLA": 1, "CBG": 3}
+
+
+def test_a_former_chair_that_presided_decides_nothing_without_a_conference() -> None:
+    story = voted()
+    accept(story, AT, withdrawal(story.told(b.OfficerCarriedOver)[0]))
+    by_post = call("chair", "LSN", conference=None, closes=local("2020-12-01 08:00"))
+    for data in (decision("SLA", conference=None), by_post):
+        assert refusal(story, AT, data, CHAIR).code is Code.ROLE_REQUIRED
+        accept(story, AT, data, DEPUTY)

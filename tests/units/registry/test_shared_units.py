@@ -119,3 +119,8 @@ def test_equal_cluster_codes_keep_their_own_names_and_terms():
         for subject, name in (("TINH", "Khối của tỉnh"), (year.AUTHORITY, "biên giới")):
             [entry] = timeline_entries(read, subject=subject, type=u.MembershipStarted.TYPE, most=1)
             assert name in entry.vi
+
+
+def test_only_a_registered_unit_is_shared():
+    unknown = CONSENT.model_copy(update={"unit": "ZZZ"})
+    assert_refused(two_authorities().when(AT, MINISTRY, unknown), Code.UNIT_UNKNOWN)

@@ -8,6 +8,7 @@ from decimal import Decimal
 import pytest
 
 from services.reporting.projections.scoring.score_queries import read_unit_scores
+from services.units.domain.scoring.ranking import MAX_MEMBERS
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.scenarios import accept, assert_refused
@@ -35,6 +36,7 @@ from tests.units.test_cycle_remedies import AGAINST, MINUS, UPHELD, withdrawal
 from thidua.contracts import recording as r
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
+from thidua.deciding.offers import offers
 from thidua.refusals import Code
 
 EXTENDED = u.DeadlineExtended(deadline="yearly_report", last_day=date(2020, 11, 2), reason=WHY)
@@ -325,3 +327,107 @@ def test_a_review_is_repeated_only_with_another_value():
     accept(story, AT, year.MINISTRY, review("4", 15, 96))
     assert_refused(story.when(AT, year.MINISTRY, review("4", 15, 96)), Code.ALREADY_DONE)
     accept(story, AT, year.MINISTRY, review("4", 15, 97))
+
+
+def test_a_review_needs_the_cross_check():
+    story = ruled()
+    accept(story, AT, UNIT, sheet("SLA"))
+    refused = story.when(AT, year.MINISTRY, review("1", 35))
+    assert_refused(refused, Code.STATE_FORBIDS, needed="SLA cross-checked")
+
+
+@pytest.mark.parametrize(
+    ("version", "criterion", "points", "code"),
+    [
+        (None, "1", 41, Code.CRITERION_OUT_OF_RANGE),
+        (None, "9", 1, Code.CRITERION_UNKNOWN),
+        (3, "2", 5, Code.LADDER_MISMATCH),
+    ],
+)
+def test_a_review_gives_only_points_that_the_table_allows(version, criterion, points, code):
+    assert_refused(checked(version).when(AT, year.MINISTRY, review(criterion, points)), code)
+
+
+def test_deducted_points_and_those_of_an_answer_keep_to_the_scoring_step():
+    story, odd = checked(), {"points": Decimal("1.3")}
+    deduction = s.PointsDeducted(unit="SLA", deduction="d", reason=WHY, basis="KL 1", **odd)
+    assert_refused(story.when(AT, year.MINISTRY, deduction), Code.SCORE_STEP_WRONG)
+    accept(story, AT, CHAIR, MINUS)
+    accept(story, AT, UNIT, AGAINST)
+    assert_refused(story.when(AT, CHAIR, UPHELD.model_copy(update=odd)), Code.SCORE_STEP_WRONG)
+
+
+def test_points_that_a_protest_settled_are_withdrawn_only_after_its_answer():
+    story = checked()
+    for source, data in ((CHAIR, MINUS), (UNIT, AGAINST), (CHAIR, UPHELD)):
+        accept(story, AT, source, data)
+    assert_refused(story.when(AT, CHAIR, withdrawal(MINUS)), Code.STATE_FORBIDS)
+
+
+def test_a_correction_cannot_move_an_answered_protest_to_another_criterion():
+    story = checked()
+    accept(story, AT, UNIT, protest("kn", "1"))
+    correct(story.branch(), UNIT, protest("kn", "4"))
+    accept(story, AT, CHAIR, answer("kn"))
+    assert_refused(story.when(AT, UNIT, protest("kn", "4"), correction=WHY), Code.STATE_FORBIDS)
+
+
+def test_a_cross_check_is_withdrawn_neither_by_its_unit_nor_by_another_team():
+    story = scenarios.scored()
+    accept(
+        story,
+        AT,
+        CHAIR,
+        plan(**dict(zip(year.UNITS, (*year.UNITS[1:], year.UNITS[0]), strict=True))),
+    )
+    team = story.state.plan.teams[year.UNITS.index("LCH")]
+    other = next(unit for unit in year.UNITS if unit not in {"LCH", "LCA", team.lead})
+    accept(story, AT, f"/units/{team.lead}", check("LCH"))
+    assert_refused(story.when(AT, CHAIR, withdrawal(check("LCH"))), Code.SELF_SCORING)
+    assert_refused(story.when(AT, f"/units/{other}", withdrawal(check("LCH"))), Code.ROLE_REQUIRED)
+
+
+def test_a_sheet_is_not_prefilled_with_points_that_the_corrected_table_forbids():
+    story = ruled()
+    accept(story, AT, UNIT, sheet("SLA"))
+    correct(story, CHAIR, rulebook((line("1", 25), *LINES[1:]), 85))
+    offered = offers(story.judge, story.fold.view(), story.cycle, UNIT, story.events[-1].rx)
+    [marks] = [one.data.marks for one in offered if isinstance(one.data, u.ScoreSheetSubmitted)]
+    assert marks[0].points <= 25
+    assert marks[2].value == 50
+
+
+def test_judge_3_does_not_rank_a_review_that_exceeds_the_corrected_table():
+    story = checked(3)
+    accept(story, AT, year.MINISTRY, review("1", 40))
+    correct(story, CHAIR, rulebook((line("1", 35), *LINES[1:]), 95))
+    assert_refused(story.when(AT, CHAIR, u.ScoringClosed()), Code.CRITERION_OUT_OF_RANGE)
+
+
+def test_judge_3_keeps_a_target_that_a_finding_was_measured_against():
+    story = scenarios.under(3, ruled())
+    accept(story, AT, UNIT, sheet("SLA", reached="0"))
+    accept(story, AT, CHAIR, plan(LCH="SLA", SLA="LCH"))
+    lower = rulebook((*LINES[:2], line("3", 40, target=Decimal(80)), LINES[3]))
+    correct(story.branch(), CHAIR, lower)
+    accept(story, AT, CHAIR, check("SLA", ("2", 0), ("3", 20, 50)))
+    assert_refused(story.when(AT, CHAIR, lower, correction=WHY), Code.STATE_FORBIDS)
+
+
+def test_former_members_cannot_make_a_ranking_too_large_for_the_log():
+    story = ruled(agreed_scores=True)
+    added = [f"U{number}" for number in range(MAX_MEMBERS + 1 - len(year.UNITS))]
+    for unit in year.UNITS:
+        accept(story, AT, CHAIR, agreed(unit))
+    left = u.MembershipEnded(
+        cluster=year.CLUSTER, unit="SLA", last_day=date(2020, 11, 7), basis="QĐ 5"
+    )
+    later = "2020-11-08 09:00"
+    accept(story, later, year.MINISTRY, left)
+    for unit in added:
+        accept(story, later, year.MINISTRY, year.unit(unit, unit))
+        accept(story, later, year.MINISTRY, scenarios.joined(unit, date(2020, 11, 8)))
+        accept(story, later, CHAIR, agreed(unit))
+    assert_refused(story.when(later, CHAIR, u.ScoringClosed()), Code.STATE_FORBIDS)
+    accept(story, later, CHAIR, withdrawal(agreed(added[0])))
+    accept(story, later, CHAIR, u.ScoringClosed())
