@@ -431,3 +431,12 @@ def test_former_members_cannot_make_a_ranking_too_large_for_the_log():
     assert_refused(story.when(later, CHAIR, u.ScoringClosed()), Code.STATE_FORBIDS)
     accept(story, later, CHAIR, withdrawal(agreed(added[0])))
     accept(story, later, CHAIR, u.ScoringClosed())
+
+
+def test_the_authority_does_not_review_a_unit_that_left_before_it_was_scored():
+    story = checked()
+    left = u.MembershipEnded(
+        cluster=year.CLUSTER, unit="SLA", last_day=date(2020, 6, 30), basis="QĐ 5"
+    )
+    accept(story, AT, year.MINISTRY, left)
+    assert_refused(story.when(AT, year.MINISTRY, review("1", 35)), Code.NOT_MEMBER)
