@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.ballots.domain import JUDGE
-from services.ballots.domain.awards.conferring import current_reward_amount
+from services.ballots.domain.awards.conferring import current_reward_amount, reward_amount
 from services.ballots.domain.commendations import available_titles
 from services.ballots.domain.conference.meeting import (
     Conference,
@@ -46,6 +46,7 @@ __all__ = [
     "NextVote",
     "YearEndState",
     "commendation_titles",
+    "reward_amount",
 ]
 
 

@@ -81,7 +81,7 @@ def plain(shown: object) -> str:
     with suppress(InvalidOperation):
         figure = shown.replace(".", "").replace(",", ".") if isinstance(shown, str) else f"{shown}"
         return f"{Decimal(figure).normalize():f}"
-    return f"{shown}"
+    return f"{shown}".replace("\N{NO-BREAK SPACE}", " ")
 
 
 def test_lists_are_workbooks_too_and_say_what_the_word_file_says(papers: dict[str, bytes]) -> None:

@@ -74,7 +74,7 @@ async def test_pages_and_the_api_name_the_recorder_and_use_the_stated_dates(log,
             page = (await client.get(f"/nam/{CYCLE}{suffix}")).text
             assert "Mọi nội dung của các đơn vị trong năm này do" in page, suffix
         pledge = (await client.get(f"/nam/{CYCLE}/giao-uoc")).text
-        assert pledge.count("nhập thay</small>") >= 7
+        assert pledge.count('nhập thay">*</abbr>') >= 7
         assert "BVHTTDL/root" not in pledge
         answer = (await client.get(f"/v1/cycles/{CYCLE}/scores/CBG")).json()
         [sheet] = [

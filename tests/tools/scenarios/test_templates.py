@@ -253,18 +253,21 @@ def test_a_submission_counts_each_unit_once_and_says_how_they_were_chosen(
     papers: dict[str, a.OfficialDocument], events: list[Event]
 ) -> None:
     data, text = [one.data for one in events], str(papers["to-trinh"])
-    units = {one.unit for one in data if isinstance(one, b.ProposalRecorded)}
+    proposals = [one for one in data if isinstance(one, b.ProposalRecorded)]
+    units = {one.unit for one in proposals if one.title != "co-luan-luu"}
     assert f"khen thưởng {len(units):02} đơn vị" in text
-    assert ("thống nhất suy tôn" in text) == any(isinstance(one, b.TitleAgreed) for one in data)
+    voted = any(one.ballot for one in proposals)
+    assert ("họp bình xét và thống nhất suy tôn" in text) == (not voted)
 
 
-def test_a_decision_is_that_of_who_confers_the_title_and_promises_no_money_without_any(
+def test_a_decision_is_that_of_who_confers_the_title_and_leaves_a_missing_amount_blank(
     kind: str, papers: dict[str, a.OfficialDocument]
 ) -> None:
     """The last title of a *khối* of departments is its own rotating flag."""
     text = str(papers["quyet-dinh"])
-    for own in ("issuer='Khối thi đua'", "Cờ luân lưu của Khối không kèm theo tiền thưởng"):
+    for own in ("text='TRƯỞNG KHỐI'", "Tặng Cờ luân lưu của Khối"):
         assert (own in text) == (kind == "khoi-so")
+    assert kind != "khoi-so" or "mỗi tập thể là ……………… đồng" in text
 
 
 def test_papers_keep_the_word_for_appraising_dossiers_away_from_cross_checks(

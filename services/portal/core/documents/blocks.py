@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, ClassVar, Final, TypeAlias
 
 from thidua.text import document_date
@@ -58,6 +58,11 @@ class DraftingInstruction:
 
     shape: ClassVar[str] = "notice"
     text: str
+
+
+DRAFT_NOTICE: Final = DraftingInstruction(
+    "BẢN NHÁP, chưa có giá trị: điền các chỗ chấm, ký, rồi xóa dòng này."
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -254,3 +259,24 @@ class OfficialDocument:
     blocks: tuple[Block, ...]
     source: str = ""
     day: date | None = None
+
+
+def without_needless_notice(paper: OfficialDocument) -> OfficialDocument:
+    """Drop the draft notice if only what is written by hand at signing remains blank: number, date and signers' names."""
+    if any(SHORT_BLANK in text for block in paper.blocks for text in _body_texts(block)):
+        return paper
+    return replace(paper, blocks=tuple(block for block in paper.blocks if block != DRAFT_NOTICE))
+
+
+def _body_texts(block: Block) -> Iterable[str]:
+    match block:
+        case Letterhead():
+            return block.parent, block.issuer
+        case Paragraph():
+            return (block.text,)
+        case Addressees() | LegalBases() | BulletList():
+            return block.lines
+        case Table():
+            return (cell for row in block.rows or [(SHORT_BLANK,)] for cell in row)
+        case _:
+            return ()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass, replace
 from datetime import date
 from functools import cached_property
@@ -9,11 +10,11 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.portal.core.documents.blocks import (
     DOTS,
+    DRAFT_NOTICE,
     SHORT_BLANK,
     Addressees,
     Block,
     BulletList,
-    DraftingInstruction,
     Heading,
     LegalBases,
     Letterhead,
@@ -24,18 +25,28 @@ from services.portal.core.documents.blocks import (
     Title,
     place_and_date,
 )
-from services.portal.core.documents.signers import signer_title_for_organisation
+from services.portal.core.documents.signers import (
+    is_peoples_committee,
+    issuing_body,
+    signer_title_for_organisation,
+)
 from services.reporting.name_order import name_key
 from services.reporting.projections.awards.awards import read_awards
 from services.reporting.projections.conference.conferences import cluster_report
 from services.reporting.projections.log.timeline import last_arrival_time
 from services.reporting.projections.officers.leadership import ActingOfficers, acting_officers
+from services.reporting.projections.recording.offices import Office, find_office
 from services.reporting.projections.registry.letterheads import letterhead
 from services.reporting.projections.registry.unit_queries import (
     get_name_lookup,
     list_cluster_members,
 )
-from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook, rulebooks
+from services.reporting.projections.rulebook.rules import (
+    awarding_bodies_by_title,
+    cycle_regulation,
+    find_rulebook,
+    rulebooks,
+)
 from services.reporting.projections.scoring.ranking import (
     Ranking,
     find_ranking,
@@ -46,6 +57,8 @@ from services.reporting.projections.voting.ballot_queries import list_nomination
 from services.reporting.projections.year.cycles import steps
 from thidua.clock import LOCAL, local_day, parse_instant, start_of_local_day
 from thidua.contracts.base import next_year
+from thidua.deciding._recording import is_same_name
+from thidua.law.in_force import regime
 from thidua.text import document_date
 
 if TYPE_CHECKING:
@@ -62,9 +75,6 @@ if TYPE_CHECKING:
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import units as u
 
-_DRAFT_NOTICE: Final = DraftingInstruction(
-    "BẢN NHÁP, chưa có giá trị: điền các chỗ chấm, ký, rồi xóa dòng này."
-)
 _LEGAL_DOCUMENT_TYPES: Final = {
     "CT": "Chỉ thị",
     "HD": "Hướng dẫn",
@@ -134,6 +144,21 @@ class DocumentData:
     def authority_name(self) -> str:
         """The name of the authority."""
         return self.formatter.full_name(self.authority)
+
+    @cached_property
+    def office(self) -> Office:
+        """The office that keeps the records, whose letterhead the documents have."""
+        return find_office(self.read, self.authority)
+
+    def other_awarding_body(self, title: str) -> str | None:
+        """Return the body that confers a title, which may be the cluster itself, or ``None`` if the authority does."""
+        decider = awarding_bodies_by_title(self.read, self.cycle).get(title)
+        if decider is None:
+            return None
+        if decider in {"Cụm thi đua", "Khối thi đua"} or is_same_name(decider, self.cluster_name):
+            return self.cluster_name
+        body = issuing_body(decider, self.authority_name, self.office.parent or "")
+        return None if is_same_name(body, issuing_body(self.authority_name)) else body
 
     @cached_property
     def cluster_name(self) -> str:
@@ -288,12 +313,29 @@ class DocumentData:
 
         If *dated* is true, the letterhead shows the date of the act instead of a blank for the day of issue.
         """
-        number = f"Số: {SHORT_BLANK}/{sign}-{SHORT_BLANK}"
-        place = place_and_date(
-            letterhead(self.read, self.officers.chair).place, self.signed_on if dated else None
+        head = self._cluster_letterhead(sign, dated=dated)
+        # A submission is the one document of a cluster on which an award's legality rests.
+        law = self.emulation_law if sign == "TTr" else ()
+        return self._opening_blocks(head, kind, subject, to, law)
+
+    def _cluster_letterhead(self, sign: str, *, dated: bool = False) -> Letterhead:
+        office = self.office
+        place = letterhead(self.read, self.officers.chair).place or office.place
+        return Letterhead(
+            office.parent or self.authority_name,
+            self.cluster_name,
+            f"Số: {SHORT_BLANK}/{sign}-{office.symbol or SHORT_BLANK}",
+            place=place_and_date(place, self.signed_on if dated else None),
         )
-        head = Letterhead(self.authority_name, self.cluster_name, number, place=place)
-        return self._opening_blocks(head, kind, subject, to)
+
+    def _authority_letterhead(self, sign: str, issuer: str | None = None) -> Letterhead:
+        """Return the letterhead of the authority, or of another *issuer*, whose place and symbol may be unknown."""
+        body, office = issuer or self.authority_name, self.office
+        symbol = None if issuer else office.authority_symbol
+        if symbol is None and is_peoples_committee(body):
+            symbol = "UBND"
+        number = f"Số: {SHORT_BLANK}/{sign}-{symbol or (SHORT_BLANK if issuer else self.authority)}"
+        return Letterhead("", body, number, place=place_and_date(None if issuer else office.place))
 
     def unit_document_opening(
         self, sign: str, kind: str, subject: str, *, to: str | None = None, unit: str | None = None
@@ -304,7 +346,11 @@ class DocumentData:
         If the unit has not set its letterhead details, they are left blank.
         """
         unit = unit or self.about
-        details = letterhead(self.read, unit)
+        details, office = letterhead(self.read, unit), self.office
+        if details.place is None and is_same_name(office.name_vi or "", self.unit_full_name(unit)):
+            details = details._replace(
+                parent=office.parent or self.authority_name, place=office.place
+            )
         parent, number = (
             details.parent or SHORT_BLANK * 5,
             f"Số: {SHORT_BLANK}/{sign}-{details.symbol or SHORT_BLANK}",
@@ -316,26 +362,46 @@ class DocumentData:
 
     def authority_document_opening(self, sign: str, kind: str, subject: str) -> tuple[Block, ...]:
         """Return the letterhead, title and legal bases that start a document issued by the authority."""
-        head = Letterhead("", self.authority_name, f"Số: {SHORT_BLANK}/{sign}-{SHORT_BLANK}")
-        return head, _DRAFT_NOTICE, Title(kind, subject), LegalBases(self._authority_legal_bases)
+        head = self._authority_letterhead(sign)
+        return head, DRAFT_NOTICE, Title(kind, subject), LegalBases(self._authority_legal_bases)
 
     def decision_opening(
         self, subject: str, proposer: str, issuer: str | None = None
     ) -> tuple[Block, ...]:
         """Return the part of a decision before its first article. *issuer* is the deciding body, if not the authority."""
-        issuer = issuer or self.authority_name
-        number = f"Số: {SHORT_BLANK}/QĐ-{SHORT_BLANK}"
-        powers = f"{DOTS} quy định chức năng, nhiệm vụ, quyền hạn của {issuer}"
+        body = issuer or self.authority_name
+        if issuer == self.cluster_name:
+            head, signer = self._cluster_letterhead("QĐ"), self.apply_cluster_terms("Cụm trưởng")
+            bases = (*self.emulation_law, *self.legal_bases)
+        else:
+            head = self._authority_letterhead("QĐ", issuer)
+            signer = signer_title_for_organisation(body).in_full
+            powers = (
+                "Luật Tổ chức chính quyền địa phương"
+                if is_peoples_committee(body)
+                else f"{DOTS} quy định chức năng, nhiệm vụ, quyền hạn của {body}"
+            )
+            bases = (powers, *self.emulation_law, *self._authority_legal_bases)
         return (
-            Letterhead("", issuer, number),
-            _DRAFT_NOTICE,
+            head,
+            DRAFT_NOTICE,
             Title("QUYẾT ĐỊNH", subject),
-            Heading(signer_title_for_organisation(issuer).in_full.upper(), centred=True),
-            LegalBases(
-                (powers, "Luật Thi đua, khen thưởng", *self._authority_legal_bases), proposer
-            ),
+            Heading(signer.upper(), centred=True),
+            LegalBases(bases, proposer),
             Heading("QUYẾT ĐỊNH:", centred=True),
         )
+
+    @cached_property
+    def emulation_law(self) -> tuple[str, ...]:
+        """The law on emulation and its implementing texts that were in force on the document's date."""
+        in_force = regime(self.document_date)
+        texts = (
+            re.split(r", (?=Nghị định|Thông tư)", in_force.basis)
+            if in_force
+            else ["Luật Thi đua, khen thưởng"]
+        )
+        named = (re.sub(r"^Luật (?=\d)", "Luật Thi đua, khen thưởng ", text) for text in texts)
+        return tuple(re.sub(r" (?=\d+/)", " số ", text) for text in named)
 
     @cached_property
     def _authority_legal_bases(self) -> tuple[str, ...]:
@@ -345,26 +411,26 @@ class DocumentData:
         self, *recipients: str, issuer: str | None = None
     ) -> tuple[Block, ...]:
         """Return the signature area of a document that the head of the authority, or of *issuer*, signs."""
+        if issuer == self.cluster_name:
+            return self.chair_signature_blocks(*recipients)
         title = signer_title_for_organisation(issuer or self.authority_name).title
         return signature_block(Signature((title,)), recipients=recipients)
 
     def letter_opening(self, about: str, to: str) -> tuple[Block, ...]:
         """Return the letterhead and addressee that start a letter from the authority."""
-        number = f"Số: {SHORT_BLANK}/{SHORT_BLANK}-{SHORT_BLANK}"
-        return (
-            Letterhead("", self.authority_name, number, about),
-            _DRAFT_NOTICE,
-            Addressees((to,)),
-        )
+        head = self._authority_letterhead("")
+        # A letter's number has no type, and ends with the symbol of the division that drafted it.
+        number = f"{head.number.replace('/-', '/')}-{SHORT_BLANK}"
+        return replace(head, number=number, about=about), DRAFT_NOTICE, Addressees((to,))
 
     def _opening_blocks(
-        self, head: Letterhead, kind: str, subject: str, to: str | None
+        self, head: Letterhead, kind: str, subject: str, to: str | None, law: tuple[str, ...] = ()
     ) -> tuple[Block, ...]:
-        blocks: list[Block] = [head, _DRAFT_NOTICE, Title(kind, subject)]
+        blocks: list[Block] = [head, DRAFT_NOTICE, Title(kind, subject)]
         if to is not None:
             blocks.append(Addressees((to,)))
-        if self.legal_bases:
-            blocks.append(LegalBases(self.legal_bases))
+        if bases := (*law, *self.legal_bases):
+            blocks.append(LegalBases(bases))
         return tuple(blocks)
 
     @cached_property
@@ -384,7 +450,7 @@ class DocumentData:
 def signature_block(*places: Signature, recipients: Iterable[str] = ()) -> tuple[Block, ...]:
     """Return the signature area at the end of a document, with the list of those who receive a copy."""
     lines = [f"- {name};" for name in recipients or (DOTS,)]
-    return (Signatures(places, (*lines, f"- Lưu: VT, {SHORT_BLANK}.")),)
+    return (Signatures(places, (*lines, "- Lưu: VT.")),)
 
 
 def list_with_introduction(lead: Paragraph | Heading, texts: Iterable[str]) -> tuple[Block, ...]:

@@ -1,8 +1,11 @@
-"""The title of the official who signs for a public body, derived from the body's name."""
+"""Who signs for a public body, and how its documents are headed, derived from the body's name."""
 
 from __future__ import annotations
 
+import re
 from typing import Final, NamedTuple
+
+from services.portal.core.documents.blocks import SHORT_BLANK
 
 _TITLE_BY_KIND: Final = {
     "Chính phủ": "Thủ tướng",
@@ -19,6 +22,8 @@ _TITLE_BY_KIND: Final = {
     "Phòng": "Trưởng phòng",
 }
 """The title of a body's head, by the words that begin its name. A longer beginning precedes a shorter one."""
+_COMMITTEE: Final = re.compile(r"(?:ủy ban nhân dân|uỷ ban nhân dân|ubnd)\b", re.IGNORECASE)
+_PROVINCE: Final = re.compile(r"\b(tỉnh|thành phố)(?: (.+))?$", re.IGNORECASE)
 
 
 class SignerTitle(NamedTuple):
@@ -45,3 +50,27 @@ def signer_title_for_organisation(body: str) -> SignerTitle:
             prefix = title.removesuffix(f" {kind.casefold()}")
             return SignerTitle(title, f"{prefix} {body}")
     return SignerTitle("Thủ trưởng cơ quan", f"Thủ trưởng {body}")
+
+
+def is_peoples_committee(body: str) -> bool:
+    """Return whether the named body is a people's committee."""
+    return _COMMITTEE.match(body) is not None
+
+
+def issuing_body(decider: str, *own_names: str) -> str:
+    """
+    Return the body whose name heads the decisions of *decider*, which may be named by its head's title.
+
+    Templates say only "the province". Its name is taken from the first of *own_names* that has one, or else
+    left blank.
+    """
+    body = decider.removeprefix("Chủ tịch ")
+    if not is_peoples_committee(body):
+        return (
+            decider.removeprefix("Bộ trưởng ") if decider.startswith("Bộ trưởng Bộ ") else decider
+        )
+    body, unnamed = _COMMITTEE.sub("Ủy ban nhân dân", body), _PROVINCE.search(body)
+    if unnamed is None or unnamed[2]:
+        return body
+    named = (found[0] for name in own_names if (found := _PROVINCE.search(name)) and found[2])
+    return f"{body.removesuffix(unnamed[0])}{next(named, f'{unnamed[0]} {SHORT_BLANK * 3}')}"

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+import re
 from typing import TYPE_CHECKING, Any, Final
 
 from docx import Document
@@ -28,6 +29,9 @@ _LETTERHEAD_WIDTHS: Final = (Mm(64), WIDTH - Mm(64))
 _QR_SIDE: Final = Mm(16)
 _CENTRE: Final = WD_ALIGN_PARAGRAPH.CENTER
 _LEFT: Final = WD_ALIGN_PARAGRAPH.LEFT
+_LOCALITY: Final = re.compile(
+    r"\b(?:TỈNH|THÀNH PHỐ|ĐẶC KHU|HUYỆN|QUẬN|THỊ XÃ|PHƯỜNG|XÃ(?! HỘI))(?: \S+){1,3}$"
+)
 _RED: Final = RGBColor(0x8B, 0x1A, 0x1A)
 
 
@@ -75,6 +79,7 @@ class _WordWriter:
             case a.Paragraph(text, label):
                 self._add_body_text(text, label)
             case a.Note(text):
+                self._add_spacer_paragraph()
                 _add_formatted_text(
                     self._word.add_paragraph(), text, size=10, italic=True, left=True
                 )
@@ -108,9 +113,9 @@ class _WordWriter:
         )
         issuer = left.paragraphs[0]
         if head.parent:
-            _add_formatted_text(issuer, head.parent.upper(), size=12)
+            _add_formatted_text(issuer, _name_in_capitals(head.parent), size=12)
             issuer = left.add_paragraph()
-        _add_formatted_text(issuer, head.issuer.upper(), size=12, bold=True)
+        _add_formatted_text(issuer, _name_in_capitals(head.issuer), size=12, bold=True)
         _add_horizontal_rule(left, Mm(20))
         _add_formatted_text(number.paragraphs[0], head.number)
         if head.about is not None:
@@ -222,6 +227,11 @@ class _WordWriter:
             section.first_page_footer.paragraphs[0].add_run().add_picture(image, _QR_SIDE)
 
 
+def _name_in_capitals(name: str) -> str:
+    """Return a body's name in capitals, such that a line breaks before its locality and not inside it."""
+    return _LOCALITY.sub(lambda found: found[0].replace(" ", "\N{NO-BREAK SPACE}"), name.upper())
+
+
 def _add_formatted_text(
     line: Paragraph,
     text: str,
@@ -248,7 +258,9 @@ def _add_formatted_text(
 def _write_signature_field(cell: _Cell, signature: a.Signature) -> None:
     for place, role in enumerate(signature.roles):
         _add_formatted_text(
-            cell.add_paragraph() if place else cell.paragraphs[0], role.upper(), bold=True
+            cell.add_paragraph() if place else cell.paragraphs[0],
+            _name_in_capitals(role),
+            bold=True,
         )
     _add_formatted_text(cell.add_paragraph(), signature.hand, size=12, italic=True)
     for _ in range(signature.names):

@@ -269,7 +269,11 @@ class Formatter:
         return read_paper_records(read, subject) if read is not None and subject else {}
 
     def recorded_from_paper_label(self, position: int | None) -> Markup:
-        """Return a label that says who entered a log entry from a paper document, or an empty label for any other entry."""
+        """
+        Return the mark of a log entry that was entered from a paper document, or nothing for any other entry.
+
+        The page explains the mark once. A disputed record is labelled in words.
+        """
         record = self._paper_records_by_position.get(position or 0)
         if record is None:
             return Markup()
@@ -281,7 +285,10 @@ class Formatter:
             label += self.t(", về chính mình", ", about itself")
         if record.state != "recorded":
             label += f"; {self.label('record state', record.state)}"
-        return Markup(' <small class="recorded">{}</small>').format(label)
+        if record.state in {"disputed", "upheld"}:
+            return Markup(' <small class="recorded">{}</small>').format(label)
+        mark = "**" if record.own_unit else "*"
+        return Markup('<abbr class="recorded" title="{}">{}</abbr>').format(label, mark)
 
     def entry_link(self, position: int | None, label: str = "") -> Markup:
         """Return a link to the details of the log entry at *position*, with a note if it was recorded from paper."""

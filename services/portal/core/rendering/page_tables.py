@@ -18,6 +18,8 @@ _CELLS: Final = ("th", "td")
 _LINE_BREAK_TAGS: Final = ("br", "li", "p")
 _SKIPPED_TAG: Final = "summary"
 """The tag whose text is skipped: a collapsed list's summary is only a count, and the export has the full list."""
+_MARK_TAG: Final = "abbr"
+"""The tag of a record's mark, which is exported in words because a file has no legend."""
 _USER_TEXT_CLASS: Final = "told"
 """The CSS class of a ``<summary>`` that contains user text and is therefore exported."""
 _ENTRY: Final = re.compile(r"(?:mục|entry)\N{NO-BREAK SPACE}([0-9]+)")
@@ -112,13 +114,16 @@ class _TableParser(HTMLParser):
             )
         elif tag in _LINE_BREAK_TAGS and self._text is not None:
             self._text.append("\n")
+        elif tag == _MARK_TAG and attributes.get("class") == "recorded" and self._text is not None:
+            self._text.append(f" {attributes['title']}")
+            self._open.append(_MARK_TAG)
         if tag in ("tbody", _SKIPPED_TAG):
             self._open.append("" if attributes.get("class") == _USER_TEXT_CLASS else tag)
         if attributes.get("class") == _USER_TEXT_CLASS:
             self._keeps_line_breaks = True
 
     def handle_endtag(self, tag: str) -> None:
-        if tag in ("tbody", _SKIPPED_TAG):
+        if tag in ("tbody", _SKIPPED_TAG) or self._open[-1:] == [tag]:
             self._open.pop()
         if tag in (*_CELLS, _SKIPPED_TAG):
             self._keeps_line_breaks = False
@@ -136,6 +141,6 @@ class _TableParser(HTMLParser):
             table.head.append(shown.replace("\n", ", "))
 
     def handle_data(self, data: str) -> None:
-        if self._text is not None and _SKIPPED_TAG not in self._open:
+        if self._text is not None and not {_SKIPPED_TAG, _MARK_TAG} & {*self._open}:
             # Outside user text, newlines in the HTML source are spaces.
             self._text.append(data if self._keeps_line_breaks else data.replace("\n", " "))

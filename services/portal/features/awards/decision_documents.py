@@ -5,9 +5,10 @@ from __future__ import annotations
 import sys
 from typing import TYPE_CHECKING
 
+from services.ballots.queries import reward_amount
 from services.portal.core.documents.blocks import SHORT_BLANK, Annex, Column, Paragraph, Table
 from services.portal.core.documents.facts import list_with_introduction
-from services.reporting.projections.rulebook.rules import awarding_bodies_by_title
+from services.reporting.projections.rulebook.rules import salaries
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import OfficialDocument
@@ -45,22 +46,21 @@ def build_award_decision(facts: DocumentData) -> OfficialDocument:
     awards = _awards_by_decision(facts)[facts.about]
     code = awards[0].award
     facts = facts.as_of_date(awards[0].decided_on or awards[-1].proposed)
-    title, issuer = (
-        facts.formatter.title_or_office_name(code),
-        awarding_bodies_by_title(facts.read, facts.cycle).get(code),
-    )
-    titles = facts.regulation.titles if facts.regulation else ()
-    is_paid = not any(item.code == code and not item.multiple for item in titles)
-    reward = (
-        "Tiền thưởng kèm theo được chi từ quỹ thi đua, khen thưởng theo quy định hiện hành."
-        if is_paid
-        else f"{title} không kèm theo tiền thưởng."
-    )
-    proposer = (
-        facts.authority_name
-        if issuer
-        else f"{facts.cluster_name} và Hội đồng Thi đua - Khen thưởng"
-    )
+    title, issuer = facts.formatter.title_or_office_name(code), facts.other_awarding_body(code)
+    due = _reward_due(facts, code)
+    # A regulation without an amount has the multiple 0, which says nothing about what the law grants.
+    rewards = [(due if award.reward is None else award.reward) or None for award in awards]
+    amount = "theo danh sách kèm theo"
+    if len(set(rewards)) == 1:
+        amount = f"là {facts.formatter.number(rewards[0]) if rewards[0] else SHORT_BLANK * 3} đồng"
+    if due and awards[0].reward is None:
+        # The salary may rise between the proposal and the signature.
+        amount += f" (theo mức lương cơ sở {facts.formatter.number(_base_salary(facts))} đồng)"
+    reward = f"Tiền thưởng cho mỗi tập thể {amount}, chi từ quỹ thi đua, khen thưởng theo quy định hiện hành."
+    proposer = f"{facts.cluster_name} và Hội đồng Thi đua - Khen thưởng"
+    if issuer:
+        is_own = issuer == facts.cluster_name
+        proposer = "Hội nghị tổng kết" if is_own else facts.authority_name
     ended = (
         f"{facts.short_name(award.unit)}: {facts.formatter.label('award state', award.state)} ({award.ended_by})"
         for award in awards
@@ -83,26 +83,36 @@ def build_award_decision(facts: DocumentData) -> OfficialDocument:
         *facts.authority_signature_blocks(
             "Như Điều 3",
             *([facts.authority_name] if issuer else []),
-            facts.cluster_name,
+            *([] if issuer == facts.cluster_name else [facts.cluster_name]),
             issuer=issuer,
         ),
         Annex("DANH SÁCH", f"Các tập thể được tặng {title} năm {facts.year_label}", "Quyết định"),
-        _recipient_table(facts, awards),
+        _recipient_table(facts, awards, rewards),
         *list_with_introduction(Paragraph("Thay đổi sau ngày ký:"), ended),
     )
 
 
-def _recipient_table(facts: DocumentData, awards: list[Award]) -> Table:
-    rewards = [award.reward for award in awards if award.reward is not None]
+def _base_salary(facts: DocumentData) -> int | None:
+    rows, day = facts.read.rows(salaries, authority=facts.authority), facts.document_date
+    return next((row["amount"] for row in rows[::-1] if row["valid_from"] <= day.isoformat()), None)
+
+
+def _reward_due(facts: DocumentData, code: str) -> int | None:
+    """Return the reward for a title on the document's date, or ``None`` if the log lacks a figure for it."""
+    rules, salary = facts.regulation, _base_salary(facts)
+    title = next((item for item in (rules.titles if rules else ()) if item.code == code), None)
+    return reward_amount(title, salary, rules.reward_step) if rules and title and salary else None
+
+
+def _recipient_table(facts: DocumentData, awards: list[Award], rewards: list[int | None]) -> Table:
+    def amount(reward: int | None) -> str:
+        return facts.formatter.number(reward) if reward else SHORT_BLANK
+
     rows = [
-        (
-            f"{number}",
-            facts.unit_full_name(award.unit),
-            SHORT_BLANK if award.reward is None else facts.formatter.number(award.reward),
-        )
-        for number, award in enumerate(awards, 1)
+        (f"{number}", facts.unit_full_name(award.unit), amount(reward))
+        for number, (award, reward) in enumerate(zip(awards, rewards, strict=True), 1)
     ]
-    rows.append(("", "Tổng cộng", facts.formatter.number(sum(rewards)) if rewards else SHORT_BLANK))
+    rows.append(("", "Tổng cộng", amount(sum(filter(None, rewards)) if all(rewards) else None)))
     columns = (
         Column("TT", 12, figures=True),
         Column("Đơn vị", 104),

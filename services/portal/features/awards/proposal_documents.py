@@ -22,7 +22,6 @@ from services.portal.core.documents.subjects import year_subject_if
 from services.reporting.projections.awards.awards import read_awards
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.dossiers import dossiers, list_dossiers
-from services.reporting.projections.rulebook.rules import awarding_bodies_by_title
 from services.reporting.projections.voting.ballot_queries import list_ballots
 
 if TYPE_CHECKING:
@@ -31,6 +30,8 @@ if TYPE_CHECKING:
     from services.reporting.projections.awards.awards import Award
 
 _YEARS_BACK: Final = 5
+_BY_BALLOT: Final = "bỏ phiếu kín"
+_METHODS: Final = {"roll-call": "biểu quyết", "paper": _BY_BALLOT, "secret": _BY_BALLOT}
 
 
 def build_award_proposal_letter(facts: DocumentData) -> OfficialDocument | None:
@@ -39,25 +40,28 @@ def build_award_proposal_letter(facts: DocumentData) -> OfficialDocument | None:
     if not proposed:
         return None
     facts = _document_data_on_proposal_date(facts)
+    # The authority is not asked for a title that the cluster confers itself.
+    proposed = [
+        item for item in proposed if facts.other_awarding_body(item.award) != facts.cluster_name
+    ] or proposed
     counted = Counter(item.award for item in proposed)
-    others = awarding_bodies_by_title(facts.read, facts.cycle)
+    others = {title: body for title in counted if (body := facts.other_awarding_body(title))}
     asked = tuple(
         f"{facts.formatter.title_or_office_name(title)}{f' (do {others[title]} quyết định)' if title in others else ''}: {number:02} đơn vị"
         for title, number in counted.items()
     )
     authority = facts.authority_name
-    balloted = {item.ballot is not None for item in proposed}
-    how = ", ".join(
-        word for voted, word in ((True, "bỏ phiếu"), (False, "thống nhất")) if voted in balloted
-    )
-    counting = " và biên bản kiểm phiếu" if any(balloted) else ""
+    modes = {ballot.ballot: ballot.mode for ballot in list_ballots(facts.read, facts.cycle)}
+    methods = dict.fromkeys(_METHODS[modes[item.ballot]] for item in proposed if item.ballot)
+    how = "".join(f", {method}" for method in methods)
+    counting = " và biên bản kiểm phiếu" if _BY_BALLOT in methods else ""
     return facts.assemble_document(
         "Tờ trình đề nghị khen thưởng",
         *facts.cluster_document_opening(
             "TTr", "TỜ TRÌNH", f"Về việc đề nghị khen thưởng năm {facts.year_label}", to=authority
         ),
         Paragraph(
-            f"{facts.cluster_name} đã họp bình xét và {how} suy tôn, trân trọng đề nghị {authority} "
+            f"{facts.cluster_name} đã họp bình xét{how} và thống nhất suy tôn, trân trọng đề nghị {authority} "
             f"khen thưởng {len({item.unit for item in proposed}):02} đơn vị có thành tích xuất sắc năm {facts.year_label}:"
         ),
         BulletList(asked),

@@ -7,7 +7,7 @@ from itertools import takewhile
 from typing import TYPE_CHECKING, Final
 
 from services.portal.core.documents import subjects
-from services.portal.core.documents.blocks import Annex, Title
+from services.portal.core.documents.blocks import Annex, Title, without_needless_notice
 from services.portal.core.documents.facts import DocumentData
 from services.portal.core.documents.outdated import outdated_warnings
 from services.portal.core.rendering.formatting import Formatter
@@ -112,6 +112,7 @@ def build_document(
     paper = kind.write(facts)
     if paper is None:
         return None
+    paper = without_needless_notice(paper)
     if warnings := outdated_warnings(facts, kind.rests_on):
         at = next((n for n, block in enumerate(paper.blocks, 1) if isinstance(block, Title)), 1)
         paper = replace(paper, blocks=(*paper.blocks[:at], *warnings, *paper.blocks[at:]))

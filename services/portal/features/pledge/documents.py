@@ -6,7 +6,6 @@ from typing import TYPE_CHECKING
 
 from services.portal.core.documents.blocks import (
     DOTS,
-    SHORT_BLANK,
     Annex,
     BulletList,
     Column,
@@ -53,7 +52,7 @@ def build_campaign_plan(facts: DocumentData) -> OfficialDocument | None:
         BulletList(tuple(launched["contents"])),
         *list_with_introduction(Paragraph("3. Các đợt thi đua:"), launched["waves"]),
         Heading("III. Chỉ tiêu thi đua"),
-        signed_targets_table(facts, agreed) if agreed else Paragraph(DOTS),
+        signed_targets_table(facts, agreed) if agreed and agreed.targets else Paragraph(DOTS),
         Heading("IV. Thời hạn"),
         *_deadline_blocks(facts),
         Heading("V. Tổ chức thực hiện"),
@@ -164,6 +163,7 @@ def build_pledge_document(facts: DocumentData) -> OfficialDocument | None:
     places = tuple(
         _signature_field(facts, unit, signed.get(unit)) for unit in members if unit not in declined
     )
+    has_theme = agreed.theme and agreed.theme != f"Giao ước thi đua năm {facts.year_label}"
     lasting = (
         f"Giao ước có hiệu lực từ năm {facts.formatter.year(agreed.term.first)} đến hết năm "
         f"{facts.formatter.year(agreed.term.until)}; kết quả được báo cáo từng năm."
@@ -175,10 +175,13 @@ def build_pledge_document(facts: DocumentData) -> OfficialDocument | None:
         head,
         draft,
         title,
-        Paragraph(f"Chủ đề: “{agreed.theme}”." if agreed.theme else f"Chủ đề: {DOTS}."),
+        *([Paragraph(f"Chủ đề: “{agreed.theme}”.")] if has_theme else []),
         *split_paragraphs(agreed.text),
-        Heading("Các chỉ tiêu thi đua"),
-        signed_targets_table(facts, agreed),
+        *(
+            (Heading("Các chỉ tiêu thi đua"), signed_targets_table(facts, agreed))
+            if agreed.targets
+            else ()
+        ),
         *((Paragraph(lasting),) if lasting else ()),
         *list_with_introduction(
             Paragraph("Đơn vị không ký giao ước:"),
@@ -189,7 +192,7 @@ def build_pledge_document(facts: DocumentData) -> OfficialDocument | None:
         ),
         Paragraph(
             "Các đơn vị ký tên dưới đây cam kết thực hiện giao ước này. Giao ước được lập thành "
-            f"{SHORT_BLANK} bản, mỗi đơn vị giữ một bản./."
+            f"{len(places):02} bản, mỗi đơn vị giữ một bản./."
         ),
         Signatures(places),
         *_revisions_annex(facts, agreed),
@@ -204,11 +207,8 @@ def _signature_field(
     roles = (facts.unit_full_name(unit), signature.signer_role or facts.unit_head_title)
     # The signatures of a pledge for several years were made in its first year.
     position = signature.position or 0
-    if record := paper_records_at_positions(facts.read, [position]).get(position):
-        return Signature(
-            roles,
-            hand=f"(ký, ghi rõ họ tên; {facts.short_name(record.recorder)} nhập thay từ bản giấy)",
-        )
+    if paper_records_at_positions(facts.read, [position]):
+        return Signature(roles)
     return Signature(roles, hand=f"(đã ký số {format_date(signature.rx)})")
 
 

@@ -13,7 +13,7 @@ from services.portal.core.documents.blocks import Note
 from services.portal.core.documents.facts import DocumentData, format_date
 from services.reporting.projections.conference.conferences import conferences
 from services.reporting.projections.pledge.pledge_queries import find_pledge
-from services.reporting.projections.recording.records import read_paper_records
+from services.reporting.projections.recording.records import paper_records_at_positions
 from services.reporting.projections.scoring.scores import reports
 from services.reporting.projections.voting.ballot_queries import list_ballots
 from services.reporting.projections.year.cycles import steps
@@ -34,17 +34,14 @@ def note_on_entries_recorded_from_paper(
 
     Return ``None`` if the units signed all of them themselves.
     """
-    wanted = set(positions)
-    records = [
-        record
-        for record in read_paper_records(facts.read, facts.cycle).values()
-        if record.position in wanted and record.unit
-    ]
+    # A pledge for several years was signed in its first, so the entries are not looked up by cycle.
+    found = paper_records_at_positions(facts.read, set(filter(None, positions)))
+    records = [record for _, record in sorted(found.items()) if record.unit]
     if not records:
         return None
     sentences = [
-        _describe_records(facts, [record for record in records if record.recorder == recorder])
-        for recorder in dict.fromkeys(record.recorder for record in records)
+        _describe_records(facts, name, [r for r in records if _recorder_name(facts, r) == name])
+        for name in dict.fromkeys(_recorder_name(facts, record) for record in records)
     ]
     if disputed := _unit_names(facts, (r for r in records if r.state == "disputed")):
         sentences.append(f"{disputed} đã kiến nghị về nội dung nhập thay và chưa được trả lời.")
@@ -53,15 +50,21 @@ def note_on_entries_recorded_from_paper(
     return Note(f"Ghi chú: {' '.join(sentences)}")
 
 
-def _describe_records(facts: DocumentData, records: list[Record]) -> str:
+def _recorder_name(facts: DocumentData, record: Record) -> str:
+    return record.office or facts.short_name(record.recorder)
+
+
+def _describe_records(facts: DocumentData, recorder: str, records: list[Record]) -> str:
     first, source = records[0], "văn bản giấy"
     if len({(record.document, record.stated) for record in records}) == 1:
         cited = "bản chụp lưu trong hệ thống" if first.is_file else first.document
         source += f" ({cited}; theo bên nhập, nhận {format_date(first.stated)})"
-    is_everybody = {record.unit for record in records} >= set(facts.units)
+    units = {record.unit for record in records}
+    whose = "các đơn vị" if units >= set(facts.units) else _unit_names(facts, records)
+    if {facts.short_name(unit or "") for unit in units} == {recorder}:
+        return f"Nội dung do {recorder} nhập từ {source}."
     return (
-        f"Nội dung của {'các đơn vị' if is_everybody else _unit_names(facts, records)} do {facts.short_name(first.recorder)} nhập thay "
-        f"từ {source}, không phải chữ ký của đơn vị."
+        f"Nội dung của {whose} do {recorder} nhập thay từ {source}, không phải chữ ký của đơn vị."
     )
 
 

@@ -20,6 +20,7 @@ from services.portal.features.registry.registry_tables import (
     unit_rows,
 )
 from thidua.clock import local_day
+from thidua.deciding._recording import units_of_office
 
 if TYPE_CHECKING:
     from services.portal.core.history_cache import ReadModelProvider
@@ -36,6 +37,7 @@ _TEMPLATES: Final[dict[Section, str]] = {
 _SECTION_BY_FIRST_WORD: Final[dict[str, Section]] = {
     "unit": "don-vi",
     "letterhead": "don-vi",
+    "recording": "don-vi",
     "membership": "don-vi",
     "cluster": "cum",
     "access": "khoa",
@@ -87,6 +89,9 @@ class _RegistryPages(DeskPages):
                 now=request.now,
                 today=today,
                 registry=registry,
+                office_units=units_of_office(registry, registry.units)
+                if section == "don-vi"
+                else [],
                 rows=rows,
                 search=search,
                 registry_tasks=tasks,

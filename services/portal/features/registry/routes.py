@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from operator import attrgetter, itemgetter
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from fastapi import APIRouter
 from fastapi.responses import HTMLResponse
@@ -40,6 +40,7 @@ from services.reporting.snapshot import ReadSnapshot
 if TYPE_CHECKING:
     from services.portal.core.routing import Site
     from services.reporting.projections.awards.awards import Award
+    from services.reporting.projections.registry.imported_awards import ImportedAward
 
 UNITS_PER_PAGE: Final = 100
 
@@ -93,6 +94,7 @@ def _pages(site: Site, language: str) -> APIRouter:
     def unit_page(code: given.Code) -> HTMLResponse:
         with site.read_models.open_snapshot() as read:
             record = require_found(find_unit(read, code), code)
+            imported = list_imported_awards(read, code)
             return site.renderer.render_page(
                 "unit.html",
                 language,
@@ -100,8 +102,8 @@ def _pages(site: Site, language: str) -> APIRouter:
                 read,
                 source=f"/v1/units/{code}",
                 unit=record,
-                years=_unit_results_by_year(read, record),
-                imported=list_imported_awards(read, code),
+                years=_unit_results_by_year(read, record, imported),
+                imported=imported,
             )
 
     @routes.get("/cum/{authority}/{cluster}")
@@ -126,10 +128,24 @@ def _pages(site: Site, language: str) -> APIRouter:
     return routes
 
 
+class _UnitYear(NamedTuple):
+    """A unit's results in one year. *cycle* is ``None`` for a year that has only imported awards."""
+
+    year: int
+    cycle: str | None
+    place: RankedUnit | None
+    awards: list[Award]
+    imported: list[ImportedAward]
+    is_outdated: bool
+
+
 def _unit_results_by_year(
-    read: ReadSnapshot, unit: Unit
-) -> list[tuple[str, RankedUnit | None, list[Award], bool]]:
-    """Return each year of the unit's clusters with its place in the ranking and its awards, newest first."""
+    read: ReadSnapshot, unit: Unit, imported: list[ImportedAward]
+) -> list[_UnitYear]:
+    """Return each year of the unit's clusters or imported awards, newest first."""
+    by_year: dict[int, list[ImportedAward]] = {}
+    for award in imported:
+        by_year.setdefault(award.year, []).append(award)
     joined = {(membership.authority, membership.cluster) for membership in unit.memberships}
     cycles = [
         cycle
@@ -143,8 +159,15 @@ def _unit_results_by_year(
             next((row for row in ranked.rows if row.unit == unit.unit), None) if ranked else None
         )
         awards = [award for award in read_awards(read, cycle.cycle).rows if award.unit == unit.unit]
-        years.append((cycle.cycle, place, awards, bool(outdated_results(read, cycle.cycle))))
-    return years
+        earlier, is_outdated = (
+            by_year.pop(cycle.year, []),
+            bool(outdated_results(read, cycle.cycle)),
+        )
+        years.append(_UnitYear(cycle.year, cycle.cycle, place, awards, earlier, is_outdated))
+    years += [
+        _UnitYear(year, None, None, [], rows, is_outdated=False) for year, rows in by_year.items()
+    ]
+    return sorted(years, key=lambda one: -one.year)
 
 
 FEATURE: Final = Feature(

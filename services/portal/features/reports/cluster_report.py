@@ -18,7 +18,10 @@ from services.portal.features.movement.report_sentences import (
     describe_shortcomings,
 )
 from services.portal.features.reports.figures import (
+    ON_PAPER,
+    ReportedFigure,
     collect_reported_figures,
+    describe_targets_met,
     detail_table,
     summary_table,
 )
@@ -60,11 +63,10 @@ def build_cluster_report(facts: DocumentData) -> OfficialDocument:
         *_membership_lines(facts),
         Paragraph(f"Thuận lợi, khó khăn: {DOTS}"),
         Heading("II. Kết quả thực hiện nhiệm vụ"),
-        Subheading("1. Kết quả thực hiện các chỉ tiêu thi đua"),
-        *(summary_table(facts, figures) if figures else [Paragraph(DOTS)]),
+        *([Subheading("1. Kết quả thực hiện các chỉ tiêu thi đua"), *summary_table(facts, figures)] if figures else []),
         *([Paragraph("Số liệu của từng đơn vị có trong Phụ lục kèm theo.")] if details else []),
-        Subheading("2. Kết quả của từng đơn vị"),
-        *_member_summaries(facts),
+        Subheading(f"{'2. ' if figures else ''}Kết quả của từng đơn vị"),
+        *_member_summaries(facts, figures),
         Heading("III. Công tác thi đua, khen thưởng"),
         *bullet_list_or_placeholder("1. Tổ chức phong trào thi đua", _activity_sentences(facts)),
         *bullet_list_or_placeholder("2. Phát hiện, bồi dưỡng, nhân rộng điển hình tiên tiến", _describe_all_units(facts, describe_good_practices)),
@@ -94,7 +96,7 @@ def _membership_lines(facts: DocumentData) -> list[Paragraph]:
     return [Paragraph(members), *([Paragraph(f"{officers}.")] if officers else [])]
 
 
-def _member_summaries(facts: DocumentData) -> list[Paragraph]:
+def _member_summaries(facts: DocumentData, figures: list[ReportedFigure]) -> list[Paragraph]:
     reports = {
         report["unit"]: report
         for report in list_reports(facts.read, facts.cycle)
@@ -103,17 +105,23 @@ def _member_summaries(facts: DocumentData) -> list[Paragraph]:
     }
     missing = [unit for unit in facts.units if unit not in reports]
     received = f"Có {len(reports)}/{len(reports) + len(missing)} đơn vị đã gửi báo cáo năm."
-    summaries = {unit: reports[unit]["summary"] for unit in facts.sort_units_by_name(reports)}
-    return [
-        Paragraph(
-            f"{received} Chưa gửi: {facts.join_unit_names(missing)}." if missing else received
-        ),
-        *(
-            Paragraph(end_with_full_stop(text), f"{facts.short_name(unit)}:")
-            for unit, text in summaries.items()
-            if text
-        ),
-    ]
+    if missing:
+        received += f" Chưa gửi: {facts.join_unit_names(missing)}."
+    # A year that was entered without any report says nothing about who sent one.
+    lines = [Paragraph(received)] if reports else []
+    places = {line.unit: line for line in facts.ranking.rows} if facts.ranking else {}
+    for unit in dict.fromkeys([*places, *facts.sort_units_by_name({*facts.units, *reports})]):
+        place, summary = places.get(unit), reports.get(unit, {}).get("summary")
+        results = (
+            f"{facts.formatter.points(place.total)} điểm, xếp thứ {place.rank}" if place else None,
+            describe_targets_met(facts, figures, unit),
+        )
+        texts = filter(None, ("; ".join(filter(None, results)), summary != ON_PAPER and summary))
+        lines += [
+            Paragraph(end_with_full_stop(text), "" if index else f"{facts.short_name(unit)}:")
+            for index, text in enumerate(texts)
+        ]
+    return lines or [Paragraph(DOTS)]
 
 
 def _activity_sentences(facts: DocumentData) -> tuple[str, ...]:

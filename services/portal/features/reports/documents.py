@@ -21,7 +21,7 @@ from services.portal.features.movement.report_sentences import (
     describe_good_practices,
     describe_shortcomings,
 )
-from services.portal.features.reports.figures import figure_name
+from services.portal.features.reports.figures import ON_PAPER, figure_name
 from services.reporting.projections.pledge.pledge_queries import find_pledge, meets_target
 from services.reporting.projections.scoring.score_queries import list_reports
 
@@ -68,7 +68,9 @@ def _unit_report(facts: DocumentData, kind: str) -> OfficialDocument:
         if kind == "yearly"
         else ((), (), ())
     )
-    blocks: list[Block] = [*split_paragraphs(sent["summary"] if sent else None)]
+    blocks: list[Block] = [
+        *split_paragraphs(sent["summary"] if sent and sent["summary"] != ON_PAPER else None)
+    ]
     if sent and sent["figures"]:
         columns = (Column("Số liệu", 110), Column("Giá trị", 50, figures=True))
         agreed = find_pledge(facts.read, facts.cycle)
@@ -130,7 +132,7 @@ def _format_result(facts: DocumentData, target: PledgeTarget, result: TargetResu
 
 def _target_results(facts: DocumentData, until: date) -> list[Block]:
     agreed = find_pledge(facts.read, facts.cycle)
-    if agreed is None:
+    if agreed is None or not agreed.targets:
         return [Paragraph(DOTS)]
     rows = []
     for place, target in enumerate(agreed.targets, 1):

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from decimal import ROUND_HALF_UP, Decimal
 from typing import TYPE_CHECKING, Final
 
-from services.portal.core.documents.blocks import Column, Paragraph, Table
+from services.portal.core.documents.blocks import SHORT_BLANK, Column, Paragraph, Table
 from services.portal.core.rendering.formatting import NOTHING
 from services.reporting.projections.pledge.pledge_queries import find_pledge, meets_target
 from services.reporting.projections.scoring.score_queries import list_reports
@@ -18,6 +18,8 @@ if TYPE_CHECKING:
     from services.portal.core.documents.facts import DocumentData
     from services.reporting.projections.pledge.pledge_queries import PledgeTarget
 
+ON_PAPER: Final = "Báo cáo được gửi bằng văn bản giấy."
+"""The text of a recorded report without a file. A report without any content would count as not done."""
 _HUNDREDTH: Final = Decimal("0.01")
 
 
@@ -112,9 +114,15 @@ def summary_table(facts: DocumentData, figures: list[ReportedFigure]) -> list[Bl
                 f"{number}",
                 _figure_heading(figure),
                 facts.format_target(target) if target else NOTHING,
-                _format_number(facts, figure.sum_or_mean(figure.values.values())),
+                _format_number(facts, figure.sum_or_mean(figure.values.values()))
+                if figure.values
+                else SHORT_BLANK,
                 *(comparison if compares else ()),
-                f"{met}/{len(figure.values)}" if target and figure.values else NOTHING,
+                f"{met}/{len(figure.values)}"
+                if target and figure.values
+                else SHORT_BLANK
+                if target
+                else NOTHING,
             )
         )
     earlier = (Column("Năm trước", 20, figures=True), Column("Tăng, giảm", 19, figures=True))
@@ -176,6 +184,18 @@ def detail_table(facts: DocumentData, figure: ReportedFigure) -> Table:
         Column("Đánh giá", 28 if figure.previous else 34),
     )
     return Table(_figure_heading(figure), columns, tuple(rows), has_total=True)
+
+
+def describe_targets_met(
+    facts: DocumentData, figures: list[ReportedFigure], unit: str
+) -> str | None:
+    """Say how many of the targets with a result *unit* met, and name the others. Return ``None`` if it has no result."""
+    reported = [figure for figure in figures if figure.target and unit in figure.values]
+    missed = [figure.name for figure in reported if not _is_target_met(facts, figure, unit)]
+    if not reported:
+        return None
+    rest = f" (chưa đạt: {'; '.join(missed)})" if missed else ""
+    return f"đạt {len(reported) - len(missed)}/{len(reported)} chỉ tiêu đã báo cáo{rest}"
 
 
 def _target_status_text(facts: DocumentData, figure: ReportedFigure, unit: str) -> str:

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any, Final
 from services.pledges import queries as pledges
 from services.portal.core.workspace.cells import Cell, Heading, Row, Table, format_value
 from services.portal.core.workspace.tabs import Tab
+from services.portal.features.reports.figures import ON_PAPER
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 
@@ -15,26 +16,37 @@ if TYPE_CHECKING:
 
     from services.portal.core.workspace.planner import Planner
 
-_ON_PAPER: Final = "Báo cáo được gửi bằng văn bản giấy."
-"""The text of a recorded report without a file. A report without any content would count as not done."""
-
 
 def _build(year: Planner) -> list[Table]:
     t, frame, regulation = year.t, year.frame, year.regulation
     if not frame.opened:
         return []
     due = regulation and regulation.deadlines
-    yearly, days = _report_table(year, t("Báo cáo năm", "Yearly report"), due and due.yearly_report, kind="yearly")
-    half_year, _ = _report_table(year, t("Báo cáo 6 tháng", "Half-year report"), due and due.half_year_report, kind="half-year")
+    yearly, days = _report_table(
+        year, t("Báo cáo năm", "Yearly report"), due and due.yearly_report, kind="yearly"
+    )
+    half_year, _ = _report_table(
+        year,
+        t("Báo cáo 6 tháng", "Half-year report"),
+        due and due.half_year_report,
+        kind="half-year",
+    )
     organised = year.registry.organised(frame.cluster, frame.year)
     periods = (
-        _report_table(year, year.formatter.terms.period(period.code), organised.due(period, frame.year), period=period.code)[0]
+        _report_table(
+            year,
+            year.formatter.terms.period(period.code),
+            organised.due(period, frame.year),
+            period=period.code,
+        )[0]
         for period in organised.periods
     )
     return [yearly, *_result_tables(year, days), half_year, *periods]
 
 
-def _report_table(year: Planner, title: str, deadline: Any, **item: str) -> tuple[Table, dict[str, date]]:
+def _report_table(
+    year: Planner, title: str, deadline: Any, **item: str
+) -> tuple[Table, dict[str, date]]:
     """Return the table of one kind of report and the dates in it, and plan its changes."""
     t, [name] = year.t, item.values()
     kind = u.ReportSubmittedV3 if "kind" in item else u.PeriodReportedV2
@@ -42,11 +54,22 @@ def _report_table(year: Planner, title: str, deadline: Any, **item: str) -> tupl
     rows, days = [], {}
     for unit in year.members:
         old, key = year.recorded.find(kind, unit=unit, **item), f"bao-cao/{name}/{unit}"
-        data, lock, about = old and old.data, year.lock(unit, old), f"{year.formatter.name(unit)}, {title}"
+        data, lock, about = (
+            old and old.data,
+            year.lock(unit, old),
+            f"{year.formatter.name(unit)}, {title}",
+        )
         files = data.evidence if data else ()
         day = year.act(f"{key}/ngay", f"{about}: {labels[0]}", unit, old)
-        file = year.cell(f"{key}/tep", "file", f"{about}: {labels[1]}", next(iter(files), None), lock, version=old)
-        summary = year.cell(f"{key}/tom-tat", "line" if not (data and "\n" in (data.summary or "")) else "text", f"{about}: {labels[2]}", data.summary if data and data.summary != _ON_PAPER else None, lock, version=old)  # fmt: skip
+        file = year.cell(
+            f"{key}/tep",
+            "file",
+            f"{about}: {labels[1]}",
+            next(iter(files), None),
+            lock,
+            version=old,
+        )
+        summary = year.cell(f"{key}/tom-tat", "line" if not (data and "\n" in (data.summary or "")) else "text", f"{about}: {labels[2]}", data.summary if data and data.summary != ON_PAPER else None, lock, version=old)  # fmt: skip
         cells = [day, file, summary]
         if day.is_changed and day.value is None:
             year.withdraw(cells, old)
@@ -55,14 +78,24 @@ def _report_table(year: Planner, title: str, deadline: Any, **item: str) -> tupl
             if old is None or file.is_changed or summary.is_changed:
                 evidence = (*([file.value] if file.value else []), *files[1:])
                 is_bare = not evidence and unit != year.request.code
-                content = {"evidence": evidence, "summary": summary.value or (_ON_PAPER if is_bare else None)}
+                content = {
+                    "evidence": evidence,
+                    "summary": summary.value or (ON_PAPER if is_bare else None),
+                }
             year.record(cells, kind, unit, day.value, unit=unit, **item, **content)
         if day.value:
             days[unit] = day.value
             late = deadline.days_late(day.value) if deadline else 0
             day.note = t(f"muộn {late} ngày", f"{late} days late") if late else day.note
         rows.append(Row(year.formatter.name(unit), cells))
-    headings = [[Heading(t("Đơn vị", "Unit")), Heading(labels[0], fills=True), Heading(labels[1]), Heading(labels[2])]]
+    headings = [
+        [
+            Heading(t("Đơn vị", "Unit")),
+            Heading(labels[0], fills=True),
+            Heading(labels[1]),
+            Heading(labels[2]),
+        ]
+    ]
     note = f"{t('Hạn', 'Due')}: {format_value('day', deadline.last_day)}" if deadline else ""
     return Table(title, rows, headings, note), days
 
@@ -88,7 +121,17 @@ def _result_tables(year: Planner, reported: dict[str, date]) -> list[Table]:
             cells.append(cell)
         rows.append(Row(target.name_vi, cells, hint=year.formatter.format_pledge_target(target.sense, str(target.value), target.measure)))  # fmt: skip
     headings = [[Heading(t("Chỉ tiêu", "Target")), *(Heading(name(unit)) for unit in units)]]
-    return [Table(t("Kết quả thực hiện chỉ tiêu giao ước", "Results for the pledge's targets"), rows, headings)] if rows else []
+    return (
+        [
+            Table(
+                t("Kết quả thực hiện chỉ tiêu giao ước", "Results for the pledge's targets"),
+                rows,
+                headings,
+            )
+        ]
+        if rows
+        else []
+    )
 
 
 TAB: Final = Tab("bao-cao", _build)

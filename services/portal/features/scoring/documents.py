@@ -232,17 +232,26 @@ def ranking_table(
     columns = _POINT_COLUMNS | (
         _AGREED_COLUMN if has_agreed_scores(facts.read, facts.cycle) else {}
     )
+    scored = {row["unit"] for row in facts.read.rows(sheets, cycle=facts.cycle)}
     # The extra columns need the room of those that contain only zeros.
     points = {
         field: column
         for field, column in columns.items()
-        if not (classed or old_ranks) or any(Decimal(getattr(line, field)) for line in ranked.rows)
+        if (scored or field != "self_score")
+        and (
+            not (classed or old_ranks) or any(Decimal(getattr(line, field)) for line in ranked.rows)
+        )
     }
     rows = tuple(
         (
             f"{line.rank}",
             facts.short_name(line.unit),
-            *(facts.formatter.points(getattr(line, field)) for field in points),
+            *(
+                NOTHING
+                if field == "self_score" and line.unit not in scored
+                else facts.formatter.points(getattr(line, field))
+                for field in points
+            ),
             *([old_ranks.get(line.unit, NOTHING)] if old_ranks else []),
             *([classed.get(line.unit, "")] if classed else []),
         )
@@ -304,20 +313,19 @@ def consolidated_ranking(facts: DocumentData) -> OfficialDocument | None:
         if rules
         for note in _score_scaling_note(facts, rules.rules.scoring, line.unit)
     ]
-    if (
-        replaced := find_ranking(facts.read, facts.cycle, ranked.version - 1)
-    ) and replaced.change_reason:
-        notes.append(
-            Paragraph(
-                f"Bảng này thay cho bản số {replaced.version}. Lý do: {replaced.change_reason}"
-            )
-        )
+    # A version that no conference saw was only a draft. The log and the ranking page keep every reason.
+    earlier = facts.read.rows(rankings, cycle=facts.cycle)
+    seen = [row["accepted"] for row in earlier if row["version"] < ranked.version]
+    if day := max(filter(None, seen), default=None):
+        notes.append(Paragraph(f"Bảng này thay cho bảng đã trình Hội nghị {format_date(day)}."))
     return facts.assemble_document(
         "Bảng tổng hợp điểm, xếp hạng",
         *facts.cluster_document_opening(
             "BC", "BẢNG TỔNG HỢP", f"Điểm thi đua và xếp hạng năm {facts.year_label}"
         ),
-        ranking_table(facts, ranked),
+        ranking_table(
+            facts, ranked, previous=find_ranking(facts.read, facts.cycle_at_year_offset(-1))
+        ),
         *tie_notes(facts, ranked),
         *notes,
         *left_out_notes(facts, ranked),

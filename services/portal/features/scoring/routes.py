@@ -29,6 +29,7 @@ from services.reporting.projections.scoring.score_queries import (
     read_unit_scores,
 )
 from services.reporting.snapshot import ReadSnapshot
+from thidua.contracts.base import next_year
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site
@@ -68,9 +69,11 @@ def _pages(site: Site, language: str) -> APIRouter:
                 require_found(found_ranking, version)
             versions = ranking_versions(read, cycle)
             rules = rulebook_of_ranking(read, found_ranking) if found_ranking else None
+            previous = find_ranking(read, next_year(cycle, int(cycle.rpartition("/")[2]) - 1))
             lines = found_ranking.rows if found_ranking else []
             return {
                 "ranking": found_ranking,
+                "old_ranks": {line.unit: line.rank for line in previous.rows} if previous else {},
                 "chart": ranking_chart(lines),
                 "versions": versions,
                 "is_agreed": has_agreed_scores(read, cycle),

@@ -180,7 +180,10 @@ def available_unit_actions(context: RegistryContext) -> Iterator[Offer]:
     fields = {"unit": free_name("DV", used_names), "kind": "other", "province": "--", **names}
     fields["province"] = fields["unit"]
     yield build_action_with_editable_fields(u.UnitRegisteredV2.model_validate(fields), context)
-    yield build_action_with_editable_fields(u.RecordingOfficeNamed(name_vi=TEXT), context)
+    office = (u.RecordingOfficeNamed(name_vi=TEXT), *context.registry.offices)[-1]
+    if office.unit and check_unit_exists(context.registry, office.unit, today):
+        office = office.model_copy(update={"unit": None})
+    yield build_action_with_editable_fields(office, context)
     units = [
         unit.code
         for unit in context.registry.directly_registered_units.values()

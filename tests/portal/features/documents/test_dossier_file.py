@@ -110,7 +110,7 @@ def test_what_the_authority_asks_for_and_nobody_sent_is_named(dossier: Dossier) 
 def test_a_units_papers_stand_under_its_letterhead(dossier: Dossier) -> None:
     [paper] = [one.content for one in dossier.files if "dang-ky" in one.name and "docx" in one.name]
     left, right = map("\n".join, zip(*read_word(paper).tables[0], strict=True))
-    assert left.startswith("UBND TỈNH HÀ GIANG\n")
+    assert left.startswith("UBND TỈNH\xa0HÀ\xa0GIANG\n")
     assert "ĐK-SVH" in left
     assert "Hà Giang, ngày" in right
 

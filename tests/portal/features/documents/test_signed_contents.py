@@ -145,7 +145,7 @@ def test_the_clusters_report_totals_figures_and_compares_like_with_like(read: Re
     assert ["1", "Số lượt khách (nghìn lượt)", "ít nhất 300 nghìn lượt", "450", "150", "+30", "1/2"] in rows(file)  # fmt: skip
     assert ["6", "Sở VHTTDL Lào Cai", "320", "–", "–", "Đạt"] in rows(file)
     assert ["7", "Sở VHTTDL Sơn La", "130", "100", "+30", "Chưa đạt"] in rows(file)
-    assert f"Sở VHTTDL Sơn La: {LIST}." in file.text
+    assert file.text.partition("Sở VHTTDL Sơn La: ")[2].partition("\n")[2].startswith(f"{LIST}.")
 
 
 def test_a_second_commendation_does_not_repeat_the_first(read: ReadSnapshot) -> None:
@@ -191,6 +191,6 @@ def test_a_record_names_its_recorder_and_is_not_the_units_signature(
     log = played(recorded_year(tmp_path, p.TargetRevised.word()), tmp_path / "keys")[1]
     for recorded in snapshot(log):
         pledge = document(recorded, "giao-uoc").text
-        assert (pledge.count("ký số"), pledge.count("nhập thay từ bản giấy")) == (0, 7)
+        assert (pledge.count("ký số"), pledge.count("nhập thay")) == (0, 1)
         registration = document(recorded, "dang-ky", "LCA").text
         assert "do Bộ Văn hóa, Thể thao và Du lịch nhập thay từ văn bản giấy (Số " in registration

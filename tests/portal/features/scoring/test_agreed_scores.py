@@ -80,8 +80,8 @@ async def test_a_ranking_of_agreed_scores_claims_no_cross_check(tmp_path):
     story = agreed_year()
     accept(story, AT, CHAIR, ScoringClosed())
     async with visitor(story, tmp_path) as client:
-        for path in ("xep-hang", "van-ban/xep-hang/ca-nam"):
-            assert "Tự chấm Điểm chấm" in Page.read(await page(client, f"{YEAR}/{path}")).text
+        for path, before in (("xep-hang", "Tự chấm"), ("van-ban/xep-hang/ca-nam", "Đơn vị")):
+            assert f"{before} Điểm chấm" in Page.read(await page(client, f"{YEAR}/{path}")).text
 
 
 async def test_under_judge_3_the_forms_publish_the_versions_that_it_accepts(tmp_path):

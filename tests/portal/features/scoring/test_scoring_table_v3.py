@@ -111,10 +111,7 @@ async def test_pages_and_documents_show_scaling_reviews_and_reopening(tmp_path) 
                 "Không áp dụng",
                 "thang 70,0 sang thang 100,0",
             ),
-            f"{YEAR}/van-ban/xep-hang/ca-nam": (
-                "thay cho bản số 2",
-                "điểm trừ của cơ quan chủ trì",
-            ),
+            f"{YEAR}/van-ban/xep-hang/ca-nam": ("điểm trừ của cơ quan chủ trì",),
         }
         for path, texts in expected.items():
             shown = await page(visitor, path)

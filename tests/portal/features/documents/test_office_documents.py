@@ -1,0 +1,230 @@
+"""The documents and pages of a year that a bloc's secretary entered from paper, with little more than its scores."""
+
+from __future__ import annotations
+
+import asyncio
+import html
+import json
+import re
+from datetime import date
+
+import pytest
+
+from services.portal.core.documents.signers import issuing_body
+from services.portal.core.rendering.page_tables import extract_tables
+from tests.portal.features.workspace.office import (
+    CYCLE,
+    LAST_YEAR,
+    RANKED,
+    SET_UP,
+    Office,
+    day,
+    new_cluster,
+    scores,
+    text_of,
+)
+from tests.portal.support.open_desk import AUTHORITY
+from tests.portal.support.word_files import read_word
+from thidua.client.door_client import Publisher
+from thidua.contracts import units as u
+from thidua.deciding.log_index import own_kid, own_source
+from thidua.law.in_force import salary
+from thidua.text import display_number
+
+PROVINCE = "Ủy ban nhân dân tỉnh Hải Vân"
+OFFICE = u.RecordingOfficeNamed(name_vi="Đơn vị AA", place="Hải Vân", symbol="KTĐ")
+SCAN = {"sha256": "ab" * 32, "bytes": 9, "name": "abababab.pdf"}
+FILE = {"ky/tep": json.dumps(SCAN)}
+RULES = {
+    "quy-che/mau": "khoi-so",
+    "quy-che/can-dang-ky": "",
+    "quy-che/can-giao-uoc": "",
+    "danh-hieu/co-tinh/he-so": "8",
+    "danh-hieu/co-tinh/so-luong": "1",
+}
+VOTED = {
+    "hoi-nghi/ngay": day("25/11"),
+    "hoi-nghi/dia-diem": "Hội trường Sở Tài chính",
+    "phieu/co-tinh/0/co/CC": "4",
+    "thong-nhat/bang-khen-tinh/BB": "yes",
+    "thong-nhat/co-luan-luu/AA": "yes",
+}
+PLEDGED = {f"ky-giao-uoc/{unit}": day("12/3") for unit in ("AA", "BB", "CC", "DD")}
+
+
+def publish(office, *events, **attributes):
+    office.send(
+        {
+            "type": data.TYPE,
+            "subject": AUTHORITY,
+            "data": data.model_dump(mode="json", exclude_none=True),
+            **attributes,
+        }
+        for data in events
+    )
+
+
+async def enter_year(folder):
+    office = new_cluster(folder)
+    publish(
+        office, u.AuthorityEstablished(authority=AUTHORITY, name_vi=PROVINCE), correction="Đổi tên"
+    )
+    publish(office, OFFICE)
+    assert "Tệp văn bản gốc" in await office.obstacles(RULES | RANKED)
+    founding = office.desk.founding
+    door = Publisher(
+        founding.origin, own_source("door"), own_kid("door"), founding.services["door"]
+    )
+    stored = u.EvidenceStoredV2(unit=AUTHORITY, evidence=SCAN)
+    publish(Office(office.desk, door), stored, subject=CYCLE)
+    await office.sign(RULES | RANKED | PLEDGED | FILE)
+    await office.sign(scores(AA=(51, 30)) | VOTED | FILE)
+    return office
+
+
+@pytest.fixture(scope="module")
+def office(tmp_path_factory):
+    return asyncio.run(enter_year(tmp_path_factory.mktemp("office")))
+
+
+async def document(office, name):
+    response = await office.client.get(f"/nam/{CYCLE}/van-ban/{name}.docx", follow_redirects=True)
+    return read_word(response.raise_for_status().content).text
+
+
+async def test_the_authoritys_own_decision_names_its_province_and_the_amount(office):
+    text = await document(office, "quyet-dinh/co-tinh")
+    for part in (
+        "ỦY BAN NHÂN DÂN TỈNH\xa0HẢI\xa0VÂN",
+        "/QĐ-UBND",
+        "Hải Vân, ngày",
+        "CHỦ TỊCH ỦY BAN NHÂN DÂN TỈNH HẢI VÂN",
+        "Theo đề nghị của Cụm số 1",
+        f"là {display_number(8 * salary(date(LAST_YEAR, 11, 25)).amount)} đồng",
+    ):
+        assert part in text
+    assert "BẢN NHÁP" not in text
+
+
+async def test_a_missing_amount_is_a_gap_that_keeps_the_draft_notice(office):
+    text = await document(office, "quyet-dinh/bang-khen-tinh")
+    assert "mỗi tập thể là ……………… đồng" in text
+    assert "BẢN NHÁP" in text
+
+
+async def test_a_cluster_decides_its_own_title_and_does_not_submit_it(office):
+    decision = await document(office, "quyet-dinh/co-luan-luu")
+    assert ("/QĐ-KTĐ" in decision, "TM. KHỐI THI ĐUA" in decision) == (True, True)
+    assert "luân lưu" not in await document(office, "to-trinh")
+
+
+async def test_the_submission_cites_the_law_and_says_how_the_conference_voted(office):
+    text = await document(office, "to-trinh")
+    assert "Căn cứ Luật Thi đua, khen thưởng số 06/2022/QH15" in text
+    assert "/TTr-KTĐ" in text
+    assert ("biểu quyết" in text, "bỏ phiếu" in text, "kiểm phiếu" in text) == (True, False, False)
+
+
+@pytest.mark.parametrize(
+    "kind", ["giao-uoc", "xep-hang", "to-trinh", "bien-ban-hoi-nghi", "bao-cao-tong-ket"]
+)
+async def test_a_document_names_the_office_as_the_recorder_once(office, kind):
+    assert re.findall(r"do ([^,.;]*?) nhập", await document(office, kind)) == [OFFICE.name_vi]
+
+
+async def test_documents_leave_out_the_steps_that_the_year_did_not_have(office):
+    ranking, report = await document(office, "xep-hang"), await document(office, "bao-cao-tong-ket")
+    assert ("Tự chấm" in ranking, "Gõ nhầm" in ranking, "thay cho" in ranking) == (False,) * 3
+    assert "Đơn vị AA: 81,0 điểm, xếp thứ 3." in report
+    assert "Chưa gửi" not in report
+    assert "chỉ tiêu" not in (report + await document(office, "giao-uoc")).lower()
+
+
+async def test_records_about_the_office_are_flagged_and_keep_its_name_after_a_handover(tmp_path):
+    office = await enter_year(tmp_path)
+    publish(office, u.RecordingOfficeNamed(name_vi="Đơn vị B"))
+    publish(office, u.RecordingOfficeNamed(name_vi="Đơn vị BB"), correction="Gõ thiếu")
+    target = {"name_vi": "Thu ngân sách", "sense": "at-least", "value": "100", "measure": "%"}
+    cells = {f"chi-tieu/+000/{name}": text for name, text in target.items()}
+    await office.sign(cells | {"ket-qua/AA/ct-1": "104", "ket-qua/BB/ct-1": "94"} | FILE)
+
+    page = (await office.client.get(f"/nam/{CYCLE}/don-vi/AA")).text
+    assert '<abbr class="recorded" title="Đơn vị AA nhập thay, về chính mình">**</abbr>' in page
+    assert '<abbr class="recorded" title="Đơn vị BB nhập thay">*</abbr>' in page
+    assert text_of(page).count("không phải chữ ký của đơn vị") == 1
+    report = await document(office, "bao-cao-tong-ket")
+    assert "xếp thứ 2; đạt 0/1 chỉ tiêu đã báo cáo (chưa đạt: Thu ngân sách)." in report
+
+    await office.sign(scores(CC=(59, 38)))
+    assert "thay cho bảng đã trình Hội nghị ngày 25 tháng 11" in await document(office, "xep-hang")
+
+
+def test_a_download_has_a_records_mark_in_words():
+    cell = '5<abbr class="recorded" title="Sở A nhập thay">*</abbr>, 6'
+    [table] = extract_tables(f"<table><tbody><tr><td>{cell}</td></tr></tbody></table>").tables
+    assert table.rows == [["5 Sở A nhập thay, 6"]]
+
+
+async def test_the_list_of_units_says_which_is_the_office_and_offers_to_change_it(office):
+    page = (await office.client.get(f"/ban-lam-viec/{AUTHORITY}/danh-muc/don-vi")).text
+    assert "Cơ quan giữ sổ: Đơn vị AA (là đơn vị Đơn vị AA )" in text_of(page)
+    [link] = re.findall(r'href="([^"]*recording-office-named[^"]*)"', page)
+    form = (await office.client.get(html.unescape(link))).text
+    assert ('value="KTĐ"' in form, "Ký hiệu văn bản của cơ quan chủ trì" in form) == (True, True)
+
+
+async def test_the_report_form_points_to_the_results_for_the_targets(tmp_path):
+    office = new_cluster(tmp_path)
+    await office.sign(SET_UP)
+    office.unit("CC")
+    home = "/ban-lam-viec/CC"
+    page = (await office.client.get(home)).text
+    link = re.findall(r'href="([^"]*/report-submitted[^"]*)"', page)[0]
+    assert (
+        f'href="{home}/nam/{CYCLE}/bao-cao"' in (await office.client.get(html.unescape(link))).text
+    )
+
+
+async def test_a_unit_has_one_table_of_results_and_the_ranking_shows_last_years(tmp_path):
+    office, later = new_cluster(tmp_path), f"{AUTHORITY}/K1/{LAST_YEAR + 1}"
+    await office.sign(RANKED)
+    opening = {key: day("1/1", LAST_YEAR + 1) for key in ("quy-che/ngay", "diem/ngay-chot")}
+    points = scores(AA=(60, 40), BB=(50, 30), CC=(40, 30), DD=(30, 30))
+    await office.sign(
+        opening | points | {"quy-che/can-cu": "QĐ 2", "lanh-dao/0": "AA", "lanh-dao/1": "BB"}, later
+    )
+    for year in (LAST_YEAR, LAST_YEAR - 1):
+        publish(
+            office,
+            u.AwardImported(
+                unit="AA", year=year, reference="a", title_vi=f"Cờ {year}", basis="Sổ cũ"
+            ),
+        )
+
+    async def tables(path):
+        return extract_tables((await office.client.get(path)).text).tables
+
+    results, names, *_ = await tables("/don-vi/AA")
+    assert [(row[1], row[3]) for row in results.rows] == [
+        (1, None), (3, f"Cờ {LAST_YEAR} nhập từ hồ sơ"), (None, f"Cờ {LAST_YEAR - 1} nhập từ hồ sơ")
+    ]  # fmt: skip
+    assert names.head[0] == "Tên"
+    # The released numbers of the downloads stay, and the page's links use them.
+    assert "Cấp khen thưởng" in (await office.client.get("/don-vi/AA?bang=2.csv")).text
+    assert re.findall(r"bang=(\d)\.csv", (await office.client.get("/don-vi/AA")).text) == [*"1345"]
+    ranking = (await tables(f"/nam/{later}/xep-hang"))[0]
+    assert [row[ranking.head.index("Hạng năm trước")] for row in ranking.rows] == [3, 2, 1, 4]
+
+
+@pytest.mark.parametrize(
+    ("decider", "own", "body"),
+    [
+        ("Chủ tịch UBND tỉnh", "Sở Nội vụ tỉnh Lào Cai", "Ủy ban nhân dân tỉnh Lào Cai"),
+        ("Chủ tịch Ủy ban nhân dân tỉnh", "UBND thành phố Huế", "Ủy ban nhân dân thành phố Huế"),
+        ("Chủ tịch Ủy ban nhân dân tỉnh", "Sở Nội vụ", "Ủy ban nhân dân tỉnh ………………"),
+        ("Bộ trưởng Bộ Nội vụ", PROVINCE, "Bộ Nội vụ"),
+        ("Thủ tướng Chính phủ", PROVINCE, "Thủ tướng Chính phủ"),
+    ],
+)
+def test_a_decision_is_headed_by_the_body_of_its_signer(decider, own, body):
+    assert issuing_body(decider, own) == body
