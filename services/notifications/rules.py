@@ -202,7 +202,7 @@ def _result_notices(data: EventData, cycle: str) -> Iterator[Notice]:
             yield Notice("result", (data.unit,), f"{year}/don-vi/{data.unit}")
         case (
             b.ProposalRecorded() | b.DossierAppraised()
-            | b.AwardDecided() | b.AwardRefused() | b.AwardRevoked() | b.AwardDowngraded()
+            | b.AwardDecidedV2() | b.AwardRefused() | b.AwardRevoked() | b.AwardDowngraded()
             | c.CommendationDecided() | c.CommendationRefused() | c.CommendationRevoked()
         ):  # fmt: skip
             yield Notice("result", (data.unit,), f"{year}/khen-thuong")

@@ -140,7 +140,7 @@ FORMS: Final[dict[Kind, Form]] = {
             lambda data: (data.unit,), whole=True, spare=0,
         ),
         Form(
-            "chi-tieu", "Chỉ tiêu giao ước", "Dự thảo giao ước và chỉ tiêu thi đua", p.PledgeDraftedV2.TYPE,
+            "chi-tieu", "Chỉ tiêu giao ước", "Dự thảo giao ước và chỉ tiêu thi đua", p.PledgeDraftedV3.TYPE,
             (
                 Column("version", "Dự thảo số", c.whole, "Để trống: dự thảo kế tiếp.", needed=True, frame=True, width=12, default=lambda rules: rules.draft + 1),
                 Column("theme", "Chủ đề", c.text, "Ghi ở dòng đầu.", shared=True, width=36),

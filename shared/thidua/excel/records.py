@@ -291,7 +291,7 @@ def targets_judged(_rules: Rules, rows: list[Row]) -> Iterator[Wrong]:
             yield Wrong(rows[0], key, SheetCode.VALUE_MISSING, "ghi ở dòng đầu")
 
 
-def targets_spread(data: p.PledgeDraftedV2) -> list[Values]:
+def targets_spread(data: p.PledgeDraftedV3) -> list[Values]:
     """Convert a pledge draft event to rows, one per target."""
     rows = [
         {

@@ -235,7 +235,7 @@ def gather(kind: Kind, events: Iterable[Told], cycle: str | None = None) -> Rule
     ]
     of_cycle = [data for where, data in parsed_events if where == subject]
     rulebooks = [data for data in of_cycle if isinstance(data, u.RulebookAdoptedV4)]
-    drafts = [data for data in of_cycle if isinstance(data, p.PledgeDraftedV2)]
+    drafts = [data for data in of_cycle if isinstance(data, p.PledgeDraftedV3)]
     revised = {d.target: d.value for d in of_cycle if isinstance(d, p.TargetRevisedV2)}
     return rules_of(
         kind,
@@ -276,7 +276,7 @@ def rules_of(
     *,
     rulebook: u.RulebookAdoptedV4 | None,
     regulation: u.RegulationIssuedV4 | None,
-    pledge: p.PledgeDraftedV2 | None,
+    pledge: p.PledgeDraftedV3 | None,
     revised: dict[str, Decimal],
     units: tuple[Named, ...],
 ) -> Rules:

@@ -72,7 +72,8 @@ def test_a_draft_of_the_first_version_equals_the_same_one_said_in_the_second() -
     first = arrived("thidua.pledges.pledge-drafted.v1").data
     said = (GOLDEN / "thidua.pledges.pledge-drafted.v1.json").read_bytes()
 
-    assert first == read_envelope(said.replace(b"pledge-drafted.v1", b"pledge-drafted.v2")).data
+    second = read_envelope(said.replace(b"pledge-drafted.v1", b"pledge-drafted.v2")).data
+    assert first == upcast(second)
 
 
 @pytest.mark.parametrize("wire_type", sorted(former.TYPE for former in FORMER))
