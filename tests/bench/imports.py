@@ -48,7 +48,6 @@ def units_imported(report: Report, folder: Path, clusters: int) -> None:
         cpu_before = [sum(map(cpu_seconds, group)) for group in (server, browser)]
         started = time.perf_counter()
         page.locator("#tep").set_input_files(workbook)
-        page.get_by_role("button", name="Đọc và xem trước").click()
         page.locator("#o-basis").fill("QĐ 1/QĐ-UBND")
         previewed = time.perf_counter()
         page.locator("#tiep").click()

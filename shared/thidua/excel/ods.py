@@ -17,7 +17,7 @@ from xml.parsers import expat
 
 from thidua.excel.cells import exact, text_of
 from thidua.excel.faults import SheetCode, WorkbookError
-from thidua.excel.scanning import SHEET, Area, Bounds, SheetFacts, parse_xml
+from thidua.excel.scanning import MAX_COLUMNS, SHEET, Area, Bounds, SheetFacts, parse_xml
 from thidua.excel.sheet import Sheet, put
 from thidua.excel.showing import day_format_behind, number_format_behind
 
@@ -111,7 +111,13 @@ class _ContentParser:
                 self._bounds.element(SHEET)
                 hidden = attrs.get("table:style-name") in self._hidden_styles
                 self._sheet = Sheet(attrs.get("table:name", ""), [], SheetFacts(), hidden)
-                self._row = 0
+                self._row = self._column = 0
+            case "table:table-column" if self._sheet is not None:
+                first = self._column + 1
+                self._column += _count_attribute(attrs, "table:number-columns-repeated")
+                if attrs.get("table:visibility") in _HIDDEN:
+                    last = min(self._column, MAX_COLUMNS)
+                    self._sheet.facts.hidden_columns.update(range(first, last + 1))
             case "table:table-row":
                 self._bounds.element()
                 self._rows = _count_attribute(attrs, "table:number-rows-repeated")

@@ -107,6 +107,9 @@ class SheetFacts:
     """The cached result of each formula cell: its type as named in the file, and its text."""
     unclear: dict[tuple[int, int], str] = field(default_factory=dict)
     """The cells whose displayed text does not match their stored number or date, with a description of the mismatch."""
+    hidden_columns: set[int] = field(default_factory=set)
+    struck: dict[tuple[int, int], str] = field(default_factory=dict)
+    """The cells of an .xls file that have struck-out or raised text, mapped to the rest of their text."""
 
 
 def parse_xml(part: bytes, parser: expat.XMLParserType | None = None) -> None:
@@ -181,6 +184,12 @@ class _SheetScanner:
                 self._column = 0
                 if attributes.get("hidden") in {"1", "true"}:
                     self.facts.hidden.add(self._row)
+            case "col" if attributes.get("hidden") in {"1", "true"}:
+                first, last = (_INDEX.fullmatch(attributes.get(end, "")) for end in ("min", "max"))
+                if first and last:
+                    self.facts.hidden_columns.update(
+                        range(int(first[1]), min(int(last[1]), MAX_COLUMNS) + 1)
+                    )
             case "c":
                 self._bounds.element()
                 self._move_to_cell(attributes.get("r", ""))

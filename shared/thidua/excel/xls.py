@@ -32,7 +32,7 @@ _ENCRYPTED_PACKAGE: Final = "EncryptedPackage".encode("utf-16-le")
 _MACROS: Final = "_VBA_PROJECT_CUR"
 _BOF, _EOF, _FILE_PASS, _SHEET, _BOOK_LINK, _QUERY = 0x809, 0x0A, 0x2F, 0x85, 0x1AE, 0x1AD
 _MERGED: Final = 0xE5
-_STYLE: Final = 0xE0
+_STYLE, _FONT, _COLUMNS = 0xE0, 0x31, 0x7D
 _CELLS_PER_STYLE: Final = 20
 """The number of cells that use as much memory as one style; Excel allows at most 4,000 styles."""
 _BIFF8: Final = 0x600
@@ -40,7 +40,7 @@ _FORMULA: Final = 0x06
 _SHARED_FORMULA: Final = 0x4BC
 _CELLS: Final = {_FORMULA, 0x201, 0x203, 0x204, 0x205, 0x27E, 0xBD, 0xBE, 0xFD}
 _ALLOWED_RECORDS: Final = {
-    *_CELLS, _BOF, _EOF, _SHEET, _MERGED, 0x200, 0x208, 0x207, 0x221, 0x236, _SHARED_FORMULA, 0x22, 0x42, 0x41E, _STYLE, 0xFC, 0x3C,
+    *_CELLS, _BOF, _EOF, _SHEET, _MERGED, 0x200, 0x208, 0x207, 0x221, 0x236, _SHARED_FORMULA, 0x22, 0x42, 0x41E, _STYLE, _FONT, _COLUMNS, 0xFC, 0x3C,
 }  # fmt: skip
 """The record types that xlrd may read: those above, dimensions, rows, formula data, epoch, code page, formats and strings."""
 _IGNORED_RECORD_TYPE: Final = 0xFFFF
@@ -107,6 +107,7 @@ def _convert_sheet(
 ) -> Sheet:
     facts = SheetFacts(
         hidden={row + 1 for row, info in sheet.rowinfo_map.items() if info.hidden},
+        hidden_columns={column + 1 for column, info in sheet.colinfo_map.items() if info.hidden},
         merged=[
             Area(top + 1, left + 1, bottom, right)
             for top, bottom, left, right in sheet.merged_cells
@@ -128,7 +129,22 @@ def _convert_sheet(
                 facts.formats[place] = form
             if cell.ctype == xlrd.XL_CELL_ERROR:
                 facts.broken[place] = str(raw)
+            runs = [(0, book.xf_list[cell.xf_index].font_index)]
+            runs += sheet.rich_text_runlist_map.get((row, column), ())
+            if (rest := _unstruck_text(book, str(raw), runs)) != str(raw):
+                facts.struck[place] = rest
     return Sheet(sheet.name, cells, facts, hidden=sheet.visibility != 0)
+
+
+def _unstruck_text(book: Any, text: str, runs: list[tuple[int, int]]) -> str:
+    """Return *text* without struck-out runs, and with ``^`` before raised ones. A run is an offset and a font's index."""
+    plain = xlrd.formatting.Font()
+    ends = [*(start for start, _ in runs[1:]), len(text)]
+    return "".join(
+        "^" * (font.escapement == 1 and start > 0) + text[start:end]
+        for (start, index), end in zip(runs, ends, strict=True)
+        if not (font := book.font_list[index] if index < len(book.font_list) else plain).struck_out
+    )
 
 
 def _cell_value(cell: Any, epoch: int, form: str) -> Raw:
@@ -199,7 +215,7 @@ class _RecordScanner:
                     self._scan_cell_record(kind, data, self.found[open_parts[-1]])
                 case _ if kind == _SHARED_FORMULA and open_parts:
                     self._scan_shared_formula(data, self.found[open_parts[-1]])
-                case _ if kind == _STYLE:
+                case _ if kind in {_STYLE, _FONT, _COLUMNS}:
                     self.bounds.element(_CELLS_PER_STYLE)
                 case _ if kind == _MERGED:
                     for top, bottom, left, right in struct.iter_unpack("<4H", data[2:]):

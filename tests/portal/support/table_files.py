@@ -4,10 +4,15 @@ from __future__ import annotations
 
 import csv
 import io
+import re
 import zipfile
+from itertools import takewhile
 from xml.sax.saxutils import escape
 
 from openpyxl import Workbook
+from openpyxl.cell.rich_text import CellRichText, TextBlock
+from openpyxl.cell.text import InlineFont
+from openpyxl.styles import Font
 
 ACROSS, DOWN = "<", "^"
 """Cells that are merged with the one to their left, or with the one above."""
@@ -28,11 +33,14 @@ def _typed(text):
         return text or None
 
 
-def xlsx(*tables, names=()):
+def xlsx(*tables, names=(), hidden_columns=""):
+    """Return a workbook. A cell that starts with ``~`` is struck out, and so is ``~text~`` within one."""
     book = Workbook()
     book.remove(book.active)
     for number, rows in enumerate(tables):
         sheet = book.create_sheet(names[number] if names else f"Sheet{number + 1}")
+        for letter in hidden_columns:
+            sheet.column_dimensions[letter].hidden = True
         origins, areas = {}, {}
         for row, cells in enumerate(rows, 1):
             for column, text in enumerate(cells, 1):
@@ -40,6 +48,12 @@ def xlsx(*tables, names=()):
                 origin = origins[row, column] = origins[joined] if joined else (row, column)
                 if joined:
                     areas[origin] = row, column
+                elif text.count("~") == 2:
+                    before, struck, after = text.split("~")
+                    runs = (before, TextBlock(InlineFont(strike=True), struck), after)
+                    sheet.cell(row, column).value = CellRichText(*filter(None, runs))
+                elif text.startswith("~"):
+                    sheet.cell(row, column, _typed(text[1:])).font = Font(strike=True)
                 else:
                     sheet.cell(row, column, _typed(text))
         for (top, left), (bottom, right) in areas.items():
@@ -60,6 +74,40 @@ def pasted(rows):
     return delimited(rows, "\t", "utf-8")
 
 
+def html(*blocks):
+    """Return what a word processor puts on the clipboard for paragraphs and tables."""
+
+    def text_of(text):
+        marked = re.sub("~(.*?)~", r"<s>\1</s>", escape(text))
+        return "".join(f"<p class=MsoNormal>{line}<o:p></o:p></p>\n" for line in marked.split("\n"))
+
+    def cell(rows, row, column):
+        across = takewhile(ACROSS.__eq__, rows[row][column + 1 :])
+        down = takewhile([DOWN].__eq__, (cells[column : column + 1] for cells in rows[row + 1 :]))
+        spans = f"colspan={1 + len([*across])} rowspan={1 + len([*down])}"
+        text = rows[row][column]
+        return "" if text in {ACROSS, DOWN} else f"<td {spans}>\n{text_of(text)}</td>\n"
+
+    def table(rows):
+        lines = ("".join(cell(rows, r, c) for c in range(len(rows[r]))) for r in range(len(rows)))
+        return f"<table>{''.join(f'<tr>{line}</tr>' for line in lines)}</table>"
+
+    body = "".join(text_of(block) if isinstance(block, str) else table(block) for block in blocks)
+    return f"<html><head><style>p {{margin: 0}}</style></head><body>{body}</body></html>".encode()
+
+
+def _runs(text):
+    """Return runs; ``~text~`` is struck out, ``{text}`` hidden, ``[text]`` raised, and ``§`` the Symbol font's ≤."""
+    formats = {"~": "<w:strike/>", "{": "<w:vanish/>", "[": '<w:vertAlign w:val="superscript"/>'}
+    return "".join(
+        '<w:r><w:sym w:font="Symbol" w:char="F0A3"/></w:r>'
+        if part == "§"
+        else f"<w:r><w:rPr>{formats.get(part[0], '')}</w:rPr><w:t>{escape(part.strip('~{}[]'))}</w:t></w:r>"
+        for part in re.split(r"(~.*?~|\{.*?\}|\[.*?\]|§)", text)
+        if part
+    )
+
+
 def _paragraphs(text):
     """Return paragraphs; a line that starts with ``#0`` or ``#1`` is numbered by Word at that level."""
     xml = ""
@@ -68,8 +116,8 @@ def _paragraphs(text):
         level = (
             f'<w:pPr><w:numPr><w:ilvl w:val="{line[1:2]}"/><w:numId w:val="1"/></w:numPr></w:pPr>'
         )
-        content = escape(line[2:] if numbered else line)
-        xml += f"<w:p>{level if numbered else ''}<w:r><w:t>{content}</w:t></w:r></w:p>"
+        content = _runs(line[2:] if numbered else line)
+        xml += f"<w:p>{level if numbered else ''}{content}</w:p>"
     return xml
 
 
@@ -122,5 +170,6 @@ FORMATS = {
     "csv with commas": lambda rows: delimited(rows, ","),
     "unicode text": lambda rows: delimited(rows, "\t", "utf-16"),
     "pasted": pasted,
+    "pasted HTML": html,
     "docx": lambda rows: docx(LETTERHEAD, "PHỤ LỤC", rows, SIGNATURES),
 }

@@ -12,9 +12,10 @@ from thidua.excel.scanning import column_letters
 
 UNCALCULATED: Final = "#FORMULA!"
 """The text of a cell whose formula has no stored result."""
+NUMERIC: Final = re.compile(r"[+-]?\d[\d.,]*")
 _FORMULA_ERROR: Final = re.compile(r"#[A-Z/0_]+[!?]?")
 _THOUSANDS: Final = re.compile(r"[+-]?[1-9]\d{0,2}\.\d{3}")
-_POINTS_WORDS: Final = re.compile(r"^tối đa:?\s*|\s*(?:điểm|đ)\.?$", re.IGNORECASE)
+_POINTS_WORDS: Final = re.compile(r"\s*(?:điểm|đ)\.?$", re.IGNORECASE)
 _BLANKS: Final = frozenset({"", "-", "–", "—"})
 
 
@@ -22,15 +23,39 @@ class Grid(NamedTuple):
     """
     A sheet or a Word table as rows of text. Positions count from zero.
 
-    ``merged`` holds inclusive (top, left, bottom, right) areas, whose text is in the first cell. ``caption``
-    is the paragraph above a Word table.
+    ``merged`` holds inclusive (top, left, bottom, right) areas, whose text is in the first cell. A document's
+    table starts with the ``paragraphs`` above it, one in each row; a sheet has ``None``. ``number`` is the
+    grid's position in the whole upload.
     """
 
     name: str
     rows: tuple[tuple[str, ...], ...]
     merged: tuple[tuple[int, int, int, int], ...] = ()
     hidden: tuple[int, ...] = ()
-    caption: str | None = None
+    hidden_columns: tuple[int, ...] = ()
+    paragraphs: int | None = None
+    file: str = ""
+    number: int = 0
+
+    @property
+    def width(self) -> int:
+        return max(map(len, self.rows), default=0)
+
+    def label(self, english: bool) -> str:
+        """Return the names of the file and of the sheet or table."""
+        table = f"{'Table' if english else 'Bảng'} {self.name}"
+        return ", ".join(filter(None, (self.file, self.name if self.paragraphs is None else table)))
+
+    def cell(self, row: int, column: int) -> Cell:
+        return Cell(self.cell_text(row, column), self, row, column)
+
+    def filled_cells(self, row: int) -> list[Cell]:
+        """Return the visible cells of a row that have text."""
+        return [
+            Cell(text, self, row, column)
+            for column, text in enumerate(self.rows[row])
+            if text and column not in self.hidden_columns
+        ]
 
     def cell_text(self, row: int, column: int) -> str:
         """Return a cell's text, which is empty outside the grid."""
@@ -39,12 +64,11 @@ class Grid(NamedTuple):
 
 
 class Problem(NamedTuple):
-    """An error, which stops a file import, or a warning about how a cell was interpreted."""
+    """A message about an imported file, and the cell that it concerns."""
 
     vi: str
     en: str
     place: Cell | None = None
-    is_error: bool = True
 
     def describe(self, english: bool) -> str:
         """Return the message, preceded by the cell's address."""
@@ -61,12 +85,16 @@ class CellError(Exception):
 
 
 class Cell(NamedTuple):
-    """A cell's text and its position; ``column`` is ``None`` if the table has no such column."""
+    """A cell's text and its position. A cell beyond the grid's width holds a value that the table has no column for."""
 
     text: str
     grid: Grid
     row: int
-    column: int | None
+    column: int
+
+    @property
+    def position(self) -> tuple[int, int, int]:
+        return self.grid.number, self.row, self.column
 
     @property
     def single_line_text(self) -> str:
@@ -74,26 +102,19 @@ class Cell(NamedTuple):
         return self.text.replace("\n", " ")
 
     def address(self, english: bool) -> str:
-        """Return the position as the user's program shows it: ``C7`` in a sheet, row and column in Word."""
-        row, column, name = self.row + 1, self.column, self.grid.name
-        table, row_word, column_word, cell = (
-            ("Table", "row", "column", "cell") if english else ("Bảng", "dòng", "cột", "ô")
-        )
-        if self.grid.caption is not None:
-            where = f"{table} {name}, {row_word} {row}"
-            return where if column is None else f"{where}, {column_word} {column + 1}"
+        """Return the position as the preview shows it, such as ``C7``."""
+        row_word, cell_word = ("row", "cell") if english else ("dòng", "ô")
         where = (
-            f"{row_word} {row}" if column is None else f"{cell} {column_letters(column + 1)}{row}"
+            f"{cell_word} {column_letters(self.column + 1)}{self.row + 1}"
+            if self.column < self.grid.width
+            else f"{row_word} {self.row + 1}"
         )
+        name = self.grid.label(english)
         return f"{name}, {where}" if name else where[0].upper() + where[1:]
 
-    def error(self, vi: str, en: str) -> Problem:
-        """Return an import error that is located at this cell."""
+    def problem(self, vi: str, en: str) -> Problem:
+        """Return a message about this cell."""
         return Problem(vi, en, self)
-
-    def warning(self, vi: str, en: str) -> Problem:
-        """Return an import warning that is located at this cell."""
-        return Problem(vi, en, self, is_error=False)
 
     def parse_name(self, limit: int = 300) -> str:
         """Return the text on one line; raise ``CellError`` if it is too long or a formula failed."""
@@ -103,7 +124,7 @@ class Cell(NamedTuple):
                 f"Dài quá {limit} ký tự. Hãy rút ngắn.",
                 f"Shorten it to {limit} characters.",
             )
-            raise CellError(self.error(*message))
+            raise CellError(self.problem(*message))
         return self.single_line_text
 
     def parse_number(self, digits: int = 5) -> Decimal | None:
@@ -120,7 +141,7 @@ class Cell(NamedTuple):
         if value is None or abs(value) >= 10**digits or value != round(value, 2):
             given = quoted(self.single_line_text)
             raise CellError(
-                self.error(
+                self.problem(
                     f"Không đọc được “{given}”. Hãy ghi một số, nhiều nhất hai chữ số thập phân, ví dụ 12,5.",
                     f"“{given}” cannot be read. Write one number with at most two decimals, such as 12.5.",
                 )
@@ -130,9 +151,9 @@ class Cell(NamedTuple):
     def _check_formula(self) -> None:
         if _FORMULA_ERROR.fullmatch(self.text):
             raise CellError(
-                self.error(
-                    "Công thức chưa có kết quả. Hãy gõ giá trị vào ô, hoặc tính lại rồi lưu tệp.",
-                    "The formula has no result. Type the value, or recalculate and save the file.",
+                self.problem(
+                    "Công thức chưa có kết quả. Hãy gõ giá trị.",
+                    "The formula has no result. Type the value.",
                 )
             )
 

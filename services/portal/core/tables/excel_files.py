@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 from fastapi import Request
 from starlette.datastructures import UploadFile
+from starlette.exceptions import HTTPException
 from starlette.formparsers import MultiPartException
 
 from services.parser_runner import PARSERS
@@ -27,8 +28,7 @@ ACCEPTED_EXTENSIONS: Final = ".xlsx,.xls,.ods,.csv"
 """The file extensions that the upload field accepts."""
 UPLOAD_FIELD: Final = "tep"
 """The name of the form field that carries the file."""
-PASTE_FIELD: Final = "noi-dung"
-"""The name of the form field for pasted rows, which count as a text file if no file is chosen."""
+_MAX_FIELDS: Final = 100
 _MULTIPART_OVERHEAD: Final = 20_000
 """The bytes allowed for multipart boundaries and other fields, in addition to the file."""
 _UPLOAD_TIMEOUT_SECONDS: Final = 60
@@ -48,15 +48,13 @@ class WorkbookReader:
 
     async def read(self, request: Request, check: Callable[[bytes], T]) -> T:
         """Pass the uploaded file to *check* and return its result; raise WorkbookError if the upload is missing or times out."""
-        try:
-            async with asyncio.timeout(_UPLOAD_TIMEOUT_SECONDS):
-                raw = await _read_upload(request)
-        except TimeoutError:
-            raise WorkbookError(
-                SheetCode.FILE_DAMAGED, "", f"> {_UPLOAD_TIMEOUT_SECONDS} s"
-            ) from None
-        if raw is None:
+        _, files = await read_upload(request, MAX_FILE + _MULTIPART_OVERHEAD, 1)
+        if not files:
             raise WorkbookError(SheetCode.FILE_NOT_XLSX, ACCEPTED_EXTENSIONS.replace(",", ", "))
+        return await self.parse(check, files[0][1])
+
+    async def parse(self, check: Callable[[bytes], T], raw: bytes) -> T:
+        """Return the result of *check* for a file's content, when it is this file's turn."""
         try:
             async with asyncio.timeout(PARSERS.wait_seconds):
                 await self._busy.acquire()
@@ -68,13 +66,19 @@ class WorkbookReader:
             self._busy.release()
 
 
-async def _read_upload(request: Request) -> bytes | None:
-    """Return the uploaded file's content, or ``None`` if there is no file."""
+async def read_upload(
+    request: Request, max_bytes: int, max_files: int
+) -> tuple[dict[str, tuple[str, ...]], list[tuple[str, bytes]]]:
+    """Return a multipart form's text fields, and the name and content of each file. A malformed form has neither."""
     body = bytearray()
-    async for chunk in request.stream():
-        body += chunk
-        if len(body) > MAX_FILE + _MULTIPART_OVERHEAD:
-            raise WorkbookError(SheetCode.FILE_TOO_LARGE, f"≤ {MAX_FILE} byte")
+    try:
+        async with asyncio.timeout(_UPLOAD_TIMEOUT_SECONDS):
+            async for chunk in request.stream():
+                body += chunk
+                if len(body) > max_bytes:
+                    raise WorkbookError(SheetCode.FILE_TOO_LARGE, f"≤ {MAX_FILE} byte")
+    except TimeoutError:
+        raise WorkbookError(SheetCode.FILE_DAMAGED, "", f"> {_UPLOAD_TIMEOUT_SECONDS} s") from None
     sent = False
 
     async def receive_body() -> dict[str, Any]:
@@ -83,14 +87,20 @@ async def _read_upload(request: Request) -> bytes | None:
         sent = True
         return {"type": "http.request", "body": data, "more_body": False}
 
+    fields: dict[str, tuple[str, ...]] = {}
+    files = []
     try:
-        async with Request(request.scope, receive_body).form(max_files=1, max_fields=4) as form:
-            upload = form.get(UPLOAD_FIELD)
-            content = await upload.read() if isinstance(upload, UploadFile) else None
-            pasted = form.get(PASTE_FIELD)
-            return pasted.encode() if not content and isinstance(pasted, str) else content
-    except (MultiPartException, KeyError, ValueError):
-        return None
+        async with Request(request.scope, receive_body).form(
+            max_files=max_files, max_fields=_MAX_FIELDS, max_part_size=max_bytes
+        ) as form:
+            for name, value in form.multi_items():
+                if not isinstance(value, UploadFile):
+                    fields[name] = (*fields.get(name, ()), value)
+                elif name == UPLOAD_FIELD:
+                    files.append((value.filename or "", await value.read()))
+    except (MultiPartException, HTTPException, KeyError, ValueError):
+        return {}, []
+    return fields, files
 
 
 def annotated_workbook_url(form: FormValidationResult) -> str | None:

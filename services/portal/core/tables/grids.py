@@ -3,48 +3,101 @@
 from __future__ import annotations
 
 import re
-import unicodedata
 from datetime import date
+from itertools import takewhile
 from typing import TYPE_CHECKING, Final
 
-from services.portal.core.tables.cells import UNCALCULATED, Grid
+from services.portal.core.tables.cells import NUMERIC, UNCALCULATED, Grid
+from services.portal.core.tables.html_tables import read_html_tables
+from services.portal.core.tables.lettering import normalise_grids
+from services.portal.core.tables.numbering import ROW_NUMBER
+from services.portal.core.tables.sheet_fonts import as_seen
 from services.portal.core.tables.word_tables import DOCUMENT_PART, read_word_tables
-from thidua.excel import xls
-from thidua.excel.book import open_book
+from thidua.excel import ods, xls
+from thidua.excel._layout import is_total_row
+from thidua.excel.book import _open_xlsx
 from thidua.excel.cells import CellFaultError, Shown, exact
 from thidua.excel.container import bounded, unpacked
 from thidua.excel.delimited import _decode_unicode_text, _parse_rows
 from thidua.excel.faults import SheetCode, WorkbookError
-from thidua.excel.legacy import legacy_encoding
 from thidua.text import display_date
 
 if TYPE_CHECKING:
+    from collections.abc import Iterable
+
     from thidua.excel.sheet import Sheet
 
-_INVISIBLE: Final = re.compile("[\0-\x08\x0e-\x1f\x7f-\x9f\u200b\ufeff\ud800-\udfff]")
 _LIKE_THOUSANDS: Final = re.compile(r"-?\d{1,3}\.\d{3}")
+_HTML_TABLE: Final = re.compile(rb"(?:\xef\xbb\xbf)?\s*<(?s:.*?)\b(?i:td)\b")
+_NUMBER_HEADING: Final = re.compile(r"(?:s?tt|số tt)\b", re.IGNORECASE)
+_POINTS_HEADING: Final = re.compile(r"(.+?) ((?:thang |khung |số |mức )?điểm\b.*)", re.IGNORECASE)
 
 
 def parse_grids(raw: bytes) -> tuple[Grid, ...]:
     """
-    Return the visible sheets or tables of a workbook, a Word document or delimited text.
+    Return the visible sheets or tables of a workbook, a Word document, HTML or delimited text.
 
     Raise ``WorkbookError`` if the file cannot be read or exceeds the limits of :mod:`thidua.excel`.
     """
-    if bounded(raw).startswith(b"PK") and DOCUMENT_PART in (parts := unpacked(raw)):
-        grids = read_word_tables(parts)
-    elif raw.startswith(b"PK") or xls.is_xls(raw):
-        grids = [_sheet_grid(sheet) for sheet in open_book(raw).sheets if not sheet.hidden]
+    if xls.is_xls(bounded(raw)):
+        grids = _sheet_grids(xls.sheets_of(raw))
+    elif raw.startswith(b"PK"):
+        parts = unpacked(raw)
+        if DOCUMENT_PART in parts:
+            grids = read_word_tables(parts)
+        elif ods.is_ods(parts):
+            grids = _sheet_grids(ods.sheets_of(as_seen(parts)))
+        else:
+            grids = _sheet_grids(_open_xlsx(as_seen(parts)).sheets)
+    elif _HTML_TABLE.match(raw):
+        # The decoder refuses markup, which is not a form.
+        grids = read_html_tables(_decode_unicode_text(b"." + raw)[1:])
     else:
-        grids = [_sheet_grid(_delimited_sheet(_decode_unicode_text(raw)))._replace(name="")]
-    cleaned = (
-        grid._replace(
-            name=_normalise_text(grid.name),
-            rows=tuple(tuple(map(_normalise_text, row)) for row in grid.rows),
-        )
-        for grid in grids
-    )
-    return tuple(grid for grid in cleaned if any(map(any, grid.rows)))
+        text = _decode_unicode_text(raw)
+        sheet = _sheet_grid(_delimited_sheet(text))._replace(name="")
+        grids = [_with_lost_columns(sheet) if sheet.width == 1 else sheet]
+    return tuple(grid for grid in normalise_grids(grids) if any(map(any, grid.rows)))
+
+
+def _with_lost_columns(grid: Grid) -> Grid:
+    """Restore the columns of a numbered table that was copied as plain lines: a cell in each line, or a row, as from a PDF."""
+    lines = ["".join(row).strip() for row in grid.rows]
+    start = next((index for index, line in enumerate(lines) if _NUMBER_HEADING.match(line)), None)
+    if start is None:
+        return grid
+    split = _rows_from_cells if _NUMBER_HEADING.fullmatch(lines[start]) else _rows_from_words
+    rows = split(lines[start:])
+    return grid._replace(rows=(*grid.rows[:start], *map(tuple, rows))) if rows else grid
+
+
+def _rows_from_cells(lines: list[str]) -> list[list[str]]:
+    """Return the rows, or nothing unless each of them starts with a row number."""
+    for candidates in (lines, list(filter(None, lines))):
+        width = len(list(takewhile(lambda line: not ROW_NUMBER.fullmatch(line), candidates)))
+        cells: list[str] = []
+        for line in candidates:
+            if line.startswith(("- ", "+ ")) and len(cells) % width != 1:
+                cells[-1] += f"\n{line}"
+            else:
+                cells.append(line)
+        rows = [cells[start : start + width] for start in range(0, len(cells), width)]
+        if all(rows[0]) and all(
+            not row[0] or ROW_NUMBER.fullmatch(row[0]) or is_total_row(row) for row in rows[1:]
+        ):
+            return rows
+    return []
+
+
+def _rows_from_words(lines: list[str]) -> list[list[str]]:
+    heading = _NUMBER_HEADING.sub("", lines[0], count=1).strip()
+    points = _POINTS_HEADING.fullmatch(heading)
+    rows = [["TT", *(points.groups() if points else [heading])]]
+    for line in lines[1:]:
+        first, _, rest = line.partition(" ")
+        row = [first, rest] if ROW_NUMBER.fullmatch(first) else ["", line]
+        name, _, last = row[1].rpartition(" ")
+        rows.append([row[0], name, last] if points and NUMERIC.fullmatch(last) else row)
+    return rows
 
 
 def _delimited_sheet(text: str) -> Sheet:
@@ -77,6 +130,10 @@ def _detect_separator(lines: list[str]) -> str:
     return next(common, "\t")
 
 
+def _sheet_grids(sheets: Iterable[Sheet]) -> list[Grid]:
+    return [_sheet_grid(sheet) for sheet in sheets if not sheet.hidden]
+
+
 def _sheet_grid(sheet: Sheet) -> Grid:
     rows = tuple(
         tuple(_cell_text(sheet, row, column) for column in range(1, len(cells) + 1))
@@ -86,12 +143,19 @@ def _sheet_grid(sheet: Sheet) -> Grid:
         (area.top - 1, area.left - 1, area.bottom - 1, area.right - 1)
         for area in sheet.facts.merged
     )
-    return Grid(sheet.name, rows, merged, tuple(sorted(row - 1 for row in sheet.facts.hidden)))
+    width = max(map(len, rows), default=0)
+    hidden_rows, hidden_columns = (
+        tuple(sorted(number - 1 for number in numbers if 0 < number <= last))
+        for numbers, last in ((sheet.facts.hidden, len(rows)), (sheet.facts.hidden_columns, width))
+    )
+    return Grid(sheet.name, rows, merged, hidden_rows, hidden_columns)
 
 
 def _cell_text(sheet: Sheet, row: int, column: int) -> str:
     if (error := sheet.facts.broken.get((row, column))) is not None:
         return error or UNCALCULATED
+    if (rest := sheet.facts.struck.get((row, column))) is not None:
+        return rest
     try:
         value = sheet.shown(row, column)
     except CellFaultError:
@@ -110,12 +174,3 @@ def _cell_text(sheet: Sheet, row: int, column: int) -> str:
         return display_date(value) if isinstance(value, date) else str(value)
     # Typed text such as 1.125 is read as thousands, which this number must not be.
     return f"{text}0" if _LIKE_THOUSANDS.fullmatch(text) else text
-
-
-def _normalise_text(text: str) -> str:
-    """Return text in NFC with single spaces, converted from a legacy Vietnamese font if it uses one."""
-    if not text:
-        return text
-    legacy = legacy_encoding(text)
-    normal = unicodedata.normalize("NFC", _INVISIBLE.sub("", legacy.text if legacy else text))
-    return "\n".join(filter(None, (" ".join(line.split()) for line in normal.splitlines())))

@@ -21,6 +21,7 @@ _LEADING: Final = re.compile(
     rf"|(\d{{1,2}}(?:\.\d{{1,2}})+)\s+(?![a-z%])"
     rf"|({_BULLET})\s*)(?=\S)"
 )
+ROW_NUMBER: Final = re.compile(r"(?:\d[\d.]{0,7}|[IVX]{1,4}|[A-Za-zđ]|[-+])[.)]?")
 BULLET: Final = "-"
 HEADING: Final = "heading"
 """The style of an unnumbered row in capitals, which outranks every number."""
@@ -85,7 +86,7 @@ class Outline:
         self.path: list[Node] = []
 
     def add(self, key: int, parts: tuple[str, ...], *, is_heading: bool = False) -> Node:
-        """Add a row with the given item number to the tree. A row without a number is numbered by its position."""
+        """Add a row with the given item number to the tree."""
         style = HEADING if is_heading and not parts else self._numbering_style(parts)
         styles = [node.style for node in self.path]
         if style == HEADING:
@@ -93,9 +94,9 @@ class Outline:
         elif style in styles:
             previous = self.path[styles.index(style)]
             del self.path[styles.index(style) :]
-            if previous.written[-1:] == ("9",) and parts == (*previous.written[:-1], "1") != ("1",):
-                # A spreadsheet stores 1.10 as the number 1.1.
-                parts = (*parts[:-1], "10")
+            if style == "1.1" and previous.written == (parts[0], str(int(parts[1]) * 10 - 1)):
+                # A spreadsheet stores 1.10 and 1.20 as the numbers 1.1 and 1.2.
+                parts = (parts[0], f"{parts[1]}0")
         is_numbered = style != HEADING and not style.startswith(BULLET)
         while (
             is_numbered
@@ -104,21 +105,31 @@ class Outline:
         ):
             self.path.pop()
         parent = self.path[-1] if self.path else self.root
-        position = len(parent.children) + 1
-        own: tuple[str, ...]
-        if not is_numbered:
-            own = (chr(ord("A") + (position - 1) % 26) if style == HEADING else str(position),)
-        else:
-            own = parts[len(parent.written) :] if _extends_parent_number(parent, parts) else parts
-        code = f"{parent.code}.{'.'.join(own)}" if parent.code else ".".join(own)
-        node = Node(key, code[0].upper().replace("Đ", "DD") + code[1:], style, parts)
+        node = Node(key, "", style, parts)
         parent.children.append(node)
         self.path.append(node)
         return node
 
+    def assign_codes(self) -> None:
+        """Give every item its code: that of its parent, and its own number or else its position."""
+        for parent in (self.root, *self.root.walk()):
+            numbered = [node for node in parent.children if len(node.written) > 1]
+            # Under I, the numbers 1.1 and 2.1 show that the first 1 does not stand for I.
+            repeats = all(_extends_parent_number(parent, node.written) for node in numbered)
+            for position, node in enumerate(parent.children, 1):
+                if node.style == HEADING:
+                    own = chr(ord("A") + (position - 1) % 26)
+                elif node.style.startswith(BULLET):
+                    own = str(position)
+                else:
+                    is_repeated = repeats and len(node.written) > 1
+                    own = ".".join(node.written[len(parent.written) if is_repeated else 0 :])
+                code = f"{parent.code}.{own}" if parent.code else own
+                node.code = code[0].upper().replace("Đ", "DD") + code[1:]
+
     def _numbering_style(self, parts: tuple[str, ...]) -> str:
         if not parts or not parts[0].isalnum():
-            return f"{BULLET}{'+' if parts == ('+',) else '' if parts else ' '}"
+            return BULLET + (" " if not parts else parts[0] if parts[0] in "+•" else "")
         if parts == ("I",) and any(node.written == ("H",) for node in self.path):
             return "A"
         return ".".join(map(_number_part_style, parts))

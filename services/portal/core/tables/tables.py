@@ -1,108 +1,124 @@
-"""Finding the table in a grid: its header, which column holds what, and the rows that carry data."""
+"""Finding the tables in an upload: their headers, the meaning of each column, and the rows that carry data."""
 
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field
 from functools import cached_property
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import TYPE_CHECKING, Final
 
-from services.portal.core.tables.cells import Cell, Problem
+from services.portal.core.tables.account import BY_USER, IGNORE, YES, cell_key, digest
+from services.portal.core.tables.cells import NUMERIC, Cell, Problem
+from services.portal.core.tables.headers import (
+    NUMBER,
+    find_header,
+    guess_meanings,
+    is_column_number_row,
+)
 from thidua.excel._layout import is_note_row, is_signature_row, is_total_row, normalise_words
 from thidua.excel.faults import quoted
-from thidua.excel.scanning import column_letters
+from thidua.excel.scanning import MAX_COLUMNS
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
+    from collections.abc import Callable, Iterator, Mapping, Sequence
 
+    from services.portal.core.tables.account import Account
     from services.portal.core.tables.cells import Grid
+    from services.portal.core.tables.headers import ColumnSpec, Header
 
-_MAX_HEADER_ROW: Final = 30
-_MAX_HEADER_HEIGHT: Final = 3
-_MAX_HEADING_LENGTH: Final = 120
-_SAMPLE_LENGTH: Final = 40
-_EXACT: Final = 1000
-_IN_BRACKETS: Final = re.compile(r"\([^)]*\)")
-_COLUMN_NUMBER: Final = re.compile(r"\(?-?([A-Z]|\d{1,2})\)?(?:\s*=.*)?")
-_NUMBER: Final = re.compile(r"[\d.,]+")
-_ROW_NUMBER: Final = re.compile(r"(?:[\d.]{1,8}|[IVX]{1,4}|[A-Za-zđ]|[-+])[.)]?")
-
-
-class ColumnSpec(NamedTuple):
-    """
-    The specification of one column that an import looks for in a table.
-
-    ``headings`` are the usual headings, separated by commas, best first and without diacritics. A column
-    whose heading contains one of the phrases in ``unlike`` is never matched automatically.
-    """
-
-    key: str
-    label: Word
-    headings: str
-    required: bool = False
-    unlike: str = ""
-    is_numeric: bool = False
-
-
-NUMBER: Final = ColumnSpec(
-    "number", Word("Số thứ tự", "Number"), "stt, tt, so tt, so thu tu, muc, no"
-)
+LEAVE_OUT: Final = Word("Bỏ qua", "Leave out")
+ROW_MEANINGS: Final = {
+    "so-lieu": Word("Dòng số liệu", "Data"),
+    "tieu-de": Word("Dòng tên các cột", "Column headings"),
+    "tong": Word("Dòng tổng", "Total"),
+    IGNORE: LEAVE_OUT,
+}
+TABLE_CHOICES: Final = {YES: Word("Nhập bảng này", "Import this table"), IGNORE: LEAVE_OUT}
+TITLE: Final = Word("Tiêu đề, lời văn ngoài bảng", "Title or text outside the table")
+_HEADINGS: Final = Word("Tên cột", "Column heading")
+_SIGNATURE: Final = Word("Phần ký, ghi chú", "Signature block or remark")
+_ROW_NUMBER: Final = Word("Số thứ tự", "Row number")
+_REPEATED: Final = Word("Lặp lại bảng trước", "Repeats an earlier table")
+_LETTERHEAD: Final = re.compile(r"\b(?:cong hoa xa hoi chu nghia|doc lap tu do|noi nhan)\b")
+_OWN_GUIDE: Final = "Hướng dẫn: "
+"""The start of the sheet of instructions in this software's templates."""
+_MAX_SIGNATURE_ROWS: Final = 8
 
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """A row of a table's body."""
+    """A row of a table's body, or a caption: a line above the header that starts a section."""
 
     table: Table
     index: int
     is_total: bool = False
 
-    def cell(self, key: str, *, inherit: bool = False) -> Cell:
+    @property
+    def is_caption(self) -> bool:
+        return self.index < self.table.header.top
+
+    def cell(self, spec: ColumnSpec, *, inherit: bool = False) -> Cell:
         """Return the row's cell for a field. With *inherit*, a cell that is merged with the cells above it gets their text."""
-        grid, column = self.table.grid, self.table.columns.get(key)
-        if column is None:
-            return Cell("", grid, self.index, None)
-        top = (
-            self.table.first_rows_of_merged_cells.get((self.index, column), self.index)
-            if inherit
-            else self.index
+        table, grid = self.table, self.table.grid
+        columns = None if self.is_caption else table.columns.get(spec.key)
+        if not columns:
+            # The user can still type the value, in answer to a question.
+            column = MAX_COLUMNS + list(table.fields).index(spec.key)
+            text = table.account.answers.get(cell_key((grid.number, self.index, column)), "")
+            return Cell(text, grid, self.index, column)
+        top = table.merged_tops.get((self.index, columns[0])) if inherit else None
+        return Cell(
+            grid.cell_text(self.index if top is None else top, columns[0]),
+            grid,
+            self.index,
+            columns[0],
         )
-        return Cell(grid.cell_text(top, column), grid, self.index, column)
+
+    def take(self, spec: ColumnSpec, *, inherit: bool = False) -> Cell:
+        """Return the row's cell for a field, and mark it as used."""
+        cell = self.cell(spec, inherit=inherit)
+        self.table.account.use(cell)
+        return cell
+
+    def cells(self, spec: ColumnSpec) -> list[Cell]:
+        """Return the row's cells that have text, in all columns of a field."""
+        columns = () if self.is_caption else self.table.columns.get(spec.key, ())
+        cells = (self.table.grid.cell(self.index, column) for column in columns)
+        return [cell for cell in cells if cell.text]
 
     @property
-    def non_empty_cells(self) -> list[Cell]:
-        """The cells that have text."""
-        grid = self.table.grid
-        return [
-            Cell(text, grid, self.index, column)
-            for column, text in enumerate(grid.rows[self.index])
-            if text
-        ]
+    def filled(self) -> list[Cell]:
+        """The visible cells that have text."""
+        return self.table.grid.filled_cells(self.index)
 
-    def skipped_row_warning(self) -> Problem:
-        """Return the warning that this row was not imported."""
-        text = quoted(" | ".join(cell.single_line_text for cell in self.non_empty_cells))
-        place = Cell("", self.table.grid, self.index, None)
-        return place.warning(f"Bỏ qua “{text}”.", f"“{text}” is left out.")
+    def ignore(self, reason: Word) -> None:
+        """Mark the cells that nothing has used."""
+        self.table.account.ignore(reason, self.filled)
 
 
-@dataclass(frozen=True)
+@dataclass(eq=False)
 class Table:
-    """
-    An imported grid of cells with its detected layout: where the data starts and which column holds each field.
+    """A grid with its header and the field that each column holds. ``unclear`` has the columns that await an answer."""
 
-    ``header`` is the first row of the header, or ``None`` if none was found and the columns were guessed.
-    """
-
+    account: Account
     grid: Grid
-    header: int | None
-    first_row: int
-    headings: tuple[str, ...]
-    columns: Mapping[str, int]
+    fields: Mapping[str, ColumnSpec]
+    header: Header
+    meanings: dict[int, str]
+    letterhead: list[Cell] = field(default_factory=list)
+    unclear: set[int] = field(default_factory=set)
 
     @cached_property
-    def first_rows_of_merged_cells(self) -> Mapping[tuple[int, int], int]:
+    def columns(self) -> Mapping[str, list[int]]:
+        """The columns of each field. Read it only when the meanings are settled."""
+        columns: dict[str, list[int]] = {}
+        for column, key in sorted(self.meanings.items()):
+            columns.setdefault(key, []).append(column)
+        return columns
+
+    @cached_property
+    def merged_tops(self) -> Mapping[tuple[int, int], int]:
         """A mapping from each cell in the first column of a merged area to that area's first row."""
         return {
             (row, left): top
@@ -110,245 +126,248 @@ class Table:
             for row in range(top, min(bottom + 1, len(self.grid.rows)))
         }
 
-    @property
-    def titles(self) -> list[str]:
-        """The texts that introduce the table, nearest first, ending with the sheet's name."""
-        above = [text for row in self.grid.rows[: self.header or 0] for text in row if text]
-        return [*reversed(above), self.grid.caption or self.grid.name]
+    @cached_property
+    def texts(self) -> Mapping[int, list[str]]:
+        """The texts below the header in each visible column that has some."""
+        texts: dict[int, list[str]] = {}
+        for row in range(self.header.end, len(self.grid.rows)):
+            for cell in self.grid.filled_cells(row):
+                texts.setdefault(cell.column, []).append(cell.text)
+        return dict(sorted(texts.items()))
 
     @property
-    def column_labels(self) -> list[str]:
-        """The label of each column: its letter, and its heading or else its first value."""
-        body = range(self.first_row, len(self.grid.rows))
-        samples = (
-            heading or next(filter(None, (self.grid.cell_text(row, column) for row in body)), "")
-            for column, heading in enumerate(self.headings)
+    def titles(self) -> list[Cell]:
+        """The cells that introduce the table, nearest first."""
+        rows = (row for row in range(self.header.top) if row not in self.grid.hidden)
+        above = [cell for row in rows for cell in self.grid.filled_cells(row)]
+        return [*self.letterhead, *above][::-1]
+
+    @cached_property
+    def _layout(self) -> str:
+        headings = [normalise_words(" ".join(texts)) for texts in self.header.levels]
+        # Only headings identify a layout from one file to the next.
+        own = None if any(headings) else self.grid.rows[self.header.end :][:1]
+        return digest([key for key in self.fields if "/" not in key], headings, own)
+
+    def column_key(self, column: int) -> str:
+        """Return the key of the answer that gives a column its meaning."""
+        return f"cot/{self._layout}/{column}"
+
+    def heading(self, column: int) -> Cell:
+        """Return a column's headings, from the top down, as one cell."""
+        text = " – ".join(self.header.levels[column])
+        rows = range(self.header.top, self.header.end)
+        row = max(
+            (row for row in rows if self.grid.cell_text(row, column) in self.header.levels[column]),
+            default=self.header.top,
         )
-        return [
-            f"{column_letters(column)}: {text[:_SAMPLE_LENGTH]}"
-            for column, text in enumerate(samples, 1)
-        ]
+        return Cell(text, self.grid, row, column)
 
-    def with_column(self, field: ColumnSpec, column: int) -> Table:
-        """Return a copy of this table in which *column* is mapped to *field* and to no other field."""
-        others = {key: other for key, other in self.columns.items() if other != column}
-        return replace(self, columns={**others, field.key: column})
+    def missing_fields(self) -> list[ColumnSpec]:
+        """Return the required fields without a column. ``score/X`` counts as ``score``."""
+        found = {key.partition("/")[0] for key in self.meanings.values()}
+        return [spec for spec in self.fields.values() if spec.required and spec.key not in found]
 
-    def with_only_numeric_column(self, field: ColumnSpec) -> Table:
-        """
-        Return this table with *field* assigned to the only column of numbers that is still unassigned.
+    def rows(self, is_caption: Callable[[str], object] = lambda _: False) -> Iterator[Row]:
+        """Yield the data rows and total rows, after the last titles if they pass *is_caption*."""
+        captions = []
+        for cell in self.titles:
+            if cell.grid is self.grid and is_caption(cell.single_line_text):
+                captions.append(Row(self, cell.row))
+            elif not cell.text.startswith("("):
+                break
+        yield from reversed(captions)
+        yield from self._body
 
-        The table is returned unchanged unless there is exactly one such column.
-        """
-        candidates = [
-            column
-            for column, texts in _unassigned_columns(self).items()
-            if _majority_matches_pattern(_NUMBER, texts)
-            and not _heading_has_excluded_phrase(normalise_words(self.headings[column]), field)
-        ]
-        return self.with_column(field, candidates[0]) if len(candidates) == 1 else self
-
-    def rows(self, problems: list[Problem]) -> Iterator[Row]:
-        """Yield the table's data rows and total rows. Any other non-empty row is skipped, with a warning added to *problems*."""
-        grid, hidden = self.grid, set(self.grid.hidden)
-        header = () if self.header is None else grid.rows[self.header : self.first_row]
-        is_signed = False
-        for index in range(self.first_row, len(grid.rows)):
-            cells = grid.rows[index]
-            if not any(cells):
+    @cached_property
+    def _body(self) -> list[Row]:
+        grid, header, hidden = self.grid, self.header, set(self.grid.hidden)
+        headings = {_words(grid.rows[row]) for row in range(header.top, header.end)}
+        rows, remarks_left = [], 0
+        for index in range(len(grid.rows)):
+            row = Row(self, index)
+            texts = [cell.text for cell in row.filled]
+            if not texts or index in hidden:
                 continue
-            if cells in header:
-                # The header is repeated on a new page or above another part.
-                is_signed = False
-                continue
-            is_signed = is_signed or is_signature_row(cells)
-            row = Row(self, index, is_total_row(cells))
-            if is_signed or index in hidden or is_note_row(cells):
-                problems.append(row.skipped_row_warning())
+            answer = self.account.answers.get(f"dong/{grid.number}/{index}")
+            has_figure = any(map(NUMERIC.fullmatch, texts))
+            if answer == IGNORE:
+                row.ignore(BY_USER)
+            elif index < header.top:
+                # Figures above the header may be data, so they stay unexplained.
+                if not has_figure or len(texts) == 1 or (len(texts) == 2 and texts[0][-1] == ":"):  # noqa: PLR2004 - a label and its value
+                    row.ignore(TITLE)
+            elif answer in {"so-lieu", "tong"}:
+                rows.append(Row(self, index, answer == "tong"))
+            elif index < header.end or answer or _words(grid.rows[index]) in headings:
+                row.ignore(_HEADINGS)
+                remarks_left = 0
+            elif (
+                is_signature_row(texts)
+                or is_note_row(texts)
+                or (remarks_left and not has_figure and _is_remark(texts))
+            ):
+                row.ignore(_SIGNATURE)
+                remarks_left = (remarks_left or _MAX_SIGNATURE_ROWS) - 1
             else:
-                yield row
+                remarks_left = 0
+                rows.append(Row(self, index, is_total_row(texts)))
+        return rows
+
+    def _apply_answers(self) -> None:
+        answers = self.account.answers
+        for column in range(len(self.header.levels)):
+            key = answers.get(self.column_key(column), "")
+            if key in self.fields and not self.fields[key].repeats:
+                rivals = [other for other, held in self.meanings.items() if held == key]
+                self.meanings |= dict.fromkeys(rivals, IGNORE)
+            if key in self.fields or key == IGNORE:
+                self.meanings[column] = key
+
+    def _account_for_columns(self) -> None:
+        options = {key: spec.label for key, spec in self.fields.items()} | {IGNORE: LEAVE_OUT}
+        for row in self._body:
+            cells = row.filled
+            for cell in cells:
+                key = self.meanings.get(cell.column)
+                # A line across the table starts in any column.
+                if len(cells) == 1 and key != IGNORE and not NUMERIC.fullmatch(cell.text):
+                    continue
+                if key is None and cell.column not in self.unclear:
+                    self.unclear.add(cell.column)
+                    heading = self.heading(cell.column)
+                    name = quoted(heading.text or cell.single_line_text)
+                    message = (f"Cột “{name}” ghi gì?", f"What does the column “{name}” hold?")
+                    place = heading if heading.text else cell
+                    self.account.ask(place.problem(*message), options, self.column_key(cell.column))
+                elif key == IGNORE:
+                    self.account.ignore(BY_USER, [cell])
+                elif key == NUMBER.key:
+                    self.account.ignore(_ROW_NUMBER, [cell])
+                elif key and self.fields[key].is_ignored:
+                    self.account.ignore(self.fields[key].label, [cell])
 
 
-def find_table(grid: Grid, fields: Sequence[ColumnSpec]) -> Table:
+def _words(texts: Sequence[str]) -> str:
+    return "|".join(map(normalise_words, texts)).rstrip("|")
+
+
+def _is_remark(texts: Sequence[str]) -> bool:
+    """Return whether a row below a signature or a remark can belong to it, and does not start another part."""
+    return not re.match(
+        r"(?:[IVX]+|[A-E])\b[.)]?(?: |$)|(?i:cụm|khối) (?!trưởng|phó|TRƯỞNG|PHÓ)", texts[0]
+    )
+
+
+def find_tables(
+    account: Account,
+    specs: Sequence[ColumnSpec],
+    refine: Callable[[Table], None] = lambda _: None,
+    *,
+    one_sheet: bool = False,
+) -> list[Table]:
     """
-    Locate a table in a grid by finding the header row that names most of *fields*.
+    Return the tables that hold the fields *specs*, and account for all else in the upload.
 
-    Without a header, the columns are guessed from their content.
+    *refine* may change a table's ``meanings`` before the user's answers apply. With *one_sheet*, a workbook's
+    further sheets are read only if the user says so. The result is empty while a required column is unknown.
     """
-    width = max(map(len, grid.rows), default=0)
-    best, best_score = None, (0, 0)
-    for top in range(min(len(grid.rows), _MAX_HEADER_ROW)):
-        filled = [text for text in grid.rows[top] if text]
-        height = _header_height(grid, top)
-        levels = _heading_texts_per_column(grid, top, height, width)
-        scores = _assign_columns(levels, fields)
-        exact = sum(score >= _EXACT for _, score in scores.values())
-        is_plausible = exact > 0 or (
-            min(len(scores), len(filled)) > 1 and not any(map(_NUMBER.fullmatch, filled))
+    fields = {spec.key: spec for spec in specs}
+    candidates: list[Table] = []
+    letterheads: dict[str, list[Cell]] = {}
+    for grid in account.grids:
+        table = _find_table(account, grid, fields, candidates[-1] if candidates else None)
+        refine(table)
+        table._apply_answers()
+        cells = [cell for row in range(len(grid.rows)) for cell in grid.filled_cells(row)]
+        if _is_only_text(table) and account.answers.get(f"bang/{grid.number}") != YES:
+            account.ignore(TITLE, cells)
+            letterheads.setdefault(
+                grid.file, cells if not candidates or candidates[-1].grid.file != grid.file else []
+            )
+        else:
+            table.letterhead = letterheads.get(grid.file, [])
+            candidates.append(table)
+    complete = [table for table in candidates if not table.missing_fields()]
+    usual = [table for table in complete if any(table.header.levels)] or sorted(
+        complete or candidates, key=lambda table: -len(table.grid.rows)
+    )[:1]
+    for table in candidates:
+        is_further = one_sheet and table.grid.paragraphs is None and table is not usual[0]
+        reason = _reason_to_skip(table, usual[0], is_usual=table in usual and not is_further)
+        if reason is None:
+            account.tables[table.grid.number] = table
+            table._account_for_columns()
+        else:
+            for row in range(len(table.grid.rows)):
+                account.ignore(reason, table.grid.filled_cells(row))
+    tables = list(account.tables.values())
+    missing = {spec.label: None for table in tables for spec in table.missing_fields()}
+    for vi, en, *_ in missing:
+        account.ask(
+            Problem(
+                f"Chưa rõ cột nào là “{vi}”. Hãy bấm vào đầu cột đó trong bảng bên dưới để chọn.",
+                f"No column was found for “{en}”. Press the top of that column in the table below.",
+            )
         )
-        if filled and is_plausible and (exact, len(scores)) > best_score:
-            first = top + height + _is_column_number_row(grid, top + height)
-            headings = tuple(" – ".join(texts) for texts in levels)
-            columns = {key: column for key, (column, _) in scores.items()}
-            best, best_score = Table(grid, top, first, headings, columns), (exact, len(scores))
-    table = best or Table(grid, None, 0, ("",) * width, {})
-    return replace(table, columns=_with_guessed_columns(table, fields))
+    if not tables:
+        account.ask(Problem("Chưa có bảng nào để nhập.", "There is no table to import."))
+    return [] if missing else tables
 
 
-def find_tables(grids: Iterable[Grid], fields: Sequence[ColumnSpec]) -> list[Table]:
-    """
-    Detect the table in each grid of cells.
-
-    A Word table without a header is treated as a continuation of the previous table if it has as many
-    columns.
-    """
-    tables: list[Table] = []
-    for grid in grids:
-        table = find_table(grid, fields)
-        is_signatures = any(map(is_signature_row, grid.rows[:1]))
-        if table.header is None and grid.caption is not None and tables and not is_signatures:
-            before = tables[-1]
-            if any(before.headings) and len(before.headings) == len(table.headings):
-                table = replace(table, headings=before.headings, columns=before.columns)
-        tables.append(table)
-    return tables
-
-
-def default_table_indexes(
-    tables: Sequence[Table], fields: Sequence[ColumnSpec], *, one_sheet: bool
-) -> list[int]:
-    """Return the indexes of the tables to import unless the user chooses others."""
-    required = {field.key for field in fields if field.required}
-    complete = [index for index, table in enumerate(tables) if required <= table.columns.keys()]
-    headed = [index for index in complete if any(tables[index].headings)]
-    if not headed:
-        candidates = complete or range(len(tables))
-        return sorted(candidates, key=lambda index: -len(tables[index].grid.rows))[:1]
-    most = max(len(tables[index].columns) for index in headed)
-    best = [index for index in headed if len(tables[index].columns) * 2 > most]
-    return best[:1] if one_sheet and tables[best[0]].grid.caption is None else best
+def _find_table(
+    account: Account, grid: Grid, fields: Mapping[str, ColumnSpec], before: Table | None
+) -> Table:
+    rows = range(len(grid.rows))
+    chosen = (row for row in rows if account.answers.get(f"dong/{grid.number}/{row}") == "tieu-de")
+    header, meanings = find_header(grid, list(fields.values()), next(chosen, None))
+    table = Table(account, grid, fields, header, meanings)
+    is_continued = (
+        before is not None
+        and grid.paragraphs is not None
+        and (before.grid.file, before.grid.width) == (grid.file, grid.width)
+        and any(before.header.levels)
+        and not any(header.levels)
+        and not _is_only_text(table)
+    )
+    if before is not None and is_continued:
+        end = header.end + is_column_number_row(grid, header.end)
+        header = header._replace(end=end, levels=before.header.levels)
+        return Table(account, grid, fields, header, dict(before.meanings))
+    meanings |= guess_meanings(
+        table.texts, meanings, list(fields.values()), has_header=any(header.levels)
+    )
+    return table
 
 
-def missing_columns(table: Table, fields: Iterable[ColumnSpec]) -> list[Problem]:
-    """Return an error for each required field that has no column."""
+def _is_only_text(table: Table) -> bool:
+    """Return whether a grid is a letterhead, a signature block, prose, or the instructions of a template."""
+    grid = table.grid
+    if grid.paragraphs is None:
+        return grid.cell_text(0, 0).startswith(_OWN_GUIDE)
+    rows = grid.rows[grid.paragraphs :]
+    if any(NUMERIC.fullmatch(text) for row in rows for text in row):
+        return False
+    return not rows or is_signature_row(rows[0]) or bool(_LETTERHEAD.search(_words(rows[0])))
+
+
+def _reason_to_skip(table: Table, first: Table, *, is_usual: bool) -> Word | None:
+    """Return why a table is not read, or ``None`` if it is."""
+    account, grid = table.account, table.grid
+    key = f"bang/{grid.number}"
+    answer = account.answers.get(key)
+    if answer not in TABLE_CHOICES and not is_usual:
+        if _content(table) == _content(first):
+            return _REPEATED
+        vi, en = grid.label(english=False), grid.label(english=True)
+        problem = Problem(f"Có nhập cả “{vi}” không?", f"Should “{en}” be imported too?")
+        account.ask(problem, TABLE_CHOICES, key)
+        return Word("Chưa chọn", "Not chosen yet")
+    return BY_USER if answer == IGNORE else None
+
+
+def _content(table: Table) -> list[list[str] | None]:
+    keys = {key for key, spec in table.fields.items() if spec.is_main or spec.is_numeric}
     return [
-        Problem(
-            f"Chưa rõ cột nào là “{field.label.vi}”. Hãy chọn cột đó, hoặc thêm tiêu đề cột vào tệp.",
-            f"No column was found for “{field.label.en}”. Choose it, or add that heading to the file.",
-        )
-        for field in fields
-        if field.required and field.key not in table.columns
+        table.texts.get(column) for column, key in sorted(table.meanings.items()) if key in keys
     ]
-
-
-def _header_height(grid: Grid, top: int) -> int:
-    """Return the number of rows of a header that starts at *top*."""
-    bottoms = [bottom for first, _, bottom, _ in grid.merged if first == top]
-    if bottoms and max(bottoms) > top:
-        return min(max(bottoms) - top + 1, _MAX_HEADER_HEIGHT)
-    # Text files have no merged cells, but a second header row fills the gaps of the first.
-    upper, lower = grid.rows[top], grid.rows[top + 1] if top + 1 < len(grid.rows) else ()
-    filled = [column for column, text in enumerate(lower) if text]
-    fills_gap = any(not grid.cell_text(top, column) for column in filled)
-    starts_later = any(upper[: filled[0]]) if filled else False
-    has_numbers = any(_NUMBER.fullmatch(text) and len(text) < len("2000") for text in lower)
-    is_second = sum(map(bool, upper)) > 1 and fills_gap and starts_later and not has_numbers
-    return 2 if is_second and len(filled) > 1 else 1
-
-
-def _heading_texts_per_column(grid: Grid, top: int, height: int, width: int) -> list[list[str]]:
-    """Return the heading texts above each column, from the top down."""
-    levels: list[list[str]] = []
-    for column in range(width):
-        texts = [grid.cell_text(row, column).replace("\n", " ") for row in range(top, top + height)]
-        if not texts[0] and any(texts) and levels:
-            texts[0] = levels[-1][0] if len(levels[-1]) > 1 else ""
-        levels.append([text for text in texts if text])
-    return levels
-
-
-def _assign_columns(
-    levels: Sequence[Sequence[str]], fields: Sequence[ColumnSpec]
-) -> dict[str, tuple[int, int]]:
-    """Match column headings to fields, best matches first, and return each matched field's column and match score."""
-    matches = sorted(
-        (-score, column, field.key)
-        for column, texts in enumerate(levels)
-        if texts
-        for field in fields
-        if (score := _heading_match_score(texts, field))
-    )
-    assigned: dict[str, tuple[int, int]] = {}
-    for score, column, key in matches:
-        if key not in assigned and all(column != taken for taken, _ in assigned.values()):
-            assigned[key] = column, -score
-    return assigned
-
-
-def _heading_match_score(texts: Sequence[str], field: ColumnSpec) -> int:
-    if max(map(len, texts)) > _MAX_HEADING_LENGTH:
-        return 0
-    whole, last = (
-        normalise_words(_IN_BRACKETS.sub(" ", text)) for text in (" ".join(texts), texts[-1])
-    )
-    if _heading_has_excluded_phrase(whole, field):
-        return 0
-    phrases = field.headings.split(", ")
-    for rank, phrase in enumerate(phrases):
-        if phrase in {whole, last}:
-            return 2 * _EXACT - rank
-    # One short word inside a longer heading says too little.
-    contained = (phrase for phrase in phrases if " " in phrase and f" {phrase} " in f" {whole} ")
-    return max((len(phrase) + 50 * whole.startswith(phrase) for phrase in contained), default=0)
-
-
-def _heading_has_excluded_phrase(heading: str, field: ColumnSpec) -> bool:
-    return any(f" {phrase} " in f" {heading} " for phrase in field.unlike.split(", ") if phrase)
-
-
-def _is_column_number_row(grid: Grid, row: int) -> bool:
-    """Return whether a row only labels the columns, as in ``A, B, (1), (2)``."""
-    texts = [text for text in grid.rows[row] if text] if row < len(grid.rows) else []
-    labels = [match[1] for text in texts if (match := _COLUMN_NUMBER.fullmatch(text))]
-    letters = sum(map(str.isalpha, labels))
-    counted = [str(number) for number in range(1, len(labels) - letters + 1)]
-    return len(labels) == len(texts) > 1 and labels[letters:] == counted
-
-
-def _unassigned_columns(table: Table) -> dict[int, list[str]]:
-    """Return the texts of each column that is not empty and belongs to no field."""
-    body = table.grid.rows[table.first_row :]
-    return {
-        column: texts
-        for column in range(len(table.headings))
-        if column not in table.columns.values()
-        and (texts := [row[column] for row in body if column < len(row) and row[column]])
-    }
-
-
-def _majority_matches_pattern(pattern: re.Pattern[str], texts: Sequence[str]) -> bool:
-    return sum(bool(pattern.fullmatch(text)) for text in texts) * 2 > len(texts)
-
-
-def _with_guessed_columns(table: Table, fields: Sequence[ColumnSpec]) -> Mapping[str, int]:
-    """
-    Return the column mapping with guesses for the row-number column and the main text column, if no heading names them.
-
-    If the table has no header at all, the columns of figures are guessed too.
-    """
-    columns, free = dict(table.columns), _unassigned_columns(table)
-    first = min(free, default=None)
-    if first is not None and NUMBER.key not in columns:
-        is_leftmost = all(first < column for column in columns.values())
-        if is_leftmost and _majority_matches_pattern(_ROW_NUMBER, free[first]):
-            columns[NUMBER.key] = first
-            del free[first]
-    main = next(field for field in fields if field.required)
-    prose = [column for column in free if not _majority_matches_pattern(_NUMBER, free[column])]
-    if main.key not in columns and prose:
-        columns[main.key] = max(prose, key=lambda column: (len(free[column]), -column))
-    figures = [column for column in free if column not in prose]
-    numeric = [field for field in fields if field.is_numeric and field.key not in columns]
-    if table.header is None and len(figures) == len(numeric) == 1:
-        columns[numeric[0].key] = figures[0]
-    return columns

@@ -8,26 +8,49 @@ from xml.etree.ElementTree import Element, TreeBuilder
 from xml.parsers import expat
 
 from services.portal.core.tables.cells import Grid
+from services.portal.core.tables.lettering import from_symbol_font, raised
 from services.portal.core.tables.numbering import to_roman_numeral
 from thidua.excel.faults import SheetCode, WorkbookError
 from thidua.excel.scanning import MAX_COLUMNS, Bounds, parse_xml
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 DOCUMENT_PART: Final = "word/document.xml"
 _MAX_DEPTH: Final = 100
 _MAX_LABEL: Final = 40
 _LEVELS: Final = 9
 _SPECIAL_CHARACTERS: Final = {"tab": " ", "br": "\n", "cr": "\n", "noBreakHyphen": "-"}
+_UNSEEN: Final = ("vanish", "strike", "dstrike")
+_OFF: Final = frozenset({"0", "false", "off"})
 _NOT_DISPLAYED: Final = frozenset({"pPr", "del", "moveFrom", "drawing", "pict", "AlternateContent"})
 
 
 def read_word_tables(parts: Mapping[str, bytes]) -> list[Grid]:
     """Return the tables of an unpacked .docx file in order; raise ``WorkbookError`` if it exceeds the limits."""
     reader = _DocumentReader(parts)
-    reader.read_blocks(_parse_xml(parts[DOCUMENT_PART]))
-    return reader.grids
+    rest = reader.read_blocks(_parse_xml(parts[DOCUMENT_PART]))
+    return with_last_paragraphs(reader.grids, rest)
+
+
+def document_grid(
+    number: int, above: Sequence[str], rows: Sequence[Sequence[str]], areas: Iterable[Sequence[int]]
+) -> Grid:
+    """Return the grid of a document's table, below the paragraphs that precede it."""
+    shift = len(above)
+    merged = tuple(
+        (top + shift, left, bottom + shift, right)
+        for top, left, bottom, right in areas
+        if (top, left) != (bottom, right)
+    )
+    cells = (*((text,) for text in above), *map(tuple, rows))
+    return Grid(str(number), cells, merged, paragraphs=shift)
+
+
+def with_last_paragraphs(grids: list[Grid], lines: Sequence[str]) -> list[Grid]:
+    """Return *grids* and the text after them. In a document without tables, that text is the list to read."""
+    last = document_grid(len(grids) + 1, lines, (), ())
+    return [*grids, last if grids else last._replace(name="", paragraphs=None)]
 
 
 def _parse_xml(part: bytes) -> Element:
@@ -85,7 +108,7 @@ class _ListNumbering:
     def __init__(self, parts: Mapping[str, bytes]) -> None:
         root = _parse_xml(parts.get("word/numbering.xml", b"<r/>"))
         styles = _parse_xml(parts.get("word/styles.xml", b"<r/>"))
-        self._styles = {style.get("styleId"): style for style in styles.findall("style")}
+        self.styles = {style.get("styleId"): style for style in styles.findall("style")}
         self._levels = {
             (definition.get("abstractNumId"), level.get("ilvl")): level
             for definition in root.findall("abstractNum")
@@ -106,7 +129,7 @@ class _ListNumbering:
     def next_list_label(self, paragraph: Element) -> str:
         """Advance the automatic numbering for a Word paragraph, and return the number or bullet shown in front of it, if any."""
         properties = paragraph.find("pPr/numPr")
-        style = self._styles.get(_attribute_value(paragraph, "pPr/pStyle"))
+        style = self.styles.get(_attribute_value(paragraph, "pPr/pStyle"))
         if properties is None and style is not None:
             properties = style.find("pPr/numPr")
         name, depth = (
@@ -167,26 +190,38 @@ class _DocumentReader:
         self._numbering = _ListNumbering(parts)
         self._bounds = Bounds()
 
-    def read_blocks(self, container: Element) -> str:
-        """Collect the tables in a Word document's body or in a table cell, and return the text outside those tables."""
+    def read_blocks(self, container: Element, *, is_cell: bool = False) -> list[str]:
+        """Collect the tables in a Word document's body or in a table cell, and return the paragraphs that precede none."""
         lines: list[str] = []
-        caption = ""
         for block in _find_descendants(container, "p", "tbl"):
             if block.tag == "tbl":
-                self._read_table(block, caption)
-                caption = ""
+                self._read_table(block, [] if is_cell else lines)
+                lines = lines if is_cell else []
             elif text := self._paragraph_text(block):
                 lines.append(text)
-                # A line in brackets only says which document the table is attached to.
-                caption = caption if text.startswith("(") else text
-        return "\n".join(lines)
+        return lines
 
     def _paragraph_text(self, paragraph: Element) -> str:
-        runs = _find_descendants(paragraph, "t", *_SPECIAL_CHARACTERS)
-        text = "".join(_SPECIAL_CHARACTERS.get(run.tag) or run.text or "" for run in runs)
+        style = _attribute_value(paragraph, "pPr/pStyle")
+        text = "".join(self._run_text(run, style) for run in _find_descendants(paragraph, "r"))
         return f"{self._numbering.next_list_label(paragraph)} {text}".strip()
 
-    def _read_table(self, table: Element, caption: str) -> None:
+    def _run_text(self, run: Element, paragraph_style: str | None) -> str:
+        """Return what a reader sees of a run. Its own properties override those of its styles (17.7.2)."""
+        styles = map(
+            self._numbering.styles.get, (_attribute_value(run, "rPr/rStyle"), paragraph_style)
+        )
+        found = (owner.find("rPr") for owner in (run, *styles) if owner is not None)
+        owners = [properties for properties in found if properties is not None]
+        settings = {item.tag: item.attrib for properties in reversed(owners) for item in properties}
+        if any(settings[tag].get("val") not in _OFF for tag in _UNSEEN if tag in settings):
+            return ""
+        text = "".join(map(_characters, _find_descendants(run, "t", "sym", *_SPECIAL_CHARACTERS)))
+        if settings.get("rFonts", {}).get("ascii") == "Symbol":
+            text = from_symbol_font(text)
+        return raised(text) if settings.get("vertAlign", {}).get("val") == "superscript" else text
+
+    def _read_table(self, table: Element, paragraphs: list[str]) -> None:
         rows: list[tuple[str, ...]] = []
         areas: list[list[int]] = []
         above: dict[int, list[int]] = {}
@@ -196,7 +231,7 @@ class _DocumentReader:
             cells = [""] * min(_integer_attribute(row, "trPr/gridBefore", 0), MAX_COLUMNS)
             for cell in _find_descendants(row, "tc"):
                 column, span = len(cells), max(_integer_attribute(cell, "tcPr/gridSpan", 1), 1)
-                text = self.read_blocks(cell)
+                text = "\n".join(self.read_blocks(cell, is_cell=True))
                 self._bounds.fill(len(rows) + 1, column + span, len(text) // span, span)
                 if _attribute_value(cell, "tcPr/vMerge") in {"", "continue"} and column in above:
                     above[column][2], text = len(rows), ""
@@ -205,9 +240,12 @@ class _DocumentReader:
                     areas.append(above[column])
                 cells += [text, *[""] * (span - 1)]
             rows.append(tuple(cells))
-        merged = tuple(
-            (top, left, bottom, right)
-            for top, left, bottom, right in areas
-            if (top, left) != (bottom, right)
-        )
-        self.grids.append(Grid(str(len(self.grids) + 1), tuple(rows), merged, caption=caption))
+        self.grids.append(document_grid(len(self.grids) + 1, paragraphs, rows, areas))
+
+
+def _characters(element: Element) -> str:
+    if element.tag != "sym":
+        return _SPECIAL_CHARACTERS.get(element.tag) or element.text or ""
+    code = element.get("char", "")
+    is_known = element.get("font") == "Symbol" and re.fullmatch(r"[0-9A-Fa-f]{4}", code)
+    return from_symbol_font(chr(int(code, 16))) if is_known else "□"

@@ -68,6 +68,7 @@ class YearEditor:
         unit: str | None = None,
     ) -> None:
         self.request, self.cycle, self.draft = request, cycle, draft
+        self.live = live
         self.unit = unit
         """The unit that the user chose to see alone."""
         self.formatter = request.formatter.for_cycle(cycle)

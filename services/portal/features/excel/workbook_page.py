@@ -7,7 +7,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Annotated, Final, NamedTuple
 
 from fastapi import APIRouter, Path, Request, Response
-from fastapi.responses import HTMLResponse
+from fastapi.responses import HTMLResponse, RedirectResponse
 
 from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.represented_tasks import tasks_on_behalf_of_unit
@@ -23,10 +23,11 @@ from services.portal.core.tables.excel_files import (
     annotated_workbook_url,
 )
 from services.portal.core.tables.parsers import FormValidationResult, check_task_form
+from services.portal.core.workspace.editor import EDITABLE_SINCE
 from services.portal.features.excel.workbooks import match_to_tasks, workbook_rules_for_unit
 from thidua.excel.checking import Report
 from thidua.excel.container import MAX_FILE
-from thidua.excel.faults import WorkbookError
+from thidua.excel.faults import SheetCode, WorkbookError
 
 if TYPE_CHECKING:
     from services.portal.core.history_cache import ReadModelProvider
@@ -38,6 +39,9 @@ if TYPE_CHECKING:
 PAGE: Final = "/{code}/{task}/excel"
 TEMPLATE: Final = "/{code}/{task}/mau.xlsx"
 _MAX_ERRORS_SHOWN: Final = 200
+_NOT_THE_TEMPLATE: Final = frozenset(
+    {SheetCode.HEADING_MISSING, SheetCode.HEADING_UNKNOWN, SheetCode.FILE_NOT_XLSX}
+)
 TaskName = Annotated[str, Path(pattern=r"^[a-z-]{3,50}\.[0-9a-f]{8}(\.[A-Z0-9-]{2,16})?$")]
 
 
@@ -95,6 +99,15 @@ class _WorkbookPages(DeskPages):
         except WorkbookError as error:
             form = FormValidationResult(Report((error.fault,)))
             status = HTTP_STATUS_BY_ERROR.get(error.fault.code, 408)
+        is_own_layout = any(fault.code in _NOT_THE_TEMPLATE for fault in form.report.faults)
+        if (
+            rules.kind == "tu-cham"
+            and is_own_layout
+            and self.live.latest_snapshot().folds["units"].version() >= EDITABLE_SINCE
+        ):
+            # The browser sends the file again, to the reader of any layout.
+            root = request.url.path.partition(ROOT)[0]
+            return RedirectResponse(f"{root}{ROOT}/{code}/nhap/diem/{rules.subject}", 307)
         return await asyncio.to_thread(self._render_report, code, task, form, status)
 
     def _load_workbook_rules(self, code: str, name: str) -> tuple[Rules, str | None]:

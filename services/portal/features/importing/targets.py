@@ -3,17 +3,22 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final, NamedTuple
+from decimal import Decimal
+from typing import TYPE_CHECKING, Final, Literal
 
 from services.portal.core.tables.cells import CellError, Problem
+from services.portal.core.tables.headers import NUMBER, ColumnSpec, ignored_columns
 from services.portal.core.tables.numbering import split_number
-from services.portal.core.tables.tables import NUMBER, ColumnSpec
 from thidua.contracts.pledges import TargetV2
+from thidua.excel.faults import quoted
+from thidua.excel.wording import comparable
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Sequence
 
+    from services.portal.core.tables.account import Account
+    from services.portal.core.tables.cells import Cell
     from services.portal.core.tables.tables import Row, Table
 
 NAME: Final = ColumnSpec(
@@ -21,94 +26,157 @@ NAME: Final = ColumnSpec(
     Word("Tên chỉ tiêu", "Target"),
     "ten chi tieu, noi dung, noi dung chi tieu, chi tieu, chi tieu thi dua, noi dung thi dua, target",
     required=True,
+    is_main=True,
 )
 MEASURE: Final = ColumnSpec(
-    "measure", Word("Đơn vị tính", "Unit of measure"), "don vi tinh, dvt, don vi, measure"
+    "measure",
+    Word("Đơn vị tính", "Unit of measure"),
+    "don vi tinh, dvt, don vi, measure",
+    unlike="thuc hien, chu tri",
 )
 VALUE: Final = ColumnSpec(
     "value",
     Word("Mức phấn đấu", "Value"),
-    "muc phan dau, phan dau, ke hoach, muc dang ky, dang ky, chi tieu giao, muc tieu, so luong, gia tri, chi tieu, muc, value",
-    required=True,
-    unlike="thuc hien",
+    "muc phan dau, phan dau, muc giao uoc, ke hoach, muc dang ky, dang ky, chi tieu giao, muc tieu, so luong, gia tri, "
+    "chi tieu, muc, value",
+    unlike="thuc hien, ma",
     is_numeric=True,
 )
-FIELDS: Final = (NUMBER._replace(headings="stt, tt, so tt, so thu tu, no"), NAME, MEASURE, VALUE)
+_SENSE: Final = ColumnSpec(
+    "sense", Word("Ít nhất hay nhiều nhất", "Minimum or maximum"), "so sanh", unlike="ma"
+)
+FIELDS: Final = (
+    NUMBER._replace(headings="stt, tt, so tt, so thu tu, no"),
+    NAME,
+    MEASURE,
+    VALUE,
+    _SENSE,
+    ignored_columns(
+        "other",
+        Word("Không thuộc chỉ tiêu", "Not part of a target"),
+        "ghi chu, thuc hien nam, uoc thuc hien, don vi chu tri, du thao so, ma chi tieu, ma so sanh, ma tinh theo",
+    ),
+)
 
-_AT_MOST: Final = r"≤|<=?|không quá|không vượt quá|tối đa|dưới|at most"
-_AT_LEAST: Final = r"≥|>=?|ít nhất|tối thiểu|trên|từ|đạt|at least"
+_AT_MOST: Final = r"≤|<=?|không (?:vượt )?quá|tối đa|nhiều nhất|dưới|thấp hơn|nhỏ hơn|trở xuống|(?:giảm )?(?:xuống )?còn|at most"
+_AT_LEAST: Final = r"≥|>=?|không (?:dưới|thấp hơn)|ít nhất|tối thiểu|trên|hơn|trở lên|at least"
+_LIMIT: Final = re.compile(
+    rf"\(?(?<!\w)(?:(?P<least>{_AT_LEAST})|{_AT_MOST})(?![^\W\d])\)?", re.IGNORECASE
+)
 _VALUE: Final = re.compile(
-    rf"(?:(?P<most>{_AT_MOST})|{_AT_LEAST})?\s*(?P<number>-?\d(?:[\d., ]*\d)?)\s*"
-    r"(?P<measure>[^\d]*?)\s*(?:trở lên|(?P<down>trở xuống))?",
+    r"(?:(?:đạt|từ)\s+)*(?P<number>-?\d(?:[\d., ]*\d)?)\s*(?:(?P<scale>nghìn tỷ|nghìn|ngàn|triệu|tỷ|tỉ)\b)?\s*"
+    r"(?P<measure>[%‰]?(?:[^\W\d⁰¹²³⁴-⁹]|(?<=m)[²³]|[ /])*)",
     re.IGNORECASE,
 )
+_POWERS: Final = {"nghìn": 3, "ngàn": 3, "triệu": 6, "tỷ": 9, "tỉ": 9, "nghìn tỷ": 12}
+_SENSES: Final = {"at-least": Word("Ít nhất", "At least"), "at-most": Word("Không quá", "At most")}
 _MAX_NAME: Final = 7000
 _FIGURE_DIGITS: Final = 15
 
 
-class ParsedTargets(NamedTuple):
-    """The pledge targets read from an imported table, in order and numbered from one."""
-
-    targets: tuple[TargetV2, ...]
-    problems: list[Problem]
-
-
-def read_targets(tables: Iterable[Table]) -> ParsedTargets:
-    """
-    Parse the targets of a pledge from an imported table.
-
-    A target value is a minimum unless its text or the target's name says otherwise, as in ``không quá 5`` (at
-    most 5).
-    """
+def read_targets(account: Account, tables: Sequence[Table]) -> tuple[TargetV2, ...]:
+    """Return the targets of a pledge, numbered from one. A value is a minimum unless its row says otherwise."""
     targets: list[TargetV2] = []
-    problems: list[Problem] = []
     for table in tables:
-        heading = ""
-        for row in table.rows(problems):
-            parts, name = split_number(
-                row.cell(NAME.key).single_line_text, row.cell(NUMBER.key).single_line_text
-            )
-            is_detail = bool(parts) and (parts[0].islower() or not parts[0].isalnum())
-            heading = heading if is_detail else name.rstrip(":")
-            if row.is_total or not row.cell(VALUE.key).text:
-                problems.append(row.skipped_row_warning())
+        heading, rows = "", list(table.rows())
+        for row, below in zip(rows, [*rows[1:], None], strict=True):
+            parts, name = _numbered_name(row)
+            heading = heading if _is_detail(parts) else name.rstrip(":")
+            has_details = below is not None and _is_detail(_numbered_name(below)[0])
+            is_section = has_details or name.isupper() or "".join(parts).isupper()
+            if (
+                is_section
+                and not row.cell(VALUE).text
+                and (has_details or not row.cell(MEASURE).text)
+            ):
+                account.use(*row.filled[:1], row.cell(NAME), row.cell(MEASURE))
                 continue
-            try:
+            with account.asking():
                 # "- Quốc tế" means nothing without the line above it.
-                full_name = f"{heading}: {name}" if is_detail and heading else name
+                full_name = f"{heading}: {name}" if _is_detail(parts) and heading else name
                 targets.append(_read_target(row, full_name, len(targets) + 1))
-            except CellError as error:
-                problems.append(error.problem)
-    if not targets and not any(problem.is_error for problem in problems):
-        problems.append(
-            Problem("Không thấy chỉ tiêu nào có số.", "No target with a value was found.")
-        )
-    return ParsedTargets(tuple(targets), problems)
+    if not targets and not account.questions:
+        account.ask(Problem("Không thấy chỉ tiêu nào có số.", "No target with a value was found."))
+    return tuple(targets)
+
+
+def _numbered_name(row: Row) -> tuple[tuple[str, ...], str]:
+    return split_number(row.cell(NAME).single_line_text, row.cell(NUMBER).single_line_text)
+
+
+def _is_detail(parts: tuple[str, ...]) -> bool:
+    return bool(parts) and (parts[0].islower() or not parts[0].isalnum())
 
 
 def _read_target(row: Row, name: str, number: int) -> TargetV2:
-    cell, name_cell = row.cell(VALUE.key), row.cell(NAME.key)._replace(text=name)
-    match = _VALUE.fullmatch(cell.parse_name())
+    cell, name_cell = row.take(VALUE), row.take(NAME)._replace(text=name)
+    match = _VALUE.fullmatch(_LIMIT.sub(" ", cell.parse_name()).strip())
     value = cell._replace(text=match["number"]).parse_number(_FIGURE_DIGITS) if match else None
     if match is None or value is None:
         raise CellError(
-            cell.error(
-                f"Không đọc được “{cell.single_line_text}”. Hãy ghi một số, ví dụ 95% hoặc không quá 3.",
-                f"“{cell.single_line_text}” cannot be read. Write one number, such as 95% or at most 3.",
+            cell.problem(
+                f"Chưa đọc được mức của “{quoted(name)}”. Hãy ghi một số, ví dụ 95% hoặc không quá 3.",
+                f"The value of “{quoted(name)}” cannot be read. Write one number, such as 95% or at most 3.",
             )
         )
     if not name:
-        raise CellError(name_cell.error("Thiếu tên chỉ tiêu.", "The target has no name."))
-    measure = row.cell(MEASURE.key, inherit=True).parse_name() or match["measure"]
+        raise CellError(name_cell.problem("Thiếu tên chỉ tiêu.", "The target has no name."))
+    column = row.take(MEASURE, inherit=True)
+    measure, own, scale = (
+        column.parse_name(),
+        match["measure"].strip(),
+        (match["scale"] or "").lower(),
+    )
     if not measure:
-        place = cell if row.cell(MEASURE.key).column is None else row.cell(MEASURE.key)
+        measure = f"{scale} {own}".strip() if own else ""
+    elif (own and not comparable(f"{measure} x").endswith(comparable(f"{own} x"))) or (
+        "%" in own and "%" not in measure
+    ):
+        raise CellError(
+            cell.problem(
+                f"Ô ghi “{own}”, còn đơn vị tính là “{measure}”. Hãy sửa cho khớp.",
+                f"The cell says “{own}”, but the unit of measure is “{measure}”. Make them agree.",
+            )
+        )
+    elif scale and not measure.lower().startswith(scale):
+        if measure.lower().startswith(tuple(_POWERS)) or abs(value) >= 10 ** (
+            _FIGURE_DIGITS - _POWERS[scale]
+        ):
+            raise CellError(
+                cell.problem(
+                    f"Hãy ghi số theo đơn vị “{measure}”.", f"Write the number in “{measure}”."
+                )
+            )
+        value = round(value * Decimal(10) ** _POWERS[scale], 2)
+    if not measure:
         message = ("Thiếu đơn vị tính, ví dụ % hoặc lượt.", "Add a unit of measure, such as %.")
-        raise CellError(place.error(*message))
-    is_limit = match["most"] or match["down"] or re.search(r"không (?:vượt )?quá$", name)
+        raise CellError(column.problem(*message))
     return TargetV2(
         target=f"chi-tieu-{number}",
         name_vi=name_cell.parse_name(_MAX_NAME),
         measure=measure,
         value=value,
-        sense="at-most" if is_limit else "at-least",
+        sense=_sense(row, cell, name_cell),
     )
+
+
+def _sense(row: Row, value: Cell, name: Cell) -> Literal["at-least", "at-most"]:
+    """Return the direction that the value, its column or the end of the name gives; ask if the words are in doubt."""
+    heading = row.table.heading(value.column).text if VALUE.key in row.table.columns else ""
+    texts = (value.text, row.take(_SENSE).text, heading)
+    stated = [match for text in texts for match in _LIMIT.finditer(text)]
+    # In "trẻ em dưới 5 tuổi", the word limits another number.
+    in_name = [
+        match
+        for match in _LIMIT.finditer(name.text)
+        if not name.text[match.end() :].lstrip()[:1].isdecimal()
+    ]
+    stated = stated or [match for match in in_name if not name.text[match.end() :].strip(" :.")]
+    senses = {"at-least" if match["least"] else "at-most" for match in stated}
+    if len(senses) > 1 or (not senses and any(not match["least"] for match in in_name)):
+        problem = name.problem(
+            f"“{quoted(name.text)}”: {value.text} là mức ít nhất hay nhiều nhất?",
+            f"“{quoted(name.text)}”: is {value.text} a minimum or a maximum?",
+        )
+        senses = {row.table.account.ask(problem, _SENSES)}
+    return "at-most" if "at-most" in senses else "at-least"

@@ -3,19 +3,25 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
+from functools import cache
 from itertools import count
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+from services.portal.core.tables.account import CHECKED
 from services.portal.core.tables.cells import CellError, Problem
-from services.portal.core.tables.numbering import split_number
-from services.portal.core.tables.tables import NUMBER, ColumnSpec
+from services.portal.core.tables.headers import NUMBER, ColumnSpec, ignored_columns
+from services.portal.core.tables.numbering import NumberedText, split_number
+from services.portal.core.tables.tables import TITLE, find_tables
 from thidua.excel._layout import normalise_words
+from thidua.excel.faults import quoted
 from thidua.excel.wording import comparable, comparable_unit
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Container, Iterable, Iterator
+    from collections.abc import Callable, Collection, Container, Iterable, Iterator, Mapping
 
+    from services.portal.core.tables.account import Account
     from services.portal.core.tables.cells import Cell
     from services.portal.core.tables.tables import Row, Table
     from thidua.deciding.registry import Registry
@@ -26,7 +32,8 @@ NAME: Final = ColumnSpec(
     "ten don vi, don vi, ten co quan don vi, co quan don vi, don vi thanh vien, thanh vien, ten co quan, co quan, "
     "ten truong, truong, ten tap the, tap the, ten, unit, name",
     required=True,
-    unlike="ma, viet tat, so luong, loai, truong don vi",
+    unlike="ma, viet tat, so luong, so don vi, loai, truong don vi, cum truong, cum pho, khoi truong, khoi pho",
+    is_main=True,
 )
 CODE: Final = ColumnSpec(
     "code",
@@ -44,7 +51,27 @@ CLUSTER: Final = ColumnSpec(
     "ten cum, cum thi dua, cum khoi thi dua, khoi thi dua, cum khoi, ten khoi, thuoc cum, cum, khoi, cluster",
     unlike="cum truong, cum pho, khoi truong, khoi pho, chuc vu, vai tro, thanh vien",
 )
-FIELDS: Final = (NUMBER, NAME, CODE, SHORT, KIND, CLUSTER)
+CHAIR: Final = ColumnSpec(
+    "chair", Word("Cụm trưởng", "Chair"), "cum truong, khoi truong, truong cum, truong khoi"
+)
+DEPUTY: Final = ColumnSpec(
+    "deputy", Word("Cụm phó", "Deputy"), "cum pho, khoi pho, pho cum, pho khoi"
+)
+_REMARK: Final = ColumnSpec(
+    "remark",
+    Word("Vai trò, ghi chú", "Office or remark"),
+    "ghi chu, vai tro, chuc vu, nhiem vu, chuc danh",
+    repeats=True,
+)
+_COUNT: Final = ColumnSpec(
+    "count", Word("Số đơn vị", "Number of units"), "so luong, so don vi, so thanh vien"
+)
+_CONTACT: Final = ignored_columns(
+    "contact",
+    Word("Thông tin liên hệ, sổ không lưu", "Contact details, which are not kept"),
+    "dia chi, dien thoai, so dien thoai, sdt, email, e mail, thu dien tu, hop thu, lien he, nguoi dai dien, thu truong, ma so thue",
+)
+FIELDS: Final = (NUMBER, NAME, CODE, SHORT, KIND, CLUSTER, CHAIR, DEPUTY, _REMARK, _COUNT, _CONTACT)
 
 _MAX_CODE: Final = 16
 _CODE: Final = re.compile(r"[A-Z0-9][A-Z0-9-]{1,15}")
@@ -57,6 +84,24 @@ _OFFICE: Final = re.compile(
     r"\s*[(:,–-]\s*(?:đơn vị\s+)?(?:(?:cụm|khối) (?:trưởng|phó)|(?:trưởng|phó) (?:cụm|khối)|thành viên)\)?\.?$",
     re.IGNORECASE,
 )
+_OFFICES: Final = {
+    CHAIR.key: re.compile(r"(?<!phó )\b(?:(?:cụm|khối) trưởng|trưởng (?:cụm|khối))", re.IGNORECASE),
+    DEPUTY.key: re.compile(r"\b(?:(?:cụm|khối) phó|phó (?:trưởng )?(?:cụm|khối))", re.IGNORECASE),
+}
+_UNIT_WORD: Final = (
+    r"(?:Xã(?! hội)|Phường|Thị trấn|Thị xã|Huyện|Quận|Thành phố|Tỉnh|Đặc khu|Sở|Ban|Phòng|Trường|Trạm|Cục|Chi cục|Viện|Hội|Quỹ|Đài|Báo"
+    r"|Công an|Công ty|Tổng công ty|Trung tâm|Văn phòng|Thanh tra|Bệnh viện|Ngân hàng|UBND|Ủy ban|Uỷ ban)\s"
+)
+_NEXT_UNIT: Final = re.compile(rf"[,\n]\s*(?={_UNIT_WORD})")
+_TITLE: Final = re.compile(
+    r"danh sách\b|phụ lục\b|\(?(?:ban hành )?kèm theo\b|cộng h[oò][aà] xã hội|độc lập\b",
+    re.IGNORECASE,
+)
+_STATED_COUNT: Final = re.compile(r"(\d{1,5}) (?:đơn vị|thành viên|cơ quan)", re.IGNORECASE)
+_ONE_OR_SEVERAL: Final = {
+    "mot": Word("Một đơn vị", "One unit"),
+    "nhieu": Word("Nhiều đơn vị", "Several units"),
+}
 _ABBREVIATIONS: Final = {
     "(?:ủy|uỷ) ban nhân dân": "UBND",
     "văn (?:hóa|hoá),? thể thao và du lịch": "VHTTDL",
@@ -79,6 +124,16 @@ class ListedUnit(NamedTuple):
     cluster: str
     is_new: bool
     cell: Cell
+    office: str = ""
+
+
+class _Line(NamedTuple):
+    """A unit's name as the list writes it, with its row, its cluster's name and its office."""
+
+    row: Row
+    cell: Cell
+    cluster: str
+    office: str
 
 
 class ParsedUnits(NamedTuple):
@@ -86,7 +141,6 @@ class ParsedUnits(NamedTuple):
 
     units: list[ListedUnit]
     clusters: dict[str, str]
-    problems: list[Problem]
 
 
 class UnitDirectory:
@@ -145,7 +199,7 @@ def parse_unit_code(cell: Cell) -> str:
     code = normalise_words(cell.parse_name()).upper().replace(" ", "-")
     if cell.text and not _CODE.fullmatch(code := code.zfill(2)):
         raise CellError(
-            cell.error(
+            cell.problem(
                 f"Mã có nhiều nhất {_MAX_CODE} chữ cái và chữ số. Hãy rút ngắn, hoặc không dùng cột mã.",
                 f"A code has at most {_MAX_CODE} letters and digits. Shorten it, or do not use the code column.",
             )
@@ -154,32 +208,38 @@ def parse_unit_code(cell: Cell) -> str:
 
 
 def read_units(
-    tables: Iterable[Table], registry: Registry, taken: Collection[str], default_cluster: str = ""
+    account: Account,
+    registry: Registry,
+    taken: Collection[str],
+    default_cluster: str = "",
+    first_names: Callable[[], Mapping[str, str]] = dict,
 ) -> ParsedUnits:
     """
     Read a list of units and recognise those that *registry* already has, by code or else by name.
 
     New codes avoid *taken*, the codes of all units and authorities in the log. A unit's cluster comes from
-    its column, a section row, *default_cluster* or the title above the table, in that order.
+    its column, a section row, *default_cluster* or the title above the table, in that order. *first_names*
+    returns the codes by the ``name_key`` of the names that corrections have replaced.
     """
-    reader = _UnitListReader(registry, taken)
-    lines = [
-        line
-        for table in tables
-        for line in _iter_unit_rows(table, default_cluster, reader.problems)
-    ]
+    reader, tables = (
+        _UnitListReader(account, registry, taken, first_names),
+        find_tables(account, FIELDS),
+    )
+    lines: list[_Line] = []
+    for table in tables:
+        # A table that continues another has no title of its own.
+        before = lines[-1].cluster if lines and table.grid.paragraphs == 0 else ""
+        _add_lines(lines, table, before or default_cluster)
     # Codes that the list gives must not be derived for an earlier row.
     reader.reserved |= {
-        normalise_words(row.cell(CODE.key).text).upper().replace(" ", "-") for row, _, _ in lines
+        normalise_words(line.row.cell(CODE).text).upper().replace(" ", "-") for line in lines
     }
-    for row, cell, cluster in lines:
-        try:
-            reader.add(row, cell, cluster)
-        except CellError as error:
-            reader.problems.append(error.problem)
-    if not lines:
-        reader.problems.append(Problem("Không thấy đơn vị nào.", "No unit was found."))
-    return ParsedUnits(reader.units, reader.clusters, reader.problems)
+    for line in lines:
+        with account.asking():
+            reader.add(line)
+    if tables and not lines:
+        account.ask(Problem("Không thấy đơn vị nào.", "No unit was found."))
+    return ParsedUnits(reader.units, reader.clusters)
 
 
 def _cluster_name(text: str) -> str:
@@ -188,115 +248,244 @@ def _cluster_name(text: str) -> str:
     return f"Cụm {name}" if re.fullmatch(r"\d+|[IVX]+", name) else name
 
 
-def _iter_unit_rows(
-    table: Table, default: str, problems: list[Problem]
-) -> Iterator[tuple[Row, Cell, Cell]]:
-    """Yield each unit's row, its name and the name of its cluster."""
-    titles = (_CLUSTER_NAME.search(text.replace("\n", " ")) for text in table.titles)
+def _add_lines(lines: list[_Line], table: Table, default: str) -> None:
+    """Add the units of a table to *lines*, and check the numbers of units that it states."""
+    account, rows = table.account, list(table.rows())
+    texts = [*(line for cell in table.titles for line in cell.text.split("\n")), table.grid.name]
     # "The clusters of the province" is the title of a list of several.
     titled = (
         match[0]
-        for match in titles
-        if match and "các" not in match.string.lower().replace("các đơn vị", "")
+        for match in map(_CLUSTER_NAME.search, texts)
+        if match and not re.search(r"các (?:cụm|khối)", match.string.lower())
     )
     cluster = default or _cluster_name(next(titled, ""))
-    for row in table.rows(problems):
-        cell, number = row.cell(NAME.key), row.cell(NUMBER.key).single_line_text
-        if row.is_total:
-            continue
-        if own := row.cell(CLUSTER.key).text:
-            cluster = _cluster_name(own)
-        parts, text = split_number(
-            cell.single_line_text or row.non_empty_cells[0].single_line_text, number
-        )
+    is_numbered = sum(bool(_numbered_name(row).parts) for row in rows) * 2 > len(rows)
+    is_worded = sum(bool(re.match(_UNIT_WORD, row.cell(NAME).text)) for row in rows) * 2 > len(rows)
+    counts: list[tuple[Cell, str, str]] = []
+    for row in rows:
+        cell, own, (parts, text) = row.cell(NAME), row.take(CLUSTER).text, _numbered_name(row)
+        cluster = _cluster_name(own) if own else cluster
         is_roman = len(parts) == 1 and set(parts[0]) <= set("IVX")
-        if not own and (is_roman or (_CLUSTER_NAME.match(text) and not number.isdecimal())):
+        is_section = is_roman or (
+            _CLUSTER_NAME.match(text) and not row.cell(NUMBER).text.isdecimal()
+        )
+        if row.is_total:
+            row.ignore(CHECKED)
+            figures = (
+                match
+                for cell in row.filled
+                if (match := re.search(r"(?<!\d)(\d{1,5})(?: đơn vị|$)", cell.text))
+            )
+            stated = next(figures, None)
+            own_count = sum(line.cluster == cluster for line in lines)
+            if stated and int(stated[1]) not in {len(lines), own_count}:
+                _ask_about_count(account, row.filled[0], stated[1], len(lines))
+            continue
+        if not own and is_section:
             cluster = _cluster_name(text)
-        elif cell.text:
-            for name in _split_unit_names(cell.text, is_list=bool(own)):
-                yield row, cell._replace(text=name), row.cell(CLUSTER.key)._replace(text=cluster)
-        elif row.cell(CODE.key).text:
-            problems.append(cell.error("Thiếu tên đơn vị.", "The unit has no name."))
-        elif not own and len(row.non_empty_cells) > bool(number):
-            problems.append(row.skipped_row_warning())
+            account.use(cell if cell.text else row.filled[0])
+            counts += [(row.filled[0], count, cluster) for count in _STATED_COUNT.findall(text)]
+        elif _TITLE.match(text) and len(row.filled) == 1:
+            row.ignore(TITLE)
+        else:
+            is_odd = (
+                not parts
+                and not own
+                and (
+                    is_numbered
+                    or (
+                        is_worded
+                        and not any(table.header.levels)
+                        and not re.match(_UNIT_WORD, text)
+                    )
+                )
+            )
+            if cell.text and is_odd and not row.cell(CLUSTER, inherit=True).text:
+                problem = cell.problem(
+                    f"“{quoted(text)}” có phải một đơn vị không?", f"Is “{quoted(text)}” a unit?"
+                )
+                account.confirm(problem, "Phải", "Yes")
+            lines += _lines_in_row(row, cluster, is_list=bool(own))
+        if (size := row.take(_COUNT)).text:
+            counts.append((size, size.text, cluster))
+        account.ignore(_REMARK.label, row.cells(_REMARK))
+    sizes = Counter(line.cluster for line in lines) if counts else {}
+    for cell, number, name in counts:
+        if number.lstrip("0") != str(sizes.get(name, 0)):
+            _ask_about_count(account, cell, number, sizes.get(name, 0))
 
 
-def _split_unit_names(text: str, *, is_list: bool) -> list[str]:
+def _ask_about_count(account: Account, cell: Cell, stated: str, found: int) -> None:
+    problem = cell.problem(
+        f"Tệp ghi {stated} đơn vị, nhưng đọc được {found}.",
+        f"The file says {stated} units, but {found} were found.",
+    )
+    account.confirm(problem, f"Nhập {found} đơn vị", f"Import {found} units")
+
+
+def _numbered_name(row: Row) -> NumberedText:
+    name = row.cell(NAME).single_line_text or row.filled[0].single_line_text
+    return split_number(name, row.cell(NUMBER).single_line_text)
+
+
+def _office_in(text: str) -> str:
+    return next((office for office, pattern in _OFFICES.items() if pattern.search(text)), "")
+
+
+def _lines_in_row(row: Row, cluster: str, *, is_list: bool) -> Iterator[_Line]:
+    account, remarks = (
+        row.table.account,
+        [cell for cell in row.cells(_REMARK) if _office_in(cell.text)],
+    )
+    if not row.cell(NAME).text and row.cell(CODE).text:
+        account.ask(row.cell(NAME).problem("Thiếu tên đơn vị.", "The unit has no name."))
+    office = _office_in(remarks[0].text) if remarks else ""
+    account.use(*remarks[:1])
+    for spec in (CHAIR, DEPUTY):
+        if row.cell(spec).text.lower() == "x":
+            office = row.take(spec).text and spec.key
+    for spec, held in ((CHAIR, CHAIR.key), (DEPUTY, DEPUTY.key), (NAME, "")):
+        cell = row.take(spec)
+        names = (
+            _split_unit_names(account, cell, is_list=is_list) if cell.text.lower() != "x" else []
+        )
+        for name in names:
+            if cleaned := _OFFICE.sub("", split_number(name.strip()).text).rstrip(" .;,"):
+                own = (
+                    held
+                    or _office_in(name.replace(cleaned, ""))
+                    or (office if len(names) == 1 else "")
+                )
+                yield _Line(row, cell._replace(text=cleaned.replace("\n", " ")), cluster, own)
+
+
+def _split_unit_names(account: Account, cell: Cell, *, is_list: bool) -> list[str]:
     """Return the unit names in a cell. A cell next to a cluster's name may list all members of that cluster."""
+    text = cell.text.rstrip(" .;,")
     lines = text.split("\n")
-    is_numbered = all(split_number(line).parts for line in lines)
-    if not (is_numbered or (is_list and len(lines) > 2)):  # noqa: PLR2004 - two lines are one wrapped name
-        lines = [" ".join(lines)]
-    names = (name for line in lines for name in (line.split(";") if is_list else [line]))
-    return [
-        cleaned
-        for name in names
-        if (cleaned := _OFFICE.sub("", split_number(name.strip()).text).rstrip(" .;,"))
-    ]
+    if len(lines) > 1 and all(split_number(line).parts for line in lines):
+        return lines
+    if ";" in text:
+        return re.split(r";\s*", text)
+    names = _NEXT_UNIT.split(text)
+    pieces = re.split(r"\n" if len(lines) > 1 else r",\s*", text)
+    # A name may wrap, and may have a comma, as "Sở Văn hóa, Thể thao và Du lịch" does.
+    starts = sum(piece[:1].isupper() for piece in pieces)
+    is_doubtful = (
+        (
+            is_list
+            and starts > 1
+            and (len(lines) > 1 or not re.match("Sở|Phòng|Trung tâm|Ban", text))
+        )
+        if len(names) == 1
+        else not is_list
+    )
+    if not is_doubtful:
+        return names
+    problem = cell.problem(
+        f"“{quoted(cell.single_line_text)}” là một hay nhiều đơn vị?",
+        f"Is “{quoted(cell.single_line_text)}” one unit or several?",
+    )
+    is_several = account.ask(problem, _ONE_OR_SEVERAL) == "nhieu"
+    return (names if len(names) > 1 else pieces) if is_several else [text]
 
 
 class _UnitListReader:
     """The state of parsing a list of units: the units and clusters read so far, and the codes already in use."""
 
-    def __init__(self, registry: Registry, taken: Collection[str]) -> None:
+    def __init__(
+        self,
+        account: Account,
+        registry: Registry,
+        taken: Collection[str],
+        first_names: Callable[[], Mapping[str, str]],
+    ) -> None:
         self.units: list[ListedUnit] = []
         self.clusters: dict[str, str] = {}
-        self.problems: list[Problem] = []
         self.reserved = {*taken, *registry.clusters}
-        self._registry, self._taken = registry, taken
-        self._directory = UnitDirectory(registry)
+        self._account, self._registry, self._taken = account, registry, taken
+        self._directory, self._first_names = UnitDirectory(registry), cache(first_names)
         self._cluster_codes = {comparable(name): code for code, name in registry.clusters.items()}
-        self._listed: dict[str, list[ListedUnit]] = {}
+        self._listed: dict[str, list[int]] = {}
 
-    def add(self, row: Row, cell: Cell, cluster_cell: Cell) -> None:
-        name, given = cell.parse_name(), parse_unit_code(row.cell(CODE.key))
-        short = row.cell(SHORT.key).parse_name() or short_name(name)
-        cluster = self._cluster_code(cluster_cell.parse_name())
-        earlier = self._listed.setdefault(given or name_key(name), [])
+    def add(self, line: _Line) -> None:
+        row, cell = line.row, line.cell
+        is_own_row = cell.position == row.cell(NAME).position
+        code_cell, short_cell, kind = (
+            row.take(spec) if is_own_row else cell._replace(text="") for spec in (CODE, SHORT, KIND)
+        )
+        name, given = cell.parse_name(), parse_unit_code(code_cell)
+        short = short_cell.parse_name() or short_name(name)
+        cluster = self._cluster_code(row.cell(CLUSTER)._replace(text=line.cluster).parse_name())
+        places = self._listed.setdefault(given or name_key(name), [])
+        earlier = [self.units[place] for place in places]
         if earlier and given and name_key(earlier[0].name) != name_key(name):
-            raise CellError(_duplicate_unit_problem(row.cell(CODE.key), earlier[0].cell))
-        if earlier and not given and earlier[0].cluster != cluster:
-            raise CellError(_duplicate_unit_problem(cell, earlier[0].cell))
-        if any(unit.cluster == cluster for unit in earlier):
-            self.problems.append(
-                cell.warning(
-                    f"“{name}” bị lặp lại nên chỉ nhập một lần.",
-                    f"“{name}” is repeated and is imported once.",
-                )
+            raise CellError(_repetition(code_cell, earlier[0].cell))
+        for place, unit in zip(places, earlier, strict=True):
+            if unit.cluster == cluster:
+                self.units[place] = unit._replace(office=unit.office or line.office)
+                if not (unit.office or line.office):
+                    self._account.note(
+                        f"“{name}” bị lặp lại nên chỉ nhập một lần.",
+                        f"“{name}” is repeated and is imported once.",
+                    )
+                return
+        if earlier and not given:
+            problem = _repetition(cell, earlier[0].cell)
+            self._account.confirm(
+                problem, "Cùng một đơn vị, thuộc cả hai cụm", "It is one unit in both clusters"
             )
-            return
-        known = self._registered_code(cell, row.cell(CODE.key)._replace(text=given))
+        known = (
+            earlier[0].code
+            if earlier
+            else self._registered_code(cell, code_cell._replace(text=given), short)
+        )
         code = known or given or derive_code(short, self.reserved)
         self.reserved.add(code)
-        is_new = known is None and not earlier
-        earlier.append(
-            ListedUnit(code, name, short, row.cell(KIND.key).parse_name(), cluster, is_new, cell)
+        places.append(len(self.units))
+        self.units.append(
+            ListedUnit(code, name, short, kind.parse_name(), cluster, not known, cell, line.office)
         )
-        self.units.append(earlier[-1])
 
-    def _registered_code(self, cell: Cell, code_cell: Cell) -> str | None:
-        named, code = self._directory.find_codes_by_name(cell.single_line_text), code_cell.text
-        if code in self._taken and code not in named:
-            unit = self._registry.units.get(code)
-            holder = unit.names[-1].name_vi if unit else code
+    def _registered_code(self, cell: Cell, code_cell: Cell, short: str) -> str:
+        """Return the code of the registered unit that a row is about, if there is one."""
+        units, code = self._registry.units, code_cell.text
+        named = self._directory.find_codes_by_name(cell.text)
+        if (
+            not named
+            and units
+            and (first := self._first_names().get(name_key(cell.text), "")) in units
+        ):
+            named = [first]
+        if code in named or (len(named) == 1 and not code):
+            return code or named[0]
+        if named and not code:
+            return choose_unit(self._account, cell, named)
+        if code in self._taken and code not in units:
             raise CellError(
-                code_cell.error(
-                    f"Mã {code} đã dùng cho “{holder}”. Hãy sửa mã hoặc tên.",
-                    f"The code {code} already belongs to “{holder}”. Change the code or the name.",
+                code_cell.problem(
+                    f"Mã {code} đã được dùng. Hãy sửa mã.", f"The code {code} is taken. Change it."
                 )
             )
-        if code in named:
-            return code
-        if code and named:
-            self.problems.append(
-                cell.warning(
-                    f"Sổ đã có đơn vị cùng tên với mã {named[0]}. Dòng này sẽ thành một đơn vị khác.",
-                    f"A unit with this name has the code {named[0]}. This row becomes another unit.",
-                )
-            )
-        elif len(named) > 1:
-            raise CellError(ambiguous_unit_error(cell, named))
-        return named[0] if named and not code else None
+        # The same code suggests the same unit, and so does a name that differs only in its marks.
+        likely = (
+            code if code in units else next(iter(named), "" if code else derive_code(short, ()))
+        )
+        if likely not in units or (
+            not code
+            and normalise_words(units[likely].names[-1].name_vi) != normalise_words(cell.text)
+        ):
+            return ""
+        holder = units[likely].names[-1].name_vi
+        problem = (code_cell if code else cell).problem(
+            f"Sổ đã có “{holder}”, mã {likely}. Dòng này có phải đơn vị đó không?",
+            f"“{holder}” is registered with the code {likely}. Is this row the same unit?",
+        )
+        options = {likely: Word("Phải", "Yes")}
+        options |= (
+            {} if code == likely else {"moi": Word("Không, là đơn vị khác", "No, another unit")}
+        )
+        return likely if self._account.ask(problem, options) == likely else ""
 
     def _cluster_code(self, name: str) -> str:
         if not name:
@@ -311,19 +500,17 @@ class _UnitListReader:
         return code
 
 
-def ambiguous_unit_error(cell: Cell, codes: Iterable[str]) -> Problem:
-    """Return the error for a name that several registered units have."""
-    listing = ", ".join(codes)
-    return cell.error(
-        f"Sổ có nhiều đơn vị tên này ({listing}). Hãy thêm cột “Mã đơn vị”.",
-        f"Several units have this name ({listing}). Add a column “Code”.",
+def choose_unit(account: Account, cell: Cell, codes: Iterable[str]) -> str:
+    """Ask which of several registered units with the same name a cell means."""
+    problem = cell.problem(
+        f"Sổ có nhiều đơn vị tên “{cell.single_line_text}”. Hãy chọn mã.",
+        f"Several units are called “{cell.single_line_text}”. Choose the code.",
     )
+    return account.ask(problem, {code: Word(code, code) for code in codes})
 
 
-def _duplicate_unit_problem(cell: Cell, first: Cell) -> Problem:
-    return cell.error(
-        f"“{cell.single_line_text}” đã có ở dòng {first.row + 1}. Hai đơn vị khác nhau cần khác tên hoặc khác mã; "
-        "một đơn vị thuộc hai cụm thì ghi cùng tên, cùng mã ở cột “Mã đơn vị”.",
-        f"“{cell.single_line_text}” is also in row {first.row + 1}. Two units need different names or codes; "
-        "for one unit in two clusters, repeat its name and its code in a column “Code”.",
+def _repetition(cell: Cell, first: Cell) -> Problem:
+    return cell.problem(
+        f"“{cell.single_line_text}” đã có ở dòng {first.row + 1}. Hai đơn vị khác nhau cần khác tên hoặc khác mã.",
+        f"“{cell.single_line_text}” is also in row {first.row + 1}. Two units need different names or codes.",
     )

@@ -114,7 +114,7 @@ class _YearPages(DeskPages):
         """Render a tab, with the posted draft applied."""
         typed = await read_form(request, _MAX_DRAFT_BYTES)
         return await asyncio.to_thread(
-            self._render_tab, code, cycle, tab, _draft(typed), request.query_params.get(_UNIT)
+            self._render_tab, code, cycle, tab, posted_draft(typed), request.query_params.get(_UNIT)
         )
 
     async def review(self, request: Request, code: str, cycle: given.Cycle) -> Response:
@@ -123,16 +123,16 @@ class _YearPages(DeskPages):
         tab = next((tab.slug for tab in TABS if (tab.slug,) == typed.get("the")), scores.TAB.slug)
         if EDIT_FIELD in typed:
             return RedirectResponse(f"{request.url.path}/{tab}", 303)
-        return await asyncio.to_thread(self._plan, code, cycle, _draft(typed), tab)
+        return await asyncio.to_thread(self._plan, code, cycle, posted_draft(typed), tab)
 
     async def sign(self, request: Request, code: str, cycle: given.Cycle) -> Response:
         """Return the events of the posted draft for the browser to sign."""
         typed = await read_form(request, _MAX_DRAFT_BYTES)
-        return await asyncio.to_thread(self._plan, code, cycle, _draft(typed), None)
+        return await asyncio.to_thread(self._plan, code, cycle, posted_draft(typed), None)
 
     def _plan(self, code: str, cycle: str, draft: Draft, tab: str | None) -> Response:
         with self.read_models.open_snapshot() as read:
-            year = self._open_year(code, cycle, draft, None, read)
+            year = open_year(self.build_request_context(code, read), self.live, cycle, draft)
             build_tabs(year, TABS)
             return events_to_sign(year) if tab is None else render_review(self, year, tab)
 
@@ -141,7 +141,7 @@ class _YearPages(DeskPages):
     ) -> Response:
         require_found(next((one for one in TABS if one.slug == tab), None), tab)
         with self.read_models.open_snapshot() as read:
-            year = self._open_year(code, cycle, draft, unit, read)
+            year = open_year(self.build_request_context(code, read), self.live, cycle, draft, unit)
             if unit is None and code in year.members and year.lock(OFFICER):
                 year.unit = code
             root = f"{ROOT}/{code}/nam/{cycle}"
@@ -160,24 +160,22 @@ class _YearPages(DeskPages):
                 is_unfinished=UNFINISHED in draft,
             )
 
-    def _open_year(
-        self, code: str, cycle: str, draft: Draft, unit: str | None, read: ReadSnapshot
-    ) -> Planner:
-        """Return the planner of a year that is open, or that its authority could open."""
-        request = self.build_request_context(code, read)
-        year = Planner(request, self.live, cycle, draft, unit)
-        frame = year.frame
-        can_open = year.is_authority and frame.year <= local_day(request.now).year + 1
-        require_found(
-            cycle
-            if frame.cluster in year.registry.clusters and (frame.opened or can_open)
-            else None,
-            cycle,
-        )
-        return year
+
+def open_year(
+    request: DeskRequest, live: LiveLedger, cycle: str, draft: Draft, unit: str | None = None
+) -> Planner:
+    """Return the planner of a year that is open, or that its authority could open."""
+    year = Planner(request, live, cycle, draft, unit)
+    frame = year.frame
+    can_open = year.is_authority and frame.year <= local_day(request.now).year + 1
+    require_found(
+        cycle if frame.cluster in year.registry.clusters and (frame.opened or can_open) else None,
+        cycle,
+    )
+    return year
 
 
-def _draft(typed: FormInput) -> Draft:
+def posted_draft(typed: FormInput) -> Draft:
     return parse_draft("".join(typed.get(FIELD, ())))
 
 

@@ -12,10 +12,9 @@ import httpx
 import pytest
 from playwright.sync_api import expect
 
-from services.portal.features.rulebook.default_rules import default_regulation
+from tests.portal.support import table_files
 from tests.portal.support.html import Page
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
-from tests.portal.support.stopped import stopped_before
 from tests.portal.support.table_files import docx, rows_of, xlsx
 from thidua.client.door_client import Publisher
 from thidua.contracts import service_of
@@ -24,7 +23,6 @@ from thidua.contracts import units as u
 DESK = f"/ban-lam-viec/{AUTHORITY}"
 YEAR = datetime.now(UTC).year - 1
 UNITS = "Cụm | Đơn vị\nCụm số 1 | Xã A\n^ | Xã <b>B</b>\nCụm số 2 | Xã C"
-TABLE = "TT | Nội dung | Điểm | Cách chấm\n#0 | Nhiệm vụ | 10 |\n#1 | Kế hoạch | 7,5 | Trễ trừ 1\n#1 | Báo cáo | 2,5 |"
 
 
 class Form(HTMLParser):
@@ -37,8 +35,12 @@ class Form(HTMLParser):
 
     def handle_starttag(self, tag, attrs):
         given = dict(attrs)
-        self._name = given["name"] if tag in {"select", "textarea"} else self._name
-        if tag == "input" and (given["type"] != "checkbox" or "checked" in given):
+        self._name = given.get("name", "") if tag in {"select", "textarea"} else self._name
+        if (
+            tag == "input"
+            and "name" in given
+            and (given["type"] != "checkbox" or "checked" in given)
+        ):
             self.values.setdefault(given["name"], []).append(given["value"])
         elif tag == "option" and (self._name not in self.values or "selected" in given):
             self.values[self._name] = [given["value"]]
@@ -80,6 +82,7 @@ class Clerk:
             root.heads[service] = self.desk.door.head(root.kid, service)
             record = {name: event[name] for name in ("onbehalfof", "document") if name in event}
             record |= {"stated": date.fromisoformat(event["stated"])} if record else {}
+            record |= {"correction": event.get("correction")}
             jws = root.sign(
                 event["type"], event["subject"], event["data"], event_id=event.get("id"), **record
             )
@@ -109,7 +112,9 @@ def test_a_repeated_import_has_nothing_to_sign(clerk):
 
 def test_the_user_can_choose_other_columns_and_sees_the_result_first(clerk):
     preview = clerk.upload("don-vi", b"Ghi chep\tDon vi\nXa D\tx1\nXa E\tx2")
-    changed = clerk.submit(preview, **{"cot/0/name": "0", "cum": "Cụm số 2"})
+    assert 'id="review"' not in clerk.submit(preview), "an open question stops the import"
+    answers = {re.search(r'data-answer="(cot/[^"]+)"', preview)[1]: "name"}
+    changed = clerk.submit(preview, **{"tra-loi": json.dumps(answers), "cum": "Cụm số 2"})
     assert 'id="review"' not in changed
     events = events_of(clerk.submit(changed))
     assert [event["data"].get("name_vi", event["data"].get("cluster")) for event in events] == [
@@ -145,75 +150,24 @@ def test_an_imported_award_is_shown_and_can_be_withdrawn_and_imported_again(cler
 
 
 def test_a_refusal_names_the_cell(clerk):
-    preview = clerk.upload("khen-thuong", xlsx(rows_of("Đơn vị | 2150\nXã C | Bằng khen")))
-    assert "Sheet1, ô B2: " in clerk.submit(preview, basis="Sổ")
+    preview = clerk.upload("khen-thuong", xlsx(rows_of("Đơn vị | 2090\nXã C | Bằng khen")))
+    assert "Sheet1, ô B2</a>: " in clerk.submit(preview, basis="Sổ")
 
 
-@pytest.mark.parametrize(
-    "content", [b"", b"%PDF-1.7\0", b"PK\3\4", docx("Không có bảng")], ids=range(4)
-)
+@pytest.mark.parametrize("content", [b"", b"%PDF-1.7\0", b"PK\3\4", docx("")], ids=range(4))
 def test_a_file_without_a_table_is_explained(clerk, content):
     assert 'role="alert"' in clerk.upload("don-vi", content)
 
 
-def test_the_authority_imports_last_years_table_and_targets_for_the_chair(clerk):
-    cycle = f"{AUTHORITY}/CUM-1/{YEAR}"
-    assert "chưa mở" in clerk.client.get(f"{DESK}/nhap/bang-diem/{cycle}").text
-    regulation = default_regulation("cum-so") | {
-        "year": YEAR,
-        "basis": f"QĐ 2 ngày 15/1/{YEAR}",
-        "deadlines": {},
-    }
-    regulation["titles"] = [{**title, "multiple": "1"} for title in regulation["titles"]]
-    chair = {"office": "chair", "unit": "XA-A", "elected_on": f"{YEAR}-01-01", "basis": "QĐ 2"}
+def test_a_list_still_finds_a_unit_whose_name_was_corrected(clerk):
+    content = "Cụm\tĐơn vị\nCụm số 3\tSở Nọi vu cũ".encode()
+    events = clerk.prepare("don-vi", content, basis="QĐ 1")
+    clerk.sign(events)
+    names = {"name_vi": "Sở Nội vụ", "short_vi": "Sở Nội vụ"}
     clerk.sign(
-        [
-            {"type": u.RegulationIssuedV4.TYPE, "subject": AUTHORITY, "data": regulation},
-            {"type": u.CycleOpened.TYPE, "subject": cycle, "data": {}},
-            {"type": "thidua.ballots.officer-carried-over.v1", "subject": cycle, "data": chair},
-        ]
+        [events[1] | {"id": None, "data": events[1]["data"] | names, "correction": "Gõ nhầm"}]
     )
-    assert f"nhap/bang-diem/{cycle}" in clerk.client.get(f"{DESK}/dieu-hanh/{cycle}").text
-    assert (
-        "Việc này do Cụm trưởng"
-        in clerk.client.get(f"/ban-lam-viec/XA-C/nhap/bang-diem/{cycle}").text
-    )
-
-    grant, rulebook = clerk.prepare(f"bang-diem/{cycle}", docx(rows_of(TABLE)))
-    assert (rulebook["onbehalfof"], rulebook["stated"]) == ("XA-A", f"{YEAR}-01-15")
-    first = rulebook["data"]["scoring"]["criteria"][0]
-    assert (first["code"], first["section"], first["guidance"]) == (
-        "I.1",
-        "I. Nhiệm vụ",
-        "Trễ trừ 1",
-    )
-    clerk.sign([grant, rulebook])
-    assert clerk.prepare(f"bang-diem/{cycle}", docx(rows_of(TABLE))) == []
-
-    targets = "Chỉ tiêu\tMức phấn đấu\nHồ sơ đúng hạn\t98%".encode()
-    clerk.sign(clerk.prepare(f"chi-tieu/{cycle}", targets))
-    assert "Hồ sơ đúng hạn" in clerk.client.get(f"/nam/{cycle}/giao-uoc").text
-    assert clerk.prepare(f"chi-tieu/{cycle}", targets) == []
-
-
-def before_scores(line):
-    return line.type.startswith("thidua.units.score-sheet-submitted")
-
-
-async def test_the_chair_signs_a_new_table_itself_and_the_other_rules_stay(tmp_path):
-    stopped, cycle = stopped_before(tmp_path, before_scores), f"{AUTHORITY}/BGPB/2020"
-    path = f"/en/ban-lam-viec/LCH/nhap/bang-diem/{cycle}"
-    async with stopped.visitor() as client:
-        table = [*rows_of(TABLE), ["IX", "Điểm thưởng", "5"]]
-        preview = await client.post(path, files={"tep": ("t.docx", docx(table))})
-        review = await client.post(path, data=Form(preview.text).values)
-        [event] = events_of(review.text)
-    assert " + 5 = " in preview.text
-    assert all(text in review.text for text in ("A nominee needs", "In a tie, in this order</dt>"))
-    before = stopped.ledger.shared_cycle_state(cycle).rulebook
-    assert "onbehalfof" not in event
-    assert event["data"]["version"] == before.version + 1
-    assert event["data"]["voting"] == before.voting.model_dump(mode="json", exclude_none=True)
+    assert clerk.prepare("don-vi", content) == []
 
 
 @pytest.mark.page
@@ -224,6 +178,7 @@ def test_pasted_rows_are_signed_once_although_an_answer_is_lost(page, clerk):
         page.goto(clerk.desk.url(f"{DESK}/nhap/don-vi"))
         page.locator("#dan").fill("Khối các trường\n1. Trường Một\n2. Trường Hai")
         page.get_by_role("button", name="Đọc và xem trước").click()
+        expect(page.locator("#tiep")).to_be_enabled()
         page.locator("#o-basis").press("Enter")
 
     review_rows()
@@ -239,3 +194,39 @@ def test_pasted_rows_are_signed_once_although_an_answer_is_lost(page, clerk):
     assert len(clerk.desk.door.raw) == before + 5
     review_rows()
     expect(page.locator("#unchanged")).to_be_visible()
+
+
+@pytest.mark.page
+def test_a_question_is_answered_on_the_page_and_the_scores_reach_the_years_draft(
+    page, clerk, tmp_path
+):
+    clerk.desk.sit_down(page)
+    page.set_default_timeout(15_000)
+    address = clerk.desk.url(f"{DESK}/nhap/diem/{AUTHORITY}/CUM-1/{YEAR}")
+    sheet = tmp_path / "diem.xlsx"
+    sheet.write_bytes(xlsx(rows_of("TT | Nội dung | Điểm chuẩn | Bên A\n1 | Kế hoạch | 10 | chín")))
+
+    page.goto(address)
+    page.locator("#tep").set_input_files(sheet)
+    page.locator("#cau-hoi select").select_option("cum-cham/XA-A")
+    page.locator("#tiep").click()
+    page.locator("#cau-hoi").get_by_label("Sửa thành").fill("9")
+    page.locator("#tiep").click()
+    page.get_by_role("button", name="Đưa vào bảng của năm").click()
+    page.wait_for_url(f"**/nam/{AUTHORITY}/CUM-1/{YEAR}/quy-che")
+    draft = page.evaluate("(key) => localStorage.getItem(key)", f"thidua/draft/{AUTHORITY}/nam/{AUTHORITY}/CUM-1/{YEAR}")  # fmt: skip
+    assert json.loads(json.loads(draft)["fields"][0][1])["cum-cham/XA-A"] == {"1": ["9", None]}
+
+    # The same layout, pasted as HTML, needs no question.
+    page.goto(address)
+    page.locator("#dan").evaluate(
+        """(box, markup) => {
+          const clipboardData = new DataTransfer();
+          clipboardData.setData("text/html", markup);
+          box.dispatchEvent(new ClipboardEvent("paste", { clipboardData, cancelable: true }));
+        }""",
+        table_files.html(
+            rows_of("TT | Nội dung | Điểm chuẩn | Bên A\n1 | Kế hoạch | 10 | 8")
+        ).decode(),
+    )
+    expect(page.locator("#tiep")).to_have_text("Đưa vào bảng của năm")

@@ -1,14 +1,22 @@
-"""The interface between the import page and each kind of importable table, and the imports of units and of past awards."""
+"""The imports into an authority's registry, which are signed as batches: units and clusters, and past awards."""
 
 from __future__ import annotations
 
+import re
 from collections import Counter
-from dataclasses import dataclass, field
 from datetime import date
 from hashlib import sha256
-from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from services.portal.core.tables.titles import years_in
 from services.portal.features.importing import awards, units
+from services.portal.features.importing.preview import (
+    DraftChange,
+    ImportedEvent,
+    ImportKind,
+    ImportSetting,
+    Preview,
+)
 from services.reporting.projections.log.timeline import timeline
 from thidua.clock import local_day
 from thidua.contracts import units as u
@@ -18,12 +26,11 @@ from thidua.text import display_date
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
+    from collections.abc import Callable, Iterator, Mapping
 
     from services.portal.core.desk.request_context import DeskRequest
     from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.tables.cells import Cell, Problem
-    from services.portal.core.tables.tables import ColumnSpec, Table
+    from services.portal.core.tables.account import Account
     from thidua.contracts import EventData
     from thidua.deciding.registry import Registry
 
@@ -38,16 +45,16 @@ _MAX_REFERENCE: Final = 38
 
 
 class ImportContext(NamedTuple):
-    """The context of a file import: the request, the target registry or cycle, and the log that supplies default values."""
+    """The context of a file import: the authority's request, the log that supplies default values, and the cluster that the user named."""
 
     request: DeskRequest
-    subject: str
-    live: LiveLedger | None = None
+    live: LiveLedger
+    cluster: str = ""
 
     @property
     def registry(self) -> Registry:
         """The registry of units and rules of the authority that the import concerns."""
-        return self.request.ledger.registry(self.subject.partition("/")[0])
+        return self.request.ledger.registry(self.request.code)
 
     @property
     def today(self) -> date:
@@ -64,63 +71,22 @@ class ImportContext(NamedTuple):
                 timeline, "position", most=1, subject=subject, type=name, outcome="recorded"
             )
         )
-        event = self.live.recorded_event(max(positions, default=0)) if self.live else None
+        event = self.live.recorded_event(max(positions, default=0))
         return "" if event is None else str(getattr(event.data, "basis", None) or "")
 
-
-class ImportSetting(NamedTuple):
-    """A value that the user enters once for a whole file import, such as a date."""
-
-    name: str
-    label: Word
-    default: str
-    kind: Literal["line", "text", "day", "step"] = "line"
-    help: Word = Word("", "")
-    required: bool = True
-
-
-class ImportedEvent(NamedTuple):
-    """An event built from an imported table, with the cell at which to report the error if the event is refused."""
-
-    data: EventData
-    cell: Cell | None = None
-    attributes: Mapping[str, Any] | None = None
-
-
-@dataclass(frozen=True)
-class Preview:
-    """
-    The preview of a file import: the parsed rows, the extra values to ask for, and a function that builds the events.
-
-    A row with a single text is a section title. The function ``events`` receives the extra values by name.
-    """
-
-    figures: Sequence[tuple[Word, object]]
-    headings: Sequence[Word]
-    rows: Sequence[Sequence[str]]
-    problems: list[Problem]
-    settings: Sequence[ImportSetting]
-    events: Callable[[Mapping[str, Any]], Iterator[ImportedEvent]]
-    notes: Sequence[Word] = field(default=())
-    explanation: Word | None = None
-    """Why the figures differ from those that the user sees in the file."""
-
-
-class ImportKind(NamedTuple):
-    """
-    One kind of table that can be imported from a file.
-
-    ``example`` is a small tab-separated sample. The function ``preview`` parses the tables, and also receives
-    the cluster name that the user typed.
-    """
-
-    slug: str
-    title: Word
-    hint: Word
-    example: str
-    fields: Sequence[ColumnSpec]
-    preview: Callable[[ImportContext, Sequence[Table], str], Preview]
-    is_of_cycle: bool = False
+    def first_names(self) -> dict[str, str]:
+        """Return the units' codes by every name under which they were registered, including those that were corrected since."""
+        positions = (
+            position
+            for name in wire_names(u.UnitRegisteredV2, u.UnitRenamed)
+            for (position,) in self.request.read.values(
+                timeline, "position", subject=self.request.code, type=name, outcome="recorded"
+            )
+        )
+        events: list[Any] = [
+            event.data for event in map(self.live.recorded_event, positions) if event
+        ]
+        return {units.name_key(data.name_vi): data.unit for data in events}
 
 
 def legal_basis_setting(default: str, example: Word) -> ImportSetting:
@@ -128,24 +94,21 @@ def legal_basis_setting(default: str, example: Word) -> ImportSetting:
     return ImportSetting("basis", Word("Căn cứ", "Legal basis"), default, help=example)
 
 
-def _preview_units(context: ImportContext, tables: Sequence[Table], cluster: str) -> Preview:
+def _preview_units(context: ImportContext, account: Account) -> Preview:
     ledger, registry, t = context.request.ledger, context.registry, context.request.formatter.t
     authorities = ledger.authorities()
     taken = {*authorities, *(code for name in authorities for code in ledger.registry(name).units)}
-    reading = units.read_units(tables, registry, taken, cluster.strip())
+    reading = units.read_units(account, registry, taken, context.cluster, context.first_names)
     current = {(m.cluster, m.unit): m for m in registry.memberships if m.last_day is None}
     joining = [
         unit for unit in reading.units if unit.cluster and (unit.cluster, unit.code) not in current
     ]
     clusters_of = {unit: registry.clusters[cluster] for cluster, unit in current}
-    reading.problems.extend(
-        unit.cell.warning(
+    for unit in (unit for unit in joining if unit.code in clusters_of):
+        account.note(
             f"“{unit.name}” vẫn là thành viên của “{clusters_of[unit.code]}”, nên sẽ thuộc cả hai.",
             f"“{unit.name}” remains a member of “{clusters_of[unit.code]}”, and will belong to both.",
         )
-        for unit in joining
-        if unit.code in clusters_of
-    )
     new_clusters = {
         code: name for code, name in reading.clusters.items() if code not in registry.clusters
     }
@@ -172,7 +135,8 @@ def _preview_units(context: ImportContext, tables: Sequence[Table], cluster: str
             name = reading.clusters.get(unit.cluster) or t("Chưa thuộc cụm nào", "In no cluster")
             rows.append((f"{name} ({sizes[unit.cluster]})",))
         state = t("mới", "new") if unit.code not in registry.units else t("đã có", "registered")
-        rows.append((unit.name, unit.short, unit.code, state))
+        office = {"chair": t(" (Cụm trưởng)", " (chair)"), "deputy": t(" (Cụm phó)", " (deputy)")}
+        rows.append((unit.name + office.get(unit.office, ""), unit.short, unit.code, state))
     settings = [
         legal_basis_setting(
             context.latest_legal_basis(u.UnitRegisteredV2, u.ClusterFormed, u.MembershipStarted),
@@ -192,7 +156,7 @@ def _preview_units(context: ImportContext, tables: Sequence[Table], cluster: str
             ),
         ),
     ]
-    if cluster or "" in sizes:
+    if context.cluster or "" in sizes:
         hint = Word(
             "Dùng cho các đơn vị mà tệp không ghi cụm.",
             "For the units to which the file gives no cluster.",
@@ -211,10 +175,43 @@ def _preview_units(context: ImportContext, tables: Sequence[Table], cluster: str
         ],
         [units.NAME.label, units.SHORT.label, units.CODE.label, Word("Trong sổ", "In the log")],
         rows,
-        reading.problems,
+        _officer_drafts(context, account, reading),
         settings,
         build_events,
     )
+
+
+def _officer_drafts(
+    context: ImportContext, account: Account, reading: units.ParsedUnits
+) -> dict[str, list[DraftChange]]:
+    """Return the chairs and deputies for the drafts of the list's year, where that year is not open yet."""
+    titles = [cell.text for table in account.tables.values() for cell in table.titles]
+    # A list without a year of its own applies from the year of its date.
+    dated = (int(year) for text in titles for year in re.findall(r"(?:năm |/)(20\d\d)\b", text))
+    stated = next(filter(None, map(years_in, titles)), None)
+    year = stated[0] if stated else max(dated, default=_start_date(context, reading).year)
+    drafts: dict[str, list[DraftChange]] = {}
+    seats: set[tuple[str, str]] = set()
+    for unit in reading.units:
+        cycle = f"{context.request.code}/{unit.cluster}/{year}"
+        is_open = context.request.ledger.shared_cycle_state(cycle).opened
+        if (
+            unit.office
+            and unit.cluster
+            and not is_open
+            and (cycle, unit.office) not in seats
+            and abs(year - context.today.year) <= 1
+        ):
+            seats.add((cycle, unit.office))
+            drafts.setdefault(cycle, []).append(
+                (f"lanh-dao/{int(unit.office == 'deputy')}", unit.code)
+            )
+    if drafts:
+        account.note(
+            f"Cụm trưởng, Cụm phó sẽ được điền sẵn khi bạn mở năm {year} trên máy này.",
+            f"The chair and the deputy will be filled in when you open {year} on this computer.",
+        )
+    return drafts
 
 
 def _start_date(context: ImportContext, reading: units.ParsedUnits) -> date:
@@ -249,11 +246,10 @@ def _build_unit_registration(unit: units.ListedUnit, since: date, basis: str) ->
     )
 
 
-def _preview_awards(context: ImportContext, tables: Sequence[Table], _cluster: str) -> Preview:
+def _preview_awards(context: ImportContext, account: Account) -> Preview:
     registry, t = context.registry, context.request.formatter.t
-    reading = awards.read_awards(tables, registry)
     listed: dict[tuple[str, int, str], awards.ListedAward] = {}
-    for award in reading.awards:
+    for award in awards.read_awards(account, registry):
         key = award.unit, award.year, _normalised_title_id(award.title)
         if key in listed and listed[key].decision != award.decision:
             # The same commendation can be given twice in a year, by different decisions.
@@ -301,7 +297,7 @@ def _preview_awards(context: ImportContext, tables: Sequence[Table], _cluster: s
             Word("Trong sổ", "In the log"),
         ],
         rows,
-        reading.problems,
+        {},
         [legal_basis_setting(context.latest_legal_basis(u.AwardImported), source)],
         build_events,
     )
@@ -324,8 +320,6 @@ UNITS: Final = ImportKind(
         "The units' names are enough. A cluster's name can be in its own column, in a row above its units, or the name of a sheet.",
     ),
     "STT\tTên đơn vị\nI\tCụm thi đua số 1\n1\tSở Nội vụ\n2\tSở Tài chính",
-    units.FIELDS,
-    _preview_units,
 )
 AWARDS: Final = ImportKind(
     "khen-thuong",
@@ -335,6 +329,8 @@ AWARDS: Final = ImportKind(
         "One row per award, or one column per year. The units must be registered first.",
     ),
     "Đơn vị\tNăm\tDanh hiệu\tSố quyết định\nSở Nội vụ\t2023\tCờ thi đua\t12/QĐ-UBND",
-    awards.FIELDS,
-    _preview_awards,
 )
+REGISTRY_IMPORTS: Final[Mapping[ImportKind, Callable[[ImportContext, Account], Preview]]] = {
+    UNITS: _preview_units,
+    AWARDS: _preview_awards,
+}

@@ -1,0 +1,217 @@
+"""The header of a table: its rows, and the field that each column's heading names."""
+
+from __future__ import annotations
+
+import re
+from functools import lru_cache
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from services.portal.core.tables.cells import NUMERIC
+from services.portal.core.tables.numbering import ROW_NUMBER
+from thidua.excel._layout import normalise_words
+from thidua.words.codes import Word
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from services.portal.core.tables.cells import Grid
+
+_MAX_HEADER_ROW: Final = 30
+_MAX_HEADER_HEIGHT: Final = 4
+_MAX_HEADING_LENGTH: Final = 120
+_EXACT: Final = 1000
+_IN_BRACKETS: Final = re.compile(r"\([^)]*\)")
+_COLUMN_NUMBER: Final = re.compile(r"\(?-?([A-Z]|\d{1,3})\)?(?:\s*=.*)?")
+
+
+class ColumnSpec(NamedTuple):
+    """
+    The specification of one field that an import looks for among a table's columns.
+
+    ``headings`` are the usual headings, separated by commas, best first and without diacritics. A column
+    whose heading contains one of the phrases in ``unlike`` is never matched automatically. The ``is_main``
+    field is what a row is about. A field that ``repeats`` may have several columns. The label of one that
+    ``is_ignored`` is the reason why its cells are not imported.
+    """
+
+    key: str
+    label: Word
+    headings: str = ""
+    required: bool = False
+    unlike: str = ""
+    is_main: bool = False
+    is_numeric: bool = False
+    repeats: bool = False
+    is_ignored: bool = False
+
+
+def ignored_columns(key: str, label: Word, headings: str) -> ColumnSpec:
+    """Return the specification of columns that are known, and not needed."""
+    return ColumnSpec(key, label, headings, repeats=True, is_ignored=True)
+
+
+NUMBER: Final = ColumnSpec(
+    "number", Word("Số thứ tự", "Number"), "stt, tt, so tt, so thu tu, thu tu, muc, no"
+)
+
+
+class Header(NamedTuple):
+    """The rows from ``top`` up to ``end``, and each column's headings from the top down. A table may have none."""
+
+    top: int
+    end: int
+    levels: tuple[tuple[str, ...], ...]
+
+
+def find_header(
+    grid: Grid, specs: Sequence[ColumnSpec], chosen: int | None
+) -> tuple[Header, dict[int, str]]:
+    """Return the header that names most fields, or starts in the *chosen* row, with the field of each column that it names."""
+    start, width = grid.paragraphs or 0, grid.width
+    best: tuple[Header, dict[int, str]] = Header(start, start, ((),) * width), {}
+    best_score = (-1, 0)
+    tops = range(start, min(len(grid.rows), start + _MAX_HEADER_ROW))
+    for top in tops if chosen is None else [chosen]:
+        filled = [cell.text for cell in grid.filled_cells(top)]
+        if not filled or top in grid.hidden:
+            continue
+        end = _header_end(grid, top)
+        levels = _heading_levels(grid, top, end, width)
+        scores = _assign_columns(levels, specs)
+        exact = {key for key, score in scores.values() if score >= _EXACT}
+        has_figure = any(NUMERIC.fullmatch(text) and len(text) < len("2000") for text in filled)
+        is_plausible = len(exact) > has_figure or (
+            min(len(scores), len(filled)) > 1 and not has_figure
+        )
+        score = (len(exact), len({key for key, _ in scores.values()}))
+        # A title across the table is not a header, whatever follows it.
+        is_title = len(filled) == 1 and end > top + 1
+        if (is_plausible and not is_title and score > best_score) or top == chosen:
+            header = Header(top, end + is_column_number_row(grid, end), levels)
+            best, best_score = (header, {column: key for column, (key, _) in scores.items()}), score
+    return best
+
+
+def _header_end(grid: Grid, top: int) -> int:
+    """Return the row after a header that starts at *top*."""
+    end = max((bottom + 1 for first, _, bottom, _ in grid.merged if first == top), default=top + 1)
+    upper = grid.filled_cells(top)
+    named = [cell.column for cell in upper if not _match_score((cell.text,), NUMBER)]
+    # Without merged cells, a further row starts to the right of the first heading and fills gaps or has no figures.
+    while named and len(upper) > 1 and end < min(len(grid.rows), top + _MAX_HEADER_HEIGHT):
+        lower = grid.filled_cells(end)
+        fills_gap = any(not grid.cell_text(end - 1, cell.column) for cell in lower)
+        has_figure = any(NUMERIC.fullmatch(cell.text) for cell in lower)
+        if (
+            len(lower) <= 1
+            or lower[0].column <= named[0]
+            or (has_figure and not (fills_gap and end == top + 1))
+        ):
+            break
+        end += 1
+    return min(end, top + _MAX_HEADER_HEIGHT, len(grid.rows))
+
+
+def _heading_levels(grid: Grid, top: int, end: int, width: int) -> tuple[tuple[str, ...], ...]:
+    """Return the headings above each column. A blank above a heading continues the text to its left."""
+    levels, left = [], [""] * (end - top)
+    for column in range(width):
+        texts = [grid.cell_text(row, column).replace("\n", " ") for row in range(top, end)]
+        first = next((depth for depth, text in enumerate(texts) if text), 0)
+        if any(left[first:]):
+            texts[:first] = left[:first]
+        left = texts
+        levels.append(() if column in grid.hidden_columns else tuple(filter(None, texts)))
+    return tuple(levels)
+
+
+def _assign_columns(
+    levels: Sequence[tuple[str, ...]], specs: Sequence[ColumnSpec]
+) -> dict[int, tuple[str, int]]:
+    """Match headings to fields, best matches first, and return each matched column's field and score."""
+    named = [spec for spec in specs if spec.headings]
+    matches = sorted(
+        (-score, column, index)
+        for column, texts in enumerate(levels)
+        if any(map(str.isalpha, "".join(texts)))
+        for index, spec in enumerate(named)
+        if (score := _match_score(texts, spec))
+    )
+    assigned: dict[int, tuple[str, int]] = {}
+    taken, outdone = set(), set()
+    for score, column, index in matches:
+        spec = named[index]
+        if column in assigned or (column in outdone and spec.is_ignored):
+            continue
+        if spec.key in taken and not spec.repeats:
+            # The column could be the one wanted, so a weaker match must not explain it away.
+            outdone.add(column)
+        else:
+            assigned[column] = spec.key, -score
+            taken.add(spec.key)
+    return assigned
+
+
+@lru_cache(maxsize=8192)
+def _match_score(texts: tuple[str, ...], spec: ColumnSpec) -> int:
+    if max(map(len, texts)) > _MAX_HEADING_LENGTH:
+        return 0
+    whole, last = (
+        normalise_words(_IN_BRACKETS.sub(" ", text)) for text in (" ".join(texts), texts[-1])
+    )
+    everything = f" {normalise_words(' '.join(texts))} "
+    if any(f" {phrase} " in everything for phrase in spec.unlike.split(", ") if phrase):
+        return 0
+    phrases = spec.headings.split(", ")
+    for rank, phrase in enumerate(phrases):
+        if phrase in {whole, last}:
+            return 2 * _EXACT - rank
+    # One short word inside a longer heading says too little.
+    contained = (phrase for phrase in phrases if " " in phrase and f" {phrase} " in everything)
+    return max((len(phrase) + 50 * whole.startswith(phrase) for phrase in contained), default=0)
+
+
+def is_column_number_row(grid: Grid, row: int) -> bool:
+    """Return whether a row only labels the columns, as in ``A, B, (1), (2)``."""
+    texts = [text for text in grid.rows[row] if text] if row < len(grid.rows) else []
+    labels = [match[1] for text in texts if (match := _COLUMN_NUMBER.fullmatch(text))]
+    letters = "".join(filter(str.isalpha, labels))
+    counted = [str(number) for number in range(1, len(labels) - len(letters) + 1)]
+    return len(labels) == len(texts) > 1 and labels == [*"ABCDEFGH"[: len(letters)], *counted]
+
+
+def mostly(pattern: re.Pattern[str], texts: Sequence[str]) -> bool:
+    """Return whether most of *texts* match *pattern*."""
+    return sum(bool(pattern.fullmatch(text)) for text in texts) * 2 > len(texts)
+
+
+def guess_meanings(
+    texts: Mapping[int, list[str]],
+    meanings: Mapping[int, str],
+    specs: Sequence[ColumnSpec],
+    *,
+    has_header: bool,
+) -> dict[int, str]:
+    """
+    Return guesses for the columns of row numbers and of the main field, if no heading names them.
+
+    In a table without a header, a single column of figures is guessed too.
+    """
+    guesses, found = {}, set(meanings.values())
+    free = [column for column in texts if column not in meanings]
+    if (
+        free
+        and NUMBER.key not in found
+        and free[0] == min(texts)
+        and mostly(ROW_NUMBER, texts[free[0]])
+    ):
+        guesses[free.pop(0)] = NUMBER.key
+    mains = [spec.key for spec in specs if spec.is_main]
+    prose = [column for column in free if not mostly(NUMERIC, texts[column])]
+    if prose and found.isdisjoint(mains):
+        guesses[max(prose, key=lambda column: (len(texts[column]), -column))] = mains[0]
+    figures = [column for column in free if column not in prose]
+    numeric = [spec.key for spec in specs if spec.is_numeric]
+    if not has_header and len(figures) == len(numeric) == 1:
+        guesses[figures[0]] = numeric[0]
+    return guesses

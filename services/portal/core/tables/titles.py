@@ -1,0 +1,73 @@
+"""What the titles of a table say about its year and its cluster."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Final
+
+from services.portal.core.tables.cells import Problem
+from thidua.excel._layout import normalise_words
+from thidua.excel.faults import quoted
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from services.portal.core.tables.cells import Cell
+    from services.portal.core.tables.tables import Table
+
+_CITATION: Final = re.compile(
+    r"ngày[\s\d.…]*tháng[\s\d.…]*năm\s*\d{4}|\d{1,2}[/.-]\d{1,2}[/.-]\d{4}|\d+/\d{4}/\S+|số:? ?\d+\S*"
+    r"|(?:giai đoạn|nhiệm kỳ)\s*\d{4}\s*[-–]\s*\d{4}|\bluật\b.*",
+    re.IGNORECASE,
+)
+_YEAR: Final = re.compile(r"(?<!\d)(199\d|20\d\d)(?: ?[-–] ?20\d\d)?(?!\d| ?điểm)")
+_CLUSTER: Final = re.compile(
+    r"\b(?:cum|khoi) (?:thi dua|(?=so \d|\d))(.*?)(?:\bnam (?:hoc|\d).*)?$"
+)
+_FILLERS: Final = frozenset({"cum", "khoi", "thi", "dua", "so", "cac", "va", "tinh"})
+
+
+def years_in(text: str) -> list[int]:
+    """Return the years that a title is about, without those of dates and cited documents. A school year counts as its first."""
+    return [int(year) for year in _YEAR.findall(_CITATION.sub(" ", text))]
+
+
+def check_titles(tables: Sequence[Table], year: int, cluster: str) -> None:
+    """Ask about each table whose titles, headings or names give another year or cluster."""
+    own = _distinctive_words(cluster)
+    for table in tables:
+        grid, account = table.grid, table.account
+        titles = [(cell.single_line_text, cell) for cell in table.titles]
+        headings = [
+            table.heading(column)
+            for column, key in table.meanings.items()
+            if key in table.fields and table.fields[key].is_numeric
+        ]
+        dated: Sequence[tuple[str, Cell | None]]
+        dated = [title for title in titles if years_in(title[0])]
+        dated = dated or [(name, None) for name in (grid.name, grid.file) if years_in(name)]
+        # The nearest title says what the table is about; earlier prose may cite any year.
+        for text, cell in (*dated[:1], *((cell.text, cell) for cell in headings)):
+            if (years := years_in(text)) and year not in years:
+                vi = f"“{quoted(text)}” ghi năm {years[0]}, nhưng bạn đang nhập cho năm {year}."
+                en = f"“{quoted(text)}” says {years[0]}, but you are importing into {year}."
+                account.confirm(
+                    Problem(vi, en, cell), f"Vẫn nhập cho năm {year}", f"Import it into {year}"
+                )
+        named = [
+            (words, cell)
+            for _, cell in titles
+            for line in cell.text.split("\n")
+            if (match := _CLUSTER.search(normalise_words(line)))
+            and (words := _distinctive_words(match[1]))
+        ]
+        if named and not any(words <= own or own <= words for words, _ in named):
+            problem = named[0][1].problem(
+                f"Tiêu đề có vẻ ghi tên khác với “{cluster}”.",
+                f"The title seems to name another cluster than “{cluster}”.",
+            )
+            account.confirm(problem, "Vẫn nhập", "Import it here")
+
+
+def _distinctive_words(name: str) -> set[str]:
+    return {word.lstrip("0") for word in normalise_words(name).split()} - _FILLERS

@@ -1,0 +1,97 @@
+"""The recognition of a unit in a file's name or title, where offices write it in full, in short or by initials."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from itertools import accumulate, takewhile
+from operator import eq
+from typing import TYPE_CHECKING, Final
+
+from thidua.excel._layout import normalise_words
+from thidua.excel.wording import comparable_unit
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Sequence
+
+    from thidua.excel.rules import Named
+
+_ADDRESSEE: Final = re.compile(
+    r"\b(?:kinh gui|noi nhan|cum truong|khoi truong|(?:cum|khoi) thi dua)\b.*"
+)
+"""The end of a line that names the receiver of a document or its cluster, and not its author."""
+_MIN_INITIALS: Final = 3
+
+
+class UnitMatcher:
+    """The spellings of some units' names, prepared for many look-ups."""
+
+    def __init__(self, units: Sequence[Named]) -> None:
+        self._codes: dict[str, set[str]] = {}
+        for code, names in _spellings_by_unit(units).items():
+            for name in names:
+                self._codes.setdefault(name.replace(" ", ""), set()).add(code)
+        self._exact: dict[str, set[str]] = {}
+        for unit in units:
+            for name in filter(None, (unit.full, unit.name, unit.code)):
+                self._exact.setdefault(comparable_unit(name), set()).add(unit.code)
+        self._longest = max(map(len, self._codes), default=0)
+
+    def whole(self, text: str) -> str | None:
+        """Return the unit of which all of *text* is a name."""
+        letters = normalise_words(text).replace(" ", "")
+        codes = self._exact.get(comparable_unit(text)) or self._codes.get(letters, set())
+        return next(iter(codes)) if len(codes) == 1 and not letters.isdecimal() else None
+
+    def within(self, lines: Iterable[str]) -> set[str]:
+        """Return the units that *lines* name, except as the addressee or as part of a longer name."""
+        named: set[str] = set()
+        for line in lines:
+            words, covered = _ADDRESSEE.sub("", normalise_words(line)).split(), 0
+            for start in range(len(words)):
+                runs = takewhile(lambda run: len(run) <= self._longest, accumulate(words[start:]))
+                found = [
+                    (end, run) for end, run in enumerate(runs, start + 1) if run in self._codes
+                ]
+                if found and found[-1][0] > covered:
+                    covered = found[-1][0]
+                    named |= self._codes[found[-1][1]]
+        return named
+
+
+def _spellings_by_unit(units: Sequence[Named]) -> dict[str, set[str]]:
+    """Return each unit's names, and those of its abbreviations that no other unit shares."""
+    names = {unit.code: _name_variants(unit, units) for unit in units}
+    short = {unit.code: _abbreviations(unit.full) | _abbreviations(unit.name) for unit in units}
+    uses = Counter(
+        letters
+        for code in names
+        for letters in {text.replace(" ", "") for text in names[code] | short[code]}
+    )
+    return {
+        code: names[code] | {text for text in short[code] if uses[text.replace(" ", "")] == 1}
+        for code in names
+    }
+
+
+def _name_variants(unit: Named, units: Sequence[Named]) -> set[str]:
+    """Return the ways to write a unit's name: its names, its code, and each name without the leading words shared with other units."""
+    spellings = {normalise_words(text) for text in (unit.full, unit.name, unit.code)}
+    for field in ("name", "full"):
+        words = normalise_words(getattr(unit, field)).split()
+        others = (
+            normalise_words(getattr(other, field)).split() for other in units if other is not unit
+        )
+        shared = (sum(takewhile(bool, map(eq, words, other))) for other in others)
+        # Two words are kept, because one syllable or a number occurs in too many texts.
+        start = min(max(shared, default=0), max(len(words) - 2, 0))
+        spellings.add(" ".join(words[start:]))
+    return spellings - {""}
+
+
+def _abbreviations(name: str) -> set[str]:
+    """Return the spellings of a name by initials: ``SKHCN``, ``Sở KH&CN`` and ``KHCN`` for *Sở Khoa học và Công nghệ*."""
+    words = [word for word in normalise_words(name).split() if word != "va"]
+    initials = [word[0] if word.isalpha() else word for word in words]
+    spellings = (initials, [*words[:1], *initials[1:]], initials[1:])
+    return {" ".join(parts) for parts in spellings if len(parts) >= _MIN_INITIALS}

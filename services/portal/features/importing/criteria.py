@@ -1,0 +1,371 @@
+"""The reader of a scoring table: criteria with their codes, headings, guidance and checked sums."""
+
+from __future__ import annotations
+
+import re
+from decimal import Decimal
+from itertools import pairwise
+from textwrap import shorten
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from pydantic import ValidationError
+
+from services.portal.core.tables.account import CHECKED
+from services.portal.core.tables.cells import Problem, format_number
+from services.portal.core.tables.headers import ignored_columns
+from services.portal.core.tables.numbering import BULLET, HEADING
+from services.portal.core.tables.tables import find_tables
+from services.portal.features.importing.outline import (
+    CODE,
+    GUIDANCE,
+    MAXIMUM,
+    NAME,
+    CriteriaOutline,
+)
+from thidua.contracts.rulebook import CriterionV3, parents
+from thidua.excel.faults import quoted
+from thidua.words.codes import Word
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Iterator
+
+    from services.portal.core.tables.account import Account
+    from services.portal.core.tables.cells import Cell
+    from services.portal.core.tables.numbering import Node
+    from services.portal.core.tables.tables import Table
+    from services.portal.features.importing.outline import Item
+
+OWN_WORDS: Final = "tu cham, diem tu cham, don vi tu cham, tu danh gia, diem tu danh gia"
+AGREED_WORDS: Final = (
+    "cum cham, khoi cham, diem cum cham, diem khoi cham, thong nhat, diem thong nhat, tham dinh, "
+    "diem tham dinh, cham cheo, hoi dong cham, cum danh gia, khoi danh gia, chinh thuc"
+)
+_SCORES: Final = ignored_columns(
+    "scores",
+    Word("Điểm của đơn vị, nhập ở thẻ Điểm", "A unit's scores, which the Scores tab imports"),
+    f"{OWN_WORDS}, {AGREED_WORDS}, diem dat duoc, diem dat, giai trinh, thuyet minh",
+)
+FIELDS: Final = (
+    CODE,
+    NAME._replace(required=True),
+    MAXIMUM._replace(headings=f"{MAXIMUM.headings}, so diem, muc diem, diem, points"),
+    GUIDANCE._replace(
+        headings=f"{GUIDANCE.headings}, ghi chu, minh chung, tai lieu kiem chung",
+        unlike="giai trinh",
+    ),
+    _SCORES,
+)
+SEPARATE: Final = Word("Điểm thưởng, điểm trừ", "Bonus or minus points")
+
+_MAX_GROUPS: Final = 16
+"""The number of top-level groups that a rulebook may have."""
+_MAX_NAME: Final = 300
+_LEVEL_WORDS: Final = re.compile(
+    r"\b(?:đạt|từ|dưới|trên|không|chưa|loại|mức|xuất sắc|tốt|khá|trung bình|đúng hạn|trễ|chậm|hoàn thành)\b|%"
+)
+_LEVELS_OR_PARTS: Final = {
+    "muc": Word("Các mức điểm: chỉ được một mức", "Levels, of which one applies"),
+    "phan": Word("Các phần: cộng lại", "Parts, which add up"),
+}
+_ZERO: Final = Decimal(0)
+
+
+class ParsedCriteria(NamedTuple):
+    """The criteria of a scoring table, their total, the limit on bonus points, and the headings that cap their rows."""
+
+    criteria: tuple[CriterionV3, ...]
+    total: Decimal
+    bonus_cap: Decimal | None
+    capped: tuple[str, ...]
+
+
+def find_scoring_tables(account: Account, is_unit: Callable[[str], object]) -> list[Table]:
+    """Return the tables of an upload that hold criteria. *is_unit* tells whether a heading is a unit's name."""
+
+    def refine(table: Table) -> None:
+        for column, texts in enumerate(table.header.levels):
+            if any(map(is_unit, texts)):
+                table.meanings[column] = _SCORES.key
+
+    return find_tables(account, FIELDS, refine, one_sheet=True)
+
+
+def read_criteria(source: CriteriaOutline) -> ParsedCriteria:
+    """Read a scoring table, and check that every heading and total agrees with its criteria."""
+    return _CriteriaReader(source).read()
+
+
+class _CriteriaReader:
+    """The reader that decides which items of an outline are criteria, which are headings and which are guidance."""
+
+    def __init__(self, source: CriteriaOutline) -> None:
+        self._source, self._account, self._root = source, source.account, source.outline.root
+        self._bonus: Decimal | None = None
+        self._sums: dict[Node, Decimal] = {}
+        self._children = {node: list(node.children) for node in (self._root, *self._root.walk())}
+        self._guidance = {node: list(source[node].guidance) for node in self._root.walk()}
+        self._capped: dict[Node, Decimal] = {}
+        self._is_doubtful = False
+        """Whether a question about a criterion makes the sums meaningless."""
+
+    def read(self) -> ParsedCriteria:
+        self._remove_bonus_and_penalties(self._root, 1)
+        self._account.use(*(self._source[node].points_cell for node in self._walk(self._root)))
+        total = self._resolve_children(self._root)
+        self._check_caps(is_confirmed=self._check_totals(total))
+        criteria = tuple(self._iter_criteria())
+        if not criteria and not self._account.questions:
+            message = ("Không thấy tiêu chí nào có điểm.", "No criterion with points was found.")
+            self._account.ask(Problem(*message))
+        capped = tuple(self._prefix + node.code for node in self._capped)
+        return ParsedCriteria(criteria, total, self._bonus, capped)
+
+    def _walk(self, parent: Node) -> Iterator[Node]:
+        for node in self._children[parent]:
+            yield node
+            yield from self._walk(node)
+
+    def _ask(self, problem: Problem) -> None:
+        self._is_doubtful = True
+        self._account.ask(problem)
+
+    def _remove_bonus_and_penalties(self, parent: Node, depth: int) -> None:
+        """Remove the sections for bonus and penalty points, which are awarded separately and not self-assessed."""
+        for node in parent.children:
+            item = self._source[node]
+            if not item.kind:
+                if depth and item.points is None:
+                    self._remove_bonus_and_penalties(node, depth - 1)
+                continue
+            self._children[parent].remove(node)
+            parts = [self._source[child] for child in node.children]
+            if item.kind == "bonus":
+                if item.fault:
+                    self._ask(item.fault)
+                is_known = not any(part.fault for part in parts)
+                below = sum((part.points or _ZERO for part in parts if is_known), _ZERO)
+                self._bonus = (self._bonus or _ZERO) + (item.points or below) or None
+                self._account.use(item.points_cell)
+            self._account.ignore(
+                SEPARATE, (self._source[other].points_cell for other in (node, *node.walk()))
+            )
+            self._account.note(
+                f"Phần “{item.name}” không thành tiêu chí và không tính vào tổng điểm: điểm này ghi riêng cho từng đơn vị.",
+                f"“{item.name}” does not become a criterion and is not in the total: these points are entered for each unit.",
+            )
+
+    def _resolve_children(self, parent: Node) -> Decimal:
+        """Treat the child rows that have no points as guidance text, and return the sum of the other children's points."""
+        kept: list[Node] = []
+        for node in self._children[parent]:
+            item, target = self._source[node], kept[-1] if kept else parent
+            if any(self._source[other].has_points for other in (node, *self._walk(node))):
+                self._sums[node] = self._resolve_maximum(node)
+                kept.append(node)
+            elif node.style.startswith(BULLET) and target is not self._root:
+                self._merge_into_guidance(target, [node])
+            elif node.children and not self._children[node]:
+                continue
+            elif node.style != HEADING or node.children or kept:
+                name = quoted(item.name)
+                self._ask(
+                    item.points_cell.problem(
+                        f"“{name}” chưa có điểm tối đa.", f"“{name}” has no maximum."
+                    )
+                )
+        self._children[parent] = kept
+        return sum((self._sums[node] for node in kept), _ZERO)
+
+    def _resolve_maximum(self, node: Node) -> Decimal:
+        """Return the maximum points of a criterion or heading, after checking them against the rows below it."""
+        item = self._source[node]
+        maximum = item.points
+        if self._rows_are_levels(node):
+            levels = (self._source[child].points or _ZERO for child in node.children)
+            maximum = max(levels, default=_ZERO) if maximum is None else maximum
+            self._merge_into_guidance(node, node.children)
+            self._children[node] = []
+        below = self._resolve_children(node)
+        if item.fault:
+            self._ask(item.fault)
+        if maximum is None:
+            return below
+        if maximum < 0:
+            self._ask(
+                item.points_cell.problem(
+                    "Điểm tối đa không được âm.", "A maximum cannot be negative."
+                )
+            )
+        elif self._children[node] and below > maximum:
+            self._capped[node] = below
+        elif self._children[node] and below < maximum and not self._is_doubtful:
+            self._ask(_wrong_sum(item.points_cell, maximum, below))
+        return maximum
+
+    def _rows_are_levels(self, node: Node) -> bool:
+        """Return whether the rows under a criterion are alternative scores or remarks, and not parts that add up."""
+        item, rows = self._source[node], [self._source[child] for child in node.children]
+        below = [self._source[child] for child in node.walk()]
+        if not any(row.has_points for row in below):
+            return item.has_points
+        if item.fault or not all(child.style.startswith((BULLET, "a")) for child in node.walk()):
+            return False
+        points = [row.points for row in rows if row.points is not None]
+        if item.points is not None:
+            given = [row.points for row in below if row.points and row.points > 0]
+            is_sum = sum(points) == item.points and not any(row.fault for row in rows)
+            return not given or (
+                max(given) == item.points and not (is_sum and min(points, default=0) > 0)
+            )
+        is_falling = len(points) > 1 and all(high > low for high, low in pairwise(points))
+        worded = [bool(_LEVEL_WORDS.search(row.name.lower())) for row in rows]
+        if 0 in points or not (
+            all(worded) or (is_falling and (any(worded) or not self._source.totals))
+        ):
+            return 0 in points
+        if len(set(points)) < max(len(points), 2):
+            return False
+        problem = item.name_cell.problem(
+            f"Các dòng dưới “{quoted(item.name)}” là gì?",
+            f"What are the rows under “{quoted(item.name)}”?",
+        )
+        answer = self._account.ask(problem, _LEVELS_OR_PARTS)
+        self._is_doubtful |= not answer
+        return answer == "muc"
+
+    def _merge_into_guidance(self, target: Node, nodes: Iterable[Node]) -> None:
+        lines = self._guidance[target]
+        for node in nodes:
+            for item in (self._source[other] for other in (node, *node.walk())):
+                points = item.points_cell.single_line_text or (
+                    format_number(item.points) if item.points else ""
+                )
+                lines.append(f"- {item.name}: {points}" if points else f"- {item.name}")
+                lines += [line for line in item.guidance if line not in lines]
+
+    def _check_totals(self, total: Decimal) -> bool:
+        """Check the file's totals, and return whether one of them is that of the whole table."""
+        is_confirmed, whole = False, {total, total + (self._bonus or 0)}
+        for item, position, path in self._source.totals:
+            self._account.ignore(CHECKED, [item.points_cell])
+            before = (
+                self._sums[node] for node in self._children[self._root] if node.key < position
+            )
+            possible = {*whole, sum(before, _ZERO), self._bonus, *map(self._sums.get, path)}
+            is_confirmed |= item.points in whole
+            if self._is_doubtful:
+                continue
+            if item.fault:
+                self._account.ask(item.fault)
+            elif item.points is not None and item.points not in possible:
+                problem = _wrong_sum(item.points_cell, item.points, total)
+                self._account.confirm(
+                    problem,
+                    f"Lấy tổng {format_number(total)}",
+                    f"Use the total of {total.normalize():f}",
+                )
+        top = self._children[self._root]
+        for node in (top[0], top[-1]) if len(top) > 2 else ():  # noqa: PLR2004 - a total of at least two
+            if (
+                not node.children
+                and not node.written
+                and self._sums[node] * 2 == total
+                and not is_confirmed
+            ):
+                item = self._source[node]
+                problem = item.name_cell.problem(
+                    f"“{quoted(item.name)}” bằng các dòng khác cộng lại. Nếu là dòng tổng, hãy bỏ qua dòng này.",
+                    f"“{quoted(item.name)}” equals the sum of the other rows. If it is their total, leave it out.",
+                )
+                self._account.confirm(problem, "Đây là một tiêu chí", "It is a criterion")
+        return is_confirmed
+
+    def _check_caps(self, *, is_confirmed: bool) -> None:
+        """Accept a heading below the sum of its rows if its wording or the table's total shows that it is a cap."""
+        for node, below in self._capped.items():
+            item, cap = self._source[node], self._sums[node]
+            fits = all(self._sums[child] <= cap for child in self._children[node])
+            vi, en = (
+                f"chỉ tính tối đa {format_number(cap)} điểm",
+                f"count up to {cap.normalize():f} points",
+            )
+            if fits and (item.is_cap or is_confirmed):
+                self._account.note(
+                    f"Các dòng của “{quoted(item.name)}” cộng lại được {format_number(below)} điểm, nhưng {vi}.",
+                    f"The rows of “{quoted(item.name)}” add up to {below.normalize():f}, but {en}.",
+                )
+            elif not self._is_doubtful:
+                self._account.confirm(
+                    _wrong_sum(item.points_cell, cap, below),
+                    f"Đúng: mục này {vi}",
+                    f"Right: they {en}",
+                )
+
+    @property
+    def _prefix(self) -> str:
+        groups = {node.code.partition(".")[0] for node in self._children[self._root]}
+        return "A." if len(groups) > _MAX_GROUPS else ""
+
+    def _iter_criteria(self) -> Iterator[CriterionV3]:
+        """Yield the scoring criteria in order. A top-level heading is stored as the section title of the first criterion under it."""
+        prefix, top, section = self._prefix, set(self._children[self._root]), None
+        seen: dict[str, Node] = {}
+        for node in self._walk(self._root):
+            item, code = self._source[node], prefix + node.code
+            name = shorten(item.name, _MAX_NAME, placeholder="…")
+            guidance = "\n".join([item.name] * (name != item.name) + self._guidance[node])
+            above = (seen[other] for other in parents(code) if other in seen)
+            rival = seen.get(code) or next(
+                (other for other in above if not self._children[other]), None
+            )
+            seen.setdefault(code, node)
+            if rival is not None:
+                row = self._source[rival].name_cell.row + 1
+                self._account.ask(
+                    item.number_cell.problem(
+                        f"Số {prefix}{rival.code} đã dùng ở dòng {row}. Hãy đánh số lại.",
+                        f"Number {prefix}{rival.code} is already used in row {row}. Renumber it.",
+                    )
+                )
+            elif (
+                node in top
+                and self._children[node]
+                and name
+                and not guidance
+                and node not in self._capped
+            ):
+                section = shorten(f"{code}. {name}", _MAX_NAME, placeholder="…")
+            else:
+                try:
+                    yield CriterionV3(
+                        code=code,
+                        group=code.partition(".")[0],
+                        name_vi=name,
+                        maximum=self._sums[node],
+                        section=section,
+                        guidance=guidance or None,
+                    )
+                except ValidationError as error:
+                    self._account.ask(_invalid_criterion(item, str(error.errors()[0]["loc"][0])))
+                section = None
+
+
+def _invalid_criterion(item: Item, attribute: str) -> Problem:
+    if attribute == "name_vi":
+        return item.name_cell.problem("Thiếu tên tiêu chí.", "The criterion has no name.")
+    if attribute == "maximum":
+        return item.points_cell.problem("Số điểm này không hợp lệ.", "These points are not valid.")
+    if attribute == "guidance":
+        cell = item.row.cell(GUIDANCE) if item.row else item.name_cell
+        return cell.problem("Hướng dẫn chấm dài quá. Hãy rút ngắn.", "Shorten the guidance.")
+    return item.number_cell.problem(
+        "Hãy đánh số như I, 1.2 hoặc a), nhiều nhất năm cấp.",
+        "Number it like I, 1.2 or a), with at most five levels.",
+    )
+
+
+def _wrong_sum(cell: Cell, stated: Decimal, actual: Decimal) -> Problem:
+    return cell.problem(
+        f"Ghi {format_number(stated)} điểm, nhưng các tiêu chí cộng lại được {format_number(actual)}.",
+        f"It says {stated.normalize():f} points, but the criteria add up to {actual.normalize():f}.",
+    )

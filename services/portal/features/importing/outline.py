@@ -1,0 +1,214 @@
+"""The lines of a scoring table or score sheet, as a tree of headings and criteria with its totals."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Final, Literal
+
+from services.portal.core.tables.cells import NUMERIC, CellError
+from services.portal.core.tables.headers import NUMBER, ColumnSpec
+from services.portal.core.tables.numbering import BULLET, Outline, split_number
+from thidua.excel._layout import is_total_row, normalise_words
+from thidua.words.codes import Word
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Sequence
+    from decimal import Decimal
+
+    from services.portal.core.tables.account import Account
+    from services.portal.core.tables.cells import Cell, Problem
+    from services.portal.core.tables.numbering import Node
+    from services.portal.core.tables.tables import Row, Table
+
+CODE: Final = NUMBER._replace(headings=f"ma tieu chi, ma so, ma, {NUMBER.headings}, code")
+NAME: Final = ColumnSpec(
+    "name",
+    Word("Tên tiêu chí", "Criterion"),
+    "ten tieu chi, tieu chi, noi dung tieu chi, noi dung, noi dung thi dua, noi dung danh gia, tieu chuan, "
+    "tieu chi danh gia, chi tieu, criterion",
+    is_main=True,
+)
+MAXIMUM: Final = ColumnSpec(
+    "maximum",
+    Word("Điểm tối đa", "Maximum points"),
+    "diem toi da, diem chuan, thang diem, khung diem, toi da, diem quy dinh, maximum",
+    unlike="tu cham, tu danh gia, tham dinh, cach, huong dan, diem tru, diem thuong, dat duoc",
+    is_numeric=True,
+)
+GUIDANCE: Final = ColumnSpec(
+    "guidance",
+    Word("Hướng dẫn chấm", "Guidance"),
+    "huong dan cham diem, huong dan cham, huong dan, cach cham diem, cach cham, cach tinh diem, cach tinh, "
+    "phuong phap cham, guidance",
+    repeats=True,
+)
+
+Kind = Literal["", "bonus", "minus", "total", "rank"]
+_PART_OF_TABLE: Final = r"(?:phần |các )?(?:tổng |cộng )?"
+_KINDS: Final[dict[Kind, re.Pattern[str]]] = {
+    "bonus": re.compile(
+        rf"{_PART_OF_TABLE}(?:điểm (?:thưởng|cộng|khuyến khích)\b|diem thuong\b|thưởng$)"
+    ),
+    "minus": re.compile(
+        rf"{_PART_OF_TABLE}(?:điểm (?:bị )?(?:trừ|phạt)\b|diem tru\b|trừ điểm$|trừ$)"
+    ),
+    "total": re.compile(r"tổng (?:số )?điểm\b|tổng cộng\b|điểm tổng(?: cộng| hợp)?$"),
+    "rank": re.compile(r"(?:xếp|thứ|xếp thứ) hạng$|hạng$|xếp thứ$|xep hang$|rank$"),
+}
+_AT_MOST: Final = r"tối đa|không (?:vượt )?quá|≤"
+_POINTS_IN_NAME: Final = re.compile(
+    rf"\s*(?:\(\s*(?:(?:điểm )?(?:{_AT_MOST}):?\s*)?([\d.,]+)\s*(?:điểm|đ)\s*\)"
+    rf"|(?::|[,–-]? (?:{_AT_MOST}))\s*([\d.,]+)\s*điểm)[.:]?$",
+    re.IGNORECASE,
+)
+_AROUND_MAXIMUM: Final = re.compile(
+    rf"^\(?(?:(?:{_AT_MOST}):?|(?:từ )?0 ?(?:[-–]|đến))\s*|\s*\(?tối đa\)?$", re.IGNORECASE
+)
+
+
+@dataclass(eq=False)
+class Item:
+    """
+    A line of a scoring table, before it is classified as a criterion, a heading or guidance.
+
+    ``fault`` is why its maximum cannot be read. A caption has no ``row``, and neither has a criterion that
+    the file writes as a column.
+    """
+
+    name: str
+    name_cell: Cell
+    number_cell: Cell
+    points_cell: Cell
+    row: Row | None = None
+    kind: Kind = ""
+    points: Decimal | None = None
+    fault: Problem | None = None
+    is_cap: bool = False
+    guidance: list[str] = field(default_factory=list)
+
+    @property
+    def has_points(self) -> bool:
+        return self.points is not None or self.fault is not None
+
+
+def kind_of(name: str) -> Kind:
+    """Return whether a line's name makes it a bonus, a penalty, a total or a rank."""
+    text = re.sub(r"\s*\(.*", "", name).lower()
+    found = (kind for kind, pattern in _KINDS.items() if pattern.match(text))
+    return next(found, "total" if normalise_words(text) and is_total_row([text]) else "")
+
+
+def _is_caption(text: str) -> bool:
+    parts, name = split_number(text)
+    is_part = len(parts) == 1 and (parts[0].isupper() or bool(_POINTS_IN_NAME.search(name)))
+    return is_part or kind_of(name) in {"bonus", "minus"}
+
+
+class CriteriaOutline:
+    """The items of a table by their node in the tree, and each total or rank with the items and headings before it."""
+
+    def __init__(self, account: Account) -> None:
+        self.account, self.outline = account, Outline()
+        self.items: list[Item] = []
+        self.totals: list[tuple[Item, int, tuple[Node, ...]]] = []
+        self._levels_of: Item | None = None
+
+    @classmethod
+    def of_tables(cls, tables: Sequence[Table]) -> CriteriaOutline:
+        """Return the outline of tables that have a line in each row."""
+        return cls.of_rows(
+            tables[0].account, (row for table in tables for row in table.rows(_is_caption))
+        )
+
+    @classmethod
+    def of_rows(cls, account: Account, rows: Iterable[Row]) -> CriteriaOutline:
+        source = cls(account)
+        for row in rows:
+            source._add_row(row)
+        source.outline.assign_codes()
+        return source
+
+    def __getitem__(self, node: Node) -> Item:
+        return self.items[node.key]
+
+    def _add_row(self, row: Row) -> None:
+        name, number, points = row.cell(NAME), row.cell(CODE), row.cell(MAXIMUM)
+        guidance = row.cells(GUIDANCE) or [row.cell(GUIDANCE, inherit=True)]
+        first = row.filled[0]
+        is_alone = len(row.filled) == 1 and first not in (*guidance, points)
+        if not name.text and ((is_alone and not NUMERIC.fullmatch(first.text)) or row.is_total):
+            name = first if first != points else name
+        if name.position == number.position:
+            number = number._replace(text="")
+        self.account.use(name, number, *guidance)
+        is_merged = bool(row.cell(NAME, inherit=True).text)
+        if not (name.text or number.text) and self.items and (is_merged or guidance[0].text):
+            self._continue_item(row, points, guidance)
+            return
+        item = self.add(name, number, points, None if row.is_caption else row)
+        item.guidance += filter(None, (cell.text for cell in guidance))
+
+    def add(self, name: Cell, number: Cell, points: Cell, row: Row | None = None) -> Item:
+        """Add the line with these cells. Its number may be in its name, and so may its points."""
+        written = number.single_line_text
+        parts, text = split_number(name.text, written)
+        if parts and name.text.startswith(f"{written} "):
+            text = text.removeprefix(f"{written} ")
+        title, *details = re.split(rf"\n(?=[{BULLET}+*•(])", text)
+        item = Item(title.replace("\n", " "), name, number, points, row, guidance=details)
+        _read_maximum(item)
+        is_unlabelled = not (item.name or parts)
+        item.kind = "total" if is_unlabelled or (row and row.is_total) else kind_of(item.name)
+        # "Cộng điểm thưởng" adds up a part that has begun.
+        if item.kind in {"bonus", "minus"} and any(
+            self[node].kind == item.kind for node in self.outline.path
+        ):
+            item.kind = "total" if item.name.lower().startswith(("tổng", "cộng")) else ""
+        self._levels_of = None
+        if item.kind in {"total", "rank"}:
+            self.totals.append((item, len(self.items), tuple(self.outline.path)))
+        else:
+            is_heading = item.name.isupper() or bool(item.kind)
+            self.outline.add(len(self.items), parts, is_heading=is_heading)
+            self.items.append(item)
+        return item
+
+    def _continue_item(self, row: Row, points: Cell, guidance: Sequence[Cell]) -> None:
+        """Add a row that shares the name above it: more guidance, or one more level or part of that criterion."""
+        owner = self._levels_of or self.items[-1]
+        if not points.text:
+            lines = self.items[-1].guidance
+            lines += [cell.text for cell in guidance if cell.text and cell.text not in lines]
+            return
+        if self._levels_of is None and owner.has_points and owner.guidance:
+            # The criterion's own row describes the first level.
+            self._add_level(
+                owner.name_cell._replace(text=owner.guidance.pop()), owner.points_cell, None
+            )
+            owner.points = owner.fault = None
+        self._add_level(guidance[0], points, row)
+        self._levels_of = owner
+
+    def _add_level(self, name: Cell, points: Cell, row: Row | None) -> None:
+        item = Item(split_number(name.single_line_text).text, name, name, points, row)
+        _read_maximum(item)
+        self.outline.add(len(self.items), ("•",))
+        self.items.append(item)
+
+
+def _read_maximum(item: Item) -> None:
+    """Read an item's maximum from its cell, from the end of its name, or from both if they agree."""
+    cell, stated = item.points_cell, _POINTS_IN_NAME.search(item.name)
+    item.is_cap = bool(re.search(_AT_MOST, f"{item.name} {cell.text}".lower()))
+    try:
+        item.points = cell._replace(
+            text=_AROUND_MAXIMUM.sub("", cell.single_line_text)
+        ).parse_number()
+        in_name = stated and item.name_cell._replace(text=stated[1] or stated[2]).parse_number()
+    except CellError as error:
+        item.fault = error.problem
+        return
+    if stated and item.points in {None, in_name}:
+        item.name, item.points = item.name[: stated.start()], in_name
+    item.name = item.name.rstrip(":")

@@ -1,0 +1,457 @@
+"""The reader of score sheets. It matches their lines to the year's criteria, and checks their totals and ranks."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from decimal import Decimal
+from textwrap import shorten
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from services.portal.core.tables.account import BY_USER, CHECKED, IGNORE
+from services.portal.core.tables.cells import CellError, format_number
+from services.portal.core.tables.tables import LEAVE_OUT
+from services.portal.features.importing.outline import GUIDANCE
+from services.portal.features.importing.score_layouts import NOTE, VALUE
+from services.portal.features.scoring.score_column import AGREED, BONUS, MINUS, OWN
+from thidua.contracts.rulebook import parents
+from thidua.deciding._points import is_measured
+from thidua.excel._layout import normalise_words
+from thidua.excel.faults import quoted
+from thidua.words.codes import Word
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Mapping
+
+    from services.portal.core.tables.account import Account
+    from services.portal.core.tables.cells import Cell
+    from services.portal.core.tables.numbering import Node
+    from services.portal.features.importing.outline import CriteriaOutline, Item
+    from services.portal.features.importing.score_layouts import Sheet
+    from thidua.contracts.rulebook import CriterionV3, ScoringTableV4
+
+_NAME_KEY_LENGTH: Final = 200
+_ZERO: Final = Decimal(0)
+_COMPARED: Final = Word("Đã đối chiếu với bảng chấm điểm", "Compared with the scoring table")
+_NO_PLACE: Final = Word("Ghi chú, sổ không lưu", "A remark that is not kept")
+
+
+class Entry(NamedTuple):
+    """A value for the year's draft, and the cell that it comes from."""
+
+    value: Decimal | str
+    cell: Cell
+
+
+class Scores:
+    """
+    The values of score sheets by the key of their cell in the year, and each unit's total by unit and side.
+
+    *computed* returns the points that a criterion gives a unit on a side for a measured value, or else for
+    what the year already holds.
+    """
+
+    def __init__(
+        self,
+        account: Account,
+        table: ScoringTableV4,
+        computed: Callable[[str, str, CriterionV3, Decimal | None], Decimal | None],
+    ) -> None:
+        self.account, self.table, self.computed = account, table, computed
+        self.entries: dict[str, Entry] = {}
+        self.totals: dict[tuple[str, str], Decimal] = {}
+        self.counts: dict[tuple[str, str], int] = {}
+        self.stated_ranks: dict[tuple[str, str], Entry] = {}
+
+    def read(self, sheet: Sheet) -> None:
+        """Add a sheet's values."""
+        codes = match_lines(sheet.source, self.table)
+        scored = {
+            item for cells in sheet.cells.values() for item, cell in cells.items() if cell.text
+        }
+        self._ask_about_lines(sheet.source, codes, scored)
+        for (unit, side), cells in sheet.cells.items():
+            _Column(self, sheet.source, codes, unit, side, cells).read()
+        for item in (*sheet.source.items, *(item for item, *_ in sheet.source.totals)):
+            self.account.ignore(_COMPARED, [item.points_cell])
+            if item.row:
+                self.account.ignore(_NO_PLACE, [*item.row.cells(NOTE), *item.row.cells(GUIDANCE)])
+        for table in (
+            self.account.tables.values() if not any(item.row for item in sheet.source.items) else ()
+        ):
+            self.account.ignore(
+                _NO_PLACE, (cell for row in table.rows() for cell in row.cells(NOTE))
+            )
+
+    def _ask_about_lines(
+        self, source: CriteriaOutline, codes: dict[Node, str], scored: set[Item]
+    ) -> None:
+        maxima = {line.code: line.maximum for line in self.table.criteria}
+        options = {
+            code: Word(label, label)
+            for code, line in self.table.lines.items()
+            for label in [f"{code} {shorten(line.name_vi, 70, placeholder='…')}"]
+        }
+        for node in _lines(source, source.outline.root, codes, self.table):
+            item, name = source[node], quoted(source[node].name or node.code)
+            if node not in codes and not node.children and item in scored:
+                problem = item.name_cell.problem(
+                    f"“{name}” là tiêu chí nào trong bảng chấm điểm của năm?",
+                    f"Which criterion of the year's scoring table is “{name}”?",
+                )
+                codes[node] = self.account.ask(problem, {**options, IGNORE: LEAVE_OUT}) or IGNORE
+            maximum = maxima.get(codes.get(node, ""))
+            if maximum is not None and item.points not in {None, maximum}:
+                problem = item.points_cell.problem(
+                    f"Trong bảng chấm điểm của năm, “{name}” có tối đa {format_number(maximum)} điểm. Tệp có thể theo bảng khác.",
+                    f"In the year's scoring table, “{name}” has at most {maximum.normalize():f} points. The file may follow another table.",
+                )
+                self.account.confirm(problem, "Vẫn nhập điểm", "Import the scores")
+
+    def put(self, key: str, value: Decimal | str, cell: Cell) -> None:
+        """Add a value, and ask if another cell gave a different one."""
+        first = self.entries.setdefault(key, Entry(value, cell))
+        self.account.use(cell)
+        if first.value != value:
+            vi, en = first.cell.address(english=False), first.cell.address(english=True)
+            problem = cell.problem(
+                f"Mục này đã có số khác ({first.cell.text}) ở {vi}.",
+                f"This already has another value ({first.cell.text}) in {en}.",
+            )
+            options = {"nay": Word("Lấy số này", "Use this value"), IGNORE: LEAVE_OUT}
+            if self.account.ask(problem, options) == "nay":
+                self.entries[key] = Entry(value, cell)
+
+    def check_ranks(self, break_ties: Callable[[], Mapping[str, int]]) -> None:
+        """Compare the file's ranks with the order of the totals; *break_ties* gives the year's ranks."""
+        ranks: Mapping[str, int] | None = None
+        for (unit, side), (stated, cell) in self.stated_ranks.items():
+            totals = [total for (_, other), total in self.totals.items() if other == side]
+            own = self.totals.get((unit, side))
+            if own is None or len(totals) == 1:
+                continue
+            best = 1 + sum(total > own for total in totals)
+            possible = range(best, best + totals.count(own))
+            if len(possible) > 1 and side == AGREED:
+                ranks = break_ties() if ranks is None else ranks
+                if ranks.get(unit) in possible:
+                    possible = range(ranks[unit], ranks[unit] + 1)
+            if stated not in possible:
+                problem = cell.problem(
+                    f"Tệp ghi hạng {cell.text}, nhưng theo điểm là hạng {possible[0]}.",
+                    f"The file says rank {cell.text}, but the points give rank {possible[0]}.",
+                )
+                self.account.confirm(problem, "Lấy hạng theo điểm", "Rank by the points")
+
+
+def _name_key(name: str) -> str:
+    return normalise_words(shorten(name, _NAME_KEY_LENGTH, placeholder=""))
+
+
+def _lines(
+    source: CriteriaOutline, parent: Node, codes: Mapping[Node, str], table: ScoringTableV4
+) -> Iterator[Node]:
+    """Yield the headings and criteria, without bonus and minus points and without the rows inside a criterion."""
+    for node in parent.children:
+        if node in codes or not source[node].kind:
+            yield node
+            if codes.get(node) not in table.lines:
+                yield from _lines(source, node, codes, table)
+
+
+def match_lines(source: CriteriaOutline, table: ScoringTableV4) -> dict[Node, str]:
+    """
+    Return the code of the criterion or heading that each line is.
+
+    A line is recognised by its name. Its number decides between equal names, and suffices if the line has no
+    name, or the same maximum and a similar name.
+    """
+    names = {line.code: line.name_vi for line in table.criteria}
+    maxima = {line.code: line.maximum for line in table.criteria}
+    headings = {parent for code in table.lines for parent in parents(code)}
+    by_name = defaultdict(list)
+    for code, name in names.items():
+        by_name[_name_key(name)].append(code)
+    codes: dict[Node, str] = {}
+    for node in _lines(source, source.outline.root, codes, table):
+        item = source[node]
+        key = _name_key(item.name)
+        named = by_name.get(key, [])
+        numbers = (node.code, f"A.{node.code}", ".".join(node.written))
+        numbered = next(
+            (
+                code
+                for code in numbers
+                if code in (named or names) or (not named and code in headings)
+            ),
+            None,
+        )
+        if len(named) == 1 or (named and numbered):
+            codes[node] = numbered or named[0]
+        elif numbered and not item.kind:
+            own, other = set(key.split()), set(_name_key(names.get(numbered, "")).split())
+            is_similar = len(own & other) * 2 >= min(len(own), len(other)) and item.points in {
+                None,
+                maxima.get(numbered),
+            }
+            if is_similar or numbered in headings:
+                codes[node] = numbered
+    return codes
+
+
+def follows_table(source: CriteriaOutline, table: ScoringTableV4) -> bool:
+    """Return whether every criterion of a sheet is in *table*, with the same maximum."""
+    codes = match_lines(source, table)
+    return all(
+        source[node].points in {None, table.lines[codes[node]].maximum}
+        if codes.get(node) in table.lines
+        else node in codes or bool(node.children) or source[node].points is None
+        for node in _lines(source, source.outline.root, codes, table)
+    )
+
+
+class _Column:
+    """One unit's scores on one side of a sheet."""
+
+    def __init__(
+        self,
+        scores: Scores,
+        source: CriteriaOutline,
+        codes: Mapping[Node, str],
+        unit: str,
+        side: str,
+        cells: Mapping[Item, Cell],
+    ) -> None:
+        self._scores, self._account, self._table = scores, scores.account, scores.table
+        self._source, self._codes, self._cells = source, codes, cells
+        self._unit, self._side = unit, side
+        self._applies = self._table.criteria_for_unit(unit)
+        self._points: dict[str, Decimal] = {}
+        self._sums: dict[Node, Decimal] = {}
+        self._extras = {"bonus": _ZERO, "minus": _ZERO}
+        self._is_doubtful = False
+        """Whether a question about a score makes the sums meaningless."""
+
+    def read(self) -> None:
+        root, table = self._source.outline.root, self._table
+        for node in root.children:
+            self._read_node(node)
+        raw = table.sum_points(self._points)
+        base, bonus, minus = table.scale_to_table_total(self._unit, raw), *self._extras.values()
+        total = base + bonus - minus
+        if self._points:
+            self._scores.totals[self._unit, self._side] = total
+            self._scores.counts[self._unit, self._side] = len(self._points)
+        for item, position, path in self._source.totals:
+            if (stated := self._number(item)) is None:
+                continue
+            cell = self._cells[item]
+            self._account.ignore(CHECKED, [cell])
+            before = (
+                self._sums.get(node, _ZERO)
+                for node in root.children
+                if node.key < position and not self._source[node].kind
+            )
+            # A total that follows the bonus must include it, unless it says which parts it adds up.
+            is_last = position == len(self._source.items) and item is self._last_total
+            partial = {raw, base, base + bonus, sum(before, _ZERO)}
+            possible = {
+                total,
+                *map(self._sums.get, path),
+                *(() if is_last and "(" not in item.name else partial),
+            }
+            if item.kind == "rank":
+                self._scores.stated_ranks[self._unit, self._side] = Entry(stated, cell)
+            elif stated not in possible:
+                self._ask_about_sum(cell, stated, total)
+
+    @property
+    def _last_total(self) -> Item:
+        return next(
+            item
+            for item, *_ in reversed(self._source.totals)
+            if item.kind == "total" or item is self._source.totals[0][0]
+        )
+
+    def _key(self, name: str, side: str = "") -> str:
+        return f"{side or self._side}/{self._unit}/{name}"
+
+    def _number(self, item: Item) -> Decimal | None:
+        try:
+            return self._cells[item].parse_number() if item in self._cells else None
+        except CellError as error:
+            self._is_doubtful = True
+            self._account.ask(error.problem)
+            return None
+
+    def _ask_about_sum(self, cell: Cell, stated: Decimal, actual: Decimal) -> None:
+        if not self._is_doubtful:
+            vi, en = format_number(actual), f"{actual.normalize():f}"
+            problem = cell.problem(
+                f"Tệp ghi {format_number(stated)} điểm, nhưng các tiêu chí cộng lại được {vi}.",
+                f"The file says {stated.normalize():f} points, but the criteria add up to {en}.",
+            )
+            self._account.confirm(problem, f"Lấy {vi}", f"Use {en}")
+
+    def _read_node(self, node: Node) -> dict[str, Decimal]:
+        """Read a line and the lines below it, and return the points of their criteria."""
+        item, code, table = self._source[node], self._codes.get(node), self._table
+        cell = self._cells.get(item)
+        if cell is not None and cell.text in {"-", "–", "—"}:
+            self._account.use(cell)
+        if code == IGNORE:
+            self._is_doubtful = True
+            self._account.ignore(BY_USER, [cell] if cell else [])
+            return {}
+        if code is None and item.kind:
+            self._read_extra(node)
+            return {}
+        if code in table.lines:
+            found = self._read_criterion(node, self._applies.get(code or ""))
+        else:
+            found = {
+                key: value
+                for child in node.children
+                for key, value in self._read_node(child).items()
+            }
+        own = tuple(cap for cap in table.capped if code is None or cap not in parents(code))
+        caps = table.model_copy(update={"capped": own}) if table.capped else table
+        self._sums[node] = caps.sum_points(found)
+        if (
+            code not in table.lines
+            and cell is not None
+            and (stated := self._number(item)) is not None
+        ):
+            self._account.ignore(CHECKED, [cell])
+            if not found and stated and not self._is_doubtful:
+                problem = cell.problem(
+                    f"“{quoted(item.name or node.code)}” gồm nhiều tiêu chí, mà tệp chỉ ghi tổng. Sổ cần điểm của từng tiêu chí.",
+                    f"“{quoted(item.name or node.code)}” has several criteria, and the file gives only their sum. Each needs its own points.",
+                )
+                self._account.confirm(problem, "Để trống, sẽ điền sau", "Leave them blank")
+            elif stated != self._sums[node]:
+                self._ask_about_sum(cell, stated, self._sums[node])
+        return found
+
+    def _points_of(self, node: Node, most: Decimal | None = None) -> Entry | None:
+        """Return the points in a line's own cell, or else the sum of the rows inside it; ask if the two disagree."""
+        item = self._source[node]
+        own, parts = self._number(item), list(filter(None, map(self._points_of, node.children)))
+        below = sum((Decimal(part.value) for part in parts), _ZERO)
+        self._account.use(
+            *(
+                self._cells[self._source[child]]
+                for child in node.children
+                if self._source[child] in self._cells
+            )
+        )
+        if own is None:
+            return Entry(below, parts[0].cell) if parts else None
+        if parts and abs(own) not in {abs(below), min(below, most or below)}:
+            problem = self._cells[item].problem(
+                f"Tệp ghi {format_number(own)} điểm, nhưng các dòng bên dưới cộng lại được {format_number(below)}.",
+                f"The file says {own.normalize():f} points, but the rows below add up to {below.normalize():f}.",
+            )
+            self._account.confirm(problem, f"Lấy {format_number(own)}", f"Use {own.normalize():f}")
+        return Entry(own, self._cells[item])
+
+    def _read_criterion(self, node: Node, line: CriterionV3 | None) -> dict[str, Decimal]:
+        item, entry = self._source[node], self._points_of(node)
+        if line is None:
+            if entry:
+                problem = entry.cell.problem(
+                    "Đơn vị này được miễn tiêu chí này.", "This unit is exempt from this criterion."
+                )
+                self._account.confirm(problem, LEAVE_OUT.vi, LEAVE_OUT.en)
+                self._account.ignore(BY_USER, [entry.cell])
+            return {}
+        points = Decimal(entry.value) if entry else None
+        if line.ladder is not None or is_measured(line):
+            points = self._computed_points(item, line, entry)
+        elif entry and not 0 <= Decimal(entry.value) <= line.maximum:
+            self._is_doubtful = True
+            self._account.ask(
+                entry.cell.problem(
+                    f"Tiêu chí {line.code} được từ 0 đến {format_number(line.maximum)} điểm.",
+                    f"Criterion {line.code} earns from 0 to {line.maximum.normalize():f} points.",
+                )
+            )
+        elif entry:
+            self._scores.put(self._key(line.code), *entry)
+        if points is None:
+            return {}
+        if line.ladder is None:
+            self._read_note(item, line.code)
+        self._points[line.code] = points
+        return {line.code: points}
+
+    def _read_note(self, item: Item, name: str) -> None:
+        notes = item.row.cells(NOTE) if item.row and self._side == OWN else []
+        is_one_unit = item.row and not any("/" in key for key in item.row.table.columns)
+        if notes and is_one_unit:
+            self._account.use(*notes)
+            text = "; ".join(cell.single_line_text for cell in notes)
+            self._scores.put(self._key(name, "ghi-chu"), text, notes[0])
+
+    def _computed_points(
+        self, item: Item, line: CriterionV3, entry: Entry | None
+    ) -> Decimal | None:
+        """Return the points of a criterion that follow from a date or a measured value, and ask if the file differs."""
+        value = None
+        if is_measured(line) and item.row and (cell := item.row.cell(VALUE)).text:
+            with self._account.asking():
+                value = cell._replace(text=cell.text.rstrip("% ")).parse_number(15)
+            if value is not None:
+                self._scores.put(self._key(line.code), value, cell)
+        points = self._scores.computed(self._unit, self._side, line, value)
+        if entry is None:
+            return points if value is not None else None
+        self._account.ignore(_COMPARED, [entry.cell])
+        if entry.value != points:
+            vi, en = (
+                ("ngày nhận báo cáo", "the report's date")
+                if line.ladder
+                else ("số liệu thực hiện", "the measured value")
+            )
+            now = "–" if points is None else format_number(points)
+            problem = entry.cell.problem(
+                f"Điểm của tiêu chí {line.code} tính theo {vi}. Hiện sổ tính ra: {now}.",
+                f"The points of criterion {line.code} follow from {en}. They now come to: {now}.",
+            )
+            self._account.confirm(
+                problem, f"Tôi sẽ ghi {vi} trên bảng", f"I will enter {en} in the tables"
+            )
+        return Decimal(entry.value)
+
+    def _read_extra(self, node: Node) -> None:
+        """Read a part of bonus or minus points. Rows that are fixed bonus items keep their own cells."""
+        item, table = self._source[node], self._table
+        is_bonus = item.kind == "bonus"
+        entry = self._points_of(node, table.bonus_cap if is_bonus else None)
+        if entry is None:
+            return
+        points = rest = Decimal(entry.value) if is_bonus else abs(Decimal(entry.value))
+        if points < 0:
+            self._account.ask(
+                entry.cell.problem("Điểm thưởng không được âm.", "A bonus cannot be negative.")
+            )
+        fixed = {_name_key(one.name_vi): one.code for one in table.bonus_items if is_bonus}
+        for child in node.walk():
+            code = fixed.get(_name_key(self._source[child].name))
+            if code and (part := self._points_of(child)):
+                self._scores.put(self._key(code), *part)
+                rest -= Decimal(part.value)
+        self._sums[node] = points
+        cap = table.bonus_cap if is_bonus and table.bonus_cap is not None else points
+        self._extras[item.kind] += min(points, cap)
+        if not is_bonus and self._side == OWN:
+            reason = Word("Điểm trừ do Cụm ghi", "The cluster enters minus points")
+            self._account.ignore(reason, [entry.cell])
+            if points:
+                self._account.note(
+                    "Điểm trừ ở cột tự chấm không được nhập; Cụm ghi điểm trừ.",
+                    "Minus points in a self-score are not imported; the cluster enters them.",
+                )
+            return
+        self._scores.put(self._key(BONUS if is_bonus else MINUS), max(rest, _ZERO), entry.cell)
+        if is_bonus and rest > 0:
+            self._read_note(item, BONUS)

@@ -1,0 +1,403 @@
+"""The imports into a cluster's year: its scoring table, its pledge's targets and its scores. They fill the draft and sign nothing."""
+
+from __future__ import annotations
+
+import json
+from contextlib import suppress
+from decimal import Decimal
+from itertools import count
+from typing import TYPE_CHECKING, Final
+
+from pydantic import ValidationError
+from pydantic_core import to_json
+
+from services.pledges import queries as pledges
+from services.portal.core.tables.cells import Problem
+from services.portal.core.tables.tables import find_tables
+from services.portal.core.tables.titles import check_titles
+from services.portal.core.tables.unit_names import UnitMatcher
+from services.portal.core.workspace.cells import format_value
+from services.portal.core.workspace.draft import Change
+from services.portal.core.workspace.editor import OFFICER
+from services.portal.core.workspace.planner import Planner
+from services.portal.core.workspace.tabs import build_tabs
+from services.portal.features.importing import criteria, targets
+from services.portal.features.importing.outline import GUIDANCE, MAXIMUM, NAME, CriteriaOutline
+from services.portal.features.importing.preview import DraftChange, ImportKind, Preview
+from services.portal.features.importing.score_layouts import SIDES, ScoreLayouts
+from services.portal.features.importing.scores import Scores, follows_table
+from services.portal.features.pledge.tab import IMPORTED_TARGETS
+from services.portal.features.rulebook.rulebook_tables import IMPORTED_TABLE
+from services.portal.features.scoring.score_column import AGREED, BONUS, MINUS, OWN
+from services.portal.features.workspace.routes import TABS
+from services.units import queries as units
+from thidua.contracts.rulebook import ScoringTableV4
+from thidua.excel.rules import Named
+from thidua.excel.wording import comparable
+from thidua.words.codes import Word
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Mapping, Sequence
+
+    from services.portal.core.tables.account import Account
+    from services.portal.core.tables.tables import Table
+    from services.portal.features.importing.score_layouts import Sheet
+    from thidua.contracts.pledges import TargetV2
+    from thidua.contracts.rulebook import CriterionV3
+
+_FINEST_STEP: Final = Decimal("0.01")
+_COMPUTED_SCORING: Final = ("ladder", "bands", "evidence", "target", "exempt")
+"""The fields of a criterion that no office table holds, and that an unchanged criterion therefore keeps."""
+_NOTHING: Final = Preview((), (), (), {})
+_WHICH_TABLE: Final = {
+    "nam": Word("Giữ bảng của năm", "Keep the year's table"),
+    "tep": Word("Thay bằng bảng trong tệp", "Replace it with the file's"),
+}
+
+
+def reason_import_is_blocked(year: Planner, kind: ImportKind) -> str:
+    """Return why the signer cannot import this kind of table into the year, or nothing."""
+    if not year.is_editable:
+        return year.t(
+            "Sổ đang dùng bộ quy tắc cũ nên các bảng của năm chỉ để xem. Cơ quan chủ trì cần chuyển sang bộ quy tắc mới trước khi nhập từ tệp.",
+            "The log uses older rules, so the year's tables are read-only. The authority must activate the new rules before a file can be imported.",
+        )
+    if kind is SCORES:
+        return ""
+    return _lock(year, IMPORTED_TABLE if kind is SCORING else IMPORTED_TARGETS, OFFICER)
+
+
+def _lock(year: Planner, key: str, by: str) -> str:
+    """Return who can change a cell, if the signer cannot. The cell does not exist until the year is set up."""
+    return year.cells[key].lock if key in year.cells else year.lock(by)
+
+
+def _named_members(year: Planner) -> list[Named]:
+    names = {code: year.registry.units[code].names[-1] for code in year.members}
+    return [Named(code=code, name=name.short_vi, full=name.name_vi) for code, name in names.items()]
+
+
+def _check_titles(year: Planner, tables: Sequence[Table]) -> None:
+    check_titles(tables, year.frame.year, year.registry.clusters[year.frame.cluster])
+
+
+def _drafted_table(year: Planner) -> ScoringTableV4 | None:
+    """Return the year's scoring table. One that is only in the draft counts, even if the year cannot be opened yet."""
+    imported, reused = year.cells.get(IMPORTED_TABLE), year.cells.get("quy-che/nhu-nam-truoc")
+    recorded = year.request.ledger.shared_cycle_state(year.cycle).rulebook
+    rulebook = year.frame.rulebook
+    if imported and imported.value and rulebook == recorded:
+        with suppress(ValidationError):
+            return ScoringTableV4.model_validate_json(imported.text)
+    if rulebook is None and reused and reused.value:
+        rulebook = year.plan.ledger.shared_cycle_state(year.frame.before).rulebook
+    return rulebook.scoring if rulebook else None
+
+
+def _read_table(year: Planner, source: CriteriaOutline) -> ScoringTableV4 | None:
+    """Return the scoring table of an outline. What a file cannot say stays as in the year's table, or else last year's."""
+    reading = criteria.read_criteria(source)
+    last_year = year.plan.ledger.shared_cycle_state(year.frame.before).rulebook
+    earlier = _drafted_table(year) or (last_year and last_year.scoring)
+    old = {
+        (comparable(line.name_vi), line.maximum): line
+        for line in (earlier.criteria if earlier else ())
+    }
+    lines, members = [], set(year.members)
+    for line in reading.criteria:
+        same = old.get((comparable(line.name_vi), line.maximum), line)
+        kept = {name: getattr(same, name) for name in _COMPUTED_SCORING}
+        kept["exempt"] = tuple(unit for unit in same.exempt if unit in members)
+        lines.append(line.model_copy(update=kept))
+    fits = earlier and not any(line.maximum % earlier.step for line in lines)
+    values = (dict(earlier) if earlier else {}) | {
+        "total": reading.total,
+        "step": earlier.step if earlier and fits else _FINEST_STEP,
+        "criteria": lines,
+        "capped": reading.capped,
+    }
+    values |= {} if reading.bonus_cap is None else {"bonus_cap": reading.bonus_cap}
+    try:
+        return ScoringTableV4.model_validate_json(to_json(values, exclude_none=True))
+    except ValidationError:
+        if not source.account.questions:
+            # Each cell was checked, so only a sum can be out of range.
+            source.account.ask(
+                Problem("Tổng điểm vượt quá mức sổ nhận.", "The total exceeds the log's limits.")
+            )
+        return None
+
+
+def _replacing(year: Planner, key: str, value: str, rows: str) -> list[DraftChange]:
+    """Return the changes that put a whole table into the draft, and drop the edits of its former *rows*."""
+    return [*((other,) for other in year.draft if other.startswith(rows)), (key, value)]
+
+
+def _table_changes(year: Planner, table: ScoringTableV4) -> list[DraftChange]:
+    recorded = year.request.ledger.shared_cycle_state(year.cycle).rulebook
+    text = table.model_dump_json(exclude_none=True, exclude_unset=True)
+    changes = _replacing(year, IMPORTED_TABLE, text, "tieu-chi/")
+    is_same = recorded is not None and recorded.scoring.model_dump() == table.model_dump()
+    return [*changes[:-1], (IMPORTED_TABLE,)] if is_same else changes
+
+
+def _preview_scoring_table(year: Planner, account: Account) -> Preview:
+    tables = criteria.find_scoring_tables(account, UnitMatcher(_named_members(year)).whole)
+    _check_titles(year, tables)
+    table = _read_table(year, CriteriaOutline.of_tables(tables)) if tables else None
+    if table is None:
+        return _NOTHING
+    rows: list[tuple[str, ...]] = []
+    for line in table.criteria:
+        rows += [(line.section,)] if line.section else []
+        rows.append((line.code, line.name_vi, _points(year, line.maximum), line.guidance or ""))
+    return Preview(
+        _table_figures(year, table),
+        [Word("Số", "No."), NAME.label, MAXIMUM.label, GUIDANCE.label],
+        rows,
+        {year.cycle: _table_changes(year, table)},
+    )
+
+
+def _points(year: Planner, points: Decimal) -> str:
+    return year.formatter.points(str(points))
+
+
+def _table_figures(year: Planner, table: ScoringTableV4) -> list[tuple[Word, object]]:
+    figures: list[tuple[Word, object]] = [
+        (Word("Tiêu chí được chấm", "Scored criteria"), len(table.lines)),
+        (Word("Tổng điểm chuẩn", "Total"), _points(year, table.total)),
+    ]
+    if table.bonus_cap is not None:
+        figures.append(
+            (Word("Điểm thưởng tối đa", "Bonus at most"), _points(year, table.bonus_cap))
+        )
+    return figures
+
+
+def _preview_scores(year: Planner, account: Account) -> Preview:
+    code = year.request.code
+    # Whoever may enter other units' scores must say whose a nameless sheet is.
+    is_alone = code in year.members and all(
+        year.lock(unit) for unit in year.members if unit != code
+    )
+    layouts = ScoreLayouts(
+        account, _named_members(year), code if is_alone and year.lock(OFFICER) else None
+    )
+    _check_titles(year, layouts.tables)
+    sheets = list(layouts.sheets())
+    table, is_from_file = _table_for_scores(year, account, sheets) if sheets else (None, False)
+    if table is None:
+        return _NOTHING
+
+    def computed(unit: str, side: str, line: CriterionV3, value: Decimal | None) -> Decimal | None:
+        cell = year.cells.get(f"{side}/{unit}/{line.code}")
+        value = cell.value if value is None and cell else value
+        return units.prescribed_points(
+            year.plan.ledger.folds["units"], year.cycle, unit, line, value
+        )
+
+    scores = Scores(account, table, computed)
+    for sheet in sheets:
+        scores.read(sheet)
+    numbers = [entry.value for entry in scores.entries.values() if isinstance(entry.value, Decimal)]
+    if is_from_file and any(number % table.step for number in numbers):
+        table = table.model_copy(update={"step": _FINEST_STEP})
+    values = list(_permitted_values(year, scores))
+    changes = [*(_table_changes(year, table) if is_from_file else ()), *values]
+    scores.check_ranks(lambda: _ranks_with(year, changes, scores))
+    if not values and not account.questions:
+        account.ask(
+            Problem(
+                "Tệp không có điểm nào mà bạn nhập được.",
+                "The file has no scores that you can enter.",
+            )
+        )
+    listed = [unit for unit in year.members if any((unit, side) in scores.totals for side in SIDES)]
+
+    def summary(unit: str, side: str) -> str:
+        if (unit, side) not in scores.totals:
+            return ""
+        found, all_lines = scores.counts[unit, side], len(table.criteria_for_unit(unit))
+        partial = (
+            f" ({found}/{all_lines} {year.t('tiêu chí', 'criteria')})" if found < all_lines else ""
+        )
+        return _points(year, scores.totals[unit, side]) + partial
+
+    return Preview(
+        [
+            (Word("Đơn vị", "Units"), len(listed)),
+            (Word("Ô sẽ điền", "Cells to fill"), len(values)),
+            *(_table_figures(year, table) if is_from_file else ()),
+        ],
+        [Word("Đơn vị", "Unit"), *SIDES.values()],
+        [(year.formatter.name(unit), *(summary(unit, side) for side in SIDES)) for unit in listed],
+        {year.cycle: changes},
+    )
+
+
+def _table_for_scores(
+    year: Planner, account: Account, sheets: Sequence[Sheet]
+) -> tuple[ScoringTableV4 | None, bool]:
+    """Return the scoring table to read the scores with, and whether it comes from the file."""
+    table, source, lock = (
+        _drafted_table(year),
+        sheets[0].source,
+        _lock(year, IMPORTED_TABLE, OFFICER),
+    )
+    is_offered = not lock and any(item.points for item in source.items)
+    if table is not None:
+        if not is_offered or follows_table(source, table):
+            return table, False
+        problem = Problem(
+            "Tiêu chí hoặc điểm tối đa trong tệp khác với bảng chấm điểm của năm.",
+            "The file's criteria or maximum points differ from the year's scoring table.",
+        )
+        answer = account.ask(problem, _WHICH_TABLE)
+        if answer != "tep":
+            return table if answer else None, False
+    elif not is_offered:
+        account.ask(
+            Problem(
+                "Năm này chưa có bảng chấm điểm. Cụm trưởng cần nhập bảng đó ở thẻ Quy chế trước.",
+                "This year has no scoring table yet. The chair must enter it on the Rules tab first.",
+            )
+        )
+        return None, False
+    account.note(
+        "Bảng chấm điểm của năm cũng lấy từ tệp này.",
+        "The year's scoring table is taken from this file too.",
+    )
+    return _read_table(year, source), True
+
+
+def _permitted_values(year: Planner, scores: Scores) -> Iterator[DraftChange]:
+    """Yield the values that the signer may change, and say why the others are left out."""
+    for key, (value, source) in scores.entries.items():
+        side, unit, name = key.split("/")
+        cell, text = (
+            year.cells.get(key),
+            format_value("line" if isinstance(value, str) else "number", value),
+        )
+        lock = _lock(
+            year,
+            key if cell else f"{OWN}/{unit}/{name}" if side != AGREED else key,
+            OFFICER if side == AGREED else unit,
+        )
+        claim = scores.entries.get(f"{OWN}/{unit}/{name}")
+        # No bonus is the same as a blank, unless it answers a claim or replaces a figure.
+        is_blank = (
+            name in {BONUS, MINUS}
+            and not value
+            and not (cell and cell.text)
+            and not (claim and claim.value)
+        )
+        if lock and not is_blank and not (cell and cell.text == text):
+            scores.account.marks[source.position] = Word(lock, lock)
+            scores.account.note(
+                f"Có ô không được nhập: {lock}", f"Some cells are not imported: {lock}"
+            )
+        elif not lock and not is_blank:
+            yield key, text
+
+
+def _ranks_with(year: Planner, changes: Sequence[DraftChange], scores: Scores) -> Mapping[str, int]:
+    """Return the ranks that the year would have with *changes*, for the units whose totals are then the file's."""
+    draft = dict(year.draft)
+    for key, *text in changes:
+        draft.pop(key, None)
+        draft |= {key: Change(text[0])} if text else {}
+    after = Planner(year.request, year.live, year.cycle, draft)
+    build_tabs(after, TABS)
+    standings = units.standings(after.plan.ledger.folds["units"], year.cycle, year.request.now)
+    rows = standings.ranking.rows if standings else ()
+    return {
+        row.unit: row.rank for row in rows if row.total == scores.totals.get((row.unit, AGREED))
+    }
+
+
+def _preview_targets(year: Planner, account: Account) -> Preview:
+    state = year.request.ledger.folds[pledges.JUDGE.service]
+    current = pledges.latest_draft(state, year.cycle)
+    earlier = current or pledges.latest_draft(state, year.frame.before)
+    tables = find_tables(account, targets.FIELDS, one_sheet=True)
+    _check_titles(year, tables)
+    imported = _reuse_existing_codes(
+        targets.read_targets(account, tables), earlier.targets if earlier else (), year.members
+    )
+    text = json.dumps(
+        [target.model_dump(mode="json", exclude_none=True) for target in imported],
+        ensure_ascii=False,
+    )
+    show = year.formatter.format_pledge_target
+    return Preview(
+        [(Word("Chỉ tiêu", "Targets"), len(imported))],
+        [targets.NAME.label, targets.VALUE.label],
+        [(item.name_vi, show(item.sense, str(item.value), item.measure)) for item in imported],
+        {year.cycle: _replacing(year, IMPORTED_TARGETS, text, "chi-tieu/")},
+    )
+
+
+def _reuse_existing_codes(
+    imported: Sequence[TargetV2], earlier: Sequence[TargetV2], members: Sequence[str]
+) -> tuple[TargetV2, ...]:
+    """
+    Return the imported pledge targets with their codes assigned.
+
+    A target with the same name as one in the earlier pledge keeps that target's code and scope, so that years
+    can be compared.
+    """
+    old = {comparable(target.name_vi): target for target in earlier}
+    used = {target.target for target in old.values()}
+    free = (code for number in count(1) if (code := f"chi-tieu-{number}") not in used)
+    result = []
+    for target in imported:
+        same = old.pop(comparable(target.name_vi), None)
+        update = (
+            {"target": next(free)}
+            if same is None
+            else {
+                "target": same.target,
+                "years": same.years,
+                "of": tuple(unit for unit in same.of if unit in members),
+            }
+        )
+        result.append(target.model_copy(update=update))
+    return tuple(result)
+
+
+SCORING: Final = ImportKind(
+    "bang-diem",
+    Word("Nhập bảng tiêu chí chấm điểm", "Import the scoring table"),
+    Word(
+        "Cần tên tiêu chí và điểm tối đa. Giữ nguyên cách đánh số, dòng đề mục, dòng tổng và cột hướng dẫn chấm.",
+        "It needs the criteria and their maximum points. Leave the numbering, headings, totals and guidance as they are.",
+    ),
+    "STT\tNội dung\tĐiểm chuẩn\nI\tThực hiện nhiệm vụ\t60\n1\tHoàn thành kế hoạch\t40\n2\tBáo cáo đúng hạn\t20",
+    "quy-che",
+)
+TARGETS: Final = ImportKind(
+    "chi-tieu",
+    Word("Nhập chỉ tiêu giao ước", "Import the pledge's targets"),
+    Word(
+        "Mỗi chỉ tiêu một dòng, có mức phấn đấu và đơn vị tính.",
+        "One row per target, with its value and unit of measure.",
+    ),
+    "Chỉ tiêu\tĐơn vị tính\tMức phấn đấu\nHồ sơ giải quyết đúng hạn\t%\t98\nSố vụ vi phạm\tvụ\tkhông quá 2",
+    "giao-uoc",
+)
+SCORES: Final = ImportKind(
+    "diem",
+    Word("Nhập điểm từ tệp", "Import scores"),
+    Word(
+        "Chọn bảng tổng hợp điểm, hoặc bảng tự chấm của một hay nhiều đơn vị.",
+        "Choose the consolidated sheet, or the own workbooks of one or more units.",
+    ),
+    "STT\tNội dung\tĐiểm chuẩn\tSở Nội vụ\tSở Tài chính\n1\tHoàn thành kế hoạch\t40\t38\t39,5",
+    "diem",
+)
+YEAR_IMPORTS: Final[Mapping[ImportKind, Callable[[Planner, Account], Preview]]] = {
+    SCORING: _preview_scoring_table,
+    TARGETS: _preview_targets,
+    SCORES: _preview_scores,
+}

@@ -1,0 +1,33 @@
+"""A unit is recognised in a title or file name, in full, in short or by initials."""
+
+from __future__ import annotations
+
+import pytest
+
+from services.portal.core.tables.unit_names import UnitMatcher
+from thidua.excel.rules import Named
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("tu-cham-phuong-1.xlsx", "P1"),
+        ("Tự chấm Phường 10", "P10"),
+        ("UBND xã Tân Phú Đông", "TPD"),
+        ("TanPhu.xlsx", "TP"),
+        ("Phường 1 và Phường 10", None),
+        ("bang diem.xlsx", None),
+        ("Đơn vị: Sở KH&CN", "KH"),
+        ("SKHCN_PL2_final (1).xlsx", "KH"),
+        ("BC tong ket KHCN.docx", "KH"),
+        ("Phường 1 Kính gửi: Sở Khoa học và Công nghệ", "P1"),
+        ("STP.xlsx", None),
+    ],
+)
+def test_a_workbook_belongs_to_the_only_unit_that_it_names(text, expected):
+    names = {"P1": "Phường 1", "P10": "Phường 10", "TP": "Tân Phú", "TPD": "Tân Phú Đông"}
+    names |= {"KH": "Sở Khoa học và Công nghệ", "S1": "Sở Tư pháp", "S2": "Sở Thực phẩm"}
+    named = UnitMatcher([Named(code=code, name=name) for code, name in names.items()]).within(
+        [text]
+    )
+    assert (named.pop() if len(named) == 1 else None) == expected

@@ -1,0 +1,164 @@
+"""A file fills a year's draft, as far as the signer may change it, and signs nothing."""
+
+from __future__ import annotations
+
+import html
+import json
+import re
+from datetime import UTC, datetime
+from http import HTTPStatus
+
+import pytest
+
+from services.portal.core.desk.tasks import available_tasks
+from services.portal.core.workspace.draft import Change, format_draft
+from tests.portal.features.workspace.office import (
+    CYCLE,
+    LAST_YEAR,
+    SET_UP,
+    day,
+    new_cluster,
+    scoring_table,
+    text_of,
+)
+from tests.portal.support.html import Page
+from tests.portal.support.stopped import stopped_before
+from tests.portal.support.table_files import docx, rows_of, xlsx
+from tests.shared.excel.workbooks import edited, score_sheet, sheet_of
+
+WITHOUT_TABLE = {key: text for key, text in SET_UP.items() if key != "quy-che/bang-diem"}
+CONSOLIDATED = f"""
+UBND TỈNH A | < | CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM
+BẢNG TỔNG HỢP ĐIỂM THI ĐUA NĂM {LAST_YEAR} | < | <
+TT | Nội dung tiêu chí | Điểm chuẩn | Đơn vị AA | < | Đơn vị BB | <
+ | | | Tự chấm | Khối chấm | Tự chấm | Khối chấm
+I | NHIỆM VỤ | 90 | 88 | 85,5 | 90 | 90
+1 | Kế hoạch | 60 | 58 | 55,5 | 60 | 60
+2 | Báo cáo | 30 | 30 | 30 | 30 | 30
+II | ĐIỂM THƯỞNG | 10 | 7 | 5 | 0 | 0
+1 | Mô hình mới | 10 | 7 | 5 | 0 | 0
+ | TỔNG CỘNG | 100 | 95 | 90,5 | 90 | 90
+ | Xếp hạng | | | 1 | | 2
+ | NGƯỜI TỔNG HỢP | | | KHỐI TRƯỞNG"""
+
+
+@pytest.fixture
+def office(tmp_path):
+    return new_cluster(tmp_path, ("AA", "BB"))
+
+
+async def upload(client, path, content, draft=None, answers=None):
+    """Return the preview's text and the changes that its button would make, or ``None`` while there are questions."""
+    fields = {
+        "nhap": format_draft({key: Change(text) for key, text in (draft or {}).items()}),
+        "tra-loi": json.dumps(answers or {}),
+    }
+    response = await client.post(
+        path, data=fields, files={"tep": ("tep", content)}, follow_redirects=True
+    )
+    assert response.status_code == HTTPStatus.OK
+    assert Page.read(response.text).faults == []
+    drafts = re.search(r'data-drafts="([^"]*)"', response.text)
+    [changes] = json.loads(html.unescape(drafts[1])).values() if drafts else [None]
+    return text_of(response.text), changes and {
+        key: next(iter(text), None) for key, *text in changes
+    }
+
+
+def import_into(office, slug, content, draft=None, answers=None):
+    path = f"/ban-lam-viec/{office.code}/nhap/{slug}/{CYCLE}"
+    return upload(office.client, path, content, draft, answers)
+
+
+async def test_a_consolidated_sheet_gives_a_new_year_its_table_and_its_own_ranking(office):
+    recorded = len(office.desk.door.raw)
+    _, changes = await import_into(office, "diem", xlsx(rows_of(CONSOLIDATED)))
+    assert len(office.desk.door.raw) == recorded
+    assert changes["tu-cham/AA/thuong-nhap-thay"] == "7"
+    await office.sign(WITHOUT_TABLE | changes | {"diem/ngay-chot": day("20/11")})
+    assert await office.ranking() == ["AA 90.5", "BB 90"]
+
+
+async def test_scores_follow_a_table_that_is_only_in_the_draft(office):
+    table = docx(rows_of("TT | Nội dung | Điểm\n1 | Kế hoạch | 60\n2 | Báo cáo | 30"))
+    _, changes = await import_into(office, "bang-diem", table, {"tieu-chi/1/ten": "Cũ"})
+    assert changes.pop("tieu-chi/1/ten") is None
+    _, scores = await import_into(office, "diem", xlsx(rows_of(CONSOLIDATED)), changes)
+    assert (scores["cum-cham/AA/1"], "quy-che/bang-diem" in scores) == ("55,5", False)
+    text, scores = await import_into(office, "diem", xlsx(rows_of(CONSOLIDATED)), SET_UP)
+    assert scores is None
+    assert "khác với bảng chấm điểm của năm" in text
+
+
+async def test_a_tie_is_compared_with_the_rank_that_the_rulebook_gives(office):
+    sheet = CONSOLIDATED.replace("55,5", "55").replace("85,5", "85").replace("90,5", "90")
+    text, _ = await import_into(office, "diem", xlsx(rows_of(sheet)), WITHOUT_TABLE | {"diem/ngay-chot": day("20/11")})  # fmt: skip
+    assert "Tệp ghi hạng" in text
+
+
+async def test_a_unit_fills_only_its_own_cells_and_is_told_about_the_others(office):
+    _, changes = await import_into(office, "bang-diem", xlsx(rows_of(CONSOLIDATED)))
+    await office.sign(
+        {key: text for key, text in WITHOUT_TABLE.items() if key != "lanh-dao/1"} | changes
+    )
+    unit = office.unit("BB")
+    text, changes = await import_into(unit, "diem", xlsx(rows_of(CONSOLIDATED)))
+    assert changes == {"tu-cham/BB/I.1": "60", "tu-cham/BB/I.2": "30"}
+    assert "Có ô không được nhập" in text
+    text, changes = await import_into(unit, "bang-diem", xlsx(rows_of(CONSOLIDATED)))
+    assert (changes, "mới sửa được" in text) == (None, True)
+
+    # The upload of the unit's form passes a workbook in another layout on to this import.
+    title = re.search(
+        r'dang-ky/BB/danh-hieu.*?<option value="([^"]+)"', await office.tab("giao-uoc"), re.DOTALL
+    )[1]
+    await office.sign({"dang-ky/BB/ngay": day("1/3"), "dang-ky/BB/danh-hieu": title})
+    tasks = available_tasks(office.desk._ledger.latest_snapshot(), "/units/BB", datetime.now(UTC))
+    [form] = [f"/ban-lam-viec/BB/{task.name}" for task in tasks if "score-sheet" in task.name]
+    own = xlsx(rows_of(f"TỰ CHẤM NĂM {LAST_YEAR - 1}\nNội dung | Tự chấm\nKế hoạch | 50"))
+    text, changes = await upload(unit.client, f"{form}/excel", own)
+    assert (changes, f"ghi năm {LAST_YEAR - 1}" in text) == (None, True)
+
+
+async def test_imported_targets_are_signed_with_the_draft(office):
+    _, changes = await import_into(
+        office, "chi-tieu", "Chỉ tiêu\tMức phấn đấu\nHồ sơ đúng hạn\t98%".encode()
+    )
+    await office.sign(SET_UP | changes | {"ky-giao-uoc/AA": day("20/3")})
+    assert "Hồ sơ đúng hạn" in (await office.client.get(f"/nam/{CYCLE}/giao-uoc")).text
+
+
+def before_scores(line):
+    return line.type.startswith("thidua.units.score-sheet-submitted")
+
+
+async def test_a_log_under_older_rules_says_that_its_year_is_read_only(tmp_path):
+    async with stopped_before(tmp_path, before_scores).visitor() as client:
+        text, changes = await upload(
+            client, "/en/ban-lam-viec/LCA/nhap/diem/BVHTTDL/BGPB/2020", score_sheet()
+        )
+    assert (changes, "read-only" in text) == (None, True)
+
+
+async def test_the_released_template_is_read_and_computed_points_are_compared(office):
+    draft = SET_UP | {"quy-che/bang-diem": scoring_table(("1", 60), ("2", 40, {"target": "200"}))}
+    await office.sign(draft)
+    blank = (await office.client.get(f"/nop-excel/mau/tu-cham/{CYCLE}")).content
+
+    def filled(points):
+        def fill(book):
+            values = {"G4": 55, "I4": "Đủ hồ sơ", "G5": points, "H5": 150, "G6": 60}
+            for address, value in values.items():
+                sheet_of(book, "tu-cham")[address] = value
+
+        return edited(blank, fill)
+
+    _, changes = await import_into(office, "diem", filled(30))
+    assert changes == {
+        "tu-cham/AA/1": "55",
+        "ghi-chu/AA/1": "Đủ hồ sơ",
+        "tu-cham/AA/2": "150",
+        "tu-cham/BB/1": "60",
+    }
+    text, changes = await import_into(office, "diem", filled(31))
+    assert (changes, "tính theo số liệu thực hiện. Hiện sổ tính ra: 30" in text) == (None, True)

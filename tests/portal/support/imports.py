@@ -1,0 +1,76 @@
+"""The readers of each kind of table, run on a file's content as the import page runs them."""
+
+from __future__ import annotations
+
+from datetime import date
+from decimal import Decimal
+
+from services.portal.core.tables.account import Account
+from services.portal.core.tables.grids import parse_grids
+from services.portal.core.tables.tables import find_tables
+from services.portal.core.tables.titles import check_titles
+from services.portal.features.importing import awards, criteria, targets, units
+from services.portal.features.importing.outline import CriteriaOutline
+from services.portal.features.importing.score_layouts import ScoreLayouts
+from services.portal.features.importing.scores import Scores
+from thidua.contracts.rulebook import ScoringTableV4
+from thidua.deciding.registry import Name, Registry, Unit
+from thidua.excel.rules import Named
+
+MEMBERS = {"TC": "Sở Tài chính", "XD": "Sở Xây dựng", "KH": "Sở Khoa học và Công nghệ"}
+
+
+def registry_with(**names):
+    day = date(2020, 1, 1)
+    known = {c: Unit(c, "other", c, day, (Name(n, n, None, day),)) for c, n in names.items()}
+    return Registry("TINH", units=known)
+
+
+def account_of(files, answers=None):
+    """Return the account of one file's content, or of several files by name."""
+    named = files if isinstance(files, dict) else {"": files}
+    grids = [grid._replace(file=name) for name, raw in named.items() for grid in parse_grids(raw)]
+    return Account(grids, answers or {})
+
+
+def questions(account):
+    account.close()
+    return [question.problem.describe(False) for question in account.questions]
+
+
+def read_criteria(account):
+    tables = criteria.find_scoring_tables(account, {*MEMBERS.values()}.__contains__)
+    return criteria.read_criteria(CriteriaOutline.of_tables(tables))
+
+
+def read_units(account, registry=None):
+    registry = registry or Registry("TINH")
+    return units.read_units(account, registry, {"TINH", *registry.units})
+
+
+def read_targets(account):
+    found = targets.read_targets(account, find_tables(account, targets.FIELDS))
+    return [f"{t.sense} {t.value.normalize():f} {t.measure}" for t in found]
+
+
+def read_awards(account):
+    return [award[:3] for award in awards.read_awards(account, registry_with(XA="Xã A", XB="Xã B"))]
+
+
+def table_of(reading):
+    return ScoringTableV4(step=Decimal("0.01"), **reading._asdict())
+
+
+def read_scores(account, table=None, members=MEMBERS, signer=None):
+    """Return the values by draft key, for 2025. Without *table*, the file's own is used."""
+    named = [Named(code=code, name=name) for code, name in members.items()]
+    layouts = ScoreLayouts(account, named, signer)
+    check_titles(layouts.tables, 2025, "Cụm số 1")
+    sheets = list(layouts.sheets())
+    scores = Scores(
+        account, table or table_of(criteria.read_criteria(sheets[0].source)), lambda *_: None
+    )
+    for sheet in sheets:
+        scores.read(sheet)
+    scores.check_ranks(dict)
+    return {key: entry.value for key, entry in scores.entries.items()}
