@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from tests.rules.reference import model
@@ -27,7 +28,9 @@ def check_published(published: Published, facts: model.Facts, *, marks_excuse: b
             raise FaultError("unmarked" if marks_excuse else "wrong", what, detail)
     titles = {*published.proposals, *(vote.title for vote in facts.votes)}
     titles -= {name for kind, name in published.marked if kind == "proposal"}
-    expected = model.proposals(facts) if titles else {}
+    # A marked title awaits a new vote. Its runner-up does not move up, and so does not lose another title.
+    votes = tuple(vote for vote in facts.votes if vote.title in titles)
+    expected = model.proposals(replace(facts, votes=votes)) if titles else {}
     for title in sorted(titles):
         found, right = published.proposals.get(title, []), expected.get(title, [])
         if found != right:

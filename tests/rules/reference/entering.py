@@ -225,9 +225,8 @@ class Secretariat(Office):
         if item.kind == "report" and not record:
             return self.signer(owner, item.year, on_paper=True)._replace(stated=value)
         if record and not self.can_act(owner, item.year):
-            return Signer(
-                AUTHORITY, owner, value if item.kind == "report" else record.signer.stated
-            )
+            stated = min(record.signer.stated, self.entered[Item("left", 0, owner)].last_day)
+            return Signer(AUTHORITY, owner, value if item.kind == "report" else stated)
         if record is None or (item.kind != "report" and self.rng.random() < 0.3):
             is_own = owner != AUTHORITY and (record is not None or item in self.signed)
             return self.signer(owner, item.year, on_paper=False if is_own else None)
