@@ -138,6 +138,11 @@ def is_ranking_outdated(state: Folded[Cycle], subject: str, at: datetime) -> boo
     return cycle.scoring_closed and bool(compared[0] if compared else cycle.outdated_units)
 
 
+def awaits_approval(state: Folded[Cycle], subject: str, unit: str, adjustment: str) -> bool:
+    """Return whether an officer gave its own unit this bonus, and no second party has approved it."""
+    return (unit, adjustment) in state.cycle(subject).unapproved_bonuses()
+
+
 def is_scoring_closed(state: Folded[Cycle], subject: str) -> bool:
     """Return whether the cycle's scoring is closed."""
     return state.cycle(subject).scoring_closed

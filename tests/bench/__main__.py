@@ -43,12 +43,13 @@ from tests.bench.starting import started
 from tests.bench.sustained import load_held
 from tests.bench.voting import voted
 from tests.bench.workbooks import workbook_read
+from tests.bench.year_tables import grids_reviewed
 from tests.bench.years import years_held
 from thidua.testing.servers import postgres_server
 
 T = TypeVar("T")
 
-PARTS: Final = ("start", "serve", "excel", "door", "log", "votes", "desk")
+PARTS: Final = ("start", "serve", "excel", "door", "log", "votes", "desk", "tables")
 LONG: Final = ("peers", "years", "archive", "pages", "import", "parsers", "feed", "commit-point")
 """The benchmarks that run only when selected with ``--only``."""
 FULL: Final = (3, 20_000, 100_000, 20.0)
@@ -113,6 +114,8 @@ def main() -> int:
             if "pages" in parts:
                 sizes = SHORT_PROVINCE if options.short else FULL_PROVINCE
                 pages_measured(report, options.province or folder, *sizes)
+            if "tables" in parts:
+                grids_reviewed(report, folder / "tables", 21 if options.short else 64)
             if "feed" in parts:
                 feed_measured(
                     report, folder / "feed", *(SHORT_FEED if options.short else FULL_FEED)

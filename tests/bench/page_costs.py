@@ -55,6 +55,9 @@ _UNLINKED_PAGES: Final = (
     f"{ROOT}/{AUTHORITY}/cung-luc/officer-recognised.2024",
     f"/nam/{_CYCLE}/nhap-thay",
     f"{ROOT}/{AUTHORITY}/nhap-thay/{_CYCLE}/xac-nhan",
+    *(f"{ROOT}/{AUTHORITY}/{name}/{_CYCLE}" for name in ("dieu-hanh", "ghi-hoi-nghi", "nop-ho-so")),
+    *(f"{ROOT}/{AUTHORITY}/nhap-thay/{_CYCLE}/{step}" for step in ("tu-cham", "chot-diem")),
+    *(f"{ROOT}/{AUTHORITY}/{path}" for path in ("thiet-lap", "thiet-lap/nam")),
     "/cai-dat",
     "/dang-nhap",
     "/ket-qua",
@@ -62,7 +65,7 @@ _UNLINKED_PAGES: Final = (
     f"{ROOT}/mo-tep/{'0' * 64}",
 )
 """Pages to which nothing links in the state of the test data."""
-_VARIANT_PARAMETERS: Final = ("task", "kind", "section", "group", "step")
+_VARIANT_PARAMETERS: Final = ("task", "kind", "section", "group", "tab")
 """The path parameters that select a different page, rather than the same page about something else."""
 _LINK: Final = re.compile(r'<a [^>]*?href="([^"#]+)')
 _OTHER_CLUSTER: Final = re.compile(r"/[CT](?!000)\d{3}\b")

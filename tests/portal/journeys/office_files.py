@@ -1,75 +1,118 @@
-"""The files that a cluster's secretary has at hand: a unit list, a scoring table and the units' score workbooks. The scores are invented."""
+"""The files that a cluster's secretary has at hand: a unit list, a scoring table and a consolidated sheet. All are invented."""
 
 from __future__ import annotations
 
 from decimal import Decimal
 
-from tests.portal.support.table_files import ACROSS, LETTERHEAD, SIGNATURES, docx, xlsx
+from tests.portal.support.table_files import ACROSS, DOWN, LETTERHEAD, SIGNATURES, docx, xlsx
 
-CLUSTER = "Cụm thi đua các tỉnh biên giới phía Bắc"
-PROVINCES = ("Cao Bằng", "Điện Biên", "Hà Giang", "Lai Châu", "Lạng Sơn", "Lào Cai", "Sơn La")
-SECTIONS = {
-    "I": ("Thực hiện nhiệm vụ chuyên môn", "Hoàn thành kế hoạch về", 3),
-    "II": ("Quản lý nhà nước", "Kiểm tra, xử lý vi phạm về", 3),
-    "III": ("Tổ chức phong trào thi đua", "Phát động phong trào về", 2),
-    "IV": ("Thông tin, tuyên truyền", "Tuyên truyền, phổ biến pháp luật về", 2),
-}
-"""Each section's heading, the opening words of its criteria, and the maximum of each criterion."""
-FIELDS = (
-    *("di sản văn hóa", "nghệ thuật biểu diễn", "điện ảnh", "thư viện", "văn hóa cơ sở"),
-    *("gia đình", "thể thao quần chúng", "thể thao thành tích cao", "lữ hành", "lưu trú du lịch"),
+AUTHORITY = "Ủy ban nhân dân tỉnh Hải Vân"
+CLUSTER = "Khối thi đua các sở, ngành kinh tế"
+UNITS = (
+    "Sở Tài chính",
+    "Sở Công Thương",
+    "Sở Xây dựng",
+    "Sở Nông nghiệp và Môi trường",
+    "Sở Khoa học và Công nghệ",
+    "Ban Quản lý Khu kinh tế tỉnh",
+    "Ban Quản lý dự án đầu tư xây dựng tỉnh",
+    "Trung tâm Xúc tiến đầu tư, thương mại và du lịch tỉnh",
+    "Quỹ Đầu tư phát triển tỉnh",
+    "Công ty Khai thác công trình thủy lợi tỉnh",
 )
-LOST_HALF_POINTS = dict(zip(PROVINCES, (9, 14, 5, 7, 11, 3, 17), strict=True))
-"""The number of criteria on which each unit gives itself half a point less than the maximum."""
-
-
-def unit_name(province):
-    return f"Sở Văn hóa, Thể thao và Du lịch tỉnh {province}"
+SECTIONS = {
+    ("I", "NHIỆM VỤ CHÍNH TRỊ"): {
+        "Hoàn thành chương trình công tác năm, không có nhiệm vụ quá hạn": 300,
+        "Giải ngân vốn đầu tư công": 150,
+        "Cải cách hành chính, chuyển đổi số": 100,
+    },
+    ("II", "XÂY DỰNG TỔ CHỨC"): {"Xây dựng Đảng, đoàn thể": 120, "Quy chế dân chủ ở cơ sở": 80},
+    ("III", "CÔNG TÁC THI ĐUA"): {"Phát động phong trào": 140, "Chế độ thông tin, báo cáo": 60},
+    ("IV", "ĐIỂM THƯỞNG"): {"Có mô hình mới được công nhận": 30, "Được khen thưởng chuyên đề": 20},
+}
+_LOST = dict(zip(UNITS, (4, 2, 7, 9, 5, 12, 8, 14, 11, 16), strict=True))
+"""The half points that each unit loses on every criterion."""
 
 
 def upload(name, content):
     return {"name": name, "mimeType": "application/octet-stream", "buffer": content}
 
 
+def points(unit, maximum):
+    """Return a unit's self-assessed and agreed points on a criterion. The cluster takes 3 points off the largest."""
+    own = maximum - Decimal(_LOST[unit]) / 2
+    return own, own - 3 * (maximum == 300)
+
+
+def total(unit, column=1):
+    return sum(points(unit, most)[column] for rows in SECTIONS.values() for most in rows.values())
+
+
+RANKING = sorted(UNITS, key=total, reverse=True)
+
+
 def unit_list():
-    rows = [
-        [f"DANH SÁCH THÀNH VIÊN {CLUSTER.upper()}", ACROSS, ACROSS, ACROSS],
-        [""],
-        ["TT", "Tên đơn vị", "Cụm thi đua", "Ghi chú"],
-        *([str(n), unit_name(name), CLUSTER, ""] for n, name in enumerate(PROVINCES, 1)),
-        ["", "Tổng số: 07 đơn vị"],
-    ]
-    return upload("Danh sách cụm.xlsx", xlsx(rows))
+    notes = ("Khối trưởng", "Khối phó", *[""] * len(UNITS))
+    rows = [["STT", "Tên cơ quan, đơn vị", "Ghi chú"]]
+    rows += [[str(index + 1), unit, notes[index]] for index, unit in enumerate(UNITS)]
+    title = f"DANH SÁCH¶Các đơn vị thành viên {CLUSTER}"
+    return upload(
+        "Danh sách khối.docx",
+        docx(LETTERHEAD, title, [*rows, ["Tổng cộng: 10 đơn vị", ACROSS, ACROSS]], SIGNATURES),
+    )
 
 
-def _criteria_rows(last_column):
-    """Return the rows of the scoring table; *last_column* maps a criterion's index and maximum to a further cell."""
+def _criteria_rows(units):
+    def scores(maxima):
+        return [
+            str(sum(points(unit, most)[column] for most in maxima))
+            for unit in units
+            for column in (0, 1)
+        ]
+
     rows = []
-    for section, (numeral, (heading, opening, maximum)) in enumerate(SECTIONS.items()):
-        rows.append([numeral, heading.upper(), str(maximum * len(FIELDS)), ""])
-        for index, field in enumerate(FIELDS):
-            cell = last_column(section * len(FIELDS) + index, maximum)
-            rows.append([str(index + 1), f"{opening} {field}", str(maximum), cell])
-    return [*rows, ["", "Tổng cộng", "100", ""]]
+    for heading, criteria in SECTIONS.items():
+        rows.append([*heading, str(sum(criteria.values())), *scores(criteria.values())])
+        rows += [
+            [str(n), name, str(most), *scores([most])]
+            for n, (name, most) in enumerate(criteria.items(), 1)
+        ]
+    return [
+        *rows,
+        [
+            "",
+            "TỔNG CỘNG",
+            "1000",
+            *(str(total(unit, column)) for unit in units for column in (0, 1)),
+        ],
+    ]
 
 
-def scoring_table():
-    header = ["STT", "Nội dung tiêu chí", "Điểm chuẩn", "Hướng dẫn chấm"]
-    rows = [header, *_criteria_rows(lambda *_: "Mỗi việc chậm trừ 0,5 điểm")]
-    return upload("Bảng tiêu chí.docx", docx(LETTERHEAD, "BẢNG TIÊU CHÍ", rows, SIGNATURES))
+def scoring_table(year):
+    rows = [["TT", "Nội dung tiêu chí", "Điểm chuẩn"], *_criteria_rows(())]
+    return upload(
+        "Bảng tiêu chí.docx",
+        docx(LETTERHEAD, f"BẢNG TIÊU CHÍ, THANG ĐIỂM THI ĐUA NĂM {year}", rows, SIGNATURES),
+    )
 
 
-def score_workbook(province):
-    """Return a unit's workbook. Some name the unit in the file name, and the others above the table."""
-
-    def points(index, maximum):
-        is_reduced = index * 7 % 40 < LOST_HALF_POINTS[province]
-        return str(maximum - Decimal("0.5") * is_reduced)
-
-    number = PROVINCES.index(province)
-    title = [["BẢNG TỰ CHẤM ĐIỂM THI ĐUA", ACROSS, ACROSS, ACROSS], [""]]
-    header = ["TT", "Nội dung", "Điểm tối đa", ("Điểm tự chấm", "Đơn vị tự chấm")[number % 2]]
-    rows = [*title, header, *_criteria_rows(points), [""], ["", "NGƯỜI LẬP BIỂU", "GIÁM ĐỐC"]]
-    if number % 2:
-        return upload(f"Tự chấm {province}.xlsx", xlsx(rows))
-    return upload(f"Phu luc ({number}).xlsx", xlsx([[unit_name(province).upper()], *rows]))
+def consolidated_sheet(year):
+    rows = [
+        [f"BẢNG TỔNG HỢP ĐIỂM THI ĐUA NĂM {year}", ACROSS, ACROSS],
+        [""],
+        [
+            "TT",
+            "Nội dung tiêu chí",
+            "Điểm chuẩn",
+            *(text for unit in UNITS for text in (unit, ACROSS)),
+        ],
+        [DOWN, DOWN, DOWN, *["Tự chấm", "Khối chấm"] * len(UNITS)],
+        *_criteria_rows(UNITS),
+        [
+            "",
+            "Xếp hạng",
+            "",
+            *(text for unit in UNITS for text in ("", str(RANKING.index(unit) + 1))),
+        ],
+    ]
+    return upload("Tổng hợp điểm.xlsx", xlsx(rows))

@@ -28,9 +28,11 @@ from services.reporting.projections.rulebook.rules import title_names
 from services.reporting.projections.voting.ballot_queries import ballot_names
 from services.reporting.projections.year.cycles import find_cycle
 from thidua.clock import LOCAL, format_instant, parse_instant, parse_rfc3339
+from thidua.contracts import CONTRACTS
 from thidua.refusals import CATALOGUE, Code
 from thidua.text import display_date, display_number
 from thidua.words.codes import WORDS
+from thidua.words.events import event_name
 from thidua.words.terms import CLUSTER
 
 if TYPE_CHECKING:
@@ -43,6 +45,7 @@ NOTHING: Final = "–"
 _INSTANT: Final = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z")
 _MOMENT: Final = re.compile(r"\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)")
 _DAY: Final = re.compile(r"\d{4}-\d\d-\d\d")
+_EVENT_TYPES: Final = {contract.data.word(): name for name, contract in CONTRACTS.items()}
 _UNIT: Final = re.compile(r"[A-Z0-9][A-Z0-9-]{1,15}")
 
 
@@ -246,6 +249,8 @@ class Formatter:
                 return self.format_date(fact)
             if _MOMENT.fullmatch(fact):
                 return self.timestamp(format_instant(parse_rfc3339(fact)))
+        if fact in _EVENT_TYPES:
+            return f"“{self.terms.say(event_name(_EVENT_TYPES[fact], self.language))}”"
         return of_year.get(fact) or (self.name(fact) if _UNIT.fullmatch(fact) else fact)
 
     def link(self, path: str, shown: str) -> Markup:

@@ -10,6 +10,7 @@ from services.units import queries as units
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.deciding._points import is_measured
+from thidua.deciding.registry import members_since
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -42,7 +43,9 @@ class ScoreColumn:
     A cell of a measured criterion takes the measured value, and one for punctuality only shows the points.
     """
 
-    def __init__(self, year: Planner, table: ScoringTableV4, unit: str, adjustments: list[AdjustmentRow]) -> None:
+    def __init__(
+        self, year: Planner, table: ScoringTableV4, unit: str, adjustments: list[AdjustmentRow]
+    ) -> None:
         self.year, self.table, self.unit, self.adjustments = year, table, unit, adjustments
         self.lines = table.criteria_for_unit(unit)
         self.sheet = year.recorded.find(u.ScoreSheetSubmittedV3, unit=unit)
@@ -79,7 +82,9 @@ class ScoreColumn:
             key = f"ghi-chu/{unit}/{code}"
             if year.unit == unit or key in year.draft:
                 label = f"{self._name}, {code}: {year.t('thuyết minh', 'note')}"
-                self.notes[code] = year.cell(key, "line", label, mark and mark.note, own_lock, version=self.sheet)
+                self.notes[code] = year.cell(
+                    key, "line", label, mark and mark.note, own_lock, version=self.sheet
+                )
 
     def _agreed_lock(self) -> str:
         year = self.year
@@ -92,7 +97,9 @@ class ScoreColumn:
 
     @property
     def _allows_agreed_scores(self) -> bool:
-        return self.scores is not None or bool(self.year.regulation and self.year.regulation.agreed_scores)
+        return self.scores is not None or bool(
+            self.year.regulation and self.year.regulation.agreed_scores
+        )
 
     def _add_adjustment_cells(self, row: AdjustmentRow) -> None:
         year, unit, item = self.year, self.unit, {"unit": self.unit, "adjustment": row.name}
@@ -106,24 +113,51 @@ class ScoreColumn:
             key = f"ghi-chu/{unit}/{row.name}"
             if year.unit == unit or key in year.draft:
                 label = f"{self._name}, {row.label}: {year.t('lý do', 'reason')}"
-                self.notes[row.name] = year.cell(key, "line", label, claim and claim.data.reason, lock, version=claim)
+                self.notes[row.name] = year.cell(
+                    key, "line", label, claim and claim.data.reason, lock, version=claim
+                )
 
     @property
     def has_new_record(self) -> bool:
         """Whether a change needs the date of the scores, because it records a new item on somebody's behalf."""
         year, code = self.year, self.year.request.code
         columns = ((self.own, self.unit), (self.agreed, year.actor(OFFICER)))
-        return any(cell.is_changed and cell.version is None for cells, by in columns if by != code for cell in cells.values())
+        return any(
+            cell.is_changed and cell.version is None
+            for cells, by in columns
+            if by != code
+            for cell in cells.values()
+        )
 
     def plan(self, day: date | None, *, is_redated: bool) -> None:
         """Plan the changes. New items bear the date *day*; with *is_redated*, the recorded ones get it too."""
-        is_first = not self.counted
+        is_first, year = not self.counted, self.year
+        if is_redated and day and self.unit not in members_since(year.registry, year.frame, day):
+            # Nothing can be recorded for a unit as of a day after it left.
+            is_redated, cells = False, [cell for _, cell in self._entered(self.agreed)]
+            if (
+                self.scores
+                and self.scores.day > day
+                and any(cell.value is not None for cell in cells)
+            ):
+                year.fail(
+                    cells,
+                    year.t(
+                        "Đơn vị đã rời cụm trước ngày chấm điểm: hãy xóa điểm của đơn vị.",
+                        "This unit left before the date of the scores, so clear its points.",
+                    ),
+                )
         # Agreed scores make a unit take part. A sheet that exists already must precede them in time.
-        steps = (self._plan_agreed, self._plan_sheet) if is_first else (self._plan_sheet, self._plan_agreed)
+        steps = (
+            (self._plan_agreed, self._plan_sheet)
+            if is_first
+            else (self._plan_sheet, self._plan_agreed)
+        )
         for step in steps:
             step(day, is_redated=is_redated)
         for row in self.adjustments:
             self._plan_adjustment(row, day)
+            self._plan_approval(row)
 
     def _entered(self, cells: dict[str, Cell]) -> Iterator[tuple[CriterionV3, Cell]]:
         return ((line, cells[code]) for code, line in self.lines.items() if code in cells)
@@ -131,26 +165,59 @@ class ScoreColumn:
     def _plan_agreed(self, day: date | None, *, is_redated: bool) -> None:
         year, old, unit = self.year, self.scores, self.unit
         cells = [cell for _, cell in self._entered(self.agreed)]
-        kept = {line.criterion: dict(line) for line in old.data.scores if line.criterion in self.agreed} if old else {}
-        is_stale = old is not None and len(kept) < len(old.data.scores) and any(cell.is_changed for cell in cells)
+        kept = (
+            {
+                line.criterion: dict(line)
+                for line in old.data.scores
+                if line.criterion in self.agreed
+            }
+            if old
+            else {}
+        )
+        is_stale = (
+            old is not None
+            and len(kept) < len(old.data.scores)
+            and any(cell.is_changed for cell in cells)
+        )
         is_changed = is_stale or (is_redated and old is not None and old.signer is None)
         for line, cell in self._entered(self.agreed):
             if not cell.is_changed:
                 continue
-            is_corrected = line.code in self.counted and self.counted[line.code].ground == "correction"
+            is_corrected = (
+                line.code in self.counted and self.counted[line.code].ground == "correction"
+            )
             if is_corrected or not self._allows_agreed_scores:
                 self._plan_score_correction(line, cell, day)
             elif cell.value is None:
                 is_changed |= kept.pop(line.code, None) is not None or not year.require(cell)
             else:
-                given = {"points": None, "value": cell.value} if is_measured(line) else {"points": cell.value}
-                kept[line.code], is_changed = {**kept.get(line.code, {}), "criterion": line.code, **given}, True
+                given = (
+                    {"points": None, "value": cell.value}
+                    if is_measured(line)
+                    else {"points": cell.value}
+                )
+                kept[line.code], is_changed = (
+                    {**kept.get(line.code, {}), "criterion": line.code, **given},
+                    True,
+                )
         if not is_changed:
             return
-        scores = [{name: value for name, value in kept[code].items() if value is not None} for code in self.lines if code in kept]
+        scores = [
+            {name: value for name, value in kept[code].items() if value is not None}
+            for code in self.lines
+            if code in kept
+        ]
         if not scores:
             year.withdraw(cells, old)
-        elif not year.replace(cells, old, s.ScoresAgreed, OFFICER, day if old is None or is_redated else None, unit=unit, scores=scores):
+        elif not year.replace(
+            cells,
+            old,
+            s.ScoresAgreed,
+            OFFICER,
+            day if old is None or is_redated else None,
+            unit=unit,
+            scores=scores,
+        ):
             self._keep_refused(cells, s.ScoresAgreed, scores=scores)
 
     def _plan_score_correction(self, line: CriterionV3, cell: Cell, day: date | None) -> None:
@@ -160,14 +227,25 @@ class ScoreColumn:
             item = {"unit": self.unit, "criterion": line.code}
             old = year.recorded.find(u.ScoreCorrectedV4, **item)
             why = {} if old else {"reason": year.reason, "reference": year.source}
-            year.replace([cell], old, u.ScoreCorrectedV4, OFFICER, None if old else day, **item, **self._points(line, cell), **why)
+            year.replace(
+                [cell],
+                old,
+                u.ScoreCorrectedV4,
+                OFFICER,
+                None if old else day,
+                **item,
+                **self._points(line, cell),
+                **why,
+            )
 
     def _points(self, line: CriterionV3, cell: Cell | None) -> dict[str, Decimal | None]:
         """Return a criterion's points and, if they follow from it, its measured value."""
         value = cell and cell.value
         if line.ladder is None and not is_measured(line):
             return {"points": value}
-        points = units.prescribed_points(self.year.plan.ledger.folds["units"], self.year.cycle, self.unit, line, value)
+        points = units.prescribed_points(
+            self.year.plan.ledger.folds["units"], self.year.cycle, self.unit, line, value
+        )
         return {"points": points, "value": value}
 
     def _plan_sheet(self, day: date | None, *, is_redated: bool) -> None:
@@ -175,18 +253,39 @@ class ScoreColumn:
         cells = [cell for _, cell in self._entered(self.own)]
         notes = [cell for _, cell in self._entered(self.notes)]
         # A sheet cannot be later than the scores that rest on it.
-        is_late = is_redated and old is not None and old.signer is None and day is not None and old.day > day
+        is_late = (
+            is_redated
+            and old is not None
+            and old.signer is None
+            and day is not None
+            and old.day > day
+        )
         if not (is_late or any(cell.is_changed for cell in (*cells, *notes))):
             return
         if all(cell.value is None for cell in cells):
             year.withdraw(cells, old)
             return
-        if not year.require(*(cell for code, cell in self.own.items() if code in self.lines and not self._is_kept(code))):
+        if not year.require(
+            *(
+                cell
+                for code, cell in self.own.items()
+                if code in self.lines and not self._is_kept(code)
+            )
+        ):
             return
         marks = [self._mark(line) for line in self.lines.values()]
         rulebook = year.frame.rulebook.version if year.frame.rulebook else 1
         dated = day if old is None or is_late else None
-        year.replace([*cells, *notes], old, u.ScoreSheetSubmittedV3, self.unit, dated, unit=self.unit, rulebook=rulebook, marks=marks)
+        year.replace(
+            [*cells, *notes],
+            old,
+            u.ScoreSheetSubmittedV3,
+            self.unit,
+            dated,
+            unit=self.unit,
+            rulebook=rulebook,
+            marks=marks,
+        )
 
     def _is_kept(self, code: str) -> bool:
         """Return whether a recorded mark stays as it is. One of an older sheet can have points without a measured value."""
@@ -206,7 +305,16 @@ class ScoreColumn:
             old, at = claim.version, [claim, *([note] if note else [])]
             reason = (note and note.value) or (old and old.data.reason) or row.label
             if claim.value:
-                year.replace(at, old, s.BonusClaimed, self.unit, None if old else day, **item, points=claim.value, reason=reason)
+                year.replace(
+                    at,
+                    old,
+                    s.BonusClaimed,
+                    self.unit,
+                    None if old else day,
+                    **item,
+                    points=claim.value,
+                    reason=reason,
+                )
             else:
                 year.withdraw(at, old)
         if not given.is_changed:
@@ -216,10 +324,20 @@ class ScoreColumn:
             year.withdraw([given], given.version)
             return
         new = {} if given.version else {"kind": row.kind, "reason": row.label}
-        is_recorded = year.replace([given], given.version, u.PointsAdjusted, OFFICER, None if given.version else day, **item, points=given.value, **new)  # fmt: skip
-        is_chairs_own = row.kind == "bonus" and year.actor(OFFICER, day) == self.unit
-        if is_recorded and is_chairs_own and year.is_authority and self.table.own_bonus_approval:
-            year.publish([given], s.BonusApproved(**item, points=given.value), AUTHORITY)
+        year.replace([given], given.version, u.PointsAdjusted, OFFICER, None if given.version else day, **item, points=given.value, **new)  # fmt: skip
+
+    def _plan_approval(self, row: AdjustmentRow) -> None:
+        """Approve a bonus that the authority itself typed for the unit on whose behalf it is recorded."""
+        year, given = self.year, self.agreed[row.name]
+        is_typed = year.is_authority and given.key in year.draft and given.value and not given.error
+        if is_typed and units.awaits_approval(
+            year.plan.ledger.folds["units"], year.cycle, self.unit, row.name
+        ):
+            year.publish(
+                [given],
+                s.BonusApproved(unit=self.unit, adjustment=row.name, points=given.value),
+                AUTHORITY,
+            )
 
     def _keep_refused(self, cells: list[Cell], kind: type[EventData], **values: object) -> None:
         if data := self.year.build(cells, kind, {"unit": self.unit, **values}):

@@ -53,6 +53,25 @@ def scores(prefix="cum-cham", **rows):
     return {f"{prefix}/{unit}/{code}": str(points) for unit, row in rows.items() for code, points in enumerate(row, 1) if points is not None}  # fmt: skip
 
 
+LARGE_TABLE = scoring_table(
+    *(
+        (f"{section}.{row}".removesuffix(".0"), 10 if row else 100)
+        for section in range(1, 11)
+        for row in range(11)
+    )
+)
+"""Ten sections of ten criteria."""
+
+
+def large_grid(units, prefix="cum-cham"):
+    """Return points for every criterion of ``LARGE_TABLE``, row by row. The units' totals rise in their order."""
+    return {
+        f"{prefix}/{unit}/{line // 10 + 1}.{line % 10 + 1}": "9" if line < place else "8,5"
+        for line in range(100)
+        for place, unit in enumerate(units)
+    }
+
+
 RANKED = (
     SET_UP
     | scores(AA=(50, 30), BB=(55, 35), CC=(58, 38), DD=(40, 30))
