@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import gc
 import time
 from typing import TYPE_CHECKING, Final
 
@@ -31,6 +32,7 @@ async def _review_seconds(folder: Path, count: int) -> list[float]:
     seconds = []
     # The first request compiles the templates and is not measured.
     for _ in range(_RUNS + 1):
+        gc.collect()
         before = time.process_time()
         (await office.post("", draft)).raise_for_status()
         seconds.append(time.process_time() - before)

@@ -12,7 +12,6 @@ import re
 import subprocess
 import zipfile
 from collections import Counter
-from decimal import Decimal
 from pathlib import Path
 
 import httpx
@@ -21,28 +20,28 @@ from playwright.sync_api import expect
 
 from tests.portal.journeys import office_files as office
 from tests.portal.screenshots import capture
-from tests.portal.support.table_files import docx
 from tests.shared.browser.axe import barriers
-from tests.tools.serve.running import NAME, Served, thidua
+from tests.tools.serve.running import Served, thidua
 from thidua.clock import WallClock, local_day
 from thidua.testing.waiting import PATIENCE, wait_until
 
 pytestmark = pytest.mark.page
 
 YEAR = local_day(WallClock().now()).year - 1
-MAX_CONFIRMATIONS = 15
+AIMS = {"last year": (35, 4), "correction": (5, 1), "second year": (5, 1)}
+"""The most clicks and signatures for each task. Choosing a file or an option counts as a click."""
 PASSPHRASE = "bốn từ dễ nhớ"
-BASIS = f"Quyết định số 34/QĐ-BVHTTDL ngày 05/01/{YEAR}"
+BASIS = f"Quyết định số 215/QĐ-UBND ngày 10/02/{YEAR}"
 SECOND_VERIFIER = Path(__file__).parents[3] / "shared" / "verifiers" / "verify.mjs"
 CODES = re.compile(r"co-bo|bang-khen|truong-hoc|[0-9a-f]{64}|thidua\.\w+\.")
 POLLING = re.compile(r"status of 503|status of 404 .*/tham-gia/\w+\.json")
 """The failed requests of pages that wait for the site to start, or for a new invitation to appear."""
-CHAIR, CHAIR_BONUS = "Lai Châu", Decimal("1.5")
+FIRST, SECOND, THIRD, *_ = office.RANKING
 VOTES = {
-    "Cờ thi đua của Bộ": {"Lào Cai": 7},
-    "Bằng khen của Bộ trưởng": {"Lai Châu": 7, "Hà Giang": 6, "Cao Bằng": 3},
-    "Bầu Cụm trưởng": {"Lào Cai": 7},
-    "Bầu Cụm phó": {"Hà Giang": 7},
+    "Cờ thi đua": {FIRST: 10},
+    "Bằng khen": {SECOND: 9, THIRD: 6},
+    "Bầu Khối trưởng": {FIRST: 10},
+    "Bầu Khối phó": {THIRD: 10},
 }
 
 
@@ -53,13 +52,14 @@ class User:
         self.page, self.main, self.effort = page, page.locator("main"), Counter()
 
     def click(self, name):
-        controls = self.main.get_by_role("link", name=name)
+        controls = self.page.locator("main, nav.year").get_by_role("link", name=name)
         controls.or_(self.main.get_by_role("button", name=name)).first.click()
         self.page.wait_for_load_state()
         self.effort["clicks"] += 1
 
     def fill(self, field, text):
         self._field(field).fill(text)
+        self._field(field).blur()
         self.effort["typed fields"] += 1
 
     def choose(self, field, label):
@@ -72,7 +72,7 @@ class User:
 
     def attach(self, field, files):
         self._field(field).set_input_files(files)
-        self.effort["file choices"] += 1
+        self.effort["clicks"] += 1
 
     def _field(self, field):
         return self.main.get_by_label(field).first if isinstance(field, str) else field
@@ -81,27 +81,45 @@ class User:
         self.fill(self.page.locator("#first"), PASSPHRASE)
         self.fill(self.page.locator("#second"), PASSPHRASE)
         self.click("Tạo khóa")
-        self.effort["confirmations"] += 1
         expect(self.page.locator("#joined")).to_be_visible()
         if self.page.locator("#must-save").is_visible():
             self.look("first-key", audit=True)
             self.click("Tải tệp khóa")
         self.click("Tiếp tục")
 
-    def sign(self, screen):
+    def sign(self, screen, answer=None):
+        expect(self.page.locator("#sign")).to_be_enabled()
+        for question in self.page.locator(".question input").all():
+            if not question.input_value():
+                self.fill(question, answer)
         self.look(f"{screen}-review")
         self.click("Ký và nộp")
-        self.effort["confirmations"] += 1
+        self.effort["signatures"] += 1
         expect(self.page.locator("#after")).to_be_visible()
 
-    def submit(self, screen):
+    def submit(self, screen, answer=None):
         self.look(screen, audit=True)
-        self.click("Kiểm tra và xem lại")
-        self.sign(screen)
+        self.click("Xem lại và ký")
+        self.sign(screen, answer)
+        self.click("Về năm thi đua")
 
-    def cite(self, day, reference):
-        self.fill(self.page.locator("#o-stated"), f"{day}/{YEAR}")
-        self.fill("Số và ngày của văn bản gốc", f"{reference} ngày {day}/{YEAR}")
+    def import_file(self, screen, file):
+        self.attach(self.page.locator("#tep"), file)
+        expect(self.page.locator("#tiep")).to_be_enabled()
+        expect(self.page.locator("#cau-hoi")).to_have_count(0)
+        self.look(screen, audit=True)
+
+    def fill_draft_from(self, screen, file):
+        self.click("Nhập từ tệp")
+        self.import_file(screen, file)
+        self.page.locator("#tiep").click()
+        self.effort["clicks"] += 1
+        expect(self.page.locator("body.workspace.ready")).to_be_attached()
+
+    def spent(self):
+        """Return the clicks and signatures since the last call."""
+        effort, self.effort = self.effort, Counter()
+        return effort["clicks"], effort["signatures"]
 
     def look(self, screen, *, audit=False):
         """Check that the screen shows no codes and, if *audit* is set, that it is accessible."""
@@ -117,110 +135,68 @@ class User:
 
 def set_up(user, link):
     user.page.goto(link)
-    user.fill(user.page.get_by_label("Tên cơ quan chủ trì"), NAME)
+    user.fill(user.page.get_by_label("Tên cơ quan chủ trì"), office.AUTHORITY)
+    user.fill(user.page.get_by_label("Cơ quan giữ sổ"), "Sở Nội vụ")
     user.click("Tiếp tục")
     user.make_key()
-    user.look("checklist-empty", audit=True)
+    user.look("home-empty", audit=True)
 
-    user.click("Tiếp theo: Nhập danh sách đơn vị")
-    user.attach(user.page.locator("#tep"), office.unit_list())
-    user.click("Đọc và xem trước")
-    user.fill("Căn cứ", BASIS)
-    user.look("units", audit=True)
-    user.click("Tiếp tục: xem lại và ký")
-    user.sign("units")
 
-    user.click("Tiếp tục thiết lập")
-    user.click("Tiếp theo: Mở năm thi đua")
-    user.tick("năm trước, nhập")
+def enter_until_ranking(user):
+    user.click("Nhập từ Excel, Word")
+    user.import_file("units", office.unit_list())
+    user.fill(user.page.locator("#o-basis"), BASIS)
     user.click("Tiếp tục")
-    user.choose("Cụm trưởng", office.unit_name(CHAIR))
-    user.choose("Cụm phó", office.unit_name("Lào Cai"))
-    user.fill("Căn cứ", BASIS)
-    user.fill("Số lượng mỗi cụm", "1")
-    user.submit("year")
+    user.sign("units")
+    user.click("Tiếp tục")
+    user.wait_for_text(f"Nhập lại năm {YEAR}")
+    user.look("home")
 
-    user.click("Tiếp tục thiết lập")
-    user.click("Tiếp theo: Nhập bảng chấm điểm")
-    user.attach(user.page.locator("#tep"), office.scoring_table())
-    user.click("Đọc và xem trước")
-    expect(user.main).to_contain_text(re.compile(r"Tiêu chí được chấm\s*40\s*Tổng điểm\s*100"))
-    user.click("Tiếp tục: xem lại và ký")
-    user.sign("scoring-table")
-    user.click("Tiếp tục thiết lập")
-    user.look("checklist-prepared")
-
-
-def record_until_ranking(user):
-    page = user.page
-    user.click("Tiếp theo: Đăng ký thi đua và ký giao ước")
-    user.cite("20/3", "Giao ước")
-    for name, text in {"name_vi": "Lượt khách tăng", "measure": "%", "value": "8"}.items():
-        user.fill(page.locator(f'[name="pledge/targets/0/{name}"]'), text)
-    user.submit("pledge")
-
-    user.click("Tiếp theo: Báo cáo năm")
-    user.cite("30/10", "Sổ văn bản đến")
-    report = office.upload("Báo cáo Cao Bằng.docx", docx("BÁO CÁO TỔNG KẾT"))
-    user.attach(page.locator("tbody [type=file]").first, report)
-    for on_paper in page.locator('[type=checkbox][name$="/received"]').all()[1:]:
-        user.tick(on_paper)
-    expect(user.main).to_contain_text("✓ đã lưu")
-    user.submit("reports")
-
-    user.click("Tiếp theo: Bảng tự chấm điểm")
-    user.fill("Ngày nhận văn bản", f"30/10/{YEAR}")
-    user.attach("Các tệp tự chấm", [office.score_workbook(name) for name in office.PROVINCES])
-    user.submit("workbooks")
-
-    user.click("Tiếp theo: Chấm chéo và chốt điểm")
-    user.cite("10/11", "Biên bản chấm điểm")
-    row = page.locator("tbody tr", has_text=CHAIR)
-    user.fill(row.locator('[name$="/bonus"]'), vietnamese(CHAIR_BONUS))
-    user.fill(row.locator('[name$="/reason"]'), "Làm Cụm trưởng")
-    user.submit("closing")
+    user.click(f"Nhập lại năm {YEAR}")
+    user.fill("Văn bản căn cứ", BASIS)
+    user.fill("Ngày thông qua quy chế", f"5/3/{YEAR}")
+    user.choose(user.main.locator('[name="lanh-dao/0"]'), office.UNITS[0])
+    user.choose(user.main.locator('[name="lanh-dao/1"]'), office.UNITS[1])
+    user.fill_draft_from("scoring-table", office.scoring_table(YEAR))
+    user.look("rules", audit=True)
+    user.click("Điểm")
+    user.fill_draft_from("sheet", office.consolidated_sheet(YEAR))
+    user.fill("Chốt điểm và xếp hạng ngày", f"10/12/{YEAR}")
+    assert_grid(user, office.total)
+    user.look("scores", audit=True)
 
 
-def vietnamese(points):
-    return f"{points:.1f}".replace(".", ",")
+def assert_grid(user, total):
+    """Check the agreed totals of the Scores tab, whose units are in the order of its headings."""
+    units = user.main.locator("thead tr").first.get_by_role("link").all_inner_texts()
+    assert sorted(units) == sorted(office.UNITS)
+    cells = user.main.locator("tr.total").first.locator("td")
+    for place, unit in enumerate(units, 1):
+        expect(cells.nth(2 * place)).to_have_text(f"{total(unit).normalize():f}".replace(".", ","))
 
 
-def assert_ranking(table):
-    totals = {
-        name: 100 - Decimal(lost) / 2 + CHAIR_BONUS * (name == CHAIR)
-        for name, lost in office.LOST_HALF_POINTS.items()
-    }
-    rows = [
-        re.compile(rf"^\s*{rank}\s*Sở VHTTDL {name}.*{vietnamese(totals[name])}", re.DOTALL)
-        for rank, name in enumerate(sorted(totals, key=totals.get, reverse=True), 1)
-    ]
-    expect(table.locator("tbody tr")).to_have_text(rows)
-
-
-def record_conference(user):
-    user.click("Tiếp theo: Ghi kết quả hội nghị")
-    user.fill("Ngày họp", f"21/11/{YEAR}")
-    user.fill("Địa điểm", "Hội trường tỉnh Lai Châu")
+def enter_conference(user):
+    user.click("Hội nghị")
+    user.fill("Ngày họp", f"18/12/{YEAR}")
+    user.fill("Địa điểm", "Hội trường Sở Tài chính")
     for question, votes in VOTES.items():
-        heading = user.page.get_by_role("heading", name=question)
-        card = user.main.locator(".card", has=heading)
-        for name, count in votes.items():
-            user.fill(card.get_by_label(f"{name}: Tán thành"), str(count))
-    user.submit("conference")
+        for unit, count in votes.items():
+            user.fill(
+                user.main.get_by_label(re.compile(f"^{question}.*: {unit}, tán thành")).last,
+                str(count),
+            )
+    expect(user.main.get_by_text("✓ Đạt")).to_have_count(5)
+    user.submit("conference", f"Biên bản số 9/BB-KTĐ ngày 18/12/{YEAR}")
 
     user.click("Biên bản hội nghị")
-    user.wait_for_text(f"Hà Giang làm Cụm phó năm {YEAR + 1}")
+    user.wait_for_text(f"{THIRD} làm Khối phó năm {YEAR + 1}")
     user.look("minutes")
-    minutes = user.page.locator("article")
-    assert_ranking(minutes.locator("table").first)
-    text = minutes.inner_text()
-    assert text.count(BASIS) == 1
+    text = user.page.locator("article").inner_text()
     for passage in (
-        f"ngày 21 tháng 11 năm {YEAR}",
-        "Đại diện 7/7 đơn vị",
-        f"Cờ thi đua của Bộ cho 01 đơn vị: {office.unit_name('Lào Cai')};",
-        f"cho 02 đơn vị: {office.unit_name('Lai Châu')}; {office.unit_name('Hà Giang')};",
-        "nhập thay",
+        f"ngày 18 tháng 12 năm {YEAR}",
+        "10/10 đơn vị",
+        f"cho 01 đơn vị: {FIRST}",
+        "Sở Nội vụ",
     ):
         assert passage in text
     user.page.go_back()
@@ -228,46 +204,69 @@ def record_conference(user):
 
 
 def send_proposals(user, folder):
-    user.click("Gửi hồ sơ đề nghị")
+    user.click("Khen thưởng")
     with user.page.expect_download() as download:
         user.click("Tải dự thảo tờ trình")
     draft = folder / download.value.suggested_filename
     download.value.save_as(draft)
     with zipfile.ZipFile(draft) as document:
         text = re.sub("<[^>]+>", "", document.read("word/document.xml").decode())
-    assert all(part in text for part in ("TỜ TRÌNH", NAME, "Cờ thi đua của Bộ", "Bằng khen"))
-    proposed = {name for name in office.PROVINCES if office.unit_name(name) in text}
-    assert proposed == {"Lào Cai", "Lai Châu", "Hà Giang"}
+    assert all(
+        part in text for part in ("TỜ TRÌNH", "Cờ thi đua", "Bằng khen", FIRST, SECOND, THIRD)
+    )
+    assert office.RANKING[-1] not in text
 
-    user.attach(user.page.locator("#o-submission"), draft)
-    user.fill("Ngày gửi", f"25/11/{YEAR}")
-    expect(user.main).to_contain_text("✓ đã lưu")
-    user.submit("proposals")
-    user.click("Về trang thiết lập")
-    user.wait_for_text("Đã nhập xong năm này")
-    user.look("checklist-finished")
+    user.attach("Tờ trình đã ký", draft)
+    expect(user.page.locator("#to-review")).to_be_enabled()
+    user.fill("Ngày gửi", f"22/12/{YEAR}")
+    user.submit("awards")
 
 
-def invite(secretary, province):
-    secretary.click("Mời đơn vị và đồng nghiệp")
-    secretary.tick(province)
-    secretary.look("invite", audit=True)
+def correct_a_score(user):
+    unit = office.RANKING[-1]
+    user.click("Điểm")
+    user.fill(user.main.get_by_label(re.compile(f"^{unit}, .*Khối chấm")).first, "280")
+    user.submit("correction", "Gõ nhầm so với bảng gốc")
+    lost = office.points(unit, 300)[1] - 280
+    assert_grid(user, lambda other: office.total(other) - lost * (other == unit))
+
+
+def open_next_year(user):
+    user.click(re.compile(f"(Mở năm|Năm) {YEAR + 1}"))
+    user.click("Quy chế")
+    user.submit("second-year", BASIS)
+    expect(
+        user.main.locator('[name="lanh-dao/0"] :checked, [data-slot="lanh-dao/0"]').first
+    ).to_contain_text(FIRST)
+
+
+def invite(secretary, unit):
+    secretary.click("Tiến độ")
+    secretary.click(office.AUTHORITY)
+    secretary.look("home-running", audit=True)
+    secretary.click("Mời đơn vị")
+    secretary.tick(unit)
     secretary.click("Ký và lập giấy mời")
     return secretary.page.locator(".invitation code").inner_text()
 
 
-def dispute_own_scores(unit, link):
+def score_itself_on_a_phone(unit, link):
+    unit.page.set_viewport_size({"width": 360, "height": 740})
     unit.page.goto(link)
     unit.make_key()
     unit.look("unit-home", audit=True)
-    expect(unit.main).not_to_contain_text("Vào hội nghị")
-    unit.click("Xem, xác nhận nội dung được nhập thay")
-    unit.look("unit-records", audit=True)
-    row = unit.main.locator("tbody tr", has_text="tự chấm điểm")
-    row.get_by_role("link", name="Kiến nghị").click()
-    unit.page.wait_for_load_state()
-    unit.fill(unit.main.locator('[name="reason"]'), "Đơn vị đã gửi bản sửa ngày 02/11")
-    unit.submit("dispute")
+    year = unit.main.locator("section", has_text=f"năm {YEAR + 1}").last
+    year.get_by_role("link", name="Điểm", exact=True).click()
+    expect(unit.page.locator("body.ready")).to_be_attached()
+    fields = unit.main.get_by_label(re.compile("Tự chấm$")).all()
+    for field in fields:
+        unit.fill(field, "20")
+    total = unit.main.locator("tr.total").first
+    expect(total).to_contain_text(str(20 * len(fields)))
+    assert unit.page.evaluate("document.documentElement.scrollWidth") <= 360
+    unit.submit("unit-scores")
+    expect(total).to_contain_text(str(20 * len(fields)))
+    expect(unit.page.locator("#to-review")).to_be_disabled()
 
 
 def assert_log_verifies(served):
@@ -289,34 +288,25 @@ def assert_log_verifies(served):
 
 
 @pytest.mark.usefixtures("allow_errors")
-def test_one_secretary_enters_last_year_and_a_unit_joins_and_disputes_an_entry(
+def test_a_secretary_enters_and_corrects_last_year_and_a_unit_scores_itself_in_the_next(
     new_page, errors, tmp_path, record_property
 ):
     with Served(tmp_path) as served:
         served.start()
-        secretary = User(new_page())
+        secretary, effort = User(new_page()), {}
         set_up(secretary, served.setup_link())
-        record_until_ranking(secretary)
-        record_conference(secretary)
+        enter_until_ranking(secretary)
+        enter_conference(secretary)
         send_proposals(secretary, tmp_path)
-        secretary.click("Xem bảng xếp hạng")
-        assert_ranking(secretary.main.get_by_role("table", name="Bảng xếp hạng"))
-        expect(secretary.main).not_to_contain_text("đang có kiến nghị")
-        secretary.look("ranking")
-        record_property("effort", dict(secretary.effort))
-        assert secretary.effort["confirmations"] <= MAX_CONFIRMATIONS
+        effort["last year"] = secretary.spent()
+        correct_a_score(secretary)
+        effort["correction"] = secretary.spent()
+        open_next_year(secretary)
+        effort["second year"] = secretary.spent()
+        record_property("clicks and signatures", effort)
+        for task, (clicks, signatures) in effort.items():
+            assert (clicks <= AIMS[task][0], signatures <= AIMS[task][1]) == (True, True), effort
 
-        secretary.page.go_back()
-        dispute_own_scores(User(new_page()), invite(secretary, "Sơn La"))
-        secretary.click(NAME)
-        secretary.wait_for_text("1 kiến nghị chờ trả lời")
-        secretary.look("authority-home")
-        secretary.click("1 kiến nghị chờ trả lời")
-        expect(secretary.main).to_contain_text("Trả lời Sở VHTTDL Sơn La")
-        secretary.look("disputes")
-        secretary.click("Xem bảng xếp hạng")
-        secretary.wait_for_text("Kết quả đang có kiến nghị")
-        expect(secretary.main).to_contain_text("Sơn La")
-        secretary.look("ranking-contested")
+        score_itself_on_a_phone(User(new_page()), invite(secretary, office.RANKING[4]))
         assert [error for error in errors if not POLLING.search(error)] == []
         assert_log_verifies(served)

@@ -81,7 +81,7 @@ RANKED = (
 
 def new_cluster(folder, units=UNITS):
     """Return a new log with one cluster of *units*, and its authority's office."""
-    desk, since = OpenDesk(folder), date(LAST_YEAR - 5, 1, 1)
+    desk = OpenDesk(folder)
     office = Office(
         desk,
         Publisher(
@@ -91,6 +91,13 @@ def new_cluster(folder, units=UNITS):
             desk.founding.root,
         ),
     )
+    office.send(cluster_events(units))
+    return office
+
+
+def cluster_events(units):
+    """Return the events that form a cluster of *units*."""
+    since = date(LAST_YEAR - 5, 1, 1)
     events = [u.ClusterFormed(cluster="K1", name_vi="Cụm số 1", valid_from=since, basis="QĐ 1")]
     for unit in units:
         names = {
@@ -101,15 +108,14 @@ def new_cluster(folder, units=UNITS):
         }
         events.append(u.UnitRegistered(unit=unit, valid_from=since, basis="QĐ 1", **names))
         events.append(u.MembershipStarted(cluster="K1", unit=unit, valid_from=since, basis="QĐ 1"))
-    office.send(
+    return [
         {
             "type": data.TYPE,
             "subject": AUTHORITY,
             "data": data.model_dump(mode="json", exclude_none=True),
         }
         for data in events
-    )
-    return office
+    ]
 
 
 def text_of(page):

@@ -121,6 +121,7 @@ def test_a_date_is_copied_down_a_column_and_the_draft_is_shared_by_the_tabs(page
     assert barriers(page) == []
 
 
+@pytest.mark.usefixtures("allow_errors")
 def test_a_change_made_after_the_review_opened_stops_the_signature(page, desk, new_page):
     other = new_page()
     desk.sit_down(other)
