@@ -23,6 +23,7 @@ if TYPE_CHECKING:
 
 FOLDER: Final = Path(__file__).parents[2] / "docs" / "screenshots"
 SCREENS: Final = {
+    "scores": (f"{DESK}/BTC-MAU/nam/BTC-MAU/CUM-2/2024/diem", 1366, 700),
     "chair": (f"{DESK}/SOE", 1366, 1040),
     "ministry": (f"{DESK}/BTC-MAU", 1366, 770),
     "ranking": ("/nam/BTC-MAU/CUM-2/2024/xep-hang", 1366, 905),

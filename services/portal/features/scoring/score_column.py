@@ -61,6 +61,22 @@ class ScoreColumn:
         self._add_criterion_cells()
         for row in adjustments:
             self._add_adjustment_cells(row)
+        self.received: Cell | None = None
+        """The date of a sheet that is recorded from paper."""
+        if unit != year.request.code and (
+            self.sheet or any(cell.is_changed for cell in self.own.values())
+        ):
+            label = f"{self._name}: {year.t('ngày nhận bảng tự chấm', 'self-score received on')}"
+            sheet = self.sheet
+            self.received = year.cell(
+                f"ngay-tu-cham/{unit}",
+                "day",
+                label,
+                sheet and sheet.day,
+                year.lock(unit, sheet),
+                version=sheet,
+                placeholder=year.t("như ngày chấm điểm", "as the scores"),
+            )
 
     def _label(self, column: str, row: str) -> str:
         t = self.year.t
@@ -260,7 +276,8 @@ class ScoreColumn:
             and day is not None
             and old.day > day
         )
-        if not (is_late or any(cell.is_changed for cell in (*cells, *notes))):
+        received = [self.received] if self.received and self.received.is_changed else []
+        if not (is_late or received or any(cell.is_changed for cell in (*cells, *notes))):
             return
         if all(cell.value is None for cell in cells):
             year.withdraw(cells, old)
@@ -275,9 +292,9 @@ class ScoreColumn:
             return
         marks = [self._mark(line) for line in self.lines.values()]
         rulebook = year.frame.rulebook.version if year.frame.rulebook else 1
-        dated = day if old is None or is_late else None
+        dated = (received and received[0].value) or (day if old is None or is_late else None)
         year.replace(
-            [*cells, *notes],
+            [*received, *cells, *notes],
             old,
             u.ScoreSheetSubmittedV3,
             self.unit,

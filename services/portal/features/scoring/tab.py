@@ -95,7 +95,19 @@ def _build(year: Planner) -> list[Table]:
     return [
         _grid(year, table, adjustments, points),
         fields(t("Chốt điểm", "Closing"), *dates, links=_ranking_link(year)),
+        *_sheet_dates(year, columns),
     ]
+
+
+def _sheet_dates(year: Planner, columns: list[ScoreColumn]) -> list[Table]:
+    t = year.t
+    rows = [
+        Row(year.formatter.name(column.unit), [column.received])
+        for column in columns
+        if column.received and year.unit in {None, column.unit}
+    ]
+    headings = [[Heading(t("Đơn vị", "Unit")), Heading(t("Ngày nhận", "Received on"), fills=True)]]
+    return [Table(t("Bảng tự chấm điểm", "Self-assessments"), rows, headings)] if rows else []
 
 
 def _ranking_link(year: Planner) -> list[tuple[str, str]]:

@@ -104,6 +104,16 @@ async def test_a_reports_date_or_an_extension_changes_the_points_for_punctuality
     assert await office.ranking() == ["AA 90", "BB 85"]
 
 
+async def test_a_self_assessment_has_its_own_date_which_can_be_corrected(office):
+    await office.sign(
+        RANKED | scores("tu-cham", AA=(60, 40), BB=(60, 40)) | {"ngay-tu-cham/AA": day("14/11")}
+    )
+    await office.sign({"ngay-tu-cham/BB": day("12/11")})
+    values = await office.values("diem")
+    assert (values["ngay-tu-cham/AA"], values["ngay-tu-cham/BB"]) == (day("14/11"), day("12/11"))
+    assert await office.ranking() == ["CC 96", "BB 90", "AA 80", "DD 70"]
+
+
 async def test_a_members_last_day_is_corrected_and_the_ranking_follows(ranked):
     await ranked.sign({"thanh-vien/CC/den": day("30/6")})
     assert await ranked.ranking() == ["BB 90", "AA 80", "DD 70"]
