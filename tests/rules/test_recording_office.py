@@ -47,7 +47,7 @@ def test_a_record_about_the_office_needs_a_stored_file(log, office):
 
 
 def test_only_the_current_office_counts(log):
-    for name in ("Sở C", "Sở Văn hóa"):
+    for name in ("Sở C", "Sở Văn hóa", "Sở Văn hóa"):
         log.accepts(NOW, MINISTRY, u.RecordingOfficeNamed(name_vi=name))
     assert record(log.branch(), "CCC", REPORT, by=MINISTRY) == "recorded"
     withdrawal = u.RegistryEventWithdrawn(event="recording-office-named", item={}, reason=REASON)

@@ -226,7 +226,9 @@ def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa
         case u.LetterheadSet():
             return replace(registry, letterheads=registry.letterheads | {data.unit})
         case u.RecordingOfficeNamed():
-            return replace(registry, offices=(*registry.offices, data))
+            offices = registry.offices
+            is_same = offices and offices[-1].name_vi == data.name_vi
+            return replace(registry, offices=(*(offices[:-1] if is_same else offices), data))
         case u.UnitMerged() | u.UnitSplit() | u.UnitDissolved():
             return apply_restructuring(registry, data)
         case u.KeyRegisteredV2():

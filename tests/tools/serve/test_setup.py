@@ -71,6 +71,7 @@ def test_the_console_link_leads_to_the_first_key_and_the_operator_replaces_a_los
                 lambda: "SNVLC/van-thu" in client.get("/ban-lam-viec/khoa/da-dang-ky.json").text,
                 "the key",
             )
+            assert "Phòng Thi đua" in client.get("/ban-lam-viec/SNVLC/danh-muc/don-vi").text
             assert (
                 client.get("/", extensions={"target": b"/tham-gia/../metrics"}).status_code == 404
             )

@@ -66,12 +66,8 @@ def build_commendation_decision(facts: DocumentData) -> OfficialDocument:
     facts = facts.as_of_date(proposal.decided_on or proposal.rx)
     unit, kind = facts.unit_full_name(proposal.unit), _KINDS[proposal.kind]
     award = facts.formatter.title_or_office_name(proposal.award or proposal.proposed)
-    amount = SHORT_BLANK if proposal.reward is None else facts.formatter.number(proposal.reward)
-    reward = (
-        f"{award} không kèm theo tiền thưởng."
-        if proposal.reward == 0
-        else f"Tiền thưởng kèm theo là {amount} đồng, chi từ quỹ thi đua, khen thưởng theo quy định hiện hành."
-    )
+    amount = facts.formatter.number(proposal.reward) if proposal.reward else SHORT_BLANK * 3
+    reward = f"Tiền thưởng kèm theo là {amount} đồng, chi từ quỹ thi đua, khen thưởng theo quy định hiện hành."
     recipient = "cá nhân" if proposal.who == "individual" else "tập thể"
     return facts.assemble_document(
         f"Quyết định {kind}",

@@ -41,8 +41,12 @@ def _latest(rows: BufferedRows, authority: str) -> Row | None:
 
 @OFFICES.on(u.RecordingOfficeNamed)
 def _on_named(entry: ProjectedEntry, data: u.RecordingOfficeNamed, rows: BufferedRows) -> None:
-    corrected = None if entry.correction is None else _latest(rows, entry.subject)
-    position = corrected["position"] if corrected else entry.position
+    position = entry.position
+    if entry.correction is not None and (corrected := _latest(rows, entry.subject)):
+        position = corrected["position"]
+        rows.delete(recording_offices, position)
+    if (latest := _latest(rows, entry.subject)) and latest["name_vi"] == data.name_vi:
+        position = latest["position"]
     rows.put(recording_offices, position=position, authority=entry.subject, **dict(data))
 
 
