@@ -116,6 +116,11 @@ def units_concerned(data: EventData) -> set[str]:
     return {code for code in codes if isinstance(code, str)}
 
 
+def is_event_about_unit(data: EventData, unit: str) -> bool:
+    """Return whether the event concerns *unit*."""
+    return unit in units_concerned(data)
+
+
 def is_same_name(name: str, other: str) -> bool:
     """Return whether two names differ at most in case, spacing and the place of a tone mark (``hóa``, ``hoá``)."""
     return _letters_of_words(name) == _letters_of_words(other)

@@ -22,7 +22,7 @@ from services.reporting.projections.recording.offices import find_office, is_off
 from thidua.contracts import pledges as p
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
-from thidua.deciding._recording import is_file_hash, units_concerned
+from thidua.deciding._recording import is_event_about_unit, is_file_hash, units_concerned
 from thidua.deciding._recording_state import REPLACES_RECORD, SUBMITTED_ONCE, signer_code
 
 if TYPE_CHECKING:
@@ -100,11 +100,11 @@ def _store_paper_record_details(
 ) -> None:
     if entry.document is None or data is None or entry.outcome != "recorded":
         return
-    recorder, concerned = signer_code(entry.source), units_concerned(data)
+    recorder = signer_code(entry.source)
     is_about_itself = (
-        recorder in concerned
+        is_event_about_unit(data, recorder)
         if entry.source.startswith("/units/")
-        else entry.onbehalfof is not None and is_office_among(rows, recorder, concerned)
+        else entry.onbehalfof is not None and is_office_among(rows, recorder, units_concerned(data))
     )
     rows.put(
         paper_records,
