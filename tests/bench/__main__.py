@@ -41,6 +41,7 @@ from tests.bench.sealing import WAYS, sealed
 from tests.bench.serving import measure_serve
 from tests.bench.starting import started
 from tests.bench.sustained import load_held
+from tests.bench.table_reader import imports_measured
 from tests.bench.voting import voted
 from tests.bench.workbooks import workbook_read
 from tests.bench.year_tables import grids_reviewed
@@ -50,7 +51,17 @@ from thidua.testing.servers import postgres_server
 T = TypeVar("T")
 
 PARTS: Final = ("start", "serve", "excel", "door", "log", "votes", "desk", "tables")
-LONG: Final = ("peers", "years", "archive", "pages", "import", "parsers", "feed", "commit-point")
+LONG: Final = (
+    "peers",
+    "years",
+    "archive",
+    "pages",
+    "import",
+    "reader",
+    "parsers",
+    "feed",
+    "commit-point",
+)
 """The benchmarks that run only when selected with ``--only``."""
 FULL: Final = (3, 20_000, 100_000, 20.0)
 SHORT: Final = (1, 3_000, 6_000, 4.0)
@@ -123,6 +134,8 @@ def main() -> int:
             if "commit-point" in parts:
                 load = SHORT_COMMIT_POINT if options.short else FULL_COMMIT_POINT
                 measure_commit_point(report, folder / "commit-point", load)
+            if "reader" in parts:
+                imports_measured(report, folder / "reader", 1 if options.short else 3)
             if "import" in parts:
                 units_imported(report, folder / "import", 2 if options.short else 100)
     print(report.table())

@@ -12,7 +12,7 @@ from thidua.excel._layout import normalise_words
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Container, Mapping, Sequence
 
     from services.portal.core.tables.cells import Grid
 
@@ -64,7 +64,7 @@ class Header(NamedTuple):
 
 
 def find_header(
-    grid: Grid, specs: Sequence[ColumnSpec], chosen: int | None
+    grid: Grid, specs: Sequence[ColumnSpec], chosen: int | None, excluded: Container[int]
 ) -> tuple[Header, dict[int, str]]:
     """Return the header that names most fields, or starts in the *chosen* row, with the field of each column that it names."""
     start, width = grid.paragraphs or 0, grid.width
@@ -73,7 +73,7 @@ def find_header(
     tops = range(start, min(len(grid.rows), start + _MAX_HEADER_ROW))
     for top in tops if chosen is None else [chosen]:
         filled = [cell.text for cell in grid.filled_cells(top)]
-        if not filled or top in grid.hidden:
+        if not filled or top in grid.hidden or (top in excluded and top != chosen):
             continue
         end = _header_end(grid, top)
         levels = _heading_levels(grid, top, end, width)

@@ -44,7 +44,7 @@ class SourceView:
         self._account = account
         places = (question.problem.place for question in account.questions)
         self._asked = {place.position for place in places if place}
-        fields = next((table.fields for table in account.tables.values()), {})
+        fields = next(iter(account.tables.values())).fields if account.tables else {}
         self.column_meanings: Mapping[str, Word] = {
             **{key: spec.label for key, spec in fields.items()},
             IGNORE: LEAVE_OUT,

@@ -41,6 +41,7 @@ _SIGNATURE: Final = Word("Phần ký, ghi chú", "Signature block or remark")
 _ROW_NUMBER: Final = Word("Số thứ tự", "Row number")
 _REPEATED: Final = Word("Lặp lại bảng trước", "Repeats an earlier table")
 _LETTERHEAD: Final = re.compile(r"\b(?:cong hoa xa hoi chu nghia|doc lap tu do|noi nhan)\b")
+_NEW_PART: Final = re.compile(r"(?:[IVX]+|[A-Ea-e])\b[.)]?(?: |$)|(?i:(?:cụm|khối) (?!trưởng|phó))")
 _OWN_GUIDE: Final = "Hướng dẫn: "
 """The start of the sheet of instructions in this software's templates."""
 _MAX_SIGNATURE_ROWS: Final = 8
@@ -53,6 +54,8 @@ class Row:
     table: Table
     index: int
     is_total: bool = False
+    is_data: bool = False
+    """Whether the user said that the row is data, whatever it looks like."""
 
     @property
     def is_caption(self) -> bool:
@@ -108,6 +111,8 @@ class Table:
     meanings: dict[int, str]
     letterhead: list[Cell] = field(default_factory=list)
     unclear: set[int] = field(default_factory=set)
+    is_header_doubtful: bool = False
+    """Whether the header rests on one word that a row of data may have too, such as "Cụm trưởng"."""
 
     @cached_property
     def columns(self) -> Mapping[str, list[int]]:
@@ -183,7 +188,7 @@ class Table:
     def _body(self) -> list[Row]:
         grid, header, hidden = self.grid, self.header, set(self.grid.hidden)
         headings = {_words(grid.rows[row]) for row in range(header.top, header.end)}
-        rows, remarks_left = [], 0
+        rows, remarks_left, is_signed = [], 0, False
         for index in range(len(grid.rows)):
             row = Row(self, index)
             texts = [cell.text for cell in row.filled]
@@ -198,16 +203,17 @@ class Table:
                 if not has_figure or len(texts) == 1 or (len(texts) == 2 and texts[0][-1] == ":"):  # noqa: PLR2004 - a label and its value
                     row.ignore(TITLE)
             elif answer in {"so-lieu", "tong"}:
-                rows.append(Row(self, index, answer == "tong"))
+                rows.append(Row(self, index, answer == "tong", answer != "tong"))
             elif index < header.end or answer or _words(grid.rows[index]) in headings:
                 row.ignore(_HEADINGS)
                 remarks_left = 0
             elif (
                 is_signature_row(texts)
                 or is_note_row(texts)
-                or (remarks_left and not has_figure and _is_remark(texts))
+                or (remarks_left and not has_figure and _is_remark(texts, is_signed=is_signed))
             ):
                 row.ignore(_SIGNATURE)
+                is_signed = is_signature_row(texts) or (is_signed and remarks_left > 0)
                 remarks_left = (remarks_left or _MAX_SIGNATURE_ROWS) - 1
             else:
                 remarks_left = 0
@@ -222,10 +228,23 @@ class Table:
                 rivals = [other for other, held in self.meanings.items() if held == key]
                 self.meanings |= dict.fromkeys(rivals, IGNORE)
             if key in self.fields or key == IGNORE:
+                self.account.note(
+                    "Ý nghĩa của một số cột theo lựa chọn của bạn cho bảng có tên cột như thế này.",
+                    "Some columns have the meaning that you chose for a table with these headings.",
+                )
                 self.meanings[column] = key
 
     def _account_for_columns(self) -> None:
         options = {key: spec.label for key, spec in self.fields.items()} | {IGNORE: LEAVE_OUT}
+        if self.is_header_doubtful and len(top := self.grid.filled_cells(self.header.top)) > 1:
+            self.account.ask(
+                top[0].problem(
+                    "Dòng này là tên các cột hay là số liệu?",
+                    "Does this row hold headings or data?",
+                ),
+                {key: ROW_MEANINGS[key] for key in ("tieu-de", "so-lieu")},
+                f"dong/{self.grid.number}/{self.header.top}",
+            )
         for row in self._body:
             cells = row.filled
             for cell in cells:
@@ -252,11 +271,11 @@ def _words(texts: Sequence[str]) -> str:
     return "|".join(map(normalise_words, texts)).rstrip("|")
 
 
-def _is_remark(texts: Sequence[str]) -> bool:
-    """Return whether a row below a signature or a remark can belong to it, and does not start another part."""
-    return not re.match(
-        r"(?:[IVX]+|[A-E])\b[.)]?(?: |$)|(?i:cụm|khối) (?!trưởng|phó|TRƯỞNG|PHÓ)", texts[0]
-    )
+def _is_remark(texts: Sequence[str], *, is_signed: bool) -> bool:
+    """Return whether a row belongs to the signature block or the remark above it, and is neither data nor a new part."""
+    if not is_signed:
+        return len(texts) == 1 and texts[0].startswith(("-", "+", "*", "("))
+    return not any(text[0].isdecimal() for text in texts) and not _NEW_PART.match(texts[0])
 
 
 def find_tables(
@@ -318,10 +337,14 @@ def find_tables(
 def _find_table(
     account: Account, grid: Grid, fields: Mapping[str, ColumnSpec], before: Table | None
 ) -> Table:
-    rows = range(len(grid.rows))
-    chosen = (row for row in rows if account.answers.get(f"dong/{grid.number}/{row}") == "tieu-de")
-    header, meanings = find_header(grid, list(fields.values()), next(chosen, None))
-    table = Table(account, grid, fields, header, meanings)
+    answers = {
+        row: account.answers.get(f"dong/{grid.number}/{row}") for row in range(len(grid.rows))
+    }
+    chosen = next((row for row, answer in answers.items() if answer == "tieu-de"), None)
+    others = {row for row, answer in answers.items() if answer}
+    header, meanings = find_header(grid, list(fields.values()), chosen, others)
+    is_doubtful = len(meanings) == 1 and not any(fields[key].is_main for key in meanings.values())
+    table = Table(account, grid, fields, header, meanings, is_header_doubtful=is_doubtful)
     is_continued = (
         before is not None
         and grid.paragraphs is not None
@@ -346,7 +369,8 @@ def _is_only_text(table: Table) -> bool:
     if grid.paragraphs is None:
         return grid.cell_text(0, 0).startswith(_OWN_GUIDE)
     rows = grid.rows[grid.paragraphs :]
-    if any(NUMERIC.fullmatch(text) for row in rows for text in row):
+    has_header = table.header.top > grid.paragraphs and len(table.meanings) > 1
+    if has_header or any(NUMERIC.fullmatch(text) for row in rows for text in row):
         return False
     return not rows or is_signature_row(rows[0]) or bool(_LETTERHEAD.search(_words(rows[0])))
 

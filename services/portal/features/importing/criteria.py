@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from decimal import Decimal
-from itertools import pairwise
+from itertools import accumulate, pairwise
 from textwrap import shorten
 from typing import TYPE_CHECKING, Final, NamedTuple
 
@@ -63,6 +63,7 @@ _MAX_NAME: Final = 300
 _LEVEL_WORDS: Final = re.compile(
     r"\b(?:đạt|từ|dưới|trên|không|chưa|loại|mức|xuất sắc|tốt|khá|trung bình|đúng hạn|trễ|chậm|hoàn thành)\b|%"
 )
+_DEDUCTION: Final = re.compile(r"^[-–]|trừ|/ ?[^\d ]", re.IGNORECASE)
 _LEVELS_OR_PARTS: Final = {
     "muc": Word("Các mức điểm: chỉ được một mức", "Levels, of which one applies"),
     "phan": Word("Các phần: cộng lại", "Parts, which add up"),
@@ -112,7 +113,10 @@ class _CriteriaReader:
         self._remove_bonus_and_penalties(self._root, 1)
         self._account.use(*(self._source[node].points_cell for node in self._walk(self._root)))
         total = self._resolve_children(self._root)
-        self._check_caps(is_confirmed=self._check_totals(total))
+        is_confirmed = self._check_totals(total)
+        self._check_caps(is_confirmed=is_confirmed)
+        if not is_confirmed:
+            self._check_unnumbered_sums()
         criteria = tuple(self._iter_criteria())
         if not criteria and not self._account.questions:
             message = ("Không thấy tiêu chí nào có điểm.", "No criterion with points was found.")
@@ -211,6 +215,8 @@ class _CriteriaReader:
         if item.fault or not all(child.style.startswith((BULLET, "a")) for child in node.walk()):
             return False
         points = [row.points for row in rows if row.points is not None]
+        if any(row.fault and not _DEDUCTION.search(row.points_cell.text) for row in below):
+            return False
         if item.points is not None:
             given = [row.points for row in below if row.points and row.points > 0]
             is_sum = sum(points) == item.points and not any(row.fault for row in rows)
@@ -264,21 +270,27 @@ class _CriteriaReader:
                     f"Lấy tổng {format_number(total)}",
                     f"Use the total of {total.normalize():f}",
                 )
-        top = self._children[self._root]
-        for node in (top[0], top[-1]) if len(top) > 2 else ():  # noqa: PLR2004 - a total of at least two
-            if (
-                not node.children
-                and not node.written
-                and self._sums[node] * 2 == total
-                and not is_confirmed
-            ):
-                item = self._source[node]
-                problem = item.name_cell.problem(
-                    f"“{quoted(item.name)}” bằng các dòng khác cộng lại. Nếu là dòng tổng, hãy bỏ qua dòng này.",
-                    f"“{quoted(item.name)}” equals the sum of the other rows. If it is their total, leave it out.",
-                )
-                self._account.confirm(problem, "Đây là một tiêu chí", "It is a criterion")
         return is_confirmed
+
+    def _check_unnumbered_sums(self) -> None:
+        """Ask about an unnumbered row that equals the rows after it or all rows before it, and so may be counted twice."""
+        for siblings in self._children.values():
+            sums = list(
+                accumulate((self._sums.get(node, _ZERO) for node in siblings), initial=_ZERO)
+            )
+            places = {total: place for place, total in enumerate(sums)}
+            for place, node in enumerate(siblings):
+                points, item = self._sums.get(node), self._source[node]
+                if node.written or self._children[node] or not points:
+                    continue
+                if places.get(sums[place + 1] + points, 0) > place + 2 or (
+                    place > 1 and sums[place] == points
+                ):
+                    problem = item.name_cell.problem(
+                        f"“{quoted(item.name)}” bằng các dòng bên cạnh cộng lại. Nếu là đề mục hay dòng tổng, hãy bỏ qua dòng này.",
+                        f"“{quoted(item.name)}” equals the sum of the rows next to it. If it is their heading or total, leave it out.",
+                    )
+                    self._account.confirm(problem, "Đây là một tiêu chí", "It is a criterion")
 
     def _check_caps(self, *, is_confirmed: bool) -> None:
         """Accept a heading below the sum of its rows if its wording or the table's total shows that it is a cap."""

@@ -160,6 +160,7 @@ class CriteriaOutline:
         _read_maximum(item)
         is_unlabelled = not (item.name or parts)
         item.kind = "total" if is_unlabelled or (row and row.is_total) else kind_of(item.name)
+        item.kind = "" if row and row.is_data else item.kind
         # "Cộng điểm thưởng" adds up a part that has begun.
         if item.kind in {"bonus", "minus"} and any(
             self[node].kind == item.kind for node in self.outline.path

@@ -8,7 +8,6 @@ run across, with one or two rows for each unit.
 from __future__ import annotations
 
 import re
-from itertools import groupby
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.tables.account import BY_USER, IGNORE
@@ -184,7 +183,9 @@ class ScoreLayouts:
                 meanings[column] = _UNIT.key
                 break
         meanings |= {
-            column: _SIDE.key for column, values in texts.items() if all(map(_side_label, values))
+            column: _SIDE.key
+            for column, values in texts.items()
+            if sum(map(bool, map(_side_label, values))) * 2 > len(values)
         }
         columns = {key: column for column, key in meanings.items()}
         has_names = NAME.key in columns and not mostly(NUMERIC, texts.get(columns[NAME.key], ["0"]))
@@ -216,22 +217,26 @@ class ScoreLayouts:
     @staticmethod
     def _default_side(table: Table, *, is_single: bool) -> str:
         titles = [*(cell.text for cell in table.titles), table.grid.name]
-        return next(filter(None, map(_side_in, titles)), OWN if is_single else AGREED)
+        is_own = is_single and not any("bang tong hop" in normalise_words(text) for text in titles)
+        return next(filter(None, map(_side_in, titles)), OWN if is_own else AGREED)
 
     def sheets(self) -> Iterator[Sheet]:
         """Yield the score sheets. A document's tables with the same columns continue one sheet."""
-
-        def continues(table: Table) -> object:
-            grid = table.grid
-            is_own = grid.paragraphs is None or _ACROSS.key in table.columns
-            return (
-                grid.number
-                if is_own
-                else (grid.file, table.columns.keys(), self._titled_units(table))
-            )
-
-        for _, group in groupby(self.tables, continues):
-            tables = list(group)
+        groups: list[list[Table]] = []
+        for table in self.tables:
+            first = groups[-1][0] if groups else None
+            if (
+                first is not None
+                and table.grid.paragraphs is not None
+                and _ACROSS.key not in table.columns
+                and (first.grid.file, first.columns.keys())
+                == (table.grid.file, table.columns.keys())
+                and self._titled_units(table) <= self._titled_units(first)
+            ):
+                groups[-1].append(table)
+            else:
+                groups.append([table])
+        for tables in groups:
             table = tables[0]
             if _ACROSS.key in table.columns and _UNIT.key in table.columns:
                 yield self._sheet_across(table)
@@ -351,10 +356,11 @@ class ScoreLayouts:
         sheet, default = Sheet(source, {}), self._default_side(table, is_single=False)
         for unit, own in self._rows_by_unit(body).items():
             for row in own:
-                side_of_row = _side_label(row.take(_SIDE).text) or default
+                side_of_row = _side_label(row.cell(_SIDE).text)
+                account.use(*row.cells(_SIDE) if side_of_row else ())
                 for column, item, side in lines:
                     # A second cell for the same line stays unexplained, and so becomes a question.
-                    cells = sheet.cells.setdefault((unit, side or side_of_row), {})
+                    cells = sheet.cells.setdefault((unit, side or side_of_row or default), {})
                     if not (item in cells and cells[item].text):
                         cells[item] = grid.cell(row.index, column)
         return sheet

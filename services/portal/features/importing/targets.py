@@ -127,6 +127,9 @@ def _read_target(row: Row, name: str, number: int) -> TargetV2:
         match["measure"].strip(),
         (match["scale"] or "").lower(),
     )
+    in_heading = re.search(r"\(([^\d()]+)\)", _heading_of_value(row))
+    if in_heading and not (measure or own or _LIMIT.search(in_heading[1])):
+        measure = in_heading[1]
     if not measure:
         measure = f"{scale} {own}".strip() if own else ""
     elif (own and not comparable(f"{measure} x").endswith(comparable(f"{own} x"))) or (
@@ -160,10 +163,15 @@ def _read_target(row: Row, name: str, number: int) -> TargetV2:
     )
 
 
+def _heading_of_value(row: Row) -> str:
+    return " ".join(
+        row.table.heading(column).text for column in row.table.columns.get(VALUE.key, ())
+    )
+
+
 def _sense(row: Row, value: Cell, name: Cell) -> Literal["at-least", "at-most"]:
     """Return the direction that the value, its column or the end of the name gives; ask if the words are in doubt."""
-    heading = row.table.heading(value.column).text if VALUE.key in row.table.columns else ""
-    texts = (value.text, row.take(_SENSE).text, heading)
+    texts = (value.text, row.take(_SENSE).text, _heading_of_value(row))
     stated = [match for text in texts for match in _LIMIT.finditer(text)]
     # In "trẻ em dưới 5 tuổi", the word limits another number.
     in_name = [

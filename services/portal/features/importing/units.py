@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from functools import cache
-from itertools import count
+from itertools import count, zip_longest
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.tables.account import CHECKED
@@ -19,7 +19,15 @@ from thidua.excel.wording import comparable, comparable_unit
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Container, Iterable, Iterator, Mapping
+    from collections.abc import (
+        Callable,
+        Collection,
+        Container,
+        Iterable,
+        Iterator,
+        Mapping,
+        Sequence,
+    )
 
     from services.portal.core.tables.account import Account
     from services.portal.core.tables.cells import Cell
@@ -80,10 +88,12 @@ _CLUSTER_SUFFIX: Final = re.compile(
     r"\s*(?:[(:,]\s*(?:gồm|có)?\s*\d+\s+[^\d)]+\)?|,?\s+gồm\b.*|\s+năm\s+(?:học\s+)?\d{4}.*)?:?$",
     re.IGNORECASE,
 )
-_OFFICE: Final = re.compile(
-    r"\s*[(:,–-]\s*(?:đơn vị\s+)?(?:(?:cụm|khối) (?:trưởng|phó)|(?:trưởng|phó) (?:cụm|khối)|thành viên)\)?\.?$",
-    re.IGNORECASE,
+_OFFICE_WORDS: Final = (
+    r"(?:các )?(?:đơn vị\s+)?(?:(?:cụm|khối) (?:trưởng|phó)|(?:trưởng|phó) (?:cụm|khối)|thành viên)"
 )
+_OFFICE: Final = re.compile(rf"\s*[(:,–-]\s*{_OFFICE_WORDS}\)?\.?$", re.IGNORECASE)
+_OFFICE_FIRST: Final = re.compile(rf"{_OFFICE_WORDS}(?: gồm)?\s*:\s*", re.IGNORECASE)
+_NEXT_OFFICE: Final = re.compile(rf"[\n;.]\s*(?:- )?(?={_OFFICE_FIRST.pattern})", re.IGNORECASE)
 _OFFICES: Final = {
     CHAIR.key: re.compile(r"(?<!phó )\b(?:(?:cụm|khối) trưởng|trưởng (?:cụm|khối))", re.IGNORECASE),
     DEPUTY.key: re.compile(r"\b(?:(?:cụm|khối) phó|phó (?:trưởng )?(?:cụm|khối))", re.IGNORECASE),
@@ -93,6 +103,9 @@ _UNIT_WORD: Final = (
     r"|Công an|Công ty|Tổng công ty|Trung tâm|Văn phòng|Thanh tra|Bệnh viện|Ngân hàng|UBND|Ủy ban|Uỷ ban)\s"
 )
 _NEXT_UNIT: Final = re.compile(rf"[,\n]\s*(?={_UNIT_WORD})")
+_MEMBERS_FOLLOW: Final = re.compile(
+    rf"(?::|,? gồm(?: có)?:?|\n)\s*(?=(?:[-+] |\d{{1,2}}[.)] )?{_UNIT_WORD})"
+)
 _TITLE: Final = re.compile(
     r"danh sách\b|phụ lục\b|\(?(?:ban hành )?kèm theo\b|cộng h[oò][aà] xã hội|độc lập\b",
     re.IGNORECASE,
@@ -262,57 +275,81 @@ def _add_lines(lines: list[_Line], table: Table, default: str) -> None:
     is_numbered = sum(bool(_numbered_name(row).parts) for row in rows) * 2 > len(rows)
     is_worded = sum(bool(re.match(_UNIT_WORD, row.cell(NAME).text)) for row in rows) * 2 > len(rows)
     counts: list[tuple[Cell, str, str]] = []
-    for row in rows:
+    sections: list[tuple[Cell, str]] = []
+    for row, below in zip_longest(rows, rows[1:]):
         cell, own, (parts, text) = row.cell(NAME), row.take(CLUSTER).text, _numbered_name(row)
         cluster = _cluster_name(own) if own else cluster
-        is_roman = len(parts) == 1 and set(parts[0]) <= set("IVX")
-        is_section = is_roman or (
-            _CLUSTER_NAME.match(text) and not row.cell(NUMBER).text.isdecimal()
-        )
         if row.is_total:
-            row.ignore(CHECKED)
-            figures = (
-                match
-                for cell in row.filled
-                if (match := re.search(r"(?<!\d)(\d{1,5})(?: đơn vị|$)", cell.text))
-            )
-            stated = next(figures, None)
-            own_count = sum(line.cluster == cluster for line in lines)
-            if stated and int(stated[1]) not in {len(lines), own_count}:
-                _ask_about_count(account, row.filled[0], stated[1], len(lines))
-            continue
-        if not own and is_section:
-            cluster = _cluster_name(text)
-            account.use(cell if cell.text else row.filled[0])
-            counts += [(row.filled[0], count, cluster) for count in _STATED_COUNT.findall(text)]
-        elif _TITLE.match(text) and len(row.filled) == 1:
+            _check_total(row, lines, cluster)
+        elif not own and _is_section(row, below):
+            cell = cell if cell.text else row.filled[0]
+            # The members may follow the cluster's name in the same cell.
+            name, *members = _MEMBERS_FOLLOW.split(cell.text, maxsplit=1)
+            cluster = _cluster_name(name)
+            account.use(cell)
+            sections.append((cell, cluster))
+            counts += [(cell, number, cluster) for number in _STATED_COUNT.findall(text)]
+            for listing in members:
+                lines += _lines_in_cell(row, cell._replace(text=listing), cluster, is_list=True)
+            lines += _lines_in_row(row, cluster, (CHAIR, DEPUTY), is_list=True)
+        elif _TITLE.match(text) and len(row.filled) == 1 and not row.is_data:
             row.ignore(TITLE)
         else:
-            is_odd = (
-                not parts
-                and not own
-                and (
-                    is_numbered
-                    or (
-                        is_worded
-                        and not any(table.header.levels)
-                        and not re.match(_UNIT_WORD, text)
-                    )
-                )
+            is_unlike = (
+                is_worded and not any(table.header.levels) and not re.search(_UNIT_WORD, text)
             )
-            if cell.text and is_odd and not row.cell(CLUSTER, inherit=True).text:
+            is_in_cluster = bool(row.cell(CLUSTER, inherit=True).text)
+            if (
+                cell.text
+                and not (parts or is_in_cluster or _office_in(text))
+                and (is_numbered or is_unlike)
+            ):
                 problem = cell.problem(
                     f"“{quoted(text)}” có phải một đơn vị không?", f"Is “{quoted(text)}” a unit?"
                 )
                 account.confirm(problem, "Phải", "Yes")
-            lines += _lines_in_row(row, cluster, is_list=bool(own))
-        if (size := row.take(_COUNT)).text:
+            lines += _lines_in_row(row, cluster, (CHAIR, DEPUTY, NAME), is_list=bool(own))
+        if (size := row.take(_COUNT)).text and not row.is_total:
             counts.append((size, size.text, cluster))
         account.ignore(_REMARK.label, row.cells(_REMARK))
-    sizes = Counter(line.cluster for line in lines) if counts else {}
+    sizes = Counter(line.cluster for line in lines) if counts or sections else {}
+    for cell, name in (section for section in sections if section[1] not in sizes):
+        problem = cell.problem(
+            f"Không thấy đơn vị nào của “{quoted(name)}”.",
+            f"No unit of “{quoted(name)}” was found.",
+        )
+        account.confirm(problem, "Đây chỉ là đề mục", "It is only a heading")
     for cell, number, name in counts:
         if number.lstrip("0") != str(sizes.get(name, 0)):
             _ask_about_count(account, cell, number, sizes.get(name, 0))
+
+
+def _is_section(row: Row, below: Row | None) -> bool:
+    """Return whether a row names the cluster of the rows below it."""
+    parts, text = _numbered_name(row)
+    number = "".join(parts)
+    if row.is_data or re.match(_UNIT_WORD, text):
+        return False
+    if number and set(number) <= set("IVX"):
+        return True
+    # Hamlets are called "Khối 5" too, and are then numbered like the other units.
+    is_in_sequence = number.isdecimal() and (
+        below is None or "".join(_numbered_name(below).parts) == str(int(number) + 1)
+    )
+    return bool(_CLUSTER_NAME.match(text)) and not (
+        is_in_sequence and not re.search("thi đua|:|^cụm số", text.lower())
+    )
+
+
+def _check_total(row: Row, lines: Sequence[_Line], cluster: str) -> None:
+    row.ignore(CHECKED)
+    figures = (re.search(r"(?<!\d)(\d{1,5})(?: đơn vị|$)", cell.text) for cell in row.filled)
+    stated = next(filter(None, figures), None)
+    if stated and int(stated[1]) not in {
+        len(lines),
+        sum(line.cluster == cluster for line in lines),
+    }:
+        _ask_about_count(row.table.account, row.filled[0], stated[1], len(lines))
 
 
 def _ask_about_count(account: Account, cell: Cell, stated: str, found: int) -> None:
@@ -332,31 +369,38 @@ def _office_in(text: str) -> str:
     return next((office for office, pattern in _OFFICES.items() if pattern.search(text)), "")
 
 
-def _lines_in_row(row: Row, cluster: str, *, is_list: bool) -> Iterator[_Line]:
-    account, remarks = (
-        row.table.account,
-        [cell for cell in row.cells(_REMARK) if _office_in(cell.text)],
-    )
-    if not row.cell(NAME).text and row.cell(CODE).text:
+def _lines_in_row(
+    row: Row, cluster: str, specs: Sequence[ColumnSpec], *, is_list: bool
+) -> Iterator[_Line]:
+    """Yield the units in the columns *specs*. A remark, or a cross in an officer's column, gives the row's unit that office."""
+    account = row.table.account
+    if NAME in specs and not row.cell(NAME).text and row.cell(CODE).text:
         account.ask(row.cell(NAME).problem("Thiếu tên đơn vị.", "The unit has no name."))
-    office = _office_in(remarks[0].text) if remarks else ""
+    remarks = [cell for cell in row.cells(_REMARK) if _office_in(cell.text)]
     account.use(*remarks[:1])
-    for spec in (CHAIR, DEPUTY):
-        if row.cell(spec).text.lower() == "x":
-            office = row.take(spec).text and spec.key
-    for spec, held in ((CHAIR, CHAIR.key), (DEPUTY, DEPUTY.key), (NAME, "")):
-        cell = row.take(spec)
-        names = (
-            _split_unit_names(account, cell, is_list=is_list) if cell.text.lower() != "x" else []
-        )
-        for name in names:
+    office = _office_in(remarks[0].text) if remarks else ""
+    for spec in specs:
+        if (cell := row.take(spec)).text.lower() == "x":
+            office = spec.key
+            continue
+        lines = _lines_in_cell(row, cell, cluster, is_list=is_list)
+        held = spec.key if spec is not NAME else office if len(lines) == 1 else ""
+        yield from (line._replace(office=line.office or held) for line in lines)
+
+
+def _lines_in_cell(row: Row, cell: Cell, cluster: str, *, is_list: bool) -> list[_Line]:
+    lines = []
+    is_list = is_list or bool(_OFFICE_FIRST.match(split_number(cell.text).text))
+    for part in _NEXT_OFFICE.split(cell.text):
+        label = _OFFICE_FIRST.match(text := split_number(part).text)
+        listing = cell._replace(text=text[label.end() :] if label else part)
+        for name in _split_unit_names(row.table.account, listing, is_list=is_list):
             if cleaned := _OFFICE.sub("", split_number(name.strip()).text).rstrip(" .;,"):
-                own = (
-                    held
-                    or _office_in(name.replace(cleaned, ""))
-                    or (office if len(names) == 1 else "")
+                office = _office_in(label[0] if label else name.replace(cleaned, ""))
+                lines.append(
+                    _Line(row, cell._replace(text=cleaned.replace("\n", " ")), cluster, office)
                 )
-                yield _Line(row, cell._replace(text=cleaned.replace("\n", " ")), cluster, own)
+    return lines
 
 
 def _split_unit_names(account: Account, cell: Cell, *, is_list: bool) -> list[str]:

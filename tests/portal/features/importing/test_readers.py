@@ -272,6 +272,10 @@ def test_rows_pasted_without_tabs_get_their_columns_back(text):
         ),
         ("I | Một | 8\n1 | A | 4\n2 | B | 5", "ô C2: Ghi 8 điểm"),
         ("1 | A | 4\n | Tổng cộng | 5", "ô C3: Ghi 5 điểm"),
+        (
+            " | Chuyên môn | 9\n | Kế hoạch | 4\n | Báo cáo | 5",
+            "ô B2: “Chuyên môn” bằng các dòng bên cạnh",
+        ),
         ("1 | A | bốn", "ô C2: Không đọc được “bốn”"),
         ("1 | A | 1,125", "ô C2: Không đọc được"),
         ("1 | A | 4\n2 | B |", "ô C3: “B” chưa có điểm"),
@@ -317,6 +321,9 @@ Cụm số 2 | Tổng công ty Điện.""",
 TT | Cụm thi đua | Cụm trưởng | Cụm phó | Thành viên
 1 | Cụm số 1 | Xã Tân Thành | Xã Thành Tân |
 2 | Cụm số 2 | | | Tổng công ty Điện""",
+    "numbered clusters": "TT | Đơn vị\n1 | Cụm số 1\n- | Xã Tân Thành\n- | Xã Thành Tân\n2 | Cụm số 2\n- | Tổng công ty Điện",
+    "members after the cluster's name": "Cụm số 1, gồm: Xã Tân Thành, Xã Thành Tân.\nCụm số 2: Tổng công ty Điện",
+    "offices before the names": "Cụm số 1\n- Cụm trưởng: Xã Tân Thành\n- Thành viên: Xã Thành Tân\nCụm số 2\n- Tổng công ty Điện",
     "plain lines": "Cụm số 1\n1. Xã Tân Thành\n2. Xã Thành Tân\nCụm số 2\n1. Tổng công ty Điện",
 }
 
@@ -341,6 +348,13 @@ def test_a_unit_list_is_read_in_every_layout(table, save):
     ]
     assert [*reading.clusters] == ["CUM-1", "CUM-2"]
     assert (reading.units[0].office == "chair") == ("Cụm trưởng" in table)
+
+
+def test_a_first_row_that_looks_like_a_header_by_one_word_is_a_question():
+    raw = pasted(rows_of("Xã A | Cụm trưởng\nXã B |"))
+    account = account_of(raw, {"dong/0/0": "so-lieu"})
+    assert asked(read_units, raw) == ["Ô A1: Dòng này là tên các cột hay là số liệu?"]
+    assert [unit.name for unit in read_units(account).units] == ["Xã A", "Xã B"]
 
 
 def test_a_list_pasted_from_a_pdf_has_neither_its_header_nor_its_numbers_in_the_names():

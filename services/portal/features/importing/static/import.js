@@ -95,6 +95,12 @@ function startPreview() {
     if (target.dataset.answer !== undefined) next.textContent = form.dataset.again;
   });
 
+  form.addEventListener("keydown", (event) => {
+    if (event.key !== "Enter" || event.target.dataset.cell === undefined) return;
+    event.preventDefault();
+    event.target.click();
+  });
+
   form.addEventListener("click", ({ target }) => {
     const button = target.closest("[data-choose]");
     const cell = target.closest("[data-cell]");
@@ -103,6 +109,8 @@ function startPreview() {
       const select = document.getElementById(choose.split("/")[0]).content.firstElementChild.cloneNode(true);
       select.dataset.answer = choose;
       for (const option of select.options) option.defaultSelected = option.value === value;
+      // The row's cells become stops for the keyboard only now, so that a large table has few.
+      for (const other of button.closest("tr").querySelectorAll("[data-cell]")) other.tabIndex = 0;
       button.replaceWith(select);
       select.focus();
     } else if (cell !== null && cell.childElementCount === 0) {
