@@ -17,13 +17,14 @@ from services.tools.scenarios.format import parse_scenario
 from tests.conftest import SEED
 from tests.portal.screenshots import DESK, is_event, open_page
 from tests.portal.support.open_desk import OpenDesk
+from thidua.deciding.judge_versions import NEWEST
 
 if TYPE_CHECKING:
     from services.tools.scenarios.format import Scenario
 
 FOLDER: Final = Path(__file__).parents[2] / "docs" / "screenshots"
 SCREENS: Final = {
-    "scores": (f"{DESK}/BTC-MAU/nam/BTC-MAU/CUM-2/2024/diem", 1366, 700),
+    "scores": (f"{DESK}/BTC-MAU/nam/BTC-MAU/CUM-2/2024/diem", 1366, 860),
     "chair": (f"{DESK}/SOE", 1366, 1040),
     "ministry": (f"{DESK}/BTC-MAU", 1366, 770),
     "ranking": ("/nam/BTC-MAU/CUM-2/2024/xep-hang", 1366, 905),
@@ -43,6 +44,7 @@ def two_cluster_year() -> Scenario:
     header, *texts = SEED.with_name("cum-so.jsonl").read_text().splitlines()
     setup = json.loads(header)
     setup["setup"]["publishers"] |= dict.fromkeys(("SOE", "SOG", "SOH", "SOK"), "ES256")
+    setup["setup"]["judge_version"] = NEWEST
     lines = [json.dumps(setup)]
     for text in texts:
         copy = text

@@ -341,6 +341,10 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "later steps; a correction keeps the original's place.",
         ),
         Change(
+            "Chốt điểm lại mà bảng xếp hạng không đổi thì không phải thông qua, bình xét lại.",
+            "If closing again gives the same ranking, its approval and the votes on it stay current.",
+        ),
+        Change(
             "Quy định thi đua có thể cho phép ghi điểm cụm thống nhất, không cần tự chấm và chấm chéo, và cho cơ quan ngoài cụm chấm điểm.",
             "A regulation can allow agreed scores without self-scores or a cross-check, and scorers from outside the cluster.",
         ),

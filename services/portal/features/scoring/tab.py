@@ -171,6 +171,10 @@ def _note_effects(year: Planner, before: u.RankingConsolidatedV3 | None) -> None
     """Give the review the ranking before and after, and the results that rest on the old one."""
     t, name = year.t, year.formatter.name
     after = units.published_ranking(year.plan.ledger.folds["units"], year.cycle)
+    if after == before:
+        note = t("Không thay đổi.", "It stays the same.")
+        year.effects.append(Table(t("Bảng xếp hạng", "The ranking"), [], note=note))
+        return
     old = (
         {line.unit: f"{line.rank} ({_text(line.total)})" for line in before.rows} if before else {}
     )

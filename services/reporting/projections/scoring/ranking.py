@@ -103,6 +103,12 @@ _DECISIONS: tuple[type[_Decision], ...] = (u.ScoreCorrectedV4, s.ScoreReviewedV2
 def _on_ranking_consolidated(
     entry: ProjectedEntry, data: u.RankingConsolidatedV3, rows: BufferedRows
 ) -> None:
+    published: dict[str, Any] = {"hash": entry.hash, "position": entry.position}
+    latest = _latest_ranking_row(entry, rows)
+    if latest is not None and latest["version"] == data.version:
+        # Scoring closed again with the same result, so the results that rest on it keep their basis.
+        kept = (*published, "accepted", "accepted_at", "approved", "approved_at")
+        published = {name: latest[name] for name in kept}
     rows.put(
         rankings,
         cycle=entry.subject,
@@ -111,8 +117,7 @@ def _on_ranking_consolidated(
         left_out=list(data.left_out),
         left_out_reasons=data.left_out_reasons,
         rx=entry.effective_time,
-        hash=entry.hash,
-        position=entry.position,
+        **published,
     )
     if rulebook := rows.get(rulebooks, entry.subject, data.rulebook):
         rows.put(ranking_rulebooks, **rulebook, ranking=data.version)

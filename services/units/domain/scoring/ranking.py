@@ -102,7 +102,11 @@ def validate_scoring_closed_event(data: u.ScoringClosed, context: CycleContext) 
         or _check_points_final(context, rulebook.scoring, considered)
     ):
         return refusal
-    return _record_with_ranking(rank(context, rulebook, entrants), context)
+    ranking, last = rank(context, rulebook, entrants), context.cycle.ranking
+    # An unchanged ranking keeps its version, so that its approval and the votes on it stay current.
+    if context.version >= FROM_FACTS_SINCE and last is not None:
+        ranking = last if ranking.model_copy(update={"version": last.version}) == last else ranking
+    return _record_with_ranking(ranking, context)
 
 
 def _check_points_final(

@@ -101,6 +101,19 @@ async def test_a_corrected_score_repeats_neither_the_approval_nor_a_vote(office)
     assert (await office.api("ranking"))["approved"]
 
 
+async def test_a_change_that_leaves_the_ranking_as_it_is_outdates_nothing(office):
+    await office.sign(DECIDED)
+    report = {"bao-cao/yearly/AA/ngay": day("14/11")}
+    assert "Bảng xếp hạng Không thay đổi" in text_of((await office.post("", report)).text)
+
+    assert "scoring-closed" in await office.sign(report)
+
+    answer = (await office.client.get(f"/v1/cycles/{CYCLE}/ranking")).json()
+    assert (answer["data"]["version"], answer.get("outdated")) == (1, None)
+    assert answer["data"]["approved"]
+    await office.sign({"to-trinh/tep": FILE, "to-trinh/ngay": day("28/11")})
+
+
 @pytest.mark.parametrize(
     ("draft", "message"),
     [
