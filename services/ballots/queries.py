@@ -136,7 +136,9 @@ class YearEndState:
     def reward(self, title: str, day: date) -> int | None:
         """Return the reward in đồng for an award of *title* that is decided on *day*, if the rules give one."""
         definition = self._context.titles.get(title)
-        return definition and current_reward_amount(replace(self._context, day=day), definition)
+        if definition is None:
+            return None
+        return current_reward_amount(replace(self._context, day=day), definition)
 
     @property
     def units_with_dossier(self) -> Collection[str]:

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from decimal import Decimal
 
-from tests.portal.support.table_files import ACROSS, DOWN, LETTERHEAD, SIGNATURES, docx, xlsx
+from tests.portal.support.table_files import ACROSS, DOWN, SIGNATURES, docx, xlsx
 
 AUTHORITY = "Ủy ban nhân dân tỉnh Hải Vân"
 CLUSTER = "Khối thi đua các sở, ngành kinh tế"
+LETTERHEAD = [[f"UBND TỈNH HẢI VÂN¶{CLUSTER.upper()}", "CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM¶Độc lập - Tự do - Hạnh phúc"]]
 UNITS = (
     "Sở Tài chính",
     "Sở Công Thương",

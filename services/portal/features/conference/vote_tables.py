@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, get_args
+from typing import TYPE_CHECKING, Any, Final, get_args
 
 from services.portal.core.workspace.cells import Cell, Heading, Kind, Row, Table
 from services.portal.core.workspace.editor import AUTHORITY
@@ -73,9 +73,9 @@ def _question_tables(session: Session, question: Question) -> Iterator[Table]:
         count = _Count(
             session, question, number, candidates, versions[number] if number < len(held) else None
         )
-        ballot = count.plan(item.for_year, vote.previous)
-        yield count.table(ballot)
-        if ballot is None:
+        decided = count.plan(item.for_year, vote.previous)
+        yield count.table(decided)
+        if decided is None:
             return
         number += 1
 
@@ -175,7 +175,7 @@ class _Count:
         if old or self.is_filled:
             self._add_details()
 
-    def _cell(self, name: str, kind: Kind, label: str, recorded: object, **options: object) -> Cell:
+    def _cell(self, name: str, kind: Kind, label: str, recorded: object, **options: Any) -> Cell:
         cell = self.session.year.cell(
             f"{self._key}/{name}",
             kind,
@@ -184,7 +184,7 @@ class _Count:
             self._lock,
             version=self.old,
             **options,
-        )  # type: ignore[arg-type]  # the keywords of cell()
+        )
         self.cells.append(cell)
         return cell
 

@@ -233,7 +233,7 @@ class _PledgeText:
             return False
         old, at = self.old, [*self.cells, *signatures]
         data = (
-            year.build(at, p.PledgeDraftedV3, {**(dict(old.data) if old else {}), **values})
+            year.build(at, p.PledgeDraftedV3, {**dict(old.data), **values})
             if old
             else None
         )

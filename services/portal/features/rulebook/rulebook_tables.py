@@ -64,10 +64,8 @@ class _RulebookEditor:
 
     def __init__(self, year: Planner, *, is_starting: bool) -> None:
         current, ledger = year.frame.rulebook, year.plan.ledger
-        self.year, self.old = (
-            year,
-            current and year.recorded.find(u.RulebookAdoptedV4, version=current.version),
-        )
+        self.year = year
+        self.old = year.recorded.find(u.RulebookAdoptedV4, version=current.version) if current else None
         self.lock = year.lock(OFFICER, self.old)
         self.cells: list[Cell] = []
         self.reuse: Cell | None = None

@@ -52,7 +52,7 @@ def _build(year: Planner) -> list[Table]:
     members = member_table(year)
     if template is not None and template.value and basis.value:
         _plan_organisation(year, template, basis.value)
-    regulation = _regulation_tables(year, current, last_year, basis, template and template.value)
+    regulation = _regulation_tables(year, current, last_year, basis, template.value if template else None)
     if is_starting and basis.value and not year.errors:
         for data in (
             *_statutory_values(year),

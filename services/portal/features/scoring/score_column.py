@@ -256,7 +256,7 @@ class ScoreColumn:
 
     def _points(self, line: CriterionV3, cell: Cell | None) -> dict[str, Decimal | None]:
         """Return a criterion's points and, if they follow from it, its measured value."""
-        value = cell and cell.value
+        value = cell.value if cell else None
         if line.ladder is None and not is_measured(line):
             return {"points": value}
         points = units.prescribed_points(

@@ -275,7 +275,7 @@ def _grid(
         + (t(" (năm trước)", " (last year)") if last_year else "")
     )
     rows += [
-        row(t("Tổng", "Total"), table.total, lambda one: (_number(_own_total(table, adjustments, one)), _number(one.line and one.line.total)), style="total"),
+        row(t("Tổng", "Total"), table.total, lambda one: (_number(_own_total(table, adjustments, one)), _number(one.line.total if one.line else None)), style="total"),
         row(rank, None, lambda one: (Cell(), Cell(f"{one.line.rank}{last_year.get(one.column.unit, '')}" if one.line else "", "number")), style="total"),
     ]  # fmt: skip
     width = 3 if is_single else 2

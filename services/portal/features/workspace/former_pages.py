@@ -47,13 +47,11 @@ def former_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveL
     routes = APIRouter()
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _FormerPages(read_models, renderer, live, language)
-        for path, handler in (
-            *((path, pages.open_tab) for path in _FORMS),
-            *((path, pages.open_rules) for path in ("thiet-lap", "thiet-lap/nam")),
-        ):
-            routes.add_api_route(
-                f"{prefix}{ROOT}/{{code}}/{path}", handler, methods=["GET", "POST"]
-            )
+        desk, methods = f"{prefix}{ROOT}/{{code}}", ["GET", "POST"]
+        for path in _FORMS:
+            routes.add_api_route(f"{desk}/{path}", pages.open_tab, methods=methods)
+        for path in ("thiet-lap", "thiet-lap/nam"):
+            routes.add_api_route(f"{desk}/{path}", pages.open_rules, methods=methods)
     return routes
 
 
