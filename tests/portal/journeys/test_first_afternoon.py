@@ -157,6 +157,10 @@ def enter_until_ranking(user):
     user.fill("Ngày thông qua quy chế", f"5/3/{YEAR}")
     user.choose(user.main.locator('[name="lanh-dao/0"]'), office.UNITS[0])
     user.choose(user.main.locator('[name="lanh-dao/1"]'), office.UNITS[1])
+    user.fill("Tên gọi đơn vị đứng đầu", "Khối trưởng")
+    user.fill("Tên gọi cấp phó", "Khối phó")
+    user.main.get_by_label(re.compile("^Bằng khen.*không bỏ phiếu")).uncheck()
+    user.effort["clicks"] += 1
     user.fill_draft_from("scoring-table", office.scoring_table(YEAR))
     user.look("rules", audit=True)
     user.click("Điểm")

@@ -199,7 +199,7 @@ async def test_a_page_with_its_style_weighs_at_most_100_kb(client: httpx.AsyncCl
 
 async def test_neighbours_are_one_step_apart(client: httpx.AsyncClient) -> None:
     unit = await page_at(client, f"{YEAR}/don-vi/LCA")
-    assert {f"{YEAR}/xep-hang", f"{YEAR}/bo-phieu", "/don-vi/LCA"} <= set(unit.links)
+    assert {f"{YEAR}/diem", f"{YEAR}/hoi-nghi", "/don-vi/LCA"} <= set(unit.links)
     assert any(link.startswith("/su-kien?") for link in unit.links)
     for path in (f"{YEAR}/xep-hang", f"{YEAR}/bo-phieu", f"{YEAR}/giao-uoc"):
         assert f"{YEAR}/don-vi/LCA" in (await page_at(client, path)).links

@@ -115,6 +115,16 @@ def _result_tables(year: Planner, reported: dict[str, date]) -> list[Table]:
             day = None if old else reported.get(unit, year.today)
             if cell.is_changed and cell.value is None:
                 year.withdraw([cell], old)
+            elif (
+                cell.is_changed and day is not None and unit not in reported and year.span[1] < day
+            ):
+                year.fail(
+                    [cell],
+                    t(
+                        "Hãy ghi ngày nhận báo cáo năm của đơn vị trước.",
+                        "Enter the date of the unit's yearly report first.",
+                    ),
+                )
             elif cell.is_changed:
                 dated = {} if day is None else {"as_of": min(day, year.span[1])}
                 year.record([cell], p.TargetResultReportedV2, unit, day, unit=unit, target=target.target, value=cell.value, **dated)  # fmt: skip

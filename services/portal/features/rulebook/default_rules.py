@@ -20,6 +20,17 @@ if TYPE_CHECKING:
 _SUGGESTIONS: Final = (Path(__file__).parent / "default_rules.json").read_text(encoding="utf-8")
 
 
+def likely_template(cluster_name: str) -> str:
+    """Return the template that a cluster's name suggests."""
+    name = cluster_name.lower()
+    found = (
+        code
+        for code, hints in json.loads(_SUGGESTIONS)["names"].items()
+        if any(hint in name for hint in hints)
+    )
+    return next(found, law.USUAL)
+
+
 def default_regulation(template: str) -> dict[str, Any]:
     """Return default data for an authority's first regulation, without its year, legal basis, deadlines' dates and rewards."""
     return {**json.loads(_SUGGESTIONS)["regulation"], **law.starting_point("regulation", template)}
@@ -29,7 +40,7 @@ def default_rulebook(ledger: Ledger, cycle: str) -> dict[str, Any]:
     """
     Return default data for a cluster's first rulebook, without its version, date, legal basis and scoring criteria.
 
-    These defaults allow a show of hands for every vote.
+    These defaults allow a show of hands for every vote, and make every ranked unit eligible.
     """
     frame = ledger.shared_cycle_state(cycle)
     registry = ledger.registry(frame.authority)
@@ -58,4 +69,6 @@ def default_rulebook(ledger: Ledger, cycle: str) -> dict[str, Any]:
         **data,
         "voting": {**suggestions["voting"], "questions": questions},
         "by_hands": [*places],
+        # An office that starts with its score sheet has not entered who registered and who signed the pledge.
+        "requirements": {**data["requirements"], "registration": False, "pledge": False},
     }

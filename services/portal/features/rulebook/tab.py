@@ -11,6 +11,7 @@ from services.portal.core.workspace.editor import AUTHORITY, OFFICER
 from services.portal.core.workspace.tabs import Tab
 from services.portal.features.rulebook.default_rules import default_regulation
 from services.portal.features.rulebook.member_table import member_table
+from services.portal.features.rulebook.organisation_table import organisation_tables
 from services.portal.features.rulebook.rulebook_tables import rulebook_tables
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
@@ -45,14 +46,11 @@ def _build(year: Planner) -> list[Table]:
         suggested=min(year.span[0], year.today) if is_starting and last_year else None,
     )  # fmt: skip
     general = [basis, day]
-    template = _template_cell(year) if is_starting else None
-    general += [template] if template else []
     if is_starting:
         year.require(*general)
     members = member_table(year)
-    if template is not None and template.value and basis.value:
-        _plan_organisation(year, template, basis.value)
-    regulation = _regulation_tables(year, current, last_year, basis, template.value if template else None)
+    template, organisation = organisation_tables(year, basis) if is_starting else (None, [])
+    regulation = _regulation_tables(year, current, last_year, basis, template)
     if is_starting and basis.value and not year.errors:
         for data in (
             *_statutory_values(year),
@@ -67,6 +65,7 @@ def _build(year: Planner) -> list[Table]:
         year.replace([day], named, b.OfficerCarriedOver, AUTHORITY, elected_on=day.value)
     return [
         fields(t("Thông tin chung", "General"), *general),
+        *organisation,
         *rulebook_tables(year, basis, day, is_starting=is_starting),
         *regulation,
         members,
@@ -75,35 +74,6 @@ def _build(year: Planner) -> list[Table]:
 
 def _version(year: Planner) -> int:
     return year.frame.rulebook.version if year.frame.rulebook else 1
-
-
-def _template_cell(year: Planner) -> Cell | None:
-    """Return the choice of a template if the cluster has neither organisational settings nor an earlier year."""
-    is_organised = any(cluster == year.frame.cluster for cluster, _ in year.registry.organisations)
-    if (
-        is_organised
-        or year.frame.opened
-        or year.plan.ledger.shared_cycle_state(year.frame.before).opened
-    ):
-        return None
-    names = {
-        code: item.name_en if year.formatter.english else item.name_vi
-        for code, item in law.templates().items()
-    }
-    label = year.t("Mẫu gợi ý tên gọi, danh hiệu", "Template for terms and titles")
-    return year.cell("quy-che/mau", "choice", label, None, "", options=names, suggested=law.USUAL)
-
-
-def _plan_organisation(year: Planner, template: Cell, basis: str) -> None:
-    if settings := law.starting_point("organisation", template.value):
-        values = {
-            "cluster": year.frame.cluster,
-            "year": year.frame.year,
-            "basis": basis,
-            "organisation": settings,
-        }
-        if data := year.build([template], u.ClusterOrganised, values):
-            year.publish([template], data, AUTHORITY)
 
 
 def _regulation_tables(

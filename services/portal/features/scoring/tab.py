@@ -279,8 +279,11 @@ def _grid(
         row(rank, None, lambda one: (Cell(), Cell(f"{one.line.rank}{last_year.get(one.column.unit, '')}" if one.line else "", "number")), style="total"),
     ]  # fmt: skip
     width = 3 if is_single else 2
+    tab = year.desk_url(f"nam/{year.cycle}/diem") if year.request.code else year.public_url("diem")
     top = [
-        Heading(name(one.column.unit), width, f"?don-vi={one.column.unit}", is_wide_only=index > 0)
+        Heading(
+            name(one.column.unit), width, f"{tab}?don-vi={one.column.unit}", is_wide_only=index > 0
+        )
         for index, one in enumerate(shown)
     ]
     labels = [t("Tự chấm", "Self"), t("Cụm chấm", "Agreed"), t("Thuyết minh", "Note")][:width]
