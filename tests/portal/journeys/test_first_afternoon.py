@@ -262,14 +262,15 @@ def score_itself_on_a_phone(unit, link):
     year = unit.main.locator("section", has_text=f"năm {YEAR + 1}").last
     year.get_by_role("link", name="Điểm", exact=True).click()
     expect(unit.page.locator("body.ready")).to_be_attached()
-    fields = unit.main.get_by_label(re.compile("Tự chấm$")).all()
-    for field in fields:
-        unit.fill(field, "20")
+    for field in unit.main.get_by_label(re.compile(r"\d: tự chấm$")).all():
+        unit.fill(field, "50")
+    unit.fill("Điểm thưởng: tự chấm", "15")
+    unit.fill("Điểm thưởng: lý do", "Mô hình một cửa điện tử")
     total = unit.main.locator("tr.total").first
-    expect(total).to_contain_text(str(20 * len(fields)))
+    expect(total).to_contain_text("365")
     assert unit.page.evaluate("document.documentElement.scrollWidth") <= 360
     unit.submit("unit-scores")
-    expect(total).to_contain_text(str(20 * len(fields)))
+    expect(total).to_contain_text("365")
     expect(unit.page.locator("#to-review")).to_be_disabled()
 
 
