@@ -268,7 +268,7 @@ def score_itself_on_a_phone(unit, link):
     unit.fill("Điểm thưởng: lý do", "Mô hình một cửa điện tử")
     total = unit.main.locator("tr.total").first
     expect(total).to_contain_text("365")
-    assert unit.page.evaluate("document.documentElement.scrollWidth") <= 360
+    assert unit.page.evaluate("document.documentElement.scrollWidth - innerWidth") <= 0
     unit.submit("unit-scores")
     expect(total).to_contain_text("365")
     expect(unit.page.locator("#to-review")).to_be_disabled()

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.units.domain.event_context import CycleContext, check_publisher, check_scoring_open
 from services.units.domain.scoring.adjustments import check_adjusted_points, check_bonus_item
-from services.units.domain.scoring.score_checks import check_unit_can_be_scored
+from services.units.domain.scoring.score_checks import check_unit_can_score_itself
 from services.units.domain.topic import Topic
 from thidua.contracts import Event, EventData
 from thidua.contracts import scoring as s
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 def validate_bonus_claim(data: s.BonusClaimed, context: CycleContext) -> Judgement:
     """Validate a unit's claim to bonus points; a later claim of the same name replaces it."""
-    if refusal := check_publisher(context, data, data.unit) or check_unit_can_be_scored(
+    if refusal := check_publisher(context, data, data.unit) or check_unit_can_score_itself(
         context, data.unit
     ):
         return refusal

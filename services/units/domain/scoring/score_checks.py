@@ -21,6 +21,7 @@ from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV4, proportional_points
 from thidua.deciding import Refused, state_fault
 from thidua.deciding._points import COMPUTED_SINCE, Score, find_score_band, is_measured, points_of
+from thidua.deciding.registry import regulation_in_force
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -51,6 +52,14 @@ def check_unit_can_be_scored(context: CycleContext, unit: str) -> Refused | None
         or check_membership(context, unit)
         or check_participation(context, unit)
     )
+
+
+def check_unit_can_score_itself(context: CycleContext, unit: str) -> Refused | None:
+    """Refuse a unit's own sheet or claim like any other score. Where agreed scores need no registration, these need none either."""
+    regulation = regulation_in_force(context.registry, context.shared_cycle_state)
+    if regulation is not None and regulation.agreed_scores:
+        return check_scoring_open(context) or check_membership(context, unit)
+    return check_unit_can_be_scored(context, unit)
 
 
 def check_not_own_unit(context: CycleContext, unit: str) -> Refused | None:

@@ -21,7 +21,7 @@ from services.units.domain.reports import (
 )
 from services.units.domain.scoring.score_checks import (
     check_measured_points,
-    check_unit_can_be_scored,
+    check_unit_can_score_itself,
     unscored_criterion_refusal,
 )
 from services.units.domain.scoring.scoring_table import (
@@ -57,7 +57,7 @@ def validate_score_sheet_submitted_event(
 
     A later sheet replaces it until the unit is cross-checked. From judge version 4, it can still be corrected.
     """
-    if refusal := check_publisher(context, data, data.unit) or check_unit_can_be_scored(
+    if refusal := check_publisher(context, data, data.unit) or check_unit_can_score_itself(
         context, data.unit
     ):
         return refusal

@@ -114,6 +114,19 @@ async def test_a_self_assessment_has_its_own_date_which_can_be_corrected(office)
     assert await office.ranking() == ["CC 96", "BB 90", "AA 80", "DD 70"]
 
 
+async def test_a_unit_needs_no_registration_to_score_itself_where_scores_are_agreed(office):
+    await office.sign(SET_UP)
+    await office.sign({}, THIS_YEAR)
+    unit, own = (
+        office.unit("CC"),
+        scores("tu-cham", CC=(60, 40)) | {"tu-cham/CC/thuong-nhap-thay": "5"},
+    )
+    await office.sign({"quy-che/diem-thong-nhat": ""}, THIS_YEAR)
+    assert "chưa có đăng ký" in await unit.obstacles(own, THIS_YEAR)
+    await office.sign({"quy-che/diem-thong-nhat": "yes"}, THIS_YEAR)
+    assert await unit.sign(own, THIS_YEAR) == ["score-sheet-submitted", "bonus-claimed"]
+
+
 async def test_a_members_last_day_is_corrected_and_the_ranking_follows(ranked):
     await ranked.sign({"thanh-vien/CC/den": day("30/6")})
     assert await ranked.ranking() == ["BB 90", "AA 80", "DD 70"]
