@@ -20,7 +20,6 @@ from tests.conftest import SEED
 from tests.reporting.archives import archive_in
 from thidua.contracts.envelope import read_envelope
 from thidua.contracts.recording import RecordingGranted
-from thidua.deciding.judge_versions import NEWEST
 from thidua.signing import parse_jws
 
 if TYPE_CHECKING:
@@ -100,7 +99,7 @@ def province_scenario(clusters: int, last_day: str = _LAST_DAY) -> Scenario:
         for cluster in range(clusters)
         for number in range(1, UNITS + 1)
     }
-    setup = template.setup.model_copy(update={"publishers": publishers, "judge_version": NEWEST})
+    setup = template.setup.model_copy(update={"publishers": publishers})
     return replace(template, setup=setup, lines=tuple(lines), numbers=tuple(range(len(lines))))
 
 

@@ -17,7 +17,6 @@ from services.tools.scenarios.format import parse_scenario
 from tests.conftest import SEED
 from tests.portal.screenshots import DESK, is_event, open_page
 from tests.portal.support.open_desk import OpenDesk
-from thidua.deciding.judge_versions import NEWEST
 
 if TYPE_CHECKING:
     from services.tools.scenarios.format import Scenario
@@ -44,7 +43,6 @@ def two_cluster_year() -> Scenario:
     header, *texts = SEED.with_name("cum-so.jsonl").read_text().splitlines()
     setup = json.loads(header)
     setup["setup"]["publishers"] |= dict.fromkeys(("SOE", "SOG", "SOH", "SOK"), "ES256")
-    setup["setup"]["judge_version"] = NEWEST
     lines = [json.dumps(setup)]
     for text in texts:
         copy = text

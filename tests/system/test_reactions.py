@@ -341,10 +341,12 @@ def test_v14_a_merged_unit_is_neither_on_the_next_pledges_roll_nor_waited_for_by
 
 def test_a_unit_that_merged_after_its_cross_check_is_still_ranked_and_considered() -> None:
     together = opened("2020-11-12 20:00")
+    activated = u.JudgeActivatedV2(service="ballots", version=4, at_once=True)
+    together.add_unvalidated("2020-11-12 20:00", year.MINISTRY, activated)
     merge(together, "HGI", date(2020, 11, 13))
     together.accepts("2020-11-13 10:00", year.CHAIR, u.ScoringClosed())
     (ranking,) = together.told(u.RankingConsolidated)
-    (determined,) = together.told(b.EligibilityDetermined)
+    determined, *_ = together.told(b.EligibilityDetermined)
     remaining = set(year.UNITS)
     assert {row.unit for row in ranking.rows} == remaining
     assert {row.unit for row in determined.rows} == eligible(determined) == remaining

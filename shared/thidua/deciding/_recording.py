@@ -318,7 +318,7 @@ def _apply_event_with_on_behalf_state(inner: Judge[Any], cycle: Any, event: Even
         updated = record_submission_authors(updated, event)
         if is_recordable(data) or isinstance(data, Withdrawal):
             updated = replace(updated, steps=with_step(recording.steps, event))
-    elif isinstance(data, u.RankingConsolidatedV3):
+    elif isinstance(data, u.RankingConsolidatedV3) and type(data) in inner.believes:
         updated = replace(updated, steps=with_step(recording.steps, event))
     if updated is not recording:
         cycle = replace(cycle, frame=replace(cycle.frame, recording=updated))

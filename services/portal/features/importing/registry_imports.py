@@ -78,7 +78,7 @@ class ImportContext(NamedTuple):
         """Return the units' codes by every name under which they were registered, including those that were corrected since."""
         positions = (
             position
-            for name in wire_names(u.UnitRegisteredV2, u.UnitRenamed)
+            for name in wire_names(u.UnitRegisteredV2, u.UnitRenamedV2)
             for (position,) in self.request.read.values(
                 timeline, "position", subject=self.request.code, type=name, outcome="recorded"
             )

@@ -181,7 +181,7 @@ async def test_a_pledges_text_is_corrected_and_the_recorded_signatures_keep_thei
 
     await office.sign(
         {f"chi-tieu/+000/{name}": text for name, text in target.items()}
-        | {"ket-qua/AA/ct-1": "104"}
+        | {"ket-qua/AA/ct-1": "104", "bao-cao/yearly/AA/ngay": day("14/11")}
     )
 
     values = await office.values("giao-uoc")
