@@ -109,8 +109,17 @@ class YearEditor:
 
     @property
     def members(self) -> list[str]:
-        """The units that are members at some time in the year, by name."""
-        return self.formatter.sort_by_name(members_since(self.registry, self.frame, self.span[0]))
+        """The units that are members at some time in the year. They keep the order of the office's list, and so of its sheets."""
+        members = set(members_since(self.registry, self.frame, self.span[0]))
+        listed = (
+            one.unit for one in self.registry.memberships if one.cluster == self.frame.cluster
+        )
+        return [unit for unit in dict.fromkeys(listed) if unit in members]
+
+    def departure(self, unit: str) -> str:
+        """Return a note for the row of a unit that left during the year, or nothing."""
+        is_staying = unit in members_since(self.registry, self.frame, self.span[1])
+        return "" if is_staying else self.t("Rời cụm trong năm", "Left during the year")
 
     @cached_property
     def is_authority(self) -> bool:

@@ -19,10 +19,12 @@ from services.portal.core.workspace.editor import AUTHORITY, UNFINISHED, YearEdi
 from thidua.client.validation import faults_in
 from thidua.contracts import Scope, service_of
 from thidua.contracts import units as u
+from thidua.contracts.base import EvidenceV3
 from thidua.contracts.recording import RecordingGranted
 from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.deciding._steps import step_key
 from thidua.deciding._upheld import withdrawal_of
+from thidua.deciding.offers import said
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -41,6 +43,7 @@ REASON, SOURCE, SOURCE_FILE = "ky/ly-do", "ky/nguon", "ky/tep"
 _NEEDS_OPEN_SCORING: Final = (Fact.SCORING_REOPENED_FIRST, Fact.SCORING_OPEN)
 _UNANSWERED: Final = "……………"
 """Stands for an answer in the dry run. A plan with an open question cannot be signed."""
+_UNCHOSEN_FILE: Final = EvidenceV3(sha256="0" * 64, bytes=1, name="?")
 
 
 class Planner(YearEditor):
@@ -183,14 +186,7 @@ class Planner(YearEditor):
             }
         refused = self._add(subject, data, attributes)
         if refused is not None and refused.code is Code.SOURCE_FILE_REQUIRED:
-            label = self.t(
-                "Tệp văn bản gốc, vì nội dung liên quan đến chính bên nhập",
-                "File of the source document, because this concerns the recorder itself",
-            )
-            file = self.ask(SOURCE_FILE, "file", label)
-            if file.value is None:
-                return False
-            attributes["document"] = file.value.sha256
+            attributes["document"] = self._source_file(subject, str(refused.facts["unit"]))
             refused = self._add(subject, data, attributes)
         while refused is not None and self._reopen(at, refused):
             refused = self._add(subject, data, attributes)
@@ -230,6 +226,21 @@ class Planner(YearEditor):
         # Only differences from the log are planned, so an identical event there belongs to another occasion.
         occasion = f"{self.request.ledger.position} {len(self.plan.events)}"
         return self.plan.add(subject, data, attributes=attributes, occasion=occasion)
+
+    def _source_file(self, subject: str, unit: str) -> str:
+        """Return the hash of the file that the review asks for. Until it is chosen, the dry run goes on as if it were stored."""
+        name = self.formatter.name(unit)
+        label = self.t(
+            f"{name} là bên nhập, nên nội dung về đơn vị này cần có tệp văn bản gốc (ví dụ bảng tổng hợp điểm hoặc biên bản)",
+            f"{name} is the recorder, so what concerns it needs the file of the source document, such as the score sheet or the minutes",
+        )
+        file: Evidence | None = self.ask(SOURCE_FILE, "file", label).value
+        if file is None:
+            stored = u.EvidenceStoredV2(unit=self.request.code, evidence=_UNCHOSEN_FILE)
+            self.plan.ledger = self.plan.ledger.with_events_applied(
+                [said("", subject, self.plan.at, stored)]
+            )
+        return (file or _UNCHOSEN_FILE).sha256
 
     def _grant(self, at: Sequence[Cell], unit: str, subject: str) -> bool:
         """Let the authority record for *unit*, if it cannot yet. The judge refuses anybody else who lacks a grant."""

@@ -87,7 +87,7 @@ def _report_table(
             days[unit] = day.value
             late = deadline.days_late(day.value) if deadline else 0
             day.note = t(f"muộn {late} ngày", f"{late} days late") if late else day.note
-        rows.append(Row(year.formatter.name(unit), cells))
+        rows.append(Row(year.formatter.name(unit), cells, hint=year.departure(unit)))
     headings = [
         [
             Heading(t("Đơn vị", "Unit")),

@@ -38,6 +38,7 @@ def _build(year: Planner) -> list[Table]:
         "quy-che/can-cu", "line", t("Văn bản căn cứ (số, ngày)", "Legal basis (number and date)"),
         current and current.basis, lock, suggested=None if current else last_year and last_year.basis,
     )  # fmt: skip
+    template, organisation = organisation_tables(year, basis) if is_starting else (None, [])
     rulebook = year.recorded.find(u.RulebookAdoptedV4, version=_version(year))
     named = next(iter(year.recorded.all(b.OfficerCarriedOver)), None)
     day = year.cell(
@@ -49,7 +50,6 @@ def _build(year: Planner) -> list[Table]:
     if is_starting:
         year.require(*general)
     members = member_table(year)
-    template, organisation = organisation_tables(year, basis) if is_starting else (None, [])
     regulation = _regulation_tables(year, current, last_year, basis, template)
     if is_starting and basis.value and not year.errors:
         for data in (

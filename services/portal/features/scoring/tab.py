@@ -9,7 +9,13 @@ from services.ballots import queries as ballots
 from services.portal.core.workspace.cells import Cell, Heading, Row, Table, fields, format_value
 from services.portal.core.workspace.editor import OFFICER
 from services.portal.core.workspace.tabs import Tab
-from services.portal.features.scoring.score_column import BONUS, MINUS, AdjustmentRow, ScoreColumn
+from services.portal.features.scoring.score_column import (
+    AGREED,
+    BONUS,
+    MINUS,
+    AdjustmentRow,
+    ScoreColumn,
+)
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.units import queries as units
 from thidua.contracts import scoring as s
@@ -193,6 +199,13 @@ def _note_effects(year: Planner, before: u.RankingConsolidatedV3 | None) -> None
     labels += [t("Hạng (tổng) trước khi sửa", "Rank (total) before")] if before else []
     left_out = ", ".join(map(name, after.left_out)) if after else ""
     note = f"{t('Không xếp hạng', 'Not ranked')}: {left_out}." if left_out else ""
+    for line in after.rows if after else ():
+        if line.tie is not None:
+            rule = year.formatter.inline_label("tie", line.tie)
+            note += t(
+                f" {name(line.unit)} bằng điểm đơn vị xếp trên: {rule}.",
+                f" {name(line.unit)} ties with the unit above: {rule}.",
+            )
     year.effects.append(
         Table(
             t("Bảng xếp hạng sau khi ký", "The ranking after signing"),
@@ -240,7 +253,10 @@ def _grid(
     """Return the grid: two columns for each unit, or one unit's columns with its notes. A phone shows only the first unit."""
     t, name = year.t, year.formatter.name
     shown = [one for one in everyone if one.column.unit == year.unit] or everyone
-    is_single = shown is not everyone
+    # Without the units' own columns, a range of agreed scores can be pasted as it is.
+    is_single, first = shown is not everyone, int(year.unit == AGREED)
+
+    end = 3 if is_single else 2
 
     def row(
         heading: str,
@@ -253,7 +269,7 @@ def _grid(
         for index, one in enumerate(shown):
             own, agreed = pair(one)
             own.is_wide_only = agreed.is_wide_only = index > 0
-            cells += [own, agreed, *([one.column.notes.get(key) or Cell()] if is_single else [])]
+            cells += [own, agreed, one.column.notes.get(key) or Cell()][first:end]
         return Row(heading, cells, **style)  # type: ignore[arg-type]  # the style is one of the literals
 
     rows = []
@@ -278,15 +294,17 @@ def _grid(
         row(t("Tổng", "Total"), table.total, lambda one: (_number(_own_total(table, adjustments, one)), _number(one.line.total if one.line else None)), style="total"),
         row(rank, None, lambda one: (Cell(), Cell(f"{one.line.rank}{last_year.get(one.column.unit, '')}" if one.line else "", "number")), style="total"),
     ]  # fmt: skip
-    width = 3 if is_single else 2
     tab = year.desk_url(f"nam/{year.cycle}/diem") if year.request.code else year.public_url("diem")
     top = [
         Heading(
-            name(one.column.unit), width, f"{tab}?don-vi={one.column.unit}", is_wide_only=index > 0
+            name(one.column.unit),
+            end - first,
+            f"{tab}?don-vi={one.column.unit}",
+            is_wide_only=index > 0,
         )
         for index, one in enumerate(shown)
     ]
-    labels = [t("Tự chấm", "Self"), t("Cụm chấm", "Agreed"), t("Thuyết minh", "Note")][:width]
+    labels = [t("Tự chấm", "Self"), t("Cụm chấm", "Agreed"), t("Thuyết minh", "Note")][first:end]
     below = [
         Heading(label, is_wide_only=heading.is_wide_only) for heading in top for label in labels
     ]

@@ -25,6 +25,13 @@ def _build(year: Planner) -> list[Table]:
         year.reopen([cell], u.CycleClosed)
     elif cell.value and (cell.is_changed or u.CycleClosed in year.reopened):
         year.keep(cell, cell.value)
+        if not cell.is_changed:
+            year.warnings.append(
+                year.t(
+                    "Năm thi đua đã kết thúc: sổ sẽ mở lại để sửa rồi kết thúc lại.",
+                    "The year is closed. It is reopened for this change and closed again.",
+                )
+            )
         year.publish([cell], old.data if old else u.CycleClosed(), AUTHORITY)
     return [fields(year.t("Kết thúc năm", "End of the year"), cell)]
 

@@ -201,12 +201,22 @@ def _results_resting_on_ranking(
     results: _CycleResults, versions: list[Row], cause: _Cause, since: int, *, until: float
 ) -> Iterator[OutdatedResult]:
     """Yield the results that rest on the rankings published before the log position *until*."""
-    stale = [row for row in results.proposals if results.proposal_basis_position(row) < until]
+    # Approving the new ranking confirms the votes and agreements, except where the old one broke a tie.
+    is_confirmed = cause == "ranking" and versions[-1]["approved_at"] is not None
+    ranked = {row["ballot"] for row in results.ballots if row["tie_by"] is not None}
+    stale = [
+        row
+        for row in results.proposals
+        if results.proposal_basis_position(row) < until
+        and (not is_confirmed or row["ballot"] in ranked)
+    ]
     unsettled = [row for row in stale if not results.is_settled(row, since)]
     held = [
         row
         for row in results.ballots
-        if row["about"] not in get_args(b.Office) and row["state"] != "void"
+        if row["about"] not in get_args(b.Office)
+        and row["state"] != "void"
+        and (not is_confirmed or row["ballot"] in ranked or row["position"] > until)
     ]
     repeated = {row["about"] for row in held if row["position"] > until and row["decided_at"]}
     for row in held:

@@ -9,6 +9,7 @@ import pytest
 
 from services.portal.core.workspace.draft import Change
 from tests.portal.features.workspace.office import (
+    ANSWERS,
     CYCLE,
     LAST_YEAR,
     RANKED,
@@ -247,9 +248,15 @@ async def test_a_recorder_attaches_a_file_to_what_concerns_itself(office):
     await office.sign(SET_UP | {"quy-che/nhap-thay": "DD"})
     recorder = office.unit("DD")
     assert await recorder.sign({"bao-cao/yearly/CC/ngay": day("1/11")}) == ["report-submitted"]
-    assert "Tệp văn bản gốc" in await recorder.obstacles(
-        scores(DD=(60, 40)) | {"diem/ngay-cham": day("20/11")}
-    )
+    draft = scores(AA=(60, 40), DD=(55, 40)) | {
+        "diem/ngay-cham": day("20/11"),
+        "cum-cham/DD/thuong-nhap-thay": "8",
+    }
+    assert "cần có tệp văn bản gốc" in await recorder.obstacles(draft)
+    assert (await recorder.post("/ky", ANSWERS | draft)).json()["events"] is None
+    # The missing file hides neither the totals nor a mistake.
+    assert "Tổng 100 100 103" in text_of(await recorder.tab("diem?don-vi=cum-cham", draft))
+    assert "Đơn vị DD, 1: Cụm chấm" in await recorder.obstacles(draft | scores(DD=(61, 40)))
 
 
 async def test_users_text_stays_text(office):

@@ -97,8 +97,10 @@ async def test_a_corrected_score_repeats_neither_the_approval_nor_a_vote(office)
 
     assert events == ["cycle-event-withdrawn", "scores-agreed", "scoring-closed"]
     assert not (await office.api("ranking"))["approved"]
+    assert "Kết quả cần xem lại" in await office.tab("diem")
     await office.sign({"hoi-nghi/thong-qua": "yes"})
     assert (await office.api("ranking"))["approved"]
+    assert "Kết quả cần xem lại" not in await office.tab("diem")
 
 
 async def test_a_change_that_leaves_the_ranking_as_it_is_outdates_nothing(office):
