@@ -359,7 +359,7 @@ class Repair:
         judgement = self.log.publish_event(
             self.now, step.source, step.data, step.subject, correction=correction
         )
-        if self._state("units").ranking is not ranking:
+        if self._state("units").ranking != ranking:
             self._lapse(0, *_RANKING_STEPS)
         refusal = judgement if isinstance(judgement, Refused) else None
         self.trace.append(

@@ -207,8 +207,7 @@ def test_the_desk_tells_the_chair_that_the_ranking_is_outdated(scoring):
     home, notice = f"/ban-lam-viec/{chair.code}", "Bảng xếp hạng không còn đúng"
     assert notice not in chair.get(home)
     left = u.MembershipEnded(cluster="BGPB", unit="SLA", last_day=date(2020, 6, 30), basis="QĐ 5")
-    for data in (u.JudgeActivatedV2(service="units", version=4, at_once=True), left):
-        desk.decides(data, "BVHTTDL", parse_instant("2020-11-25T01:00:00.000Z"))
+    desk.decides(left, "BVHTTDL", parse_instant("2020-11-25T01:00:00.000Z"))
     assert notice in chair.get(home)
 
 

@@ -70,7 +70,7 @@ async def enter_year(folder):
         office, u.AuthorityEstablished(authority=AUTHORITY, name_vi=PROVINCE), correction="Đổi tên"
     )
     publish(office, OFFICE)
-    assert "Tệp văn bản gốc" in await office.obstacles(RULES | RANKED)
+    assert "tệp văn bản gốc" in await office.obstacles(RULES | RANKED)
     founding = office.desk.founding
     door = Publisher(
         founding.origin, own_source("door"), own_kid("door"), founding.services["door"]

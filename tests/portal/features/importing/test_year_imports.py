@@ -5,6 +5,7 @@ from __future__ import annotations
 import html
 import json
 import re
+from dataclasses import replace
 from datetime import UTC, datetime
 from http import HTTPStatus
 
@@ -12,6 +13,8 @@ import pytest
 
 from services.portal.core.desk.tasks import available_tasks
 from services.portal.core.workspace.draft import Change, format_draft
+from services.tools.scenarios.format import read_scenario
+from tests.conftest import SEED
 from tests.portal.features.workspace.office import (
     CYCLE,
     LAST_YEAR,
@@ -22,7 +25,7 @@ from tests.portal.features.workspace.office import (
     text_of,
 )
 from tests.portal.support.html import Page
-from tests.portal.support.stopped import stopped_before
+from tests.portal.support.stopped import stopped_in
 from tests.portal.support.table_files import docx, rows_of, xlsx
 from tests.shared.excel.workbooks import edited, score_sheet, sheet_of
 
@@ -133,7 +136,9 @@ def before_scores(line):
 
 
 async def test_a_log_under_older_rules_says_that_its_year_is_read_only(tmp_path):
-    async with stopped_before(tmp_path, before_scores).visitor() as client:
+    seed = read_scenario(SEED)
+    older = replace(seed, setup=seed.setup.model_copy(update={"judge_version": 3}))
+    async with stopped_in(tmp_path, before_scores, older).visitor() as client:
         text, changes = await upload(
             client, "/en/ban-lam-viec/LCA/nhap/diem/BVHTTDL/BGPB/2020", score_sheet()
         )
