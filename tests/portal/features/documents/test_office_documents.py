@@ -146,6 +146,7 @@ async def test_records_about_the_office_are_flagged_and_keep_its_name_after_a_ha
     publish(office, u.RecordingOfficeNamed(name_vi="Đơn vị BB"), correction="Gõ thiếu")
     target = {"name_vi": "Thu ngân sách", "sense": "at-least", "value": "100", "measure": "%"}
     cells = {f"chi-tieu/+000/{name}": text for name, text in target.items()}
+    cells |= {f"bao-cao/yearly/{unit}/ngay": day("14/11") for unit in ("AA", "BB")}
     await office.sign(cells | {"ket-qua/AA/ct-1": "104", "ket-qua/BB/ct-1": "94"} | FILE)
 
     page = (await office.client.get(f"/nam/{CYCLE}/don-vi/AA")).text
