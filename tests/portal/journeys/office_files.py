@@ -8,7 +8,12 @@ from tests.portal.support.table_files import ACROSS, DOWN, SIGNATURES, docx, xls
 
 AUTHORITY = "Ủy ban nhân dân tỉnh Hải Vân"
 CLUSTER = "Khối thi đua các sở, ngành kinh tế"
-LETTERHEAD = [[f"UBND TỈNH HẢI VÂN¶{CLUSTER.upper()}", "CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM¶Độc lập - Tự do - Hạnh phúc"]]
+LETTERHEAD = [
+    [
+        f"UBND TỈNH HẢI VÂN¶{CLUSTER.upper()}",
+        "CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM¶Độc lập - Tự do - Hạnh phúc",
+    ]
+]
 UNITS = (
     "Sở Tài chính",
     "Sở Công Thương",

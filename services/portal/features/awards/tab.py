@@ -27,7 +27,16 @@ def _build(year: Planner) -> list[Table]:
     if not year.frame.opened:
         return []
     if not state.proposals and state.approved_ranking_version is None:
-        return [Table(t("Đề nghị khen thưởng", "Proposals"), [], note=t("Các đề nghị hiện ở đây khi đã ghi kết quả hội nghị.", "The proposals appear here once the conference is entered."))]  # fmt: skip
+        return [
+            Table(
+                t("Đề nghị khen thưởng", "Proposals"),
+                [],
+                note=t(
+                    "Các đề nghị hiện ở đây khi đã ghi kết quả hội nghị.",
+                    "The proposals appear here once the conference is entered.",
+                ),
+            )
+        ]
     old = year.recorded.find(b.ClusterReportSubmitted)
     label = t(
         "Tờ trình đã ký (bản chụp, hoặc tệp Word vừa tải)",
@@ -75,7 +84,14 @@ def _build(year: Planner) -> list[Table]:
         if is_recorded
         else []
     )
-    note = "" if is_recorded or not state.proposals else t("Ký kết quả hội nghị trước thì có dự thảo tờ trình soạn sẵn.", "Sign the conference first to get a drafted submission.")  # fmt: skip
+    note = (
+        ""
+        if is_recorded or not state.proposals
+        else t(
+            "Ký kết quả hội nghị trước thì có dự thảo tờ trình soạn sẵn.",
+            "Sign the conference first to get a drafted submission.",
+        )
+    )
     return [
         fields(t("Tờ trình của Cụm", "The cluster's submission"), *cells, note=note, links=links),
         _dossier_table(year, file, day, is_new=old is None),
@@ -121,12 +137,27 @@ def _dossier_table(year: Planner, submission: Cell, day: Cell, *, is_new: bool) 
             {item.kind: item for item in old.data.documents} if old else {},
         )
         is_suggested = is_new and submission.is_changed and old is None
-        sent = year.cell(f"ho-so/{unit}/da-gui", "yes", f"{name}: {t('đã gửi hồ sơ', 'dossier sent')}", old is not None, lock, version=old, suggested=is_suggested or None)  # fmt: skip
+        sent = year.cell(
+            f"ho-so/{unit}/da-gui",
+            "yes",
+            f"{name}: {t('đã gửi hồ sơ', 'dossier sent')}",
+            old is not None,
+            lock,
+            version=old,
+            suggested=is_suggested or None,
+        )
         required = state.required_documents(titles)
         files = [
-            year.cell(f"ho-so/{unit}/tep-{paper.kind}", "file", f"{name}: {paper.name_vi}", stored_file(known[paper.kind].sha256 if paper.kind in known else None), lock, version=old)
+            year.cell(
+                f"ho-so/{unit}/tep-{paper.kind}",
+                "file",
+                f"{name}: {paper.name_vi}",
+                stored_file(known[paper.kind].sha256 if paper.kind in known else None),
+                lock,
+                version=old,
+            )
             for paper in required
-        ]  # fmt: skip
+        ]
         if sent.is_changed and not sent.value:
             year.withdraw([sent], old)
         elif (
@@ -134,10 +165,23 @@ def _dossier_table(year: Planner, submission: Cell, day: Cell, *, is_new: bool) 
             and any(cell.is_changed for cell in (sent, *files))
             and year.require(submission, day)
         ):
-            documents = list(old.data.documents) if old else [b.Document(kind=_SUBMISSION, name=year.formatter.terms.say("Tờ trình của Cụm"), sha256=submission.value.sha256)]  # fmt: skip
+            documents = (
+                list(old.data.documents)
+                if old
+                else [
+                    b.Document(
+                        kind=_SUBMISSION,
+                        name=year.formatter.terms.say("Tờ trình của Cụm"),
+                        sha256=submission.value.sha256,
+                    )
+                ]
+            )
             for paper, cell in zip(required, files, strict=True):
                 if cell.is_changed and cell.value:
-                    documents = [*(item for item in documents if item.kind != paper.kind), b.Document(kind=paper.kind, name=paper.name_vi, sha256=cell.value.sha256)]  # fmt: skip
+                    documents = [
+                        *(item for item in documents if item.kind != paper.kind),
+                        b.Document(kind=paper.kind, name=paper.name_vi, sha256=cell.value.sha256),
+                    ]
             with year.citing(submission.value):
                 year.replace(
                     [sent, *files],
@@ -234,7 +278,10 @@ def _decision_table(year: Planner) -> Table:
                 )
                 and file.value is None
             ):
-                file.note = t("Có tệp quyết định thì không cần nhập thẩm định và số phiếu của Hội đồng.", "With the decision's file, the appraisal and the council's counts are not needed.")  # fmt: skip
+                file.note = t(
+                    "Có tệp quyết định thì không cần nhập thẩm định và số phiếu của Hội đồng.",
+                    "With the decision's file, the appraisal and the council's counts are not needed.",
+                )
         rows.append(
             Row(
                 year.formatter.name(unit),

@@ -44,7 +44,15 @@ class Session:
             lock,
             version=old,
         )
-        self.time = year.cell("hoi-nghi/gio", "time", t("Giờ bắt đầu", "Starting time"), starts and starts.time(), lock, version=old, placeholder=f"{_USUAL_START:%H:%M}")  # fmt: skip
+        self.time = year.cell(
+            "hoi-nghi/gio",
+            "time",
+            t("Giờ bắt đầu", "Starting time"),
+            starts and starts.time(),
+            lock,
+            version=old,
+            placeholder=f"{_USUAL_START:%H:%M}",
+        )
         self.place = year.cell(
             "hoi-nghi/dia-diem",
             "line",
@@ -59,17 +67,29 @@ class Session:
             "This cannot change once the conference has opened.",
         )
         self.presiding = year.cell(
-            "hoi-nghi/chu-tri", "choice", t("Chủ trì", "Presiding"), presiding, lock or (fixed if presiding else ""),
-            options={unit: year.formatter.name(unit) for unit in (*officers, *([presiding] if presiding else []))},
+            "hoi-nghi/chu-tri",
+            "choice",
+            t("Chủ trì", "Presiding"),
+            presiding,
+            lock or (fixed if presiding else ""),
+            options={
+                unit: year.formatter.name(unit)
+                for unit in (*officers, *([presiding] if presiding else []))
+            },
             suggested=year.actor(OFFICER, self.day.value) if self.is_new else None,
-        )  # fmt: skip
+        )
         self.by: str = self.presiding.value or year.actor(OFFICER, self.day.value) or OFFICER
         self.lock = year.lock(self.by)
         self._closing = self.find(b.ConferenceClosed) if known and known.state == "closed" else None
         self.closed = year.cell(
-            "hoi-nghi/be-mac", "yes", t("Hội nghị đã bế mạc", "The conference has closed"), self._closing is not None,
-            year.lock(self.by, self._closing), version=self._closing, suggested=self.is_new or None,
-        )  # fmt: skip
+            "hoi-nghi/be-mac",
+            "yes",
+            t("Hội nghị đã bế mạc", "The conference has closed"),
+            self._closing is not None,
+            year.lock(self.by, self._closing),
+            version=self._closing,
+            suggested=self.is_new or None,
+        )
 
     @property
     def is_new(self) -> bool:
@@ -102,7 +122,16 @@ class Session:
         if any(cell.is_changed for cell in cells) and year.require(self.day, self.place):
             starts = datetime.combine(self.day.value, self.time.value or _USUAL_START, LOCAL)
             day = self.stated if self._convened is None else None
-            year.replace(cells, self._convened, b.ConferenceConvened, OFFICER, day, conference=self.name, starts=starts, place=self.place.value)  # fmt: skip
+            year.replace(
+                cells,
+                self._convened,
+                b.ConferenceConvened,
+                OFFICER,
+                day,
+                conference=self.name,
+                starts=starts,
+                place=self.place.value,
+            )
 
     def attendance_table(self) -> Table:
         """Return who attended, and plan it. A new conference suggests that everybody did."""
@@ -119,11 +148,17 @@ class Session:
         )
         cells = {
             unit: year.cell(
-                f"du-hop/{unit}", "choice", f"{year.formatter.name(unit)}: {t('dự họp', 'attendance')}", recorded.get(unit),
-                year.lock(self.by, old), version=old, options=options, suggested="present" if self.is_new else None,
+                f"du-hop/{unit}",
+                "choice",
+                f"{year.formatter.name(unit)}: {t('dự họp', 'attendance')}",
+                recorded.get(unit),
+                year.lock(self.by, old),
+                version=old,
+                options=options,
+                suggested="present" if self.is_new else None,
             )
             for unit in year.formatter.sort_by_name({*self.state.members, *recorded})
-        }  # fmt: skip
+        }
         if any(cell.is_changed for cell in cells.values()):
             lists = {
                 status: [unit for unit, cell in cells.items() if (cell.value or "absent") == status]

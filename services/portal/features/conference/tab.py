@@ -21,7 +21,11 @@ def _build(year: Planner) -> list[Table]:
     t, session = year.t, Session(year)
     session.convene()
     cells = [session.day, session.time, session.place, session.presiding]
-    links = [(t("Màn hình hội nghị", "Conference screen"), year.desk_url(f"hoi-nghi/{year.cycle}"))] if year.request.code and year.request.ledger.shared_cycle_state(year.cycle).opened else []  # fmt: skip
+    links = (
+        [(t("Màn hình hội nghị", "Conference screen"), year.desk_url(f"hoi-nghi/{year.cycle}"))]
+        if year.request.code and year.request.ledger.shared_cycle_state(year.cycle).opened
+        else []
+    )
     if session.find(b.ConferenceOpened):
         links.insert(
             0,
@@ -31,7 +35,19 @@ def _build(year: Planner) -> list[Table]:
             ),
         )
     if session.day.value is None:
-        return [fields(t("Hội nghị tổng kết", "The year-end conference"), *cells[:3], note=t("Ghi ngày họp để điền điểm danh và số phiếu.", "Enter the date to fill in the attendance and the votes.") if not session.day.lock else "", links=links)]  # fmt: skip
+        return [
+            fields(
+                t("Hội nghị tổng kết", "The year-end conference"),
+                *cells[:3],
+                note=t(
+                    "Ghi ngày họp để điền điểm danh và số phiếu.",
+                    "Enter the date to fill in the attendance and the votes.",
+                )
+                if not session.day.lock
+                else "",
+                links=links,
+            )
+        ]
     attendance, approved = session.attendance_table(), _approval_cell(session)
     votes = [*vote_tables(session)]
     old = session.find(b.ProceedingsRecorded)
@@ -66,11 +82,18 @@ def _build(year: Planner) -> list[Table]:
         )
     )
     return [
-        fields(t("Hội nghị tổng kết", "The year-end conference"), *cells, *([approved] if approved else []), session.closed, note=note, links=links),
+        fields(
+            t("Hội nghị tổng kết", "The year-end conference"),
+            *cells,
+            *([approved] if approved else []),
+            session.closed,
+            note=note,
+            links=links,
+        ),
         attendance,
         *votes,
         fields(t("Thảo luận và kết luận", "Discussion and conclusions"), *texts.values()),
-    ]  # fmt: skip
+    ]
 
 
 def _approval_cell(session: Session) -> Cell | None:

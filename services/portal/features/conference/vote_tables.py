@@ -89,10 +89,12 @@ def _held(session: Session, question: Question) -> list[Ballot]:
 def _annul(session: Session, count: _Count, rounds: Sequence[Ballot]) -> bool:
     """Plan the annulment of a round whose counts the user changed, and of the rounds that followed from it."""
     year = session.year
-    year.warnings.append(year.t(
-        f"{count.title}: kết quả đã ghi sẽ bị hủy và được tính lại theo số phiếu mới.",
-        f"{count.title}: the recorded result is annulled, and decided again from the new counts.",
-    ))  # fmt: skip
+    year.warnings.append(
+        year.t(
+            f"{count.title}: kết quả đã ghi sẽ bị hủy và được tính lại theo số phiếu mới.",
+            f"{count.title}: the recorded result is annulled, and decided again from the new counts.",
+        )
+    )
     withdrawals = (
         b.BallotEventWithdrawn(
             event=b.BallotOpened.word(), item={"ballot": ballot.name}, reason=year.reason
@@ -207,7 +209,14 @@ class _Count:
             "method": t("Hình thức", "Method"),
             "issued": t("Số đơn vị biểu quyết", "Units that voted"),
         }
-        self.details["method"] = self._cell("hinh-thuc", "choice", labels["method"], data and data.method, options=methods, suggested=None if data else [*methods][-1])  # fmt: skip
+        self.details["method"] = self._cell(
+            "hinh-thuc",
+            "choice",
+            labels["method"],
+            data and data.method,
+            options=methods,
+            suggested=None if data else [*methods][-1],
+        )
         self.details["issued"] = self._cell(
             "phat-ra",
             "whole",
@@ -217,8 +226,19 @@ class _Count:
         )
         if self.details["method"].value == "paper":
             issued = str(self.details["issued"].value or "")
-            self.details["record"] = self._cell("bien-ban", "line", t("Số, ngày biên bản kiểm phiếu", "Number and date of the counting record"), data and data.record)  # fmt: skip
-            self.details["returned"] = self._cell("thu-ve", "whole", t("Số phiếu thu về", "Slips returned"), data.returned if data and data.returned != data.issued else None, placeholder=issued)  # fmt: skip
+            self.details["record"] = self._cell(
+                "bien-ban",
+                "line",
+                t("Số, ngày biên bản kiểm phiếu", "Number and date of the counting record"),
+                data and data.record,
+            )
+            self.details["returned"] = self._cell(
+                "thu-ve",
+                "whole",
+                t("Số phiếu thu về", "Slips returned"),
+                data.returned if data and data.returned != data.issued else None,
+                placeholder=issued,
+            )
             for why in get_args(b.InvalidReason):
                 label = f"{t('Phiếu không hợp lệ', 'Invalid slips')}: {year.formatter.inline_label('invalid', why)}"
                 self.details[why] = self._cell(
@@ -271,7 +291,13 @@ class _Count:
         for cell in self.cells if self.old else ():
             year.keep(cell, cell.value)
         name = session.state.unused_name("phieu")
-        vote = {"ballot": name, "about": self.question.about, "for_year": for_year, "previous": previous, "document": scan if "record" in details else None}  # fmt: skip
+        vote = {
+            "ballot": name,
+            "about": self.question.about,
+            "for_year": for_year,
+            "previous": previous,
+            "document": scan if "record" in details else None,
+        }
         if not session.publish(
             self.cells,
             b.VoteRecorded,
@@ -287,7 +313,13 @@ class _Count:
             (ballot for ballot in _held(session, self.question) if ballot.name == name), None
         )
         if ballot is None:
-            year.fail([details["issued"]], year.t("Không đủ số đơn vị biểu quyết, nên cuộc bỏ phiếu không có giá trị.", "Too few units voted, so this ballot would be void."))  # fmt: skip
+            year.fail(
+                [details["issued"]],
+                year.t(
+                    "Không đủ số đơn vị biểu quyết, nên cuộc bỏ phiếu không có giá trị.",
+                    "Too few units voted, so this ballot would be void.",
+                ),
+            )
         return ballot
 
     def table(self, ballot: Ballot | None) -> Table:
@@ -372,9 +404,20 @@ def _tie_table(session: Session, ballot: Ballot, number: int) -> tuple[Table, bo
     by_lots = ballot.tied is not None and ballot.tied.left_to == "lots"
     reason = "Bốc thăm tại hội nghị" if by_lots else "Hội nghị thảo luận và quyết định"
     chosen = [unit for unit, cell in cells.items() if cell.value]
-    is_decided = bool(chosen) and session.publish([*cells.values()], b.TieDecided, ballot=ballot.name, conference=session.name, chosen=chosen, reason=reason)  # fmt: skip
+    is_decided = bool(chosen) and session.publish(
+        [*cells.values()],
+        b.TieDecided,
+        ballot=ballot.name,
+        conference=session.name,
+        chosen=chosen,
+        reason=reason,
+    )
     rows = [Row(year.formatter.name(unit), [cell]) for unit, cell in cells.items()]
-    note = t("Đánh dấu đơn vị trúng thăm.", "Tick the units that were drawn.") if by_lots else t("Đánh dấu đơn vị được hội nghị chọn.", "Tick the units that the conference chose.")  # fmt: skip
+    note = (
+        t("Đánh dấu đơn vị trúng thăm.", "Tick the units that were drawn.")
+        if by_lots
+        else t("Đánh dấu đơn vị được hội nghị chọn.", "Tick the units that the conference chose.")
+    )
     return Table(
         title, rows, [[Heading(t("Đơn vị", "Unit")), Heading(t("Được chọn", "Chosen"))]], note
     ), is_decided
@@ -383,7 +426,10 @@ def _tie_table(session: Session, ballot: Ballot, number: int) -> tuple[Table, bo
 def _consent_table(session: Session, about: str) -> Table:
     """Return the units that the conference proposes for a title without a vote."""
     year, t, state, title = session.year, session.year.t, session.state, _title(session, about)
-    agreed = t("Muốn bỏ, cơ quan chủ trì rút lại việc thống nhất ở mục Sửa sai sót.", "To remove it, the authority withdraws the agreement on its corrections page.")  # fmt: skip
+    agreed = t(
+        "Muốn bỏ, cơ quan chủ trì rút lại việc thống nhất ở mục Sửa sai sót.",
+        "To remove it, the authority withdraws the agreement on its corrections page.",
+    )
     cells, rows = {}, []
     for candidate in state.candidates(about):
         unit, is_proposed = candidate.unit, about in state.proposals.get(candidate.unit, ())

@@ -34,9 +34,13 @@ def _build(year: Planner) -> list[Table]:
     sent = year.recorded.find(p.PledgeSent)
     sent = sent if sent and sent.data.version == version else None
     role = year.cell(
-        "giao-uoc/chuc-vu", "line", t("Chức vụ người ký", "Office of those who sign"), None, "" if year.is_editable else year.lock(OFFICER),
+        "giao-uoc/chuc-vu",
+        "line",
+        t("Chức vụ người ký", "Office of those who sign"),
+        None,
+        "" if year.is_editable else year.lock(OFFICER),
         placeholder=year.registry.organised(year.frame.cluster, year.frame.year).head_vi,
-    )  # fmt: skip
+    )
     sent_on = year.act(
         "giao-uoc/ngay-gui",
         t("Ngày Cụm gửi giao ước cho cơ quan chủ trì", "Date on which the cluster sent the pledge"),
@@ -49,7 +53,16 @@ def _build(year: Planner) -> list[Table]:
     is_new = text.plan([row.cells[2] for row in rows], sent)
     version = pledges.version_open_for_signing(year.plan.ledger.folds["pledges"], year.cycle)
     for unit, row in zip(year.members, rows, strict=True):
-        _plan_step(year, row.cells[2], p.PledgeSigned, unit, version, is_new, unit=unit, signer_role=role.value or (None if unit in signatures else role.placeholder))  # fmt: skip
+        _plan_step(
+            year,
+            row.cells[2],
+            p.PledgeSigned,
+            unit,
+            version,
+            is_new,
+            unit=unit,
+            signer_role=role.value or (None if unit in signatures else role.placeholder),
+        )
     _plan_step(year, sent_on, p.PledgeSent, OFFICER, version, is_new)
     # Whoever resumes an interrupted batch finds the text recorded and the signatures lapsed.
     for cell in (*(row.cells[2] for row in rows), sent_on) if is_new else ():
@@ -59,10 +72,21 @@ def _build(year: Planner) -> list[Table]:
         *(Heading(label, fills=True) for label in _labels(year)),
     ]
     return [
-        Table(t("Đăng ký thi đua và ký giao ước", "Registrations and signatures"), rows, [headings]),
-        fields(t("Bản giao ước", "The pledge"), text.theme, text.text, *([role] if year.is_editable else []), sent_on, links=[(t("Xem toàn văn", "Read it in full"), year.public_url("giao-uoc"))] if version else []),
+        Table(
+            t("Đăng ký thi đua và ký giao ước", "Registrations and signatures"), rows, [headings]
+        ),
+        fields(
+            t("Bản giao ước", "The pledge"),
+            text.theme,
+            text.text,
+            *([role] if year.is_editable else []),
+            sent_on,
+            links=[(t("Xem toàn văn", "Read it in full"), year.public_url("giao-uoc"))]
+            if version
+            else [],
+        ),
         text.table,
-    ]  # fmt: skip
+    ]
 
 
 def _labels(year: Planner) -> tuple[str, str, str]:
@@ -84,7 +108,15 @@ def _unit_row(year: Planner, unit: str, signature: Version | None) -> Row:
         title.code: title.name_vi for title in (year.regulation.titles if year.regulation else ())
     }
     day = year.act(f"dang-ky/{unit}/ngay", labels[0], unit, old)
-    title = year.cell(f"dang-ky/{unit}/danh-hieu", "choice", labels[1], own and own.title, year.lock(unit, old), version=old, options=titles)  # fmt: skip
+    title = year.cell(
+        f"dang-ky/{unit}/danh-hieu",
+        "choice",
+        labels[1],
+        own and own.title,
+        year.lock(unit, old),
+        version=old,
+        options=titles,
+    )
     if day.is_changed and day.value is None:
         year.withdraw([day], old)
     elif (day.is_changed or title.is_changed) and year.require(
@@ -187,7 +219,12 @@ class _PledgeText:
     def _target_table(self, targets: tuple[p.TargetV2, ...]) -> Table:
         """Return the table of targets. A row without a name and a figure is removed."""
         t, year = self.year.t, self.year
-        columns = {"name_vi": ("line", t("Chỉ tiêu", "Target")), "sense": ("choice", t("Mức", "Limit")), "value": ("number", t("Số liệu", "Figure")), "measure": ("line", t("Đơn vị tính", "Measure"))}  # fmt: skip
+        columns = {
+            "name_vi": ("line", t("Chỉ tiêu", "Target")),
+            "sense": ("choice", t("Mức", "Limit")),
+            "value": ("number", t("Số liệu", "Figure")),
+            "measure": ("line", t("Đơn vị tính", "Measure")),
+        }
         senses = {"at-least": t("ít nhất", "at least"), "at-most": t("không quá", "at most")}
         used = {key.split("/")[1] for key in year.draft if key.startswith("chi-tieu/+")}
         spare = sorted(used | {f"+{index:03}" for index in range(len(used) + _SPARE_ROWS)})
@@ -197,9 +234,15 @@ class _PledgeText:
             *((key, {}) for key in ([] if self.lock else spare)),
         ):
             cells = {
-                name: self._cell(f"chi-tieu/{key}/{name}", kind, f"{old.get('name_vi', t('Chỉ tiêu mới', 'New target'))}: {label}", old.get(name), options=senses if name == "sense" else {})
+                name: self._cell(
+                    f"chi-tieu/{key}/{name}",
+                    kind,
+                    f"{old.get('name_vi', t('Chỉ tiêu mới', 'New target'))}: {label}",
+                    old.get(name),
+                    options=senses if name == "sense" else {},
+                )
                 for name, (kind, label) in columns.items()
-            }  # fmt: skip
+            }
             values = {name: cell.value for name, cell in cells.items()}
             is_recorded = not old and any(values.items() <= dict(item).items() for item in targets)
             if (
@@ -217,7 +260,12 @@ class _PledgeText:
             if self.lock
             else [(t("Nhập từ tệp", "Import a file"), year.desk_url(f"nhap/chi-tieu/{year.cycle}"))]
         )
-        return Table(t("Chỉ tiêu bằng số, nếu có", "Numeric targets, if any"), rows, [[Heading(label) for _, label in columns.values()]], links=links)  # fmt: skip
+        return Table(
+            t("Chỉ tiêu bằng số, nếu có", "Numeric targets, if any"),
+            rows,
+            [[Heading(label) for _, label in columns.values()]],
+            links=links,
+        )
 
     def plan(self, signatures: list[Cell], sent: Version | None) -> bool:
         """Plan a new version if the text changed or the first signatures need one, and return whether there is one."""
@@ -232,14 +280,18 @@ class _PledgeText:
         if not (is_needed or any(cell.is_changed for cell in self.cells)):
             return False
         old, at = self.old, [*self.cells, *signatures]
-        data = (
-            year.build(at, p.PledgeDraftedV3, {**dict(old.data), **values})
-            if old
-            else None
-        )
+        data = year.build(at, p.PledgeDraftedV3, {**dict(old.data), **values}) if old else None
         if old and (data is None or data.model_dump() == old.data.model_dump()):
             return False
-        data = year.build(at, p.PledgeDraftedV3, {**(dict(old.data) if old else {}), **values, "version": pledges.next_version(state, year.cycle)})  # fmt: skip
+        data = year.build(
+            at,
+            p.PledgeDraftedV3,
+            {
+                **(dict(old.data) if old else {}),
+                **values,
+                "version": pledges.next_version(state, year.cycle),
+            },
+        )
         day = old.day if old else min(days, default=None)
         return (
             data is not None

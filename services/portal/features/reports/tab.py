@@ -69,7 +69,14 @@ def _report_table(
             lock,
             version=old,
         )
-        summary = year.cell(f"{key}/tom-tat", "line" if not (data and "\n" in (data.summary or "")) else "text", f"{about}: {labels[2]}", data.summary if data and data.summary != ON_PAPER else None, lock, version=old)  # fmt: skip
+        summary = year.cell(
+            f"{key}/tom-tat",
+            "line" if not (data and "\n" in (data.summary or "")) else "text",
+            f"{about}: {labels[2]}",
+            data.summary if data and data.summary != ON_PAPER else None,
+            lock,
+            version=old,
+        )
         cells = [day, file, summary]
         if day.is_changed and day.value is None:
             year.withdraw(cells, old)
@@ -111,7 +118,14 @@ def _result_tables(year: Planner, reported: dict[str, date]) -> list[Table]:
                 cells.append(Cell("–"))
                 continue
             old = year.recorded.find(p.TargetResultReportedV2, unit=unit, target=target.target)
-            cell = year.cell(f"ket-qua/{unit}/{target.target}", "number", f"{name(unit)}: {target.name_vi}", old and old.data.value, year.lock(unit, old), version=old)  # fmt: skip
+            cell = year.cell(
+                f"ket-qua/{unit}/{target.target}",
+                "number",
+                f"{name(unit)}: {target.name_vi}",
+                old and old.data.value,
+                year.lock(unit, old),
+                version=old,
+            )
             day = None if old else reported.get(unit, year.today)
             if cell.is_changed and cell.value is None:
                 year.withdraw([cell], old)
@@ -127,9 +141,26 @@ def _result_tables(year: Planner, reported: dict[str, date]) -> list[Table]:
                 )
             elif cell.is_changed:
                 dated = {} if day is None else {"as_of": min(day, year.span[1])}
-                year.record([cell], p.TargetResultReportedV2, unit, day, unit=unit, target=target.target, value=cell.value, **dated)  # fmt: skip
+                year.record(
+                    [cell],
+                    p.TargetResultReportedV2,
+                    unit,
+                    day,
+                    unit=unit,
+                    target=target.target,
+                    value=cell.value,
+                    **dated,
+                )
             cells.append(cell)
-        rows.append(Row(target.name_vi, cells, hint=year.formatter.format_pledge_target(target.sense, str(target.value), target.measure)))  # fmt: skip
+        rows.append(
+            Row(
+                target.name_vi,
+                cells,
+                hint=year.formatter.format_pledge_target(
+                    target.sense, str(target.value), target.measure
+                ),
+            )
+        )
     headings = [[Heading(t("Chỉ tiêu", "Target")), *(Heading(name(unit)) for unit in units)]]
     return (
         [

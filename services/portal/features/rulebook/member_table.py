@@ -22,7 +22,11 @@ def member_table(year: Planner) -> Table:
     registry, cluster, rows = year.registry, year.frame.cluster, []
     first_label, last_label = t("Thành viên từ ngày", "Member from"), t("Đến hết ngày", "Until")
     # A unit that joined after this year is listed too, so that a mistyped date can be corrected.
-    units = {m.unit for m in registry.memberships if m.cluster == cluster and m.last_day is None and registry.units[m.unit].ended is None}  # fmt: skip
+    units = {
+        m.unit
+        for m in registry.memberships
+        if m.cluster == cluster and m.last_day is None and registry.units[m.unit].ended is None
+    }
     listed = year.formatter.sort_by_name({*year.members, *(() if lock else units)})
     for unit in listed:
         membership = latest_membership(registry, cluster, unit)

@@ -27,9 +27,14 @@ def organisation_tables(year: Planner, basis: Cell) -> tuple[str | None, list[Ta
         return None, []
     names = {code: t(item.name_vi, item.name_en) for code, item in law.templates().items()}
     template = year.cell(
-        _TEMPLATE, "choice", t("Mẫu gợi ý tên gọi, danh hiệu", "Template for terms and titles"), None, "",
-        options=names, suggested=likely_template(year.registry.clusters[frame.cluster]),
-    )  # fmt: skip
+        _TEMPLATE,
+        "choice",
+        t("Mẫu gợi ý tên gọi, danh hiệu", "Template for terms and titles"),
+        None,
+        "",
+        options=names,
+        suggested=likely_template(year.registry.clusters[frame.cluster]),
+    )
     cells = [template]
     if year.require(template) and not is_organised:
         cells += _setting_cells(year, template, basis)
@@ -65,12 +70,16 @@ def _setting_cells(year: Planner, template: Cell, basis: Cell) -> list[Cell]:
     }
     consent = {
         title["code"]: year.cell(
-            f"khong-bo-phieu/{title['code']}", "yes", f"{title['name_vi']}: {t('thống nhất, không bỏ phiếu', 'agreed without a vote')}",
-            None, "", suggested=title["code"] in usual["by_consent"] or None,
+            f"khong-bo-phieu/{title['code']}",
+            "yes",
+            f"{title['name_vi']}: {t('thống nhất, không bỏ phiếu', 'agreed without a vote')}",
+            None,
+            "",
+            suggested=title["code"] in usual["by_consent"] or None,
         )
         for title in default_regulation(template.value)["titles"]
         if not title.get("state_level")
-    }  # fmt: skip
+    }
     cells = [*settings.values(), *consent.values()]
     chosen = {name: cell.value for name, cell in settings.items()}
     chosen["by_consent"] = tuple(code for code, cell in consent.items() if cell.value)

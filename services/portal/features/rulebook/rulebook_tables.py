@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any, Final
 
@@ -43,7 +44,10 @@ def rulebook_tables(year: Planner, basis: Cell, day: Cell, *, is_starting: bool)
             editor.cells, year.t("Hãy nhập bảng chấm điểm trước.", "Enter the scoring table first.")
         )
     elif year.require(day, *([] if old else [basis])):
-        named = {"group": {line["group"] for line in scoring["criteria"]}, "criterion": {line["code"] for line in scoring["criteria"]}}  # fmt: skip
+        named = {
+            "group": {line["group"] for line in scoring["criteria"]},
+            "criterion": {line["code"] for line in scoring["criteria"]},
+        }
         values = editor.rules | {
             "version": old.data.version if old else 1,
             "adopted_on": day.value,
@@ -55,7 +59,14 @@ def rulebook_tables(year: Planner, basis: Cell, day: Cell, *, is_starting: bool)
                 if "group" not in rule or rule["group"] in named[rule["by"]]
             ],
         }
-        year.replace([*editor.cells, day], old, u.RulebookAdoptedV4, OFFICER, day.value if old is None or day.is_changed else None, **values)  # fmt: skip
+        year.replace(
+            [*editor.cells, day],
+            old,
+            u.RulebookAdoptedV4,
+            OFFICER,
+            day.value if old is None or day.is_changed else None,
+            **values,
+        )
     return tables
 
 
@@ -65,7 +76,9 @@ class _RulebookEditor:
     def __init__(self, year: Planner, *, is_starting: bool) -> None:
         current, ledger = year.frame.rulebook, year.plan.ledger
         self.year = year
-        self.old = year.recorded.find(u.RulebookAdoptedV4, version=current.version) if current else None
+        self.old = (
+            year.recorded.find(u.RulebookAdoptedV4, version=current.version) if current else None
+        )
         self.lock = year.lock(OFFICER, self.old)
         self.cells: list[Cell] = []
         self.reuse: Cell | None = None
@@ -160,7 +173,11 @@ class _RulebookEditor:
                     (line["code"], known.value) == (code, name.value) for line, known, _ in lines
                 ):
                     continue
-                family = [place for place, (line, *_) in enumerate(lines) if f"{line['code']}.".startswith(f"{code.rpartition('.')[0]}.")]  # fmt: skip
+                family = [
+                    place
+                    for place, (line, *_) in enumerate(lines)
+                    if f"{line['code']}.".startswith(f"{code.rpartition('.')[0]}.")
+                ]
                 lines.insert(
                     family[-1] + 1 if family else len(lines),
                     ({"code": code, "group": code.partition(".")[0]}, name, points),
@@ -242,9 +259,11 @@ class _RulebookEditor:
         )
         shares = {_share(question["threshold"]) for question in voting["questions"]}
         threshold = self._cell(
-            "quy-che/tan-thanh", "share", t("Tỷ lệ tán thành để thông qua", "Share of votes needed to pass"),
+            "quy-che/tan-thanh",
+            "share",
+            t("Tỷ lệ tán thành để thông qua", "Share of votes needed to pass"),
             next(iter(shares)) if len(shares) == 1 else None,
-        )  # fmt: skip
+        )
         registered = self._cell(
             "quy-che/can-dang-ky",
             "yes",
@@ -294,7 +313,7 @@ def _spare_rows(year: Planner) -> int:
     """Return how many rows for new criteria to show: those in the draft, and some blank ones."""
     numbers = (key.split("/")[1][1:] for key in year.draft if key.startswith("tieu-chi/+"))
     used = max(
-        (int(number) + 1 for number in numbers if number.isdecimal() and len(number) <= 3),
+        (int(number) + 1 for number in numbers if re.fullmatch("[0-9]{1,3}", number)),
         default=0,
     )
     return used + _SPARE_ROWS

@@ -35,17 +35,28 @@ def _build(year: Planner) -> list[Table]:
     last_year = regulation_in_force(year.registry, Frame(year.frame.before))
     is_starting = not lock and (current is None or not year.frame.opened)
     basis = year.cell(
-        "quy-che/can-cu", "line", t("Văn bản căn cứ (số, ngày)", "Legal basis (number and date)"),
-        current and current.basis, lock, suggested=None if current else last_year and last_year.basis,
-    )  # fmt: skip
+        "quy-che/can-cu",
+        "line",
+        t("Văn bản căn cứ (số, ngày)", "Legal basis (number and date)"),
+        current and current.basis,
+        lock,
+        suggested=None if current else last_year and last_year.basis,
+    )
     template, organisation = organisation_tables(year, basis) if is_starting else (None, [])
     rulebook = year.recorded.find(u.RulebookAdoptedV4, version=_version(year))
     named = next(iter(year.recorded.all(b.OfficerCarriedOver)), None)
     day = year.cell(
-        "quy-che/ngay", "day", t("Ngày thông qua quy chế, cử Cụm trưởng", "Date on which the rules were adopted and the chair named"),
-        rulebook.data.adopted_on if rulebook else named and named.data.elected_on, year.lock(OFFICER, rulebook), version=rulebook,
+        "quy-che/ngay",
+        "day",
+        t(
+            "Ngày thông qua quy chế, cử Cụm trưởng",
+            "Date on which the rules were adopted and the chair named",
+        ),
+        rulebook.data.adopted_on if rulebook else named and named.data.elected_on,
+        year.lock(OFFICER, rulebook),
+        version=rulebook,
         suggested=min(year.span[0], year.today) if is_starting and last_year else None,
-    )  # fmt: skip
+    )
     general = [basis, day]
     if is_starting:
         year.require(*general)
@@ -172,10 +183,26 @@ def _regulation_tables(
         )
     extended = [Heading(t("Gia hạn cho Cụm đến", "Extended to"))] if current else []
     return [
-        Table(t("Danh hiệu", "Titles"), titles, [[Heading(t("Danh hiệu", "Title")), Heading(t("Số lượng", "Number")), Heading(t("Hệ số tiền thưởng", "Reward multiple"))]], f"{money} {note}"),
-        Table(t("Thời hạn", "Deadlines"), deadlines, [[Heading(t("Việc", "Step")), Heading(t("Hạn cuối", "Last day")), *extended]], note),
+        Table(
+            t("Danh hiệu", "Titles"),
+            titles,
+            [
+                [
+                    Heading(t("Danh hiệu", "Title")),
+                    Heading(t("Số lượng", "Number")),
+                    Heading(t("Hệ số tiền thưởng", "Reward multiple")),
+                ]
+            ],
+            f"{money} {note}",
+        ),
+        Table(
+            t("Thời hạn", "Deadlines"),
+            deadlines,
+            [[Heading(t("Việc", "Step")), Heading(t("Hạn cuối", "Last day")), *extended]],
+            note,
+        ),
         fields(t("Cách chấm điểm", "How scores are given"), agreed),
-    ]  # fmt: skip
+    ]
 
 
 def _a_year_later(day: date) -> date:
@@ -205,9 +232,13 @@ def _quota_set_later(year: Planner, title: dict[str, Any]) -> Cell | None:
 
 def _extension_cell(year: Planner, name: str, label: str) -> Cell:
     return year.cell(
-        f"gia-han/{name}", "day", f"{year.t('Gia hạn', 'Extension')}: {label}", year.frame.extensions.get(name),
-        year.lock(AUTHORITY), version=year.recorded.find(u.DeadlineExtended, deadline=name),
-    )  # fmt: skip
+        f"gia-han/{name}",
+        "day",
+        f"{year.t('Gia hạn', 'Extension')}: {label}",
+        year.frame.extensions.get(name),
+        year.lock(AUTHORITY),
+        version=year.recorded.find(u.DeadlineExtended, deadline=name),
+    )
 
 
 def _plan_extension(year: Planner, cell: Cell) -> None:
@@ -242,7 +273,11 @@ def _officer_cells(year: Planner, basis: Cell, day: Cell, *, is_starting: bool) 
     """Return the cells of the chair and the deputies. All withdrawals are planned first, so that two units can swap offices."""
     frame, before = year.frame, year.plan.ledger.shared_cycle_state(year.frame.before)
     names = {unit: year.formatter.name(unit) for unit in year.members}
-    held = {office: officer.unit for office, officer in (("chair", frame.chair), ("deputy", frame.deputy)) if officer and officer.status != "refused"}  # fmt: skip
+    held = {
+        office: officer.unit
+        for office, officer in (("chair", frame.chair), ("deputy", frame.deputy))
+        if officer and officer.status != "refused"
+    }
     further = more_deputies(
         year.registry, frame, year.today, year.plan.ledger.folds["units"].version()
     )

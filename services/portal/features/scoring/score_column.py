@@ -85,16 +85,33 @@ class ScoreColumn:
     def _add_criterion_cells(self) -> None:
         year, unit = self.year, self.unit
         own_lock, lock = year.lock(unit, self.sheet), self._agreed_lock()
-        decided = year.t("Điểm này do trả lời kiến nghị hoặc thẩm định quyết định; hãy đính chính nội dung đó.", "An answer to a protest or a review set this; correct that instead.")  # fmt: skip
+        decided = year.t(
+            "Điểm này do trả lời kiến nghị hoặc thẩm định quyết định; hãy đính chính nội dung đó.",
+            "An answer to a protest or a review set this; correct that instead.",
+        )
         agreed = {line.criterion: line for line in self.scores.data.scores} if self.scores else {}
         for code, line in self.lines.items():
             if line.ladder is not None:
                 continue
             field = "value" if is_measured(line) else "points"
             mark, score = self.marks.get(code), self.counted.get(code) or agreed.get(code)
-            self.own[code] = year.cell(f"{OWN}/{unit}/{code}", "number", self._label(OWN, code), getattr(mark, field, None), own_lock, version=self.sheet)  # fmt: skip
+            self.own[code] = year.cell(
+                f"{OWN}/{unit}/{code}",
+                "number",
+                self._label(OWN, code),
+                getattr(mark, field, None),
+                own_lock,
+                version=self.sheet,
+            )
             is_decided = getattr(score, "ground", "") in _LATER_DECISIONS
-            self.agreed[code] = year.cell(f"{AGREED}/{unit}/{code}", "number", self._label(AGREED, code), getattr(score, field, None), lock or (decided if is_decided else ""), version=self.scores)  # fmt: skip
+            self.agreed[code] = year.cell(
+                f"{AGREED}/{unit}/{code}",
+                "number",
+                self._label(AGREED, code),
+                getattr(score, field, None),
+                lock or (decided if is_decided else ""),
+                version=self.scores,
+            )
             key = f"ghi-chu/{unit}/{code}"
             if year.unit == unit or key in year.draft:
                 label = f"{self._name}, {code}: {year.t('thuyết minh', 'note')}"
@@ -121,11 +138,25 @@ class ScoreColumn:
         year, unit, item = self.year, self.unit, {"unit": self.unit, "adjustment": row.name}
         given = year.recorded.find(u.PointsAdjusted, **item)
         given = given if given and given.data.kind == row.kind else None
-        self.agreed[row.name] = year.cell(f"{AGREED}/{unit}/{row.name}", "number", self._label(AGREED, row.label), given and given.data.points, year.lock(OFFICER, given), version=given)  # fmt: skip
+        self.agreed[row.name] = year.cell(
+            f"{AGREED}/{unit}/{row.name}",
+            "number",
+            self._label(AGREED, row.label),
+            given and given.data.points,
+            year.lock(OFFICER, given),
+            version=given,
+        )
         if row.kind == "bonus":
             claim = year.recorded.find(s.BonusClaimed, **item)
             lock = year.lock(unit, claim)
-            self.own[row.name] = year.cell(f"{OWN}/{unit}/{row.name}", "number", self._label(OWN, row.label), claim and claim.data.points, lock, version=claim)  # fmt: skip
+            self.own[row.name] = year.cell(
+                f"{OWN}/{unit}/{row.name}",
+                "number",
+                self._label(OWN, row.label),
+                claim and claim.data.points,
+                lock,
+                version=claim,
+            )
             key = f"ghi-chu/{unit}/{row.name}"
             if year.unit == unit or key in year.draft:
                 label = f"{self._name}, {row.label}: {year.t('lý do', 'reason')}"
@@ -341,7 +372,16 @@ class ScoreColumn:
             year.withdraw([given], given.version)
             return
         new = {} if given.version else {"kind": row.kind, "reason": row.label}
-        year.replace([given], given.version, u.PointsAdjusted, OFFICER, None if given.version else day, **item, points=given.value, **new)  # fmt: skip
+        year.replace(
+            [given],
+            given.version,
+            u.PointsAdjusted,
+            OFFICER,
+            None if given.version else day,
+            **item,
+            points=given.value,
+            **new,
+        )
 
     def _plan_approval(self, row: AdjustmentRow) -> None:
         """Approve a bonus that the authority itself typed for the unit on whose behalf it is recorded."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from decimal import Decimal
+from functools import partial
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.ballots import queries as ballots
@@ -65,7 +66,13 @@ def _build(year: Planner) -> list[Table]:
         and year.span[1] < year.today
         and any(column.has_new_record for column in columns)
     ):
-        year.fail([scored_on], t("Năm này đã qua: hãy ghi ngày chấm điểm hoặc ngày chốt điểm.", "This year is over, so enter the date of the scores or of the closing."))  # fmt: skip
+        year.fail(
+            [scored_on],
+            t(
+                "Năm này đã qua: hãy ghi ngày chấm điểm hoặc ngày chốt điểm.",
+                "This year is over, so enter the date of the scores or of the closing.",
+            ),
+        )
     if (
         closed_on.is_changed
         and closing is not None
@@ -185,9 +192,15 @@ def _note_effects(year: Planner, before: u.RankingConsolidatedV3 | None) -> None
         {line.unit: f"{line.rank} ({_text(line.total)})" for line in before.rows} if before else {}
     )
     rows = [
-        Row(name(line.unit), [*map(_number, (line.base, line.bonus, line.minus, line.total, Decimal(line.rank))), *([Cell(old.get(line.unit, "–"), "number")] if before else [])])
+        Row(
+            name(line.unit),
+            [
+                *map(_number, (line.base, line.bonus, line.minus, line.total, Decimal(line.rank))),
+                *([Cell(old.get(line.unit, "–"), "number")] if before else []),
+            ],
+        )
         for line in (after.rows if after else ())
-    ]  # fmt: skip
+    ]
     labels = [
         t("Đơn vị", "Unit"),
         t("Cụm chấm", "Agreed score"),
@@ -218,9 +231,19 @@ def _note_effects(year: Planner, before: u.RankingConsolidatedV3 | None) -> None
         year.request.ledger.folds["ballots"], year.cycle, year.request.now
     )
     if before and conference.approved_ranking_version is not None:
-        year.warnings.append(t("Hội nghị đã thông qua bảng xếp hạng cũ; bảng mới cần được thông qua lại.", "The conference approved the old ranking; the new one needs its approval."))  # fmt: skip
+        year.warnings.append(
+            t(
+                "Hội nghị đã thông qua bảng xếp hạng cũ; bảng mới cần được thông qua lại.",
+                "The conference approved the old ranking; the new one needs its approval.",
+            )
+        )
     if before and (proposed := ", ".join(map(name, conference.proposals))):
-        year.warnings.append(t(f"Đề nghị khen thưởng {proposed} dựa vào bảng xếp hạng cũ, sẽ được đánh dấu cần xem lại.", f"The proposals for {proposed} rest on the old ranking, and will be marked as outdated."))  # fmt: skip
+        year.warnings.append(
+            t(
+                f"Đề nghị khen thưởng {proposed} dựa vào bảng xếp hạng cũ, sẽ được đánh dấu cần xem lại.",
+                f"The proposals for {proposed} rest on the old ranking, and will be marked as outdated.",
+            )
+        )
 
 
 def _points_by_unit(year: Planner, columns: list[ScoreColumn]) -> list[_Points]:
@@ -276,10 +299,20 @@ def _grid(
     for line in table.criteria:
         rows += [Row(line.section, [], "section")] if line.section else []
         style = "" if line.code in table.lines else "section"
-        rows.append(row(f"{line.code}  {line.name_vi}", line.maximum, lambda one, line=line: _criterion_cells(table, line, one), line.code, style=style, hint=_hint(year, line, is_single=is_single)))  # type: ignore[misc]  # fmt: skip
+        pair, hint = partial(_criterion_cells, table, line), _hint(year, line, is_single=is_single)
+        rows.append(
+            row(
+                f"{line.code}  {line.name_vi}",
+                line.maximum,
+                pair,
+                line.code,
+                style=style,
+                hint=hint,
+            )
+        )
     for item in adjustments:
         cap = table.bonus_cap if item.name == BONUS else None
-        rows.append(row(item.label, cap, lambda one, item=item: (one.column.own.get(item.name) or Cell(), one.column.agreed[item.name]), item.name))  # type: ignore[misc]  # fmt: skip
+        rows.append(row(item.label, cap, partial(_adjustment_cells, item.name), item.name))
     earlier = find_ranking(year.request.read, year.frame.before)
     last_year = {line.unit: f" ({line.rank})" for line in earlier.rows} if earlier else {}
     is_final = (
@@ -291,9 +324,28 @@ def _grid(
         + (t(" (năm trước)", " (last year)") if last_year else "")
     )
     rows += [
-        row(t("Tổng", "Total"), table.total, lambda one: (_number(_own_total(table, adjustments, one)), _number(one.line.total if one.line else None)), style="total"),
-        row(rank, None, lambda one: (Cell(), Cell(f"{one.line.rank}{last_year.get(one.column.unit, '')}" if one.line else "", "number")), style="total"),
-    ]  # fmt: skip
+        row(
+            t("Tổng", "Total"),
+            table.total,
+            lambda one: (
+                _number(_own_total(table, adjustments, one)),
+                _number(one.line.total if one.line else None),
+            ),
+            style="total",
+        ),
+        row(
+            rank,
+            None,
+            lambda one: (
+                Cell(),
+                Cell(
+                    f"{one.line.rank}{last_year.get(one.column.unit, '')}" if one.line else "",
+                    "number",
+                ),
+            ),
+            style="total",
+        ),
+    ]
     tab = year.desk_url(f"nam/{year.cycle}/diem") if year.request.code else year.public_url("diem")
     top = [
         Heading(
@@ -356,6 +408,10 @@ def _criterion_cells(table: ScoringTableV4, line: CriterionV3, one: _Points) -> 
     return _number(caps.sum_points(own) if own else None), _number(
         caps.sum_points(agreed) if agreed else None
     )
+
+
+def _adjustment_cells(name: str, one: _Points) -> tuple[Cell, Cell]:
+    return one.column.own.get(name) or Cell(), one.column.agreed[name]
 
 
 def _own_total(

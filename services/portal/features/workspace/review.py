@@ -29,8 +29,13 @@ def render_review(pages: DeskPages, year: Planner, tab: str) -> Response:
     context: dict[str, Any] = {"cycle": year.cycle, "year": year, "changes": changes, "tab": tab}
     if _is_blocked(year):
         response = pages.render_page(
-            "year_blocked.html", f"/ban-lam-viec/{request.code}/{path}", request.read, request.ledger, code=request.code, **context
-        )  # fmt: skip
+            "year_blocked.html",
+            f"/ban-lam-viec/{request.code}/{path}",
+            request.read,
+            request.ledger,
+            code=request.code,
+            **context,
+        )
         response.status_code = 422
         return response
     return render_batch_review(
