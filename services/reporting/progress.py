@@ -145,6 +145,7 @@ class CycleRecords:
     ``steps`` and ``period_reports`` are keyed by unit and step or period. ``milestones`` maps each milestone
     that was reached to the time of its first occurrence. ``empty_reports`` holds the log positions of reports
     without content. ``shortcomings`` holds the unit and deadline of each uncorrected inspection finding.
+    ``former`` holds the units that have left, and ``required`` the steps on which eligibility for a title depends.
     """
 
     cycle: str
@@ -160,6 +161,14 @@ class CycleRecords:
     suspended: Collection[str] = ()
     shortcomings: Sequence[tuple[str, str | None]] = ()
     extensions: Sequence[Extension] = ()
+    former: Collection[str] = ()
+    required: Collection[str] = ()
+    is_closed: bool = False
+
+    @property
+    def is_settled(self) -> bool:
+        """Whether the year is ranked or closed, so that it no longer waits for optional steps."""
+        return self.is_closed or "ranking" in self.milestones
 
     def month_start(self, months: int) -> date:
         """Return the day that lies a number of months after the start of the cluster's year."""
@@ -204,6 +213,9 @@ def cycle_progress(records: CycleRecords, today: date) -> Board:
             )
             for code, schedule in periods.items()
         ]
+        cells, reports = (
+            [_waive_if_needless(records, unit, cell) for cell in each] for each in (cells, reports)
+        )
         rows.append(BoardRow(unit, unit in records.suspended, cells, reports))
     pending = [
         *_pending_unit_steps(rows),
@@ -300,6 +312,18 @@ def _build_unit_step_cell(
     return cell
 
 
+def _waive_if_needless(records: CycleRecords, unit: str, cell: Cell) -> Cell:
+    """Waive an outstanding step if its unit has left, or if the year is settled and no rule asks for the step."""
+    is_optional = records.is_settled and cell.until is None and cell.step not in records.required
+    if (
+        cell.state in OUTSTANDING
+        and cell.step != "dossier"
+        and (is_optional or unit in records.former)
+    ):
+        return replace(cell, state="not-needed", due=False)
+    return cell
+
+
 def _is_step_waived(records: CycleRecords, unit: str, step: str, schedule: _StepSchedule) -> bool:
     match step:
         case "dossier":
@@ -357,10 +381,8 @@ def _pending_cluster_steps(
         # A multi-year pledge was already sent to the authority in its first year.
         is_continued = step == "pledge-sent" and "pledge-continued" in records.milestones
         schedule = schedules[step]
-        # Without a deadline, sending the pledge is no longer expected once the year is ranked.
-        is_waived = (
-            step == "pledge-sent" and not schedule.deadline and "ranking" in records.milestones
-        )
+        # Without a deadline, sending the pledge is no longer expected once the year is settled.
+        is_waived = step == "pledge-sent" and not schedule.deadline and records.is_settled
         if step not in records.milestones and not is_continued and not is_waived:
             yield PendingStep(step, schedule.until, [], schedule.is_overdue, schedule.is_due)
 

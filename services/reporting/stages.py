@@ -61,7 +61,8 @@ def cycle_stages(board: Board, milestones: Collection[str], *, closed: bool = Fa
         cells = [row.cell(step) for row in board.rows for step in stage.steps]
         is_settled = bool(cells) and not any(cell.state in OUTSTANDING for cell in cells)
         is_reached = any(name in milestones for name in stage.ended_by)
-        has_ended = is_reached or (is_settled and code in _ENDED_BY_UNITS)
+        is_passed = code == "pledge" and "ranking" in milestones
+        has_ended = is_reached or (is_settled and (is_passed or code in _ENDED_BY_UNITS))
         if has_ended:
             current = index + 1
         elif any(cell.position for cell in cells) or any(n in milestones for n in stage.begun_by):

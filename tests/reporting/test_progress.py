@@ -124,3 +124,14 @@ def test_a_step_that_the_year_passed_over_is_neither_done_nor_next():
     deadlines = Deadlines(pledge_sent=by(3, 30))
     overdue = progress("2020-12-01", deadlines=deadlines, milestones={"ranking": RX})
     assert pending(overdue, "pledge-sent") == [(True, True)]
+
+
+@pytest.mark.parametrize("settled", [{"milestones": {"ranking": RX}}, {"is_closed": True}])
+def test_a_settled_year_awaits_only_the_steps_that_a_rule_or_a_deadline_asks_for(settled):
+    def awaited(**records):
+        board = progress("2020-12-01", **settled, **records)
+        return {step.step for step in board.next if step.units} - {"dossier"}
+
+    assert awaited() == set()
+    assert awaited(required={"pledge"}) == {"pledge"}
+    assert awaited(deadlines=Deadlines(half_year_report=by(7, 10))) == {"half-year-report"}

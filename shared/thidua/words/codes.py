@@ -406,7 +406,7 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         "withdrawn": ("đã rút", "withdrawn"),
     },
     "tie": {
-        "base": ("điểm chấm chéo", "verified points"),
+        "base": ("điểm chấm chưa tính thưởng, trừ", "points before bonus and minus"),
         "bonus": ("điểm thưởng", "bonus points"),
         "group": ("điểm nhóm tiêu chí", "points of a group"),
         "criterion": ("điểm một tiêu chí", "points of one criterion"),

@@ -22,6 +22,7 @@ from services.portal.core.documents.blocks import (
     Paragraph,
     Signature,
     Signatures,
+    Table,
     Title,
     place_and_date,
 )
@@ -234,12 +235,12 @@ class DocumentData:
 
     @cached_property
     def ranking(self) -> Ranking | None:
-        """The ranking to print: the one reported to the authority, or else the last one approved, or else the latest."""
-        if report := cluster_report(self.read, self.cycle):
-            return find_ranking(self.read, self.cycle, report["ranking"])
+        """The ranking to print: the last one that was approved or reported to the authority, or else the latest."""
         rows = self.read.rows(rankings, cycle=self.cycle)
-        approved = max((row["version"] for row in rows if row["approved"]), default=None)
-        return find_ranking(self.read, self.cycle, approved)
+        versions = [row["version"] for row in rows if row["approved"]]
+        if report := cluster_report(self.read, self.cycle):
+            versions.append(report["ranking"])
+        return find_ranking(self.read, self.cycle, max(filter(None, versions), default=None))
 
     @cached_property
     def awards(self) -> list[Award]:
@@ -264,17 +265,14 @@ class DocumentData:
         """Return a unit's full name on the document's date."""
         return self._display_names.full_name(code, self.document_date)
 
-    def short_name(self, code: str) -> str:
-        """Return a unit's short name on the document's date."""
-        return self._display_names.short_name(code, self.document_date)
-
     def sort_units_by_name(self, codes: Iterable[str]) -> list[str]:
         """Return the codes of units, sorted by their short names on the document's date."""
-        return sorted(codes, key=lambda code: (name_key(self.short_name(code)), code))
+        name, day = self._display_names.short_name, self.document_date
+        return sorted(codes, key=lambda code: (name_key(name(code, day)), code))
 
     def join_unit_names(self, codes: Iterable[str]) -> str:
-        """Return the short names of units, separated by commas."""
-        return ", ".join(map(self.short_name, codes))
+        """Return the full names of units as one phrase."""
+        return join_names(map(self.unit_full_name, codes))
 
     def format_target(self, target: PledgeTarget) -> str:
         """Format a pledge target as it was on the document's date."""
@@ -301,6 +299,7 @@ class DocumentData:
 
         The document's creation time is the time of the latest log entry.
         """
+        blocks = tuple(_align_decimals(b) if isinstance(b, Table) else b for b in blocks)
         return OfficialDocument(
             f"{title}, {self.cycle}", self.latest_entry_time, blocks, source, self.signed_on
         )
@@ -445,6 +444,25 @@ class DocumentData:
         ours = map(self.apply_cluster_terms, ("TM. Cụm thi đua", "Cụm trưởng"))
         roles = (*ours, *([self.unit_full_name(chair)] if chair else []))
         return signature_block(Signature(roles), recipients=recipients)
+
+
+def _align_decimals(table: Table) -> Table:
+    """Give the decimal numbers in each column of figures the same number of places."""
+    columns = []
+    for column, cells in zip(table.columns, zip(*table.rows, strict=True), strict=False):
+        found = [column.figures and re.fullmatch(r"(-?[\d.]+),(\d+)", cell) for cell in cells]
+        places = max((len(each[2]) for each in found if each), default=0)
+        pairs = zip(found, cells, strict=True)
+        columns.append(
+            [f"{each[1]},{each[2]:0<{places}}" if each else cell for each, cell in pairs]
+        )
+    return replace(table, rows=tuple(zip(*columns, strict=True)))
+
+
+def join_names(names: Iterable[str]) -> str:
+    """Join names with commas, or with semicolons if a name contains a comma."""
+    names = list(names)
+    return ("; " if any("," in name for name in names) else ", ").join(names)
 
 
 def signature_block(*places: Signature, recipients: Iterable[str] = ()) -> tuple[Block, ...]:

@@ -62,7 +62,7 @@ def build_award_decision(facts: DocumentData) -> OfficialDocument:
         is_own = issuer == facts.cluster_name
         proposer = "Hội nghị tổng kết" if is_own else facts.authority_name
     ended = (
-        f"{facts.short_name(award.unit)}: {facts.formatter.label('award state', award.state)} ({award.ended_by})"
+        f"{facts.unit_full_name(award.unit)}: {facts.formatter.label('award state', award.state)} ({award.ended_by})"
         for award in awards
         if award.ended_by
     )

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import sys
-from typing import TYPE_CHECKING, NamedTuple
+from operator import itemgetter
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.documents.blocks import (
     DOTS,
@@ -37,13 +38,15 @@ from services.portal.features.conference.minutes_votes import (
 from services.portal.features.pledge.documents import signed_targets_table
 from services.portal.features.scoring.documents import left_out_notes, ranking_table, tie_notes
 from services.reporting.projections.conference.conferences import conferences
-from services.reporting.projections.log.corrections import list_corrections
+from services.reporting.projections.log.corrections import item_events, list_corrections
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
 from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.voting.ballot_queries import list_ballots
 from services.reporting.projections.voting.outdated import outdated_results
 from thidua.clock import local_day
+from thidua.contracts.ballots import ConferenceClosed
+from thidua.contracts.units import CycleClosed, ScoringClosed
 from thidua.text import display_date
 
 if TYPE_CHECKING:
@@ -51,6 +54,8 @@ if TYPE_CHECKING:
     from services.portal.core.documents.facts import DocumentData
     from services.reporting.projections.conference.conferences import Conference
     from services.reporting.projections.voting.ballot_queries import Ballot
+
+_CLOSINGS: Final = {kind.word() for kind in (ScoringClosed, ConferenceClosed, CycleClosed)}
 
 
 class _AgendaItem(NamedTuple):
@@ -204,8 +209,8 @@ def _awards_agenda_item(
     blocks += list_with_introduction(
         Paragraph("Các trường hợp đề nghị khác với thứ tự xếp hạng:"),
         (
-            f"{facts.formatter.title_or_office_name(case['title'])}: đề nghị {facts.short_name(case['proposed'])}, "
-            f"trong khi {facts.short_name(case['passed_over'])} xếp hạng cao hơn"
+            f"{facts.formatter.title_or_office_name(case['title'])}: đề nghị {facts.unit_full_name(case['proposed'])}, "
+            f"trong khi {facts.unit_full_name(case['passed_over'])} xếp hạng cao hơn"
             for case in conference.divergences
         ),
     )
@@ -275,6 +280,8 @@ def _changes_annex(facts: DocumentData, after: int) -> list[Block]:
     Earlier corrections are left out, because the conference worked with the corrected data.
     """
     changes = [item for item in list_corrections(facts.read, facts.cycle) if item.position > after]
+    undone = _reopenings_closed_again(facts) if changes else set()
+    changes = [item for item in changes if item.position not in undone]
     formatter = facts.formatter
     originals = timeline_entries_at_positions(facts.read, [change.original for change in changes])
     rows = tuple(
@@ -294,6 +301,18 @@ def _changes_annex(facts: DocumentData, after: int) -> list[Block]:
     ]
     about = f"Các thay đổi đã ghi nhận đến {format_date(local_day(facts.latest_entry_time))}"
     return [Annex("PHỤ LỤC", about, "Biên bản"), *blocks] if blocks else []
+
+
+def _reopenings_closed_again(facts: DocumentData) -> set[int]:
+    """Return the log positions of the reopenings that only made room for a correction, and so changed no content."""
+    rows = facts.read.rows(item_events, subject=facts.cycle)
+    closings = [row for row in rows if row["item"].partition(" ")[0] in _CLOSINGS]
+    last = {row["item"]: row["position"] for row in sorted(closings, key=itemgetter("position"))}
+    return {
+        row["position"]
+        for row in closings
+        if row["action"] == "withdrawn" and row["position"] < last[row["item"]]
+    }
 
 
 def _outdated_result_notes(facts: DocumentData) -> list[str]:

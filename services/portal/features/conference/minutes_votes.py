@@ -51,7 +51,9 @@ def describe_ballot(facts: DocumentData, ballot: Ballot) -> list[Block]:
     if ballot.state == "void":
         blocks.append(no_result)
     elif ballot.state == "decided" and (ballot.tie or ballot.tie_by or ballot.next != "done"):
-        blocks.append(Paragraph(describe_ballot_outcome(ballot, facts.formatter, facts.short_name)))
+        blocks.append(
+            Paragraph(describe_ballot_outcome(ballot, facts.formatter, facts.unit_full_name))
+        )
     if ballot.tie is not None and ballot.tie.reason:
         blocks.append(Paragraph(end_with_full_stop(f"Cách quyết định: {ballot.tie.reason}")))
     return blocks
@@ -95,7 +97,9 @@ def _result_table(facts: DocumentData, ballot: Ballot, name: str) -> Table:
         if unit in chosen:
             outcome = "trúng cử" if is_election(ballot) else "đề nghị tặng"
         outcome = outcome[:1].upper() + outcome[1:]
-        rows.append((f"{number}", facts.short_name(unit), f"{votes[unit]}/{base}", share, outcome))
+        rows.append(
+            (f"{number}", facts.unit_full_name(unit), f"{votes[unit]}/{base}", share, outcome)
+        )
     columns = (
         Column("TT", 11, figures=True),
         Column("Đơn vị", 62),

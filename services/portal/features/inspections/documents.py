@@ -84,7 +84,7 @@ def _details_and_scope_blocks(
     facts: DocumentData, inspection: Inspection, when: str
 ) -> tuple[Block, ...]:
     others = (
-        f"{PERSON}, {facts.short_name(unit)}, thành viên"
+        f"{PERSON}, {facts.unit_full_name(unit)}, thành viên"
         for unit in inspection.members
         if unit != inspection.lead
     )
@@ -92,7 +92,7 @@ def _details_and_scope_blocks(
         Heading("I. Thời gian, địa điểm, thành phần"),
         Paragraph(f"1. Thời gian: {when}. Địa điểm: {inspection.place}."),
         Paragraph("2. Đoàn kiểm tra:"),
-        BulletList((f"{PERSON}, {facts.short_name(inspection.lead)}, Trưởng đoàn", *others)),
+        BulletList((f"{PERSON}, {facts.unit_full_name(inspection.lead)}, Trưởng đoàn", *others)),
         Paragraph(
             f"3. Đơn vị được kiểm tra: {'; '.join(map(facts.unit_full_name, inspection.inspected))}."
         ),
@@ -114,7 +114,7 @@ def _shortcomings_block(facts: DocumentData, inspection: Inspection) -> Block:
     )
     rows = tuple(
         (
-            facts.short_name(shortcoming.of),
+            facts.unit_full_name(shortcoming.of),
             shortcoming.found,
             shortcoming.recommended,
             facts.formatter.format_date(shortcoming.until),

@@ -41,7 +41,7 @@ def describe_good_practices(facts: DocumentData, unit: str) -> tuple[str, ...]:
         if example.unit == unit
     )
     learned = tuple(
-        f"Học tập {facts.short_name(example.unit)}, “{example.name_vi}”: {end_with_full_stop(each['done'])}"
+        f"Học tập {facts.unit_full_name(example.unit)}, “{example.name_vi}”: {end_with_full_stop(each['done'])}"
         + (f" Kết quả: {end_with_full_stop(each['result'])}" if each["result"] else "")
         for example in every
         for each in example.adopted

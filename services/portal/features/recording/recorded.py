@@ -51,7 +51,7 @@ def note_on_entries_recorded_from_paper(
 
 
 def _recorder_name(facts: DocumentData, record: Record) -> str:
-    return record.office or facts.short_name(record.recorder)
+    return record.office or facts.unit_full_name(record.recorder)
 
 
 def _describe_records(facts: DocumentData, recorder: str, records: list[Record]) -> str:
@@ -61,7 +61,7 @@ def _describe_records(facts: DocumentData, recorder: str, records: list[Record])
         source += f" ({cited}; theo bên nhập, nhận {format_date(first.stated)})"
     units = {record.unit for record in records}
     whose = "các đơn vị" if units >= set(facts.units) else _unit_names(facts, records)
-    if {facts.short_name(unit or "") for unit in units} == {recorder}:
+    if {facts.unit_full_name(unit or "") for unit in units} == {recorder}:
         return f"Nội dung do {recorder} nhập từ {source}."
     return (
         f"Nội dung của {whose} do {recorder} nhập thay từ {source}, không phải chữ ký của đơn vị."

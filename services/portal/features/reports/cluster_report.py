@@ -118,7 +118,7 @@ def _member_summaries(facts: DocumentData, figures: list[ReportedFigure]) -> lis
         )
         texts = filter(None, ("; ".join(filter(None, results)), summary != ON_PAPER and summary))
         lines += [
-            Paragraph(end_with_full_stop(text), "" if index else f"{facts.short_name(unit)}:")
+            Paragraph(end_with_full_stop(text), "" if index else f"{facts.unit_full_name(unit)}:")
             for index, text in enumerate(texts)
         ]
     return lines or [Paragraph(DOTS)]
@@ -147,7 +147,7 @@ def _describe_all_units(
     facts: DocumentData, describe: Callable[[DocumentData, str], tuple[str, ...]]
 ) -> tuple[str, ...]:
     return tuple(
-        f"{facts.short_name(unit)}: {text}"
+        f"{facts.unit_full_name(unit)}: {text}"
         for unit in facts.units
         for text in describe(facts, unit)
     )

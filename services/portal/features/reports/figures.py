@@ -165,7 +165,12 @@ def detail_table(facts: DocumentData, figure: ReportedFigure) -> Table:
         if now is not None:
             verdict = _target_status_text(facts, figure, unit)
         rows.append(
-            (f"{number}", facts.short_name(unit), *comparison_cells(now, before, change), verdict)
+            (
+                f"{number}",
+                facts.unit_full_name(unit),
+                *comparison_cells(now, before, change),
+                verdict,
+            )
         )
     overall = (
         figure.sum_or_mean(figure.values.values()),

@@ -19,6 +19,7 @@ from services.portal.core.documents.blocks import (
 )
 from services.portal.core.documents.facts import (
     format_date,
+    join_names,
     list_with_introduction,
     signature_block,
 )
@@ -45,6 +46,8 @@ _POINT_COLUMNS: Final = {
 }
 _AGREED_COLUMN: Final = {"base": Column("Điểm chấm", 17, figures=True)}
 _COMPUTED: Final = "Tính theo ngày nộp báo cáo hoặc số liệu"
+_NO_REASON: Final = ("Điểm thưởng", "Điểm trừ", "Bonus points", "Minus points")
+"""The labels of the grid's rows, which are recorded as the reason if none is typed."""
 _UNBROKEN_TIES: Final = (None, "conference", "lots", "equal")
 
 
@@ -124,7 +127,7 @@ def cross_check_plan(facts: DocumentData) -> OfficialDocument | None:
     rows = tuple(
         (
             f"{place}",
-            facts.short_name(team["lead"]),
+            facts.unit_full_name(team["lead"]),
             facts.join_unit_names(unit for unit in team["members"] if unit != team["lead"]),
             facts.join_unit_names(team["checks"]),
         )
@@ -245,7 +248,7 @@ def ranking_table(
     rows = tuple(
         (
             f"{line.rank}",
-            facts.short_name(line.unit),
+            facts.unit_full_name(line.unit),
             *(
                 NOTHING
                 if field == "self_score" and line.unit not in scored
@@ -290,8 +293,27 @@ def left_out_notes(facts: DocumentData, ranked: Ranking) -> list[Paragraph]:
         unit: f" ({facts.formatter.label('left out', reason)})"
         for unit, reason in ranked.left_out_reasons.items()
     }
-    names = ", ".join(facts.short_name(unit) + reasons.get(unit, "") for unit in ranked.left_out)
+    names = join_names(
+        facts.unit_full_name(unit) + reasons.get(unit, "") for unit in ranked.left_out
+    )
     return [Paragraph(f"Không xếp hạng: {names}.")] if names else []
+
+
+def _adjustment_notes(facts: DocumentData, ranked: Ranking) -> list[str]:
+    """List the bonus and minus points of the units for which a reason was given; the table has the others."""
+    formatter, notes = facts.formatter, []
+    for line in ranked.rows:
+        given = [
+            (each, "" if each["reason"] in _NO_REASON else f", {each['reason']}")
+            for each in line.reasons
+            if each["criterion"] is None and each["position"] < ranked.position
+        ]
+        if any(reason for _, reason in given):
+            notes += [
+                f"{facts.unit_full_name(line.unit)}: {formatter.label('ground', each['kind'])} {formatter.points(each['points'])}{reason}"
+                for each, reason in given
+            ]
+    return notes
 
 
 def consolidated_ranking(facts: DocumentData) -> OfficialDocument | None:
@@ -299,13 +321,7 @@ def consolidated_ranking(facts: DocumentData) -> OfficialDocument | None:
     ranked = find_ranking(facts.read, facts.cycle)
     if ranked is None:
         return None
-    facts, formatter = facts.as_of_date(ranked.rx, ranked), facts.formatter
-    reasons = tuple(
-        f"{facts.short_name(line.unit)}: {formatter.label('ground', each['kind'])} {formatter.points(each['points'])}, {each['reason']}"
-        for line in ranked.rows
-        for each in line.reasons
-        if each["criterion"] is None and each["position"] < ranked.position
-    )
+    facts = facts.as_of_date(ranked.rx, ranked)
     rules = facts.rulebook
     notes = [
         note
@@ -329,7 +345,7 @@ def consolidated_ranking(facts: DocumentData) -> OfficialDocument | None:
         *tie_notes(facts, ranked),
         *notes,
         *left_out_notes(facts, ranked),
-        *list_with_introduction(Heading("Điểm thưởng, điểm trừ"), reasons),
+        *list_with_introduction(Heading("Điểm thưởng, điểm trừ"), _adjustment_notes(facts, ranked)),
         Paragraph(f"Trên đây là kết quả chấm điểm, xếp hạng của {len(ranked.rows)} đơn vị."),
         *facts.chair_signature_blocks(facts.authority_name, facts.all_members_phrase),
         source=f"bảng xếp hạng ở mục {ranked.position}",

@@ -30,7 +30,7 @@ from services.reporting.projections.voting.ballots import ballots
 from thidua.clock import parse_instant
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
+    from collections.abc import Iterable
 
     from services.portal.core.documents.facts import DocumentData
     from services.portal.core.rendering.formatting import Formatter
@@ -161,7 +161,7 @@ class _MinutesBodyBuilder:
         else:
             self._add_blocks(Paragraph(f"3. Thư ký: {PERSON}."))
 
-    def _describe_board_member(self, code: str, name_of: Callable[[str], str] | None = None) -> str:
+    def _describe_board_member(self, code: str) -> str:
         """Describe a counting board member by role and unit, numbered if the unit sent several."""
         member = next((each for each in self.board if each["member"] == code), None)
         if member is None:
@@ -173,15 +173,10 @@ class _MinutesBodyBuilder:
         ]
         number = f" {alike.index(code) + 1}" if len(alike) > 1 else ""
         office = "Trưởng ban" if member["head"] else "Ủy viên"
-        return f"{office}{number}, {(name_of or self._unit_name)(member['unit'])}"
+        return f"{office}{number}, {self._unit_name(member['unit'])}"
 
     def _describe_board_members(self, codes: Iterable[str] | None) -> str:
-        return (
-            "; ".join(
-                self._describe_board_member(code, self.formatter.name) for code in codes or ()
-            )
-            or "–"
-        )
+        return "; ".join(self._describe_board_member(code) for code in codes or ()) or "–"
 
     def _describe_trustee(self, holder: KeyHolder) -> str:
         part = "đã tham gia mở tổng" if holder.took_part else "không tham gia"
@@ -307,7 +302,7 @@ class _MinutesBodyBuilder:
         for count in self.minutes.counts:
             again = f" (thay lần {count['replaces']})" if count["replaces"] else ""
             unsigned = [
-                f"{self._describe_board_member(each['member'], self.formatter.name)}: {each['reason']}"
+                f"{self._describe_board_member(each['member'])}: {each['reason']}"
                 for each in count["disputed_by"] or ()
             ]
             rows.append(

@@ -18,8 +18,9 @@ from services.reporting.projections.registry.unit_queries import (
 from services.reporting.projections.registry.units import memberships, unit_names, units
 from services.reporting.projections.reports.period_reports import period_reports
 from services.reporting.projections.rulebook.cluster_rules import extensions
-from services.reporting.projections.rulebook.rules import cycle_regulation
+from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook, rulebooks
 from services.reporting.projections.scoring.scores import reports, teams
+from services.reporting.projections.year.cycles import cycles as cycle_rows
 from services.reporting.projections.year.cycles import milestones, steps, suspensions
 from thidua.clock import local_day
 from thidua.contracts.organisation import UNSAID
@@ -49,7 +50,7 @@ def read_progress_boards(
     """Return the progress boards of several cycles, with one query per table however many there are."""
     for table in (
         steps, milestones, suspensions, proposals, extensions, teams, period_reports,
-        inspections.inspections, inspections.remedies,
+        inspections.inspections, inspections.remedies, rulebooks, cycle_rows,
     ):  # fmt: skip
         read.preload(table, "cycle", cycles)
     clusters = [cycle.split("/")[1] for cycle in cycles]
@@ -93,7 +94,16 @@ def _load_cycle_records(
     organised = find_cluster_organisation(read, cluster, year, authority) or UNSAID
     done = {(row["unit"], row["step"]): row for row in read.rows(steps, cycle=cycle)}
     day = min(max(today, date(year, organised.first_month, 1)), organised.terms.last_day(year))
-    codes = {*list_cluster_members(read, authority, cluster, day), *(unit for unit, _ in done)}
+    members = set(list_cluster_members(read, authority, cluster, day))
+    codes = members | {unit for unit, _ in done}
+    joining = {
+        row["unit"]
+        for row in read.rows(memberships, cluster=cluster)
+        if row["valid_from"] > day.isoformat()
+    }
+    reached = reached_milestones(read, cycle)
+    is_closed = any(row["closed"] for row in read.rows(cycle_rows, cycle=cycle))
+    book = find_rulebook(read, cycle) if is_closed or "ranking" in reached else None
     return CycleRecords(
         cycle,
         members=get_name_lookup(read).sort_by_name(codes),
@@ -103,7 +113,7 @@ def _load_cycle_records(
         period_reports={
             (row["unit"], row["period"]): row for row in read.rows(period_reports, cycle=cycle)
         },
-        milestones=reached_milestones(read, cycle),
+        milestones=reached,
         teams=read.rows(teams, cycle=cycle),
         empty_reports=empty,
         proposed={row["unit"] for row in read.rows(proposals, cycle=cycle)},
@@ -117,6 +127,13 @@ def _load_cycle_records(
             Extension(row["deadline"], row["last_day"], row["reason"], row["position"])
             for row in read.rows(extensions, cycle=cycle)
         ],
+        former=codes - members - joining,
+        required=[
+            step
+            for step in ("registration", "pledge")
+            if book and getattr(book.rules.requirements, step)
+        ],
+        is_closed=is_closed,
     )
 
 

@@ -66,8 +66,11 @@ async def test_the_clusters_report_gathers_movement_ranking_and_proposals(
     )
     assert "Mọi hộ đều có thu nhập. Số hộ: 64" in report
     assert "Cao Bằng: Hồ sơ chưa xếp theo tiêu chí. Đã khắc phục" in report
-    assert "1 Sở VHTTDL Lào Cai 98,0 97,0 1,5 0,0 98,5" in report
-    assert "Cờ thi đua của Bộ: Sở VHTTDL Lào Cai, Sở VHTTDL Lai Châu, Sở VHTTDL Lạng Sơn" in report
+    assert "1 Sở Văn hóa, Thể thao và Du lịch Lào Cai 98,0 97,0 1,5 0,0 98,5" in report
+    assert (
+        "Cờ thi đua của Bộ: Sở Văn hóa, Thể thao và Du lịch Lào Cai; Sở Văn hóa, Thể thao và Du lịch Lai Châu; Sở Văn hóa, Thể thao và Du lịch Lạng Sơn"
+        in report
+    )
 
 
 async def test_no_paper_is_drafted_for_what_the_authority_refused_or_revoked(

@@ -99,10 +99,29 @@ def read() -> Iterator[ReadSnapshot]:
 
 def test_minutes_give_attendance_ranking_shares_pledge_and_conclusions(read: ReadSnapshot) -> None:
     minutes = document(read, "bien-ban-hoi-nghi", "hoi-nghi")
-    assert "Đại diện 7/7 đơn vị thành viên: Sở VHTTDL Cao Bằng, Sở VHTTDL Điện Biên" in minutes.text
-    assert ["1", "Sở VHTTDL Lào Cai", "98,0", "97,0", "1,5", "0,0", "98,5"] in rows(minutes)
-    assert ["3", "Sở VHTTDL Lạng Sơn", "6/7", "85,71%", "Đề nghị tặng"] in rows(minutes)
-    assert ["4", "Sở VHTTDL Sơn La", "1/7", "14,29%", "Không đạt"] in rows(minutes)
+    assert (
+        "Đại diện 7/7 đơn vị thành viên: Sở Văn hóa, Thể thao và Du lịch Cao Bằng; Sở Văn hóa, Thể thao và Du lịch Điện Biên"
+        in minutes.text
+    )
+    assert [
+        "1",
+        "Sở Văn hóa, Thể thao và Du lịch Lào Cai",
+        "98,0",
+        "97,0",
+        "1,5",
+        "0,0",
+        "98,5",
+    ] in rows(minutes)
+    assert [
+        "3",
+        "Sở Văn hóa, Thể thao và Du lịch Lạng Sơn",
+        "6/7",
+        "85,71%",
+        "Đề nghị tặng",
+    ] in rows(minutes)
+    assert ["4", "Sở Văn hóa, Thể thao và Du lịch Sơn La", "1/7", "14,29%", "Không đạt"] in rows(
+        minutes
+    )
     assert "Lào Cai làm Cụm trưởng năm 2021" in minutes.text
     assert "Đại diện 7/7 đơn vị đã ký kết giao ước thi đua năm 2021" in minutes.text
     assert {*LIST.splitlines(), "Giao ban."} <= set(minutes.lines)
@@ -143,9 +162,15 @@ def test_the_pledge_has_the_signed_target_and_its_revision_in_an_annex(read: Rea
 def test_the_clusters_report_totals_figures_and_compares_like_with_like(read: ReadSnapshot) -> None:
     file = document(read, "bao-cao-tong-ket")
     assert ["1", "Số lượt khách (nghìn lượt)", "ít nhất 300 nghìn lượt", "450", "150", "+30", "1/2"] in rows(file)  # fmt: skip
-    assert ["6", "Sở VHTTDL Lào Cai", "320", "–", "–", "Đạt"] in rows(file)
-    assert ["7", "Sở VHTTDL Sơn La", "130", "100", "+30", "Chưa đạt"] in rows(file)
-    assert file.text.partition("Sở VHTTDL Sơn La: ")[2].partition("\n")[2].startswith(f"{LIST}.")
+    assert ["6", "Sở Văn hóa, Thể thao và Du lịch Lào Cai", "320", "–", "–", "Đạt"] in rows(file)
+    assert ["7", "Sở Văn hóa, Thể thao và Du lịch Sơn La", "130", "100", "+30", "Chưa đạt"] in rows(
+        file
+    )
+    assert (
+        file.text.partition("Sở Văn hóa, Thể thao và Du lịch Sơn La: ")[2]
+        .partition("\n")[2]
+        .startswith(f"{LIST}.")
+    )
 
 
 def test_a_second_commendation_does_not_repeat_the_first(read: ReadSnapshot) -> None:

@@ -58,8 +58,14 @@ async def test_a_units_yearly_report_names_what_spread_and_what_was_mended(
     )
     reports = [f"/van-ban/bao-cao-nam/{unit}" for unit in ("LCA", "HGI", "CBG", "DBN")]
     own, learned, mended, other = await told(tmp_path, visit, *events, under=reports)
-    assert "Mọi hộ đều có thu nhập. Đơn vị khác đã học tập: Sở VHTTDL Hà Giang." in own
-    assert "Học tập Sở VHTTDL Lào Cai, “Làng du lịch cộng đồng Tả Van”: Áp dụng" in learned
+    assert (
+        "Mọi hộ đều có thu nhập. Đơn vị khác đã học tập: Sở Văn hóa, Thể thao và Du lịch Hà Giang."
+        in own
+    )
+    assert (
+        "Học tập Sở Văn hóa, Thể thao và Du lịch Lào Cai, “Làng du lịch cộng đồng Tả Van”: Áp dụng"
+        in learned
+    )
     assert "Hồ sơ chưa xếp theo tiêu chí. Đã khắc phục: Đã xếp lại." in mended
     assert "nhân rộng điển hình tiên tiến: …" in other
 

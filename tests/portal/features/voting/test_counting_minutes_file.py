@@ -35,7 +35,7 @@ FILE = f"{PAGE}.docx"
 MINUTES = f"/v1/cycles/{CYCLE}/ballots/{{}}/minutes"
 PAPER = f"/nam/{CYCLE}/van-ban/bien-ban-kiem-phieu/{{}}.docx"
 SOUTH = "Sở Văn hóa, Thể thao và Du lịch"
-BOARD = "Trưởng ban, Sở VHTTDL Cao Bằng"
+BOARD = "Trưởng ban, Sở Văn hóa, Thể thao và Du lịch Cao Bằng"
 
 
 async def asked(site: FastAPI, path: str) -> httpx.Response:
