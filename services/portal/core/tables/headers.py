@@ -212,6 +212,6 @@ def guess_meanings(
         guesses[max(prose, key=lambda column: (len(texts[column]), -column))] = mains[0]
     figures = [column for column in free if column not in prose]
     numeric = [spec.key for spec in specs if spec.is_numeric]
-    if not has_header and len(figures) == len(numeric) == 1:
+    if not has_header and numeric and len(figures) == 1:
         guesses[figures[0]] = numeric[0]
     return guesses

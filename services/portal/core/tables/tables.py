@@ -14,6 +14,7 @@ from services.portal.core.tables.headers import (
     find_header,
     guess_meanings,
     is_column_number_row,
+    mostly,
 )
 from thidua.excel._layout import is_note_row, is_signature_row, is_total_row, normalise_words
 from thidua.excel.faults import quoted
@@ -113,6 +114,9 @@ class Table:
     unclear: set[int] = field(default_factory=set)
     is_header_doubtful: bool = False
     """Whether the header rests on one word that a row of data may have too, such as "Cụm trưởng"."""
+    variant: str = ""
+    """What, besides its headings, another table must share for the same answers about columns to apply."""
+    has_unit_columns: bool = False
 
     @cached_property
     def columns(self) -> Mapping[str, list[int]]:
@@ -152,7 +156,7 @@ class Table:
         headings = [normalise_words(" ".join(texts)) for texts in self.header.levels]
         # Only headings identify a layout from one file to the next.
         own = None if any(headings) else self.grid.rows[self.header.end :][:1]
-        return digest([key for key in self.fields if "/" not in key], headings, own)
+        return digest([key for key in self.fields if "/" not in key], headings, own, self.variant)
 
     def column_key(self, column: int) -> str:
         """Return the key of the answer that gives a column its meaning."""
@@ -225,17 +229,35 @@ class Table:
         for column in range(len(self.header.levels)):
             key = answers.get(self.column_key(column), "")
             if key in self.fields and not self.fields[key].repeats:
-                rivals = [other for other, held in self.meanings.items() if held == key]
-                self.meanings |= dict.fromkeys(rivals, IGNORE)
+                # The column that had this meaning becomes a question.
+                self.meanings = {
+                    other: held for other, held in self.meanings.items() if held != key
+                }
             if key in self.fields or key == IGNORE:
                 self.account.note(
-                    "Ý nghĩa của một số cột theo lựa chọn của bạn cho bảng có tên cột như thế này.",
-                    "Some columns have the meaning that you chose for a table with these headings.",
+                    "Một số cột được đọc theo cách bạn đã chọn. Muốn đổi, hãy bấm ▾ ở đầu cột.",
+                    "Some columns are read as you chose. To change one, press ▾ above it.",
                 )
                 self.meanings[column] = key
 
+    def _ask_about_column(self, cell: Cell) -> None:
+        heading, key = self.heading(cell.column), self.column_key(cell.column)
+        name = quoted(heading.text or cell.single_line_text)
+        vi, en = f"Cột “{name}” ghi gì?", f"What does the column “{name}” hold?"
+        keys = list(self.fields)
+        if self.has_unit_columns and mostly(NUMERIC, self.texts.get(cell.column, ())):
+            vi = (
+                f"Cột “{name}” là điểm của đơn vị nào? Nếu không của đơn vị nào, hãy chọn “Bỏ qua”."
+            )
+            en = f"Whose scores are in “{name}”? If they are no unit's, choose “Leave out”."
+            keys.sort(key=lambda key: "/" not in key)
+        options = {key: self.fields[key].label for key in keys} | {IGNORE: LEAVE_OUT}
+        if taken := options.pop(self.account.answers.get(key, ""), None):
+            vi += f" Chỉ một cột được là “{taken.vi}”, mà bạn đã chọn cột khác."
+            en += f" Only one column can be “{taken.en}”, and you chose another."
+        self.account.ask((heading if heading.text else cell).problem(vi, en), options, key)
+
     def _account_for_columns(self) -> None:
-        options = {key: spec.label for key, spec in self.fields.items()} | {IGNORE: LEAVE_OUT}
         if self.is_header_doubtful and len(top := self.grid.filled_cells(self.header.top)) > 1:
             self.account.ask(
                 top[0].problem(
@@ -254,11 +276,7 @@ class Table:
                     continue
                 if key is None and cell.column not in self.unclear:
                     self.unclear.add(cell.column)
-                    heading = self.heading(cell.column)
-                    name = quoted(heading.text or cell.single_line_text)
-                    message = (f"Cột “{name}” ghi gì?", f"What does the column “{name}” hold?")
-                    place = heading if heading.text else cell
-                    self.account.ask(place.problem(*message), options, self.column_key(cell.column))
+                    self._ask_about_column(cell)
                 elif key == IGNORE:
                     self.account.ignore(BY_USER, [cell])
                 elif key == NUMBER.key:

@@ -21,6 +21,10 @@ _ADDRESSEE: Final = re.compile(
 )
 """The end of a line that names the receiver of a document or its cluster, and not its author."""
 _MIN_INITIALS: Final = 3
+_PLACE: Final = re.compile(
+    r"(.*)\b(tỉnh|thành phố|tp|huyện|quận|phường|xã(?! hội))\b\.? ?(\w.*)", re.IGNORECASE
+)
+_OFFICE: Final = re.compile(r"[\s(,–-]{1,3}(?:cụm|khối) (?:trưởng|phó)\)?$", re.IGNORECASE)
 
 
 class UnitMatcher:
@@ -32,15 +36,24 @@ class UnitMatcher:
             for name in names:
                 self._codes.setdefault(name.replace(" ", ""), set()).add(code)
         self._exact: dict[str, set[str]] = {}
+        # A letterhead names places too, so these spellings count only as a whole text.
+        self._by_place: dict[str, set[str]] = {}
         for unit in units:
+            for letters in _spellings_with_place(unit.full) | _spellings_with_place(unit.name):
+                self._by_place.setdefault(letters, set()).add(unit.code)
             for name in filter(None, (unit.full, unit.name, unit.code)):
                 self._exact.setdefault(comparable_unit(name), set()).add(unit.code)
         self._longest = max(map(len, self._codes), default=0)
 
     def whole(self, text: str) -> str | None:
         """Return the unit of which all of *text* is a name."""
+        text = _OFFICE.sub("", text)
         letters = normalise_words(text).replace(" ", "")
-        codes = self._exact.get(comparable_unit(text)) or self._codes.get(letters, set())
+        codes = (
+            self._exact.get(comparable_unit(text))
+            or self._codes.get(letters)
+            or self._by_place.get(letters, set())
+        )
         return next(iter(codes)) if len(codes) == 1 and not letters.isdecimal() else None
 
     def within(self, lines: Iterable[str]) -> set[str]:
@@ -87,6 +100,22 @@ def _name_variants(unit: Named, units: Sequence[Named]) -> set[str]:
         start = min(max(shared, default=0), max(len(words) - 2, 0))
         spellings.add(" ".join(words[start:]))
     return spellings - {""}
+
+
+def _spellings_with_place(name: str) -> set[str]:
+    """Return the letters of ``Huế``, ``TP. Huế``, ``Sở NN Huế`` and the like for *Sở Nông nghiệp thành phố Huế*."""
+    words = name.split()
+    match = _PLACE.fullmatch(name)
+    parts = match.groups() if match else (" ".join(words[:-2]), "", " ".join(words[-2:]))
+    body, kind, place = (
+        [word for word in normalise_words(part).split() if word != "va"] for part in parts
+    )
+    initials = [word[0] for word in body]
+    return {
+        "".join((*start, *middle, *place))
+        for start in (body, initials, body[:1] + initials[1:], [] if match else body)
+        for middle in (kind, [word[0] for word in kind], [])
+    }
 
 
 def _abbreviations(name: str) -> set[str]:

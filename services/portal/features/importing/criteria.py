@@ -17,10 +17,13 @@ from services.portal.core.tables.numbering import BULLET, HEADING
 from services.portal.core.tables.tables import find_tables
 from services.portal.features.importing.outline import (
     CODE,
+    GROUP,
+    GROUP_MAXIMUM,
     GUIDANCE,
     MAXIMUM,
     NAME,
     CriteriaOutline,
+    settle_group_column,
 )
 from thidua.contracts.rulebook import CriterionV3, parents
 from thidua.excel.faults import quoted
@@ -53,6 +56,8 @@ FIELDS: Final = (
         headings=f"{GUIDANCE.headings}, ghi chu, minh chung, tai lieu kiem chung",
         unlike="giai trinh",
     ),
+    GROUP,
+    GROUP_MAXIMUM,
     _SCORES,
 )
 SEPARATE: Final = Word("Điểm thưởng, điểm trừ", "Bonus or minus points")
@@ -84,6 +89,7 @@ def find_scoring_tables(account: Account, is_unit: Callable[[str], object]) -> l
     """Return the tables of an upload that hold criteria. *is_unit* tells whether a heading is a unit's name."""
 
     def refine(table: Table) -> None:
+        settle_group_column(table)
         for column, texts in enumerate(table.header.levels):
             if any(map(is_unit, texts)):
                 table.meanings[column] = _SCORES.key

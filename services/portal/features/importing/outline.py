@@ -10,6 +10,7 @@ from services.portal.core.tables.cells import NUMERIC, CellError
 from services.portal.core.tables.headers import NUMBER, ColumnSpec
 from services.portal.core.tables.numbering import BULLET, Outline, split_number
 from thidua.excel._layout import is_total_row, normalise_words
+from thidua.excel.faults import quoted
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -35,6 +36,17 @@ MAXIMUM: Final = ColumnSpec(
     "diem toi da, diem chuan, thang diem, khung diem, toi da, diem quy dinh, maximum",
     unlike="tu cham, tu danh gia, tham dinh, cach, huong dan, diem tru, diem thuong, dat duoc",
     is_numeric=True,
+)
+GROUP: Final = ColumnSpec(
+    "group",
+    Word("Nhóm tiêu chí (đề mục)", "Group of criteria"),
+    "nhom tieu chi, nhom noi dung",
+    unlike="diem",
+)
+GROUP_MAXIMUM: Final = ColumnSpec(
+    "group-maximum",
+    Word("Điểm tối đa của nhóm", "A group's maximum"),
+    "diem nhom, diem toi da nhom, diem toi da cua nhom, diem chuan nhom",
 )
 GUIDANCE: Final = ColumnSpec(
     "guidance",
@@ -63,8 +75,15 @@ _POINTS_IN_NAME: Final = re.compile(
     re.IGNORECASE,
 )
 _AROUND_MAXIMUM: Final = re.compile(
-    rf"^\(?(?:(?:{_AT_MOST}):?|(?:từ )?0 ?(?:[-–]|đến))\s*|\s*\(?tối đa\)?$", re.IGNORECASE
+    rf"^\(?(?:(?:{_AT_MOST}):?|(?:từ )?0 ?(?:[-–]|đến))\s*|\s*\(?tối đa\)?$|\s*\(\*+\)$",
+    re.IGNORECASE,
 )
+_FOOTNOTE: Final = re.compile(r"\(\*+\)")
+_UNFINISHED: Final = re.compile(r"(?:,|\b(?:do|và|của|các|về|theo|cho|với|tại|trong))$")
+_NAME_OR_GUIDANCE: Final = {
+    "ten": Word("Phần tiếp của tên tiêu chí ở trên", "The rest of the name above"),
+    "huong-dan": Word("Hướng dẫn chấm", "Guidance"),
+}
 
 
 @dataclass(eq=False)
@@ -99,6 +118,12 @@ def kind_of(name: str) -> Kind:
     return next(found, "total" if normalise_words(text) and is_total_row([text]) else "")
 
 
+def settle_group_column(table: Table) -> None:
+    """Read a column of groups as the criteria themselves, if no other column names them."""
+    if NAME.key not in table.meanings.values():
+        table.meanings |= {c: NAME.key for c, key in table.meanings.items() if key == GROUP.key}
+
+
 def _is_caption(text: str) -> bool:
     parts, name = split_number(text)
     is_part = len(parts) == 1 and (parts[0].isupper() or bool(_POINTS_IN_NAME.search(name)))
@@ -113,6 +138,7 @@ class CriteriaOutline:
         self.items: list[Item] = []
         self.totals: list[tuple[Item, int, tuple[Node, ...]]] = []
         self._levels_of: Item | None = None
+        self._group = ""
 
     @classmethod
     def of_tables(cls, tables: Sequence[Table]) -> CriteriaOutline:
@@ -136,11 +162,19 @@ class CriteriaOutline:
         name, number, points = row.cell(NAME), row.cell(CODE), row.cell(MAXIMUM)
         guidance = row.cells(GUIDANCE) or [row.cell(GUIDANCE, inherit=True)]
         first = row.filled[0]
+        if (group := row.cell(GROUP)).text and name.text and not row.is_total:
+            number = self._start_group(row, group, number)
+        elif group.text and not name.text:
+            name, own = group, row.cell(GROUP_MAXIMUM)
+            points = points if points.text else own
+            self.account.use(*[own] * (own.text == points.text))
         is_alone = len(row.filled) == 1 and first not in (*guidance, points)
         if not name.text and ((is_alone and not NUMERIC.fullmatch(first.text)) or row.is_total):
             name = first if first != points else name
         if name.position == number.position:
             number = number._replace(text="")
+        if is_alone and not row.is_caption and not number.text and self._add_loose_text(row, name):
+            return
         self.account.use(name, number, *guidance)
         is_merged = bool(row.cell(NAME, inherit=True).text)
         if not (name.text or number.text) and self.items and (is_merged or guidance[0].text):
@@ -149,8 +183,69 @@ class CriteriaOutline:
         item = self.add(name, number, points, None if row.is_caption else row)
         item.guidance += filter(None, (cell.text for cell in guidance))
 
-    def add(self, name: Cell, number: Cell, points: Cell, row: Row | None = None) -> Item:
-        """Add the line with these cells. Its number may be in its name, and so may its points."""
+    def _start_group(self, row: Row, group: Cell, number: Cell) -> Cell:
+        """Add the heading that stands beside its criteria, and return the number that is left for the criterion."""
+        blank, points = number._replace(text=""), row.cell(GROUP_MAXIMUM)
+        is_shared = number.text.isupper() or (row.index + 1, number.column) in row.table.merged_tops
+        own, left = (
+            (number, blank) if is_shared and number.column < group.column else (blank, number)
+        )
+        self.account.use(group, own, points)
+        if group.text != self._group:
+            self._group = group.text
+            parts, text = split_number(group.text, own.text)
+            # A group numbered 1 would be on the same level as a criterion numbered 1.
+            if "".join(parts).isupper():
+                self.add(group, own, points)
+            else:
+                self.add(group._replace(text=text), blank, points, is_heading=True)
+        return left
+
+    def _add_loose_text(self, row: Row, cell: Cell) -> bool:
+        """
+        Handle a row of text alone that is a footnote, follows a total or continues a name; return whether it is one.
+
+        Text that belongs to no criterion stays unexplained, and so becomes a question.
+        """
+        text = cell.single_line_text
+        if mark := _FOOTNOTE.match(text):
+            for item in self.items:
+                if mark[0] in item.name_cell.text + item.points_cell.text:
+                    item.guidance.append(text)
+                    self.account.use(cell)
+            return True
+        parts = split_number(text).parts
+        is_line = text.isupper() or "".join(parts).isalnum() or _POINTS_IN_NAME.search(text)
+        if not (text and self.items) or is_line or kind_of(text) or row.is_data or row.is_total:
+            return False
+        if self.totals and self.totals[-1][1] == len(self.items):
+            return True
+        above = self.items[-1]
+        is_open = above.has_points and self.outline.path[-1].written and above.name[-1:] not in ".;"
+        if (
+            parts
+            or not is_open
+            or above.name_cell.text.endswith(":")
+            or re.search(r"^\(|\d ?đ|:$", text)
+        ):
+            return False
+        problem = cell.problem(f"“{quoted(text)}” là gì?", f"What is “{quoted(text)}”?")
+        if _UNFINISHED.search(above.name) or self.account.ask(problem, _NAME_OR_GUIDANCE) == "ten":
+            above.name += f" {text}"
+            self.account.use(cell)
+            return True
+        return False
+
+    def add(
+        self,
+        name: Cell,
+        number: Cell,
+        points: Cell,
+        row: Row | None = None,
+        *,
+        is_heading: bool | None = None,
+    ) -> Item:
+        """Add the line with these cells. Its number may be in its name, and so may its points. By default, capitals make a heading."""
         written = number.single_line_text
         parts, text = split_number(name.text, written)
         if parts and name.text.startswith(f"{written} "):
@@ -170,7 +265,9 @@ class CriteriaOutline:
         if item.kind in {"total", "rank"}:
             self.totals.append((item, len(self.items), tuple(self.outline.path)))
         else:
-            is_heading = item.name.isupper() or bool(item.kind)
+            is_heading = bool(item.kind) or (
+                item.name.isupper() if is_heading is None else is_heading
+            )
             self.outline.add(len(self.items), parts, is_heading=is_heading)
             self.items.append(item)
         return item

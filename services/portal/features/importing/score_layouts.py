@@ -19,11 +19,14 @@ from services.portal.core.tables.unit_names import UnitMatcher
 from services.portal.features.importing.criteria import AGREED_WORDS, OWN_WORDS
 from services.portal.features.importing.outline import (
     CODE,
+    GROUP,
+    GROUP_MAXIMUM,
     GUIDANCE,
     MAXIMUM,
     NAME,
     CriteriaOutline,
     kind_of,
+    settle_group_column,
 )
 from services.portal.features.scoring.score_column import AGREED, OWN
 from thidua.excel._layout import normalise_words
@@ -79,6 +82,8 @@ _FIELDS: Final = (
     VALUE,
     NOTE,
     GUIDANCE,
+    GROUP,
+    GROUP_MAXIMUM,
     _UNIT,
     _SIDE,
     _ACROSS,
@@ -144,6 +149,7 @@ class ScoreLayouts:
 
     def _refine(self, table: Table) -> None:
         """Find the columns that are named after units, or else recognise criteria that run across."""
+        settle_group_column(table)
         meanings, texts = table.meanings, table.texts
         named = {
             column: unit
@@ -159,12 +165,13 @@ class ScoreLayouts:
                 self._default_side(table, is_single=len(set(named.values())) == 1),
                 set(),
             )
+            table.variant, table.has_unit_columns = default, True
             for column, unit in named.items():
                 levels = table.header.levels[column]
                 side = _side_label(levels[-1]) or _side_in(" ".join(levels))
-                is_plain = (
-                    self._unit_in_heading(levels[-1:]) or normalise_words(levels[-1]) == "diem"
-                )
+                is_plain = self._unit_in_heading(levels[-1:]) or normalise_words(
+                    levels[-1]
+                ) in _SCORE.headings.split(", ")
                 key = f"{side or default}/{unit}"
                 if meanings.get(column) in {NOTE.key, MAXIMUM.key}:
                     continue
@@ -204,6 +211,13 @@ class ScoreLayouts:
                 columns.get(side, MAX_COLUMNS) for side in SIDES
             ):
                 meanings[columns[_SCORE.key]] = MAXIMUM.key
+            elif (
+                OWN not in columns
+                and columns[_SCORE.key] < columns[AGREED]
+                and "diem dat" in normalise_words(table.heading(columns[_SCORE.key]).text)
+            ):
+                # The points "achieved", before the cluster's column, are the unit's own.
+                meanings[columns[_SCORE.key]] = OWN
 
     def _unit_in_heading(self, levels: Sequence[str]) -> str | None:
         for text in levels:
@@ -221,13 +235,16 @@ class ScoreLayouts:
         return next(filter(None, map(_side_in, titles)), OWN if is_own else AGREED)
 
     def sheets(self) -> Iterator[Sheet]:
-        """Yield the score sheets. A document's tables with the same columns continue one sheet."""
+        """Yield the score sheets. Tables with the same columns continue one sheet, in a workbook only with other criteria."""
         groups: list[list[Table]] = []
         for table in self.tables:
             first = groups[-1][0] if groups else None
             if (
                 first is not None
-                and table.grid.paragraphs is not None
+                and (
+                    table.grid.paragraphs is not None
+                    or self._has_further_criteria(table, groups[-1])
+                )
                 and _ACROSS.key not in table.columns
                 and (first.grid.file, first.columns.keys())
                 == (table.grid.file, table.columns.keys())
@@ -254,6 +271,17 @@ class ScoreLayouts:
                     yield self._sheet_down(CriteriaOutline.of_rows(self._account, own), table, unit)
             else:
                 yield self._sheet_down(CriteriaOutline.of_tables(tables), table, None)
+
+    def _has_further_criteria(self, table: Table, before: Sequence[Table]) -> bool:
+        def names(part: Table) -> set[str]:
+            texts = (row.cell(NAME).text for row in part.rows())
+            return {normalise_words(text) for text in texts if text and not kind_of(text)}
+
+        own, sides = (
+            names(table),
+            {self._default_side(part, is_single=True) for part in (table, before[0])},
+        )
+        return bool(own) and len(sides) == 1 and all(own.isdisjoint(names(part)) for part in before)
 
     def _titled_units(self, table: Table) -> set[str]:
         lines = [line for cell in table.titles for line in cell.text.split("\n")]
@@ -349,7 +377,12 @@ class ScoreLayouts:
                         source.add(heading._replace(text=text), blank, blank)
                 parts = split_number("", names[-1]).parts and not split_number("", names[-1]).text
                 number = heading._replace(text=names[-1]) if parts else blank
-                item = source.add(heading._replace(text="" if parts else names[-1]), number, points)
+                item = source.add(
+                    heading._replace(text="" if parts else names[-1]),
+                    number,
+                    points,
+                    is_heading=False,
+                )
             lines.append((column, item, side))
             path = names
         source.outline.assign_codes()

@@ -123,6 +123,9 @@ class Scores:
 
     def check_ranks(self, break_ties: Callable[[], Mapping[str, int]]) -> None:
         """Compare the file's ranks with the order of the totals; *break_ties* gives the year's ranks."""
+        if self.account.questions:
+            # An answer may still change the totals, or add a unit.
+            return
         ranks: Mapping[str, int] | None = None
         for (unit, side), (stated, cell) in self.stated_ranks.items():
             totals = [total for (_, other), total in self.totals.items() if other == side]
@@ -225,6 +228,10 @@ class _Column:
         self._source, self._codes, self._cells = source, codes, cells
         self._unit, self._side = unit, side
         self._applies = self._table.criteria_for_unit(unit)
+        lines = self._table.lines
+        self._maxima = {
+            source[node]: lines[code].maximum for node, code in codes.items() if code in lines
+        }
         self._points: dict[str, Decimal] = {}
         self._sums: dict[Node, Decimal] = {}
         self._extras = {"bonus": _ZERO, "minus": _ZERO}
@@ -262,7 +269,9 @@ class _Column:
             if item.kind == "rank":
                 self._scores.stated_ranks[self._unit, self._side] = Entry(stated, cell)
             elif stated not in possible:
-                self._ask_about_sum(cell, stated, total)
+                section = self._sums.get(path[0], total) if path and not is_last else total
+                is_nearer = abs(section - stated) < abs(total - stated)
+                self._ask_about_sum(cell, stated, section if is_nearer else total)
 
     @property
     def _last_total(self) -> Item:
@@ -276,8 +285,15 @@ class _Column:
         return f"{side or self._side}/{self._unit}/{name}"
 
     def _number(self, item: Item) -> Decimal | None:
+        if (cell := self._cells.get(item)) is None:
+            return None
+        points, _, out_of = cell.text.partition("/")
         try:
-            return self._cells[item].parse_number() if item in self._cells else None
+            # 285/300 gives the points and the maximum.
+            most = self._maxima.get(item, item.points or self._table.total)
+            if points and out_of.replace(".", "").strip() == format_number(most):
+                cell = cell._replace(text=points.strip())
+            return cell.parse_number()
         except CellError as error:
             self._is_doubtful = True
             self._account.ask(error.problem)

@@ -42,6 +42,22 @@ VALUE: Final = ColumnSpec(
     unlike="thuc hien, ma",
     is_numeric=True,
 )
+_BOUNDS: Final = (
+    ColumnSpec(
+        "at-least",
+        Word("Mức tối thiểu", "Minimum"),
+        "toi thieu, it nhat",
+        unlike="diem",
+        is_numeric=True,
+    ),
+    ColumnSpec(
+        "at-most",
+        Word("Mức tối đa", "Maximum"),
+        "toi da, khong qua, nhieu nhat",
+        unlike="diem",
+        is_numeric=True,
+    ),
+)
 _SENSE: Final = ColumnSpec(
     "sense", Word("Ít nhất hay nhiều nhất", "Minimum or maximum"), "so sanh", unlike="ma"
 )
@@ -50,6 +66,7 @@ FIELDS: Final = (
     NAME,
     MEASURE,
     VALUE,
+    *_BOUNDS,
     _SENSE,
     ignored_columns(
         "other",
@@ -86,7 +103,7 @@ def read_targets(account: Account, tables: Sequence[Table]) -> tuple[TargetV2, .
             is_section = has_details or name.isupper() or "".join(parts).isupper()
             if (
                 is_section
-                and not row.cell(VALUE).text
+                and not _value_cell(row).text
                 and (has_details or not row.cell(MEASURE).text)
             ):
                 account.use(*row.filled[:1], row.cell(NAME), row.cell(MEASURE))
@@ -109,7 +126,9 @@ def _is_detail(parts: tuple[str, ...]) -> bool:
 
 
 def _read_target(row: Row, name: str, number: int) -> TargetV2:
-    cell, name_cell = row.take(VALUE), row.take(NAME)._replace(text=name)
+    cell, name_cell = _value_cell(row), row.take(NAME)._replace(text=name)
+    dashes = (dash for spec in _BOUNDS for dash in row.cells(spec) if not dash.text.strip("-–—"))
+    row.table.account.use(cell, *dashes)
     match = _VALUE.fullmatch(_LIMIT.sub(" ", cell.parse_name()).strip())
     value = cell._replace(text=match["number"]).parse_number(_FIGURE_DIGITS) if match else None
     if match is None or value is None:
@@ -127,7 +146,7 @@ def _read_target(row: Row, name: str, number: int) -> TargetV2:
         match["measure"].strip(),
         (match["scale"] or "").lower(),
     )
-    in_heading = re.search(r"\(([^\d()]+)\)", _heading_of_value(row))
+    in_heading = re.search(r"\(([^\d()]+)\)", _heading_of(row, cell))
     if in_heading and not (measure or own or _LIMIT.search(in_heading[1])):
         measure = in_heading[1]
     if not measure:
@@ -163,16 +182,25 @@ def _read_target(row: Row, name: str, number: int) -> TargetV2:
     )
 
 
-def _heading_of_value(row: Row) -> str:
-    return " ".join(
-        row.table.heading(column).text for column in row.table.columns.get(VALUE.key, ())
-    )
+def _value_cell(row: Row) -> Cell:
+    """Return the cell with the row's value. A second value stays unexplained, and so becomes a question."""
+    cells = [row.cell(spec) for spec in (VALUE, *_BOUNDS)]
+    return next((cell for cell in cells if cell.text.strip("-–—")), cells[0])
+
+
+def _heading_of(row: Row, cell: Cell) -> str:
+    """Return the heading of a value's column, with the direction that the column's meaning gives."""
+    meaning = row.table.meanings.get(cell.column)
+    if meaning in _SENSES:
+        return _LIMIT.sub("", row.table.heading(cell.column).text) + f" {_SENSES[meaning].vi}"
+    return row.table.heading(cell.column).text if meaning else ""
 
 
 def _sense(row: Row, value: Cell, name: Cell) -> Literal["at-least", "at-most"]:
     """Return the direction that the value, its column or the end of the name gives; ask if the words are in doubt."""
-    texts = (value.text, row.take(_SENSE).text, _heading_of_value(row))
+    texts = (value.text, row.take(_SENSE).text)
     stated = [match for text in texts for match in _LIMIT.finditer(text)]
+    stated = stated or list(_LIMIT.finditer(_heading_of(row, value)))
     # In "trẻ em dưới 5 tuổi", the word limits another number.
     in_name = [
         match

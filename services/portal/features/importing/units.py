@@ -8,9 +8,9 @@ from functools import cache
 from itertools import count, zip_longest
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.portal.core.tables.account import CHECKED
+from services.portal.core.tables.account import CHECKED, digest
 from services.portal.core.tables.cells import CellError, Problem
-from services.portal.core.tables.headers import NUMBER, ColumnSpec, ignored_columns
+from services.portal.core.tables.headers import NUMBER, ColumnSpec, ignored_columns, mostly
 from services.portal.core.tables.numbering import NumberedText, split_number
 from services.portal.core.tables.tables import TITLE, find_tables
 from thidua.excel._layout import normalise_words
@@ -79,7 +79,25 @@ _CONTACT: Final = ignored_columns(
     Word("Thông tin liên hệ, sổ không lưu", "Contact details, which are not kept"),
     "dia chi, dien thoai, so dien thoai, sdt, email, e mail, thu dien tu, hop thu, lien he, nguoi dai dien, thu truong, ma so thue",
 )
-FIELDS: Final = (NUMBER, NAME, CODE, SHORT, KIND, CLUSTER, CHAIR, DEPUTY, _REMARK, _COUNT, _CONTACT)
+_MEMBERS: Final = ColumnSpec(
+    "name/cluster",
+    Word("Tên đơn vị (bảng có nhiều cột tên)", "Unit (one of several columns)"),
+    repeats=True,
+)
+FIELDS: Final = (
+    NUMBER._replace(repeats=True),
+    NAME,
+    _MEMBERS,
+    CODE,
+    SHORT,
+    KIND,
+    CLUSTER,
+    CHAIR,
+    DEPUTY,
+    _REMARK,
+    _COUNT,
+    _CONTACT,
+)
 
 _MAX_CODE: Final = 16
 _CODE: Final = re.compile(r"[A-Z0-9][A-Z0-9-]{1,15}")
@@ -98,6 +116,15 @@ _OFFICES: Final = {
     CHAIR.key: re.compile(r"(?<!phó )\b(?:(?:cụm|khối) trưởng|trưởng (?:cụm|khối))", re.IGNORECASE),
     DEPUTY.key: re.compile(r"\b(?:(?:cụm|khối) phó|phó (?:trưởng )?(?:cụm|khối))", re.IGNORECASE),
 }
+_OFFICE_MARK: Final = re.compile(r"\s*\(([KC][TP]|\*+)\)$")
+_MARK_MEANINGS: Final = {
+    CHAIR.key: CHAIR.label,
+    DEPUTY.key: DEPUTY.label,
+    "ten": Word("Một phần của tên", "Part of the name"),
+    "bo": Word("Ký hiệu khác, bỏ khỏi tên", "Another mark, to be dropped"),
+}
+_SEVERAL_WORDS: Final = re.compile(r"(?!cụm|khối)\S+\s.+", re.IGNORECASE | re.DOTALL)
+_KEEPS_CAPITALS: Final = re.compile(r"[IVX]+|[B-DĐF-HJ-NP-TV-XZ&]+|[A-H]|\w*\d\w*|UBND")
 _UNIT_WORD: Final = (
     r"(?:Xã(?! hội)|Phường|Thị trấn|Thị xã|Huyện|Quận|Thành phố|Tỉnh|Đặc khu|Sở|Ban|Phòng|Trường|Trạm|Cục|Chi cục|Viện|Hội|Quỹ|Đài|Báo"
     r"|Công an|Công ty|Tổng công ty|Trung tâm|Văn phòng|Thanh tra|Bệnh viện|Ngân hàng|UBND|Ủy ban|Uỷ ban)\s"
@@ -236,7 +263,7 @@ def read_units(
     """
     reader, tables = (
         _UnitListReader(account, registry, taken, first_names),
-        find_tables(account, FIELDS),
+        find_tables(account, FIELDS, _find_member_columns),
     )
     lines: list[_Line] = []
     for table in tables:
@@ -261,6 +288,45 @@ def _cluster_name(text: str) -> str:
     return f"Cụm {name}" if re.fullmatch(r"\d+|[IVX]+", name) else name
 
 
+def _cluster_above(table: Table, column: int) -> str:
+    """Return the cluster that a column's heading names, if any."""
+    names = map(_cluster_name, table.header.levels[column])
+    generic = CLUSTER.headings.split(", ")
+    return next(
+        (
+            name
+            for name in names
+            if _CLUSTER_NAME.match(name) and normalise_words(name) not in generic
+        ),
+        "",
+    )
+
+
+def _find_member_columns(table: Table) -> None:
+    """Recognise clusters that stand side by side, each with its name above its units."""
+    columns = [
+        column
+        for column, texts in table.texts.items()
+        if table.meanings.get(column) in {None, NAME.key, CLUSTER.key}
+        and _cluster_above(table, column)
+        and mostly(_SEVERAL_WORDS, texts)
+    ]
+    if len(columns) > 1:
+        table.meanings |= dict.fromkeys(columns, _MEMBERS.key)
+
+
+def _lines_in_column(table: Table, column: int, default: str) -> Iterator[_Line]:
+    cluster = _cluster_above(table, column) or default
+    for row in table.rows():
+        cell = table.grid.cell(row.index, column)
+        if cell.text and not row.is_total:
+            table.account.use(cell)
+            if _CLUSTER_NAME.match(split_number(cell.text).text) and not row.is_data:
+                cluster = _cluster_name(cell.text)
+            else:
+                yield from _lines_in_cell(row, cell, cluster, is_list=False)
+
+
 def _add_lines(lines: list[_Line], table: Table, default: str) -> None:
     """Add the units of a table to *lines*, and check the numbers of units that it states."""
     account, rows = table.account, list(table.rows())
@@ -272,6 +338,9 @@ def _add_lines(lines: list[_Line], table: Table, default: str) -> None:
         if match and not re.search(r"các (?:cụm|khối)", match.string.lower())
     )
     cluster = default or _cluster_name(next(titled, ""))
+    for column in table.columns.get(_MEMBERS.key, ()):
+        lines += _lines_in_column(table, column, cluster)
+    rows = rows if NAME.key in table.columns else []
     is_numbered = sum(bool(_numbered_name(row).parts) for row in rows) * 2 > len(rows)
     is_worded = sum(bool(re.match(_UNIT_WORD, row.cell(NAME).text)) for row in rows) * 2 > len(rows)
     counts: list[tuple[Cell, str, str]] = []
@@ -397,6 +466,16 @@ def _lines_in_cell(row: Row, cell: Cell, cluster: str, *, is_list: bool) -> list
         for name in _split_unit_names(row.table.account, listing, is_list=is_list):
             if cleaned := _OFFICE.sub("", split_number(name.strip()).text).rstrip(" .;,"):
                 office = _office_in(label[0] if label else name.replace(cleaned, ""))
+                if mark := _OFFICE_MARK.search(cleaned):
+                    problem = cell.problem(
+                        f"“({mark[1]})” sau tên đơn vị nghĩa là gì?",
+                        f"What does “({mark[1]})” after a unit's name mean?",
+                    )
+                    answer = row.table.account.ask(
+                        problem, _MARK_MEANINGS, f"hoi/{digest(mark[1])}"
+                    )
+                    cleaned = cleaned if answer == "ten" else cleaned[: mark.start()]
+                    office = answer if answer in _OFFICES else office
                 lines.append(
                     _Line(row, cell._replace(text=cleaned.replace("\n", " ")), cluster, office)
                 )
@@ -540,8 +619,24 @@ class _UnitListReader:
             self._cluster_codes[key] = derive_code(words, self.reserved)
             self.reserved.add(self._cluster_codes[key])
         code = self._cluster_codes[key]
+        if name.isupper() and code not in self._registry.clusters and code not in self.clusters:
+            name = _in_sentence_case(name)
+            self._account.note(
+                f"Tên cụm viết in hoa trong tệp sẽ được ghi là “{name}”. Muốn viết khác, hãy bấm vào ô đó trong bảng bên dưới để sửa.",
+                f"A cluster's name in capitals will be recorded as “{name}”. To write it differently, press its cell in the table below.",
+            )
         self.clusters.setdefault(code, self._registry.clusters.get(code, name))
         return code
+
+
+def _in_sentence_case(name: str) -> str:
+    """Return a name in capitals as it is written in a sentence. Numerals and abbreviations stay."""
+    text = re.sub(
+        r"[\w&]+",
+        lambda word: word[0] if _KEEPS_CAPITALS.fullmatch(word[0]) else word[0].lower(),
+        name,
+    )
+    return text[0].upper() + text[1:]
 
 
 def choose_unit(account: Account, cell: Cell, codes: Iterable[str]) -> str:

@@ -110,7 +110,8 @@ def _read_table(year: Planner, source: CriteriaOutline) -> ScoringTableV4 | None
         kept["exempt"] = tuple(unit for unit in same.exempt if unit in members)
         lines.append(line.model_copy(update=kept))
     fits = earlier and not any(line.maximum % earlier.step for line in lines)
-    values = (dict(earlier) if earlier else {}) | {
+    # Iterating over a model would also yield its cached properties.
+    values = (earlier.model_dump(exclude_none=True) if earlier else {}) | {
         "total": reading.total,
         "step": earlier.step if earlier and fits else _FINEST_STEP,
         "criteria": lines,

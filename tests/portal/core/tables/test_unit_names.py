@@ -31,3 +31,22 @@ def test_a_workbook_belongs_to_the_only_unit_that_it_names(text, expected):
         [text]
     )
     assert (named.pop() if len(named) == 1 else None) == expected
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("Huế", "A"),
+        ("TP. Huế", "A"),
+        ("Sở TC Huế", "A"),
+        ("Sở TC Hà Tĩnh", "B"),
+        ("Hà Tĩnh (Cụm trưởng)", "B"),
+        ("Sở XD Hà Tĩnh", None),
+        ("Sơn La", None),
+    ],
+)
+def test_a_heading_may_name_a_unit_by_its_place(text, expected):
+    names = {"A": "Sở Tài chính thành phố Huế", "B": "Sở Tài chính tỉnh Hà Tĩnh"}
+    names |= {"C": "Sở Y tế tỉnh Sơn La", "D": "Công an tỉnh Sơn La"}
+    matcher = UnitMatcher([Named(code=code, name=name) for code, name in names.items()])
+    assert matcher.whole(text) == expected

@@ -113,7 +113,8 @@ def test_a_repeated_import_has_nothing_to_sign(clerk):
 def test_the_user_can_choose_other_columns_and_sees_the_result_first(clerk):
     preview = clerk.upload("don-vi", b"Ghi chep\tDon vi\nXa D\tx1\nXa E\tx2")
     assert 'id="review"' not in clerk.submit(preview), "an open question stops the import"
-    answers = {re.search(r'data-answer="(cot/[^"]+)"', preview)[1]: "name"}
+    layout = re.search(r'data-answer="(cot/[^"]+)/0"', preview)[1]
+    answers = {f"{layout}/0": "name", f"{layout}/1": "-"}
     changed = clerk.submit(preview, **{"tra-loi": json.dumps(answers), "cum": "Cụm số 2"})
     assert 'id="review"' not in changed
     events = events_of(clerk.submit(changed))

@@ -8,6 +8,7 @@ from decimal import Decimal
 
 import pytest
 
+from services.portal.core.tables.account import Account
 from services.portal.core.tables.grids import parse_grids
 from tests.portal.support.imports import (
     account_of,
@@ -227,6 +228,13 @@ def test_two_columns_that_could_be_the_maximum_are_a_question_and_its_answer_fit
     read_criteria(account)
     assert questions(account) == ["Ô D1: Cột “Điểm chuẩn” ghi gì?"]
     answers = {account.questions[0].key: "maximum"}
+    for _ in ("the other column has no answer", "it has the same answer"):
+        account = account_of(pasted(rows_of(f"{header}1 | A | 30 | 40")), answers)
+        read_criteria(account)
+        [question] = questions(account)
+        assert question.startswith("Ô C1: Cột “Điểm chuẩn” ghi gì?")
+        answers[account.questions[0].key] = "maximum"
+    answers[account.questions[0].key] = "-"
     assert (
         outline(exactly(read_criteria, xlsx(rows_of(f"{header}1 | B | 1 | 2")), answers=answers))
         == "1=2"
@@ -510,6 +518,7 @@ def scoring_table():
         "2 | Cộng tác | 37,5 | 37,5\nII | Thi đua | 40 | 0\n1 | Phát động | 40 | 0\nTổng | < | 100 | 57,5"
         + SIGNED,
         "Tiêu chí | Điểm\nPhát động | 0\nCộng tác viên | 37,5\ntổng hợp báo cáo | 20",
+        "Mã | Điểm chuẩn | Điểm đạt | Cụm chấm\nI.1 | 22,5 | 20 |\nI.2 | 37,5 | 37,5 |\nII.1 | 40 | 0 |",
         "Mã tiêu chí | Điểm tự chấm\nI.1 | 20\nI.2 | 37,5\nII.1 | 0",
     ],
 )
@@ -540,7 +549,7 @@ II.1 | Phát động | 40 | 39 | 40
         ("| 2 | 1", "| 1 | 1", "Ô D8: Tệp ghi hạng 1, nhưng theo điểm là hạng 2"),
         ("2025", "2024", "Ô A1: “BẢNG TỔNG HỢP ĐIỂM NĂM 2024"),
         ("SỐ 1", "SỐ 2", "Ô A1: Tiêu đề có vẻ ghi tên khác"),
-        ("Sở KH&CN", "Phòng Xây dựng", "Ô E2: Cột “Phòng Xây dựng” ghi gì?"),
+        ("Sở KH&CN", "Phòng Xây dựng", "Ô E2: Cột “Phòng Xây dựng” là điểm của đơn vị nào?"),
     ],
 )
 def test_a_score_sheet_that_differs_from_the_year_raises_one_question(old, new, question):
@@ -585,3 +594,91 @@ def test_a_word_file_is_read_within_the_limits_of_workbooks(document, code):
     with pytest.raises(WorkbookError) as raised:
         parse_grids(target.getvalue())
     assert raised.value.fault.code is code
+
+
+def test_a_minimum_and_a_maximum_column_are_both_read():
+    rows = "Chỉ tiêu | ĐVT | Tối thiểu | Tối đa\nChe phủ | % | 42,5 | -\nTai nạn | vụ | | 0\nThu | tỷ | | ít nhất 3"
+    found = exactly(read_targets, xlsx(rows_of(rows)))
+    assert found == ["at-least 42.5 %", "at-most 0 vụ", "at-least 3 tỷ"]
+    [question] = asked(read_targets, xlsx(rows_of(rows.replace("| -", "| 50"))))
+    assert question.endswith("D2: Chưa hiểu “50”.")
+
+
+def test_clusters_side_by_side_are_all_read_and_a_mark_after_a_name_is_a_question():
+    rows = "STT | KHỐI THAM MƯU II | STT | Khối Sản xuất\n1 | Vụ Một (KT) | 1 | Công ty Ba (KT)\n2 | Vụ Hai | |"
+    found = answered(read_units, xlsx(rows_of(rows)), "chair")
+    assert [(found.clusters[unit.cluster], unit.name, unit.office) for unit in found.units] == [
+        ("Khối tham mưu II", "Vụ Một", "chair"),
+        ("Khối tham mưu II", "Vụ Hai", ""),
+        ("Khối Sản xuất", "Công ty Ba", "chair"),
+    ]
+
+
+@pytest.mark.parametrize(
+    ("one", "two", "expected"),
+    [("I. ", "II. ", "§ I.1=30 I.2=40 § II.1=30"), ("1. ", "2. ", "§ A.1=30 A.2=40 § B.1=30")],
+)
+def test_a_column_of_groups_gives_the_headings(one, two, expected):
+    rows = f"""Nhóm tiêu chí | Tiêu chí | Điểm nhóm | Điểm tối đa
+{one}Chuyên môn | 1. Tham mưu | 70 | 30
+^ | 2. Kiểm tra | ^ | 40
+{two}Phong trào | 1. Phát động | 30 | 30
+Tổng | | 100 | 100"""
+    assert outline(exactly(read_criteria, xlsx(rows_of(rows)))) == expected
+
+
+def test_a_name_continues_in_the_next_row_and_a_footnote_goes_to_its_mark():
+    rows = """TT | Nội dung | Điểm
+1 | Phong trào do | 25
+ | Tỉnh phát động |
+2 | Tiết kiệm | 25 (*)
+3 | Báo cáo | 15
+ | Tổng điểm | 65
+(*) Trừ đơn vị tự chủ | |"""
+    expected = [
+        ("Phong trào do Tỉnh phát động", None),
+        ("Tiết kiệm", "(*) Trừ đơn vị tự chủ"),
+        ("Báo cáo", None),
+    ]
+    found = exactly(read_criteria, xlsx(rows_of(rows))).criteria
+    assert [(line.name_vi, line.guidance) for line in found] == expected
+    found = answered(read_criteria, xlsx(rows_of(rows.replace(" do", ""))), "ten").criteria
+    assert found[0].name_vi == "Phong trào Tỉnh phát động"
+    [question] = asked(read_criteria, xlsx(rows_of(rows.replace("25 (*)", "25"))))
+    assert "Chưa hiểu “(*)" in question
+
+
+def workbook_of(*sheets):
+    """Return the account of a workbook with these sheets."""
+    return lambda answers=None: Account(
+        [parse_grids(xlsx(rows_of(rows)))[0] for rows in sheets], answers or {}
+    )
+
+
+def test_a_table_continues_on_the_next_sheet_and_a_score_may_repeat_its_maximum():
+    header = "TT | Nội dung | Điểm chuẩn | Tự chấm\n"
+    account = workbook_of(f"{header}1 | Kế hoạch | 60 | 55/60", f"{header}2 | Báo cáo | 40 | 38")()
+    assert read_scores(account, signer="TC") == {"tu-cham/TC/1": 55, "tu-cham/TC/2": 38}
+    assert questions(account) == []
+
+
+def test_the_answer_about_a_column_of_self_scores_does_not_apply_to_agreed_scores():
+    rows = "\nTT | Nội dung | Điểm chuẩn | Sở Tài chính | Sở Xây dựng | Lạ\n1 | Kế hoạch | 60 | 1 | 2 | "
+    open_with = workbook_of(f"ĐIỂM TỰ CHẤM{rows}3", f"ĐIỂM THỐNG NHẤT{rows}4")
+    read_scores(account := open_with())
+    own, agreed = account.questions
+    assert next(iter(own.options)) == "tu-cham/TC"
+    found = read_scores(open_with({own.key: "tu-cham/KH", agreed.key: "cum-cham/KH"}))
+    assert (found["tu-cham/KH/1"], found["cum-cham/KH/1"]) == (3, 4)
+
+
+def test_an_abbreviated_column_is_asked_about_before_the_sums_and_ranks():
+    rows = """Đơn vị | I. Chính trị | < | < | II. Thi đua | Tổng | Xếp hạng
+^ | THBC | Cộng tác viên | Cộng | Phát động | ^ | ^
+Sở Tài chính | 20 | 30 | 50 | 39 | 89 | 1
+Sở Xây dựng | 10 | 31 | 41 | 40 | 81 | 2"""
+    found = answered(read_scores, xlsx(rows_of(rows)), "I.1", scoring_table())
+    assert found["cum-cham/XD/I.1"] == 10
+    wrong = rows.replace("THBC", "Tổng hợp báo cáo").replace("| 50", "| 51")
+    [question] = asked(read_scores, xlsx(rows_of(wrong)), scoring_table())
+    assert question.endswith("cộng lại được 50.")

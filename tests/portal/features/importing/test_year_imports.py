@@ -93,6 +93,13 @@ async def test_scores_follow_a_table_that_is_only_in_the_draft(office):
     assert "khác với bảng chấm điểm của năm" in text
 
 
+async def test_a_signed_scoring_table_can_be_replaced(office):
+    await office.sign(SET_UP)
+    table = xlsx(rows_of("TT | Nội dung | Điểm\n1 | Kế hoạch | 70\n2 | Báo cáo | 20"))
+    _, changes = await import_into(office, "bang-diem", table)
+    assert float(json.loads(changes["quy-che/bang-diem"])["total"]) == 90
+
+
 async def test_a_tie_is_compared_with_the_rank_that_the_rulebook_gives(office):
     sheet = CONSOLIDATED.replace("55,5", "55").replace("85,5", "85").replace("90,5", "90")
     text, _ = await import_into(office, "diem", xlsx(rows_of(sheet)), WITHOUT_TABLE | {"diem/ngay-chot": day("20/11")})  # fmt: skip
