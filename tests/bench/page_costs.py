@@ -55,7 +55,10 @@ _UNLINKED_PAGES: Final = (
     f"{ROOT}/{AUTHORITY}/cung-luc/officer-recognised.2024",
     f"/nam/{_CYCLE}/nhap-thay",
     f"{ROOT}/{AUTHORITY}/nhap-thay/{_CYCLE}/xac-nhan",
-    *(f"{ROOT}/{AUTHORITY}/{name}/{_CYCLE}" for name in ("dieu-hanh", "ghi-hoi-nghi", "nop-ho-so")),
+    *(
+        f"{ROOT}/{AUTHORITY}/{name}/{_CYCLE}"
+        for name in ("dieu-hanh", "ghi-hoi-nghi", "nop-ho-so", "nhap/chi-tieu")
+    ),
     *(f"{ROOT}/{AUTHORITY}/nhap-thay/{_CYCLE}/{step}" for step in ("tu-cham", "chot-diem")),
     *(f"{ROOT}/{AUTHORITY}/{path}" for path in ("thiet-lap", "thiet-lap/nam")),
     "/cai-dat",

@@ -116,8 +116,9 @@ def rulebook() -> u.RulebookAdopted:
             self_vote=True,
             written_opinions=True,
             suspended_vote=True,
-            questions=(
-                Question(about=FLAG, form="choose", threshold=half, base="members", places=3),
+            questions=tuple(
+                Question(about=about, form="choose", threshold=half, base="members", places=places)
+                for about, places in {FLAG: 3, PRAISE: 4, "chair": 1, "deputy": 1}.items()
             ),
         ),
         requirements=Requirements(),

@@ -42,7 +42,11 @@ class Page(HTMLParser):
             self.faults.append(f"<{tag}> inside <p>")
         if parent in {"ul", "ol"} and tag != "li":
             self.faults.append(f"<{tag}> in a list")
-        if parent == "tr" and tag == "th" and attributes.get("scope") not in {"row", "col"}:
+        if (
+            parent == "tr"
+            and tag == "th"
+            and attributes.get("scope") not in {"row", "col", "colgroup"}
+        ):
             self.faults.append("<th> without scope")
         if parent == "table" and tag == "thead" and "caption" not in self.ids_of_table:
             self.faults.append("a table without caption")

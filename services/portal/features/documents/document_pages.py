@@ -83,8 +83,13 @@ def document_pages(site: Site, language: str) -> APIRouter:
         return render_document_list(cycle, f"/nam/{cycle}")
 
     @routes.get(f"{ROOT}/{{code}}/nam/{_YEAR}/van-ban")
-    def document_tab(code: given.Code, cycle: given.Cycle) -> HTMLResponse:
-        return render_document_list(cycle, f"{ROOT}/{code}/nam/{cycle}")
+    def document_tab(code: given.Code, cycle: given.Cycle) -> Response:
+        tabs_at = f"{ROOT}/{code}/nam/{cycle}"
+        with site.read_models.open_snapshot() as read:
+            if find_cycle(read, cycle) is None:
+                # The authority sees the tabs of a year before it opens it.
+                return RedirectResponse(f"{'/en' if language == 'en' else ''}{tabs_at}", 303)
+        return render_document_list(cycle, tabs_at)
 
     def render_document_list(cycle: str, tabs_at: str) -> HTMLResponse:
         with site.read_models.open_snapshot() as read:

@@ -64,6 +64,8 @@ async def test_guides_speak_of_a_khoi_and_no_desk_links_to_a_year_that_is_not_op
         for guide in ("chu-ky", "giua-nam"):
             assert foreign((await page(client, f"{DESK}/{guide}")).text) == []
         desk = await page(client, f"{DESK}/{first('cluster-formed')[1]['publisher']}")
-        years = [await page(client, link) for link in desk.links if "/dieu-hanh/" in link]
+        years = [
+            await page(client, link) for link in desk.links if re.search(r"/nam/.*\d{4}$", link)
+        ]
         papers = [link for year in years for link in year.links if link.endswith("/van-ban")]
         assert {(await client.get(one)).status_code for one in papers} == {200}
