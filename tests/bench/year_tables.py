@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import asyncio
-import gc
 import time
 from typing import TYPE_CHECKING, Final
 
 from tests.portal.features.workspace.office import LARGE_TABLE, SET_UP, day, large_grid, new_cluster
+from thidua.service.garbage_collection import collect_seldom
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -32,7 +32,6 @@ async def _review_seconds(folder: Path, count: int) -> list[float]:
     seconds = []
     # The first request compiles the templates and is not measured.
     for _ in range(_RUNS + 1):
-        gc.collect()
         before = time.process_time()
         (await office.post("", draft)).raise_for_status()
         seconds.append(time.process_time() - before)
@@ -41,6 +40,7 @@ async def _review_seconds(folder: Path, count: int) -> list[float]:
 
 def grids_reviewed(report: Report, folder: Path, most_units: int) -> None:
     """Add the time for the usual cluster to *report*, and the time per unit in the largest compared with it."""
+    collect_seldom()  # As the site's process does.
     usual, large = (
         asyncio.run(_review_seconds(folder / str(count), count))
         for count in (USUAL_UNITS, most_units)

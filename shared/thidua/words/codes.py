@@ -230,7 +230,7 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         "proposal": ("Đề nghị tặng", "Proposal"),
         "approval": ("Việc thông qua bảng xếp hạng", "Approval of the ranking"),
         "minutes": ("Biên bản hội nghị", "Minutes of the conference"),
-        "cluster-report": ("Báo cáo của cụm", "The cluster's report"),
+        "cluster-report": ("Tờ trình, báo cáo đã gửi của cụm", "The cluster's report"),
         "award": ("Quyết định tặng", "Award"),
     },
     "outdated cause": {

@@ -45,7 +45,7 @@ EDITABLE_SINCE: Final = 4
 """The first judge version under which every table can be edited."""
 UNFINISHED: Final = "ky/dang-ky"
 """The key that marks a draft whose signing has begun."""
-_ANSWER_LENGTH: Final = range(5, 301)
+ANSWER_LENGTH: Final = range(5, 301)
 AUTHORITY: Final = "@authority"
 OFFICER: Final = "@officer"
 """With ``AUTHORITY`` and a unit's code, the values that say whose act a fact is."""
@@ -274,7 +274,7 @@ class YearEditor:
             self.questions[key] = self.cell(key, kind, label, None, "", suggested=suggested)
             del self.cells[key]
             question = self.questions[key]
-            if kind == "line" and question.value and len(question.value) not in _ANSWER_LENGTH:
+            if kind == "line" and question.value and len(question.value) not in ANSWER_LENGTH:
                 question.value, question.error = (
                     None,
                     self.t("Hãy ghi từ 5 đến 300 ký tự.", "Enter 5 to 300 characters."),

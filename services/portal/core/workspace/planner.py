@@ -61,9 +61,9 @@ class Planner(YearEditor):
         self._cited: str | None = None
 
     @contextmanager
-    def citing(self, file: Evidence) -> Iterator[None]:
-        """Make a stored *file* the source document of what is recorded meanwhile, so that the review need not ask for one."""
-        self._cited = file.sha256
+    def citing(self, document: str | None) -> Iterator[None]:
+        """Make a stored file's hash or a paper's reference the source *document* of what is recorded meanwhile, so that the review need not ask for one."""
+        self._cited = document
         yield
         self._cited = None
 
@@ -78,7 +78,10 @@ class Planner(YearEditor):
     @property
     def source(self) -> str:
         """The paper from which the draft was entered. Reading it makes the review ask for one."""
-        label = self.t("Số, ngày của văn bản gốc", "Number and date of the source document")
+        label = self.t(
+            "Số, ngày của văn bản gốc, ví dụ biên bản hoặc bảng tổng hợp điểm",
+            "Number and date of the source document, such as the minutes or the score sheet",
+        )
         return self.ask(SOURCE, "line", label).value or _UNANSWERED
 
     def record(

@@ -61,7 +61,7 @@ def _build(year: Planner) -> list[Table]:
             if old and not file.is_changed
             else state.ranking and state.ranking.version
         )
-        with year.citing(file.value):
+        with year.citing(file.value.sha256):
             year.replace(
                 cells,
                 old,
@@ -120,7 +120,7 @@ def _minutes_cell(year: Planner, day: date | None) -> list[Cell]:
             "document": cell.value.sha256,
             "divergences": state.proposals_that_skip_ranking_order,
         }
-        with year.citing(cell.value):
+        with year.citing(cell.value.sha256):
             year.replace(
                 [cell], old, b.MinutesIssued, conference.presiding, None if old else day, **values
             )
@@ -182,7 +182,7 @@ def _dossier_table(year: Planner, submission: Cell, day: Cell, *, is_new: bool) 
                         *(item for item in documents if item.kind != paper.kind),
                         b.Document(kind=paper.kind, name=paper.name_vi, sha256=cell.value.sha256),
                     ]
-            with year.citing(submission.value):
+            with year.citing(submission.value.sha256):
                 year.replace(
                     [sent, *files],
                     old,

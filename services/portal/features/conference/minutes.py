@@ -41,6 +41,7 @@ from services.reporting.projections.conference.conferences import conferences
 from services.reporting.projections.log.corrections import item_events, list_corrections
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
 from services.reporting.projections.pledge.pledge_queries import find_pledge
+from services.reporting.projections.recording.offices import find_office
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.voting.ballot_queries import list_ballots
 from services.reporting.projections.voting.outdated import outdated_results
@@ -287,7 +288,7 @@ def _changes_annex(facts: DocumentData, after: int) -> list[Block]:
     rows = tuple(
         (
             display_date(to_day(change.rx)),
-            f"{formatter.source_name(change.source)} {formatter.label('replaces', change.change)} nội dung “{originals[change.original].vi}”",
+            f"{_author(facts, change.source, change.position)} {formatter.label('replaces', change.change)} nội dung “{originals[change.original].vi}”",
             change.reason or "",
         )
         for change in changes
@@ -301,6 +302,17 @@ def _changes_annex(facts: DocumentData, after: int) -> list[Block]:
     ]
     about = f"Các thay đổi đã ghi nhận đến {format_date(local_day(facts.latest_entry_time))}"
     return [Annex("PHỤ LỤC", about, "Biên bản"), *blocks] if blocks else []
+
+
+def _author(facts: DocumentData, source: str, position: int) -> str:
+    """Return who made a change: for the authority's key, the office that kept the records with it."""
+    authority = facts.cycle.partition("/")[0]
+    office = (
+        find_office(facts.read, authority, position).name_vi
+        if source == f"/authorities/{authority}"
+        else None
+    )
+    return office or facts.formatter.source_name(source)
 
 
 def _reopenings_closed_again(facts: DocumentData) -> set[int]:

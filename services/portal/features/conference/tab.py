@@ -5,13 +5,15 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from services.ballots import queries as ballots
-from services.portal.core.workspace.cells import Cell, Table, fields
+from services.portal.core.workspace.cells import Cell, Heading, Row, Table, fields
 from services.portal.core.workspace.tabs import Tab
 from services.portal.features.conference.session import Session
 from services.portal.features.conference.vote_tables import vote_tables
 from thidua.contracts import ballots as b
 
 if TYPE_CHECKING:
+    from collections.abc import Mapping
+
     from services.portal.core.workspace.planner import Planner
 
 
@@ -20,6 +22,17 @@ def _build(year: Planner) -> list[Table]:
         return []
     t, session = year.t, Session(year)
     session.convene()
+    if (
+        session.presiding.recorded
+        and year.frame.chair != year.request.ledger.shared_cycle_state(year.cycle).chair
+    ):
+        presided = year.formatter.name(session.presiding.recorded)
+        year.warnings.append(
+            t(
+                f"Biên bản hội nghị vẫn ghi {presided} chủ trì.",
+                f"The minutes still say that {presided} presided.",
+            )
+        )
     cells = [session.day, session.time, session.place, session.presiding]
     links = (
         [(t("Màn hình hội nghị", "Conference screen"), year.desk_url(f"hoi-nghi/{year.cycle}"))]
@@ -96,6 +109,35 @@ def _build(year: Planner) -> list[Table]:
     ]
 
 
+def _note_confirmed_proposals(
+    year: Planner, recorded: ballots.YearEndState, ranks: Mapping[str, int]
+) -> None:
+    """Show the earlier proposals with their new ranks, because approving the ranking confirms them."""
+    t, formatter = year.t, year.formatter
+    rows = [
+        Row(
+            formatter.name(unit),
+            [
+                Cell(str(ranks.get(unit, "–")), "number"),
+                Cell(", ".join(map(formatter.title_or_office_name, titles))),
+            ],
+        )
+        for unit, titles in recorded.proposals.items()
+    ]
+    if rows:
+        headings = [
+            [
+                *map(
+                    Heading,
+                    (t("Đơn vị", "Unit"), t("Hạng mới", "New rank"), t("Đề nghị", "Proposed for")),
+                )
+            ]
+        ]
+        year.effects.append(
+            Table(t("Các đề nghị được giữ nguyên", "The proposals that stay"), rows, headings)
+        )
+
+
 def _approval_cell(session: Session) -> Cell | None:
     """Return whether the conference approved the ranking, and plan that. A new ranking is never approved unasked."""
     year, ranking = session.year, session.state.ranking
@@ -129,6 +171,7 @@ def _approval_cell(session: Session) -> Cell | None:
             [cell], b.ScoresAccepted, **item
         ):
             session.publish([cell], b.RankingApproved, **item)
+        _note_confirmed_proposals(year, recorded, ranking.ranks)
     return cell
 
 

@@ -65,7 +65,9 @@ class DocumentKind:
     rests_on: tuple[str, ...] = ()
 
 
-_YEAR_RESULTS: Final = ("ranking", "approval", "cluster-report", "proposal", "award")
+_SUBMITTED_RESULTS: Final = ("ranking", "approval", "proposal", "award")
+"""A new draft of the submission replaces the one that was sent, and so does not rest on it."""
+_YEAR_RESULTS: Final = (*_SUBMITTED_RESULTS, "cluster-report")
 DOCUMENT_KINDS: Final = {
     kind.code: kind
     for kind in (
@@ -86,7 +88,7 @@ DOCUMENT_KINDS: Final = {
         DocumentKind("phieu-bau", "Phiếu bầu để in", "Ballot slip", conference.nominated_titles, conference.build_ballot_paper),
         DocumentKind("bien-ban-kiem-phieu", "Biên bản kiểm phiếu", "Counting minutes", counting.finished_ballots, counting.build_counting_minutes_document, sources=recorded.ballot_log_positions, rests_on=("ballot",)),
         DocumentKind("bien-ban-hoi-nghi", "Biên bản hội nghị", "Conference minutes", minutes.opened_conferences, minutes.conference_minutes, sources=recorded.conference_log_positions, rests_on=("minutes",)),
-        DocumentKind("to-trinh", "Tờ trình và danh sách đề nghị", "Submission with its list", proposal.year_if_awards_proposed, proposal.build_award_proposal_letter, is_list=True, sources=recorded.conference_log_positions, rests_on=_YEAR_RESULTS),
+        DocumentKind("to-trinh", "Tờ trình và danh sách đề nghị", "Submission with its list", proposal.year_if_awards_proposed, proposal.build_award_proposal_letter, is_list=True, sources=recorded.conference_log_positions, rests_on=_SUBMITTED_RESULTS),
         DocumentKind("bao-cao-thanh-tich", "Báo cáo thành tích", "Achievement report", proposal.proposed_units, proposal.achievement_report, sources=recorded.score_log_positions, rests_on=_YEAR_RESULTS),
         DocumentKind("bien-ban-hoi-dong", "Biên bản họp Hội đồng của đơn vị", "Minutes of the unit's council", proposal.proposed_units, proposal.build_council_minutes, rests_on=("proposal", "award")),
         DocumentKind("bo-sung-ho-so", "Công văn đề nghị bổ sung hồ sơ", "Return of a dossier", proposal.units_with_returned_dossier, proposal.build_dossier_return_letter),

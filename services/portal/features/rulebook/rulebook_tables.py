@@ -15,7 +15,7 @@ from services.portal.core.workspace.cells import (
     fields,
     format_value,
 )
-from services.portal.core.workspace.editor import OFFICER
+from services.portal.core.workspace.editor import ANSWER_LENGTH, OFFICER
 from services.portal.features.rulebook.default_rules import default_rulebook
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import ScoringTableV4, parents
@@ -59,14 +59,15 @@ def rulebook_tables(year: Planner, basis: Cell, day: Cell, *, is_starting: bool)
                 if "group" not in rule or rule["group"] in named[rule["by"]]
             ],
         }
-        year.replace(
-            [*editor.cells, day],
-            old,
-            u.RulebookAdoptedV4,
-            OFFICER,
-            day.value if old is None or day.is_changed else None,
-            **values,
-        )
+        with year.citing(None if old or len(basis.value) not in ANSWER_LENGTH else basis.value):
+            year.replace(
+                [*editor.cells, day],
+                old,
+                u.RulebookAdoptedV4,
+                OFFICER,
+                day.value if old is None or day.is_changed else None,
+                **values,
+            )
     return tables
 
 

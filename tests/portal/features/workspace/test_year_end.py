@@ -98,9 +98,24 @@ async def test_a_corrected_score_repeats_neither_the_approval_nor_a_vote(office)
     assert events == ["cycle-event-withdrawn", "scores-agreed", "scoring-closed"]
     assert not (await office.api("ranking"))["approved"]
     assert "Kết quả cần xem lại" in await office.tab("diem")
+    review = await office.post("", {"hoi-nghi/thong-qua": "yes"})
+    assert "Đơn vị CC 2 Cờ thi đua" in text_of(review.text)
     await office.sign({"hoi-nghi/thong-qua": "yes"})
     assert (await office.api("ranking"))["approved"]
     assert "Kết quả cần xem lại" not in await office.tab("diem")
+
+
+async def test_the_draft_that_replaces_a_sent_submission_carries_no_warning(office):
+    await office.sign(DECIDED | {"to-trinh/tep": FILE, "to-trinh/ngay": day("28/11")})
+    await office.sign(scores(DD=(41, 30)))
+    draft = f"/nam/{CYCLE}/van-ban/to-trinh"
+    assert "CẦN XEM LẠI" in (await office.client.get(draft, follow_redirects=True)).text
+
+    await office.sign({"hoi-nghi/thong-qua": "yes"})
+
+    assert "CẦN XEM LẠI" not in (await office.client.get(draft, follow_redirects=True)).text
+    assert "Tờ trình, báo cáo đã gửi" in await office.tab("khen-thuong")
+    assert "vẫn ghi Đơn vị AA chủ trì" in (await office.post("", {"lanh-dao/0": "CC"})).text
 
 
 async def test_a_change_that_leaves_the_ranking_as_it_is_outdates_nothing(office):
