@@ -24,7 +24,12 @@ _MIN_INITIALS: Final = 3
 _PLACE: Final = re.compile(
     r"(.*)\b(tỉnh|thành phố|tp|huyện|quận|phường|xã(?! hội))\b\.? ?(\w.*)", re.IGNORECASE
 )
-_OFFICE: Final = re.compile(r"[\s(,–-]{1,3}(?:cụm|khối) (?:trưởng|phó)\)?$", re.IGNORECASE)
+OFFICE_WORDS: Final = (
+    r"(?:đơn vị\s+)?(?:(?:phó\s+)?(?:(?:cụm|khối)\s+trưởng|trưởng\s+(?:cụm|khối))"
+    r"|(?:cụm|khối)\s+phó|phó\s+(?:cụm|khối))(?: thi đua)?(?: thường trực)?"
+)
+"""The pattern of the titles of a cluster's chair and deputy."""
+_OFFICE: Final = re.compile(rf"[\s(,–—-]{{1,3}}{OFFICE_WORDS}\)?$", re.IGNORECASE)
 
 
 class UnitMatcher:

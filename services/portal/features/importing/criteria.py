@@ -38,10 +38,10 @@ if TYPE_CHECKING:
     from services.portal.core.tables.tables import Table
     from services.portal.features.importing.outline import Item
 
-OWN_WORDS: Final = "tu cham, diem tu cham, don vi tu cham, tu danh gia, diem tu danh gia"
+OWN_WORDS: Final = "tu cham, diem tu cham, don vi tu cham, dv cham, tu danh gia, diem tu danh gia"
 AGREED_WORDS: Final = (
     "cum cham, khoi cham, diem cum cham, diem khoi cham, thong nhat, diem thong nhat, tham dinh, "
-    "diem tham dinh, cham cheo, hoi dong cham, cum danh gia, khoi danh gia, chinh thuc"
+    "diem tham dinh, cham cheo, hoi dong cham, hd cham, cum danh gia, khoi danh gia, chinh thuc"
 )
 _SCORES: Final = ignored_columns(
     "scores",
@@ -59,6 +59,7 @@ FIELDS: Final = (
     GROUP,
     GROUP_MAXIMUM,
     _SCORES,
+    ignored_columns("measure", Word("Đơn vị tính", "Unit of measure"), "don vi tinh, dvt"),
 )
 SEPARATE: Final = Word("Điểm thưởng, điểm trừ", "Bonus or minus points")
 

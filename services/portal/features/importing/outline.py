@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final, Literal
 from services.portal.core.tables.cells import NUMERIC, CellError
 from services.portal.core.tables.headers import NUMBER, ColumnSpec
 from services.portal.core.tables.numbering import BULLET, Outline, split_number
+from services.portal.core.tables.tables import text_around
 from thidua.excel._layout import is_total_row, normalise_words
 from thidua.excel.faults import quoted
 from thidua.words.codes import Word
@@ -79,6 +80,9 @@ _AROUND_MAXIMUM: Final = re.compile(
     re.IGNORECASE,
 )
 _FOOTNOTE: Final = re.compile(r"\(\*+\)")
+_FOOTNOTE_LINE: Final = re.compile(
+    r"^(?:[-+] |[\w ]{1,12}: ?)?(\(\*+\)).*(?:\n(?!(?:[-+] )?\(\*).*)*", re.MULTILINE
+)
 _UNFINISHED: Final = re.compile(r"(?:,|\b(?:do|và|của|các|về|theo|cho|với|tại|trong))$")
 _NAME_OR_GUIDANCE: Final = {
     "ten": Word("Phần tiếp của tên tiêu chí ở trên", "The rest of the name above"),
@@ -139,6 +143,7 @@ class CriteriaOutline:
         self.totals: list[tuple[Item, int, tuple[Node, ...]]] = []
         self._levels_of: Item | None = None
         self._group = ""
+        self._footnotes: list[Cell] = []
 
     @classmethod
     def of_tables(cls, tables: Sequence[Table]) -> CriteriaOutline:
@@ -149,14 +154,31 @@ class CriteriaOutline:
 
     @classmethod
     def of_rows(cls, account: Account, rows: Iterable[Row]) -> CriteriaOutline:
-        source = cls(account)
+        source, tables = cls(account), {}
         for row in rows:
             source._add_row(row)
+            tables[row.table.grid.number] = row.table
+        source._add_footnotes([*source._footnotes, *text_around(list(tables.values()))])
         source.outline.assign_codes()
         return source
 
     def __getitem__(self, node: Node) -> Item:
         return self.items[node.key]
+
+    def _add_footnotes(self, cells: Iterable[Cell]) -> None:
+        """Make each footnote guidance of the items with its mark. Of several for one mark, an item takes the next."""
+        notes: dict[str, list[Cell]] = {}
+        for cell in sorted(cells, key=lambda cell: cell.position):
+            for match in _FOOTNOTE_LINE.finditer(cell.text):
+                text = cell.text[match.start(1) : match.end()]
+                notes.setdefault(match[1], []).append(cell._replace(text=text))
+        for item in self.items:
+            marks = _FOOTNOTE.findall(item.name_cell.text + item.points_cell.text)
+            for found in filter(None, map(notes.get, dict.fromkeys(marks))):
+                later = (note for note in found if note.position > item.name_cell.position)
+                note = next(later, found[-1])
+                item.guidance.append(note.text)
+                self.account.use(note)
 
     def _add_row(self, row: Row) -> None:
         name, number, points = row.cell(NAME), row.cell(CODE), row.cell(MAXIMUM)
@@ -164,9 +186,9 @@ class CriteriaOutline:
         first = row.filled[0]
         if (group := row.cell(GROUP)).text and name.text and not row.is_total:
             number = self._start_group(row, group, number)
-        elif group.text and not name.text:
-            name, own = group, row.cell(GROUP_MAXIMUM)
-            points = points if points.text else own
+        else:
+            name, own = group if group.text and not name.text else name, row.cell(GROUP_MAXIMUM)
+            points = own if not points.text and (own.text or name is group) else points
             self.account.use(*[own] * (own.text == points.text))
         is_alone = len(row.filled) == 1 and first not in (*guidance, points)
         if not name.text and ((is_alone and not NUMERIC.fullmatch(first.text)) or row.is_total):
@@ -208,11 +230,8 @@ class CriteriaOutline:
         Text that belongs to no criterion stays unexplained, and so becomes a question.
         """
         text = cell.single_line_text
-        if mark := _FOOTNOTE.match(text):
-            for item in self.items:
-                if mark[0] in item.name_cell.text + item.points_cell.text:
-                    item.guidance.append(text)
-                    self.account.use(cell)
+        if _FOOTNOTE.match(text):
+            self._footnotes.append(cell)
             return True
         parts = split_number(text).parts
         is_line = text.isupper() or "".join(parts).isalnum() or _POINTS_IN_NAME.search(text)
@@ -251,6 +270,9 @@ class CriteriaOutline:
         if parts and name.text.startswith(f"{written} "):
             text = text.removeprefix(f"{written} ")
         title, *details = re.split(rf"\n(?=[{BULLET}+*•(])", text)
+        head, bracket, remark = title.partition("điểm (")
+        if bracket and _POINTS_IN_NAME.search(f"{head}điểm"):
+            title, details = f"{head}điểm", [f"({remark}", *details]
         item = Item(title.replace("\n", " "), name, number, points, row, guidance=details)
         _read_maximum(item)
         is_unlabelled = not (item.name or parts)

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final, Literal
 from services.portal.core.tables.cells import CellError, Problem
 from services.portal.core.tables.headers import NUMBER, ColumnSpec, ignored_columns
 from services.portal.core.tables.numbering import split_number
+from services.portal.core.tables.tables import text_around
 from thidua.contracts.pledges import TargetV2
 from thidua.excel.faults import quoted
 from thidua.excel.wording import comparable
@@ -61,6 +62,7 @@ _BOUNDS: Final = (
 _SENSE: Final = ColumnSpec(
     "sense", Word("Ít nhất hay nhiều nhất", "Minimum or maximum"), "so sanh", unlike="ma"
 )
+_NOTE: Final = ignored_columns("note", Word("Ghi chú", "Remark"), "ghi chu")
 FIELDS: Final = (
     NUMBER._replace(headings="stt, tt, so tt, so thu tu, no"),
     NAME,
@@ -68,10 +70,11 @@ FIELDS: Final = (
     VALUE,
     *_BOUNDS,
     _SENSE,
+    _NOTE,
     ignored_columns(
         "other",
         Word("Không thuộc chỉ tiêu", "Not part of a target"),
-        "ghi chu, thuc hien nam, uoc thuc hien, don vi chu tri, du thao so, ma chi tieu, ma so sanh, ma tinh theo",
+        "thuc hien nam, uoc thuc hien, don vi chu tri, du thao so, ma chi tieu, ma so sanh, ma tinh theo",
     ),
 )
 
@@ -86,6 +89,9 @@ _VALUE: Final = re.compile(
     re.IGNORECASE,
 )
 _POWERS: Final = {"nghìn": 3, "ngàn": 3, "triệu": 6, "tỷ": 9, "tỉ": 9, "nghìn tỷ": 12}
+_SCALE: Final = re.compile(rf"\b(?:{'|'.join(_POWERS)})\b(?! (?:lệ|trọng|suất|số))|\btr\.? ?đ")
+_LOWER: Final = re.compile(r"≤|không (?:vượt )?quá|tối đa|nhiều nhất|trở xuống|càng (?:thấp|ít)")
+_REMARK: Final = re.compile(r"\W*(?:ghi chú|lưu ý|chú thích|đơn vị(?: tính)? ?:|đvt)|\(?\*")
 _SENSES: Final = {"at-least": Word("Ít nhất", "At least"), "at-most": Word("Không quá", "At most")}
 _MAX_NAME: Final = 7000
 _FIGURE_DIGITS: Final = 15
@@ -112,9 +118,29 @@ def read_targets(account: Account, tables: Sequence[Table]) -> tuple[TargetV2, .
                 # "- Quốc tế" means nothing without the line above it.
                 full_name = f"{heading}: {name}" if _is_detail(parts) and heading else name
                 targets.append(_read_target(row, full_name, len(targets) + 1))
+    _check_remarks(account, tables)
     if not targets and not account.questions:
         account.ask(Problem("Không thấy chỉ tiêu nào có số.", "No target with a value was found."))
     return tuple(targets)
+
+
+def _check_remarks(account: Account, tables: Sequence[Table]) -> None:
+    """Ask about a remark outside the rows that may change the direction or the scale of their values."""
+    ends = {table.grid.number: table.header.end for table in tables}
+    for cell in text_around(tables):
+        text = cell.single_line_text.lower()
+        is_remark = _REMARK.match(text) or cell.row >= ends.get(cell.grid.number, cell.row + 1)
+        if is_remark and (_LOWER.search(text) or _SCALE.search(text)):
+            _ask_about_remark(account, cell)
+
+
+def _ask_about_remark(account: Account, cell: Cell) -> None:
+    text = quoted(cell.single_line_text)
+    problem = cell.problem(
+        f"Ghi chú “{text}” chưa được tính vào mức phấn đấu. Nếu cần, hãy sửa ô ghi mức hoặc đơn vị tính.",
+        f"The remark “{text}” was not applied. If it changes a value, edit the value or its unit of measure.",
+    )
+    account.confirm(problem, "Các mức đã đúng", "The values are right")
 
 
 def _numbered_name(row: Row) -> tuple[tuple[str, ...], str]:
@@ -173,6 +199,10 @@ def _read_target(row: Row, name: str, number: int) -> TargetV2:
     if not measure:
         message = ("Thiếu đơn vị tính, ví dụ % hoặc lượt.", "Add a unit of measure, such as %.")
         raise CellError(column.problem(*message))
+    for note in row.cells(_NOTE):
+        scales = _SCALE.findall(note.text.lower())
+        if any(word not in f"{scale} {measure}".lower() for word in scales):
+            _ask_about_remark(row.table.account, note)
     return TargetV2(
         target=f"chi-tieu-{number}",
         name_vi=name_cell.parse_name(_MAX_NAME),
@@ -197,8 +227,11 @@ def _heading_of(row: Row, cell: Cell) -> str:
 
 
 def _sense(row: Row, value: Cell, name: Cell) -> Literal["at-least", "at-most"]:
-    """Return the direction that the value, its column or the end of the name gives; ask if the words are in doubt."""
-    texts = (value.text, row.take(_SENSE).text)
+    """Return the direction that the value, its column, a remark or the end of the name gives; ask if the words are in doubt."""
+    notes = row.cells(_NOTE)
+    plain = [note for note in notes if _LIMIT.fullmatch(note.text.rstrip("."))]
+    row.table.account.use(*plain)
+    texts = (value.text, row.take(_SENSE).text, *(note.text for note in plain))
     stated = [match for text in texts for match in _LIMIT.finditer(text)]
     stated = stated or list(_LIMIT.finditer(_heading_of(row, value)))
     # In "trẻ em dưới 5 tuổi", the word limits another number.
@@ -209,7 +242,14 @@ def _sense(row: Row, value: Cell, name: Cell) -> Literal["at-least", "at-most"]:
     ]
     stated = stated or [match for match in in_name if not name.text[match.end() :].strip(" :.")]
     senses = {"at-least" if match["least"] else "at-most" for match in stated}
-    if len(senses) > 1 or (not senses and any(not match["least"] for match in in_name)):
+    # In a longer remark, the words may be about something else.
+    remark = " ".join(note.text for note in notes).lower()
+    hints = {"at-least" if match["least"] else "at-most" for match in _LIMIT.finditer(remark)} | (
+        {"at-most"} if _LOWER.search(remark) or re.search(r"\bgiảm\b", remark) else set()
+    )
+    if len((senses or {"at-least"}) | hints) > 1 or (
+        not senses and any(not match["least"] for match in in_name)
+    ):
         problem = name.problem(
             f"“{quoted(name.text)}”: {value.text} là mức ít nhất hay nhiều nhất?",
             f"“{quoted(name.text)}”: is {value.text} a minimum or a maximum?",

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from bisect import bisect
 from collections import Counter
 from functools import cache
 from itertools import count, zip_longest
@@ -13,6 +14,7 @@ from services.portal.core.tables.cells import CellError, Problem
 from services.portal.core.tables.headers import NUMBER, ColumnSpec, ignored_columns, mostly
 from services.portal.core.tables.numbering import NumberedText, split_number
 from services.portal.core.tables.tables import TITLE, find_tables
+from services.portal.core.tables.unit_names import OFFICE_WORDS
 from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
 from thidua.excel.wording import comparable, comparable_unit
@@ -60,10 +62,15 @@ CLUSTER: Final = ColumnSpec(
     unlike="cum truong, cum pho, khoi truong, khoi pho, chuc vu, vai tro, thanh vien",
 )
 CHAIR: Final = ColumnSpec(
-    "chair", Word("Cụm trưởng", "Chair"), "cum truong, khoi truong, truong cum, truong khoi"
+    "chair",
+    Word("Cụm trưởng", "Chair"),
+    "cum truong, khoi truong, truong cum, truong khoi",
+    unlike="pho truong, pho cum truong, pho khoi truong",
 )
 DEPUTY: Final = ColumnSpec(
-    "deputy", Word("Cụm phó", "Deputy"), "cum pho, khoi pho, pho cum, pho khoi"
+    "deputy",
+    Word("Cụm phó", "Deputy"),
+    "cum pho, khoi pho, pho cum, pho khoi, pho truong cum, pho truong khoi, pho cum truong, pho khoi truong",
 )
 _REMARK: Final = ColumnSpec(
     "remark",
@@ -106,16 +113,19 @@ _CLUSTER_SUFFIX: Final = re.compile(
     r"\s*(?:[(:,]\s*(?:gồm|có)?\s*\d+\s+[^\d)]+\)?|,?\s+gồm\b.*|\s+năm\s+(?:học\s+)?\d{4}.*)?:?$",
     re.IGNORECASE,
 )
-_OFFICE_WORDS: Final = (
-    r"(?:các )?(?:đơn vị\s+)?(?:(?:cụm|khối) (?:trưởng|phó)|(?:trưởng|phó) (?:cụm|khối)|thành viên)"
-)
-_OFFICE: Final = re.compile(rf"\s*[(:,–-]\s*{_OFFICE_WORDS}\)?\.?$", re.IGNORECASE)
+_OFFICE_WORDS: Final = rf"(?:các )?(?:{OFFICE_WORDS}|(?:đơn vị\s+)?thành viên)"
+_OFFICE: Final = re.compile(rf"\s*[(:,–—-]\s*{_OFFICE_WORDS}\)?\.?$", re.IGNORECASE)
 _OFFICE_FIRST: Final = re.compile(rf"{_OFFICE_WORDS}(?: gồm)?\s*:\s*", re.IGNORECASE)
 _NEXT_OFFICE: Final = re.compile(rf"[\n;.]\s*(?:- )?(?={_OFFICE_FIRST.pattern})", re.IGNORECASE)
 _OFFICES: Final = {
-    CHAIR.key: re.compile(r"(?<!phó )\b(?:(?:cụm|khối) trưởng|trưởng (?:cụm|khối))", re.IGNORECASE),
-    DEPUTY.key: re.compile(r"\b(?:(?:cụm|khối) phó|phó (?:trưởng )?(?:cụm|khối))", re.IGNORECASE),
+    CHAIR.key: re.compile(
+        r"(?<!phó )\b(?:(?:cụm|khối) trưởng|trưởng (?:cụm|khối))|^trưởng$", re.IGNORECASE
+    ),
+    DEPUTY.key: re.compile(
+        r"\b(?:(?:cụm|khối) phó|phó (?:trưởng )?(?:cụm|khối))|^phó$", re.IGNORECASE
+    ),
 }
+_OFFICE_IN_NAME: Final = re.compile(rf"{OFFICE_WORDS}|(?<!ứng )\bphó\b|\btrưởng\)?$", re.IGNORECASE)
 _OFFICE_MARK: Final = re.compile(r"\s*\(([KC][TP]|\*+)\)$")
 _MARK_MEANINGS: Final = {
     CHAIR.key: CHAIR.label,
@@ -324,7 +334,7 @@ def _lines_in_column(table: Table, column: int, default: str) -> Iterator[_Line]
             if _CLUSTER_NAME.match(split_number(cell.text).text) and not row.is_data:
                 cluster = _cluster_name(cell.text)
             else:
-                yield from _lines_in_cell(row, cell, cluster, is_list=False)
+                yield from _with_office(row, _lines_in_cell(row, cell, cluster, is_list=False))
 
 
 def _add_lines(lines: list[_Line], table: Table, default: str) -> None:
@@ -338,8 +348,16 @@ def _add_lines(lines: list[_Line], table: Table, default: str) -> None:
         if match and not re.search(r"các (?:cụm|khối)", match.string.lower())
     )
     cluster = default or _cluster_name(next(titled, ""))
-    for column in table.columns.get(_MEMBERS.key, ()):
+    start, first_cluster, row_clusters = len(lines), cluster, {}
+    further = table.columns.get(_MEMBERS.key, ())
+    for column in further:
         lines += _lines_in_column(table, column, cluster)
+    for row in rows:
+        # A remark that names an office must give it to a unit, or else it becomes a question.
+        remarks = (cell for cell in row.cells(_REMARK) if not _office_in(cell.text))
+        account.ignore(
+            _REMARK.label, (cell for cell in remarks if not _OFFICE_MARK.match(f"({cell.text})"))
+        )
     rows = rows if NAME.key in table.columns else []
     is_numbered = sum(bool(_numbered_name(row).parts) for row in rows) * 2 > len(rows)
     is_worded = sum(bool(re.match(_UNIT_WORD, row.cell(NAME).text)) for row in rows) * 2 > len(rows)
@@ -380,7 +398,15 @@ def _add_lines(lines: list[_Line], table: Table, default: str) -> None:
             lines += _lines_in_row(row, cluster, (CHAIR, DEPUTY, NAME), is_list=bool(own))
         if (size := row.take(_COUNT)).text and not row.is_total:
             counts.append((size, size.text, cluster))
-        account.ignore(_REMARK.label, row.cells(_REMARK))
+        row_clusters[row.index] = cluster
+    if further and rows:
+        # A list that continues beside itself shares the sections, and is read column by column.
+        lines[start:] = (
+            line._replace(cluster=row_clusters[line.row.index])
+            if line.cluster == first_cluster and not _cluster_above(table, line.cell.column)
+            else line
+            for line in sorted(lines[start:], key=lambda line: line.cell.column)
+        )
     sizes = Counter(line.cluster for line in lines) if counts or sections else {}
     for cell, name in (section for section in sections if section[1] not in sizes):
         problem = cell.problem(
@@ -435,26 +461,47 @@ def _numbered_name(row: Row) -> NumberedText:
 
 
 def _office_in(text: str) -> str:
-    return next((office for office, pattern in _OFFICES.items() if pattern.search(text)), "")
+    return next(
+        (office for office, pattern in _OFFICES.items() if pattern.search(" ".join(text.split()))),
+        "",
+    )
 
 
 def _lines_in_row(
     row: Row, cluster: str, specs: Sequence[ColumnSpec], *, is_list: bool
 ) -> Iterator[_Line]:
-    """Yield the units in the columns *specs*. A remark, or a cross in an officer's column, gives the row's unit that office."""
+    """Yield the units in the columns *specs*."""
     account = row.table.account
     if NAME in specs and not row.cell(NAME).text and row.cell(CODE).text:
         account.ask(row.cell(NAME).problem("Thiếu tên đơn vị.", "The unit has no name."))
-    remarks = [cell for cell in row.cells(_REMARK) if _office_in(cell.text)]
-    account.use(*remarks[:1])
-    office = _office_in(remarks[0].text) if remarks else ""
     for spec in specs:
-        if (cell := row.take(spec)).text.lower() == "x":
-            office = spec.key
-            continue
-        lines = _lines_in_cell(row, cell, cluster, is_list=is_list)
-        held = spec.key if spec is not NAME else office if len(lines) == 1 else ""
-        yield from (line._replace(office=line.office or held) for line in lines)
+        if row.cell(spec).text.lower() != "x":
+            lines = _lines_in_cell(row, row.take(spec), cluster, is_list=is_list)
+            held = (line._replace(office=line.office or spec.key) for line in lines)
+            yield from _with_office(row, lines) if spec is NAME else held
+
+
+def _with_office(row: Row, lines: list[_Line]) -> list[_Line]:
+    """Give a cell's only unit the office in its remark, or that of a column with a cross. Mark only the cells that agree."""
+    if len(lines) != 1:
+        return lines
+    line, columns = lines[0], row.table.columns
+    offices = [(cell, _office_in(cell.text)) for cell in row.cells(_REMARK)]
+    offices += [
+        (cell, key)
+        for key in _OFFICES
+        for cell in row.cells(row.table.fields[key])
+        if cell.text.lower() == "x"
+    ]
+    names = sorted((*columns.get(NAME.key, ()), *columns.get(_MEMBERS.key, ())))
+    # In lists side by side, each has its remarks on the same side of its names.
+    is_after = columns.get(_REMARK.key, names)[0] >= names[0]
+    for cell, office in offices:
+        place = min(max(bisect(names, cell.column) - is_after, 0), len(names) - 1)
+        if office and names[place] == line.cell.column and line.office in {"", office}:
+            line = line._replace(office=office)
+            row.table.account.use(cell)
+    return [line]
 
 
 def _lines_in_cell(row: Row, cell: Cell, cluster: str, *, is_list: bool) -> list[_Line]:
@@ -540,6 +587,11 @@ class _UnitListReader:
         name, given = cell.parse_name(), parse_unit_code(code_cell)
         short = short_cell.parse_name() or short_name(name)
         cluster = self._cluster_code(row.cell(CLUSTER)._replace(text=line.cluster).parse_name())
+        for text in filter(_OFFICE_IN_NAME.search, (name, line.cluster)):
+            vi = f"Tên “{quoted(text)}” có vẻ kèm cả vai trò. Nếu đúng vậy, hãy sửa ô thành “Tên đơn vị (Cụm phó)” hoặc “Tên đơn vị (Cụm trưởng)”."
+            en = f"The name “{quoted(text)}” seems to include an office. If so, edit the cell to “Name (Cụm phó)” or “Name (Cụm trưởng)”."
+            problem = Problem(vi, en, cell if text == name else None)
+            self._account.confirm(problem, "Tên đúng như vậy", "The name is right")
         places = self._listed.setdefault(given or name_key(name), [])
         earlier = [self.units[place] for place in places]
         if earlier and given and name_key(earlier[0].name) != name_key(name):
