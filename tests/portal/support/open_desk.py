@@ -111,7 +111,7 @@ class OpenDesk(Served):
     def _open(self, folder: Path) -> None:
         """Seal the log so far and set up the read models and the site."""
         self.is_cut = False
-        """Whether responses to submitted events are dropped."""
+        """Whether responses to submitted events, and their receipts, are dropped."""
         self.is_busy = False
         """Whether the door rejects events as busy."""
         self._receipts: dict[str, Answer] = {}
@@ -168,7 +168,7 @@ class OpenDesk(Served):
             status, document = self._answer_batch(body, b"dry_run" in scope["query_string"])
         else:
             status, document = self._answer(path, body)
-        if self.is_cut and path == "/v1/events":
+        if self.is_cut and path.startswith(("/v1/events", "/v1/receipts/")):
             await respond(send, HTTPStatus.BAD_GATEWAY, "text/html", b"<html>")
             return
         media = PROBLEM if status >= 400 else "application/json"
