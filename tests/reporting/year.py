@@ -116,9 +116,12 @@ def rulebook() -> u.RulebookAdopted:
             self_vote=True,
             written_opinions=True,
             suspended_vote=True,
-            questions=tuple(
-                Question(about=about, form="choose", threshold=half, base="members", places=places)
-                for about, places in {FLAG: 3, PRAISE: 4, "chair": 1, "deputy": 1}.items()
+            questions=(
+                Question(about=FLAG, form="choose", threshold=half, base="members", places=3),
+                *(
+                    Question(about=about, form="agree", threshold=half, base="members")
+                    for about in (PRAISE, "chair", "deputy")
+                ),
             ),
         ),
         requirements=Requirements(),

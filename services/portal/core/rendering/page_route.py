@@ -59,8 +59,11 @@ class PageRoute(APIRoute):
         page = super().get_route_handler()
 
         async def render_page(request: Request) -> Response:
-            _CURRENT_ADDRESS.set(request_address(request))
-            return await page(request)
+            token = _CURRENT_ADDRESS.set(request_address(request))
+            try:
+                return await page(request)
+            finally:
+                _CURRENT_ADDRESS.reset(token)
 
         async def handle_request(request: Request) -> Response:
             if TABLE_PARAMETER not in request.query_params:
