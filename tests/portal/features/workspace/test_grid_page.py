@@ -100,7 +100,7 @@ def test_scores_are_typed_and_pasted_kept_over_a_reload_and_signed_once(page, de
     expect(page.locator("#outcome")).to_contain_text("Đã ghi tất cả")
 
     page.get_by_role("link", name="Về năm thi đua").click()
-    expect(page.locator("tr.total").last).to_have_text("Hạng132")
+    expect(page.locator("tr.total").last).to_have_text("Hạng 1 3 2")
     expect(page.locator("#to-review")).to_be_disabled()
 
 
@@ -136,4 +136,4 @@ def test_a_change_made_after_the_review_opened_stops_the_signature(page, desk, n
 
     expect(page.locator("#wrong")).to_contain_text("Người khác vừa sửa ô này thành: 12")
     page.get_by_role("button", name="Dùng giá trị của tôi").click()
-    expect(page.locator(".changes tbody tr")).to_have_text(["Đơn vị AA, 1.1: Cụm chấm1211"])
+    expect(page.locator(".changes tbody tr")).to_have_text(["Đơn vị AA, 1.1: Cụm chấm 12 11"])

@@ -28,3 +28,5 @@ if (file !== null) {
     file.value = "";
   });
 }
+// Until now, a click would have been lost.
+for (const control of blocked.querySelectorAll("[data-key], #source-file")) control.disabled = false;
