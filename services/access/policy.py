@@ -72,7 +72,7 @@ POLICY: Final = (
     AccessRule(
         AccessLevel.MEMBER, "/su-kien/** /dinh-chinh/** /tu-choi /de-rieng /kiem-tra /bien-nhan"
     ),
-    AccessRule(AccessLevel.MEMBER, "/ban-lam-viec/** /dang-nhap/phien"),
+    AccessRule(AccessLevel.MEMBER, "/ban-lam-viec/** /dang-nhap/phien /in-thu /in-thu.docx"),
     # The portal: the API and the archive.
     AccessRule(AccessLevel.MEMBER, "/v1/feed"),
     AccessRule(AccessLevel.CALENDAR, "/v1/units/*/calendar.ics", _READ),

@@ -57,6 +57,7 @@ ADDRESSES = [
     "/de-rieng",
     "/kiem-tra",
     "/bien-nhan",
+    "/in-thu",
     "/nam/{}/{}/{}",
     "/nam/BVHTTDL/BGPB/2020/bo-phieu/{}",
     "/nam/BVHTTDL/BGPB/2020/don-vi/{}",

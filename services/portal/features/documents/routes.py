@@ -1,4 +1,4 @@
-"""The routes of the drafts of official documents."""
+"""The routes of the drafts of official documents and of certificates."""
 
 from __future__ import annotations
 
@@ -6,6 +6,14 @@ from pathlib import Path
 from typing import Final
 
 from services.portal.core.routing import Feature
+from services.portal.features.documents.certificate_pages import (
+    certificate_files,
+    certificate_pages,
+)
 from services.portal.features.documents.document_pages import document_files, document_pages
 
-FEATURE: Final = Feature(Path(__file__).parent, files=[document_files], pages=[document_pages])
+FEATURE: Final = Feature(
+    Path(__file__).parent,
+    files=[certificate_files, document_files],
+    pages=[certificate_pages, document_pages],
+)
