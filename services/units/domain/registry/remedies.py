@@ -161,9 +161,15 @@ def _membership_change_contradicts_ranking(
 
 def clusters_with_changed_membership(before: Registry, after: Registry) -> list[str]:
     """Return the clusters whose memberships, member units or organisation differ between two registries."""
-    units = {code for code, unit in before.units.items() if after.units.get(code) != unit}
-    memberships = set(before.memberships).symmetric_difference(after.memberships)
-    memberships |= {m for m in before.memberships if m.unit in units}
+    # This runs for every registry event and offer. Containers compare their items by identity first, which
+    # saves comparing or hashing the fields of a thousand unchanged units and memberships.
+    memberships = set()
+    if before.memberships != after.memberships:
+        memberships = set(before.memberships).symmetric_difference(after.memberships)
+    if before.units != after.units:
+        kept = after.units.items()
+        units = {item[0] for item in before.units.items() if item not in kept}
+        memberships |= {m for m in before.memberships if m.unit in units}
     organised = {
         key[0]
         for key in (*before.organisations, *after.organisations)
