@@ -23,7 +23,6 @@ from services.reporting.projections.log.timeline import (
 )
 from services.reporting.projections.movement import list_good_practice_examples
 from services.reporting.projections.pledge.pledge_queries import find_pledge
-from services.reporting.projections.rulebook.rules import title_names
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.scoring.score_queries import read_unit_scores
 from services.reporting.projections.scoring.scores import protests
@@ -162,12 +161,18 @@ class DisplayNames:
     @cached_property
     def titles(self) -> Mapping[str, str]:
         """The names of the year's titles and commendations, by code."""
+        registry = self._ledger.registry(self._subject.partition("/")[0])
         if self.cycle is None:
-            registry = self._ledger.registry(self._subject)
             regulations = (*registry.regulations.values(), *registry.group_regulations.values())
             year = max((regulation.year for regulation in regulations), default=0)
             return {title.code: title.name_vi for title in registry.titles(year)}
-        return title_names(self._read, self.cycle, english=self._formatter.english)
+        # A batch names the titles of a hundred cycles, so they come from memory and not from a query each.
+        in_force, english = (
+            regulation_in_force(registry, Frame(self.cycle)),
+            self._formatter.english,
+        )
+        titles = in_force.titles if in_force else ()
+        return {title.code: title.name_en if english else title.name_vi for title in titles}
 
     @cached_property
     def dossier_document_names(self) -> dict[str, str]:

@@ -11,7 +11,8 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from services.portal.core.desk.question_tasks import split_by_question
 from services.units import queries as units
 from thidua.clock import local_day
-from thidua.contracts._declared import ABOUT
+from thidua.contracts import service_of
+from thidua.contracts._declared import ABOUT, BY_WORD
 from thidua.contracts.units import ClusterOrganised
 from thidua.deciding import duties
 from thidua.deciding.offers import offers
@@ -121,8 +122,11 @@ def available_tasks(
 
     folds = ledger.folds.values()
     scopes = [scope] if scope else duties.subjects_of(next(iter(folds)), source, local_day(at))
+    service = service_of(BY_WORD[event].TYPE) if event in BY_WORD else None
     judges = [
-        (fold, _limit_candidates(fold.judge, is_wanted, scoped=bool(scope))) for fold in folds
+        (fold, _limit_candidates(fold.judge, is_wanted, scoped=bool(scope)))
+        for fold in folds
+        if service in {None, fold.judge.service}
     ]
     actions = [
         offer
