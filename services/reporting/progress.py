@@ -377,6 +377,9 @@ def _pending_shortcomings(records: CycleRecords, today: date) -> Iterator[Pendin
 def _pending_cluster_steps(
     records: CycleRecords, schedules: Mapping[str, _StepSchedule]
 ) -> Iterator[PendingStep]:
+    if records.is_closed:
+        # A closed year accepts neither step.
+        return
     for step in ("pledge-sent", "cluster-report"):
         # A multi-year pledge was already sent to the authority in its first year.
         is_continued = step == "pledge-sent" and "pledge-continued" in records.milestones

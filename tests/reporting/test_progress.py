@@ -135,3 +135,12 @@ def test_a_settled_year_awaits_only_the_steps_that_a_rule_or_a_deadline_asks_for
     assert awaited() == set()
     assert awaited(required={"pledge"}) == {"pledge"}
     assert awaited(deadlines=Deadlines(half_year_report=by(7, 10))) == {"half-year-report"}
+
+
+@pytest.mark.parametrize("deadlines", [Deadlines(), Deadlines(cluster_report=by(11, 30))])
+def test_the_cluster_report_is_awaited_until_the_year_is_closed(deadlines):
+    def board(**records):
+        return progress("2020-12-01", deadlines=deadlines, milestones={"ranking": RX}, **records)
+
+    assert pending(board(), "cluster-report")
+    assert pending(board(is_closed=True), "cluster-report") == []
