@@ -83,6 +83,8 @@ class YearEditor:
         """What the review asks once, such as the reason for the corrections."""
         self.effects: list[Table] = []
         self.warnings: list[str] = []
+        self.results: list[tuple[str, str]] = []
+        """The labels and addresses of the pages that the review offers once the draft is signed."""
         self.kept: dict[str, Change] = {}
         """The values that the draft must hold from the signature on, so that an interrupted batch resumes."""
 

@@ -39,14 +39,12 @@ def _build(year: Planner) -> list[Table]:
         if year.request.code and year.request.ledger.shared_cycle_state(year.cycle).opened
         else []
     )
+    minutes = (
+        t("Biên bản hội nghị", "Minutes"),
+        year.public_url(f"van-ban/bien-ban-hoi-nghi/{session.name}"),
+    )
     if session.find(b.ConferenceOpened):
-        links.insert(
-            0,
-            (
-                t("Biên bản hội nghị", "Minutes"),
-                year.public_url(f"van-ban/bien-ban-hoi-nghi/{session.name}"),
-            ),
-        )
+        links.insert(0, minutes)
     if session.day.value is None:
         return [
             fields(
@@ -86,6 +84,8 @@ def _build(year: Planner) -> list[Table]:
             **{name: cell.value for name, cell in texts.items()},
         )
     session.close()
+    if (planned := session.state.conference) and planned.state in {"open", "closed"}:
+        year.results.append(minutes)
     note = (
         ""
         if approved

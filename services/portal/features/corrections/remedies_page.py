@@ -14,6 +14,7 @@ from services.portal.core.desk.remedy_labels import FINAL_RESULTS
 from services.portal.core.desk.request_context import ROOT, DeskPages
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
+from services.portal.core.workspace.editor import EDITABLE_SINCE
 from services.portal.features.corrections.blocking_entries import find_blocking_entry
 from services.portal.features.corrections.remedies import (
     correction_options,
@@ -159,6 +160,8 @@ class _CorrectionsPage(DeskPages):
                 is_single=single is not None,
                 of_others=khac,
                 is_authority=is_authority,
+                tables_reopen=desk_request.source == f"/authorities/{subject.partition('/')[0]}"
+                and fold.version() >= EDITABLE_SINCE,
                 submissions=submissions,
                 blocking=next(filter(None, blocking), None),
                 finals=self._list_submissions(

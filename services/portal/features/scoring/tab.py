@@ -100,6 +100,8 @@ def _build(year: Planner) -> list[Table]:
             is_redated=bool(is_earlier or (scored_on.is_changed and day)),
         )
     _plan_closing(year, closed_on)
+    if units.published_ranking(year.plan.ledger.folds["units"], year.cycle) is not None:
+        year.results.append((t("Bảng xếp hạng", "Ranking"), year.public_url("xep-hang")))
     points = _points_by_unit(year, columns)
     dates = [
         closed_on,

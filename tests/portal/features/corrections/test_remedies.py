@@ -228,7 +228,7 @@ def test_closing_a_year_lists_the_unfinished_work_first(scoring):
     )
     page = authority.get(f"/ban-lam-viec/BVHTTDL/sua-sai?nam={CYCLE}")
     assert page.count(">Mở lại năm thi đua<") == 1
-    assert "hãy mở lại năm thi đua trước" in page
+    assert "khi ký, sổ tự mở lại năm" in page
     assert "Liên hệ cơ quan chủ trì" not in page
 
 

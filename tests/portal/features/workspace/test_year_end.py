@@ -5,10 +5,12 @@ from __future__ import annotations
 import json
 
 import pytest
+from lxml import html
 
 from tests.portal.features.workspace.office import (
     CYCLE,
     RANKED,
+    SET_UP,
     UNITS,
     day,
     new_cluster,
@@ -167,3 +169,35 @@ async def test_the_submission_carries_the_dossiers_and_a_decision_needs_only_its
         "không có số phiếu của Hội đồng"
         in (await office.client.get(f"/nam/{CYCLE}/khen-thuong")).text
     )
+
+
+async def test_the_review_offers_the_ranking_and_the_minutes_that_exist_after_signing(tmp_path):
+    office = new_cluster(tmp_path)
+
+    async def offered(draft):
+        links = html.fromstring((await office.post("", draft)).text).xpath("//*[@id='after']/a")
+        return {link.text: link.get("href") for link in links[1:]}
+
+    assert await offered(SET_UP) == {}
+    assert list(await offered(YEAR)) == ["Bảng xếp hạng"]
+    links = await offered(YEAR | DECIDED)
+    assert list(links) == ["Bảng xếp hạng", "Biên bản hội nghị"]
+
+    await office.sign(YEAR | DECIDED)
+
+    for url in links.values():
+        assert "Đơn vị CC" in (await office.client.get(url)).raise_for_status().text
+
+
+@pytest.mark.parametrize(
+    ("closing", "expected"),
+    [({}, "thẻ Điểm"), ({"nam/ket-thuc": day("30/12")}, "các bảng của năm")],
+)
+async def test_the_corrections_page_leads_the_authority_to_the_tables(office, closing, expected):
+    await office.sign(closing)
+    desk = f"/ban-lam-viec/{office.code}"
+
+    page = await office.client.get(f"{desk}/sua-sai", params={"nam": CYCLE})
+
+    [link] = html.fromstring(page.text).xpath("//p[@class='next']/a")
+    assert (link.text, link.get("href")) == (expected, f"{desk}/nam/{CYCLE}/diem")
