@@ -14,6 +14,7 @@ from services.reporting.projections.evidence.file_signatures import (
     SIGNATURE_CHECKS,
 )
 from services.reporting.projections.evidence.signed_papers import SIGNED_PAPERS
+from services.reporting.projections.honours import HONOURS
 from services.reporting.projections.inspections import INSPECTIONS
 from services.reporting.projections.keys.invitations import INVITATIONS
 from services.reporting.projections.keys.keys import KEYS
@@ -84,6 +85,7 @@ ALL: tuple[Projection, ...] = (
     SIGNATURE_CHECKS,
     LETTERHEADS,
     IMPORTED_AWARDS,
+    HONOURS,
     CLASSES,
     COMMENDATIONS,
     ORGANISATIONS,

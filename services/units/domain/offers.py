@@ -16,6 +16,7 @@ from services.units.domain.event_context import (
     cycle_context,
     registry_context,
 )
+from services.units.domain.honours import available_honour_actions
 from services.units.domain.keys.signing_keys import (
     available_delegate_action,
     available_first_key_actions,
@@ -114,6 +115,7 @@ def available_registry_actions(context: RegistryContext) -> Iterator[Offer]:
 def available_general_registry_actions(context: RegistryContext) -> Iterator[Offer]:
     """Yield the actions that might change an authority's registry, except those that are repeated for every cluster or unit."""
     yield from available_own_key_actions(context)
+    yield from available_honour_actions(context)
     delegates = [(unit, commitment) for (unit, _), commitment in context.registry.delegates.items()]
     for unit, commitment in (*delegates, *sorted(context.registry.former_delegates)):
         if (unit, commitment) not in context.registry.erased:

@@ -8,6 +8,7 @@ from typing import Final, get_args
 from services.units.domain import (
     classes,
     evidence,
+    honours,
     log,
     recheck,
     recording,
@@ -45,6 +46,7 @@ TOPICS: Final = (
     signing_keys.TOPIC,
     invitations.TOPIC,
     takedowns.TOPIC,
+    honours.TOPIC,
     regulation.TOPIC,
     adoption.TOPIC,
     year.TOPIC,

@@ -13,6 +13,12 @@ from thidua.contracts._topics.evidence import EvidenceStoredV2 as EvidenceStored
 from thidua.contracts._topics.evidence import PaperAttached as PaperAttached
 from thidua.contracts._topics.evidence import SignatureCheck as SignatureCheck
 from thidua.contracts._topics.evidence import SignatureState as SignatureState
+from thidua.contracts._topics.honours import Honour as Honour
+from thidua.contracts._topics.honours import HonourCondition as HonourCondition
+from thidua.contracts._topics.honours import HonourCount as HonourCount
+from thidua.contracts._topics.honours import HonourQuota as HonourQuota
+from thidua.contracts._topics.honours import HonourRulesSet as HonourRulesSet
+from thidua.contracts._topics.honours import HonoursDecided as HonoursDecided
 from thidua.contracts._topics.keys import AccessGranted as AccessGranted
 from thidua.contracts._topics.keys import AccessRevoked as AccessRevoked
 from thidua.contracts._topics.keys import Algorithm as Algorithm
@@ -220,6 +226,8 @@ UnitsRegistryEvent = (
     | ClusterFormed
     | ClusterOrganised
     | AwardImported
+    | HonourRulesSet
+    | HonoursDecided
     | UnitShared
     | UnitReferenced
     | UnitReferenceEnded

@@ -406,6 +406,10 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "Cơ quan chủ trì lưu được tệp cho năm chưa mở hoặc đã đóng của cụm mình.",
             "The authority can store a file for a year of its cluster that is not open.",
         ),
+        Change(
+            "Cơ quan ghi được quy định và quyết định khen thưởng hằng năm cho cá nhân, tập thể của mình; sổ chỉ ghi số lượng.",
+            "An office can record its rules and its yearly decision on titles for its staff and divisions; the log gets only counts.",
+        ),
     ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""

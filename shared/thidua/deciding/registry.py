@@ -220,6 +220,16 @@ class Registry:
         default_factory=dict, init=False, repr=False, compare=False
     )
 
+    honour_rules: Mapping[tuple[str, int], u.HonourRulesSet] = field(default_factory=dict)
+    """The rules for the titles of staff and divisions, by office and year."""
+    honours: Mapping[tuple[str, int], u.HonoursDecided] = field(default_factory=dict)
+    """The decisions on those titles, by office and year."""
+
+    def _honour_rules_of(self, office: str, year: int) -> u.HonourRulesSet | None:
+        """Return an office's own rules for *year*, or else those of the authority."""
+        rules = self.honour_rules
+        return rules.get((office, year)) or rules.get((self.authority, year))
+
     def event_key(self, kid: str) -> Key | None:
         """Return the key with the id *kid* for checking an event's signature: a registered key or an invitation's one-time key."""
         invitation = self.invitations.get(kid)

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.core.desk.form_validation import input_field_specs
 from services.portal.core.forms.form_parsing import to_form_input
+from services.portal.features.rulebook.honour_rules import honour_rules_for
 from thidua.clock import local_day
 from thidua.contracts import units as u
 from thidua.contracts import upcast
@@ -106,6 +107,9 @@ def initial_rules(
             return _initial_dossier_checklist(task, offered, before)
         case u.RulebookAdoptedV4() as offered:
             return _initial_rulebook(ledger, task, offered)
+        case u.HonourRulesSet(unit=office, year=year):
+            rules = honour_rules_for(registry, office, year)
+            return _build_initial_form_state(task, rules.model_dump(mode="json", exclude_none=True))
         case _:
             return None
 

@@ -1,0 +1,120 @@
+"""Rules for an office's yearly titles for its staff and divisions. Eligibility is not checked, because the log has no persons."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import date
+from typing import Final, get_args
+
+from services.units.domain.event_context import (
+    RegistryContext,
+    build_action_with_editable_fields,
+    first_duplicate,
+)
+from services.units.domain.topic import Topic
+from thidua.contracts import units as u
+from thidua.deciding import Judgement, Recorded, Refused
+from thidua.deciding.offers import TEXT, Offer
+from thidua.refusals import Code
+from thidua.refusals.fact_steps import Fact
+
+_Events = u.HonourRulesSet | u.HonoursDecided
+
+
+def _decide(data: _Events, context: RegistryContext) -> Judgement:
+    registry = context.registry
+    if data.unit != registry.authority and data.unit not in registry.units:
+        return Refused(Code.UNIT_UNKNOWN, {"given": data.unit, "date": str(context.day)})
+    if context.event.unit not in {None, data.unit}:
+        may = [Fact.AUTHORITY_SOURCE(registry.authority), Fact.UNIT_SOURCE(data.unit)]
+        return Refused(Code.ROLE_REQUIRED, {"required": may, "held": [context.event.source]})
+    if isinstance(data, u.HonoursDecided):
+        return _check_decision(data, context) or Recorded()
+    if registry.honour_rules.get((data.unit, data.year)) == data:
+        return Refused(Code.ALREADY_DONE, {"what": Fact.HONOUR_RULES(data.unit, data.year)})
+    fault = next(_faults_of_rules(data), None)
+    return Recorded() if fault is None else Refused(Code.RULEBOOK_INVALID, {"fault": fault})
+
+
+def _faults_of_rules(rules: u.HonourRulesSet) -> Iterator[str]:
+    titles = {title.short: title for title in rules.titles}
+    order = list(titles)
+    for names in (
+        [title.short for title in rules.titles],
+        [f"{title.name_vi} ({title.recipient})" for title in rules.titles],
+        [quota.short for quota in rules.quotas],
+    ):
+        if twice := first_duplicate(tuple(names)):
+            yield Fact.TITLE_STANDS_TWICE(twice)
+    for title in rules.titles:
+        if (title.multiple or 0) < 0:
+            yield Fact.TITLE_MULTIPLE_BELOW_ZERO(title.short)
+        if all(condition.short != title.short for condition in rules.conditions):
+            yield Fact.HONOUR_WITHOUT_CONDITION(title.short)
+    for row in (*rules.conditions, *rules.quotas):
+        if row.short not in titles:
+            yield Fact.HONOUR_NOT_LISTED(row.short)
+            continue
+        lower, recipient = order[: order.index(row.short)], titles[row.short].recipient
+        if isinstance(row, u.HonourQuota):
+            needed: str | None = row.base
+            lower.append(row.short)
+        else:
+            needed = (row.held or "") if row.kind == "title" else None
+            if row.kind == "class" and row.minimum is None:
+                yield Fact.HONOUR_WITHOUT_CLASS(row.short)
+            if row.members is not None:
+                if recipient != "division":
+                    yield Fact.HONOUR_WITHOUT_MEMBERS(row.short)
+                recipient = "individual"
+        if needed is not None and (needed not in lower or titles[needed].recipient != recipient):
+            yield Fact.HONOUR_NEEDS_LOWER(row.short, needed)
+
+
+def _check_decision(data: u.HonoursDecided, context: RegistryContext) -> Refused | None:
+    registry, first_day = context.registry, date(data.year, 1, 1)
+    if (data.unit, data.year) in registry.honours:
+        return Refused(Code.ALREADY_DONE, {"what": Fact.HONOURS(data.unit, data.year)})
+    if not first_day <= data.decided_on <= context.day:
+        is_early = data.decided_on < first_day
+        expected = Fact.FROM_DAY(first_day) if is_early else Fact.UNTIL_DAY(context.day)
+        return Refused(Code.DATE_INVALID, {"given": str(data.decided_on), "expected": expected})
+    rules = registry._honour_rules_of(data.unit, data.year)
+    if rules is None or rules.digest != data.rules:
+        what = Fact.HONOUR_RULES(data.unit, data.year)
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": what, "given": data.rules})
+    # An office need not wait for its authority to record the salary.
+    salary = registry.salary(data.decided_on) or data.salary
+    if salary != data.salary:
+        return Refused(Code.REWARD_MISMATCH, {"expected": salary, "given": data.salary})
+    titles = {(title.name_vi, title.recipient): title for title in rules.titles if not title.upward}
+    total = 0
+    for count in data.counts:
+        title = titles.pop((count.name_vi, count.recipient), None)
+        if title is None:
+            return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.TITLE, "given": count.name_vi})
+        amount = rules.reward(title, salary)
+        if count.paid > count.granted or (title.kind != "title" and count.paid < count.granted):
+            amounts = {"expected": count.granted * amount, "given": count.paid * amount}
+            return Refused(Code.REWARD_MISMATCH, amounts)
+        total += count.paid * amount
+    if total != data.reward:
+        return Refused(Code.REWARD_MISMATCH, {"expected": total, "given": data.reward})
+    return None
+
+
+def available_honour_actions(context: RegistryContext) -> Iterator[Offer]:
+    """Yield the actions that set the publisher's own rules, for the years that it may be deciding now."""
+    title = u.Honour(short="A", name_vi=TEXT, recipient="individual", kind="title")
+    for year in (context.day.year - 1, context.day.year):
+        rules = u.HonourRulesSet(
+            unit=context.event.unit or context.registry.authority,
+            year=year,
+            basis=TEXT,
+            titles=(title,),
+            conditions=(u.HonourCondition(short="A", kind="attested"),),
+        )
+        yield build_action_with_editable_fields(rules, context, "unit", "year")
+
+
+TOPIC: Final = Topic(get_args(_Events), decide=_decide)
