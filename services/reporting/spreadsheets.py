@@ -25,6 +25,7 @@ _FORMULA_PREFIXES: Final = ("=", "+", "-", "@", "\t", "\r")
 _NEGATIVE_NUMBER: Final = re.compile(r"-[0-9]+(?:\.[0-9]+)?")
 _MAX_CELL_LENGTH: Final = 32_767
 _COLUMN_WIDTH: Final = 18
+_MAX_COLUMN_WIDTH: Final = 50
 
 
 class Sheet(NamedTuple):
@@ -81,12 +82,16 @@ def build_xlsx_workbook(
     for source in sheets:
         sheet = book.add_worksheet(source.name)
         sheet.freeze_panes(1, 0)
-        sheet.set_column(0, max(len(source.head) - 1, 0), _COLUMN_WIDTH)
+        widths = dict.fromkeys(range(len(source.head)), _COLUMN_WIDTH)
         for column_index, name in enumerate(source.head):
             sheet.write_string(0, column_index, name, formats["head"])
         for row_index, row in enumerate(source.rows, 1):
             for column_index, value in enumerate(row):
                 _write_cell(sheet, row_index, column_index, value, formats)
+                if isinstance(value, str) and len(value) > widths.get(column_index, 0):
+                    widths[column_index] = len(value)
+        for column_index, width in widths.items():
+            sheet.set_column(column_index, column_index, min(width, _MAX_COLUMN_WIDTH))
     book.close()
     return out.getvalue()
 
