@@ -40,7 +40,10 @@ DETAIL_PAGES: Final = {
     },
     "/diem": {"/xep-hang": ("Bảng xếp hạng", "Ranking")},
     "/hoi-nghi": {"/bo-phieu": ("Các cuộc bỏ phiếu", "Ballots")},
-    "/khen-thuong": {"/ho-so": ("Hồ sơ", "Dossiers")},
+    "/khen-thuong": {
+        "/ho-so": ("Hồ sơ", "Dossiers"),
+        "/in-bang-khen": ("In bằng khen, giấy khen", "Print certificates"),
+    },
 }
 """The further pages that belong to a tab."""
 

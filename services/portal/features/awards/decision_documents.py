@@ -34,7 +34,8 @@ def _awards_by_decision(facts: DocumentData) -> dict[str, list[Award]]:
         if award.state != "refused":
             titles.setdefault(award.award, {}).setdefault(award.decision, []).append(award)
     return {
-        title if number == 1 else f"{title}-lan-{number}": awards
+        # The order of the proposals, which no correction changes, gives the certificates' numbers.
+        title if number == 1 else f"{title}-lan-{number}": sorted(awards, key=facts.awards.index)
         for title, decisions in titles.items()
         for number, awards in enumerate(decisions.values(), 1)
         if any(award.state in ("proposed", "decided") for award in awards)

@@ -2,21 +2,59 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated
+from typing import TYPE_CHECKING, Annotated, Final
 
 from fastapi import APIRouter, Query
 from fastapi.responses import HTMLResponse, Response
 
-from services.portal.core.documents.certificates import LAYOUTS, Printing, calibration_file
+from services.portal.core.documents.certificates import (
+    LAYOUTS,
+    Printing,
+    calibration_file,
+    certificates_file,
+)
+from services.portal.core.documents.facts import DocumentData
 from services.portal.core.documents.packing import MEDIA
+from services.portal.core.documents.subjects import YEAR
+from services.portal.core.rendering import parameters as given
+from services.portal.core.rendering.errors import require_found
+from services.portal.core.rendering.formatting import Formatter
+from services.portal.core.routing import CYCLE_PAGE
+from services.portal.features.documents.award_certificates import (
+    award_certificates,
+    conferred_awards,
+)
+from services.reporting.projections.year.cycles import find_cycle
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site
+
+_CERTIFICATES: Final = "/in-bang-khen"
+
+
+class _Selection(Printing, frozen=True):
+    which: str = ""
 
 
 def certificate_pages(site: Site, language: str) -> APIRouter:
     """Return the routes of the pages with the printing options."""
     routes = APIRouter()
+
+    @routes.get(f"{CYCLE_PAGE}{_CERTIFICATES}")
+    def certificates_page(cycle: given.Cycle, which: given.FilterText = None) -> HTMLResponse:
+        return site.render_cycle_page(
+            "certificates.html",
+            language,
+            cycle,
+            _CERTIFICATES,
+            "/awards",
+            lambda read: {
+                "conferred": [one for one in conferred_awards(read, cycle) if one.is_in_force],
+                "which": which,
+                "layouts": LAYOUTS,
+            },
+            shows_results=True,
+        )
 
     @routes.get("/in-thu")
     def calibration_page() -> HTMLResponse:
@@ -28,9 +66,21 @@ def certificate_pages(site: Site, language: str) -> APIRouter:
     return routes
 
 
-def certificate_files(site: Site) -> APIRouter:  # noqa: ARG001
+def certificate_files(site: Site) -> APIRouter:
     """Return the routes of the Word files."""
     routes = APIRouter()
+
+    @routes.get(f"{CYCLE_PAGE}{_CERTIFICATES}.docx")
+    def download_certificates(
+        cycle: given.Cycle, chosen: Annotated[_Selection, Query()]
+    ) -> Response:
+        with site.read_models.open_snapshot() as read:
+            require_found(find_cycle(read, cycle), cycle)
+            facts = DocumentData(read, cycle, YEAR, Formatter("vi", read, cycle), site.boxes)
+            certificates = award_certificates(facts, chosen.which)
+        require_found(certificates or None, chosen.which or cycle)
+        content = certificates_file(certificates, chosen, sandbox=site.sandbox)
+        return _download(content, "-".join(("bang-khen", *cycle.split("/")[1:])))
 
     @routes.get("/in-thu.docx")
     def download_calibration(printing: Annotated[Printing, Query()]) -> Response:

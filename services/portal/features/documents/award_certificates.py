@@ -1,0 +1,100 @@
+"""The certificates of the awards and commendations that a cycle's log records as decided."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from services.portal.core.documents.blocks import DOTS, PERSON
+from services.portal.core.documents.certificates import Certificate
+from services.portal.core.documents.facts import to_day
+from services.portal.core.documents.signers import SignerTitle, signer_title_for_organisation
+from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.commendations import Commendation, list_commendations
+from services.reporting.projections.year.cycles import all_cycles
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from services.portal.core.documents.facts import DocumentData
+    from services.reporting.snapshot import ReadSnapshot
+
+_DECISION_WORD: Final = re.compile(r"^(QĐ|Quyết định)( số)?:? +", re.IGNORECASE)
+
+
+class Conferred(NamedTuple):
+    """An award that a decision conferred. *commendation* is ``None`` for a yearly award."""
+
+    title: str
+    unit: str
+    decision: str
+    decided_on: str
+    is_in_force: bool
+    commendation: Commendation | None = None
+
+    @property
+    def key(self) -> str:
+        """The award's name in an address."""
+        code = f"/{self.commendation.commendation}" if self.commendation else ""
+        return f"{self.title}/{self.unit}{code}"
+
+
+def conferred_awards(read: ReadSnapshot, cycle: str) -> Iterator[Conferred]:
+    """Yield a cycle's yearly awards and then its commendations, each in the order of their proposals."""
+    for one in (*read_awards(read, cycle).rows, *reversed(list_commendations(read, cycle))):
+        if one.award and one.decision and one.decided_on:
+            ad_hoc = one if isinstance(one, Commendation) else None
+            yield Conferred(
+                one.award, one.unit, one.decision, one.decided_on, one.state == "decided", ad_hoc
+            )
+
+
+def award_certificates(facts: DocumentData, which: str) -> list[Certificate]:
+    """Return the certificates of the awards in force; *which* is an award's key, a title's code, or empty for all."""
+    serials, certificates = Counter[tuple[str, str]](), []
+    # One decision may cover several clusters, and a revoked award keeps its number.
+    for cycle in all_cycles(facts.read, authority=facts.authority):
+        for one in conferred_awards(facts.read, cycle.cycle) if cycle.year == facts.year else ():
+            serials[listed := (one.title, one.decision)] += 1
+            if cycle.cycle == facts.cycle and one.is_in_force and which in ("", one.title, one.key):
+                certificates.append(_certificate(facts, one, serials[listed]))
+    return certificates
+
+
+def _certificate(facts: DocumentData, one: Conferred, serial: int) -> Certificate:
+    facts = facts.as_of_date(one.decided_on)
+    titles = facts.regulation.titles if facts.regulation else ()
+    is_title = any(title.code == one.title and title.kind == "title" for title in titles)
+    name, body = (
+        facts.formatter.title_or_office_name(one.title),
+        facts.other_awarding_body(one.title),
+    )
+    signer = signer_title_for_organisation(body or facts.authority_name)
+    if body == facts.cluster_name:
+        chair = facts.apply_cluster_terms("Cụm trưởng")
+        signer = SignerTitle(chair, f"{chair} {body}")
+    recipient, belongs_to = facts.unit_full_name(one.unit), facts.cluster_name
+    achievement = f"Đã có thành tích xuất sắc trong phong trào thi đua năm {facts.year_label}"
+    if ad_hoc := one.commendation:
+        achievement = ad_hoc.achieved
+        if ad_hoc.who == "individual":
+            # The log has only the person's post.
+            recipient, belongs_to = PERSON, f"{ad_hoc.name_vi}, {recipient}"
+        elif ad_hoc.who == "division":
+            recipient, belongs_to = ad_hoc.name_vi, recipient
+    return Certificate(
+        issuer=signer.in_full,
+        # The line above already says whose "Bằng khen" it is.
+        award=name if is_title else name.partition(" của ")[0],
+        is_title=is_title,
+        recipient=recipient,
+        belongs_to=belongs_to,
+        achievement=achievement,
+        decision_number=_DECISION_WORD.sub("", one.decision),
+        decided_on=to_day(one.decided_on),
+        place="" if body else facts.office.place or "",
+        signer_title=signer.title,
+        signer_name=DOTS,
+        serial=serial,
+    )
