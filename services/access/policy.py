@@ -72,7 +72,8 @@ POLICY: Final = (
     AccessRule(
         AccessLevel.MEMBER, "/su-kien/** /dinh-chinh/** /tu-choi /de-rieng /kiem-tra /bien-nhan"
     ),
-    AccessRule(AccessLevel.MEMBER, "/ban-lam-viec/** /dang-nhap/phien /in-thu /in-thu.docx"),
+    AccessRule(AccessLevel.MEMBER, "/thong-ke /in-thu /in-thu.docx"),
+    AccessRule(AccessLevel.MEMBER, "/ban-lam-viec/** /dang-nhap/phien"),
     # The portal: the API and the archive.
     AccessRule(AccessLevel.MEMBER, "/v1/feed"),
     AccessRule(AccessLevel.CALENDAR, "/v1/units/*/calendar.ics", _READ),

@@ -25,6 +25,7 @@ from services.portal.core.routing import Site
 from services.portal.features.agenda import routes as agenda
 from services.portal.features.audit import routes as audit
 from services.portal.features.audit.archive_files import ArchiveFiles
+from services.portal.features.award_statistics import routes as award_statistics
 from services.portal.features.awards import routes as awards
 from services.portal.features.classes import routes as classes
 from services.portal.features.commendations import routes as commendations
@@ -72,6 +73,7 @@ FEATURES: Final = (
     reports.FEATURE,  # has fixed desk paths where the others have a unit's code
     agenda.FEATURE,
     audit.FEATURE,
+    award_statistics.FEATURE,
     awards.FEATURE,
     classes.FEATURE,
     commendations.FEATURE,

@@ -59,6 +59,7 @@ PAGES: Final = (
     f"/nam/{YEAR}",
     f"/nam/{YEAR}/xep-hang",
     "/don-vi/LCA",
+    "/thong-ke",
 )
 DESK: Final = "/ban-lam-viec/LCA"
 TIMES: Final = 5

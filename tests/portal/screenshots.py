@@ -46,6 +46,8 @@ SCREENS: Final = {
         "pledge": f"/nam/{CYCLE}/giao-uoc",
         "unit": f"/nam/{CYCLE}/don-vi/LCA",
         "minutes": f"/nam/{CYCLE}/van-ban/bien-ban-hoi-nghi",
+        "certificates": f"/nam/{CYCLE}/in-bang-khen",
+        "statistics": "/thong-ke",
         "help": "/tro-giup",
     },
 }

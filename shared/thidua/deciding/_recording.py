@@ -123,14 +123,15 @@ def is_event_about_unit(data: EventData, unit: str) -> bool:
 
 def is_same_name(name: str, other: str) -> bool:
     """Return whether two names differ at most in case, spacing and the place of a tone mark (``hóa``, ``hoá``)."""
-    return _letters_of_words(name) == _letters_of_words(other)
+    return name_identity(name) == name_identity(other)
 
 
-def _letters_of_words(name: str) -> list[list[str]]:
-    return [
-        sorted(word, key=_TONE_MARKS.__contains__)
+def name_identity(name: str) -> tuple[str, ...]:
+    """Return the words of a name in a form that is equal for the same names."""
+    return tuple(
+        "".join(sorted(word, key=_TONE_MARKS.__contains__))
         for word in unicodedata.normalize("NFD", name.casefold()).split()
-    ]
+    )
 
 
 def units_of_office(registry: Registry, codes: Iterable[str]) -> list[str]:

@@ -36,6 +36,7 @@ PAGES = [
     "/tu-choi",
     "/kiem-tra",
     "/du-lieu-mo",
+    "/thong-ke",
     YEAR,
     f"{YEAR}/xep-hang",
     f"{YEAR}/don-vi/LCA",

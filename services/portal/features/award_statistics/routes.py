@@ -1,0 +1,72 @@
+"""The page of a year's award statistics, whose tables are also its workbooks."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Final
+
+from fastapi import APIRouter, Query
+from fastapi.responses import HTMLResponse
+
+from services.portal.core.rendering.errors import require_found
+from services.portal.core.rendering.page_route import PageRoute
+from services.portal.core.rendering.paging import PageNumber, paginate
+from services.portal.core.routing import Feature
+from services.reporting.name_order import name_key
+from services.reporting.projections.awards.statistics import award_counts, compare_years
+from services.reporting.projections.registry.unit_queries import get_name_lookup
+from services.reporting.projections.registry.units import authorities, units
+
+if TYPE_CHECKING:
+    from services.portal.core.routing import Site
+
+_LINES_PER_PAGE: Final = 300
+
+
+def _pages(site: Site, language: str) -> APIRouter:
+    routes = APIRouter(route_class=PageRoute)
+
+    @routes.get("/thong-ke")
+    def statistics_page(
+        year: Annotated[int | None, Query(alias="nam", ge=1, le=9999)] = None,
+        office: Annotated[str, Query(alias="co-quan", pattern=r"^([A-Z0-9-]{2,16})?$")] = "",
+        page: PageNumber = 1,
+    ) -> HTMLResponse:
+        with site.read_models.open_snapshot() as read:
+            if office:
+                known = read.first(units, unit=office) or read.first(authorities, authority=office)
+                require_found(known, office)
+            counts = award_counts(read)
+            chosen = [one for one in counts if office in ("", one.office, one.authority)]
+            year = year or max((one.year for one in chosen), default=0)
+            names = get_name_lookup(read)
+            listed = {code for one in counts for code in (one.office, one.authority)}
+            offices = names.sort_by_name({*listed, office} - {""})
+            order = {code: place for place, code in enumerate(offices)}
+            lines = compare_years(chosen, year)
+            lines.sort(key=lambda line: (order[line.office], name_key(line.title), line.who))
+            totals = compare_years((one._replace(office="") for one in chosen), year)
+            total = compare_years(
+                (one._replace(office="", title="", who="") for one in chosen), year
+            )
+            return site.renderer.render_page(
+                "statistics.html",
+                language,
+                "/thong-ke",
+                read,
+                year=year,
+                years=sorted({year, *(one.year for one in counts)} - {0}, reverse=True),
+                office=office,
+                offices=offices,
+                totals=sorted(totals, key=lambda line: (name_key(line.title), line.who)),
+                total=next(iter(total), None),
+                page=paginate(lines, page, _LINES_PER_PAGE),
+                imported=sum(
+                    one.number for one in chosen if one.year == year and one.reward is None
+                ),
+            )
+
+    return routes
+
+
+FEATURE: Final = Feature(Path(__file__).parent, pages=[_pages])

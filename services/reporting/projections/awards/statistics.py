@@ -1,0 +1,117 @@
+"""The counts of all awards in force, from every read model that has some."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, NamedTuple
+
+from services.reporting.projections.awards.awards import awards
+from services.reporting.projections.commendations import commendations
+from services.reporting.projections.registry.imported_awards import imported_awards
+from services.reporting.projections.registry.units import units
+from services.reporting.projections.rulebook.rules import title_names
+from thidua.deciding._recording import is_same_name, name_identity
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator
+
+    from services.reporting.rows import Row
+    from services.reporting.snapshot import ReadSnapshot
+
+
+class AwardCount(NamedTuple):
+    """Awards of one title to an office, or to its divisions or persons (*who*). An imported award's *reward* is unknown."""
+
+    authority: str
+    office: str
+    year: int
+    title: str
+    who: str
+    number: int
+    reward: int | None
+
+
+@dataclass(slots=True)
+class StatisticsLine:
+    """The number and reward money of an office's awards of one title and kind, in a year and the year before."""
+
+    office: str
+    title: str
+    who: str
+    count: int = 0
+    count_before: int = 0
+    reward: int | None = None
+    reward_before: int | None = None
+
+
+def award_counts(read: ReadSnapshot) -> list[AwardCount]:
+    """Return the awards in force of all years. An imported award that the log also decided is left to the log."""
+    decided = list(_decided_awards(read))
+    counts = [one for one, row in decided if row["state"] == "decided"]
+    unmatched = defaultdict(list)
+    for one, row in decided:
+        if one.who == "unit":
+            unmatched[one.office].append((one, row))
+    authority_of = {row["unit"]: row["authority"] for row in read.rows(units)}
+    for row in read.rows(imported_awards):
+        unit = row["unit"]
+        if twin := next((pair for pair in unmatched[unit] if _is_same_award(row, *pair)), None):
+            unmatched[unit].remove(twin)
+        else:
+            authority = authority_of.get(unit, "")
+            counts.append(
+                AwardCount(authority, unit, row["year"], row["title_vi"], "unit", 1, None)
+            )
+    return counts
+
+
+def compare_years(counts: Iterable[AwardCount], year: int) -> list[StatisticsLine]:
+    """Add up the *counts* of a year and of the year before. Titles match by name, because only some have a code."""
+    lines: dict[tuple[object, ...], StatisticsLine] = {}
+    for one in (one for one in counts if one.year in (year, year - 1)):
+        key = (one.office, name_identity(one.title), one.who)
+        line = lines.setdefault(key, StatisticsLine(one.office, one.title, one.who))
+        if one.year == year:
+            line.count += one.number
+            line.reward = _add(line.reward, one.reward)
+        else:
+            line.count_before += one.number
+            line.reward_before = _add(line.reward_before, one.reward)
+    return list(lines.values())
+
+
+def _add(total: int | None, amount: int | None) -> int | None:
+    return total if amount is None else (total or 0) + amount
+
+
+def _decided_awards(read: ReadSnapshot) -> Iterator[tuple[AwardCount, Row]]:
+    """Yield each yearly award and commendation that was conferred, even if it has ended since, with its row."""
+    names: dict[str, dict[str, str]] = {}
+    for row in (*read.rows(awards), *read.rows(commendations)):
+        if row["decision"] is not None:
+            cycle, code = row["cycle"], row["award"]
+            if cycle not in names:
+                names[cycle] = title_names(read, cycle)
+            authority, _, year = cycle.split("/")
+            title, who = names[cycle].get(code, code), row.get("who", "unit")
+            yield AwardCount(authority, row["unit"], int(year), title, who, 1, row["reward"]), row
+
+
+def _is_same_award(imported: Row, decided: AwardCount, row: Row) -> bool:
+    """
+    Return whether an imported award is one that the log decided for the same unit.
+
+    Records word things freely. If both have a decision's number, it decides, with the title's first word
+    (``Cờ``, ``Bằng``) and the year or the day of the decision. Otherwise the year and the title decide.
+    """
+    is_same_year = imported["year"] == decided.year
+    theirs, ours = (re.search(r"\d+", each["decision"] or "") for each in (imported, row))
+    if theirs is None or ours is None:
+        return is_same_year and is_same_name(imported["title_vi"], decided.title)
+    return (
+        int(theirs[0]) == int(ours[0])
+        and (is_same_year or imported["decided_on"] == row["decided_on"])
+        and name_identity(imported["title_vi"])[:1] == name_identity(decided.title)[:1]
+    )

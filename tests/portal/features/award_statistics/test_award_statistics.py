@@ -1,0 +1,95 @@
+"""The statistics count each award in force once, in its year, beside the year before."""
+
+from __future__ import annotations
+
+from datetime import date
+from io import BytesIO
+
+import openpyxl
+import pytest
+
+from tests.portal.support.amended_awards import amended_awards
+from tests.portal.support.html import Page
+from tests.portal.support.sites import followed, site_on
+from tests.reporting.entries import MINISTRY
+from thidua.contracts import units as u
+
+FLAG, PRAISE = "Cờ thi đua của Bộ", "Bằng khen của Bộ trưởng"
+UNIT, DIVISION, PERSON = "Đơn vị", "Tập thể trực thuộc", "Cá nhân"
+IMPORTS = (
+    # The log has these too.
+    ("LCA", 2020, "cờ thi đua  của bộ", None, None),
+    ("CBG", 2021, "Bằng khen của Bộ VHTTDL", "400/QĐ-BVHTTDL", date(2021, 2, 5)),
+    ("LCH", 2020, FLAG, "Quyết định số 400", None),
+    # These are other awards.
+    ("LCA", 2019, FLAG.upper(), "QĐ 400", None),
+    ("DBN", 2020, PRAISE, "QĐ 77", None),
+    ("HGI", 2020, "=1+1 <b>", "QĐ 400", None),
+)
+
+
+@pytest.fixture(scope="module")
+def amended(tmp_path_factory):
+    log = amended_awards()
+    for unit, year, title, decision, day in IMPORTS:
+        values = {"unit": unit, "year": year, "title_vi": title, "decision": decision}
+        log.publish_event(
+            MINISTRY, u.AwardImported(reference="kt", decided_on=day, basis="Sổ", **values)
+        )
+    with followed(log, tmp_path_factory.mktemp("awards")) as engine:
+        yield engine
+
+
+@pytest.fixture
+async def reader(amended, visit):
+    async with visit(site_on(amended)) as client:
+        yield client
+
+
+async def sheet(reader, number, query):
+    answer = (await reader.get(f"/thong-ke?bang={number}.xlsx&{query}")).raise_for_status()
+    found = openpyxl.load_workbook(BytesIO(answer.content)).active
+    rows = list(found.iter_rows(min_row=2))
+    assert found.column_dimensions["A"].width >= max(len(row[0].value) for row in rows)
+    assert all(cell.data_type != "f" for row in rows for cell in row)
+    return [tuple(cell.value for cell in row) for row in rows]
+
+
+async def test_each_award_in_force_counts_once(reader):
+    assert await sheet(reader, 1, "nam=2020") == [
+        ("=1+1 <b>", UNIT, 1, 0, None, None),
+        (PRAISE, DIVISION, 1, 0, 2_980_000, None),
+        (PRAISE, PERSON, 1, 0, 2_980_000, None),
+        (PRAISE, UNIT, 5, 0, 11_920_000, None),
+        (FLAG, UNIT, 1, 1, 12_000_000, None),
+        ("Tổng cộng", None, 9, 1, 29_880_000, None),
+    ]
+
+
+async def test_the_latest_year_stands_beside_the_one_before_with_former_members(reader):
+    assert [row for row in await sheet(reader, 2, "") if row[2] == UNIT] == [
+        ("Sở Mới", "=1+1 <b>", UNIT, 0, 1, None, None),
+        ("Sở Mới", PRAISE, UNIT, 0, 1, None, 2_980_000),
+        ("Sở VHTTDL Cao Bằng", PRAISE, UNIT, 0, 1, None, 2_980_000),
+        ("Sở VHTTDL Điện Biên", PRAISE, UNIT, 0, 2, None, 2_980_000),
+        ("Sở VHTTDL Lạng Sơn", PRAISE, UNIT, 0, 1, None, 2_980_000),
+        ("Sở VHTTDL Lào Cai", FLAG, UNIT, 1, 1, 11_920_000, 12_000_000),
+        ("Sở VHTTDL Sơn La", FLAG, UNIT, 1, 0, 11_920_000, None),
+    ]
+
+
+async def test_an_office_sees_its_own_awards_and_an_authority_those_of_its_units(reader):
+    assert await sheet(reader, 2, "co-quan=SLA") == [
+        ("Sở VHTTDL Sơn La", FLAG, UNIT, 1, 0, 11_920_000, None),
+        ("Tổng cộng", None, None, 1, 0, 11_920_000, None),
+    ]
+    assert await sheet(reader, 2, "co-quan=BVHTTDL") == await sheet(reader, 2, "")
+    assert "Chưa có khen thưởng nào" in (await reader.get("/thong-ke?co-quan=LCH")).text
+    assert (await reader.get("/thong-ke?co-quan=KHONG")).status_code == 404
+
+
+async def test_the_page_gives_the_totals_and_says_how_many_were_imported(reader):
+    text = Page.read((await reader.get("/thong-ke?nam=2020")).text).text
+    assert "9 lượt khen thưởng, năm trước 1. Tiền thưởng: 29.880.000 đồng" in text
+    assert "không có số tiền thưởng: 2." in text
+    assert "=1+1 <b>" in text
