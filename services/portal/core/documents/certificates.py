@@ -248,9 +248,9 @@ def _count_lines(words: Iterable[float], room: float) -> int:
 
 @lru_cache(maxsize=512)
 def _letter_width(letter: str) -> float:
-    base, *marks = unicodedata.normalize("NFD", letter)
-    horn = 0.07 if "\N{COMBINING HORN}" in marks else 0
-    return (_WIDTHS.get(base, 1) + horn) * 1.02
+    parts = unicodedata.normalize("NFD", letter)
+    horn = 0.07 if "\N{COMBINING HORN}" in parts else 0
+    return (_WIDTHS.get(parts[0], 1) + horn) * 1.02
 
 
 def _frame(x: float, y: float, width: float, printing: Printing, height: float = 0) -> str:

@@ -10,7 +10,7 @@ from services.portal.core.documents.blocks import DOTS, PERSON
 from services.portal.core.documents.certificates import Certificate
 from services.portal.core.documents.facts import to_day
 from services.portal.core.documents.signers import SignerTitle, signer_title_for_organisation
-from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.awards.awards import Award, read_awards
 from services.reporting.projections.commendations import Commendation, list_commendations
 from services.reporting.projections.year.cycles import all_cycles
 
@@ -42,7 +42,8 @@ class Conferred(NamedTuple):
 
 def conferred_awards(read: ReadSnapshot, cycle: str) -> Iterator[Conferred]:
     """Yield a cycle's yearly awards and then its commendations, each in the order of their proposals."""
-    for one in (*read_awards(read, cycle).rows, *reversed(list_commendations(read, cycle))):
+    rows: list[Award | Commendation] = [*read_awards(read, cycle).rows]
+    for one in rows + list_commendations(read, cycle)[::-1]:
         if one.award and one.decision and one.decided_on:
             ad_hoc = one if isinstance(one, Commendation) else None
             yield Conferred(
