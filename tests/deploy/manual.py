@@ -44,6 +44,8 @@ NOT_RUN: Final = {
     "docker volume rm thidua_postgres-17-data": "it needs a stopped stack; it is run with the lost database",
     "thidua serve": "the alternative to Compose, which does not end; tests/deploy/from_serve.py runs it",
     "thidua verify": "a command's name; tests/deploy/named_faults.py runs it on the archive",
+    "thidua vault put|list|show|disclose|erase|backup|restore": "the names of commands for use without Compose",
+    "thidua admin": "a command's name, for an installation without Compose",
     "thidua outbox flush": "a publisher's command, which needs its key and outbox",
     "docker compose down -v": "what nobody may do",
     "thidua status --at door=https://…": "an example of an option",
