@@ -13,7 +13,12 @@ from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.rendering.paging import PageNumber, paginate
 from services.portal.core.routing import Feature
 from services.reporting.name_order import name_key
-from services.reporting.projections.awards.statistics import award_counts, compare_years
+from services.reporting.projections.awards.statistics import (
+    StatisticsLine,
+    award_counts,
+    compare_years,
+)
+from services.reporting.projections.honours import honour_decisions
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.registry.units import authorities, units
 
@@ -21,6 +26,10 @@ if TYPE_CHECKING:
     from services.portal.core.routing import Site
 
 _LINES_PER_PAGE: Final = 300
+
+
+def _title_order(line: StatisticsLine) -> tuple[object, ...]:
+    return not line.title, name_key(line.title), line.who
 
 
 def _pages(site: Site, language: str) -> APIRouter:
@@ -44,7 +53,7 @@ def _pages(site: Site, language: str) -> APIRouter:
             offices = names.sort_by_name({*listed, office} - {""})
             order = {code: place for place, code in enumerate(offices)}
             lines = compare_years(chosen, year)
-            lines.sort(key=lambda line: (order[line.office], name_key(line.title), line.who))
+            lines.sort(key=lambda line: (order[line.office], _title_order(line)))
             totals = compare_years((one._replace(office="") for one in chosen), year)
             total = compare_years(
                 (one._replace(office="", title="", who="") for one in chosen), year
@@ -58,12 +67,16 @@ def _pages(site: Site, language: str) -> APIRouter:
                 years=sorted({year, *(one.year for one in counts)} - {0}, reverse=True),
                 office=office,
                 offices=offices,
-                totals=sorted(totals, key=lambda line: (name_key(line.title), line.who)),
+                # An authority's decision on its own staff names the office that made it.
+                own_names={
+                    row["unit"]: row["name_vi"]
+                    for row in read.rows(honour_decisions)
+                    if row["unit"] == row["authority"] and row["year"] <= year
+                },
+                totals=sorted(totals, key=_title_order),
                 total=next(iter(total), None),
                 page=paginate(lines, page, _LINES_PER_PAGE),
-                imported=sum(
-                    one.number for one in chosen if one.year == year and one.reward is None
-                ),
+                imported=sum(one.number for one in chosen if one.year == year and one.is_imported),
             )
 
     return routes

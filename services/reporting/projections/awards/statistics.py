@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from services.reporting.projections.awards.awards import awards
 from services.reporting.projections.commendations import commendations
+from services.reporting.projections.honours import honour_decisions
 from services.reporting.projections.registry.imported_awards import imported_awards
 from services.reporting.projections.registry.units import units
 from services.reporting.projections.rulebook.rules import title_names
@@ -22,7 +23,7 @@ if TYPE_CHECKING:
 
 
 class AwardCount(NamedTuple):
-    """Awards of one title to an office, or to its divisions or persons (*who*). An imported award's *reward* is unknown."""
+    """Awards of one title to an office, or to its divisions or persons (*who*). An unknown *reward* is ``None``."""
 
     authority: str
     office: str
@@ -31,6 +32,7 @@ class AwardCount(NamedTuple):
     who: str
     number: int
     reward: int | None
+    is_imported: bool = False
 
 
 @dataclass(slots=True)
@@ -62,9 +64,20 @@ def award_counts(read: ReadSnapshot) -> list[AwardCount]:
         else:
             authority = authority_of.get(unit, "")
             counts.append(
-                AwardCount(authority, unit, row["year"], row["title_vi"], "unit", 1, None)
+                AwardCount(
+                    authority, unit, row["year"], row["title_vi"], "unit", 1, None, is_imported=True
+                )
             )
-    return counts
+    return [*counts, *_staff_titles(read)]
+
+
+def _staff_titles(read: ReadSnapshot) -> Iterator[AwardCount]:
+    """Yield the counts of the offices' own decisions. The log has only their total reward, which gets no title."""
+    for row in read.rows(honour_decisions):
+        office = (row["authority"], row["unit"], row["year"])
+        for one in row["counts"]:
+            yield AwardCount(*office, one["name_vi"], one["recipient"], one["granted"], None)
+        yield AwardCount(*office, "", "", 0, row["reward"])
 
 
 def compare_years(counts: Iterable[AwardCount], year: int) -> list[StatisticsLine]:

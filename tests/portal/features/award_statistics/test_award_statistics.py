@@ -11,7 +11,8 @@ import pytest
 from tests.portal.support.amended_awards import amended_awards
 from tests.portal.support.html import Page
 from tests.portal.support.sites import followed, site_on
-from tests.reporting.entries import MINISTRY
+from tests.reporting.entries import MINISTRY, Entries, unit
+from tests.reporting.year import founding
 from thidua.contracts import units as u
 
 FLAG, PRAISE = "Cờ thi đua của Bộ", "Bằng khen của Bộ trưởng"
@@ -31,8 +32,8 @@ IMPORTS = (
 @pytest.fixture(scope="module")
 def amended(tmp_path_factory):
     log = amended_awards()
-    for unit, year, title, decision, day in IMPORTS:
-        values = {"unit": unit, "year": year, "title_vi": title, "decision": decision}
+    for code, year, title, decision, day in IMPORTS:
+        values = {"unit": code, "year": year, "title_vi": title, "decision": decision}
         log.publish_event(
             MINISTRY, u.AwardImported(reference="kt", decided_on=day, basis="Sổ", **values)
         )
@@ -93,3 +94,40 @@ async def test_the_page_gives_the_totals_and_says_how_many_were_imported(reader)
     assert "9 lượt khen thưởng, năm trước 1. Tiền thưởng: 29.880.000 đồng" in text
     assert "không có số tiền thưởng: 2." in text
     assert "=1+1 <b>" in text
+
+
+def staff_titles(code, year, persons, reward):
+    counts = (
+        u.HonourCount(name_vi="Giấy khen", recipient="individual", granted=persons, paid=1),
+        u.HonourCount(name_vi="Giấy khen", recipient="division", granted=2, paid=1),
+    )
+    return u.HonoursDecided(
+        unit=code, year=year, name_vi="Văn phòng", decision="QĐ 1", decided_on=date(year, 12, 18),
+        rules="A" * 43, council_size=9, counts=counts, salary=1_490_000, reward=reward, root="A" * 43,
+    )  # fmt: skip
+
+
+async def test_offices_own_decisions_count_as_corrected_and_not_once_withdrawn(tmp_path, visit):
+    log = Entries(judge=4)
+    founding(log)
+    log.publish_event(unit("LCA"), staff_titles("LCA", 2020, 7, 700), at="2021-12-20 08:00")
+    for code in ("LCA", "SLA", "BVHTTDL"):
+        log.publish_event(MINISTRY, staff_titles(code, 2021, 8, 800))
+    log.publish_event(MINISTRY, staff_titles("LCA", 2021, 9, 900), correction="Thiếu một người")
+    item = {"unit": "SLA", "year": "2021"}
+    log.publish_event(
+        MINISTRY, u.RegistryEventWithdrawn(event="honours-decided", item=item, reason="Ghi nhầm")
+    )
+    money = "Tiền thưởng chung của các danh hiệu do cơ quan tự xét"
+    with followed(log, tmp_path) as engine:
+        async with visit(site_on(engine)) as reader:
+            assert await sheet(reader, 2, "") == [
+                ("Văn phòng", "Giấy khen", DIVISION, 2, 0, None, None),
+                ("Văn phòng", "Giấy khen", PERSON, 8, 0, None, None),
+                ("Văn phòng", money, None, None, None, 800, None),
+                ("Sở VHTTDL Lào Cai", "Giấy khen", DIVISION, 2, 2, None, None),
+                ("Sở VHTTDL Lào Cai", "Giấy khen", PERSON, 9, 7, None, None),
+                ("Sở VHTTDL Lào Cai", money, None, None, None, 900, 700),
+                ("Tổng cộng", None, None, 21, 9, 1700, 700),
+            ]
+            assert "nhập từ hồ sơ" not in (await reader.get("/thong-ke")).text

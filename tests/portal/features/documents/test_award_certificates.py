@@ -99,3 +99,9 @@ async def test_the_pages_of_awards_documents_and_units_lead_to_certificates(read
     html = (await reader.get(link)).text
     assert f'<option value="{FLAG}/LCA" selected>' in html
     assert "=1+1 &lt;b&gt;" in html
+
+
+async def test_a_corrected_award_keeps_its_place_in_the_annex_of_its_decision(reader):
+    answer = await reader.get(f"/nam/{CYCLE}/van-ban/quyet-dinh/{FLAG}.docx")
+    annex = Document(io.BytesIO(answer.content)).tables[-1]
+    assert [cell.text for cell in annex.rows[1].cells] == ["1", f"{OFFICE} Lào Cai", "12.000.000"]
