@@ -17,22 +17,28 @@ from __future__ import annotations
 
 from contextlib import contextmanager
 from hashlib import sha256
+from textwrap import shorten
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from services.portal.core.tables.cells import CellError
+from services.portal.core.tables.cells import CellError, Problem
+from services.portal.core.tables.prose import is_label, may_change_row
 from thidua.excel.faults import quoted
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
+    from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 
-    from services.portal.core.tables.cells import Cell, Grid, Problem
+    from services.portal.core.tables.cells import Cell, Grid
 
 IGNORE: Final = "-"
 """The answer that leaves out a table, row or column."""
 YES: Final = "co"
 BY_USER: Final = Word("Bạn đã chọn bỏ qua", "You left it out")
 CHECKED: Final = Word("Số tổng, đã đối chiếu", "A total, which was checked")
+TITLE: Final = Word("Tiêu đề, lời văn ngoài bảng", "Title or text outside the table")
+SIGNATURE: Final = Word("Phần ký, ghi chú", "Signature block or remark")
+REMARK: Final = Word("Ghi chú, sổ không lưu", "A remark that is not kept")
+_MAX_QUOTED: Final = 8
 _HIDDEN: Final = Word("Ẩn trong tệp", "Hidden in the file")
 
 
@@ -67,12 +73,22 @@ class Account:
         self.questions: list[Question] = []
         self.answered: list[Question] = []
         self.notes: dict[Word, None] = {}
+        self.totals: set[str] = set()
+        """The computed totals, which the text around a table may repeat."""
+        self.unread: set[tuple[int, int, int]] = set()
+        """The cells of the open question about remarks."""
         self._asked: set[str] = set()
         for grid in self.grids:
             hidden = set(grid.hidden)
             for row, texts in enumerate(grid.rows):
                 columns = range(len(texts)) if row in hidden else grid.hidden_columns
                 self.ignore(_HIDDEN, (grid.cell(row, column) for column in columns))
+        unseen = (text for grid in self.grids for text in (*grid.unseen, *_hidden_labels(grid)))
+        if listed := _listed(unseen):
+            self.note(
+                f"Không nhập phần bị ẩn hoặc gạch bỏ trong tệp: {listed}.",
+                f"What the file hides or strikes out is not imported: {listed}.",
+            )
 
     def _edited(self, grid: Grid) -> Grid:
         if not any(key.startswith("o/") for key in self.answers):
@@ -126,7 +142,7 @@ class Account:
             self.ask(error.problem)
 
     def close(self) -> None:
-        """Ask about each row that has a cell without a mark, unless a question covers it."""
+        """Ask about each row that has a cell without a mark, unless a question covers it, and about the remarks that had no effect."""
         places = [question.problem.place for question in self.questions]
         asked = {place.position[:2] for place in places if place}
         for number, table in self.tables.items():
@@ -139,3 +155,49 @@ class Account:
                         if not self.confirm(cell.problem(*message), "Bỏ qua ô này", "Leave it out"):
                             break
                         self.ignore(BY_USER, [cell])
+        self._ask_about_remarks(asked)
+
+    def _ask_about_remarks(self, asked: Container[tuple[int, ...]]) -> None:
+        """Ask one question about all text that was set aside and is more than a label."""
+        cells = (
+            (self.grids[number].cell(row, column), reason)
+            for (number, row, column), reason in sorted(self.marks.items())
+            if reason in {TITLE, SIGNATURE, REMARK} and (number, row) not in asked
+        )
+        remarks = [
+            cell
+            for cell, reason in cells
+            if (
+                may_change_row(cell.text)
+                if reason == REMARK
+                else not is_label(cell.text, self.totals)
+            )
+        ]
+        if not remarks:
+            return
+        listed = _listed(cell.single_line_text for cell in remarks)
+        problem = Problem(
+            f"Sổ không làm theo các ghi chú, lời văn này: {listed}. Nếu chúng làm thay đổi nội dung cần nhập, hãy sửa ô liên quan trong bảng bên dưới.",
+            f"These remarks are not applied: {listed}. If they change what should be imported, edit the cells concerned in the table below.",
+        )
+        if not self.confirm(
+            problem, "Tôi đã xem, nhập theo bảng", "I have read them; import the table"
+        ):
+            self.unread = {cell.position for cell in remarks}
+
+
+def _hidden_labels(grid: Grid) -> Iterator[str]:
+    """Yield the text of each hidden row, and the first text of each hidden column."""
+    yield from (
+        " ".join(filter(None, grid.rows[row])) for row in grid.hidden if row < len(grid.rows)
+    )
+    for column in grid.hidden_columns:
+        texts = (grid.cell_text(row, column) for row in range(len(grid.rows)))
+        yield next(filter(None, texts), "")
+
+
+def _listed(texts: Iterable[str]) -> str:
+    """Return the first few of *texts* in quotation marks."""
+    distinct = list(dict.fromkeys(filter(None, map(str.strip, texts))))
+    shown = ", ".join(f"“{shorten(text, 200, placeholder='…')}”" for text in distinct[:_MAX_QUOTED])
+    return shown + (f" (+{len(distinct) - _MAX_QUOTED})" if distinct[_MAX_QUOTED:] else "")

@@ -25,7 +25,7 @@ class Grid(NamedTuple):
 
     ``merged`` holds inclusive (top, left, bottom, right) areas, whose text is in the first cell. A document's
     table starts with the ``paragraphs`` above it, one in each row; a sheet has ``None``. ``number`` is the
-    grid's position in the whole upload.
+    grid's position in the whole upload. ``unseen`` has the hidden and struck-out texts, which are not in the rows.
     """
 
     name: str
@@ -36,6 +36,7 @@ class Grid(NamedTuple):
     paragraphs: int | None = None
     file: str = ""
     number: int = 0
+    unseen: tuple[str, ...] = ()
 
     @property
     def width(self) -> int:

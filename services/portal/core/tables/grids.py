@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import re
 from datetime import date
-from itertools import takewhile
+from itertools import pairwise, takewhile
 from typing import TYPE_CHECKING, Final
 
 from services.portal.core.tables.cells import NUMERIC, UNCALCULATED, Grid
 from services.portal.core.tables.html_tables import read_html_tables
 from services.portal.core.tables.lettering import normalise_grids
 from services.portal.core.tables.numbering import ROW_NUMBER
-from services.portal.core.tables.sheet_fonts import as_seen
-from services.portal.core.tables.word_tables import DOCUMENT_PART, read_word_tables
+from services.portal.core.tables.sheet_fonts import as_seen, cell_comments
+from services.portal.core.tables.word_tables import DOCUMENT_PART, notes_grid, read_word_tables
 from thidua.excel import ods, xls
 from thidua.excel._layout import is_total_row
 from thidua.excel.book import _open_xlsx
@@ -20,10 +20,11 @@ from thidua.excel.cells import CellFaultError, Shown, exact
 from thidua.excel.container import bounded, unpacked
 from thidua.excel.delimited import _decode_unicode_text, _parse_rows
 from thidua.excel.faults import SheetCode, WorkbookError
+from thidua.excel.scanning import Bounds
 from thidua.text import display_date
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Callable, Iterable
 
     from thidua.excel.sheet import Sheet
 
@@ -46,9 +47,10 @@ def parse_grids(raw: bytes) -> tuple[Grid, ...]:
         if DOCUMENT_PART in parts:
             grids = read_word_tables(parts)
         elif ods.is_ods(parts):
-            grids = _sheet_grids(ods.sheets_of(as_seen(parts)))
+            grids = _workbook_grids(parts, ods.sheets_of)
         else:
-            grids = _sheet_grids(_open_xlsx(as_seen(parts)).sheets)
+            grids = _workbook_grids(parts, lambda some: _open_xlsx(some).sheets)
+            grids.append(notes_grid(cell_comments(parts)))
     elif _HTML_TABLE.match(raw):
         # The decoder refuses markup, which is not a form.
         grids = read_html_tables(_decode_unicode_text(b"." + raw)[1:])
@@ -56,7 +58,43 @@ def parse_grids(raw: bytes) -> tuple[Grid, ...]:
         text = _decode_unicode_text(raw)
         sheet = _sheet_grid(_delimited_sheet(text))._replace(name="")
         grids = [_with_lost_columns(sheet) if sheet.width == 1 else sheet]
-    return tuple(grid for grid in normalise_grids(grids) if any(map(any, grid.rows)))
+    parted = (part for grid in normalise_grids(grids) for part in _stacked_tables(grid))
+    return tuple(grid for grid in parted if any(map(any, grid.rows)))
+
+
+def _stacked_tables(grid: Grid) -> list[Grid]:
+    """Split a sheet at each further header that has other headings, or that starts another unit's scores."""
+    rows = [list(filter(None, row)) for row in grid.rows]
+    tops = [
+        top
+        for top, row in enumerate(rows)
+        if row[1:] and _NUMBER_HEADING.fullmatch(row[0]) and top not in grid.hidden
+    ]
+    starts = {0: tops[0]} if tops and grid.paragraphs is None else {}
+    for before, top in pairwise(tops if starts else ()):
+        start = top
+        while start > before + 1 and not any(map(NUMERIC.fullmatch, rows[start - 1])):
+            start -= 1
+        is_titled = any(rows[start:top]) and "chấm" in " ".join(rows[top]).lower()
+        if start > before + 1 and (is_titled or rows[top] != rows[before]):
+            starts[start] = top
+    if len(starts) <= 1:
+        return [grid]
+    Bounds().element(len(starts) * (len(grid.merged) + len(grid.hidden)))
+    return [
+        grid._replace(
+            name=f"{grid.name} ({number})".strip(),
+            rows=grid.rows[start:end],
+            merged=tuple(
+                (top - start, left, bottom - start, right)
+                for top, left, bottom, right in grid.merged
+                if start <= top < end
+            ),
+            hidden=tuple(row - start for row in grid.hidden if start <= row < end),
+            paragraphs=starts[start] - start,
+        )
+        for number, (start, end) in enumerate(pairwise([*starts, len(rows)]), 1)
+    ]
 
 
 def _with_lost_columns(grid: Grid) -> Grid:
@@ -130,8 +168,31 @@ def _detect_separator(lines: list[str]) -> str:
     return next(common, "\t")
 
 
+def _workbook_grids(
+    parts: dict[str, bytes], sheets_of: Callable[[dict[str, bytes]], Iterable[Sheet]]
+) -> list[Grid]:
+    """Return the sheets as their fonts show them, each with the stored texts that are struck out in whole or in part."""
+    seen = as_seen(parts)
+    grids = _sheet_grids(sheets_of(seen))
+    for index, stored in enumerate(_sheet_grids(sheets_of(parts)) if seen != parts else ()):
+        grid = grids[index]
+        struck = (
+            text
+            for row, texts in enumerate(stored.rows)
+            for column, text in enumerate(texts)
+            if len(grid.cell_text(row, column)) < len(text)
+        )
+        grids[index] = grid._replace(unseen=(*grid.unseen, *struck))
+    return grids
+
+
 def _sheet_grids(sheets: Iterable[Sheet]) -> list[Grid]:
-    return [_sheet_grid(sheet) for sheet in sheets if not sheet.hidden]
+    sheets = list(sheets)
+    hidden = tuple(
+        sheet.name for sheet in sheets if sheet.hidden and not sheet.name.startswith("_")
+    )
+    grids = [_sheet_grid(sheet) for sheet in sheets if not sheet.hidden]
+    return [grid._replace(unseen=(*grid.unseen, *hidden)) for grid in grids]
 
 
 def _sheet_grid(sheet: Sheet) -> Grid:
@@ -148,7 +209,10 @@ def _sheet_grid(sheet: Sheet) -> Grid:
         tuple(sorted(number - 1 for number in numbers if 0 < number <= last))
         for numbers, last in ((sheet.facts.hidden, len(rows)), (sheet.facts.hidden_columns, width))
     )
-    return Grid(sheet.name, rows, merged, hidden_rows, hidden_columns)
+    struck = tuple(
+        str(sheet.raw(*place)) for place, rest in sheet.facts.struck.items() if "^" not in rest
+    )
+    return Grid(sheet.name, rows, merged, hidden_rows, hidden_columns, unseen=struck)
 
 
 def _cell_text(sheet: Sheet, row: int, column: int) -> str:

@@ -7,7 +7,8 @@ from functools import lru_cache
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.tables.cells import NUMERIC
-from services.portal.core.tables.numbering import ROW_NUMBER
+from services.portal.core.tables.numbering import ROW_NUMBER, split_number
+from services.portal.core.tables.prose import CITATION, STOCK_PHRASE, TITLE_LINE
 from thidua.excel._layout import normalise_words
 from thidua.words.codes import Word
 
@@ -20,7 +21,7 @@ _MAX_HEADER_ROW: Final = 30
 _MAX_HEADER_HEIGHT: Final = 4
 _MAX_HEADING_LENGTH: Final = 120
 _EXACT: Final = 1000
-_IN_BRACKETS: Final = re.compile(r"\([^)]*\)")
+_ASIDE: Final = re.compile(r"\([^)]*\)|(?<=\w )(?<![Nn]ăm )(?<!NĂM )(?<![Hh]ọc )20\d\d$")
 _COLUMN_NUMBER: Final = re.compile(r"\(?-?([A-Z]|\d{1,3})\)?(?:\s*=.*)?")
 
 
@@ -68,7 +69,8 @@ def find_header(
 ) -> tuple[Header, dict[int, str]]:
     """Return the header that names most fields, or starts in the *chosen* row, with the field of each column that it names."""
     start, width = grid.paragraphs or 0, grid.width
-    best: tuple[Header, dict[int, str]] = Header(start, start, ((),) * width), {}
+    first = _after_titles(grid, start, excluded)
+    best: tuple[Header, dict[int, str]] = Header(first, first, ((),) * width), {}
     best_score = (-1, 0)
     tops = range(start, min(len(grid.rows), start + _MAX_HEADER_ROW))
     for top in tops if chosen is None else [chosen]:
@@ -90,6 +92,22 @@ def find_header(
             header = Header(top, end + is_column_number_row(grid, end), levels)
             best, best_score = (header, {column: key for column, (key, _) in scores.items()}), score
     return best
+
+
+def _after_titles(grid: Grid, start: int, excluded: Container[int]) -> int:
+    """Return the row after the letterhead and title of a table that has no header."""
+    end = start
+    for row in range(start, min(len(grid.rows), start + _MAX_HEADER_ROW)):
+        texts = [cell.text for cell in grid.filled_cells(row)]
+        if row in excluded or any(
+            split_number(text).parts or NUMERIC.fullmatch(text) for text in texts
+        ):
+            break
+        if any(TITLE_LINE.match(text) or STOCK_PHRASE.match(text) for text in texts):
+            end = row + 1
+        elif not all(text.isupper() or CITATION.search(text) for text in texts):
+            break
+    return end
 
 
 def _header_end(grid: Grid, top: int) -> int:
@@ -156,9 +174,7 @@ def _assign_columns(
 def _match_score(texts: tuple[str, ...], spec: ColumnSpec) -> int:
     if max(map(len, texts)) > _MAX_HEADING_LENGTH:
         return 0
-    whole, last = (
-        normalise_words(_IN_BRACKETS.sub(" ", text)) for text in (" ".join(texts), texts[-1])
-    )
+    whole, last = (normalise_words(_ASIDE.sub(" ", text)) for text in (" ".join(texts), texts[-1]))
     everything = f" {normalise_words(' '.join(texts))} "
     if any(f" {phrase} " in everything for phrase in spec.unlike.split(", ") if phrase):
         return 0
@@ -181,7 +197,8 @@ def is_column_number_row(grid: Grid, row: int) -> bool:
 
 
 def mostly(pattern: re.Pattern[str], texts: Sequence[str]) -> bool:
-    """Return whether most of *texts* match *pattern*."""
+    """Return whether most of *texts* match *pattern*. A dash counts as a blank."""
+    texts = [text for text in texts if text.strip("-–—")]
     return sum(bool(pattern.fullmatch(text)) for text in texts) * 2 > len(texts)
 
 

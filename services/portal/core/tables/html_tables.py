@@ -51,7 +51,7 @@ def read_html_tables(text: str) -> list[Grid]:
         raise WorkbookError(SheetCode.FILE_DAMAGED, "HTML") from None
     while reader.tables:
         reader.handle_endtag("table")
-    return with_last_paragraphs(reader.grids, reader.take_paragraphs())
+    return with_last_paragraphs(reader.grids, reader.take_paragraphs(), reader.unseen)
 
 
 class _Reader(HTMLParser):
@@ -59,6 +59,7 @@ class _Reader(HTMLParser):
         super().__init__()
         self.grids: list[Grid] = []
         self.tables: list[_OpenTable] = []
+        self.unseen: list[str] = []
         self._outside: list[str] = []
         self._open: list[tuple[str, frozenset[str]]] = [("", frozenset())]
         self._classes: dict[str, str] = {}
@@ -141,6 +142,8 @@ class _Reader(HTMLParser):
         if tag == "style":
             self._classes |= dict(_CLASS_RULE.findall(data))
         text = re.sub(r"\s+", " ", data)
+        if "unseen" in effects and tag not in {"style", "script", "title"} and text.strip():
+            self.unseen.append(text)
         text = from_symbol_font(text) if "symbol" in effects else text
         self._write(raised(text) if "raised" in effects else text)
 

@@ -32,6 +32,7 @@ _PRIVATE_SYMBOLS: Final = {_PRIVATE + code: char for code, char in _SYMBOLS.item
 _START, _END = "\ue000", "\ue001"
 _POWER: Final = re.compile(f"(?:(?<=m)|(?<=10)){_START}(\\d){_END}")
 _NOTE_MARK: Final = re.compile(f"{_START}[^{_END}]{{0,4}}{_END}|[{_START}{_END}]")
+_DITTO: Final = re.compile(r"""[-–( ]*(?:[Nn]\.?t|[Nn]hư trên|["”〃]|''|//)[-–). ]*""")
 _INVISIBLE: Final = re.compile("[\0-\x08\x0e-\x1f\x7f-\x9f\u200b\ufeff\ud800-\udfff]")
 
 
@@ -59,10 +60,23 @@ def normalise_grids(grids: Sequence[Grid]) -> list[Grid]:
 
     return [
         grid._replace(
-            name=normalise(grid.name), rows=tuple(tuple(map(normalise, row)) for row in grid.rows)
+            name=normalise(grid.name),
+            rows=_without_dittos([list(map(normalise, row)) for row in grid.rows]),
+            unseen=tuple(map(normalise, grid.unseen)),
         )
         for grid in grids
     ]
+
+
+def _without_dittos(rows: list[list[str]]) -> tuple[tuple[str, ...], ...]:
+    """Return the rows with each "as above" replaced by the text that it stands for."""
+    above: dict[int, str] = {}
+    for row in rows:
+        for column, text in enumerate(row):
+            if text:
+                is_ditto = len(row) > 1 and _DITTO.fullmatch(text)
+                row[column] = above[column] = above.get(column, text) if is_ditto else text
+    return tuple(map(tuple, rows))
 
 
 def _legacy_decoder(texts: Collection[str]) -> Callable[[str], str]:

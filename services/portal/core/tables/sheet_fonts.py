@@ -36,6 +36,16 @@ def as_seen(parts: dict[str, bytes]) -> dict[str, bytes]:
     return parts | changed
 
 
+def cell_comments(parts: dict[str, bytes]) -> list[str]:
+    """Return the comments of an .xlsx file, each with its cell's address."""
+    return [
+        f"{comment.get('ref')}: {''.join(text.text or '' for text in comment.iterfind('.//{*}t'))}"
+        for name, part in parts.items()
+        if re.fullmatch(r"xl/comments[\w/]*\.xml", name)
+        for comment in _parse(part).iterfind(".//{*}comment")
+    ]
+
+
 def _parse(part: bytes) -> Element:
     parse_xml(part)
     try:

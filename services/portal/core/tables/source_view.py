@@ -43,7 +43,7 @@ class SourceView:
     def __init__(self, account: Account) -> None:
         self._account = account
         places = (question.problem.place for question in account.questions)
-        self._asked = {place.position for place in places if place}
+        self._asked = {place.position for place in places if place} | account.unread
         fields = next(iter(account.tables.values())).fields if account.tables else {}
         self.column_meanings: Mapping[str, Word] = {
             **{key: spec.label for key, spec in fields.items()},

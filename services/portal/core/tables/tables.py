@@ -7,7 +7,15 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import TYPE_CHECKING, Final
 
-from services.portal.core.tables.account import BY_USER, IGNORE, YES, cell_key, digest
+from services.portal.core.tables.account import (
+    BY_USER,
+    IGNORE,
+    SIGNATURE,
+    TITLE,
+    YES,
+    cell_key,
+    digest,
+)
 from services.portal.core.tables.cells import NUMERIC, Cell, Problem
 from services.portal.core.tables.headers import (
     NUMBER,
@@ -16,6 +24,7 @@ from services.portal.core.tables.headers import (
     is_column_number_row,
     mostly,
 )
+from services.portal.core.tables.prose import is_letterhead_or_signature
 from thidua.excel._layout import is_note_row, is_signature_row, is_total_row, normalise_words
 from thidua.excel.faults import quoted
 from thidua.excel.scanning import MAX_COLUMNS
@@ -36,13 +45,14 @@ ROW_MEANINGS: Final = {
     IGNORE: LEAVE_OUT,
 }
 TABLE_CHOICES: Final = {YES: Word("Nhập bảng này", "Import this table"), IGNORE: LEAVE_OUT}
-TITLE: Final = Word("Tiêu đề, lời văn ngoài bảng", "Title or text outside the table")
 _HEADINGS: Final = Word("Tên cột", "Column heading")
-_SIGNATURE: Final = Word("Phần ký, ghi chú", "Signature block or remark")
+_INSTRUCTIONS: Final = Word("Hướng dẫn điền mẫu", "A template's instructions")
 _ROW_NUMBER: Final = Word("Số thứ tự", "Row number")
 _REPEATED: Final = Word("Lặp lại bảng trước", "Repeats an earlier table")
-_LETTERHEAD: Final = re.compile(r"\b(?:cong hoa xa hoi chu nghia|doc lap tu do|noi nhan)\b")
 _NEW_PART: Final = re.compile(r"(?:[IVX]+|[A-Ea-e])\b[.)]?(?: |$)|(?i:(?:cụm|khối) (?!trưởng|phó))")
+_ENDS_TABLE: Final = re.compile(
+    r"\W*(?:ghi chú|lưu ý|chú thích)$|điều \d+\. |trên đây là ", re.IGNORECASE
+)
 _OWN_GUIDE: Final = "Hướng dẫn: "
 """The start of the sheet of instructions in this software's templates."""
 _MAX_SIGNATURE_ROWS: Final = 8
@@ -117,6 +127,8 @@ class Table:
     variant: str = ""
     """What, besides its headings, another table must share for the same answers about columns to apply."""
     has_unit_columns: bool = False
+    lacks_scores: bool = False
+    """Whether any unknown column may be a unit's, because no column of scores was found."""
 
     @cached_property
     def columns(self) -> Mapping[str, list[int]]:
@@ -214,9 +226,10 @@ class Table:
             elif (
                 is_signature_row(texts)
                 or is_note_row(texts)
+                or (len(texts) == 1 and _ENDS_TABLE.match(texts[0]))
                 or (remarks_left and not has_figure and _is_remark(texts, is_signed=is_signed))
             ):
-                row.ignore(_SIGNATURE)
+                row.ignore(SIGNATURE)
                 is_signed = is_signature_row(texts) or (is_signed and remarks_left > 0)
                 remarks_left = (remarks_left or _MAX_SIGNATURE_ROWS) - 1
             else:
@@ -243,16 +256,30 @@ class Table:
     def _ask_about_column(self, cell: Cell) -> None:
         heading, key = self.heading(cell.column), self.column_key(cell.column)
         name = quoted(heading.text or cell.single_line_text)
-        vi, en = f"Cột “{name}” ghi gì?", f"What does the column “{name}” hold?"
-        keys = list(self.fields)
+        vi = f"Chưa rõ cột “{name}” dùng để làm gì. Hãy chọn nội dung của cột, hoặc “Bỏ qua” nếu không cần nhập."
+        en = f"The column “{name}” was not recognised. Choose what it holds, or “Leave out” if it is not needed."
+        # The top of the column offers every meaning; a question offers the likely ones.
+        keys = [
+            key
+            for key, spec in self.fields.items()
+            if not spec.is_ignored and (spec.repeats or self.lacks_scores or "/" not in key)
+        ]
         if self.has_unit_columns and mostly(NUMERIC, self.texts.get(cell.column, ())):
             vi = (
                 f"Cột “{name}” là điểm của đơn vị nào? Nếu không của đơn vị nào, hãy chọn “Bỏ qua”."
             )
             en = f"Whose scores are in “{name}”? If they are no unit's, choose “Leave out”."
-            keys.sort(key=lambda key: "/" not in key)
+            keys = [key for key in self.fields if "/" in key]
+            keys = [key for key in keys if key not in self.columns] or keys
+            keys.sort(key=lambda key: not key.startswith(self.variant))
+        elif mostly(NUMERIC, self.texts.get(cell.column, ())):
+            keys = [key for key in keys if not self.fields[key].is_main]
+        else:
+            keys = [key for key in keys if key != NUMBER.key]
         options = {key: self.fields[key].label for key in keys} | {IGNORE: LEAVE_OUT}
-        if taken := options.pop(self.account.answers.get(key, ""), None):
+        if (chosen := self.account.answers.get(key, "")) in self.fields:
+            taken = self.fields[chosen].label
+            options.pop(chosen, None)
             vi += f" Chỉ một cột được là “{taken.vi}”, mà bạn đã chọn cột khác."
             en += f" Only one column can be “{taken.en}”, and you chose another."
         self.account.ask((heading if heading.text else cell).problem(vi, en), options, key)
@@ -293,7 +320,7 @@ def text_around(tables: Sequence[Table]) -> Iterator[Cell]:
         if grid.number in own or (grid.paragraphs is not None and grid.file in files):
             marks = tables[0].account.marks
             cells = (cell for row in range(len(grid.rows)) for cell in grid.filled_cells(row))
-            yield from (cell for cell in cells if marks.get(cell.position) in {TITLE, _SIGNATURE})
+            yield from (cell for cell in cells if marks.get(cell.position) in {TITLE, SIGNATURE})
 
 
 def _words(texts: Sequence[str]) -> str:
@@ -329,7 +356,7 @@ def find_tables(
         table._apply_answers()
         cells = [cell for row in range(len(grid.rows)) for cell in grid.filled_cells(row)]
         if _is_only_text(table) and account.answers.get(f"bang/{grid.number}") != YES:
-            account.ignore(TITLE, cells)
+            account.ignore(_INSTRUCTIONS if _is_guide(grid) else TITLE, cells)
             letterheads.setdefault(
                 grid.file, cells if not candidates or candidates[-1].grid.file != grid.file else []
             )
@@ -392,16 +419,20 @@ def _find_table(
     return table
 
 
+def _is_guide(grid: Grid) -> bool:
+    return grid.paragraphs is None and grid.cell_text(0, 0).startswith(_OWN_GUIDE)
+
+
 def _is_only_text(table: Table) -> bool:
-    """Return whether a grid is a letterhead, a signature block, prose, or the instructions of a template."""
+    """Return whether a grid is a cover, a letterhead, a signature block, prose, or the instructions of a template."""
     grid = table.grid
     if grid.paragraphs is None:
-        return grid.cell_text(0, 0).startswith(_OWN_GUIDE)
+        return _is_guide(grid) or normalise_words(grid.name) in {"bia", "trang bia"}
     rows = grid.rows[grid.paragraphs :]
     has_header = table.header.top > grid.paragraphs and len(table.meanings) > 1
     if has_header or any(NUMERIC.fullmatch(text) for row in rows for text in row):
         return False
-    return not rows or is_signature_row(rows[0]) or bool(_LETTERHEAD.search(_words(rows[0])))
+    return not rows or is_letterhead_or_signature(rows[0])
 
 
 def _reason_to_skip(table: Table, first: Table, *, is_usual: bool) -> Word | None:

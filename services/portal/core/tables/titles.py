@@ -6,6 +6,7 @@ import re
 from typing import TYPE_CHECKING, Final
 
 from services.portal.core.tables.cells import Problem
+from services.portal.core.tables.prose import CITATION
 from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
 
@@ -15,25 +16,24 @@ if TYPE_CHECKING:
     from services.portal.core.tables.cells import Cell
     from services.portal.core.tables.tables import Table
 
-_CITATION: Final = re.compile(
-    r"ngày[\s\d.…]*tháng[\s\d.…]*năm\s*\d{4}|\d{1,2}[/.-]\d{1,2}[/.-]\d{4}|\d+/\d{4}/\S+|số:? ?\d+\S*"
-    r"|(?:giai đoạn|nhiệm kỳ)\s*\d{4}\s*[-–]\s*\d{4}|\bluật\b.*",
-    re.IGNORECASE,
-)
 _YEAR: Final = re.compile(r"(?<!\d)(199\d|20\d\d)(?: ?[-–] ?20\d\d)?(?!\d| ?điểm)")
 _CLUSTER: Final = re.compile(
     r"\b(?:cum|khoi) (?:thi dua|(?=so \d|\d))(.*?)(?:\bnam (?:hoc|\d).*)?$"
+)
+_PART_OF_YEAR: Final = re.compile(
+    r"\b(?:(?:0?[369]|sáu|chín) tháng|quý (?:[1-4]|i+|iv)|học k[ỳì]|giữa năm)(?!\w)",
+    re.IGNORECASE,
 )
 _FILLERS: Final = frozenset({"cum", "khoi", "thi", "dua", "so", "cac", "va", "tinh"})
 
 
 def years_in(text: str) -> list[int]:
     """Return the years that a title is about, without those of dates and cited documents. A school year counts as its first."""
-    return [int(year) for year in _YEAR.findall(_CITATION.sub(" ", text))]
+    return [int(year) for year in _YEAR.findall(CITATION.sub(" ", text))]
 
 
 def check_titles(tables: Sequence[Table], year: int, cluster: str) -> None:
-    """Ask about each table whose titles, headings or names give another year or cluster."""
+    """Ask about each table whose titles, headings or names give another period or cluster."""
     own = _distinctive_words(cluster)
     for table in tables:
         grid, account = table.grid, table.account
@@ -41,7 +41,7 @@ def check_titles(tables: Sequence[Table], year: int, cluster: str) -> None:
         headings = [
             table.heading(column)
             for column, key in table.meanings.items()
-            if key in table.fields and table.fields[key].is_numeric
+            if key in table.fields and not table.fields[key].repeats
         ]
         dated: Sequence[tuple[str, Cell | None]]
         dated = [title for title in titles if years_in(title[0])]
@@ -54,6 +54,11 @@ def check_titles(tables: Sequence[Table], year: int, cluster: str) -> None:
                 account.confirm(
                     Problem(vi, en, cell), f"Vẫn nhập cho năm {year}", f"Import it into {year}"
                 )
+        for text, cell in (*titles, *((cell.text, cell) for cell in headings), (grid.name, None)):
+            if other := _PART_OF_YEAR.search(text):
+                vi = f"Tệp ghi “{other[0]}”, nhưng các số sẽ được nhập làm số của cả năm."
+                en = f"The file says “{other[0]}”, but its figures will count as the whole year's."
+                account.confirm(Problem(vi, en, cell), "Vẫn nhập", "Import it here")
         named = [
             (words, cell)
             for _, cell in titles

@@ -17,9 +17,9 @@ if TYPE_CHECKING:
     from thidua.excel.rules import Named
 
 _ADDRESSEE: Final = re.compile(
-    r"\b(?:kinh gui|noi nhan|cum truong|khoi truong|(?:cum|khoi) thi dua)\b.*"
+    r"\b(?:kinh gui|noi nhan|don vi (?:cham|tham dinh|kiem tra)|nguoi cham|cum truong|khoi truong|(?:cum|khoi) thi dua)\b.*"
 )
-"""The end of a line that names the receiver of a document or its cluster, and not its author."""
+"""The end of a line that names the receiver or checker of a document or its cluster, and not its author."""
 _MIN_INITIALS: Final = 3
 _PLACE: Final = re.compile(
     r"(.*)\b(tỉnh|thành phố|tp|huyện|quận|phường|xã(?! hội))\b\.? ?(\w.*)", re.IGNORECASE

@@ -10,6 +10,7 @@ from xml.parsers import expat
 from services.portal.core.tables.cells import Grid
 from services.portal.core.tables.lettering import from_symbol_font, raised
 from services.portal.core.tables.numbering import to_roman_numeral
+from services.portal.core.tables.prose import is_letterhead_or_signature
 from thidua.excel.faults import SheetCode, WorkbookError
 from thidua.excel.scanning import MAX_COLUMNS, Bounds, parse_xml
 
@@ -19,18 +20,31 @@ if TYPE_CHECKING:
 DOCUMENT_PART: Final = "word/document.xml"
 _MAX_DEPTH: Final = 100
 _MAX_LABEL: Final = 40
+_MAX_LETTERHEAD_ROWS: Final = 3
 _LEVELS: Final = 9
 _SPECIAL_CHARACTERS: Final = {"tab": " ", "br": "\n", "cr": "\n", "noBreakHyphen": "-"}
 _UNSEEN: Final = ("vanish", "strike", "dstrike")
 _OFF: Final = frozenset({"0", "false", "off"})
 _NOT_DISPLAYED: Final = frozenset({"pPr", "del", "moveFrom", "drawing", "pict", "AlternateContent"})
+_NOTE_PARTS: Final = ("word/footnotes.xml", "word/endnotes.xml", "word/comments.xml")
 
 
 def read_word_tables(parts: Mapping[str, bytes]) -> list[Grid]:
     """Return the tables of an unpacked .docx file in order; raise ``WorkbookError`` if it exceeds the limits."""
     reader = _DocumentReader(parts)
     rest = reader.read_blocks(_parse_xml(parts[DOCUMENT_PART]))
-    return with_last_paragraphs(reader.grids, rest)
+    notes = [
+        line
+        for name in _NOTE_PARTS
+        if name in parts
+        for line in reader.read_blocks(_parse_xml(parts[name]))
+    ]
+    return [*with_last_paragraphs(reader.grids, rest, reader.unseen), notes_grid(notes)]
+
+
+def notes_grid(notes: Iterable[str]) -> Grid:
+    """Return the grid of a file's footnotes and comments."""
+    return document_grid(0, [f"Ghi chú: {note}" for note in notes], (), ())._replace(name="ghi chú")
 
 
 def document_grid(
@@ -47,10 +61,24 @@ def document_grid(
     return Grid(str(number), cells, merged, paragraphs=shift)
 
 
-def with_last_paragraphs(grids: list[Grid], lines: Sequence[str]) -> list[Grid]:
-    """Return *grids* and the text after them. In a document without tables, that text is the list to read."""
+def with_last_paragraphs(
+    grids: list[Grid], lines: Sequence[str], unseen: Iterable[str]
+) -> list[Grid]:
+    """Return *grids* and the text after them. In a document without a table of data, its text is the list to read."""
     last = document_grid(len(grids) + 1, lines, (), ())
-    return [*grids, last if grids else last._replace(name="", paragraphs=None)]
+    tables = [grid.rows[grid.paragraphs :] for grid in grids]
+    if all(
+        0 < len(rows) <= _MAX_LETTERHEAD_ROWS and is_letterhead_or_signature(rows[0])
+        for rows in tables
+    ):
+        text = tuple(row for grid in (*grids, last) for row in grid.rows[: grid.paragraphs])
+        grids = [
+            grid._replace(rows=rows, merged=(), paragraphs=0)
+            for grid, rows in zip(grids, tables, strict=True)
+        ]
+        last = Grid("", text)
+    first, *others = [*grids, last]
+    return [first._replace(unseen=tuple(unseen)), *others]
 
 
 def _parse_xml(part: bytes) -> Element:
@@ -100,6 +128,15 @@ def _find_descendants(element: Element, *tags: str) -> Iterator[Element]:
             yield child
         elif child.tag not in _NOT_DISPLAYED:
             yield from _find_descendants(child, *tags)
+
+
+def _text_boxes(element: Element) -> Iterator[Element]:
+    """Yield the text boxes that are anchored in a paragraph. Word stores each a second time, for older versions."""
+    for child in element:
+        if child.tag == "txbxContent":
+            yield child
+        elif child.tag not in {"Fallback", "del", "moveFrom"}:
+            yield from _text_boxes(child)
 
 
 class _ListNumbering:
@@ -182,18 +219,27 @@ def _format_number(number: int, style: str | None) -> str:
     }.get(style or "", str(number))
 
 
+def _blocks(container: Element) -> Iterator[Element]:
+    """Yield the paragraphs and tables, each paragraph followed by the content of its text boxes."""
+    for block in _find_descendants(container, "p", "tbl"):
+        yield block
+        for box in _text_boxes(block) if block.tag == "p" else ():
+            yield from _blocks(box)
+
+
 class _DocumentReader:
     """A reader of a Word document's paragraphs and tables. It reads them in one pass, because automatic numbering depends on order."""
 
     def __init__(self, parts: Mapping[str, bytes]) -> None:
         self.grids: list[Grid] = []
+        self.unseen: list[str] = []
         self._numbering = _ListNumbering(parts)
         self._bounds = Bounds()
 
     def read_blocks(self, container: Element, *, is_cell: bool = False) -> list[str]:
         """Collect the tables in a Word document's body or in a table cell, and return the paragraphs that precede none."""
         lines: list[str] = []
-        for block in _find_descendants(container, "p", "tbl"):
+        for block in _blocks(container):
             if block.tag == "tbl":
                 self._read_table(block, [] if is_cell else lines)
                 lines = lines if is_cell else []
@@ -203,7 +249,10 @@ class _DocumentReader:
 
     def _paragraph_text(self, paragraph: Element) -> str:
         style = _attribute_value(paragraph, "pPr/pStyle")
+        self.unseen.append("")
         text = "".join(self._run_text(run, style) for run in _find_descendants(paragraph, "r"))
+        if not self.unseen[-1]:
+            self.unseen.pop()
         return f"{self._numbering.next_list_label(paragraph)} {text}".strip()
 
     def _run_text(self, run: Element, paragraph_style: str | None) -> str:
@@ -214,9 +263,10 @@ class _DocumentReader:
         found = (owner.find("rPr") for owner in (run, *styles) if owner is not None)
         owners = [properties for properties in found if properties is not None]
         settings = {item.tag: item.attrib for properties in reversed(owners) for item in properties}
-        if any(settings[tag].get("val") not in _OFF for tag in _UNSEEN if tag in settings):
-            return ""
         text = "".join(map(_characters, _find_descendants(run, "t", "sym", *_SPECIAL_CHARACTERS)))
+        if any(settings[tag].get("val") not in _OFF for tag in _UNSEEN if tag in settings):
+            self.unseen[-1] += text
+            return ""
         if settings.get("rFonts", {}).get("ascii") == "Symbol":
             text = from_symbol_font(text)
         return raised(text) if settings.get("vertAlign", {}).get("val") == "superscript" else text

@@ -3,15 +3,19 @@
 from __future__ import annotations
 
 import re
+from itertools import dropwhile
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+from services.portal.core.tables.account import REMARK
 from services.portal.core.tables.cells import Cell, CellError, Problem
 from services.portal.core.tables.headers import NUMBER, ColumnSpec, ignored_columns
 from services.portal.core.tables.numbering import split_number
+from services.portal.core.tables.prose import CHANGE, NOTE_MARK
 from services.portal.core.tables.tables import find_tables
 from services.portal.core.tables.titles import years_in
 from services.portal.features.importing import units
 from thidua.excel.cells import CellFaultError, day_of
+from thidua.excel.faults import quoted
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -23,7 +27,9 @@ if TYPE_CHECKING:
     from thidua.deciding.registry import Registry
 
 YEAR: Final = ColumnSpec(
-    "year", Word("Năm thành tích", "Year"), "nam, nam khen thuong, nam thanh tich, nam hoc, year"
+    "year",
+    Word("Năm thành tích", "Year"),
+    "nam, nam khen thuong, nam khen, nam thanh tich, nam hoc, year",
 )
 TITLE: Final = ColumnSpec(
     "title",
@@ -35,23 +41,39 @@ DECISION: Final = ColumnSpec(
     "decision",
     Word("Số quyết định", "Decision"),
     "so quyet dinh, so qd, quyet dinh, so ngay quyet dinh, so ngay, so hieu, so, decision",
+    repeats=True,
 )
 DATE: Final = ColumnSpec(
     "date",
     Word("Ngày quyết định", "Date"),
     "ngay quyet dinh, ngay qd, ngay ky, ngay ban hanh, ngay, date",
+    repeats=True,
 )
 ISSUER: Final = ColumnSpec(
     "issuer",
     Word("Cấp khen thưởng", "Conferred by"),
     "cap khen thuong, co quan ban hanh, co quan quyet dinh, cap quyet dinh, cap khen, nguoi ky, issuer",
+    repeats=True,
 )
 _OF_YEAR: Final = ColumnSpec(
     "of-year",
     Word("Khen thưởng của năm ghi ở tên cột", "Awards of the year in the heading"),
     repeats=True,
 )
-_OTHER: Final = ignored_columns("other", Word("Ghi chú", "Remark"), "ghi chu")
+_OF_TITLE: Final = ColumnSpec(
+    "of-title",
+    Word(
+        "Đánh dấu hoặc năm của danh hiệu ghi ở tên cột",
+        "A cross or the years of the award in the heading",
+    ),
+    repeats=True,
+)
+_WINNERS: Final = ColumnSpec(
+    "name/title",
+    Word("Các đơn vị nhận danh hiệu ghi ở tên cột", "Units with the award in the heading"),
+    repeats=True,
+)
+_OTHER: Final = ignored_columns("other", REMARK, "ghi chu")
 FIELDS: Final = (
     NUMBER,
     units.NAME,
@@ -59,6 +81,8 @@ FIELDS: Final = (
     YEAR,
     TITLE,
     _OF_YEAR,
+    _OF_TITLE,
+    _WINNERS,
     DECISION,
     DATE,
     ISSUER,
@@ -67,12 +91,21 @@ FIELDS: Final = (
 
 _YEAR: Final = re.compile(r"(?:năm(?: học)? )?(199\d|2[01]\d\d)(?: ?[-–] ?\d{4})?", re.IGNORECASE)
 _NONE: Final = re.compile(r"không(?: có| đạt| xét| được khen.*)?|chưa có|0|[-–—/]*", re.IGNORECASE)
+_AWARD: Final = re.compile(
+    r"(?:Cờ|Bằng khen|Giấy khen|Huân chương|Huy chương|Kỷ niệm chương|Tập thể|Danh hiệu|Anh hùng|Giải thưởng|Đơn vị (?:quyết|tiên|văn)"
+    r"|BK|GK|CTĐ|HCLĐ|TT ?LĐ\w*)\b",
+    re.IGNORECASE,
+)
 _NEXT_AWARD: Final = re.compile(
-    r";|\n(?=[-+•]|\d[.)] )|(?:\n|, )(?=Cờ |Bằng khen|Giấy khen|Huân chương|Huy chương|Kỷ niệm chương|Tập thể [Ll]ao động|Danh hiệu)"
+    rf";|\n(?=[-+•]|\d[.)] )|(?:\n|, | và | \+ )(?={_AWARD.pattern})", re.IGNORECASE
+)
+_YEARS: Final = re.compile(rf"{_YEAR.pattern}(?:(?:[,;\n] ?| và ){_YEAR.pattern})*", re.IGNORECASE)
+_DECISION_IN_TITLE: Final = re.compile(
+    r"\s*[(,–-]\s*(?:theo )?(?:QĐ|Quyết định)(?: số)?:? ?(\d[^()]*)\)?$", re.IGNORECASE
 )
 _MIN_TITLE: Final = 2
 _DATE_IN_DECISION: Final = re.compile(
-    r",?\s*ngày (\d{1,2}[/.-]\d{1,2}[/.-]\d{4}|\d{1,2} tháng \d{1,2} năm \d{4})"
+    r"(?:,?\s*ngày|,) (\d{1,2}[/.-]\d{1,2}[/.-]\d{4}|\d{1,2} tháng \d{1,2} năm \d{4})"
 )
 
 
@@ -92,8 +125,8 @@ def read_awards(account: Account, registry: Registry) -> list[ListedAward]:
     """
     Return the past awards in an upload.
 
-    A blank unit or year cell repeats the value above it. A row that contains only a year sets the year for
-    the rows below.
+    A blank unit or year cell repeats the value above it. A row that contains only a year or an award sets it
+    for the rows below.
     """
     awards, directory = [], units.UnitDirectory(registry)
     tables = find_tables(account, FIELDS, _find_year_columns)
@@ -101,23 +134,38 @@ def read_awards(account: Account, registry: Registry) -> list[ListedAward]:
         titles = (*(cell.text for cell in table.titles), table.grid.name)
         years = next(filter(None, map(years_in, titles)), [])
         year, unit_row = str(years[0]) if len(set(years)) == 1 else "", None
+        section = None
         for row in table.rows():
             alone = split_number(row.filled[-1].single_line_text).text
             if row.is_total:
                 row.ignore(Word("Dòng tổng", "Total row"))
                 continue
-            if len(row.filled) == 1 + bool(
-                row.cell(NUMBER).text and row.filled[-1] != row.cell(NUMBER)
-            ) and _YEAR.fullmatch(alone):
+            is_alone = row.filled[:-1] in ([], [row.cell(NUMBER)])
+            if is_alone and _YEAR.fullmatch(alone):
                 year = alone
+                account.use(*row.filled)
+                continue
+            if (
+                is_alone
+                and _AWARD.match(alone)
+                and TITLE.key not in table.columns
+                and _OF_YEAR.key not in table.columns
+            ):
+                section = row.filled[-1]._replace(text=alone)
                 account.use(*row.filled)
                 continue
             unit_row = row if row.take(units.NAME).text or unit_row is None else unit_row
             year = row.take(YEAR).single_line_text or year
             with account.asking():
-                for cell, of_year in _iter_awards_in_row(row, year):
-                    if unit := _find_unit(unit_row, registry, directory):
+                for cell, of_year in _iter_awards_in_row(row, year, section):
+                    code = units.parse_unit_code(unit_row.take(units.CODE))
+                    if unit := _find_unit(
+                        account, unit_row.cell(units.NAME), code, registry, directory
+                    ):
                         awards.append(_read_award(row, unit, cell, of_year))
+                for name, title in _iter_winners(row):
+                    if unit := _find_unit(account, name, "", registry, directory):
+                        awards.append(_read_award(row, unit, title, year))
     if tables and not awards and not account.questions:
         account.ask(
             Problem(
@@ -133,11 +181,42 @@ def _find_year_columns(table: Table) -> None:
         is_detail = table.meanings.get(column) in {DECISION.key, DATE.key, ISSUER.key}
         if any(map(_YEAR.fullmatch, texts)) and not is_detail:
             table.meanings[column] = _OF_YEAR.key
+        values = table.texts.get(column, [])
+        if (
+            any(map(_AWARD.match, texts))
+            and values
+            and all(
+                text == "-" or units.CROSS.fullmatch(text) or _YEARS.fullmatch(text)
+                for text in values
+            )
+        ):
+            table.meanings[column] = _OF_TITLE.key
+    by_award = [
+        column
+        for column, texts in enumerate(table.header.levels)
+        if texts
+        and _AWARD.match(texts[-1])
+        and table.meanings.get(column) in {None, units.NAME.key}
+    ]
+    if len(by_award) > 1 and all(
+        column in by_award for column, key in table.meanings.items() if key == units.NAME.key
+    ):
+        table.meanings |= dict.fromkeys(by_award, _WINNERS.key)
+        table.is_header_doubtful = False
 
 
-def _iter_awards_in_row(row: Row, year: str) -> Iterator[tuple[Cell, str]]:
+def _iter_awards_in_row(row: Row, year: str, section: Cell | None) -> Iterator[tuple[Cell, str]]:
     """Yield each award that a row names, with its year as written."""
-    cells = [(row.cell(TITLE, inherit=True), year)]
+    cells = [(section or row.cell(TITLE, inherit=True), year)]
+    for cell in row.cells(_OF_TITLE):
+        above = row.table.header.levels[cell.column]
+        name = " ".join(dropwhile(lambda text: not _AWARD.match(text), above)) or " ".join(above)
+        of_year = (
+            next(filter(_YEAR.fullmatch, above), year)
+            if units.CROSS.fullmatch(cell.text)
+            else cell.text
+        )
+        cells.append((cell._replace(text=name if cell.text != "-" else ""), of_year))
     for cell in row.cells(_OF_YEAR):
         years = years_in(row.table.heading(cell.column).text)
         cells.append((cell, str(years[-1]) if years else year))
@@ -145,20 +224,34 @@ def _iter_awards_in_row(row: Row, year: str) -> Iterator[tuple[Cell, str]]:
         row.table.account.use(cell)
         for text in _NEXT_AWARD.split(cell.text):
             title = split_number(text.strip()).text.strip(" .-–")
+            title = NOTE_MARK.sub("", title)
             if _NONE.fullmatch(title):
                 continue
             if sum(map(str.isalpha, title)) < _MIN_TITLE:
                 raise CellError(cell.problem("Hãy ghi tên danh hiệu.", "Write the award's name."))
-            yield cell._replace(text=title), of_year
+            several = _YEARS.fullmatch(of_year)
+            for one in [match[0] for match in _YEAR.finditer(of_year)] if several else [of_year]:
+                yield cell._replace(text=title), one
 
 
-def _find_unit(row: Row, registry: Registry, directory: units.UnitDirectory) -> str:
-    cell, code = row.cell(units.NAME), units.parse_unit_code(row.take(units.CODE))
+def _iter_winners(row: Row) -> Iterator[tuple[Cell, Cell]]:
+    """Yield each unit that is listed under an award's heading, with that award."""
+    for cell in row.cells(_WINNERS):
+        row.table.account.use(cell)
+        title = cell._replace(text=row.table.heading(cell.column).text)
+        for name in units.split_unit_names(row.table.account, cell, is_list=True):
+            if not _NONE.fullmatch(name):
+                yield cell._replace(text=name), title
+
+
+def _find_unit(
+    account: Account, cell: Cell, code: str, registry: Registry, directory: units.UnitDirectory
+) -> str:
     named = directory.find_codes_by_name(split_number(cell.single_line_text).text)
     if code in named or (code in registry.units and not named):
         return code
     if len(named) > 1:
-        return units.choose_unit(row.table.account, cell, named)
+        return units.choose_unit(account, cell, named)
     if not named:
         raise CellError(
             cell.problem(
@@ -169,13 +262,44 @@ def _find_unit(row: Row, registry: Registry, directory: units.UnitDirectory) -> 
     return named[0]
 
 
+def _take_detail(row: Row, spec: ColumnSpec, year: int) -> Cell:
+    """Return the row's cell for a field, which may have a column under each year."""
+    table = row.table
+    for column in table.columns.get(spec.key, ()):
+        if years := years_in(table.heading(column).text):
+            cell = table.grid.cell(row.index, column)
+            if year in years:
+                table.account.use(cell)
+                return cell
+        else:
+            return row.take(spec, inherit=True)
+    return row.cell(spec)._replace(text="") if spec.key in table.columns else row.take(spec)
+
+
 def _read_award(row: Row, unit: str, title: Cell, year: str) -> ListedAward:
+    year = year or "".join(map(str, years_in(title.text)))
     match = _YEAR.fullmatch(year)
-    if match is None:
+    # A school year spans two years, and a longer period does not say which of them is meant.
+    if match is None or int(year[-4:]) - int(match[1]) not in {0, 1}:
         message = ("Hãy ghi năm thành tích, ví dụ 2023.", "Give the award's year, such as 2023.")
         raise CellError(row.cell(YEAR).problem(*message))
-    decision_cell, day = row.take(DECISION, inherit=True), row.take(DATE, inherit=True)
+    decision_cell, day, issuer_cell = (
+        _take_detail(row, spec, int(match[1])) for spec in (DECISION, DATE, ISSUER)
+    )
     decision = decision_cell.parse_name()
+    if not decision and (cited := _DECISION_IN_TITLE.search(title.text)):
+        decision, title = cited[1].strip(), title._replace(text=title.text[: cited.start()])
+    if (
+        not _AWARD.search(title.text)
+        or CHANGE.search(title.text)
+        or "đề nghị" in title.text.lower()
+        or set(years_in(title.text)) - {int(match[1])}
+    ):
+        problem = title.problem(
+            f"“{quoted(title.text)}” có phải là khen thưởng đã nhận cho năm {match[1]} không?",
+            f"Is “{quoted(title.text)}” an award that was received for {match[1]}?",
+        )
+        row.table.account.confirm(problem, "Phải", "Yes")
     if not day.text and (dated := _DATE_IN_DECISION.search(decision)):
         decision, day = decision.replace(dated[0], ""), decision_cell._replace(text=dated[1])
     try:
@@ -186,5 +310,13 @@ def _read_award(row: Row, unit: str, title: Cell, year: str) -> ListedAward:
             "Write day/month/year, such as 15/01/2024.",
         )
         raise CellError(day.problem(*message)) from None
-    issuer = row.take(ISSUER, inherit=True).parse_name()
+    if len(re.findall(r"\d/Q[ĐD]", decision)) > 1 or (
+        decided_on and decided_on.year - int(match[1]) not in {0, 1}
+    ):
+        problem = (day if decided_on else decision_cell).problem(
+            f"Quyết định “{quoted(f'{decision} {day.text}'.strip())}” có đúng là của “{quoted(title.text)}” năm {match[1]} không?",
+            f"Is “{quoted(f'{decision} {day.text}'.strip())}” the decision on “{quoted(title.text)}” for {match[1]}?",
+        )
+        row.table.account.confirm(problem, "Đúng", "Yes")
+    issuer = issuer_cell.parse_name()
     return ListedAward(unit, int(match[1]), title.parse_name(), decision, decided_on, issuer, title)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from contextlib import suppress
 from decimal import Decimal
 from itertools import accumulate, pairwise
 from textwrap import shorten
@@ -10,11 +11,11 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pydantic import ValidationError
 
-from services.portal.core.tables.account import CHECKED
+from services.portal.core.tables.account import BY_USER, CHECKED, IGNORE
 from services.portal.core.tables.cells import Problem, format_number
 from services.portal.core.tables.headers import ignored_columns
 from services.portal.core.tables.numbering import BULLET, HEADING
-from services.portal.core.tables.tables import find_tables
+from services.portal.core.tables.tables import LEAVE_OUT, find_tables
 from services.portal.features.importing.outline import (
     CODE,
     GROUP,
@@ -23,9 +24,10 @@ from services.portal.features.importing.outline import (
     MAXIMUM,
     NAME,
     CriteriaOutline,
+    kind_of,
     settle_group_column,
 )
-from thidua.contracts.rulebook import CriterionV3, parents
+from thidua.contracts.rulebook import BonusItem, CriterionV3, parents
 from thidua.excel.faults import quoted
 from thidua.words.codes import Word
 
@@ -38,10 +40,14 @@ if TYPE_CHECKING:
     from services.portal.core.tables.tables import Table
     from services.portal.features.importing.outline import Item
 
-OWN_WORDS: Final = "tu cham, diem tu cham, don vi tu cham, dv cham, tu danh gia, diem tu danh gia"
+OWN_WORDS: Final = "tu cham, diem tu cham, don vi tu cham, dv cham, tu danh gia, diem tu danh gia, tu nhan, tu de xuat"
 AGREED_WORDS: Final = (
     "cum cham, khoi cham, diem cum cham, diem khoi cham, thong nhat, diem thong nhat, tham dinh, "
     "diem tham dinh, cham cheo, hoi dong cham, hd cham, cum danh gia, khoi danh gia, chinh thuc"
+)
+OTHER_WORDS: Final = (
+    "don vi tinh, dvt, ket qua thuc hien, ke hoach, thuc hien, don vi theo doi, co quan theo doi, don vi chu tri, "
+    "binh quan, diem binh quan, trung binh, diem trung binh, chenh lech"
 )
 _SCORES: Final = ignored_columns(
     "scores",
@@ -53,13 +59,13 @@ FIELDS: Final = (
     NAME._replace(required=True),
     MAXIMUM._replace(headings=f"{MAXIMUM.headings}, so diem, muc diem, diem, points"),
     GUIDANCE._replace(
-        headings=f"{GUIDANCE.headings}, ghi chu, minh chung, tai lieu kiem chung",
+        headings=f"{GUIDANCE.headings}, ghi chu, minh chung, tai lieu kiem chung, diem tru, muc tru, yeu cau",
         unlike="giai trinh",
     ),
     GROUP,
     GROUP_MAXIMUM,
     _SCORES,
-    ignored_columns("measure", Word("Đơn vị tính", "Unit of measure"), "don vi tinh, dvt"),
+    ignored_columns("other", Word("Không thuộc tiêu chí", "Not part of a criterion"), OTHER_WORDS),
 )
 SEPARATE: Final = Word("Điểm thưởng, điểm trừ", "Bonus or minus points")
 
@@ -74,16 +80,32 @@ _LEVELS_OR_PARTS: Final = {
     "muc": Word("Các mức điểm: chỉ được một mức", "Levels, of which one applies"),
     "phan": Word("Các phần: cộng lại", "Parts, which add up"),
 }
+_LIKE_EXTRA: Final = re.compile(
+    r"^(?:thưởng|cộng điểm|trừ điểm)\b|\b(?:điểm (?:thưởng|cộng(?! đồng)|khuyến khích)|bị trừ điểm$|điểm trừ\)?$)|^(?:khung |thang điểm |tiêu chuẩn )?xếp loại thi đua$|^(?-i:XẾP LOẠI)$",
+    re.IGNORECASE,
+)
+_LINE_KINDS: Final = {
+    "tieu-chi": Word(
+        "Tiêu chí, tính vào tổng điểm chuẩn", "A criterion, which counts in the total"
+    ),
+    "bonus": Word("Điểm thưởng", "Bonus points"),
+    "minus": Word("Điểm trừ", "Minus points"),
+    IGNORE: LEAVE_OUT,
+}
+_EACH: Final = re.compile(
+    r"(\d+(?:[.,]\d\d?)?) ?(?:điểm|đ) ?/|\bmỗi\b\D*(\d+(?:[.,]\d\d?)?) ?điểm", re.IGNORECASE
+)
 _ZERO: Final = Decimal(0)
 
 
 class ParsedCriteria(NamedTuple):
-    """The criteria of a scoring table, their total, the limit on bonus points, and the headings that cap their rows."""
+    """The criteria of a scoring table, their total, the limit on bonus points, the headings that cap their rows, and the fixed bonuses."""
 
     criteria: tuple[CriterionV3, ...]
     total: Decimal
     bonus_cap: Decimal | None
     capped: tuple[str, ...]
+    bonus_items: tuple[BonusItem, ...]
 
 
 def find_scoring_tables(account: Account, is_unit: Callable[[str], object]) -> list[Table]:
@@ -109,6 +131,7 @@ class _CriteriaReader:
     def __init__(self, source: CriteriaOutline) -> None:
         self._source, self._account, self._root = source, source.account, source.outline.root
         self._bonus: Decimal | None = None
+        self._bonus_items: list[BonusItem] = []
         self._sums: dict[Node, Decimal] = {}
         self._children = {node: list(node.children) for node in (self._root, *self._root.walk())}
         self._guidance = {node: list(source[node].guidance) for node in self._root.walk()}
@@ -129,7 +152,8 @@ class _CriteriaReader:
             message = ("Không thấy tiêu chí nào có điểm.", "No criterion with points was found.")
             self._account.ask(Problem(*message))
         capped = tuple(self._prefix + node.code for node in self._capped)
-        return ParsedCriteria(criteria, total, self._bonus, capped)
+        self._account.totals |= {format_number(total), format_number(total + (self._bonus or 0))}
+        return ParsedCriteria(criteria, total, self._bonus, capped, tuple(self._bonus_items))
 
     def _walk(self, parent: Node) -> Iterator[Node]:
         for node in self._children[parent]:
@@ -144,26 +168,81 @@ class _CriteriaReader:
         """Remove the sections for bonus and penalty points, which are awarded separately and not self-assessed."""
         for node in parent.children:
             item = self._source[node]
-            if not item.kind:
-                if depth and item.points is None:
-                    self._remove_bonus_and_penalties(node, depth - 1)
+            kind = item.kind if item.kind and depth >= 0 else self._ask_about_kind(node)
+            if kind not in {"bonus", "minus", IGNORE}:
+                self._remove_bonus_and_penalties(node, depth - 1 if item.points is None else -1)
                 continue
             self._children[parent].remove(node)
+            cells = [self._source[other].points_cell for other in (node, *node.walk())]
+            if kind == IGNORE:
+                self._account.ignore(BY_USER, cells)
+                continue
             parts = [self._source[child] for child in node.children]
-            if item.kind == "bonus":
+            if kind == "bonus":
+                self._add_bonus_items(node)
                 if item.fault:
                     self._ask(item.fault)
                 is_known = not any(part.fault for part in parts)
                 below = sum((part.points or _ZERO for part in parts if is_known), _ZERO)
                 self._bonus = (self._bonus or _ZERO) + (item.points or below) or None
                 self._account.use(item.points_cell)
-            self._account.ignore(
-                SEPARATE, (self._source[other].points_cell for other in (node, *node.walk()))
-            )
+                if item.points is None and re.search(r"\d", " ".join([item.name, *item.guidance])):
+                    problem = item.points_cell.problem(
+                        f"Chưa đọc được mức điểm thưởng tối đa trong “{quoted(item.name)}”.",
+                        f"The limit on bonus points in “{quoted(item.name)}” cannot be read.",
+                    )
+                    vi, en = (
+                        (f"Lấy {format_number(below)}", f"Use {below.normalize():f}")
+                        if below
+                        else ("Không ghi mức tối đa", "Set no limit")
+                    )
+                    self._account.confirm(problem, vi, en)
+            self._account.ignore(SEPARATE, cells)
             self._account.note(
                 f"Phần “{item.name}” không thành tiêu chí và không tính vào tổng điểm: điểm này ghi riêng cho từng đơn vị.",
                 f"“{item.name}” does not become a criterion and is not in the total: these points are entered for each unit.",
             )
+
+    def _ask_about_kind(self, node: Node) -> str:
+        """Ask about a line with points that speaks of a bonus or a penalty where criteria stand."""
+        item = self._source[node]
+        is_remarked = any(
+            kind_of(line) in {"bonus", "minus"} and not re.search(r"\d", line)
+            for line in item.guidance
+        )
+        has_points = (item.points or 0) > 0 or any(
+            self._source[child].points for child in node.children
+        )
+        if not (has_points and (item.kind or is_remarked or _LIKE_EXTRA.search(item.name))):
+            return ""
+        problem = item.name_cell.problem(
+            f"“{quoted(item.name)}” là tiêu chí, hay là điểm thưởng, điểm trừ?",
+            f"Is “{quoted(item.name)}” a criterion, or bonus or minus points?",
+        )
+        answer = self._account.ask(problem, _LINE_KINDS)
+        self._is_doubtful |= not answer
+        return answer
+
+    def _add_bonus_items(self, part: Node) -> None:
+        """Make a fixed item of each line that gives exact points, once or for each achievement. Other bonuses are typed freely."""
+        for item in (self._source[node] for node in part.walk() if not node.children):
+            each = _EACH.search(" ".join([item.name, *item.guidance]))
+            points = Decimal((each[1] or each[2]).replace(",", ".")) if each else item.points
+            if (
+                not (points and item.points)
+                or item.points % points
+                or (not each and (item.is_cap or "mỗi" in item.name.lower()))
+            ):
+                continue
+            with suppress(ValidationError):
+                self._bonus_items.append(
+                    BonusItem(
+                        code=f"muc-thuong-{len(self._bonus_items) + 1}",
+                        name_vi=item.name,
+                        points=points,
+                        times=int(item.points / points),
+                    )
+                )
 
     def _resolve_children(self, parent: Node) -> Decimal:
         """Treat the child rows that have no points as guidance text, and return the sum of the other children's points."""
@@ -201,6 +280,12 @@ class _CriteriaReader:
             self._ask(item.fault)
         if maximum is None:
             return below
+        if item.points_in_name:
+            problem = item.points_cell.problem(
+                f"Tên tiêu chí ghi {format_number(item.points_in_name)} điểm, còn ô này ghi {format_number(maximum)}.",
+                f"The name says {item.points_in_name.normalize():f} points, but this cell says {maximum.normalize():f}.",
+            )
+            self._account.confirm(problem, "Lấy số trong ô", "Use the cell's")
         if maximum < 0:
             self._ask(
                 item.points_cell.problem(
@@ -219,9 +304,11 @@ class _CriteriaReader:
         below = [self._source[child] for child in node.walk()]
         if not any(row.has_points for row in below):
             return item.has_points
-        if item.fault or not all(child.style.startswith((BULLET, "a")) for child in node.walk()):
-            return False
         points = [row.points for row in rows if row.points is not None]
+        if item.fault or not all(child.style.startswith((BULLET, "a")) for child in node.walk()):
+            # Numbered rows are parts, unless they fall from the full points.
+            is_ladder = len(below) == len(points) > 1 and points[0] == item.points == max(points)
+            return is_ladder and not item.is_cap and self._ask_about_levels(item)
         if any(row.fault and not _DEDUCTION.search(row.points_cell.text) for row in below):
             return False
         if item.points is not None:
@@ -238,6 +325,9 @@ class _CriteriaReader:
             return 0 in points
         if len(set(points)) < max(len(points), 2):
             return False
+        return self._ask_about_levels(item)
+
+    def _ask_about_levels(self, item: Item) -> bool:
         problem = item.name_cell.problem(
             f"Các dòng dưới “{quoted(item.name)}” là gì?",
             f"What are the rows under “{quoted(item.name)}”?",

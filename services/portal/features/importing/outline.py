@@ -3,19 +3,21 @@
 from __future__ import annotations
 
 import re
+from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final, Literal
 
 from services.portal.core.tables.cells import NUMERIC, CellError
 from services.portal.core.tables.headers import NUMBER, ColumnSpec
 from services.portal.core.tables.numbering import BULLET, Outline, split_number
+from services.portal.core.tables.prose import NOTE_MARK
 from services.portal.core.tables.tables import text_around
 from thidua.excel._layout import is_total_row, normalise_words
 from thidua.excel.faults import quoted
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
+    from collections.abc import Callable, Iterable, Sequence
     from decimal import Decimal
 
     from services.portal.core.tables.account import Account
@@ -61,27 +63,40 @@ Kind = Literal["", "bonus", "minus", "total", "rank"]
 _PART_OF_TABLE: Final = r"(?:phần |các )?(?:tổng |cộng )?"
 _KINDS: Final[dict[Kind, re.Pattern[str]]] = {
     "bonus": re.compile(
-        rf"{_PART_OF_TABLE}(?:điểm (?:thưởng|cộng|khuyến khích)\b|diem thuong\b|thưởng$)"
+        rf"{_PART_OF_TABLE}(?:điểm (?:thưởng|cộng(?! đồng)|khuyến khích)\b|diem thuong\b|thưởng$)"
     ),
     "minus": re.compile(
-        rf"{_PART_OF_TABLE}(?:điểm (?:bị )?(?:trừ|phạt)\b|diem tru\b|trừ điểm$|trừ$)"
+        rf"{_PART_OF_TABLE}(?:điểm (?:bị )?(?:trừ|phạt)\b|diem tru\b|trừ điểm$|trừ$|phạt$)"
     ),
     "total": re.compile(r"tổng (?:số )?điểm\b|tổng cộng\b|điểm tổng(?: cộng| hợp)?$"),
     "rank": re.compile(r"(?:xếp|thứ|xếp thứ) hạng$|hạng$|xếp thứ$|xep hang$|rank$"),
 }
+_TOTAL_OF_SOMETHING: Final = re.compile(
+    r"tổng (?:số )?điểm (?:chỉ số|đánh giá|kiểm tra|xếp hạng|tiêu chí \D|(?-i:[A-Z]{3}))",
+    re.IGNORECASE,
+)
 _AT_MOST: Final = r"tối đa|không (?:vượt )?quá|≤"
 _POINTS_IN_NAME: Final = re.compile(
     rf"\s*(?:\(\s*(?:(?:điểm )?(?:{_AT_MOST}):?\s*)?([\d.,]+)\s*(?:điểm|đ)\s*\)"
     rf"|(?::|[,–-]? (?:{_AT_MOST}))\s*([\d.,]+)\s*điểm)[.:]?$",
     re.IGNORECASE,
 )
+_POINTS_THEN_REMARK: Final = re.compile(
+    rf"(?P<title>[^:]+?(?:(?:\(|: ?)(?:(?:{_AT_MOST}) )?[\d.,]+ ?(?:điểm|đ)(?:\)|(?= \()|(?![^()]*\)))|(?P<open>\()(?:(?:{_AT_MOST}) )?[\d.,]+ ?(?:điểm|đ)(?=[,;:])))"
+    r"(?:[.,;:]\s*|\s+(?=[(A-ZĐ])|(?<=\))\s+)(?P<remark>\S.*)",
+    re.DOTALL,
+)
+_LIMIT_IN_NAME: Final = re.compile(
+    rf"(?:{_AT_MOST})(?: là)?:? ?(\d[\d,]*) ?(?:điểm|đ)\b(?!/)", re.IGNORECASE
+)
 _AROUND_MAXIMUM: Final = re.compile(
-    rf"^\(?(?:(?:{_AT_MOST}):?|(?:từ )?0 ?(?:[-–]|đến))\s*|\s*\(?tối đa\)?$|\s*\(\*+\)$",
+    rf"^\(?(?:(?:{_AT_MOST}):?|(?:từ )?0 ?(?:[-–]|đến))\s*|\s*\(?tối đa\)?$|\s*\(?\*+\)?$",
     re.IGNORECASE,
 )
-_FOOTNOTE: Final = re.compile(r"\(\*+\)")
+_FOOTNOTE: Final = re.compile(r"\(\*+\)|\*+|\(\d\)")
 _FOOTNOTE_LINE: Final = re.compile(
-    r"^(?:[-+] |[\w ]{1,12}: ?)?(\(\*+\)).*(?:\n(?!(?:[-+] )?\(\*).*)*", re.MULTILINE
+    r"^(?:[-+] |[\w ]{1,12}: ?)?(\(\*+\)|\*+|\(\d\)).*(?:\n(?!(?:[-+] )?(?:\(?\*|\(\d\))).*)*",
+    re.MULTILINE,
 )
 _UNFINISHED: Final = re.compile(r"(?:,|\b(?:do|và|của|các|về|theo|cho|với|tại|trong))$")
 _NAME_OR_GUIDANCE: Final = {
@@ -108,6 +123,8 @@ class Item:
     points: Decimal | None = None
     fault: Problem | None = None
     is_cap: bool = False
+    points_in_name: Decimal | None = None
+    """The points that the name gives, if they differ from those in the cell."""
     guidance: list[str] = field(default_factory=list)
 
     @property
@@ -128,6 +145,11 @@ def settle_group_column(table: Table) -> None:
         table.meanings |= {c: NAME.key for c, key in table.meanings.items() if key == GROUP.key}
 
 
+def _marks_of(*cells: Cell) -> list[str]:
+    marks = (mark for cell in cells for mark in NOTE_MARK.findall(cell.text))
+    return list(dict.fromkeys(marks))
+
+
 def _is_caption(text: str) -> bool:
     parts, name = split_number(text)
     is_part = len(parts) == 1 and (parts[0].isupper() or bool(_POINTS_IN_NAME.search(name)))
@@ -144,13 +166,15 @@ class CriteriaOutline:
         self._levels_of: Item | None = None
         self._group = ""
         self._footnotes: list[Cell] = []
+        self._marks: set[str] = set()
 
     @classmethod
-    def of_tables(cls, tables: Sequence[Table]) -> CriteriaOutline:
-        """Return the outline of tables that have a line in each row."""
-        return cls.of_rows(
-            tables[0].account, (row for table in tables for row in table.rows(_is_caption))
-        )
+    def of_tables(
+        cls, tables: Sequence[Table], is_line: Callable[[Row], bool] = lambda _: True
+    ) -> CriteriaOutline:
+        """Return the outline of tables that have a line in each row that passes *is_line*."""
+        rows = (row for table in tables for row in table.rows(_is_caption))
+        return cls.of_rows(tables[0].account, filter(is_line, rows))
 
     @classmethod
     def of_rows(cls, account: Account, rows: Iterable[Row]) -> CriteriaOutline:
@@ -173,8 +197,14 @@ class CriteriaOutline:
                 text = cell.text[match.start(1) : match.end()]
                 notes.setdefault(match[1], []).append(cell._replace(text=text))
         for item in self.items:
-            marks = _FOOTNOTE.findall(item.name_cell.text + item.points_cell.text)
-            for found in filter(None, map(notes.get, dict.fromkeys(marks))):
+            marks = _marks_of(item.name_cell, item.points_cell)
+            for found in filter(
+                None,
+                (
+                    notes.get(mark) or notes.get(mark.strip("()")) or notes.get(f"({mark})")
+                    for mark in marks
+                ),
+            ):
                 later = (note for note in found if note.position > item.name_cell.position)
                 note = next(later, found[-1])
                 item.guidance.append(note.text)
@@ -203,7 +233,14 @@ class CriteriaOutline:
             self._continue_item(row, points, guidance)
             return
         item = self.add(name, number, points, None if row.is_caption else row)
-        item.guidance += filter(None, (cell.text for cell in guidance))
+        # A figure alone means nothing without its column's heading.
+        item.guidance += (
+            f"{row.table.heading(cell.column).text}: {cell.text}"
+            if NUMERIC.fullmatch(cell.text) and cell.column < row.table.grid.width
+            else cell.text
+            for cell in guidance
+            if cell.text
+        )
 
     def _start_group(self, row: Row, group: Cell, number: Cell) -> Cell:
         """Add the heading that stands beside its criteria, and return the number that is left for the criterion."""
@@ -230,7 +267,9 @@ class CriteriaOutline:
         Text that belongs to no criterion stays unexplained, and so becomes a question.
         """
         text = cell.single_line_text
-        if _FOOTNOTE.match(text):
+        # A bare star may be a bullet and (1) a number, unless a line above refers to it.
+        mark = _FOOTNOTE.match(text)
+        if mark and (mark[0].startswith("(*") or {mark[0], f"({mark[0]})"} & self._marks):
             self._footnotes.append(cell)
             return True
         parts = split_number(text).parts
@@ -270,14 +309,26 @@ class CriteriaOutline:
         if parts and name.text.startswith(f"{written} "):
             text = text.removeprefix(f"{written} ")
         title, *details = re.split(rf"\n(?=[{BULLET}+*•(])", text)
-        head, bracket, remark = title.partition("điểm (")
-        if bracket and _POINTS_IN_NAME.search(f"{head}điểm"):
-            title, details = f"{head}điểm", [f"({remark}", *details]
+        self._marks.update(_marks_of(name, points))
+        title = NOTE_MARK.sub("", title)
+        is_numbered = "".join(parts).isalnum() and not points.text
+        if (
+            not _POINTS_IN_NAME.search(title)
+            and (early := _POINTS_THEN_REMARK.fullmatch(title))
+            and (is_numbered or early["remark"][0] == "(")
+        ):
+            remark = early["remark"].removesuffix(")") if early["open"] else early["remark"]
+            title, details = early["title"] + ")" * bool(early["open"]), [remark, *details]
         item = Item(title.replace("\n", " "), name, number, points, row, guidance=details)
         _read_maximum(item)
         is_unlabelled = not (item.name or parts)
         item.kind = "total" if is_unlabelled or (row and row.is_total) else kind_of(item.name)
-        item.kind = "" if row and row.is_data else item.kind
+        is_criterion = "".join(parts).isdecimal() and _TOTAL_OF_SOMETHING.match(item.name)
+        item.kind = (
+            ""
+            if (row and row.is_data) or (is_criterion and not (row and row.is_total))
+            else item.kind
+        )
         # "Cộng điểm thưởng" adds up a part that has begun.
         if item.kind in {"bonus", "minus"} and any(
             self[node].kind == item.kind for node in self.outline.path
@@ -290,6 +341,10 @@ class CriteriaOutline:
             is_heading = bool(item.kind) or (
                 item.name.isupper() if is_heading is None else is_heading
             )
+            path = self.outline.path
+            if item.kind and "".join(parts).isupper() and path and path[0].style == "1":
+                # Part II follows criteria 1 and 2 of a first part that has no heading.
+                path.clear()
             self.outline.add(len(self.items), parts, is_heading=is_heading)
             self.items.append(item)
         return item
@@ -331,4 +386,13 @@ def _read_maximum(item: Item) -> None:
         return
     if stated and item.points in {None, in_name}:
         item.name, item.points = item.name[: stated.start()], in_name
+    elif stated and stated[1] and "mỗi" not in item.name.lower():
+        item.points_in_name = in_name or None
+    elif (
+        item.points is None
+        and kind_of(item.name) == "bonus"
+        and (limit := _LIMIT_IN_NAME.search(item.name))
+    ):
+        with suppress(CellError):
+            item.points = cell._replace(text=limit[1]).parse_number()
     item.name = item.name.rstrip(":")

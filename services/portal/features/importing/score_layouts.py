@@ -8,15 +8,16 @@ run across, with one or two rows for each unit.
 from __future__ import annotations
 
 import re
+from decimal import Decimal
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.tables.account import BY_USER, IGNORE
-from services.portal.core.tables.cells import NUMERIC, Problem
+from services.portal.core.tables.cells import NUMERIC, Problem, format_number
 from services.portal.core.tables.headers import ColumnSpec, ignored_columns, mostly
 from services.portal.core.tables.numbering import split_number
 from services.portal.core.tables.tables import LEAVE_OUT, find_tables
 from services.portal.core.tables.unit_names import UnitMatcher
-from services.portal.features.importing.criteria import AGREED_WORDS, OWN_WORDS
+from services.portal.features.importing.criteria import AGREED_WORDS, OTHER_WORDS, OWN_WORDS
 from services.portal.features.importing.outline import (
     CODE,
     GROUP,
@@ -29,7 +30,7 @@ from services.portal.features.importing.outline import (
     settle_group_column,
 )
 from services.portal.features.scoring.score_column import AGREED, OWN
-from thidua.excel._layout import normalise_words
+from thidua.excel._layout import is_total_row, normalise_words
 from thidua.excel.faults import quoted
 from thidua.excel.scanning import MAX_COLUMNS
 from thidua.words.codes import Word
@@ -66,11 +67,22 @@ _ACROSS: Final = ColumnSpec(
 )
 _SIDE: Final = ColumnSpec("side", Word("Tự chấm hay Cụm chấm", "Who scored"))
 VALUE: Final = ColumnSpec("value", Word("Số đo", "Measured value"), "so do, so lieu thuc hien")
+DEDUCTED: Final = ColumnSpec(
+    "deducted",
+    Word("Điểm đã trừ vào tiêu chí", "Points deducted from a criterion"),
+    "diem tru, diem bi tru, so diem tru",
+    unlike="ly do, toi da",
+)
 NOTE: Final = ColumnSpec(
     "note",
     Word("Thuyết minh", "Note"),
     "giai trinh, thuyet minh, minh chung, tai lieu kiem chung, ghi chu, ly do, note",
     repeats=True,
+)
+_NOT_NEEDED: Final = ignored_columns(
+    "other",
+    Word("Không cần cho điểm", "Not needed for scores"),
+    f"ma don vi, bang diem so, de nghi khen thuong, de nghi, xep loai, danh hieu, {OTHER_WORDS}",
 )
 _FIELDS: Final = (
     CODE,
@@ -80,6 +92,7 @@ _FIELDS: Final = (
     ColumnSpec(AGREED, SIDES[AGREED], AGREED_WORDS, unlike=f"{_OTHER}, y kien"),
     _SCORE,
     VALUE,
+    DEDUCTED,
     NOTE,
     GUIDANCE,
     GROUP,
@@ -87,11 +100,7 @@ _FIELDS: Final = (
     _UNIT,
     _SIDE,
     _ACROSS,
-    ignored_columns(
-        "other",
-        Word("Không cần cho điểm", "Not needed for scores"),
-        "ma don vi, bang diem so, de nghi khen thuong, xep loai, danh hieu",
-    ),
+    _NOT_NEEDED,
 )
 _SIDE_WORDS: Final = {
     side: re.compile(
@@ -105,8 +114,29 @@ _SIDE_LABELS: Final = {
     "khoi": AGREED,
     "cum": AGREED,
     "kc": AGREED,
+    "td": AGREED,
     "cc": AGREED,
 }
+_DEDUCTIONS: Final = re.compile(
+    r"^(?:bang |tong hop |theo doi )+(?:diem (?:bi )?tru|tru diem|ty le)"
+)
+_NAMES_UNIT: Final = re.compile(r"^(?:tên )?đơn vị ?: ?(?!điểm)\w", re.IGNORECASE | re.MULTILINE)
+_VERDICT: Final = re.compile(
+    r"(?:tu |de nghi |du kien )?(?:xep loai|khen thuong|danh hieu)(?: thi dua)?|ty le(?: dat)?|(?:diem )?(?:binh quan|trung binh)"
+)
+_WHO_SCORED: Final = Problem(
+    "Điểm trong tệp do đơn vị tự chấm hay do Cụm chấm?", "Who gave the scores in the file?"
+)
+_SUM_OVER_UNITS: Final = Word("Tổng, bình quân của các đơn vị", "Sum or mean over the units")
+_COMPARISON: Final = re.compile(
+    r"^(?:diem )?(?:binh quan|trung binh|chenh lech)(?: chung| cum| khoi)?$"
+)
+_PLAIN_WORDS: Final = frozenset(
+    normalise_words(
+        "điểm số đạt được chấm kết quả của các từng tên cơ quan đơn vị thành viên trong cụm khối thi đua năm tổng hợp sở ngành xã trường score points"
+    ).split()
+)
+"""The words of a heading above units that says nothing about the kind of their figures."""
 _SCORE_KEYS: Final = frozenset({OWN, AGREED, _SCORE.key})
 
 
@@ -130,6 +160,65 @@ def _side_label(text: str) -> str | None:
     return next(found, _SIDE_LABELS.get(words))
 
 
+def _side_cell(row: Row) -> Cell | None:
+    """Return the cell that says who gave the scores in a row."""
+    return next(
+        (cell for spec in (_SIDE, NAME) for cell in row.cells(spec) if _side_label(cell.text)), None
+    )
+
+
+def _is_line(row: Row) -> bool:
+    """Return whether a row is neither a verdict on the scores, which is ignored, nor one side's scores for the line above it."""
+    side, name = _side_cell(row), normalise_words(row.cell(NAME).text)
+    if _VERDICT.fullmatch(name) and not (row.is_data or row.cell(MAXIMUM).text):
+        row.ignore(_NOT_NEEDED.label)
+        return False
+    return side is None or any(cell != side for cell in row.cells(NAME))
+
+
+def _reconsider_other_columns(table: Table) -> None:
+    """Take back the meaning "not needed" from figures that somebody proposes or gives, which may be scores."""
+    for column in [column for column, key in table.meanings.items() if key == _NOT_NEEDED.key]:
+        words = normalise_words(table.heading(column).text)
+        is_score = re.search(r"\b(?:diem(?! so)|de nghi|cham|cum|khoi)\b", words)
+        if (
+            is_score
+            and not _COMPARISON.search(words)
+            and mostly(NUMERIC, table.texts.get(column, ()))
+        ):
+            del table.meanings[column]
+
+
+def _has_scores(table: Table) -> bool:
+    return any(key.partition("/")[0] in _SCORE_KEYS for key in table.columns)
+
+
+def _after_deductions(source: CriteriaOutline) -> dict[Item, Cell]:
+    """Return each criterion's maximum less its deduction."""
+    cells = {}
+    for item in (item for item, *_ in source.totals if item.row):
+        source.account.ignore(
+            Word("Tổng điểm trừ", "Sum of the deductions"),
+            item.row.cells(DEDUCTED) if item.row else (),
+        )
+    nodes = list(source.outline.root.children)
+    while nodes:
+        item = source[node := nodes.pop()]
+        is_heading = any(source[child].points for child in node.children)
+        nodes += [] if item.kind else node.children
+        if (
+            item.row
+            and item.points
+            and not (item.kind or (is_heading and not item.row.cells(DEDUCTED)))
+        ):
+            with source.account.asking():
+                cell = item.row.take(DEDUCTED)
+                cells[item] = cell._replace(
+                    text=format_number(item.points - abs(cell.parse_number() or Decimal(0)))
+                )
+    return cells
+
+
 class ScoreLayouts:
     """The finder of score sheets in an upload. A sheet that names no unit belongs to *signer*, if there is one."""
 
@@ -148,7 +237,7 @@ class ScoreLayouts:
         self.tables = find_tables(account, (*_FIELDS, *by_unit), self._refine)
 
     def _refine(self, table: Table) -> None:
-        """Find the columns that are named after units, or else recognise criteria that run across."""
+        """Find the columns that are named after units."""
         settle_group_column(table)
         meanings, texts = table.meanings, table.texts
         named = {
@@ -156,30 +245,48 @@ class ScoreLayouts:
             for column, levels in enumerate(table.header.levels)
             if (unit := self._unit_in_heading(levels))
         }
+        meanings |= {
+            column: _SIDE.key
+            for column, values in texts.items()
+            if all(map(_side_label, values)) and column not in named
+        }
+        _reconsider_other_columns(table)
+        for column in [column for column, key in meanings.items() if key in _SCORE_KEYS]:
+            if "%" in table.heading(column).text:
+                del meanings[column]
         if named:
             plain = {*_SCORE_KEYS, _UNIT.key}
             table.meanings = meanings = {
                 column: key for column, key in meanings.items() if key not in plain
             }
-            default, taken = (
-                self._default_side(table, is_single=len(set(named.values())) == 1),
-                set(),
-            )
+            is_single, taken = len(set(named.values())) == 1, set()
+            default = self._default_side(table, is_single=is_single)
             table.variant, table.has_unit_columns = default, True
             for column, unit in named.items():
                 levels = table.header.levels[column]
                 side = _side_label(levels[-1]) or _side_in(" ".join(levels))
-                is_plain = self._unit_in_heading(levels[-1:]) or normalise_words(
-                    levels[-1]
-                ) in _SCORE.headings.split(", ")
-                key = f"{side or default}/{unit}"
+                rest = " ".join(text for text in levels if not self._unit_in_heading([text]))
+                is_plain = (
+                    all(
+                        word in _PLAIN_WORDS or word.isdecimal()
+                        for word in normalise_words(rest).split()
+                    )
+                    and not levels[-1].isdecimal()
+                )
+                key = f"{side or (is_plain and self._side_of_plain_columns(table, default))}/{unit}"
                 if meanings.get(column) in {NOTE.key, MAXIMUM.key}:
                     continue
                 meanings.pop(column, None)
                 if (side or is_plain) and key not in taken:
                     meanings[column] = key
                     taken.add(key)
-            return
+        else:
+            self._find_unit_rows(table)
+            table.lacks_scores = {*_SCORE_KEYS, _ACROSS.key}.isdisjoint(table.meanings.values())
+
+    def _find_unit_rows(self, table: Table) -> None:
+        """Find the column that names units or sides, and the criteria that run across."""
+        meanings, texts = table.meanings, table.texts
         for column, values in texts.items():
             if sum(self._matcher.whole(text) is not None for text in values[:20]) * 2 > len(
                 values[:20]
@@ -193,15 +300,25 @@ class ScoreLayouts:
             column: _SIDE.key
             for column, values in texts.items()
             if sum(map(bool, map(_side_label, values))) * 2 > len(values)
+            and not (meanings.get(column) == NAME.key and not all(map(_side_label, values)))
         }
         columns = {key: column for column, key in meanings.items()}
         has_names = NAME.key in columns and not mostly(NUMERIC, texts.get(columns[NAME.key], ["0"]))
+        if (
+            has_names
+            and columns.get(CODE.key, MAX_COLUMNS) < columns.get(_UNIT.key, 0)
+            and len(texts.get(columns[CODE.key], ()))
+            <= min(len(texts.get(columns[_UNIT.key], ())), len(texts[columns[NAME.key]]) - 1)
+        ):
+            # The numbers count the units, and not the criteria.
+            meanings[columns[CODE.key]] = _NOT_NEEDED.key
         if _UNIT.key in columns and not has_names:
             for column, values in texts.items():
                 if (
                     column > columns[_UNIT.key]
                     and table.header.levels[column]
                     and mostly(NUMERIC, values)
+                    and not _COMPARISON.search(normalise_words(table.header.levels[column][-1]))
                 ):
                     meanings[column] = _ACROSS.key
         elif _SCORE.key in columns and columns.keys() & SIDES.keys():
@@ -234,6 +351,22 @@ class ScoreLayouts:
         is_own = is_single and not any("bang tong hop" in normalise_words(text) for text in titles)
         return next(filter(None, map(_side_in, titles)), OWN if is_own else AGREED)
 
+    def _side_of_plain_columns(self, table: Table, default: str) -> str:
+        """Return *default*, or ask if a title names both sides."""
+        titles = (normalise_words(cell.text) for cell in table.titles)
+        is_open = any(
+            all(pattern.search(words) for pattern in _SIDE_WORDS.values()) for words in titles
+        )
+        return (self._account.ask(_WHO_SCORED, SIDES) if is_open else "") or default
+
+    def _side_of_sheet(self, table: Table) -> str:
+        """Return who gave the scores in one unit's sheet; ask if neither the titles nor the signer tell."""
+        titles = [*(cell.text for cell in table.titles), table.grid.name, table.grid.file]
+        sides = set(filter(None, map(_side_in, titles)))
+        if len(sides) == 1 or (self._signer and not sides):
+            return sides.pop() if sides else OWN
+        return self._account.ask(_WHO_SCORED, SIDES, f"hoi/ai-cham-{table.grid.number}") or OWN
+
     def sheets(self) -> Iterator[Sheet]:
         """Yield the score sheets. Tables with the same columns continue one sheet, in a workbook only with other criteria."""
         groups: list[list[Table]] = []
@@ -255,9 +388,10 @@ class ScoreLayouts:
                 groups.append([table])
         for tables in groups:
             table = tables[0]
+            self._check_subject(table)
             if _ACROSS.key in table.columns and _UNIT.key in table.columns:
                 yield self._sheet_across(table)
-            elif not any(key.partition("/")[0] in _SCORE_KEYS for key in table.columns):
+            elif not (_has_scores(table) or {DEDUCTED.key, MAXIMUM.key} <= table.columns.keys()):
                 name = table.grid.label(english=False)
                 self._account.ask(
                     Problem(
@@ -268,9 +402,30 @@ class ScoreLayouts:
             elif _UNIT.key in table.columns:
                 rows = self._rows_by_unit([row for table in tables for row in table.rows()])
                 for unit, own in rows.items():
-                    yield self._sheet_down(CriteriaOutline.of_rows(self._account, own), table, unit)
+                    yield self._sheet_down(
+                        CriteriaOutline.of_rows(self._account, filter(_is_line, own)), tables, unit
+                    )
             else:
-                yield self._sheet_down(CriteriaOutline.of_tables(tables), table, None)
+                source = CriteriaOutline.of_tables(tables, _is_line)
+                yield self._sheet_down(source, tables, None)
+
+    def _check_subject(self, table: Table) -> None:
+        """Ask about a title that says that the figures are deductions, or that the columns are those who scored."""
+        for cell in table.titles:
+            words = normalise_words(cell.text)
+            subject = self._matcher.within(
+                re.findall(r"\b(?:cua|doi voi|cho|duoc cham) (.*)", words)
+            )
+            is_about_another = any(
+                f"{AGREED}/{unit}" not in table.columns and f"{OWN}/{unit}" not in table.columns
+                for unit in subject
+            )
+            if _DEDUCTIONS.search(words) or (table.has_unit_columns and is_about_another):
+                problem = cell.problem(
+                    "Các số trong bảng có đúng là điểm mà từng đơn vị đạt được không?",
+                    "Are the figures the points that each unit earned?",
+                )
+                self._account.confirm(problem, "Đúng", "Yes")
 
     def _has_further_criteria(self, table: Table, before: Sequence[Table]) -> bool:
         def names(part: Table) -> set[str]:
@@ -291,7 +446,9 @@ class ScoreLayouts:
         """Return the unit whose sheet a table is, or nothing if it is left out or the user has yet to say."""
         grid = table.grid
         named = self._titled_units(table) | self._matcher.within([grid.file.rpartition(".")[0]])
-        if len(named) == 1 or (not named and self._signer):
+        # A unit that the title names but the cluster does not have is not the signer.
+        is_nameless = not named and not any(_NAMES_UNIT.search(cell.text) for cell in table.titles)
+        if len(named) == 1 or (is_nameless and self._signer):
             return named.pop() if named else self._signer or ""
         vi, en = grid.label(english=False) or "Bảng này", grid.label(english=True) or "this table"
         problem = Problem(f"{vi} là điểm của đơn vị nào?", f"Whose scores are in {en}?")
@@ -308,6 +465,9 @@ class ScoreLayouts:
         unit = ""
         for row in rows:
             cell = row.take(_UNIT)
+            if cell.text and is_total_row([cell.text]):
+                row.ignore(_SUM_OVER_UNITS)
+                continue
             if cell.text and cell.text not in known:
                 name = split_number(cell.single_line_text).text
                 message = (f"“{quoted(name)}” là đơn vị nào?", f"Which unit is “{quoted(name)}”?")
@@ -321,79 +481,125 @@ class ScoreLayouts:
                 row.ignore(BY_USER)
         return groups
 
-    def _sheet_down(self, source: CriteriaOutline, table: Table, unit: str | None) -> Sheet:
-        sheet, items = Sheet(source, {}), [*source.items, *(item for item, *_ in source.totals)]
+    def _sheet_down(
+        self, source: CriteriaOutline, tables: Sequence[Table], unit: str | None
+    ) -> Sheet:
+        sheet, table = Sheet(source, {}), tables[0]
+        items = [*source.items, *(item for item, *_ in source.totals)]
+        by_row = {item.row: item for item in items if item.row}
+        lines: list[tuple[Item, Row, str | None]] = []
+        item = None
+        for row in (row for part in tables for row in part.rows()):
+            item = by_row.get(row) or (item if _side_cell(row) and not _is_line(row) else None)
+            if item:
+                label = _side_cell(row)
+                self._account.use(*[label] if label else ())
+                lines.append((item, row, _side_label(label.text) if label else None))
+        if not _has_scores(table) and (owner := unit or self._owner(table)):
+            problem = Problem(
+                "Bảng chỉ có cột điểm trừ, không có cột điểm đạt.",
+                "The sheet has deductions, but no scores.",
+            )
+            self._account.confirm(
+                problem, "Lấy điểm tối đa trừ đi điểm trừ", "Use the maximum less the deduction"
+            )
+            sheet.cells[owner, self._side_of_sheet(table)] = _after_deductions(source)
         for key in table.columns:
-            side, _, named = key.partition("/")
-            if side not in _SCORE_KEYS:
+            kind, _, named = key.partition("/")
+            if kind not in _SCORE_KEYS:
                 continue
             owner = named or unit or self._owner(table)
-            side = side if side in SIDES else self._default_side(table, is_single=True)
-            cells = {item: item.row.cell(table.fields[key]) for item in items if item.row}
-            if not owner:
-                self._account.ignore(BY_USER, cells.values())
-            elif any(cell.text for cell in cells.values()):
-                sheet.cells.setdefault((owner, side), cells)
+            for item, row, side in lines:
+                cell = row.cell(table.fields[key])
+                if not owner:
+                    self._account.ignore(BY_USER, [cell])
+                elif cell.text:
+                    kind = kind if side or kind in SIDES else self._side_of_sheet(table)
+                    # A second cell for the same line stays unexplained, and so becomes a question.
+                    sheet.cells.setdefault((owner, side or kind), {}).setdefault(item, cell)
         return sheet
 
     def _sheet_across(self, table: Table) -> Sheet:
         account, grid, source = self._account, table.grid, CriteriaOutline(self._account)
         rows = table.rows()
         body: list[Row] = []
-        maxima = None
+        maxima, section, sections = None, None, {}
         for row in rows:
             label = next((cell.text for cell in row.filled if not NUMERIC.fullmatch(cell.text)), "")
             if normalise_words(label) in MAXIMUM.headings.split(", ") or not (label or body):
                 maxima = row
                 account.use(*(cell for cell in row.filled if cell.text == label))
-            elif row.is_total:
-                row.ignore(Word("Tổng của các đơn vị", "Sum over the units"))
+            elif row.is_total or _COMPARISON.search(normalise_words(label)):
+                row.ignore(_SUM_OVER_UNITS)
+            elif (side := _side_label(split_number(row.filled[-1].text).text)) and len(
+                row.filled
+            ) <= 2:  # noqa: PLR2004 - a number and a label
+                section = side
+                account.use(*row.filled)
             else:
                 body.append(row)
-        lines: list[tuple[int, Item, str | None]] = []
-        path: list[str] = []
-        for column in table.columns[_ACROSS.key]:
-            levels, heading = table.header.levels[column], table.heading(column)
-            side = next(filter(None, map(_side_label, levels)), None) or (
-                _side_in(levels[-1]) if levels else None
-            )
-            names = [text for text in levels if not _side_label(text)] or ["Tổng"]
-            blank = grid.cell(heading.row, MAX_COLUMNS + column)
-            points = (
-                grid.cell(maxima.index, column)
-                if maxima
-                else blank._replace(
-                    text=account.answers.get("o/{}/{}/{}".format(*blank.position), "")
-                )
-            )
-            if names == path and side:
-                item = lines[-1][1]
-            else:
-                # A heading above several columns is a section, if it is numbered.
-                for depth, text in enumerate(names[:-1]):
-                    if path[depth : depth + 1] != [text] and (
-                        split_number(text).parts or kind_of(text)
-                    ):
-                        source.add(heading._replace(text=text), blank, blank)
-                parts = split_number("", names[-1]).parts and not split_number("", names[-1]).text
-                number = heading._replace(text=names[-1]) if parts else blank
-                item = source.add(
-                    heading._replace(text="" if parts else names[-1]),
-                    number,
-                    points,
-                    is_heading=False,
-                )
-            lines.append((column, item, side))
-            path = names
-        source.outline.assign_codes()
+                sections[row] = section
+        lines = _lines_across(table, source, maxima)
         sheet, default = Sheet(source, {}), self._default_side(table, is_single=False)
         for unit, own in self._rows_by_unit(body).items():
             for row in own:
                 side_of_row = _side_label(row.cell(_SIDE).text)
                 account.use(*row.cells(_SIDE) if side_of_row else ())
+                side_of_row = side_of_row or sections[row]
                 for column, item, side in lines:
                     # A second cell for the same line stays unexplained, and so becomes a question.
-                    cells = sheet.cells.setdefault((unit, side or side_of_row or default), {})
+                    scorer = side or side_of_row or self._side_of_plain_columns(table, default)
+                    cells = sheet.cells.setdefault((unit, scorer), {})
                     if not (item in cells and cells[item].text):
                         cells[item] = grid.cell(row.index, column)
         return sheet
+
+
+def _lines_across(
+    table: Table, source: CriteriaOutline, maxima: Row | None
+) -> list[tuple[int, Item, str | None]]:
+    """Add the criteria in the headings to *source*, and return each column with its line and the side that it names."""
+    account, grid = table.account, table.grid
+    lines: list[tuple[int, Item, str | None]] = []
+    path: list[str] = []
+    for column in table.columns[_ACROSS.key]:
+        levels, heading = table.header.levels[column], table.heading(column)
+        side = next(filter(None, map(_side_label, levels)), None) or (
+            _side_in(levels[-1]) if levels else None
+        )
+        names = [text for text in levels if not _side_label(text)] or ["Tổng"]
+        if names[1:] and normalise_words(names[-1]) in _SCORE.headings.split(", "):
+            names.pop()
+        elif names[1:] and normalise_words(names[-1]) in MAXIMUM.headings.split(", "):
+            account.ignore(MAXIMUM.label, (grid.cell(row.index, column) for row in table.rows()))
+            continue
+        blank = grid.cell(heading.row, MAX_COLUMNS + column)
+        points = (
+            grid.cell(maxima.index, column)
+            if maxima
+            else blank._replace(text=account.answers.get("o/{}/{}/{}".format(*blank.position), ""))
+        )
+        if names == path and side:
+            item = lines[-1][1]
+        else:
+            if len(names) == 1 and any(source[node].kind for node in source.outline.path):
+                # A column beside the bonus is not a part of it.
+                source.outline.path.clear()
+            # A heading above several columns is a section, if it is numbered.
+            for depth, text in enumerate(names[:-1]):
+                if path[depth : depth + 1] != [text] and (
+                    split_number(text).parts or kind_of(text)
+                ):
+                    source.add(heading._replace(text=text), blank, blank)
+            parts = split_number("", names[-1]).parts and not split_number("", names[-1]).text
+            number = heading._replace(text=names[-1]) if parts else blank
+            item = source.add(
+                heading._replace(text="" if parts else names[-1]),
+                number,
+                points,
+                is_heading=False,
+            )
+        lines.append((column, item, side))
+        path = names
+    source.outline.assign_codes()
+    return lines

@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
+from contextlib import suppress
 from decimal import Decimal
 from textwrap import shorten
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.portal.core.tables.account import BY_USER, CHECKED, IGNORE
+from services.portal.core.tables.account import BY_USER, CHECKED, IGNORE, REMARK
 from services.portal.core.tables.cells import CellError, format_number
 from services.portal.core.tables.tables import LEAVE_OUT
 from services.portal.features.importing.outline import GUIDANCE
-from services.portal.features.importing.score_layouts import NOTE, VALUE
+from services.portal.features.importing.score_layouts import DEDUCTED, NOTE, VALUE
 from services.portal.features.scoring.score_column import AGREED, BONUS, MINUS, OWN
 from thidua.contracts.rulebook import parents
 from thidua.deciding._points import is_measured
@@ -30,9 +32,14 @@ if TYPE_CHECKING:
     from thidua.contracts.rulebook import CriterionV3, ScoringTableV4
 
 _NAME_KEY_LENGTH: Final = 200
+_NOT_A_PART: Final = re.compile(
+    r"\b(?:trừ|phạt|đề nghị|duyệt|thẩm định|trong đó|năm trước|tỷ lệ %|tổng)\b", re.IGNORECASE
+)
 _ZERO: Final = Decimal(0)
 _COMPARED: Final = Word("Đã đối chiếu với bảng chấm điểm", "Compared with the scoring table")
-_NO_PLACE: Final = Word("Ghi chú, sổ không lưu", "A remark that is not kept")
+_EXPLANATION: Final = Word(
+    "Hướng dẫn, giải trình, sổ không lưu", "Guidance or an explanation, which is not kept"
+)
 
 
 class Entry(NamedTuple):
@@ -59,7 +66,8 @@ class Scores:
         self.account, self.table, self.computed = account, table, computed
         self.entries: dict[str, Entry] = {}
         self.totals: dict[tuple[str, str], Decimal] = {}
-        self.counts: dict[tuple[str, str], int] = {}
+        self.points: dict[tuple[str, str], dict[str, Decimal]] = defaultdict(dict)
+        self.extras: dict[tuple[str, str], dict[str, Decimal]] = defaultdict(dict)
         self.stated_ranks: dict[tuple[str, str], Entry] = {}
 
     def read(self, sheet: Sheet) -> None:
@@ -73,14 +81,11 @@ class Scores:
             _Column(self, sheet.source, codes, unit, side, cells).read()
         for item in (*sheet.source.items, *(item for item, *_ in sheet.source.totals)):
             self.account.ignore(_COMPARED, [item.points_cell])
-            if item.row:
-                self.account.ignore(_NO_PLACE, [*item.row.cells(NOTE), *item.row.cells(GUIDANCE)])
-        for table in (
-            self.account.tables.values() if not any(item.row for item in sheet.source.items) else ()
-        ):
-            self.account.ignore(
-                _NO_PLACE, (cell for row in table.rows() for cell in row.cells(NOTE))
-            )
+        for table in self.account.tables.values():
+            for column in (*table.columns.get(NOTE.key, ()), *table.columns.get(GUIDANCE.key, ())):
+                notes = (table.grid.cell(row.index, column) for row in table.rows())
+                is_remark = "ghi chu" in normalise_words(table.heading(column).text)
+                self.account.ignore(REMARK if is_remark else _EXPLANATION, notes)
 
     def _ask_about_lines(
         self, source: CriteriaOutline, codes: dict[Node, str], scored: set[Item]
@@ -150,6 +155,13 @@ def _name_key(name: str) -> str:
     return normalise_words(shorten(name, _NAME_KEY_LENGTH, placeholder=""))
 
 
+def _abbreviates(short: str, full: str) -> bool:
+    """Return whether each word of *short* is a word of *full*, or the initials of some of its words."""
+    words = [word for word in full.split() if word != "va"]
+    initials = "".join(word[0] for word in words)
+    return all(word in {*words, "va"} or word in initials for word in short.split())
+
+
 def _lines(
     source: CriteriaOutline, parent: Node, codes: Mapping[Node, str], table: ScoringTableV4
 ) -> Iterator[Node]:
@@ -166,7 +178,7 @@ def match_lines(source: CriteriaOutline, table: ScoringTableV4) -> dict[Node, st
     Return the code of the criterion or heading that each line is.
 
     A line is recognised by its name. Its number decides between equal names, and suffices if the line has no
-    name, or the same maximum and a similar name.
+    name, or the same maximum and a longer or shorter form of the name.
     """
     names = {line.code: line.name_vi for line in table.criteria}
     maxima = {line.code: line.maximum for line in table.criteria}
@@ -191,11 +203,10 @@ def match_lines(source: CriteriaOutline, table: ScoringTableV4) -> dict[Node, st
         if len(named) == 1 or (named and numbered):
             codes[node] = numbered or named[0]
         elif numbered and not item.kind:
-            own, other = set(key.split()), set(_name_key(names.get(numbered, "")).split())
-            is_similar = len(own & other) * 2 >= min(len(own), len(other)) and item.points in {
-                None,
-                maxima.get(numbered),
-            }
+            other = _name_key(names.get(numbered, ""))
+            is_similar = item.points in {None, maxima.get(numbered)} and (
+                _abbreviates(key, other) or _abbreviates(other, key)
+            )
             if is_similar or numbered in headings:
                 codes[node] = numbered
     return codes
@@ -245,10 +256,10 @@ class _Column:
         raw = table.sum_points(self._points)
         base, bonus, minus = table.scale_to_table_total(self._unit, raw), *self._extras.values()
         total = base + bonus - minus
-        if self._points:
-            self._scores.totals[self._unit, self._side] = total
-            self._scores.counts[self._unit, self._side] = len(self._points)
+        self._add_to_unit()
+        self._account.totals |= {format_number(value) for value in (total, base, table.total)}
         for item, position, path in self._source.totals:
+            self._check_deduction(item)
             if (stated := self._number(item)) is None:
                 continue
             cell = self._cells[item]
@@ -272,6 +283,19 @@ class _Column:
                 section = self._sums.get(path[0], total) if path and not is_last else total
                 is_nearer = abs(section - stated) < abs(total - stated)
                 self._ask_about_sum(cell, stated, section if is_nearer else total)
+
+    def _add_to_unit(self) -> None:
+        """Update the unit's total, to which other sheets may have contributed."""
+        scores, key = self._scores, (self._unit, self._side)
+        points, extras = scores.points[key], scores.extras[key]
+        for code, value in self._points.items():
+            entry = scores.entries.get(self._key(code))
+            is_kept = entry and not is_measured(self._applies[code])
+            points[code] = Decimal(entry.value) if entry and is_kept else value
+        extras |= {kind: value for kind, value in self._extras.items() if value}
+        if points:
+            base = self._table.scale_to_table_total(self._unit, self._table.sum_points(points))
+            scores.totals[key] = base + extras.get("bonus", _ZERO) - extras.get("minus", _ZERO)
 
     @property
     def _last_total(self) -> Item:
@@ -314,6 +338,7 @@ class _Column:
         cell = self._cells.get(item)
         if cell is not None and cell.text in {"-", "–", "—"}:
             self._account.use(cell)
+        self._check_deduction(item)
         if code == IGNORE:
             self._is_doubtful = True
             self._account.ignore(BY_USER, [cell] if cell else [])
@@ -348,6 +373,14 @@ class _Column:
                 self._ask_about_sum(cell, stated, self._sums[node])
         return found
 
+    def _check_deduction(self, item: Item) -> None:
+        """Accept a deduction that the line's score already reflects. Any other stays unexplained, and so becomes a question."""
+        for cell in item.row.cells(DEDUCTED) if item.row else ():
+            with suppress(CellError):
+                lost, most = abs(cell.parse_number() or _ZERO), self._maxima.get(item, item.points)
+                if not lost or (most is not None and self._number(item) == most - lost):
+                    self._account.ignore(CHECKED, [cell])
+
     def _points_of(self, node: Node, most: Decimal | None = None) -> Entry | None:
         """Return the points in a line's own cell, or else the sum of the rows inside it; ask if the two disagree."""
         item = self._source[node]
@@ -360,6 +393,22 @@ class _Column:
                 if self._source[child] in self._cells
             )
         )
+        names = (
+            self._source[child].name for child in node.children if self._number(self._source[child])
+        )
+        if (
+            own is None
+            and item.kind != "minus"
+            and len(parts) > 1
+            and any(map(_NOT_A_PART.search, names))
+        ):
+            problem = item.name_cell.problem(
+                f"Các dòng dưới “{quoted(item.name)}” có cộng lại thành điểm của mục này không? Nếu không, hãy bỏ qua dòng không tính.",
+                f"Do the rows under “{quoted(item.name)}” add up to its points? If not, leave out those that do not count.",
+            )
+            self._account.confirm(
+                problem, f"Lấy {format_number(below)}", f"Use {below.normalize():f}"
+            )
         if own is None:
             return Entry(below, parts[0].cell) if parts else None
         if parts and abs(own) not in {abs(below), min(below, most or below)}:
@@ -450,12 +499,15 @@ class _Column:
             self._account.ask(
                 entry.cell.problem("Điểm thưởng không được âm.", "A bonus cannot be negative.")
             )
-        fixed = {_name_key(one.name_vi): one.code for one in table.bonus_items if is_bonus}
+        fixed, reasons = {_name_key(one.name_vi): one for one in table.bonus_items if is_bonus}, []
         for child in node.walk():
-            code = fixed.get(_name_key(self._source[child].name))
-            if code and (part := self._points_of(child)):
-                self._scores.put(self._key(code), *part)
-                rest -= Decimal(part.value)
+            one, part = fixed.get(_name_key(self._source[child].name)), self._points_of(child)
+            value = Decimal(part.value) if part else _ZERO
+            if one and part and value % one.points == 0 and value <= one.points * one.times:
+                self._scores.put(self._key(one.code), *part)
+                rest -= value
+            elif value and not child.children:
+                reasons.append(self._source[child].name)
         self._sums[node] = points
         cap = table.bonus_cap if is_bonus and table.bonus_cap is not None else points
         self._extras[item.kind] += min(points, cap)
@@ -471,3 +523,6 @@ class _Column:
         self._scores.put(self._key(BONUS if is_bonus else MINUS), max(rest, _ZERO), entry.cell)
         if is_bonus and rest > 0:
             self._read_note(item, BONUS)
+            if reasons and self._side == OWN:
+                reason_entry = Entry(shorten("; ".join(reasons), 300, placeholder="…"), entry.cell)
+                self._scores.entries.setdefault(self._key(BONUS, "ghi-chu"), reason_entry)

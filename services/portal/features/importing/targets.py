@@ -6,9 +6,11 @@ import re
 from decimal import Decimal
 from typing import TYPE_CHECKING, Final, Literal
 
+from services.portal.core.tables.account import REMARK
 from services.portal.core.tables.cells import CellError, Problem
 from services.portal.core.tables.headers import NUMBER, ColumnSpec, ignored_columns
 from services.portal.core.tables.numbering import split_number
+from services.portal.core.tables.prose import NOTE_MARK
 from services.portal.core.tables.tables import text_around
 from thidua.contracts.pledges import TargetV2
 from thidua.excel.faults import quoted
@@ -62,7 +64,7 @@ _BOUNDS: Final = (
 _SENSE: Final = ColumnSpec(
     "sense", Word("Ít nhất hay nhiều nhất", "Minimum or maximum"), "so sanh", unlike="ma"
 )
-_NOTE: Final = ignored_columns("note", Word("Ghi chú", "Remark"), "ghi chu")
+_NOTE: Final = ignored_columns("note", REMARK, "ghi chu")
 FIELDS: Final = (
     NUMBER._replace(headings="stt, tt, so tt, so thu tu, no"),
     NAME,
@@ -74,11 +76,11 @@ FIELDS: Final = (
     ignored_columns(
         "other",
         Word("Không thuộc chỉ tiêu", "Not part of a target"),
-        "thuc hien nam, uoc thuc hien, don vi chu tri, du thao so, ma chi tieu, ma so sanh, ma tinh theo",
+        "thuc hien, th, ket qua, ket qua thuc hien, thuc hien nam, uoc thuc hien, nam truoc, don vi thuc hien, don vi chu tri, co quan chu tri, du thao so, ma chi tieu, ma so sanh, ma tinh theo",
     ),
 )
 
-_AT_MOST: Final = r"≤|<=?|không (?:vượt )?quá|tối đa|nhiều nhất|dưới|thấp hơn|nhỏ hơn|trở xuống|(?:giảm )?(?:xuống )?còn|at most"
+_AT_MOST: Final = r"≤|<=?|không (?:vượt )?quá|tối đa|nhiều nhất|dưới|thấp hơn|nhỏ hơn|(?:hoặc )?ít hơn|trở xuống|(?:trở|đổ) lại|(?:giảm )?(?:xuống )?còn|at most"
 _AT_LEAST: Final = r"≥|>=?|không (?:dưới|thấp hơn)|ít nhất|tối thiểu|trên|hơn|trở lên|at least"
 _LIMIT: Final = re.compile(
     rf"\(?(?<!\w)(?:(?P<least>{_AT_LEAST})|{_AT_MOST})(?![^\W\d])\)?", re.IGNORECASE
@@ -88,10 +90,21 @@ _VALUE: Final = re.compile(
     r"(?P<measure>[%‰]?(?:[^\W\d⁰¹²³⁴-⁹]|(?<=m)[²³]|[ /])*)",
     re.IGNORECASE,
 )
+_IN_BRACKETS: Final = re.compile(r"\(([^\d()]+)\)")
 _POWERS: Final = {"nghìn": 3, "ngàn": 3, "triệu": 6, "tỷ": 9, "tỉ": 9, "nghìn tỷ": 12}
 _SCALE: Final = re.compile(rf"\b(?:{'|'.join(_POWERS)})\b(?! (?:lệ|trọng|suất|số))|\btr\.? ?đ")
-_LOWER: Final = re.compile(r"≤|không (?:vượt )?quá|tối đa|nhiều nhất|trở xuống|càng (?:thấp|ít)")
-_REMARK: Final = re.compile(r"\W*(?:ghi chú|lưu ý|chú thích|đơn vị(?: tính)? ?:|đvt)|\(?\*")
+_LOWER: Final = re.compile(
+    r"≤|không (?:vượt )?quá|tối đa|nhiều nhất|trở xuống|càng (?:thấp|ít)|mức trần|giới hạn|khống chế|kiềm chế"
+)
+_UNWANTED: Final = re.compile(
+    r"\b(?:nghèo|tai nạn|vi phạm|(?:quá|trễ) hạn|chậm|nợ|tồn đọng|cháy|khiếu (?:nại|kiện)|tố cáo|tử vong|chết|mắc|nhiễm|suy dinh dưỡng"
+    r"|thấp còi|thất nghiệp|bỏ học|lưu ban|yếu|kém|tội phạm|kỷ luật|sai sót|sự cố|ngộ độc|tổn thất|thất thoát|hao hụt|chi phí|thời gian"
+    r"|xếp hạng|thứ hạng|xếp thứ|tảo hôn|con thứ|tăng dân số|xuống|bị|thất thu|số ngày|số giờ|số vụ|lỗi|không|chưa|lạm phát|giá tiêu dùng|tiêu hao|phát thải|biên chế)\b"
+)
+"""The things of which less is better, so that a bare figure may be a ceiling."""
+_REMEDY: Final = re.compile(
+    r"^(?:mức )?giảm\b(?!.*\b(?:xuống|còn)\b)|\b(?:ủng hộ|hỗ trợ|thoát|được|giải quyết|xử lý)\b"
+)
 _SENSES: Final = {"at-least": Word("Ít nhất", "At least"), "at-most": Word("Không quá", "At most")}
 _MAX_NAME: Final = 7000
 _FIGURE_DIGITS: Final = 15
@@ -101,11 +114,19 @@ def read_targets(account: Account, tables: Sequence[Table]) -> tuple[TargetV2, .
     """Return the targets of a pledge, numbered from one. A value is a minimum unless its row says otherwise."""
     targets: list[TargetV2] = []
     for table in tables:
+        if table.unclear and table.columns.keys().isdisjoint(
+            spec.key for spec in (VALUE, *_BOUNDS)
+        ):
+            # Every row would ask for its value, which may be in a column that awaits an answer.
+            continue
         heading, rows = "", list(table.rows())
+        above: tuple[str, ...] = ("",)
         for row, below in zip(rows, [*rows[1:], None], strict=True):
             parts, name = _numbered_name(row)
-            heading = heading if _is_detail(parts) else name.rstrip(":")
-            has_details = below is not None and _is_detail(_numbered_name(below)[0])
+            is_detail = _is_detail(parts, above)
+            if not is_detail:
+                heading, above = name.rstrip(":"), parts
+            has_details = below is not None and _is_detail(_numbered_name(below)[0], above)
             is_section = has_details or name.isupper() or "".join(parts).isupper()
             if (
                 is_section
@@ -113,25 +134,25 @@ def read_targets(account: Account, tables: Sequence[Table]) -> tuple[TargetV2, .
                 and (has_details or not row.cell(MEASURE).text)
             ):
                 account.use(*row.filled[:1], row.cell(NAME), row.cell(MEASURE))
+                _check_remark(account, row.filled[0]._replace(text=name))
                 continue
             with account.asking():
                 # "- Quốc tế" means nothing without the line above it.
-                full_name = f"{heading}: {name}" if _is_detail(parts) and heading else name
+                full_name = f"{heading}: {name}" if is_detail and heading else name
                 targets.append(_read_target(row, full_name, len(targets) + 1))
-    _check_remarks(account, tables)
+    for cell in text_around(tables):
+        _check_remark(account, cell)
     if not targets and not account.questions:
         account.ask(Problem("Không thấy chỉ tiêu nào có số.", "No target with a value was found."))
     return tuple(targets)
 
 
-def _check_remarks(account: Account, tables: Sequence[Table]) -> None:
-    """Ask about a remark outside the rows that may change the direction or the scale of their values."""
-    ends = {table.grid.number: table.header.end for table in tables}
-    for cell in text_around(tables):
-        text = cell.single_line_text.lower()
-        is_remark = _REMARK.match(text) or cell.row >= ends.get(cell.grid.number, cell.row + 1)
-        if is_remark and (_LOWER.search(text) or _SCALE.search(text)):
-            _ask_about_remark(account, cell)
+def _check_remark(account: Account, cell: Cell) -> None:
+    """Ask about a title or a remark that may change the direction or the scale of the values."""
+    text = cell.single_line_text.lower()
+    if _LOWER.search(text) or _SCALE.search(text):
+        account.use(cell)
+        _ask_about_remark(account, cell)
 
 
 def _ask_about_remark(account: Account, cell: Cell) -> None:
@@ -144,11 +165,15 @@ def _ask_about_remark(account: Account, cell: Cell) -> None:
 
 
 def _numbered_name(row: Row) -> tuple[tuple[str, ...], str]:
-    return split_number(row.cell(NAME).single_line_text, row.cell(NUMBER).single_line_text)
+    name = NOTE_MARK.sub("", row.cell(NAME).single_line_text)
+    return split_number(name, row.cell(NUMBER).single_line_text)
 
 
-def _is_detail(parts: tuple[str, ...]) -> bool:
-    return bool(parts) and (parts[0].islower() or not parts[0].isalnum())
+def _is_detail(parts: tuple[str, ...], above: tuple[str, ...]) -> bool:
+    """Return whether a row is a letter, a dash, or a part such as 2.1 of the row numbered *above*."""
+    return bool(parts) and (
+        parts[0].islower() or not parts[0].isalnum() or (parts[1:] != () and parts[:-1] == above)
+    )
 
 
 def _read_target(row: Row, name: str, number: int) -> TargetV2:
@@ -172,7 +197,7 @@ def _read_target(row: Row, name: str, number: int) -> TargetV2:
         match["measure"].strip(),
         (match["scale"] or "").lower(),
     )
-    in_heading = re.search(r"\(([^\d()]+)\)", _heading_of(row, cell))
+    in_heading = _IN_BRACKETS.search(_heading_of(row, cell))
     if in_heading and not (measure or own or _LIMIT.search(in_heading[1])):
         measure = in_heading[1]
     if not measure:
@@ -199,7 +224,12 @@ def _read_target(row: Row, name: str, number: int) -> TargetV2:
     if not measure:
         message = ("Thiếu đơn vị tính, ví dụ % hoặc lượt.", "Add a unit of measure, such as %.")
         raise CellError(column.problem(*message))
-    for note in row.cells(_NOTE):
+    asides = (
+        place._replace(text=text)
+        for place in (name_cell, cell._replace(text=_heading_of(row, cell)))
+        for text in _IN_BRACKETS.findall(place.text)
+    )
+    for note in (*row.cells(_NOTE), *asides):
         scales = _SCALE.findall(note.text.lower())
         if any(word not in f"{scale} {measure}".lower() for word in scales):
             _ask_about_remark(row.table.account, note)
@@ -247,9 +277,15 @@ def _sense(row: Row, value: Cell, name: Cell) -> Literal["at-least", "at-most"]:
     hints = {"at-least" if match["least"] else "at-most" for match in _LIMIT.finditer(remark)} | (
         {"at-most"} if _LOWER.search(remark) or re.search(r"\bgiảm\b", remark) else set()
     )
-    if len((senses or {"at-least"}) | hints) > 1 or (
-        not senses and any(not match["least"] for match in in_name)
-    ):
+    words = name.text.lower()
+    may_be_ceiling = (
+        any(not match["least"] for match in in_name)
+        or _LOWER.search(words)
+        or (_UNWANTED.search(words) and not _REMEDY.search(words))
+        or re.match("thời gian|số ngày|số giờ", words)
+        or not re.search("[1-9]", value.text)
+    )
+    if len((senses or {"at-least"}) | hints) > 1 or (not senses and may_be_ceiling):
         problem = name.problem(
             f"“{quoted(name.text)}”: {value.text} là mức ít nhất hay nhiều nhất?",
             f"“{quoted(name.text)}”: is {value.text} a minimum or a maximum?",

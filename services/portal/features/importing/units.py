@@ -9,12 +9,15 @@ from functools import cache
 from itertools import count, zip_longest
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.portal.core.tables.account import CHECKED, digest
+from services.portal.core.tables.account import CHECKED, REMARK, TITLE, digest
 from services.portal.core.tables.cells import CellError, Problem
 from services.portal.core.tables.headers import NUMBER, ColumnSpec, ignored_columns, mostly
 from services.portal.core.tables.numbering import NumberedText, split_number
-from services.portal.core.tables.tables import TITLE, find_tables
+from services.portal.core.tables.prose import CHANGE, TITLE_LINE
+from services.portal.core.tables.tables import find_tables, text_around
+from services.portal.core.tables.titles import years_in
 from services.portal.core.tables.unit_names import OFFICE_WORDS
+from services.portal.features.importing.sentence_case import in_sentence_case
 from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
 from thidua.excel.wording import comparable, comparable_unit
@@ -84,11 +87,16 @@ _COUNT: Final = ColumnSpec(
 _CONTACT: Final = ignored_columns(
     "contact",
     Word("Thông tin liên hệ, sổ không lưu", "Contact details, which are not kept"),
-    "dia chi, dien thoai, so dien thoai, sdt, email, e mail, thu dien tu, hop thu, lien he, nguoi dai dien, thu truong, ma so thue",
+    "dia chi, dien thoai, so dien thoai, sdt, email, e mail, thu dien tu, hop thu, lien he, nguoi dai dien, nguoi dung dau, ho va ten, ho ten, lanh dao, hieu truong, giam doc, dau moi, thu truong, ma so thue",
 )
 _MEMBERS: Final = ColumnSpec(
     "name/cluster",
     Word("Tên đơn vị (bảng có nhiều cột tên)", "Unit (one of several columns)"),
+    repeats=True,
+)
+_CROSSED: Final = ColumnSpec(
+    "crossed",
+    Word("Đánh dấu thuộc cụm ghi ở tên cột", "A cross for the cluster in the heading"),
     repeats=True,
 )
 FIELDS: Final = (
@@ -99,6 +107,7 @@ FIELDS: Final = (
     SHORT,
     KIND,
     CLUSTER,
+    _CROSSED,
     CHAIR,
     DEPUTY,
     _REMARK,
@@ -106,6 +115,7 @@ FIELDS: Final = (
     _CONTACT,
 )
 
+CROSS: Final = re.compile(r"\(?[xv×✓✔√☑☒□]\)?|có", re.IGNORECASE)
 _MAX_CODE: Final = 16
 _CODE: Final = re.compile(r"[A-Z0-9][A-Z0-9-]{1,15}")
 _CLUSTER_NAME: Final = re.compile(r"(?:cụm|khối)\s+(?!trưởng|phó)\S.*", re.IGNORECASE)
@@ -126,26 +136,32 @@ _OFFICES: Final = {
     ),
 }
 _OFFICE_IN_NAME: Final = re.compile(rf"{OFFICE_WORDS}|(?<!ứng )\bphó\b|\btrưởng\)?$", re.IGNORECASE)
-_OFFICE_MARK: Final = re.compile(r"\s*\(([KC][TP]|\*+)\)$")
+_OFFICE_MARK: Final = re.compile(r"\s*(?:\(([^()]+)\)|(\*+))$")
+_OFFICE_LETTERS: Final = re.compile(r"[KC][TP]|\*+|[xX]")
 _MARK_MEANINGS: Final = {
     CHAIR.key: CHAIR.label,
     DEPUTY.key: DEPUTY.label,
     "ten": Word("Một phần của tên", "Part of the name"),
-    "bo": Word("Ký hiệu khác, bỏ khỏi tên", "Another mark, to be dropped"),
+    "bo": Word("Ghi chú khác, bỏ khỏi tên", "Another remark, to be dropped"),
 }
 _SEVERAL_WORDS: Final = re.compile(r"(?!cụm|khối)\S+\s.+", re.IGNORECASE | re.DOTALL)
-_KEEPS_CAPITALS: Final = re.compile(r"[IVX]+|[B-DĐF-HJ-NP-TV-XZ&]+|[A-H]|\w*\d\w*|UBND")
 _UNIT_WORD: Final = (
     r"(?:Xã(?! hội)|Phường|Thị trấn|Thị xã|Huyện|Quận|Thành phố|Tỉnh|Đặc khu|Sở|Ban|Phòng|Trường|Trạm|Cục|Chi cục|Viện|Hội|Quỹ|Đài|Báo"
     r"|Công an|Công ty|Tổng công ty|Trung tâm|Văn phòng|Thanh tra|Bệnh viện|Ngân hàng|UBND|Ủy ban|Uỷ ban)\s"
 )
 _NEXT_UNIT: Final = re.compile(rf"[,\n]\s*(?={_UNIT_WORD})")
-_MEMBERS_FOLLOW: Final = re.compile(
-    rf"(?::|,? gồm(?: có)?:?|\n)\s*(?=(?:[-+] |\d{{1,2}}[.)] )?{_UNIT_WORD})"
+_NEXT_NAME: Final = re.compile(
+    r"(?:,\s*|\n)(?=[A-ZĐÂĂÁÔƠƯỦ])(?!Thể thao|Du lịch|Truyền|Thông tin|Khen thưởng|Kỹ thuật|Thiết kế|Thương (?:mại|binh)|Xã hội)"
 )
-_TITLE: Final = re.compile(
-    r"danh sách\b|phụ lục\b|\(?(?:ban hành )?kèm theo\b|cộng h[oò][aà] xã hội|độc lập\b",
-    re.IGNORECASE,
+"""A place where another name may start, although no usual first word follows."""
+_OF_ONE_KIND: Final = re.compile(r"(?:[Cc]ác|\d+) (?:xã|phường|huyện|tỉnh|trường) ?: ?")
+_ODD_NAME: Final = re.compile(
+    rf"^[\W\d]*$|:|\b(?:và|của)$|\bvà (?!Phòng|Báo|Hội|UBND|Ủy|Uỷ)(?={_UNIT_WORD})| [-–/+] (?=(?:Sở|Xã|Phường) )|\. [A-ZĐ]\w+ [a-zđ]"
+)
+"""A sign that a name is cut off, is no name, or has more than one unit or a sentence in it."""
+_FORMER: Final = re.compile(r"\b(?:nguyên|cũ|trước|sau)\b", re.IGNORECASE)
+_MEMBERS_FOLLOW: Final = re.compile(
+    rf"(?::? gồm(?: có)?:?|:|, gồm(?: có)?:?|\n)\s*(?=(?:[-+] |\d{{1,2}}[.)] )?{_UNIT_WORD}|{_OF_ONE_KIND.pattern})"
 )
 _STATED_COUNT: Final = re.compile(r"(\d{1,5}) (?:đơn vị|thành viên|cơ quan)", re.IGNORECASE)
 _ONE_OR_SEVERAL: Final = {
@@ -279,7 +295,13 @@ def read_units(
     for table in tables:
         # A table that continues another has no title of its own.
         before = lines[-1].cluster if lines and table.grid.paragraphs == 0 else ""
-        _add_lines(lines, table, before or default_cluster)
+        _add_lines(
+            lines,
+            table,
+            before or default_cluster or _titled_cluster(table) or _sheet_cluster(table, tables),
+        )
+    _add_offices_from_text(lines, tables)
+    _check_clusters(account, lines)
     # Codes that the list gives must not be derived for an earlier row.
     reader.reserved |= {
         normalise_words(line.row.cell(CODE).text).upper().replace(" ", "-") for line in lines
@@ -292,10 +314,62 @@ def read_units(
     return ParsedUnits(reader.units, reader.clusters)
 
 
+def _add_offices_from_text(lines: list[_Line], tables: Sequence[Table]) -> None:
+    """Apply a line such as "Cụm trưởng: Xã An" outside the table, and ask about other text that gives a unit an office."""
+    places: dict[str, list[int]] = {}
+    for place, line in enumerate(lines):
+        places.setdefault(name_key(line.cell.text), []).append(place)
+    remarks = (cell for table in tables for row in table.rows() for cell in row.cells(_REMARK))
+    for cell in [
+        *text_around(tables),
+        *(cell for cell in remarks if _OFFICE_FIRST.match(cell.text)),
+    ]:
+        account = tables[0].account
+        parts = (split_number(part.strip()).text for part in re.split(r"[\n;]", cell.text))
+        for part in filter(_office_in, parts):
+            label = _OFFICE_FIRST.match(part)
+            names = _NEXT_UNIT.split(part[label.end() :].rstrip(" .")) if label else []
+            found = [places.get(name_key(name), []) for name in names]
+            if label and all(
+                len(one) == 1 and lines[one[0]].office in {"", _office_in(label[0])}
+                for one in found
+            ):
+                account.use(cell)
+                for (place,) in found:
+                    lines[place] = lines[place]._replace(office=_office_in(label[0]))
+            elif label or re.search(_UNIT_WORD, part, re.IGNORECASE):
+                account.use(cell)
+                problem = cell.problem(
+                    f"Chưa áp dụng “{quoted(part)}”. Nếu cần, hãy thêm “(Cụm trưởng)” hoặc “(Cụm phó)” sau tên đơn vị trong bảng bên dưới.",
+                    f"“{quoted(part)}” was not applied. If needed, add “(Cụm trưởng)” or “(Cụm phó)” to a name in the table below.",
+                )
+                account.confirm(problem, "Tôi đã xem", "I have read it")
+
+
+def _check_clusters(account: Account, lines: Sequence[_Line]) -> None:
+    """Ask about a cluster's second chair, and about units without a cluster in a list where others have one."""
+    chairs: dict[str, str] = {}
+    for line in (line for line in lines if line.office == CHAIR.key):
+        first = chairs.setdefault(line.cluster, line.cell.text)
+        if name_key(first) != name_key(line.cell.text):
+            problem = line.cell.problem(
+                f"Cả “{quoted(first)}” và “{quoted(line.cell.text)}” đều được ghi là Cụm trưởng của một cụm. Hãy sửa ô ghi vai trò hoặc tên cụm.",
+                f"Both “{quoted(first)}” and “{quoted(line.cell.text)}” chair one cluster. Edit the cell with the office or the cluster.",
+            )
+            account.ask(problem)
+    loose = [line.cell for line in lines if not line.cluster]
+    if 0 < len(loose) < len(lines):
+        problem = loose[0].problem(
+            f"Có {len(loose)} đơn vị không thuộc cụm nào, kể từ “{quoted(loose[0].text)}”.",
+            f"{len(loose)} units belong to no cluster, starting with “{quoted(loose[0].text)}”.",
+        )
+        account.confirm(problem, "Nhập mà không xếp vào cụm", "Import them without a cluster")
+
+
 def _cluster_name(text: str) -> str:
     """Return a cluster's name without its numbering, year or count of members."""
     name = _CLUSTER_SUFFIX.sub("", split_number(text.replace("\n", " ")).text, count=1)
-    return f"Cụm {name}" if re.fullmatch(r"\d+|[IVX]+", name) else name
+    return f"Cụm {name}" if re.fullmatch(r"\d+|[IVX]+", name) else name.strip("-–—")
 
 
 def _cluster_above(table: Table, column: int) -> str:
@@ -313,7 +387,12 @@ def _cluster_above(table: Table, column: int) -> str:
 
 
 def _find_member_columns(table: Table) -> None:
-    """Recognise clusters that stand side by side, each with its name above its units."""
+    """Recognise clusters that stand side by side, each with its name above its units or above crosses."""
+    table.meanings |= {
+        column: _CROSSED.key
+        for column, texts in table.texts.items()
+        if _cluster_above(table, column) and all(map(CROSS.fullmatch, texts))
+    }
     columns = [
         column
         for column, texts in table.texts.items()
@@ -337,9 +416,8 @@ def _lines_in_column(table: Table, column: int, default: str) -> Iterator[_Line]
                 yield from _with_office(row, _lines_in_cell(row, cell, cluster, is_list=False))
 
 
-def _add_lines(lines: list[_Line], table: Table, default: str) -> None:
-    """Add the units of a table to *lines*, and check the numbers of units that it states."""
-    account, rows = table.account, list(table.rows())
+def _titled_cluster(table: Table) -> str:
+    """Return the cluster that a table's titles or sheet name, or else a caption such as "II. Doanh nghiệp"."""
     texts = [*(line for cell in table.titles for line in cell.text.split("\n")), table.grid.name]
     # "The clusters of the province" is the title of a list of several.
     titled = (
@@ -347,7 +425,31 @@ def _add_lines(lines: list[_Line], table: Table, default: str) -> None:
         for match in map(_CLUSTER_NAME.search, texts)
         if match and not re.search(r"các (?:cụm|khối)", match.string.lower())
     )
-    cluster = default or _cluster_name(next(titled, ""))
+    caption = split_number(texts[0])
+    is_caption = "".join(caption.parts).isupper() and not TITLE_LINE.match(caption.text)
+    return _cluster_name(
+        texts[0] if is_caption and not _CLUSTER_NAME.search(texts[0]) else next(titled, "")
+    )
+
+
+def _sheet_cluster(table: Table, tables: Sequence[Table]) -> str:
+    """Ask whether one of several sheets is named after its cluster."""
+    name = table.grid.name
+    if (
+        len(tables) == 1
+        or table.grid.paragraphs is not None
+        or table.columns.keys() & {CLUSTER.key, _CROSSED.key, _MEMBERS.key}
+        or re.fullmatch(r"(?i:sheet|trang.*)? ?\d*", name)
+    ):
+        return ""
+    problem = Problem(f"“{name}” có phải là tên cụm không?", f"Is “{name}” the name of a cluster?")
+    options = {"co": Word("Phải", "Yes"), "khong": Word("Không", "No")}
+    return name if table.account.ask(problem, options) == "co" else ""
+
+
+def _add_lines(lines: list[_Line], table: Table, cluster: str) -> None:
+    """Add the units of a table to *lines*, and check the numbers of units that it states."""
+    account, rows = table.account, list(table.rows())
     start, first_cluster, row_clusters = len(lines), cluster, {}
     further = table.columns.get(_MEMBERS.key, ())
     for column in further:
@@ -356,16 +458,29 @@ def _add_lines(lines: list[_Line], table: Table, default: str) -> None:
         # A remark that names an office must give it to a unit, or else it becomes a question.
         remarks = (cell for cell in row.cells(_REMARK) if not _office_in(cell.text))
         account.ignore(
-            _REMARK.label, (cell for cell in remarks if not _OFFICE_MARK.match(f"({cell.text})"))
+            REMARK, (cell for cell in remarks if not _OFFICE_LETTERS.fullmatch(cell.text))
         )
     rows = rows if NAME.key in table.columns else []
     is_numbered = sum(bool(_numbered_name(row).parts) for row in rows) * 2 > len(rows)
     is_worded = sum(bool(re.match(_UNIT_WORD, row.cell(NAME).text)) for row in rows) * 2 > len(rows)
+    is_dotted = sum(bool(_numbered_name(row).parts[1:]) for row in rows) * 2 > len(rows)
+    stated = [cell.text for row in rows for cell in row.cells(CLUSTER)]
+    is_on_each_row = len(set(stated)) < len(stated) or len(stated) * 3 > len(rows) * 2
     counts: list[tuple[Cell, str, str]] = []
     sections: list[tuple[Cell, str]] = []
     for row, below in zip_longest(rows, rows[1:]):
         cell, own, (parts, text) = row.cell(NAME), row.take(CLUSTER).text, _numbered_name(row)
         cluster = _cluster_name(own) if own else cluster
+        if (
+            is_on_each_row
+            and _numbered_name(row).parts
+            and not row.cell(CLUSTER, inherit=True).text
+        ):
+            cluster = ""
+        if _CROSSED.key in table.columns:
+            crosses = row.cells(_CROSSED)[:1]
+            account.use(*crosses)
+            cluster = _cluster_above(table, crosses[0].column) if crosses else ""
         if row.is_total:
             _check_total(row, lines, cluster)
         elif not own and _is_section(row, below):
@@ -379,7 +494,7 @@ def _add_lines(lines: list[_Line], table: Table, default: str) -> None:
             for listing in members:
                 lines += _lines_in_cell(row, cell._replace(text=listing), cluster, is_list=True)
             lines += _lines_in_row(row, cluster, (CHAIR, DEPUTY), is_list=True)
-        elif _TITLE.match(text) and len(row.filled) == 1 and not row.is_data:
+        elif TITLE_LINE.match(text) and len(row.filled) == 1 and not row.is_data:
             row.ignore(TITLE)
         else:
             is_unlike = (
@@ -388,8 +503,13 @@ def _add_lines(lines: list[_Line], table: Table, default: str) -> None:
             is_in_cluster = bool(row.cell(CLUSTER, inherit=True).text)
             if (
                 cell.text
-                and not (parts or is_in_cluster or _office_in(text))
+                and (
+                    parts[1:]
+                    or ("".join(parts).isupper() and not is_in_cluster)
+                    or not (parts or is_in_cluster or _office_in(text))
+                )
                 and (is_numbered or is_unlike)
+                and not (parts and is_dotted)
             ):
                 problem = cell.problem(
                     f"“{quoted(text)}” có phải một đơn vị không?", f"Is “{quoted(text)}” a unit?"
@@ -407,6 +527,17 @@ def _add_lines(lines: list[_Line], table: Table, default: str) -> None:
             else line
             for line in sorted(lines[start:], key=lambda line: line.cell.column)
         )
+    account.totals |= {str(len(lines)), str(len(lines) - start)}
+    _check_counts(account, lines, sections, counts)
+
+
+def _check_counts(
+    account: Account,
+    lines: Sequence[_Line],
+    sections: Sequence[tuple[Cell, str]],
+    counts: Sequence[tuple[Cell, str, str]],
+) -> None:
+    """Ask about a section without units, and about a stated number of units that is wrong."""
     sizes = Counter(line.cluster for line in lines) if counts or sections else {}
     for cell, name in (section for section in sections if section[1] not in sizes):
         problem = cell.problem(
@@ -425,7 +556,10 @@ def _is_section(row: Row, below: Row | None) -> bool:
     number = "".join(parts)
     if row.is_data or re.match(_UNIT_WORD, text):
         return False
-    if number and set(number) <= set("IVX"):
+    if number.isupper() and (
+        set(number) <= set("IVX")
+        or (below and _numbered_name(below).parts[:1] in {("1",), ("01",), ("I",)})
+    ):
         return True
     # Hamlets are called "Khối 5" too, and are then numbered like the other units.
     is_in_sequence = number.isdecimal() and (
@@ -475,10 +609,18 @@ def _lines_in_row(
     if NAME in specs and not row.cell(NAME).text and row.cell(CODE).text:
         account.ask(row.cell(NAME).problem("Thiếu tên đơn vị.", "The unit has no name."))
     for spec in specs:
-        if row.cell(spec).text.lower() != "x":
+        if not CROSS.fullmatch(row.cell(spec).text):
             lines = _lines_in_cell(row, row.take(spec), cluster, is_list=is_list)
             held = (line._replace(office=line.office or spec.key) for line in lines)
             yield from _with_office(row, lines) if spec is NAME else held
+
+
+def _is_qualified(table: Table, remark: str) -> bool:
+    """Return whether a remark denies an office, or gives it for another time than the list's."""
+    if CHANGE.search(remark) or _FORMER.search(remark):
+        return True
+    years = years_in(remark)
+    return bool(years) and not any(years[0] in years_in(cell.text) for cell in table.titles)
 
 
 def _with_office(row: Row, lines: list[_Line]) -> list[_Line]:
@@ -486,12 +628,16 @@ def _with_office(row: Row, lines: list[_Line]) -> list[_Line]:
     if len(lines) != 1:
         return lines
     line, columns = lines[0], row.table.columns
-    offices = [(cell, _office_in(cell.text)) for cell in row.cells(_REMARK)]
+    offices = [
+        (cell, _office_in(cell.text))
+        for cell in row.cells(_REMARK)
+        if _office_in(cell.text) and not _is_qualified(row.table, cell.text)
+    ]
     offices += [
         (cell, key)
         for key in _OFFICES
         for cell in row.cells(row.table.fields[key])
-        if cell.text.lower() == "x"
+        if CROSS.fullmatch(cell.text)
     ]
     names = sorted((*columns.get(NAME.key, ()), *columns.get(_MEMBERS.key, ())))
     # In lists side by side, each has its remarks on the same side of its names.
@@ -510,17 +656,16 @@ def _lines_in_cell(row: Row, cell: Cell, cluster: str, *, is_list: bool) -> list
     for part in _NEXT_OFFICE.split(cell.text):
         label = _OFFICE_FIRST.match(text := split_number(part).text)
         listing = cell._replace(text=text[label.end() :] if label else part)
-        for name in _split_unit_names(row.table.account, listing, is_list=is_list):
+        for name in split_unit_names(row.table.account, listing, is_list=is_list):
             if cleaned := _OFFICE.sub("", split_number(name.strip()).text).rstrip(" .;,"):
                 office = _office_in(label[0] if label else name.replace(cleaned, ""))
                 if mark := _OFFICE_MARK.search(cleaned):
+                    sign = mark[0].strip()
                     problem = cell.problem(
-                        f"“({mark[1]})” sau tên đơn vị nghĩa là gì?",
-                        f"What does “({mark[1]})” after a unit's name mean?",
+                        f"“{quoted(sign)}” sau tên đơn vị nghĩa là gì?",
+                        f"What does “{quoted(sign)}” after a unit's name mean?",
                     )
-                    answer = row.table.account.ask(
-                        problem, _MARK_MEANINGS, f"hoi/{digest(mark[1])}"
-                    )
+                    answer = row.table.account.ask(problem, _MARK_MEANINGS, f"hoi/{digest(sign)}")
                     cleaned = cleaned if answer == "ten" else cleaned[: mark.start()]
                     office = answer if answer in _OFFICES else office
                 lines.append(
@@ -529,9 +674,12 @@ def _lines_in_cell(row: Row, cell: Cell, cluster: str, *, is_list: bool) -> list
     return lines
 
 
-def _split_unit_names(account: Account, cell: Cell, *, is_list: bool) -> list[str]:
+def split_unit_names(account: Account, cell: Cell, *, is_list: bool) -> list[str]:
     """Return the unit names in a cell. A cell next to a cluster's name may list all members of that cluster."""
     text = cell.text.rstrip(" .;,")
+    if kind := _OF_ONE_KIND.match(text):
+        names = re.split(r"[,;\n]\s*| và ", text[kind.end() :])
+        return [f"{kind[0].split()[1].rstrip(':').capitalize()} {name}" for name in names if name]
     lines = text.split("\n")
     if len(lines) > 1 and all(split_number(line).parts for line in lines):
         return lines
@@ -550,6 +698,10 @@ def _split_unit_names(account: Account, cell: Cell, *, is_list: bool) -> list[st
         if len(names) == 1
         else not is_list
     )
+    if is_list and len(names) > 1 and any(map(_NEXT_NAME.search, names)):
+        is_doubtful, names = True, [part for name in names for part in _NEXT_NAME.split(name)]
+    elif is_list and len(names) == 1 and _NEXT_NAME.search(text):
+        is_doubtful, names = True, _NEXT_NAME.split(text)
     if not is_doubtful:
         return names
     problem = cell.problem(
@@ -591,6 +743,12 @@ class _UnitListReader:
             vi = f"Tên “{quoted(text)}” có vẻ kèm cả vai trò. Nếu đúng vậy, hãy sửa ô thành “Tên đơn vị (Cụm phó)” hoặc “Tên đơn vị (Cụm trưởng)”."
             en = f"The name “{quoted(text)}” seems to include an office. If so, edit the cell to “Name (Cụm phó)” or “Name (Cụm trưởng)”."
             problem = Problem(vi, en, cell if text == name else None)
+            self._account.confirm(problem, "Tên đúng như vậy", "The name is right")
+        if _ODD_NAME.search(name):
+            problem = cell.problem(
+                f"“{quoted(name)}” có đúng là tên của một đơn vị không? Nếu là nhiều đơn vị, hãy ngăn cách bằng dấu chấm phẩy.",
+                f"Is “{quoted(name)}” the name of one unit? If it is several, separate them with semicolons.",
+            )
             self._account.confirm(problem, "Tên đúng như vậy", "The name is right")
         places = self._listed.setdefault(given or name_key(name), [])
         earlier = [self.units[place] for place in places]
@@ -672,23 +830,15 @@ class _UnitListReader:
             self.reserved.add(self._cluster_codes[key])
         code = self._cluster_codes[key]
         if name.isupper() and code not in self._registry.clusters and code not in self.clusters:
-            name = _in_sentence_case(name)
+            name = in_sentence_case(
+                name, (text for grid in self._account.grids for row in grid.rows for text in row)
+            )
             self._account.note(
                 f"Tên cụm viết in hoa trong tệp sẽ được ghi là “{name}”. Muốn viết khác, hãy bấm vào ô đó trong bảng bên dưới để sửa.",
                 f"A cluster's name in capitals will be recorded as “{name}”. To write it differently, press its cell in the table below.",
             )
         self.clusters.setdefault(code, self._registry.clusters.get(code, name))
         return code
-
-
-def _in_sentence_case(name: str) -> str:
-    """Return a name in capitals as it is written in a sentence. Numerals and abbreviations stay."""
-    text = re.sub(
-        r"[\w&]+",
-        lambda word: word[0] if _KEEPS_CAPITALS.fullmatch(word[0]) else word[0].lower(),
-        name,
-    )
-    return text[0].upper() + text[1:]
 
 
 def choose_unit(account: Account, cell: Cell, codes: Iterable[str]) -> str:

@@ -43,7 +43,7 @@ if TYPE_CHECKING:
     from services.portal.core.tables.tables import Table
     from services.portal.features.importing.score_layouts import Sheet
     from thidua.contracts.pledges import TargetV2
-    from thidua.contracts.rulebook import CriterionV3
+    from thidua.contracts.rulebook import BonusItem, CriterionV3
 
 _FINEST_STEP: Final = Decimal("0.01")
 _COMPUTED_SCORING: Final = ("ladder", "bands", "evidence", "target", "exempt")
@@ -118,15 +118,40 @@ def _read_table(year: Planner, source: CriteriaOutline) -> ScoringTableV4 | None
         "capped": reading.capped,
     }
     values |= {} if reading.bonus_cap is None else {"bonus_cap": reading.bonus_cap}
+    if reading.bonus_items:
+        values["bonus_items"] = _with_known_codes(
+            reading.bonus_items, earlier.bonus_items if earlier else ()
+        )
+        if any(item.points % values["step"] for item in reading.bonus_items):
+            values["step"] = _FINEST_STEP
     try:
         return ScoringTableV4.model_validate_json(to_json(values, exclude_none=True))
-    except ValidationError:
+    except ValidationError as error:
         if not source.account.questions:
-            # Each cell was checked, so only a sum can be out of range.
-            source.account.ask(
-                Problem("Tổng điểm vượt quá mức sổ nhận.", "The total exceeds the log's limits.")
+            fault = error.errors()[0]
+            detail = f"{'/'.join(map(str, fault['loc']))} {fault['msg']}".strip()
+            problem = Problem(
+                f"Bảng này không hợp lệ khi ghép với quy chế của năm ({detail}).",
+                f"This table is not valid together with the year's rules ({detail}).",
             )
+            if fault["loc"] == ("total",):
+                problem = Problem(
+                    "Tổng điểm phải lớn hơn 0 và trong mức sổ nhận.",
+                    "The total is outside the log's limits.",
+                )
+            source.account.ask(problem)
         return None
+
+
+def _with_known_codes(items: Sequence[BonusItem], earlier: Sequence[BonusItem]) -> list[BonusItem]:
+    """Return the bonus items with the codes of their namesakes in *earlier*, to which recorded bonuses refer."""
+    old = {comparable(item.name_vi): item.code for item in earlier}
+    used = set(old.values())
+    free = (code for number in count(1) if (code := f"muc-thuong-{number}") not in used)
+    return [
+        item.model_copy(update={"code": old.pop(comparable(item.name_vi), None) or next(free)})
+        for item in items
+    ]
 
 
 def _replacing(year: Planner, key: str, value: str, rows: str) -> list[DraftChange]:
@@ -152,6 +177,16 @@ def _preview_scoring_table(year: Planner, account: Account) -> Preview:
     for line in table.criteria:
         rows += [(line.section,)] if line.section else []
         rows.append((line.code, line.name_vi, _points(year, line.maximum), line.guidance or ""))
+    rows += [(year.t("Điểm thưởng", "Bonus points"),)] * bool(table.bonus_items)
+    rows += (
+        (
+            "",
+            item.name_vi,
+            _points(year, item.points * item.times),
+            f"{item.times} × {_points(year, item.points)}" * (item.times > 1),
+        )
+        for item in table.bonus_items
+    )
     return Preview(
         _table_figures(year, table),
         [Word("Số", "No."), NAME.label, MAXIMUM.label, GUIDANCE.label],
@@ -219,7 +254,7 @@ def _preview_scores(year: Planner, account: Account) -> Preview:
     def summary(unit: str, side: str) -> str:
         if (unit, side) not in scores.totals:
             return ""
-        found, all_lines = scores.counts[unit, side], len(table.criteria_for_unit(unit))
+        found, all_lines = len(scores.points[unit, side]), len(table.criteria_for_unit(unit))
         partial = (
             f" ({found}/{all_lines} {year.t('tiêu chí', 'criteria')})" if found < all_lines else ""
         )
@@ -288,7 +323,7 @@ def _permitted_values(year: Planner, scores: Scores) -> Iterator[DraftChange]:
         claim = scores.entries.get(f"{OWN}/{unit}/{name}")
         # No bonus is the same as a blank, unless it answers a claim or replaces a figure.
         is_blank = (
-            name in {BONUS, MINUS}
+            (name in {BONUS, MINUS} or any(item.code == name for item in scores.table.bonus_items))
             and not value
             and not (cell and cell.text)
             and not (claim and claim.value)

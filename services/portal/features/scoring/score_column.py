@@ -349,9 +349,10 @@ class ScoreColumn:
     def _plan_adjustment(self, row: AdjustmentRow, day: date | None) -> None:
         year, item = self.year, {"unit": self.unit, "adjustment": row.name}
         claim, note, given = self.own.get(row.name), self.notes.get(row.name), self.agreed[row.name]
+        claimed = claim.version if claim else None
+        reason = (note and note.value) or (claimed and claimed.data.reason) or row.label
         if claim is not None and (claim.is_changed or (note is not None and note.is_changed)):
             old, at = claim.version, [claim, *([note] if note else [])]
-            reason = (note and note.value) or (old and old.data.reason) or row.label
             if claim.value:
                 year.replace(
                     at,
@@ -371,7 +372,7 @@ class ScoreColumn:
         if given.value is None or not (given.value or (claim and claim.value)):
             year.withdraw([given], given.version)
             return
-        new = {} if given.version else {"kind": row.kind, "reason": row.label}
+        new = {} if given.version else {"kind": row.kind, "reason": reason}
         year.replace(
             [given],
             given.version,

@@ -226,13 +226,17 @@ def test_two_columns_that_could_be_the_maximum_are_a_question_and_its_answer_fit
     header = "TT | Nội dung | Điểm chuẩn | Điểm chuẩn\n"
     account = account_of(pasted(rows_of(f"{header}1 | A | 30 | 40")))
     read_criteria(account)
-    assert questions(account) == ["Ô D1: Cột “Điểm chuẩn” ghi gì?"]
+    assert questions(account) == [
+        "Ô D1: Chưa rõ cột “Điểm chuẩn” dùng để làm gì. Hãy chọn nội dung của cột, hoặc “Bỏ qua” nếu không cần nhập."
+    ]
     answers = {account.questions[0].key: "maximum"}
     for _ in ("the other column has no answer", "it has the same answer"):
         account = account_of(pasted(rows_of(f"{header}1 | A | 30 | 40")), answers)
         read_criteria(account)
         [question] = questions(account)
-        assert question.startswith("Ô C1: Cột “Điểm chuẩn” ghi gì?")
+        assert question.startswith(
+            "Ô C1: Chưa rõ cột “Điểm chuẩn” dùng để làm gì. Hãy chọn nội dung của cột, hoặc “Bỏ qua” nếu không cần nhập."
+        )
         answers[account.questions[0].key] = "maximum"
     answers[account.questions[0].key] = "-"
     assert (
@@ -667,18 +671,18 @@ def test_the_answer_about_a_column_of_self_scores_does_not_apply_to_agreed_score
     open_with = workbook_of(f"ĐIỂM TỰ CHẤM{rows}3", f"ĐIỂM THỐNG NHẤT{rows}4")
     read_scores(account := open_with())
     own, agreed = account.questions
-    assert next(iter(own.options)) == "tu-cham/TC"
+    assert next(iter(own.options)) == "tu-cham/KH"
     found = read_scores(open_with({own.key: "tu-cham/KH", agreed.key: "cum-cham/KH"}))
     assert (found["tu-cham/KH/1"], found["cum-cham/KH/1"]) == (3, 4)
 
 
-def test_an_abbreviated_column_is_asked_about_before_the_sums_and_ranks():
+def test_an_unknown_column_is_asked_about_before_the_sums_and_ranks():
     rows = """Đơn vị | I. Chính trị | < | < | II. Thi đua | Tổng | Xếp hạng
-^ | THBC | Cộng tác viên | Cộng | Phát động | ^ | ^
+^ | Mục đầu | Cộng tác viên | Cộng | Phát động | ^ | ^
 Sở Tài chính | 20 | 30 | 50 | 39 | 89 | 1
 Sở Xây dựng | 10 | 31 | 41 | 40 | 81 | 2"""
     found = answered(read_scores, xlsx(rows_of(rows)), "I.1", scoring_table())
     assert found["cum-cham/XD/I.1"] == 10
-    wrong = rows.replace("THBC", "Tổng hợp báo cáo").replace("| 50", "| 51")
+    wrong = rows.replace("Mục đầu", "Tổng hợp báo cáo").replace("| 50", "| 51")
     [question] = asked(read_scores, xlsx(rows_of(wrong)), scoring_table())
     assert question.endswith("cộng lại được 50.")

@@ -31,7 +31,7 @@ TARGETS = "TT|Chỉ tiêu|ĐVT|Kế hoạch|Ghi chú"
     [("Không quá", "at-most"), ("(tối đa)", "at-most"), ("Tỷ lệ do Sở tính", "at-least")],
 )
 def test_a_targets_remark_gives_its_direction(note, sense):
-    assert read(read_targets, TARGETS, f"1|Cháy rừng|vụ|3|{note}") == ([f"{sense} 3 vụ"], [])
+    assert read(read_targets, TARGETS, f"1|Điều tra|vụ|3|{note}") == ([f"{sense} 3 vụ"], [])
 
 
 @pytest.mark.parametrize(
@@ -44,7 +44,7 @@ def test_a_targets_remark_gives_its_direction(note, sense):
     ],
 )
 def test_a_remark_that_may_change_a_target_is_a_question(rest):
-    assert len(read(read_targets, TARGETS, f"1|Chi phí|đồng|{rest}")[1]) == 1
+    assert len(read(read_targets, TARGETS, f"1|Đầu tư|đồng|{rest}")[1]) == 1
 
 
 @pytest.mark.parametrize(
