@@ -235,10 +235,12 @@ class Stack:
 
     def environment(self) -> dict[str, str]:
         """Return the current environment without stack settings, which would override the settings file."""
+        # The manual's own make commands would inherit the ARGS of make test-deploy, also through MAKEFLAGS.
+        left_out = {*variables(), "ARGS", "MAKEFLAGS"}
         own = {
             name: value
             for name, value in os.environ.items()
-            if name not in variables() and not name.startswith(("THIDUA_", "COMPOSE_"))
+            if name not in left_out and not name.startswith(("THIDUA_", "COMPOSE_"))
         }
         return {
             **own,

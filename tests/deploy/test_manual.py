@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+import sys
+
 from services.tools.operations.health import PROCESSES
-from tests.deploy.manual import BLOCK, LOST, MANUAL, NOT_RUN, TLS, commands
+from tests.deploy.manual import BLOCK, LOST, MANUAL, NOT_RUN, ROOT, TLS, commands
+from tests.deploy.stack import run
 
 ALL = list(commands())
 
@@ -21,9 +24,9 @@ def test_what_is_left_out_has_a_reason_and_stands_in_the_manual() -> None:
 
 
 def test_most_of_the_manual_is_run_and_the_runbooks_wholly() -> None:
-    run = [one for one in ALL if one.why_not is None]
-    assert len({one.text for one in run}) > 25
-    assert {one.section for one in run} >= {TLS, LOST}
+    executed = [one for one in ALL if one.why_not is None]
+    assert len({one.text for one in executed}) > 25
+    assert {one.section for one in executed} >= {TLS, LOST}
     assert not [
         one for one in ALL if one.section == LOST and one.why_not and one.text not in NOT_RUN
     ]
@@ -32,3 +35,18 @@ def test_most_of_the_manual_is_run_and_the_runbooks_wholly() -> None:
 def test_to_restore_everything_of_ours_is_stopped() -> None:
     [stop] = [one.text for one in ALL if " stop " in one.text and one.section == LOST]
     assert stop.partition(" stop ")[2].split() == list(PROCESSES)
+
+
+def test_the_manuals_make_commands_do_not_inherit_the_arguments_of_the_suite(tmp_path) -> None:
+    script = (
+        "from pathlib import Path; from tests.deploy.stack import Stack, run; "
+        "environment = Stack(Path(), None, '').environment(); "
+        "print(run('make', '--dry-run', 'status', environment=environment))"
+    )
+    makefile = tmp_path / "Makefile"
+    makefile.write_text(f'suite:\n\t@"{sys.executable}" -c "{script}"\n', encoding="utf-8")
+
+    printed = run("make", "-C", str(ROOT), "-f", str(makefile), "ARGS=--jobs 3")
+
+    assert "status --inside" in printed
+    assert "--jobs" not in printed
