@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import re
+from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Mapping
 
 _KEEPS_CAPITALS: Final = re.compile(r"[IVX]+|[B-DĐF-HJ-NP-TV-XZ&]+|[A-H]|\w*\d\w*|UBND")
 _PLACES: Final = (
@@ -21,18 +22,22 @@ _AFTER_KIND: Final = re.compile(
 )
 
 
-def in_sentence_case(name: str, texts: Iterable[str]) -> str:
-    """Return *name* in lower case, except numerals, abbreviations, places, and the proper names that occur in *texts*."""
+def proper_names(texts: Iterable[str]) -> dict[str, str]:
+    """Return the proper names that end *texts*, such as "Đông Anh" in "UBND xã Đông Anh", by their lower case."""
+    endings = (" ".join(text.split()[-2:]) for text in texts if text.count(" ") > 1)
+    return {ending.lower(): ending for ending in endings if ending.istitle()}
+
+
+def in_sentence_case(name: str, proper: Mapping[str, str]) -> str:
+    """Return *name* in lower case, except numerals, abbreviations, places, and the *proper* names."""
     text = re.sub(
         r"[\w&]+",
         lambda word: word[0] if _KEEPS_CAPITALS.fullmatch(word[0]) else word[0].lower(),
         name,
     )
     text = _AFTER_KIND.sub(lambda place: place[0].replace(place[1], place[1].title()), text)
-    # In "UBND xã Đông Anh", only the last two words are a proper name.
-    endings = {" ".join(other.split()[-2:]) for other in texts if other.count(" ") > 1}
-    proper = [ending for ending in endings if ending.istitle() and ending.lower() in text]
-    for spelling in (*sorted(proper), *_PLACES.split("|")):
+    found = filter(None, map(proper.get, map(" ".join, pairwise(text.split()))))
+    for spelling in (*found, *_PLACES.split("|")):
         text = re.sub(
             rf"\b{re.escape(spelling)}\b", spelling.replace("\\", ""), text, flags=re.IGNORECASE
         )

@@ -17,7 +17,7 @@ from services.portal.core.tables.prose import CHANGE, TITLE_LINE
 from services.portal.core.tables.tables import find_tables, text_around
 from services.portal.core.tables.titles import years_in
 from services.portal.core.tables.unit_names import OFFICE_WORDS
-from services.portal.features.importing.sentence_case import in_sentence_case
+from services.portal.features.importing.sentence_case import in_sentence_case, proper_names
 from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
 from thidua.excel.wording import comparable, comparable_unit
@@ -728,6 +728,9 @@ class _UnitListReader:
         self._account, self._registry, self._taken = account, registry, taken
         self._directory, self._first_names = UnitDirectory(registry), cache(first_names)
         self._cluster_codes = {comparable(name): code for code, name in registry.clusters.items()}
+        self._proper_names = proper_names(
+            text for grid in account.grids for row in grid.rows for text in row
+        )
         self._listed: dict[str, list[int]] = {}
 
     def add(self, line: _Line) -> None:
@@ -830,9 +833,7 @@ class _UnitListReader:
             self.reserved.add(self._cluster_codes[key])
         code = self._cluster_codes[key]
         if name.isupper() and code not in self._registry.clusters and code not in self.clusters:
-            name = in_sentence_case(
-                name, (text for grid in self._account.grids for row in grid.rows for text in row)
-            )
+            name = in_sentence_case(name, self._proper_names)
             self._account.note(
                 f"Tên cụm viết in hoa trong tệp sẽ được ghi là “{name}”. Muốn viết khác, hãy bấm vào ô đó trong bảng bên dưới để sửa.",
                 f"A cluster's name in capitals will be recorded as “{name}”. To write it differently, press its cell in the table below.",

@@ -11,7 +11,7 @@ from openpyxl.comments import Comment
 
 from services.portal.features.importing.score_layouts import ScoreLayouts
 from services.portal.features.importing.scores import Scores
-from services.portal.features.importing.sentence_case import in_sentence_case
+from services.portal.features.importing.sentence_case import in_sentence_case, proper_names
 from tests.portal.support.imports import (
     account_of,
     questions,
@@ -309,4 +309,4 @@ def test_a_units_total_adds_up_its_files():
     "name", ["Cụm Tây Bắc", "Khối các xã huyện Ba Vì", "Khối các huyện miền núi", "Cụm Đông Anh"]
 )
 def test_a_name_in_capitals_keeps_its_places(name):
-    assert in_sentence_case(name.upper(), ["UBND xã Đông Anh"]) == name
+    assert in_sentence_case(name.upper(), proper_names(["UBND xã Đông Anh"])) == name

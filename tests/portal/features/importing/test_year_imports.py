@@ -5,6 +5,7 @@ from __future__ import annotations
 import html
 import json
 import re
+from base64 import urlsafe_b64decode
 from dataclasses import replace
 from datetime import UTC, datetime
 from http import HTTPStatus
@@ -80,6 +81,10 @@ async def test_a_consolidated_sheet_gives_a_new_year_its_table_and_its_own_ranki
     assert changes["tu-cham/AA/thuong-nhap-thay"] == "7"
     await office.sign(WITHOUT_TABLE | changes | {"diem/ngay-chot": day("20/11")})
     assert await office.ranking() == ["AA 90.5", "BB 90"]
+    payloads = (json.loads(raw)["jws"].split(".")[1] for raw in office.desk.door.raw)
+    events = (json.loads(urlsafe_b64decode(f"{payload}==")) for payload in payloads)
+    [bonus] = (event["data"] for event in events if "points-adjusted" in event["type"])
+    assert bonus["reason"] == "Mô hình mới"
 
 
 async def test_scores_follow_a_table_that_is_only_in_the_draft(office):
