@@ -51,7 +51,8 @@ def _faults_of_rules(rules: u.HonourRulesSet) -> Iterator[str]:
             yield Fact.TITLE_MULTIPLE_BELOW_ZERO(title.short)
         if all(condition.short != title.short for condition in rules.conditions):
             yield Fact.HONOUR_WITHOUT_CONDITION(title.short)
-    for row in (*rules.conditions, *rules.quotas):
+    rows: list[u.HonourCondition | u.HonourQuota] = [*rules.conditions, *rules.quotas]
+    for row in rows:
         if row.short not in titles:
             yield Fact.HONOUR_NOT_LISTED(row.short)
             continue

@@ -11,7 +11,9 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
+from thidua._honours.frozen import FrozenSheet
 from thidua.audit import workers as parts
+from thidua.audit._honours import check_workbooks
 from thidua.audit._review import NO_EVIDENCE, OnBehalf, PublisherEvidence
 from thidua.audit.checks import CHECKS, Result, Verdict
 from thidua.audit.disclosed import DisclosedTo, RowFound, hold
@@ -111,6 +113,7 @@ class Task:
     resume: Path | None = None
     disclosures: Sequence[DisclosedTo] = ()
     evidence: PublisherEvidence = NO_EVIDENCE
+    honours: Sequence[FrozenSheet] = ()
 
 
 def policy_in(path: Path, folder: Path) -> Policy:
@@ -157,6 +160,7 @@ def verify(task: Task, progress: Progress = lambda *_: None) -> Verified:
     counts = _run_workers(task, checkpoint, published, findings, progress)
     findings.nothing("V17", "không đưa tệp nào / no files were given")
     findings.nothing("V18", "không đưa biên nhận nào / no receipts were given")
+    check_workbooks(task.honours, task.folder, checkpoint.size, findings)
     rows = hold(task.disclosures, task.folder, checkpoint.size, task.policy.log.name, findings)
     root = checkpoint.root.hex()
     return Verified(

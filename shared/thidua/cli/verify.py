@@ -13,6 +13,7 @@ from rich.console import Console
 from rich.progress import BarColumn, Progress, TextColumn, TimeRemainingColumn
 
 from thidua.audit._file_review import hash_files
+from thidua.audit._honours import read_workbook
 from thidua.audit._review import PublisherEvidence
 from thidua.audit.checks import CHECKS, Verdict
 from thidua.audit.disclosed import RowFound, bring
@@ -81,6 +82,10 @@ def verify_folder(
         list[Path] | None,
         typer.Option(help="Document, or folder of documents, that the log should cite (V17)."),
     ] = None,
+    honours: Annotated[
+        list[Path] | None,
+        typer.Option(help="An office's workbook of staff titles, to compare with the log (V19)."),
+    ] = None,
     strict: Annotated[
         bool, typer.Option("--strict", help="Exit 4 if there is any warning.")
     ] = False,
@@ -103,6 +108,7 @@ def verify_folder(
             resume=resume,
             disclosures=tuple(map(bring, disclosure or ())),
             evidence=PublisherEvidence(read_receipt_files(receipts or ()), hash_files(file or ())),
+            honours=[sheet for path in honours or () for sheet in read_workbook(path)],
         )
         verified = _verify_with_progress(task, quiet=as_json)
     if as_json:

@@ -227,7 +227,8 @@ def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa
             rules = {**registry.honour_rules, (unit_code, year): data}
             return replace(registry, honour_rules=rules)
         case u.HonoursDecided(unit=unit_code, year=year):
-            return replace(registry, honours={**registry.honours, (unit_code, year): data})
+            honours, roots = {**registry.honours, (unit_code, year): data}, registry.honour_roots
+            return replace(registry, honours=honours, honour_roots=roots | {data.root})
         case u.LetterheadSet():
             return replace(registry, letterheads=registry.letterheads | {data.unit})
         case u.RecordingOfficeNamed():

@@ -224,6 +224,8 @@ class Registry:
     """The rules for the titles of staff and divisions, by office and year."""
     honours: Mapping[tuple[str, int], u.HonoursDecided] = field(default_factory=dict)
     """The decisions on those titles, by office and year."""
+    honour_roots: frozenset[str] = frozenset()
+    """The root of every such decision, including those that were corrected or withdrawn."""
 
     def _honour_rules_of(self, office: str, year: int) -> u.HonourRulesSet | None:
         """Return an office's own rules for *year*, or else those of the authority."""

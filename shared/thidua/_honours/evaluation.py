@@ -1,0 +1,230 @@
+"""The evaluation of a year: who is eligible for each title, and who gets it after the votes, the quota and the head's choices."""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import dataclass, field, replace
+from fractions import Fraction
+from math import ceil, floor
+from typing import TYPE_CHECKING, Final, Literal, NamedTuple
+
+from thidua._honours.eligibility import Eligibility, Route, Verdict
+from thidua._honours.records import Entry
+from thidua.contracts._topics.honours import HonourCount
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Mapping, Sequence
+
+    from thidua._honours.records import Record
+    from thidua.contracts._topics.honours import Honour, HonourQuota, HonourRulesSet
+
+Outcome = Literal[
+    "granted", "exception",
+    "ineligible", "declined", "few-votes", "no-place",
+    "needs-votes", "needs-reason", "needs-lower", "needs-rivals", "tied",
+]  # fmt: skip
+"""What becomes of a title. An ``exception`` is granted for a stated reason; the last five await an entry."""
+_GRANTED: Final = frozenset({"granted", "exception"})
+_OPEN: Final = frozenset({"needs-votes", "needs-reason", "needs-lower", "needs-rivals", "tied"})
+_ROUNDINGS: Final[Mapping[str, Callable[[Fraction], int]]] = {
+    "down": floor,
+    "nearest": lambda exact: floor(exact + Fraction(1, 2)),
+    "up": ceil,
+}
+
+
+@dataclass(slots=True)
+class Result:
+    """The verdict on one record and title, with its reasons and outcome. To grant an upward title is to propose it."""
+
+    verdict: Verdict
+    routes: tuple[Route, ...]
+    outcome: Outcome = "ineligible"
+
+    @property
+    def is_granted(self) -> bool:
+        return self.outcome in _GRANTED
+
+    @property
+    def is_open(self) -> bool:
+        return self.outcome in _OPEN
+
+    @property
+    def route(self) -> int:
+        """The first route that gives the verdict."""
+        return max(self.routes, key=lambda route: route.verdict).number
+
+
+@dataclass(slots=True, repr=False)
+class Row:
+    """A record with its result for each title that it could hold."""
+
+    record: Record
+    results: dict[str, Result] = field(default_factory=dict)
+
+    @property
+    def granted(self) -> list[str]:
+        return [short for short, result in self.results.items() if result.is_granted]
+
+
+class Places(NamedTuple):
+    """A quota in one year: the number of records in its base, and the places that follow."""
+
+    quota: HonourQuota
+    base: int
+    places: int
+
+
+class Evaluation(NamedTuple):
+    rows: list[Row]
+    places: dict[str, Places]
+
+
+def as_of(record: Record, rules: HonourRulesSet, year: int) -> Record:
+    """Return what a decision on *year* rests on: the record without later years, and without that decision's own results."""
+    upward = {title.short for title in rules.titles if title.upward}
+    titles = {when: sorted(held) for when, held in sorted(record.titles.items()) if when < year}
+    if from_above := sorted(upward.intersection(record.titles.get(year, ()))):
+        titles[year] = from_above
+    return replace(
+        record,
+        classes={when: value for when, value in sorted(record.classes.items()) if when <= year},
+        titles=titles,
+        proposed={
+            when: sorted(names)
+            for when, names in sorted(record.proposed.items())
+            if when < year and names
+        },
+        initiatives={
+            when: sorted(reaches)
+            for when, reaches in sorted(record.initiatives.items())
+            if when <= year
+        },
+        disciplined=sorted({when for when in record.disciplined if when <= year}),
+        entries={name: entry for name, entry in sorted(record.entries.items()) if entry != Entry()},
+    )
+
+
+def votes_needed(title: Honour, council_size: int) -> int:
+    """Return how many of the council's members must vote for a title."""
+    return ceil(Fraction((title.votes or 0) * council_size, 100))
+
+
+def evaluate(
+    rules: HonourRulesSet, records: Iterable[Record], year: int, council_size: int
+) -> Evaluation:
+    """Evaluate the titles from the lowest up, so that each knows what became of those below it."""
+    rows = [Row(as_of(record, rules, year)) for record in records]
+    row_of, upward = {id(row.record): row for row in rows}, set()
+    members: dict[str, list[Record]] = {}
+    for row in rows:
+        members.setdefault(row.record.division, []).append(row.record)
+
+    def gets(record: Record, short: str) -> Verdict:
+        result = row_of[id(record)].results[short]
+        if result.is_granted:
+            return Verdict.IF_GRANTED if short in upward else Verdict.YES
+        if result.is_open:
+            return Verdict.IF_GRANTED
+        is_unknown = result.verdict is Verdict.UNKNOWN and result.outcome != "declined"
+        return Verdict.UNKNOWN if is_unknown else Verdict.NO
+
+    places = {}
+    for title in rules.titles:
+        eligibility = Eligibility(title, rules.conditions, year, gets, members)
+        own = [row for row in rows if row.record.recipient == title.recipient]
+        for row in own:
+            routes = eligibility.routes(row.record)
+            verdict = Verdict.DEFERRED if row.record.on_hold else max(r.verdict for r in routes)
+            outcome = _outcome(title, verdict, row.record.entry(title.short), council_size)
+            row.results[title.short] = Result(verdict, routes, outcome)
+        for quota in rules.quotas:
+            if quota.short == title.short:
+                places[title.short] = _apply_quota(quota, own)
+        for row in own:
+            _apply_exception(row.results[title.short], row.record.entry(title.short))
+        if title.upward:
+            upward.add(title.short)
+    return Evaluation(rows, places)
+
+
+def _outcome(title: Honour, verdict: Verdict, entry: Entry, council_size: int) -> Outcome:
+    if entry.choice == "no":
+        return "declined"
+    if verdict < Verdict.IF_GRANTED:
+        return "ineligible"
+    if title.votes is not None:
+        if entry.votes is None or not council_size or entry.votes > council_size:
+            return "needs-votes"
+        if entry.votes < votes_needed(title, council_size):
+            return "few-votes"
+    return "granted" if verdict is Verdict.YES else "needs-lower"
+
+
+def _apply_quota(quota: HonourQuota, rows: Sequence[Row]) -> Places:
+    def is_exempt(row: Row) -> bool:
+        result = row.results[quota.short]
+        return result.verdict >= Verdict.IF_GRANTED and result.route < quota.first_route
+
+    def standing(row: Row) -> tuple[int, bool, bool]:
+        entry = row.record.entry(quota.short)
+        is_preferred = quota.women_first and row.record.sex == "female"
+        return entry.votes or 0, is_preferred, entry.choice == "yes"
+
+    base = sum(
+        row.results[quota.base].verdict >= Verdict.IF_GRANTED
+        and not (quota.without_exempt and is_exempt(row))
+        for row in rows
+    )
+    places = _ROUNDINGS[quota.rounding](Fraction(quota.percent * base, 100))
+    rivals = [
+        (row.results[quota.short], standing(row))
+        for row in rows
+        if (row.results[quota.short].is_granted or row.results[quota.short].is_open)
+        and not is_exempt(row)
+    ]
+    if len(rivals) > places:
+        is_waiting = any(result.is_open for result, _ in rivals)
+        order = sorted((standing for _, standing in rivals), reverse=True)
+        for result, own in rivals:
+            if not places:
+                result.outcome = "no-place"
+            elif is_waiting:
+                result.outcome = result.outcome if result.is_open else "needs-rivals"
+            elif own <= order[places]:
+                result.outcome = "tied" if own == order[places - 1] else "no-place"
+    return Places(quota, base, places)
+
+
+def _apply_exception(result: Result, entry: Entry) -> None:
+    """Let the head include somebody against the verdict, the votes or the quota, but only with a reason."""
+    if entry.choice == "yes" and not result.is_granted:
+        if entry.reason:
+            result.outcome = "exception"
+        elif not result.is_open:
+            result.outcome = "needs-reason"
+
+
+def paid_titles(rules: HonourRulesSet, granted: Iterable[str]) -> list[Honour]:
+    """Return which of one recipient's awards are paid: the highest title, and every commendation."""
+    names = set(granted)
+    own = [title for title in rules.titles if title.short in names and not title.upward]
+    titles = [title for title in own if title.kind == "title"]
+    highest = sorted(titles, key=lambda title: title.multiple or 0)[-1:]
+    return [*highest, *(title for title in own if title.kind != "title")]
+
+
+def count_awards(rules: HonourRulesSet, awards: Sequence[Sequence[str]]) -> tuple[HonourCount, ...]:
+    """Return the counts that the log receives, given each recipient's awards."""
+    granted = Counter(short for names in awards for short in names)
+    paid = Counter(title.short for names in awards for title in paid_titles(rules, names))
+    return tuple(
+        HonourCount(
+            name_vi=title.name_vi,
+            recipient=title.recipient,
+            granted=granted[title.short],
+            paid=paid[title.short],
+        )
+        for title in rules.titles
+        if granted[title.short] and not title.upward
+    )

@@ -1,0 +1,52 @@
+"""What an office knows about one person or division. Records are personal data: they are never stored or logged."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import Final, Literal
+
+from thidua.contracts._topics.honours import Appraisal, Reach, Recipient
+
+UNDATED: Final = 0
+"""The year of an award whose year is not known."""
+
+
+@dataclass(slots=True)
+class Entry:
+    """What the council and the head said about one title, in the year that is being decided."""
+
+    votes: int | None = None
+    attested: bool = False
+    choice: Literal["", "yes", "no"] = ""
+    reason: str = ""
+
+
+@dataclass(slots=True, repr=False)
+class Record:
+    """
+    A person or division, with its history by year.
+
+    A year that is absent from ``classes``, ``titles`` or ``initiatives`` is unknown. Titles are given by their
+    abbreviations; ``proposed`` holds those about which the superior's answer is not known. ``since`` is the
+    year in which service began.
+    """
+
+    recipient: Recipient
+    name: str
+    code: str = ""
+    sex: Literal["", "male", "female"] = ""
+    birth: str = ""
+    post: str = ""
+    division: str = ""
+    since: int | None = None
+    on_hold: bool = False
+    classes: dict[int, Appraisal | Literal["none"]] = field(default_factory=dict)
+    titles: dict[int, list[str]] = field(default_factory=dict)
+    proposed: dict[int, list[str]] = field(default_factory=dict)
+    initiatives: dict[int, list[Reach]] = field(default_factory=dict)
+    disciplined: list[int] = field(default_factory=list)
+    entries: dict[str, Entry] = field(default_factory=dict)
+
+    def entry(self, title: str) -> Entry:
+        """Return the entry for a title, which is empty if nothing was said."""
+        return self.entries.get(title) or Entry()

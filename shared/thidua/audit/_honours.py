@@ -1,0 +1,196 @@
+"""The part of check V19 that compares an office's workbook with its decisions on the titles of its staff."""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import replace
+from functools import partial
+from typing import TYPE_CHECKING, Final
+
+from thidua._honours.evaluation import count_awards, evaluate
+from thidua._honours.frozen import read_frozen
+from thidua.audit._caveats import Caveat, Severity, printable
+from thidua.audit.workers import entries_of
+from thidua.contracts import units as u
+from thidua.contracts import wire_names
+from thidua.contracts.envelope import EnvelopeError, FormError, type_of
+from thidua.contracts.remedies import withdrawn_event_data
+from thidua.deciding.log_index import recorded_event
+from thidua.errors import ThiduaError
+from thidua.signing import payload_of
+from thidua.tlog.faults import ArchiveUnreadableError
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+    from pathlib import Path
+
+    from thidua._honours.frozen import Facts, FrozenSheet
+    from thidua._honours.records import Record
+    from thidua.audit.findings import Findings
+
+_TYPES: Final = wire_names(u.HonourRulesSet, u.HonoursDecided, u.RegistryEventWithdrawn)
+_Finding = tuple[Severity, str, str]
+
+
+def read_workbook(path: Path) -> list[FrozenSheet]:
+    """Return a workbook's frozen sheets; raise ``ArchiveUnreadableError`` if it has none."""
+    try:
+        from thidua.excel.book import open_book  # noqa: PLC0415 - an optional dependency
+        from thidua.excel.faults import WorkbookError  # noqa: PLC0415 - an optional dependency
+    except ImportError:
+        raise ArchiveUnreadableError(str(path), "pip install 'thidua[excel]'") from None
+    try:
+        book = open_book(path.read_bytes())
+    except OSError as error:
+        raise ArchiveUnreadableError(str(path), error.strerror or str(error)) from None
+    except WorkbookError as error:
+        problem = f"{error.fault.title_vi} / {error.fault.title_en}"
+        raise ArchiveUnreadableError(str(path), problem) from None
+    sheets = (
+        read_frozen(sheet.name, ([str(cell) for cell in row] for row in sheet.cells))
+        for sheet in book.sheets
+    )
+    if frozen := [sheet for sheet in sheets if sheet is not None]:
+        return frozen
+    raise ArchiveUnreadableError(str(path), "không có trang đã chốt / it has no frozen sheet")
+
+
+class _Decisions:
+    """Every decision and set of rules that a log has recorded, and the root of each decision in force."""
+
+    def __init__(self, folder: Path, size: int) -> None:
+        self.rules: dict[str, u.HonourRulesSet] = {}
+        self.by_root: dict[str, tuple[int, u.HonoursDecided]] = {}
+        self.in_force: dict[tuple[str, int], str] = {}
+        for entry in entries_of(folder, size):
+            if not entry.is_recorded or type_of(payload_of(entry.jws or b"")) not in _TYPES:
+                continue
+            match data := recorded_event(entry).data:
+                case u.HonourRulesSet():
+                    self.rules[data.digest] = data
+                case u.HonoursDecided():
+                    self.by_root[data.root] = entry.position, data
+                    self.in_force[data.unit, data.year] = data.root
+                case u.RegistryEventWithdrawn():
+                    if isinstance(item := withdrawn_event_data(data), u.HonoursDecided):
+                        self.in_force.pop((item.unit, item.year), None)
+                case _:
+                    pass
+
+
+def check_workbooks(
+    sheets: Sequence[FrozenSheet], folder: Path, size: int, findings: Findings
+) -> None:
+    """Compare each frozen sheet with the decision that has its root, and repeat that decision's evaluation."""
+    if not sheets:
+        return
+    try:
+        log = _Decisions(folder, size)
+    except (ThiduaError, EnvelopeError, FormError) as error:
+        findings.not_checked(
+            "V19", f"không đọc được sổ: {error}", f"the log cannot be read: {error}"
+        )
+        return
+    for sheet in sheets:
+        position, decision = log.by_root.get(sheet.root, (None, None))
+        found: list[_Finding] = []
+        if decision is None or decision.rules not in log.rules:
+            vi = "không khớp quyết định nào: mã băm đã bị sửa, dòng đã bị bớt, hoặc chưa được ký"
+            en = (
+                "matches no decision: a hash was changed, a row was removed, or it was never signed"
+            )
+            found.append((Severity.FAILURE, vi, en))
+        else:
+            found += audit_sheet(sheet, decision, log.rules[decision.rules])
+            if log.in_force.get((decision.unit, decision.year)) != decision.root:
+                vi, en = (
+                    "quyết định đã được đính chính hoặc rút lại",
+                    "its decision was corrected or withdrawn",
+                )
+                found.append((Severity.WARNING, vi, en))
+        findings.holds("V19", sum(not row.is_erased for row in sheet.rows))
+        caveat = partial(Caveat, "staff-titles", "V19", position)
+        for severity, vi, en in found:
+            findings.add_caveat(
+                caveat(printable(f"{sheet.name}: {vi}"), printable(en), (), severity)
+            )
+
+
+def audit_sheet(
+    sheet: FrozenSheet, decision: u.HonoursDecided, rules: u.HonourRulesSet
+) -> Iterator[_Finding]:
+    """Yield what is wrong with a sheet whose root is that of *decision*, and what its erased rows leave unchecked."""
+    rows: dict[int, Facts] = {}
+    for number, row in enumerate(sheet.rows, 1):
+        label = f"{number} {row.code}".strip()
+        if row.is_erased:
+            vi = f"dòng {label} đã xóa; chưa kiểm dòng này và phần của nó trong các số tổng"
+            en = f"row {label} was erased; it and its share of the totals are not checked"
+            yield Severity.INCONCLUSIVE, vi, en
+        elif row.is_changed:
+            yield Severity.FAILURE, f"dòng {label} đã bị sửa", f"row {label} was changed"
+        else:
+            try:
+                rows[number] = row.facts()
+            except ValueError:
+                yield Severity.FAILURE, f"dòng {label} sai dạng", f"row {label} is malformed"
+    is_whole = len(rows) == len(sheet.rows)
+    yield from _evaluate_again(rows, decision, rules, is_whole=is_whole)
+    counts = count_awards(rules, [facts.granted for facts in rows.values()])
+    granted = {(count.name_vi, count.recipient): count.granted for count in decision.counts}
+    is_too_many = any(c.granted > granted.get((c.name_vi, c.recipient), 0) for c in counts)
+    if is_too_many or (is_whole and set(counts) != set(decision.counts)):
+        yield Severity.FAILURE, "số lượng khác với sổ", "the counts differ from the log's"
+
+
+def _evaluate_again(
+    rows: dict[int, Facts], decision: u.HonoursDecided, rules: u.HonourRulesSet, *, is_whole: bool
+) -> Iterator[_Finding]:
+    records = [facts.record for facts in rows.values()]
+    if not is_whole:
+        limited = [quota.short for quota in rules.quotas]
+        for short in limited:
+            yield (
+                Severity.INCONCLUSIVE,
+                f"chưa kiểm chỉ tiêu {short}",
+                f"the quota of {short} is not checked",
+            )
+        records = [_with_stated_losses(facts, limited) for facts in rows.values()]
+        rules = rules.model_copy(update={"quotas": ()})
+    members = Counter(record.division for record in records)
+    results = evaluate(rules, records, decision.year, decision.council_size).rows
+    for (number, facts), row in zip(rows.items(), results, strict=True):
+        name = facts.record.name
+        if facts.record.recipient == "division" and members[name] != facts.members:
+            yield (
+                Severity.INCONCLUSIVE,
+                f"chưa kiểm {name}: thiếu thành viên",
+                f"{name} is not checked: a member is missing",
+            )
+        elif list(facts.granted) != row.granted:
+            due = ", ".join(row.granted) or "–"
+            yield (
+                Severity.FAILURE,
+                f"dòng {number}: theo quy định được {due}",
+                f"row {number}: the rules give {due}",
+            )
+        elif names := [
+            short for short, result in row.results.items() if result.outcome == "exception"
+        ]:
+            listed = ", ".join(names)
+            yield (
+                Severity.WARNING,
+                f"dòng {number}: {listed} là ngoại lệ có lý do",
+                f"row {number}: {listed} is an exception with a reason",
+            )
+
+
+def _with_stated_losses(facts: Facts, limited: Sequence[str]) -> Record:
+    """Take the sheet's word for who got no place in a quota, which cannot be computed without every row."""
+    record = facts.record
+    lost = {
+        short: replace(record.entry(short), choice="no")
+        for short in limited
+        if short not in facts.granted
+    }
+    return replace(record, entries=record.entries | lost)
