@@ -37,6 +37,7 @@ from services.portal.features.evidence import routes as evidence
 from services.portal.features.excel import routes as excel
 from services.portal.features.feed.feed import add_feed
 from services.portal.features.home import routes as home
+from services.portal.features.honours import routes as honours
 from services.portal.features.importing import routes as importing
 from services.portal.features.inspections import routes as inspections
 from services.portal.features.keys import routes as keys
@@ -82,6 +83,7 @@ FEATURES: Final = (
     documents.FEATURE,
     dossiers.FEATURE,
     evidence.FEATURE,
+    honours.FEATURE,
     importing.FEATURE,
     inspections.FEATURE,
     keys.FEATURE,

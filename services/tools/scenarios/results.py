@@ -123,6 +123,7 @@ def describe_next_steps(box: Sandbox, folder: Path) -> str:
     return f"""
 Mở bằng trình duyệt / open in a browser:  {box.site}
   Bàn làm việc / the desk:                {box.site}/ban-lam-viec
+  Khen cá nhân, sổ mẫu / staff titles:    {box.site}/ban-lam-viec/{authority}/ca-nhan
   Bỏ phiếu kín / voting page:             {box.site}/bo-phieu
   Thư báo trong năm / the year's mails:   {box.site}{PREVIEW_PATH}
   Khóa của từng bên / everybody's keys:   {folder / "keys"}  (LCA.pem, {authority}.pem, …)

@@ -190,11 +190,12 @@ class Table:
 
 @dataclass(frozen=True, slots=True)
 class Signature:
-    """A signature field: the signer's roles, the number of name lines and the signing instruction (*hand*)."""
+    """A signature field: the signer's roles, the number of name lines, the signing instruction (*hand*) and the *name*, if it is known."""
 
     roles: tuple[str, ...]
     names: int = 1
     hand: str = "(ký, ghi rõ họ tên)"
+    name: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -214,17 +215,19 @@ class Signatures:
 
 @dataclass(frozen=True, slots=True)
 class Annex:
-    """An annex that starts on a new page with its own title; *of* is the type of the main document."""
+    """An annex that starts on a new page with its own title; *of* is the type of the main document, and *cited* its number and date."""
 
     shape: ClassVar[str] = "annex"
     title: str
     about: str
     of: str = "văn bản"
+    cited: str = ""
 
     @property
     def reference(self) -> str:
         """The line that refers to the main document."""
-        return f"(Kèm theo {self.of} số {SHORT_BLANK} ngày {SHORT_BLANK} tháng {SHORT_BLANK} năm {SHORT_BLANK})"
+        blank = f"số {SHORT_BLANK} ngày {SHORT_BLANK} tháng {SHORT_BLANK} năm {SHORT_BLANK}"
+        return f"(Kèm theo {self.of} {self.cited or blank})"
 
 
 Block: TypeAlias = (

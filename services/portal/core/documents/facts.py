@@ -393,14 +393,7 @@ class DocumentData:
     @cached_property
     def emulation_law(self) -> tuple[str, ...]:
         """The law on emulation and its implementing texts that were in force on the document's date."""
-        in_force = regime(self.document_date)
-        texts = (
-            re.split(r", (?=Nghị định|Thông tư)", in_force.basis)
-            if in_force
-            else ["Luật Thi đua, khen thưởng"]
-        )
-        named = (re.sub(r"^Luật (?=\d)", "Luật Thi đua, khen thưởng ", text) for text in texts)
-        return tuple(re.sub(r" (?=\d+/)", " số ", text) for text in named)
+        return emulation_law(self.document_date)
 
     @cached_property
     def _authority_legal_bases(self) -> tuple[str, ...]:
@@ -463,6 +456,18 @@ def join_names(names: Iterable[str]) -> str:
     """Join names with commas, or with semicolons if a name contains a comma."""
     names = list(names)
     return ("; " if any("," in name for name in names) else ", ").join(names)
+
+
+def emulation_law(day: date) -> tuple[str, ...]:
+    """Return the law on emulation and its implementing texts that were in force on *day*."""
+    in_force = regime(day)
+    texts = (
+        re.split(r", (?=Nghị định|Thông tư)", in_force.basis)
+        if in_force
+        else ["Luật Thi đua, khen thưởng"]
+    )
+    named = (re.sub(r"^Luật (?=\d)", "Luật Thi đua, khen thưởng ", text) for text in texts)
+    return tuple(re.sub(r" (?=\d+/)", " số ", text) for text in named)
 
 
 def signature_block(*places: Signature, recipients: Iterable[str] = ()) -> tuple[Block, ...]:

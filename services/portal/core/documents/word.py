@@ -265,7 +265,7 @@ def _write_signature_field(cell: _Cell, signature: a.Signature) -> None:
     _add_formatted_text(cell.add_paragraph(), signature.hand, size=12, italic=True)
     for _ in range(signature.names):
         name = cell.add_paragraph()
-        _add_formatted_text(name, a.DOTS)
+        _add_formatted_text(name, signature.name or a.DOTS, bold=bool(signature.name))
         name.paragraph_format.space_before = Pt(40)
     for line in cell.paragraphs:
         line.paragraph_format.keep_with_next = True

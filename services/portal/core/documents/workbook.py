@@ -287,7 +287,8 @@ def _signature_lines(signature: a.Signature) -> list[tuple[str, dict[str, Any]]]
     return [
         *((role.upper(), {"bold": True}) for role in signature.roles),
         (signature.hand, {"font_size": 12, "italic": True}),
-        *[(a.DOTS, {"valign": "bottom", "height": _SIGNATURE_HEIGHT})] * signature.names,
+        *[(signature.name or a.DOTS, {"valign": "bottom", "height": _SIGNATURE_HEIGHT})]
+        * signature.names,
     ]
 
 

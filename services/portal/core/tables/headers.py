@@ -79,7 +79,7 @@ def find_header(
             continue
         end = _header_end(grid, top)
         levels = _heading_levels(grid, top, end, width)
-        scores = _assign_columns(levels, specs)
+        scores = assign_columns(levels, specs)
         exact = {key for key, score in scores.values() if score >= _EXACT}
         has_figure = any(NUMERIC.fullmatch(text) and len(text) < len("2000") for text in filled)
         is_plausible = len(exact) > has_figure or (
@@ -143,7 +143,7 @@ def _heading_levels(grid: Grid, top: int, end: int, width: int) -> tuple[tuple[s
     return tuple(levels)
 
 
-def _assign_columns(
+def assign_columns(
     levels: Sequence[tuple[str, ...]], specs: Sequence[ColumnSpec]
 ) -> dict[int, tuple[str, int]]:
     """Match headings to fields, best matches first, and return each matched column's field and score."""

@@ -59,7 +59,7 @@ if TYPE_CHECKING:
 _CYCLE: Final = "/{authority}/{cluster}/{year}"
 _MAX_SETTING_LENGTH: Final = 300
 _MAX_PROBLEMS: Final = 50
-_OLD_RULES: Final = (
+OLD_RULES: Final = (
     "Sổ đang dùng bộ quy tắc cũ. Cơ quan chủ trì cần áp dụng phiên bản mới trước khi nhập nội dung này.",
     "The log uses older rules. The authority must activate the new version before this can be imported.",
 )
@@ -116,7 +116,7 @@ class _ImportPages(DeskPages):
                 account = await asyncio.to_thread(_open_account, typed)
                 errors = [] if account else [_NO_TABLE]
         except UploadError as error:
-            errors = [_problem_from_upload_error(error)]
+            errors = [problem_from_upload_error(error)]
         return await asyncio.to_thread(self._respond, code, cycle, typed, account, errors)
 
     def _respond(
@@ -174,7 +174,7 @@ class _ImportPages(DeskPages):
         require_found(request.code in request.ledger.authorities() or None, request.code)
         needed = u.UnitRegisteredV2.SINCE if self.kind is UNITS else u.AwardImported.SINCE
         is_old = request.ledger.folds["units"].version() < needed
-        return request.formatter.t(*_OLD_RULES) if is_old else ""
+        return request.formatter.t(*OLD_RULES) if is_old else ""
 
     def _render_review(
         self, request: DeskRequest, plan: EventBatchPlan, preview: Preview, typed: FormInput
@@ -234,7 +234,7 @@ def _plan_events(
     try:
         for data, cell in preview.events(values):
             if (refused := plan.add(request.code, data)) is not None:
-                account.ask(_problem_from_refusal(request, refused)._replace(place=cell))
+                account.ask(problem_from_refusal(request, refused)._replace(place=cell))
             if len(account.questions) == _MAX_PROBLEMS:
                 break
     except ValidationError:
@@ -276,7 +276,8 @@ def _parse_setting(setting: ImportSetting, text: str) -> object:
     )
 
 
-def _problem_from_upload_error(error: UploadError) -> Problem:
+def problem_from_upload_error(error: UploadError) -> Problem:
+    """Return why a file cannot be read, and what to do about it."""
     fault, name = error.fault, f"{error.name}: " if error.name else ""
     if fault.code is SheetCode.FILE_NOT_XLSX:
         return Problem(name + _UNREADABLE.vi, name + _UNREADABLE.en)
@@ -285,7 +286,8 @@ def _problem_from_upload_error(error: UploadError) -> Problem:
     )
 
 
-def _problem_from_refusal(request: DeskRequest, refused: Refused) -> Problem:
+def problem_from_refusal(request: DeskRequest, refused: Refused) -> Problem:
+    """Return a refusal in the page's language."""
     words = request.formatter.explain_refusal({"code": refused.code, "facts": refused.facts})
     message = f"{words['detail']} {words['fix']}"
     return Problem(message, message)

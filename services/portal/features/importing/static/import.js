@@ -51,7 +51,7 @@ function startUpload() {
     read();
   });
   files.addEventListener("change", () => files.files.length > 0 && read());
-  text.addEventListener("paste", (event) => {
+  text?.addEventListener("paste", (event) => {
     // Plain text loses merged cells and line breaks, and some programs put each cell on a line.
     const markup = event.clipboardData.getData("text/html");
     if (!/<td\b/i.test(markup) || text.value !== "") return;
@@ -78,14 +78,15 @@ function isChanged(control) {
 }
 
 function startPreview() {
-  const answers = JSON.parse(form.elements["tra-loi"].defaultValue);
+  const shown = form.elements["tra-loi"].value;
   const next = document.getElementById("tiep");
 
   /** Copy the controls that the user has changed into `answers`, and return whether there are any. */
-  function collectAnswers() {
+  function collectAnswers(answers) {
     const changed = [...form.querySelectorAll("[data-answer]")].filter(isChanged);
     for (const { type, checked, value, dataset } of changed) {
-      if (type === "checkbox" ? !checked : type !== "text" && value === "") delete answers[dataset.answer];
+      if (type === "checkbox" && !checked && dataset.off !== undefined) answers[dataset.answer] = dataset.off;
+      else if (type === "checkbox" ? !checked : type !== "text" && value === "") delete answers[dataset.answer];
       else answers[dataset.answer] = value;
     }
     return changed.length > 0;
@@ -124,7 +125,8 @@ function startPreview() {
 
   form.addEventListener("submit", (event) => {
     event.preventDefault();
-    if (collectAnswers() || form.dataset.drafts === undefined) return send(answers);
+    const answers = JSON.parse(shown);
+    if (collectAnswers(answers) || form.dataset.drafts === undefined) return send(answers);
     remember(answers);
     const drafts = Object.entries(JSON.parse(form.dataset.drafts)).map(([cycle, changes]) => {
       const draft = draftOf(cycle);

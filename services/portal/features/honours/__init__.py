@@ -1,0 +1,1 @@
+"""The yearly titles of an office's own staff and divisions. The server keeps nothing about them."""

@@ -1,0 +1,387 @@
+"""The documents and certificates of an office's yearly titles."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING, Final
+
+from services.portal.core.documents import blocks as a
+from services.portal.core.documents.certificates import Certificate
+from services.portal.core.documents.facts import (
+    emulation_law,
+    expand_legal_reference,
+    signature_block,
+)
+from services.portal.core.documents.signers import signer_title_for_organisation
+from services.portal.features.honours.reasons import describe_condition, outcome_words
+from thidua._honours.eligibility import Verdict
+from thidua._honours.evaluation import paid_titles, votes_needed
+from thidua.text import display_number, document_date
+from thidua.words.codes import Word
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Mapping, Sequence
+
+    from services.portal.features.honours.sitting import Sitting
+    from thidua._honours.evaluation import Row
+    from thidua._honours.frozen import FrozenSheet
+    from thidua._honours.records import Record
+    from thidua.contracts.units import Honour, HonoursDecided
+
+_COUNCIL: Final = "Hội đồng Thi đua - Khen thưởng"
+_NUMBER: Final = a.Column("TT", 12, figures=True)
+_RECIPIENTS: Final = {"individual": "cá nhân", "division": "tập thể"}
+_ROMAN: Final = "I II III IV V VI VII VIII IX X XI XII XIII XIV XV XVI XVII XVIII XIX XX".split()  # noqa: SIM905
+
+
+def _addressed(record: Record) -> str:
+    return f"{ {'male': 'Ông ', 'female': 'Bà '}.get(record.sex, '') }{record.name}"
+
+
+def _position(record: Record) -> str:
+    return ", ".join(filter(None, (record.post, record.division)))
+
+
+def _award(title: Honour) -> str:
+    return f"danh hiệu “{title.name_vi}”" if title.kind == "title" else title.name_vi
+
+
+def _counted(title: Honour, rows: Sequence[Row]) -> str:
+    return f"{_award(title)} cho {len(rows):02} {_RECIPIENTS[title.recipient]}"
+
+
+def _list(
+    title: Honour, rows: Sequence[Row], *more: tuple[a.Column, Callable[[Row], str]]
+) -> a.Table:
+    """Return a numbered table of recipients, with *more* columns."""
+    room = 148 - sum(column.width for column, _ in more)
+    cells: list[tuple[a.Column, Callable[[Row], str]]] = [
+        (a.Column("Tập thể", room), lambda row: row.record.name)
+    ]
+    if title.recipient == "individual":
+        cells = [
+            (a.Column("Họ và tên", room // 2), lambda row: _addressed(row.record)),
+            (a.Column("Chức vụ, đơn vị", room - room // 2), lambda row: _position(row.record)),
+        ]
+    cells += more
+    lines = tuple(
+        (str(number), *(cell(row) for _, cell in cells)) for number, row in enumerate(rows, 1)
+    )
+    return a.Table(
+        title.name_vi, (_NUMBER, *(column for column, _ in cells)), lines, is_introduced=True
+    )
+
+
+class Papers:
+    """The documents of a sitting. What the clerk has not typed is left blank."""
+
+    def __init__(self, sitting: Sitting) -> None:
+        self._sitting, self._texts, self._year = sitting, sitting.details.texts, sitting.year
+        self._office = self._texts["office"]
+        self._head = signer_title_for_organisation(self._office)
+        awards = [(title, sitting.recipients(title)) for title in sitting.rules.titles]
+        # Documents name the collectives first.
+        awards.sort(key=lambda award: award[0].recipient != "division")
+        self._own = [(title, rows) for title, rows in awards if rows and not title.upward]
+        self._upward = [(title, rows) for title, rows in awards if rows and title.upward]
+
+    def build(self, name: str) -> a.OfficialDocument:
+        """Return the document of a name in ``DOCUMENTS``."""
+        label, blocks = DOCUMENTS[name]
+        paper = a.OfficialDocument(
+            f"{label.vi} {self._year}", self._sitting.request.now, tuple(blocks(self))
+        )
+        return a.without_needless_notice(paper) if not self._sitting.open_results else paper
+
+    def _letterhead(self, sign: str) -> a.Letterhead:
+        head = self._sitting.letterhead
+        symbol = head.symbol or self._texts["number"].partition("-")[2] or a.SHORT_BLANK
+        number, day = f"{a.SHORT_BLANK}/{sign}-{symbol}", None
+        if sign == "QĐ":
+            number, day = self._texts["number"] or number, self._sitting.details.day
+        place = a.place_and_date(self._texts["place"], day)
+        return a.Letterhead(
+            head.parent or "", self._office, f"Số: {number}" if sign else "", place=place
+        )
+
+    def _council_letterhead(self, sign: str) -> a.Letterhead:
+        number = f"Số: {a.SHORT_BLANK}/{sign}-HĐTĐKT" if sign else ""
+        return a.Letterhead(
+            self._office, _COUNCIL, number, place=a.place_and_date(self._texts["place"])
+        )
+
+    def _bases(self) -> tuple[str, ...]:
+        basis = self._sitting.rules.basis
+        laws = emulation_law(self._sitting.details.day or self._sitting.today)
+        return (*laws, *([] if laws[0].startswith(basis) else [expand_legal_reference(basis)]))
+
+    def _head_signs(self, *recipients: str) -> tuple[a.Block, ...]:
+        return signature_block(
+            a.Signature((self._head.title,), name=self._texts["signer"]), recipients=recipients
+        )
+
+    def _candidates(self, title: Honour) -> list[Row]:
+        return [
+            row
+            for row in self._sitting.rows.values()
+            if (result := row.results.get(title.short))
+            and (result.verdict >= Verdict.IF_GRANTED or result.is_granted)
+        ]
+
+    def _quota(self, title: Honour) -> Iterator[a.Block]:
+        if places := self._sitting.places.get(title.short):
+            yield a.Paragraph(
+                f"Số được xét theo tỷ lệ là {places.places:02} ({places.quota.percent}% của {places.base}), "
+                f"áp dụng cho các trường hợp có dấu (*)."
+            )
+
+    def _grounds(self, title: Honour) -> Callable[[Row], str]:
+        def grounds(row: Row) -> str:
+            result, places = row.results[title.short], self._sitting.places.get(title.short)
+            if result.outcome == "exception":
+                return row.record.entry(title.short).reason
+            own = (
+                c
+                for c in self._sitting.rules.conditions
+                if (c.short, c.route) == (title.short, result.route)
+            )
+            is_limited = places is not None and result.route >= places.quota.first_route
+            return (
+                "; ".join(describe_condition(condition).vi for condition in own)
+                + " (*)" * is_limited
+            )
+
+        return grounds
+
+    def _slip(self) -> Iterator[a.Block]:
+        yield self._council_letterhead("")
+        yield a.Title("PHIẾU BẦU", f"Xét danh hiệu thi đua, khen thưởng năm {self._year}")
+        yield a.Paragraph("Đánh dấu X vào một trong hai ô của mỗi dòng.")
+        voted = [
+            (t, rows)
+            for t in self._sitting.rules.titles
+            if t.votes is not None and (rows := self._candidates(t))
+        ]
+        for numeral, (title, rows) in zip(_ROMAN, voted, strict=False):
+            yield a.Heading(f"{numeral}. {title.name_vi}")
+            yield from self._quota(title)
+            boxes = [
+                (a.Column(heading, 16), lambda _: "") for heading in ("Đồng ý", "Không đồng ý")
+            ]
+            yield _list(title, rows, (a.Column("Căn cứ", 40), self._grounds(title)), *boxes)
+
+    def _minutes(self) -> Iterator[a.Block]:
+        sitting, size = self._sitting, self._sitting.council_size or a.SHORT_BLANK
+        yield self._council_letterhead("BB")
+        yield a.DRAFT_NOTICE
+        yield a.Title("BIÊN BẢN", f"Họp xét danh hiệu thi đua, khen thưởng năm {self._year}")
+        yield a.Paragraph(f"Thời gian: {a.DOTS} Địa điểm: {a.DOTS}")
+        yield a.Paragraph(
+            f"{_COUNCIL} {self._office} có {size} thành viên; có mặt {a.SHORT_BLANK} thành viên."
+        )
+        yield a.Paragraph(f"Chủ trì: {a.PERSON}. Thư ký: {a.PERSON}.")
+        considered = [
+            (title, rows) for title in sitting.rules.titles if (rows := self._candidates(title))
+        ]
+        for numeral, (title, rows) in zip(_ROMAN, considered, strict=False):
+            yield a.Heading(f"{numeral}. {title.name_vi}{' (trình cấp trên)' * title.upward}")
+            more: list[tuple[a.Column, Callable[[Row], str]]] = []
+            if title.votes is not None:
+                needed = votes_needed(title, sitting.council_size) or a.SHORT_BLANK
+                yield a.Paragraph(
+                    f"Hội đồng bỏ phiếu; cần ít nhất {needed} phiếu đồng ý ({title.votes}% số thành viên)."
+                )
+                more.append((a.Column("Số phiếu", 16, figures=True), partial(self._votes, title)))
+            yield from self._quota(title)
+            more.append((a.Column("Kết luận", 44), partial(self._conclusion, title)))
+            yield _list(title, rows, *more)
+        if held := [_addressed(row.record) for row in sitting.rows.values() if row.record.on_hold]:
+            yield a.Paragraph(f"Chưa xét trong đợt này: {'; '.join(held)}.")
+        yield a.Paragraph(
+            f"Hội đồng trình {self._head.in_full} xem xét, quyết định. Cuộc họp kết thúc lúc {a.SHORT_BLANK} giờ cùng ngày./."
+        )
+        yield a.Signatures((a.Signature(("Thư ký",)), a.Signature(("Chủ tịch Hội đồng",))))
+
+    def _votes(self, title: Honour, row: Row) -> str:
+        votes = row.record.entry(title.short).votes
+        return a.SHORT_BLANK if votes is None else f"{votes}/{self._sitting.council_size}"
+
+    def _conclusion(self, title: Honour, row: Row) -> str:
+        result = row.results[title.short]
+        if result.is_open:
+            return a.SHORT_BLANK
+        mark = " (*)" * self._grounds(title)(row).endswith("(*)")
+        if result.outcome == "exception":
+            return f"Đề nghị tặng: {row.record.entry(title.short).reason}"
+        return ("Đề nghị tặng" if result.is_granted else outcome_words(title, result)[0].vi) + mark
+
+    def _annex(
+        self, of: str, about: str, awards: Sequence[tuple[Honour, list[Row]]], *, has_grounds: bool
+    ) -> Iterator[a.Block]:
+        day = self._sitting.details.day
+        cited = (
+            f"số {self._texts['number']} {document_date(day)} của {self._head.in_full}"
+            if day and self._texts["number"] and of == "Quyết định"
+            else ""
+        )
+        yield a.Annex("DANH SÁCH", about, of, cited)
+        for numeral, (title, rows) in zip(_ROMAN, awards, strict=False):
+            yield a.Heading(
+                f"{numeral}. {title.name_vi} ({len(rows):02} {_RECIPIENTS[title.recipient]})"
+            )
+            yield _list(
+                title, rows, *([(a.Column("Căn cứ", 56), self._grounds(title))] * has_grounds)
+            )
+
+    def _decision(self) -> Iterator[a.Block]:
+        sitting = self._sitting
+        powers = f"{a.DOTS} quy định chức năng, nhiệm vụ, quyền hạn của {self._office}"
+        yield self._letterhead("QĐ")
+        yield a.DRAFT_NOTICE
+        yield a.Title(
+            "QUYẾT ĐỊNH", f"Về việc tặng danh hiệu thi đua và khen thưởng năm {self._year}"
+        )
+        yield a.Heading(self._head.in_full.upper(), centred=True)
+        yield a.LegalBases((*self._bases(), powers), f"{_COUNCIL} {self._office}")
+        yield a.Heading("QUYẾT ĐỊNH:", centred=True)
+        yield a.Paragraph(
+            f"Tặng các danh hiệu thi đua, hình thức khen thưởng cho các tập thể, cá nhân đã có thành tích trong năm {self._year} (có danh sách kèm theo):",
+            "Điều 1.",
+        )
+        yield a.BulletList(tuple(f"Tặng {_counted(title, rows)}" for title, rows in self._own))
+        yield a.Paragraph(
+            f"Tiền thưởng tính theo mức lương cơ sở {self._money(sitting.salary)} đồng, chi từ quỹ thi đua, khen thưởng của cơ quan:",
+            "Điều 2.",
+        )
+        yield a.BulletList(
+            tuple(
+                f"{title.name_vi}: {self._money(sitting.rules.reward(title, sitting.salary))} đồng/{_RECIPIENTS[title.recipient]}"
+                for title, _ in self._own
+                if title.multiple != 0
+            )
+        )
+        is_whole = all(title.multiple is not None for title, _ in self._own)
+        yield a.Paragraph(
+            f"Tập thể, cá nhân đạt nhiều danh hiệu thi đua được nhận tiền thưởng của danh hiệu cao nhất. Tổng số tiền thưởng là {self._money(sitting.total * is_whole)} đồng."
+        )
+        yield a.Paragraph(
+            "Quyết định này có hiệu lực kể từ ngày ký. Người đứng đầu các bộ phận có liên quan và các tập thể, cá nhân có tên tại Điều 1 chịu trách nhiệm thi hành Quyết định này./.",
+            "Điều 3.",
+        )
+        yield from self._head_signs("Như Điều 3")
+        yield from self._annex(
+            "Quyết định",
+            f"Tập thể, cá nhân được khen thưởng năm {self._year}",
+            self._own,
+            has_grounds=False,
+        )
+
+    @staticmethod
+    def _money(amount: int) -> str:
+        return display_number(amount) if amount else a.SHORT_BLANK * 3
+
+    def _proposal(self) -> Iterator[a.Block]:
+        superior = self._texts["superior"] or a.DOTS
+        yield self._letterhead("TTr")
+        yield a.DRAFT_NOTICE
+        yield a.Title("TỜ TRÌNH", f"Về việc đề nghị khen thưởng năm {self._year}")
+        yield a.Addressees((superior,))
+        yield a.LegalBases(self._bases())
+        yield a.Paragraph(
+            f"Trên cơ sở kết quả họp {_COUNCIL}, {self._office} kính trình {superior} xem xét (có danh sách kèm theo):"
+        )
+        yield a.BulletList(tuple(f"Tặng {_counted(title, rows)}" for title, rows in self._upward))
+        yield a.Paragraph(f"Kính trình {superior} xem xét, quyết định./.")
+        yield from self._head_signs("Như trên")
+        yield from self._annex(
+            "Tờ trình",
+            f"Tập thể, cá nhân đề nghị khen thưởng năm {self._year}",
+            self._upward,
+            has_grounds=True,
+        )
+
+    def _payments(self) -> Iterator[a.Block]:
+        sitting, day = self._sitting, self._sitting.details.day
+        paid = sorted(
+            filter(sitting.reward, sitting.rows.values()),
+            key=lambda row: row.record.recipient != "division",
+        )
+        lines = [
+            (
+                str(number),
+                row.record.name,
+                row.record.division,
+                "; ".join(t.name_vi for t in paid_titles(sitting.rules, row.granted)),
+                display_number(sitting.reward(row)),
+                "",
+            )
+            for number, row in enumerate(paid, 1)
+        ]
+        widths = {"Tập thể, cá nhân": 36, "Đơn vị": 30, "Danh hiệu, khen thưởng": 36}
+        columns = (
+            _NUMBER,
+            *map(a.Column, widths, widths.values()),
+            a.Column("Số tiền (đồng)", 26, figures=True),
+            a.Column("Ký nhận", 20),
+        )
+        yield self._letterhead("")
+        yield a.DRAFT_NOTICE
+        yield a.Title("DANH SÁCH", f"Chi tiền thưởng năm {self._year}")
+        yield a.Table(
+            "",
+            columns,
+            (*lines, ("", "Tổng cộng", "", "", display_number(sitting.total), "")),
+            has_total=True,
+            is_introduced=True,
+        )
+        yield a.Paragraph(
+            f"Chi theo Quyết định số {self._texts['number'] or a.SHORT_BLANK} {document_date(day) if day else a.DOTS} của {self._head.in_full}./."
+        )
+        yield a.Signatures(
+            (
+                a.Signature(("Kế toán",)),
+                a.Signature((self._head.title,), name=self._texts["signer"]),
+            )
+        )
+
+    def certificates(self, decision: HonoursDecided, sheet: FrozenSheet) -> dict[str, Certificate]:
+        """Return the certificates of a signed decision, by row and title. Erased and changed rows have none."""
+        rows = [
+            (n, row.facts())
+            for n, row in enumerate(sheet.rows)
+            if not (row.is_erased or row.is_changed)
+        ]
+        titles = sorted(self._sitting.rules.titles, key=lambda title: title.recipient != "division")
+        awards = [
+            (f"{number}-{index}", title, facts.record)
+            for index, title in enumerate(titles)
+            for number, facts in rows
+            if title.certificate and not title.upward and title.short in facts.granted
+        ]
+        head = signer_title_for_organisation(decision.name_vi)
+        return {
+            key: Certificate(
+                issuer=head.in_full,
+                award=title.name_vi,
+                is_title=title.kind == "title",
+                recipient=_addressed(record),
+                belongs_to=", ".join(filter(None, (_position(record), decision.name_vi))),
+                achievement=f"Đã có thành tích trong phong trào thi đua năm {decision.year}",
+                decision_number=decision.decision,
+                decided_on=decision.decided_on,
+                place=self._texts["place"],
+                signer_title=head.title,
+                signer_name=self._texts["signer"],
+                serial=serial,
+            )
+            for serial, (key, title, record) in enumerate(awards, 1)
+        }
+
+
+DOCUMENTS: Final[Mapping[str, tuple[Word, Callable[[Papers], Iterator[a.Block]]]]] = {
+    "phieu-bau": (Word("Phiếu bầu", "Voting slip"), Papers._slip),
+    "bien-ban": (Word("Biên bản họp Hội đồng", "Council's minutes"), Papers._minutes),
+    "quyet-dinh": (Word("Quyết định", "Decision"), Papers._decision),
+    "to-trinh": (Word("Tờ trình cấp trên", "Proposal to the superior"), Papers._proposal),
+    "chi-thuong": (Word("Danh sách chi thưởng", "Payment list"), Papers._payments),
+}

@@ -1,0 +1,275 @@
+"""The page of staff titles. Names exist only in the page and in the request that is being answered."""
+
+from __future__ import annotations
+
+import asyncio
+import secrets
+from functools import partial
+from importlib.resources import files
+from typing import TYPE_CHECKING, Any, Final
+
+from fastapi import APIRouter, Request, Response
+from pydantic import ValidationError
+
+from services.portal.core.desk.request_context import ROOT, DeskPages, read_form
+from services.portal.core.documents.certificates import LAYOUTS, Printing, certificates_file
+from services.portal.core.documents.packing import MEDIA
+from services.portal.core.documents.provenance import Provenance
+from services.portal.core.rendering import parameters as given
+from services.portal.core.signing.batch_plan import EventBatchPlan
+from services.portal.core.signing.batch_review import render_batch_review
+from services.portal.core.tables.cells import Grid, Problem
+from services.portal.core.tables.excel_files import ACCEPTED_EXTENSIONS, WorkbookReader
+from services.portal.core.tables.source_view import SourceView
+from services.portal.features.honours import reasons
+from services.portal.features.honours.details import LABELS
+from services.portal.features.honours.documents import DOCUMENTS, Papers
+from services.portal.features.honours.sitting import (
+    MAX_PERSONS,
+    Sitting,
+    TooManyPersonsError,
+    home_registry,
+)
+from services.portal.features.honours.workbook import write_workbook
+from services.portal.features.importing import import_form as form
+from services.portal.features.importing.import_page import (
+    OLD_RULES,
+    problem_from_refusal,
+    problem_from_upload_error,
+)
+from services.portal.features.rulebook.honour_rules import honour_rules_for
+from thidua._honours.evaluation import votes_needed
+from thidua.clock import local_day
+from thidua.contracts import units as u
+from thidua.excel.faults import WorkbookError
+
+if TYPE_CHECKING:
+    from services.portal.core.desk.request_context import DeskRequest
+    from services.portal.core.forms.form_parsing import FormInput
+    from services.portal.core.history_cache import ReadModelProvider
+    from services.portal.core.ledger.ledger import LiveLedger
+    from services.portal.core.rendering.renderer import Renderer
+
+_PAGE: Final = "ca-nhan"
+_ACTION: Final = "viec"
+_SEED: Final = "hat-giong"
+_ROWS_PER_PAGE: Final = 100
+_TOO_MANY: Final = Problem(
+    f"Mỗi sổ có nhiều nhất {MAX_PERSONS} người. Hãy chia theo đơn vị trực thuộc.",
+    f"A workbook holds at most {MAX_PERSONS} persons. Divide it by subordinate office.",
+)
+_NO_FILE: Final = Problem(
+    "Chưa thấy bảng nào. Hãy chọn tệp có danh sách cán bộ.",
+    "No table was found. Choose a file with the list of staff.",
+)
+
+
+def honour_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
+    """Return the routes of the page and of its two starting workbooks."""
+    routes, reader = APIRouter(), WorkbookReader()
+    for language, prefix in (("vi", ""), ("en", "/en")):
+        pages, path = (
+            _HonourPages(read_models, renderer, live, language),
+            f"{prefix}{ROOT}/{{code}}/{_PAGE}",
+        )
+        pages.reader = reader
+        routes.add_api_route(path, pages.handle, methods=["GET", "POST"])
+        routes.add_api_route(f"{path}/so-trong.xlsx", pages.download_template)
+        routes.add_api_route(f"{path}/so-mau.xlsx", pages.download_sample)
+    return routes
+
+
+def _sample(year: int) -> tuple[Grid, ...]:
+    """Return the tables of an invented office whose last appraisal is that of *year*."""
+    text = files(__package__).joinpath("sample.tsv").read_text(encoding="utf-8")
+    tables = text.format(*range(year, year - 5, -1)).split("\n\n")
+    return tuple(
+        Grid(name, tuple(tuple(line.split("\t")) for line in lines))
+        for name, *lines in map(str.splitlines, tables)
+    )
+
+
+def _download(content: bytes, name: str) -> Response:
+    headers = {"content-disposition": f'attachment; filename="{name}"', "cache-control": "no-store"}
+    return Response(content, media_type=MEDIA[name.rpartition(".")[2]], headers=headers)
+
+
+class _HonourPages(DeskPages):
+    """The handlers for one language."""
+
+    reader: WorkbookReader
+
+    def download_template(self, code: given.Code) -> Response:
+        """Return an empty workbook."""
+        with self.read_models.open_snapshot() as read:
+            year = local_day(self.build_request_context(code, read).now).year
+        return _download(write_workbook((), year, {}, ()), "so-thi-dua-ca-nhan.xlsx")
+
+    def download_sample(self, code: given.Code) -> Response:
+        """Return the workbook of an invented office."""
+        with self.read_models.open_snapshot() as read:
+            request = self.build_request_context(code, read)
+            sitting = Sitting(request, _sample(local_day(request.now).year), {}, b"")
+            content = write_workbook(list(sitting.records.values()), sitting.year, {}, ())
+        return _download(content, "so-mau.xlsx")
+
+    async def handle(self, request: Request, code: given.Code) -> Response:
+        """Read an upload or the page's state, and answer with the page, the review or a file."""
+        typed: FormInput = {}
+        errors = []
+        try:
+            if request.headers.get("content-type", "").startswith("multipart/"):
+                typed = await form.read_files(request, self.reader)
+            elif request.method == "POST":
+                typed = await read_form(request, form.MAX_FORM_BYTES)
+        except form.UploadError as error:
+            errors.append(problem_from_upload_error(error))
+        return await asyncio.to_thread(self._respond, code, dict(typed), errors)
+
+    def _respond(
+        self, code: str, typed: dict[str, tuple[str, ...]], errors: list[Problem]
+    ) -> Response:
+        action = typed.pop(_ACTION, ("",))[0]
+        with self.read_models.open_snapshot() as read:
+            request = self.build_request_context(code, read)
+            year = local_day(request.now).year
+            if action == "mau":
+                typed[form.GRIDS_FIELD] = (form.encode_grids(_sample(year)),)
+            seed = typed.setdefault(_SEED, (secrets.token_urlsafe(32),))[0]
+            try:
+                if (
+                    grids := form.decode_grids(typed[form.GRIDS_FIELD][0])
+                    if form.GRIDS_FIELD in typed
+                    else ()
+                ):
+                    return self._act(
+                        Sitting(request, grids, form.parse_answers(typed), seed.encode()),
+                        action,
+                        typed,
+                    )
+                errors += [_NO_FILE] * (form.GRIDS_FIELD in typed)
+            except WorkbookError as error:
+                errors.append(problem_from_upload_error(form.UploadError(error)))
+            except TooManyPersonsError:
+                errors.append(_TOO_MANY)
+            registry = home_registry(request)
+            decisions = [
+                each
+                for (office, _), each in sorted(registry.honours.items())
+                if code in {office, registry.authority}
+            ]
+            return self._render(
+                request, "honours_start.html", errors, year=year, decisions=decisions, most=MAX_PERSONS,
+                rules=honour_rules_for(registry, code, year), accept=f"{ACCEPTED_EXTENSIONS},.docx",
+            )  # fmt: skip
+
+    def _act(self, sitting: Sitting, action: str, typed: FormInput) -> Response:
+        request, errors = sitting.request, list[Problem]()
+        name, _, extension = action.partition(".")
+        if sitting.account.questions:
+            action = ""
+        elif action == "luu" or (action == "chot" and sitting.decision):
+            content = sitting.workbook(is_final=action == "chot" or sitting.is_signed)
+            return _download(
+                content, f"so-thi-dua-ca-nhan-{sitting.year}{'-da-chot' * (action == 'chot')}.xlsx"
+            )
+        elif name in DOCUMENTS and extension in MEDIA:
+            return _download(
+                self._document(sitting, name, extension), f"{name}-{sitting.year}.{extension}"
+            )
+        elif action == "ky" and sitting.decision:
+            plan = EventBatchPlan(request)
+            if not (errors := self._plan(sitting, sitting.decision, plan)):
+                title = request.formatter.t(
+                    f"Khen thưởng cá nhân, tập thể năm {sitting.year}",
+                    f"Staff titles of {sitting.year}",
+                )
+                return render_batch_review(
+                    self, request, plan, title=title, back=_PAGE, typed=typed,
+                    template="honours_review.html", script="honours_review", sitting=sitting,
+                )  # fmt: skip
+        certificates = {}
+        if sitting.signed and sitting.signed_sheet:
+            certificates = Papers(sitting).certificates(sitting.signed, sitting.signed_sheet)
+        if action == "in":
+            try:
+                printing = Printing.model_validate(
+                    {key: typed[key][0] for key in Printing.model_fields if key in typed}
+                )
+            except ValidationError:
+                errors.append(
+                    Problem(
+                        "Hãy chọn lại khổ giấy và độ dịch, từ -20 đến 20 mm.",
+                        "Choose the paper again, and offsets from -20 to 20 mm.",
+                    )
+                )
+            else:
+                only = typed.get("bang", ("",))[0]
+                if chosen := [
+                    each for key, each in certificates.items() if only in {"", key, each.award}
+                ]:
+                    content = certificates_file(chosen, printing, sandbox=request.ledger.is_sandbox)
+                    return _download(content, f"giay-khen-{sitting.year}.docx")
+        persons = [key for key, row in sitting.rows.items() if row.record.recipient == "individual"]
+        starts = range(0, len(persons), _ROWS_PER_PAGE)
+        first = next(
+            (start for start in starts if str(start) == sitting.account.answers.get("trang")), 0
+        )
+        return self._render(
+            request, "honours.html", errors, sitting=sitting, year=sitting.year, rules=sitting.rules, typed=typed,
+            account=sitting.account, source=SourceView(sitting.account), is_checked=action in {"ky", "chot"},
+            persons=persons[first : first + _ROWS_PER_PAGE], starts=starts, first=first, person_count=len(persons),
+            labels=LABELS, documents=DOCUMENTS, certificates=certificates, layouts=LAYOUTS,
+        )  # fmt: skip
+
+    @staticmethod
+    def _document(sitting: Sitting, name: str, extension: str) -> bytes:
+        if extension == "docx":
+            from services.portal.core.documents.word import to_word as write  # noqa: PLC0415 - keeps office libraries out of startup
+        else:
+            from services.portal.core.documents.workbook import to_workbook as write  # noqa: PLC0415 - keeps office libraries out of startup
+        request = sitting.request
+        return write(
+            Papers(sitting).build(name),
+            Provenance(request.read.position, None, request.ledger.is_sandbox),
+        )
+
+    @staticmethod
+    def _plan(sitting: Sitting, decision: u.HonoursDecided, plan: EventBatchPlan) -> list[Problem]:
+        """Add the rules, if they are new, and the decision or its correction. Return why that would be refused."""
+        registry, signed, refused = sitting.registry, sitting.signed, None
+        if registry._honour_rules_of(sitting.office, sitting.year) is None:
+            refused = plan.add(registry.authority, sitting.rules)
+        # The reason is public, so it is not typed: it could name a person.
+        reason = signed and (
+            "Sửa thông tin của quyết định"
+            if signed.root == decision.root
+            else "Chốt lại danh sách khen thưởng"
+        )
+        if refused is None and decision != signed:
+            refused = plan.add(registry.authority, decision, attributes={"correction": reason})
+        return [problem_from_refusal(sitting.request, refused)] if refused else []
+
+    def _render(
+        self, request: DeskRequest, template: str, errors: list[Problem], **context: Any
+    ) -> Response:
+        path, is_old = (
+            f"{ROOT}/{request.code}/{_PAGE}",
+            request.ledger.folds["units"].version() < u.HonoursDecided.SINCE,
+        )
+        registry = home_registry(request)
+        tasks = request.tasks(request.now, registry.authority) if not is_old else ()
+        own = (request.code, context["year"])
+        edit = (
+            t.name
+            for t in tasks
+            if isinstance(data := t.offer.data, u.HonourRulesSet) and (data.unit, data.year) == own
+        )
+        response = self.render_page(
+            template, path, request.read, request.ledger, code=request.code, signer=request.source, action=path, errors=errors,
+            obstacle=request.formatter.t(*OLD_RULES) if is_old else "", rules_task=next(edit, None), reasons=reasons,
+            describe_check=partial(reasons.describe_check, english=request.formatter.english), votes_needed=votes_needed, **context,
+        )  # fmt: skip
+        if errors:
+            response.status_code = 422
+        return response

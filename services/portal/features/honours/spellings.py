@@ -1,0 +1,61 @@
+"""The ways in which offices write appraisal classes, levels, titles and marks. Keys have no diacritics."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Final
+
+from thidua.excel._layout import normalise_words
+
+if TYPE_CHECKING:
+    from thidua.contracts.units import Honour
+
+
+def _by_spelling(**meanings: str) -> dict[str, str]:
+    return {text: meaning for meaning, texts in meanings.items() for text in texts.split(", ")}
+
+
+YEAR: Final = re.compile(r"(?<![\d/])(?:19|20)\d\d(?![\d/])")
+UNKNOWN: Final = "?"
+PROPOSED: Final = "đề nghị"
+CLASSES: Final = _by_spelling(
+    excellent="xuat sac, hoan thanh xuat sac, hoan thanh xuat sac nhiem vu, ht xuat sac, ht xuat sac nhiem vu, xs, htxs, htxsnv, htxs nv, htxs nhiem vu",
+    good="tot, hoan thanh tot, hoan thanh tot nhiem vu, ht tot, ht tot nhiem vu, htt, httnv, htt nv, htt nhiem vu",
+    completed="hoan thanh, hoan thanh nhiem vu, ht, htnv, ht nv, ht nhiem vu",
+    failed="khong hoan thanh, khong hoan thanh nhiem vu, kht, khtnv, khong ht, khong htnv",
+    none="khong xep loai, khong danh gia, kxl, chua du thoi gian",
+)
+REACHES: Final = _by_spelling(
+    office="co so, cs, so, truong, don vi, co quan",
+    province="tinh, bo, thanh pho, tp, tinh bo",
+    nation="toan quoc, quoc gia, nha nuoc",
+)
+SEXES: Final = _by_spelling(male="nam, ong, m", female="nu, ba, f")
+MARKS: Final = _by_spelling(
+    yes="x, v, co, 1, dat, tang, dong y, true", no="khong, 0, khong co, khong tang, false"
+)
+_REACH: Final = re.compile(rf"(?:^|\bcap )({'|'.join(REACHES)})$|^cap ({'|'.join(REACHES)})\b")
+
+
+def mark_in(text: str) -> str | None:
+    """Return ``yes`` or ``no`` if a cell only ticks or denies its column."""
+    if text in {"✓", "✔", "+"}:
+        return "yes"
+    return "no" if not text.strip("-–—") else MARKS.get(normalise_words(text))
+
+
+def reach_in(text: str) -> str | None:
+    """Return the level that a text states. The word "tỉnh" inside an initiative's name states none."""
+    found = _REACH.search(normalise_words(YEAR.sub("", text)).removesuffix(" nam"))
+    return REACHES[found[1] or found[2]] if found else None
+
+
+def spellings(title: Honour) -> list[str]:
+    """Return the names by which a workbook may refer to a title."""
+    names = (title.short, title.name_vi, *(title.also or "").split(","))
+    return [words for name in names if (words := normalise_title(name))]
+
+
+def normalise_title(text: str) -> str:
+    """Return a title's words without diacritics, where "sĩ" and "sỹ" are the same."""
+    return normalise_words(text).replace("chien sy", "chien si").removeprefix("danh hieu ")

@@ -1,0 +1,292 @@
+"""A department's year from its workbook to the signed decision, its audit, and the next year."""
+
+from __future__ import annotations
+
+import io
+import json
+import zipfile
+
+import openpyxl
+import pytest
+
+from tests.portal.features.honours.example import (
+    DETAILS,
+    NAMES,
+    SALARY,
+    STAFF,
+    YEAR,
+    Clerk,
+    publish,
+    rules,
+    workbook,
+)
+from tests.portal.features.workspace.office import cluster_events, new_cluster, text_of
+from thidua.audit._honours import check_workbooks, read_workbook
+from thidua.audit.findings import Findings
+from thidua.contracts import units as u
+
+GRANTED, PROPOSED, UNKNOWN = "Tặng", "Đề nghị", "Chưa rõ"
+WORKER = {"LĐTT": GRANTED, "đồng": 760_000}
+FIGHTER = {"LĐTT": GRANTED, "CSTĐCS": GRANTED, "đồng": 2_530_000}
+RESULTS = {
+    "S01": FIGHTER | dict.fromkeys(("CSTĐ tỉnh", "BK", "KNC"), PROPOSED),
+    "S02": FIGHTER,
+    "S03": FIGHTER | {"BK": PROPOSED},
+    "S04": WORKER | {"CSTĐCS": "Hết chỉ tiêu"},
+    "S05": {"KNC": PROPOSED},
+    "S06": FIGHTER | {"CSTĐ tỉnh": UNKNOWN, "BK": UNKNOWN},
+    "S07": WORKER | {"CSTĐCS": "Không đủ phiếu"},
+    "S08": {"LĐTT": GRANTED, "GK": GRANTED, "KNC": PROPOSED, "đồng": 1_520_000},
+    "S09": WORKER,
+    "S10": dict.fromkeys(("LĐTT", "CSTĐCS", "GK", "CSTĐ tỉnh", "BK", "KNC"), "Tạm dừng xét"),
+    "S11": {},
+    "S12": {},
+    "Phòng A": {"TTLĐTT": GRANTED, "TTLĐXS": PROPOSED, "đồng": 2_030_000},
+    "Phòng B": {},
+}
+
+
+@pytest.fixture
+def authority(tmp_path):
+    office = new_cluster(tmp_path, ("AA",))
+    # The department belongs to no cluster.
+    office.send(cluster_events(("SVH",))[1:2])
+    publish(office, SALARY)
+    return office
+
+
+@pytest.fixture
+def clerk(authority):
+    office = authority.unit("SVH")
+    publish(office, rules("SVH"))
+    return Clerk(office)
+
+
+@pytest.fixture
+def audit(tmp_path, authority):
+    """Return a function that gives the verdict of V19 on a workbook, and its findings."""
+
+    def run(content):
+        (tmp_path / "so.xlsx").write_bytes(content)
+        findings, size = Findings(), authority.desk._projected_count
+        check_workbooks(
+            read_workbook(tmp_path / "so.xlsx"), tmp_path / "archive" / "archive", size, findings
+        )
+        verdict = next(result.verdict for result in findings.results() if result.check == "V19")
+        return verdict.name, [caveat.en for caveat in findings.caveats]
+
+    return run
+
+
+def edited(content, change):
+    book, saved = openpyxl.load_workbook(io.BytesIO(content)), io.BytesIO()
+    change(book)
+    book.save(saved)
+    return saved.getvalue()
+
+
+def words_of(document):
+    return text_of(zipfile.ZipFile(io.BytesIO(document)).read("word/document.xml").decode())
+
+
+async def test_the_example_gives_its_titles_rewards_and_certificates(clerk, audit):
+    await clerk.open(workbook(), DETAILS)
+    assert clerk.table == RESULTS
+    assert clerk.total == 15_950_000
+    assert "5/6, trừ Zxq Thị E" in clerk.reasons("Phòng A", "TTLĐTT")
+    assert "✗ 70% thành viên đạt LĐTT (3/5" in clerk.reasons("Phòng B", "TTLĐTT")
+    assert f"Đã được tặng năm {YEAR - 1}" in clerk.reasons("S02", "BK")
+    assert (await clerk.post("in")).headers["content-type"].startswith("text/html")
+
+    frozen, [event] = await clerk.sign()
+    assert event["data"]["reward"] == 15_950_000
+    assert [(c["granted"], c["paid"]) for c in event["data"]["counts"]] == [
+        (8, 4),
+        (4, 4),
+        (1, 1),
+        (1, 1),
+    ]
+    assert "Zxq" not in json.dumps(event)
+    assert audit(frozen) == ("HOLDS", [])
+    certificates = words_of(await clerk.download("in"))
+    assert (certificates.count("Zxq"), certificates.count("Chiến sĩ thi đua cơ sở")) == (5, 4)
+    assert "15.950.000" in words_of(await clerk.download("quyet-dinh.docx"))
+    assert b"thai s" not in zipfile.ZipFile(io.BytesIO(frozen)).read("xl/sharedStrings.xml")
+
+
+async def test_a_higher_award_is_conditional_until_the_council_has_voted(clerk):
+    await clerk.open(workbook({code: (*row[:-1], "") for code, row in STAFF.items()}), DETAILS)
+    assert [clerk.table[code]["BK"] for code in ("S03", "S04")] == ["Đạt nếu được CSTĐCS"] * 2
+    assert "Cần làm xong trước khi ký" in (await clerk.post("ky")).text
+
+
+async def test_a_quota_of_ten_percent_has_no_place(clerk):
+    publish(clerk.office, rules("SVH", percent=10))
+    await clerk.open(workbook(), DETAILS)
+    assert clerk.table["S03"] == WORKER | {"CSTĐCS": "Hết chỉ tiêu"}
+    assert clerk.total == 14_180_000
+
+
+async def test_a_cleared_person_is_added_by_a_correction(clerk, audit):
+    first, _ = await (await clerk.open(workbook(), DETAILS)).sign()
+    await clerk.open(first)
+    assert clerk.table == RESULTS
+    assert 'data-events="[]"' in (await clerk.post("ky")).text
+
+    await clerk.answer({clerk.key("S10", "hold"): "no", clerk.key("S10", "votes/CSTĐCS"): "9"})
+    assert clerk.table == RESULTS | {"S10": FIGHTER | {"BK": PROPOSED, "KNC": PROPOSED}}
+    assert "✓ 70% thành viên đạt LĐTT (4/5" in clerk.reasons("Phòng B", "TTLĐTT")
+    second, [event] = await clerk.sign()
+    assert (event["data"]["reward"], bool(event["correction"])) == (18_480_000, True)
+    assert audit(second) == ("HOLDS", ["its decision was corrected or withdrawn"])
+
+
+async def test_a_completed_history_settles_what_was_unknown(clerk):
+    await clerk.open(workbook(STAFF | {"S06": ("Nữ", 9, "GGGGE", f"CS {YEAR - 1}", 8)}), DETAILS)
+    assert clerk.table["S06"] == FIGHTER | {"BK": PROPOSED}
+
+
+async def test_a_name_that_two_persons_have_is_a_question(clerk):
+    rows = [["Họ tên", "Năm", "Danh hiệu"], [NAMES["S08"], YEAR - 1, "Kỷ niệm chương"]]
+    await clerk.open(workbook(**{"Khen thưởng": rows}), DETAILS)
+    [question] = clerk.questions
+    assert "Có 2 người tên Zxq Thị K" in question
+    options = clerk.page.partition('id="cau-hoi"')[2].partition("</select>")[0]
+    assert "S08" in options
+    assert "S09" in options
+    await clerk.answer({options.partition('data-answer="')[2].partition('"')[0]: "0.9"})
+    assert "KNC" not in clerk.table["S08"]
+
+
+async def test_an_erased_person_leaves_the_others_verifiable(clerk, audit):
+    frozen, _ = await (await clerk.open(workbook(), DETAILS)).sign()
+
+    def erase(book):
+        book["Cá nhân"].delete_rows(10)
+        for cell in book[f"Chốt {YEAR}"][10][1:6]:
+            cell.value = None
+
+    erased = edited(frozen, erase)
+    assert audit(erased) == (
+        "NOT_CHECKED",
+        [
+            "row 9 was erased; it and its share of the totals are not checked",
+            "the quota of CSTĐCS is not checked",
+            "Phòng B is not checked: a member is missing",
+        ],
+    )
+    await clerk.open(erased)
+    assert words_of(await clerk.download("in")).count("Zxq") == 5
+    assert audit(await clerk.download("luu")) == audit(erased)
+    await clerk.open(b"")
+    assert "15.950.000" in clerk.page
+
+
+@pytest.mark.parametrize("column", "BCDEFG")
+async def test_a_changed_row_fails_verification(clerk, audit, column):
+    frozen, _ = await (await clerk.open(workbook(), DETAILS)).sign()
+
+    def change(book):
+        cell = book[f"Chốt {YEAR}"][f"{column}5"]
+        cell.value = f"{'B' if cell.value[0] == 'A' else 'A'}{cell.value[1:]}"
+
+    assert audit(edited(frozen, change))[0] == "FAILS"
+    assert "đã bị sửa" in (await clerk.open(edited(frozen, change))).page
+
+
+async def test_the_audit_finds_counts_that_the_rows_do_not_give(clerk, audit):
+    frozen, [event] = await (await clerk.open(workbook(), DETAILS)).sign()
+    event["data"]["counts"][0]["granted"] += 1
+    clerk.office.send([event | {"id": None, "correction": "Sửa số lượng"}])
+    assert audit(frozen) == ("FAILS", ["the counts differ from the log's"])
+
+
+async def test_an_exception_needs_a_reason_which_only_the_workbook_keeps(clerk, audit):
+    await clerk.open(workbook(), DETAILS)
+    await clerk.answer({clerk.key("S05", "choice/LĐTT"): "yes"})
+    assert clerk.table["S05"]["LĐTT"] == "Cần ghi lý do"
+    await clerk.answer({clerk.key("S05", "reason/LĐTT"): "Biệt  phái\tsáu tháng"})
+    frozen, events = await clerk.sign()
+    assert "phái" not in json.dumps(events, ensure_ascii=False)
+    assert audit(frozen) == ("HOLDS", ["row 5: LĐTT is an exception with a reason"])
+    assert 'data-events="[]"' in (await (await clerk.open(frozen)).post("ky")).text
+
+
+async def test_the_head_settles_a_tie_that_the_rules_do_not(clerk):
+    await clerk.open(workbook(STAFF | {"S03": ("Nam", *STAFF["S03"][1:])}), DETAILS)
+    assert {clerk.table[code]["CSTĐCS"] for code in ("S03", "S04")} == {"Bằng phiếu, cần chọn"}
+    await clerk.answer({clerk.key("S04", "choice/CSTĐCS"): "yes"})
+    assert [clerk.table[code]["CSTĐCS"] for code in ("S03", "S04")] == ["Hết chỉ tiêu", GRANTED]
+
+
+async def test_the_frozen_workbook_is_the_next_years_input(clerk, audit):
+    frozen, _ = await (await clerk.open(workbook(), DETAILS)).sign()
+
+    def next_year(book):
+        for sheet in (book["Cá nhân"], book["Tập thể"]):
+            column = [cell.value for cell in sheet[1]].index(f"Xếp loại {YEAR + 1}")
+            for row in sheet.iter_rows(min_row=2):
+                row[column].value = (
+                    "Hoàn thành xuất sắc"
+                    if row[0].value in {"S01", "S02", "S06"}
+                    else "Hoàn thành tốt"
+                )
+        book["Cá nhân"].delete_rows(6)
+
+    await clerk.open(edited(frozen, next_year))
+    await clerk.answer(
+        {clerk.key(code, "votes/CSTĐCS", YEAR + 1): "9" for code in ("S01", "S02", "S06")}
+    )
+    assert "S05" not in clerk.table
+    assert clerk.table["S01"] == FIGHTER | dict.fromkeys(("CSTĐ tỉnh", "BK", "KNC"), UNKNOWN)
+    assert clerk.table["S02"] == FIGHTER | {"CSTĐ tỉnh": PROPOSED, "BK": PROPOSED}
+    assert clerk.table["S04"] == WORKER | {"KNC": PROPOSED}
+    assert clerk.table["S06"] == FIGHTER | {"CSTĐ tỉnh": UNKNOWN, "BK": PROPOSED}
+    assert clerk.table["S08"] == WORKER | {"KNC": UNKNOWN}
+
+    person = clerk.key("S01", "").split("/")[2]
+    await clerk.answer({f"ket-qua/{YEAR}/{person}/BK": "yes", f"ket-qua/{YEAR}/{person}/KNC": "no"})
+    assert clerk.table["S01"] == FIGHTER | {"CSTĐ tỉnh": UNKNOWN, "KNC": PROPOSED}
+    await clerk.answer({"qd/number": "1/QĐ-SVH", "qd/day": f"1/1/{YEAR + 1}"})
+    second, events = await clerk.sign()
+    assert [event["type"] for event in events] == [u.HonourRulesSet.TYPE, u.HonoursDecided.TYPE]
+    assert events[0]["data"]["quotas"][0]["percent"] == 25
+    assert audit(second) == ("HOLDS", [])
+    assert len(openpyxl.load_workbook(io.BytesIO(second)).sheetnames) == 6
+
+
+async def test_the_authority_records_for_a_unit_with_the_template(authority, audit):
+    clerk = await Clerk(authority).open(workbook(), DETAILS | {"qd/unit": "SVH"})
+    frozen, events = await clerk.sign()
+    assert [event["data"]["unit"] for event in events] == ["SVH", "SVH"]
+    assert audit(frozen) == ("HOLDS", [])
+    own = await Clerk(authority.unit("SVH")).open(frozen)
+    assert 'data-events="[]"' in (await own.post("ky")).text
+
+
+async def test_a_sheet_that_was_never_signed_fails_and_is_replaced(clerk, audit):
+    unsigned = await (await clerk.open(workbook(), DETAILS)).download("chot")
+    assert audit(unsigned)[0] == "FAILS"
+    await clerk.open(unsigned)
+    await clerk.answer({clerk.key("S08", "attested/GK"): "no"})
+    assert audit((await clerk.sign())[0]) == ("HOLDS", [])
+
+
+async def test_a_name_stays_text_in_every_output(clerk):
+    names = NAMES | {"S01": "=1+1", "S02": "<b>&amp;"}
+    frozen, _ = await (await clerk.open(workbook(names=names), DETAILS)).sign()
+    assert "<b>" not in clerk.page
+    assert "&lt;b&gt;&amp;amp;" in clerk.page
+    for action in ("phieu-bau", "bien-ban", "quyet-dinh", "chi-thuong"):
+        words = words_of(await clerk.download(f"{action}.docx"))
+        assert all(name in words for name in ("=1+1", "<b>&amp;"))
+    assert "=1+1" in words_of(await clerk.download("to-trinh.docx"))
+    assert "<b>&amp;" in words_of(await clerk.download("in"))
+    for content in (frozen, await clerk.download("chi-thuong.xlsx")):
+        cells = [
+            cell
+            for sheet in openpyxl.load_workbook(io.BytesIO(content))
+            for row in sheet
+            for cell in row
+        ]
+        assert {cell.data_type for cell in cells if cell.value == "=1+1"} == {"s"}
