@@ -39,6 +39,7 @@ from tests.bench.parsers import uploads_parsed
 from tests.bench.peers import peers_compared
 from tests.bench.sealing import WAYS, sealed
 from tests.bench.serving import measure_serve
+from tests.bench.staff_titles import titles_measured
 from tests.bench.starting import started
 from tests.bench.sustained import load_held
 from tests.bench.table_reader import imports_measured
@@ -58,6 +59,7 @@ LONG: Final = (
     "pages",
     "import",
     "reader",
+    "titles",
     "parsers",
     "feed",
     "commit-point",
@@ -136,6 +138,8 @@ def main() -> int:
                 measure_commit_point(report, folder / "commit-point", load)
             if "reader" in parts:
                 imports_measured(report, folder / "reader", 1 if options.short else 3)
+            if "titles" in parts:
+                titles_measured(report, folder / "titles", 1 if options.short else 3)
             if "import" in parts:
                 units_imported(report, folder / "import", 2 if options.short else 100)
     print(report.table())

@@ -74,6 +74,12 @@ def find_staff_tables(account: Account, rules: HonourRulesSet) -> list[Table]:
     return find_tables(account, columns.column_specs(rules), columns.assign_meanings)
 
 
+def listed_persons(table: Table) -> int:
+    """Return how many persons a table has at least: the number of its different staff codes or names."""
+    numbers = (*table.columns.get(columns.CODE.key, ()), *table.columns.get(columns.NAME.key, ()))
+    return max((len(set(table.texts.get(number, ()))) for number in numbers), default=0)
+
+
 def latest_appraised_year(tables: Sequence[Table]) -> int | None:
     """Return the last year for which somebody has a class."""
     years = (

@@ -26,6 +26,7 @@ from services.portal.features.honours.reading import (
     Reading,
     find_staff_tables,
     latest_appraised_year,
+    listed_persons,
 )
 from services.portal.features.honours.workbook import write_workbook
 from services.portal.features.rulebook.honour_rules import honour_rules_for
@@ -91,13 +92,7 @@ class Sitting:
                 register.append(grid)
         wanted = answers.get("qd/unit", stored.get("unit"))
         self.office = wanted if wanted in self.offices else next(iter(self.offices))
-        self.year = self._find_year(register, answers)
-        self.rules = honour_rules_for(self.registry, self.office, self.year)
-        self.account = Account(register, answers)
-        tables = find_staff_tables(self.account, self.rules)
-        self.records = Reading(self.account, tables, self.rules, self.year).records
-        if sum(record.recipient == "individual" for record in self.records.values()) > MAX_PERSONS:
-            raise TooManyPersonsError
+        self._read(register, answers)
         if self.records or not self.account.questions:
             self.account.close()
         if not (self.records or self.account.questions):
@@ -138,12 +133,24 @@ class Sitting:
         )
         return {**{code: units[code] for code in keeper}, registry.authority: own, **units}
 
-    def _find_year(self, grids: Sequence[Grid], answers: Mapping[str, str]) -> int:
-        if re.fullmatch(r"(?:199|20\d)\d", typed := answers.get("qd/year", "")):
-            return int(typed)
-        rules = honour_rules_for(self.registry, self.office, self.today.year)
-        latest = latest_appraised_year(find_staff_tables(Account(grids, answers), rules))
-        return max(latest or self.today.year, 1990)
+    def _read(self, grids: Sequence[Grid], answers: Mapping[str, str]) -> None:
+        """Find the year, which selects the rules, whose titles may in turn head the columns."""
+        typed = re.fullmatch(r"(?:199|20\d)\d", answers.get("qd/year", ""))
+        latest_rules = honour_rules_for(self.registry, self.office, self.today.year)
+        self.account = Account(grids, answers)
+        tables = find_staff_tables(self.account, latest_rules)
+        # Refuse a long list before the work of reading it.
+        if any(listed_persons(table) > MAX_PERSONS for table in tables):
+            raise TooManyPersonsError
+        year = int(typed[0]) if typed else latest_appraised_year(tables) or self.today.year
+        self.year = max(year, 1990)
+        self.rules = honour_rules_for(self.registry, self.office, self.year)
+        if self.rules.titles != latest_rules.titles:
+            self.account = Account(grids, answers)
+            tables = find_staff_tables(self.account, self.rules)
+        self.records = Reading(self.account, tables, self.rules, self.year).records
+        if sum(record.recipient == "individual" for record in self.records.values()) > MAX_PERSONS:
+            raise TooManyPersonsError
 
     @cached_property
     def letterhead(self) -> Letterhead:

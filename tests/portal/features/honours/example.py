@@ -126,7 +126,7 @@ class Clerk:
 
     async def download(self, action, **more):
         response = await self.post(action, **more)
-        assert "content-disposition" in response.headers, text_of(response.text)
+        assert "content-disposition" in response.headers, self.questions
         return response.content
 
     async def sign(self):

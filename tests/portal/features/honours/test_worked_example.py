@@ -9,6 +9,7 @@ import zipfile
 import openpyxl
 import pytest
 
+from services.portal.features.honours.sitting import MAX_PERSONS
 from tests.portal.features.honours.example import (
     DETAILS,
     NAMES,
@@ -18,6 +19,7 @@ from tests.portal.features.honours.example import (
     Clerk,
     publish,
     rules,
+    to_xlsx,
     workbook,
 )
 from tests.portal.features.workspace.office import cluster_events, new_cluster, text_of
@@ -109,7 +111,7 @@ async def test_the_example_gives_its_titles_rewards_and_certificates(clerk, audi
     assert "Zxq" not in json.dumps(event)
     assert audit(frozen) == ("HOLDS", [])
     certificates = words_of(await clerk.download("in"))
-    assert (certificates.count("Zxq"), certificates.count("Chiến sĩ thi đua cơ sở")) == (5, 4)
+    assert [certificates.count(text) for text in ("Độc lập", "Zxq", "thi đua cơ sở")] == [5, 5, 4]
     assert "15.950.000" in words_of(await clerk.download("quyet-dinh.docx"))
     assert b"thai s" not in zipfile.ZipFile(io.BytesIO(frozen)).read("xl/sharedStrings.xml")
 
@@ -290,3 +292,16 @@ async def test_a_name_stays_text_in_every_output(clerk):
             for cell in row
         ]
         assert {cell.data_type for cell in cells if cell.value == "=1+1"} == {"s"}
+
+
+async def test_the_sample_and_the_empty_workbook_open(clerk):
+    address = "/ban-lam-viec/SVH/ca-nhan"
+    await clerk.open((await clerk.office.client.get(f"{address}/so-mau.xlsx")).content)
+    assert clerk.table["M01"]["BK"] == PROPOSED
+    await clerk.open((await clerk.office.client.get(f"{address}/so-trong.xlsx")).content)
+    assert clerk.questions == ["Tệp chưa có ai."]
+
+
+async def test_a_workbook_beyond_the_limit_is_refused(clerk):
+    rows = [["Mã", "Họ tên"], *([f"M{number}", "Lê A"] for number in range(MAX_PERSONS + 1))]
+    assert f"nhiều nhất {MAX_PERSONS} người" in (await clerk.open(to_xlsx({"DS": rows}))).page

@@ -1,0 +1,168 @@
+"""Offices' own staff workbooks are read exactly or asked about, and ours reads back as it was written."""
+
+from __future__ import annotations
+
+from copy import deepcopy
+from random import Random
+
+import pytest
+
+from services.portal.core.tables.account import Account
+from services.portal.core.tables.grids import parse_grids
+from services.portal.features.honours.reading import (
+    Reading,
+    find_staff_tables,
+    latest_appraised_year,
+)
+from services.portal.features.honours.workbook import write_workbook
+from services.portal.features.rulebook.honour_rules import honour_template
+from tests.portal.features.honours.example import to_xlsx
+from tests.portal.features.honours.generated import staff
+from tests.seeds import seeds
+from thidua._honours.eligibility import Verdict
+from thidua._honours.evaluation import as_of, evaluate
+
+RULES = honour_template("AA", 2026)
+
+
+def read(content, answers=()):
+    """Return the records by name, and the questions."""
+    account = Account(parse_grids(content), dict(answers))
+    tables = find_staff_tables(account, RULES)
+    records = Reading(account, tables, RULES, latest_appraised_year(tables) or 2026).records
+    account.close()
+    return list(records.values()), account.questions
+
+
+def exactly(**sheets):
+    records, questions = read(to_xlsx(sheets))
+    assert [question.problem.en for question in questions] == []
+    return records
+
+
+@pytest.mark.search
+@pytest.mark.parametrize("seed", seeds(5))
+def test_the_workbook_reads_back_as_it_was_written(seed):
+    records = staff(Random(seed), 15, 2026, years=4, gaps=0.3)
+    again, questions = read(write_workbook(records, 2026, {}, ()))
+    assert questions == []
+    assert [repr_of(as_of(each, RULES, 2026)) for each in again] == [
+        repr_of(as_of(each, RULES, 2026)) for each in records
+    ]
+
+
+def repr_of(record):
+    return {name: getattr(record, name) for name in record.__slots__}
+
+
+@pytest.mark.search
+@pytest.mark.parametrize("seed", seeds(10))
+def test_forgetting_a_year_makes_a_verdict_unknown_but_never_the_opposite(seed):
+    random, rules = Random(seed), RULES.model_copy(update={"quotas": ()})
+    whole = staff(random, 30, 2026, years=4, gaps=0)
+    partial = deepcopy(whole)
+    for record in partial:
+        for history in (record.classes, record.initiatives):
+            history.pop(random.randrange(2023, 2026), None)
+        # An award that the workbook does not show cannot be known to have used up its years.
+        if "BK" not in record.titles.get(year := random.randrange(2023, 2026), ()):
+            record.titles.pop(year, None)
+    known, unsure = (evaluate(rules, records, 2026, 9).rows for records in (whole, partial))
+    for before, after in zip(known, unsure, strict=True):
+        for short, result in after.results.items():
+            assert result.verdict in {before.results[short].verdict, Verdict.UNKNOWN}
+
+
+def test_marks_under_years_and_titles_with_sections_for_divisions():
+    first, second, division = exactly(
+        Sheet=[
+            ["TT", "Họ", "Tên", "Năm sinh", "", "Năm 2025", "", "", "Xếp loại 2026", ""],
+            ["", "", "", "Nam", "Nữ", "Xếp loại", "LĐTT", "CSTĐ cơ sở", "HTXSNV", "HTTNV"],
+            ["I", "Phòng Tổ chức"],
+            [1, "Tô Văn", "A", 1980, "", "Tốt", "x", "x", "x", ""],
+            [2, "Lê Thị", "B", "", "2/3/1985", "HTNV", "", "", "", "X"],
+        ]
+    )
+    assert (first.name, first.sex, first.birth, first.division) == (
+        "Tô Văn A",
+        "male",
+        "1980",
+        "Phòng Tổ chức",
+    )
+    assert (first.classes, first.titles) == (
+        {2025: "good", 2026: "excellent"},
+        {2025: ["LĐTT", "CSTĐCS"]},
+    )
+    assert (second.sex, second.birth) == ("female", "02/03/1985")
+    assert (second.classes, second.titles) == ({2025: "completed", 2026: "good"}, {2025: []})
+    assert (division.recipient, division.classes) == ("division", {})
+
+
+def test_a_sheet_for_each_year_is_matched_by_code_and_the_latest_is_the_list():
+    head = ["Mã số", "Họ tên", "Đơn vị", "Xếp loại", "Danh hiệu"]
+    [person, _] = exactly(
+        **{
+            "2025": [head, ["01", "Lê Văn Hoà", "Văn phòng", "XS", "LĐTT, CSTĐCS"]],
+            "2026": [head, ["01", "Lê Văn Hòa", "Thanh tra", "Tốt"]],
+        }
+    )
+    assert (person.division, person.classes) == ("Thanh tra", {2025: "excellent", 2026: "good"})
+    assert person.titles == {2025: ["LĐTT", "CSTĐCS"]}
+
+
+def test_an_award_takes_its_level_and_an_initiative_does_not_take_one_from_its_name():
+    [person] = exactly(
+        DS=[
+            ["Mã", "Họ tên", "Xếp loại 2026", "Sáng kiến 2026"],
+            ["1", "Lê A", "Tốt", "Số hóa di tích của tỉnh"],
+        ],
+        KT=[
+            ["Mã", "Năm", "Danh hiệu", "Cấp"],
+            ["1", 2024, "Chiến sĩ thi đua", "Tỉnh"],
+            ["1", 2025, "Chiến sĩ thi đua", "Cơ sở"],
+        ],
+    )
+    assert (person.titles, person.initiatives) == (
+        {2024: ["CSTĐ tỉnh"], 2025: ["CSTĐCS"]},
+        {2026: ["office"]},
+    )
+
+
+@pytest.mark.parametrize(
+    ("heading", "text", "asked"),
+    [
+        ("Xếp loại 2025", "A", "Which class does “A” mean?"),
+        ("Xếp loại 2026", "Xuất sắc", "two different classes"),
+        ("Danh hiệu 2025", "Huân chương", "Which title"),
+        ("Danh hiệu", "CSTĐCS", "The year of CSTĐCS is missing"),
+        ("Kỷ luật", "Nhắc nhở", "Which answer"),
+        ("Số phiếu", "đủ", "Write the votes"),
+        ("Năm vào ngành", "lâu rồi", "cannot be read"),
+        ("Ghi chú", "Đang bị thanh tra", "What follows from it?"),
+        ("Sở thích", "Đọc sách", "was not recognised"),
+    ],
+)
+def test_a_cell_that_is_not_certain_is_a_question(heading, text, asked):
+    _, [question] = read(
+        to_xlsx({"DS": [["Họ và tên", "Xếp loại 2026", heading], ["Lê A", "Tốt", text]]})
+    )
+    assert asked in question.problem.en
+
+
+@pytest.mark.parametrize(
+    ("row", "asked"),
+    [
+        (["", "Lê A", ""], "Each name fits one person"),
+        (["", "Lê A", 1990], "is not in the list"),
+        (["1", "Lê B", ""], "is already that of Lê A"),
+        (["", "Lê A", 1980], None),
+    ],
+)
+def test_a_row_is_matched_by_code_then_by_name_and_birth(row, asked):
+    head = ["Mã", "Họ tên", "Năm sinh"]
+    sheets = {
+        "DS": [[*head, "Xếp loại 2026"], ["1", "Lê A", 1980, "Tốt"]],
+        "KT": [[*head, "Năm", "Danh hiệu"], [*row, 2025, "GK"]],
+    }
+    _, questions = read(to_xlsx(sheets))
+    assert [asked in question.problem.en for question in questions] == [True] * bool(asked)
