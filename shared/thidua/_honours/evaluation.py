@@ -21,11 +21,13 @@ if TYPE_CHECKING:
 Outcome = Literal[
     "granted", "exception",
     "ineligible", "declined", "few-votes", "no-place",
-    "needs-votes", "needs-reason", "needs-lower", "needs-rivals", "tied",
+    "needs-votes", "excess-votes", "needs-reason", "needs-lower", "needs-rivals", "tied",
 ]  # fmt: skip
-"""What becomes of a title. An ``exception`` is granted for a stated reason; the last five await an entry."""
+"""What becomes of a title. An ``exception`` is granted for a stated reason; the last six await an entry."""
 _GRANTED: Final = frozenset({"granted", "exception"})
-_OPEN: Final = frozenset({"needs-votes", "needs-reason", "needs-lower", "needs-rivals", "tied"})
+_OPEN: Final = frozenset(
+    {"needs-votes", "excess-votes", "needs-reason", "needs-lower", "needs-rivals", "tied"}
+)
 _ROUNDINGS: Final[Mapping[str, Callable[[Fraction], int]]] = {
     "down": floor,
     "nearest": lambda exact: floor(exact + Fraction(1, 2)),
@@ -154,8 +156,10 @@ def _outcome(title: Honour, verdict: Verdict, entry: Entry, council_size: int) -
     if verdict < Verdict.IF_GRANTED:
         return "ineligible"
     if title.votes is not None:
-        if entry.votes is None or not council_size or entry.votes > council_size:
+        if entry.votes is None or not council_size:
             return "needs-votes"
+        if entry.votes > council_size:
+            return "excess-votes"
         if entry.votes < votes_needed(title, council_size):
             return "few-votes"
     return "granted" if verdict is Verdict.YES else "needs-lower"

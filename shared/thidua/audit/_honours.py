@@ -91,6 +91,12 @@ def check_workbooks(
             "V19", f"không đọc được sổ: {error}", f"the log cannot be read: {error}"
         )
         return
+    findings.holds(
+        "V19",
+        sum(not row.is_erased for sheet in sheets for row in sheet.rows),
+        "chỉ kiểm các trang đã chốt, không kiểm các trang khác của tệp",
+        "only the workbook's frozen sheets are checked",
+    )
     for sheet in sheets:
         position, decision = log.by_root.get(sheet.root, (None, None))
         found: list[_Finding] = []
@@ -102,13 +108,19 @@ def check_workbooks(
             found.append((Severity.FAILURE, vi, en))
         else:
             found += audit_sheet(sheet, decision, log.rules[decision.rules])
-            if log.in_force.get((decision.unit, decision.year)) != decision.root:
-                vi, en = (
-                    "quyết định đã được đính chính hoặc rút lại",
-                    "its decision was corrected or withdrawn",
+            current = log.in_force.get((decision.unit, decision.year))
+            if current is None:
+                found.append(
+                    (Severity.WARNING, "quyết định đã được rút lại", "its decision was withdrawn")
                 )
-                found.append((Severity.WARNING, vi, en))
-        findings.holds("V19", sum(not row.is_erased for row in sheet.rows))
+            elif current != decision.root:
+                found.append(
+                    (
+                        Severity.WARNING,
+                        "quyết định đã được đính chính",
+                        "its decision was corrected since",
+                    )
+                )
         caveat = partial(Caveat, "staff-titles", "V19", position)
         for severity, vi, en in found:
             findings.add_caveat(

@@ -19,6 +19,10 @@ _LARGE_NUMBER: Final = (
 )
 
 _MESSAGES: Final = {
+    r"^[^\s;,()?]( ?[^\s;,()?]){0,19}$": (
+        "cần tên viết tắt tối đa 20 chữ, không có dấu phẩy, chấm phẩy, ngoặc hay dấu hỏi, ví dụ LĐTT",
+        "Give an abbreviation of up to 20 letters without commas, semicolons, brackets or question marks, such as LĐTT",
+    ),
     r"^[A-Z0-9][A-Z0-9-]{1,15}$": (
         "cần mã viết tắt từ 2 đến 16 ký tự, gồm chữ in hoa không dấu, chữ số hoặc dấu gạch ngang, ví dụ BGPB",
         "Give a short code of 2 to 16 unaccented capital letters, digits or hyphens, such as BGPB",

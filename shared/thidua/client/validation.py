@@ -20,6 +20,7 @@ from thidua.contracts import CONTRACTS, Scope, service_of
 from thidua.contracts.base import Code as UnitCode
 from thidua.contracts.base import Reason
 from thidua.contracts.envelope import SourceDocument, subject_fits
+from thidua.contracts.units import HonourRulesSet, HonoursDecided
 from thidua.errors import RejectError
 from thidua.refusals import Code
 from thidua.text import first_not_nfc
@@ -33,6 +34,8 @@ _ATTRIBUTES: Final[dict[str, TypeAdapter[Any]]] = {
 }
 _EVENT_FIELDS: Final = frozenset({"id", "type", "subject", "data", *_ATTRIBUTES})
 _MAX_SHOWN_LENGTH: Final = 80
+_ABOUT_ANY_OFFICE = (HonourRulesSet, HonoursDecided)
+"""The event types whose ``unit`` may be the authority itself."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -167,7 +170,11 @@ def _contract_errors(event: dict[str, Any]) -> list[FormFault]:
                 f"expected a subject such as {shape}",
             )
         )
-    elif isinstance(data, dict) and data.get("unit") == subject:
+    elif (
+        isinstance(data, dict)
+        and data.get("unit") == subject
+        and contract.data not in _ABOUT_ANY_OFFICE
+    ):
         errors.append(
             FormFault(
                 Code.SCHEMA_INVALID,

@@ -50,9 +50,10 @@ EXTRA_FIELDS: Final = {
 
 # fmt: off
 _HONOUR_RULES = {"unit": "SOA", "year": 2023, "titles": [{"short": "LĐTT", "name_vi": "Lao động tiên tiến", "recipient": "individual", "kind": "title"}], "conditions": [{"short": "LĐTT", "kind": "attested"}]} | _BASIS
+HONOUR_RULES = u.HonourRulesSet.model_validate_json(json.dumps(_HONOUR_RULES))
 _HONOURS = {
     "unit": "SOA", "year": 2023, "name_vi": "Sở tỉnh A", "decision": "12/QĐ-SA", "decided_on": "2024-01-10", "council_size": 5, "salary": 1800000, "reward": 0, "root": "A" * 43,
-    "rules": u.HonourRulesSet.model_validate_json(json.dumps(_HONOUR_RULES)).digest, "counts": [{"name_vi": "Lao động tiên tiến", "recipient": "individual", "granted": 3, "paid": 3}],
+    "rules": HONOUR_RULES.digest, "counts": [{"name_vi": "Lao động tiên tiến", "recipient": "individual", "granted": 3, "paid": 3}],
 }
 EXTRA_LINES: Final[dict[str, list[tuple[Any, ...]]]] = {
     "cum-so": [

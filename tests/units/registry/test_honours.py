@@ -103,12 +103,12 @@ def test_the_salary_is_the_one_that_the_authority_recorded(log):
         ("titles", 1, {"short": "LĐTT"}),
         ("titles", 1, {"name_vi": "Lao động tiên tiến"}),
         ("titles", 0, {"multiple": "-1"}),
-        ("conditions", 0, {"short": "GK"}),
-        ("conditions", 1, {"short": "X"}),
+        ("conditions", -1, {"short": "X"}),
+        ("conditions", 1, {"kind": "title"}),
         ("conditions", 0, {"minimum": None}),
         ("conditions", 0, {"members": 50}),
         ("conditions", 0, {"kind": "title", "held": "CSTĐCS"}),
-        ("conditions", 7, {"members": None}),
+        ("conditions", 11, {"members": None}),
         ("quotas", 0, {"base": "BK"}),
     ],
 )
@@ -116,4 +116,9 @@ def test_rules_that_cannot_be_evaluated_are_refused(log, table, row, change):
     fields = RULES.model_dump(mode="json")
     fields[table][row] |= change
     rules = u.HonourRulesSet.model_validate_json(json.dumps(fields))
+    assert send(log, OFFICE, rules) == "RULEBOOK_INVALID"
+
+
+def test_a_title_without_a_condition_is_refused(log):
+    rules = RULES.model_copy(update={"conditions": RULES.conditions[2:]})
     assert send(log, OFFICE, rules) == "RULEBOOK_INVALID"

@@ -65,6 +65,7 @@ TITLES: Final = _yearly(
 )
 INITIATIVES: Final = _yearly("initiatives", "Sáng kiến", "Initiatives", "sang kien, ten sang kien, de tai, giai phap, sk, skkn", "cap sang kien")
 REACH: Final = _yearly("reach", "Cấp công nhận sáng kiến", "Level of the initiative", "cap, cap cong nhan, cap sang kien, pham vi, pham vi anh huong")
+RESULT: Final = ColumnSpec("result", Word("Kết quả (được công nhận hay không)", "Result (recognised or not)"), "ket qua, tinh trang, ket qua cong nhan")
 DISCIPLINED: Final = _yearly("disciplined", "Kỷ luật", "Disciplined", "ky luat, ki luat")
 HOLD: Final = _yearly("hold", "Tạm dừng xét", "On hold", "tam dung, tam hoan, chua xet, tam dinh chi")
 VOTES: Final = _yearly("votes", "Số phiếu", "Votes", "so phieu, phieu, phieu bau, phieu dong y, phieu tan thanh", "tong so phieu, khong dong y")
@@ -95,6 +96,7 @@ _FIXED: Final = (
         ROW_YEAR,
         INITIATIVES,
         REACH,
+        RESULT,
     ),
     *(DISCIPLINED, HOLD, VOTES, ATTESTED, CHOICE, REASON, REMARK, _NOT_NEEDED),
 )  # fmt: skip
@@ -126,7 +128,9 @@ def assign_meanings(table: Table) -> None:
         # Without diacritics, "nam" (male) is "năm" (year).
         if texts and texts[-1].casefold() in {"nam", "nữ"}:
             table.meanings[column] = SEX.key
-        elif column not in table.meanings and _has_classes(table.texts.get(column, ())):
+        elif table.meanings.get(column) in {None, RESULT.key} and _has_classes(
+            table.texts.get(column, ())
+        ):
             table.meanings[column] = CLASS.key
     for top, left, _, right in table.grid.merged:
         if top == header.top and right == left + 1 and table.meanings.get(left) == NAME.key:

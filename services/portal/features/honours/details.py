@@ -24,6 +24,8 @@ LABELS: Final = {
     "day": Word("Ngày quyết định", "Date of the decision"),
     "unit": Word("Mã cơ quan", "Office's code"),
     "office": Word("Tên cơ quan ghi trên văn bản", "Office's name on the documents"),
+    "parent": Word("Cơ quan chủ quản ghi ở đầu văn bản", "Parent body in the letterhead"),
+    "powers": Word("Văn bản quy định chức năng, nhiệm vụ", "Text that defines the office's powers"),
     "signer": Word("Họ tên người ký", "Signer's name"),
     "superior": Word("Cấp trên nhận tờ trình", "Superior who gets the proposal"),
     "place": Word("Nơi ban hành văn bản", "Place of issue"),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
@@ -17,21 +18,23 @@ from services.portal.features.honours.reasons import describe_condition, outcome
 from thidua._honours.eligibility import Verdict
 from thidua._honours.evaluation import paid_titles, votes_needed
 from thidua.text import display_number, document_date
-from thidua.words.codes import Word
+from thidua.words.codes import WORDS, Word
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence
 
     from services.portal.features.honours.sitting import Sitting
+    from thidua._honours.eligibility import Check
     from thidua._honours.evaluation import Row
     from thidua._honours.frozen import FrozenSheet
     from thidua._honours.records import Record
     from thidua.contracts.units import Honour, HonoursDecided
 
 _COUNCIL: Final = "Hội đồng Thi đua - Khen thưởng"
+_CLASSES: Final = list(WORDS["staff appraisal"])
 _NUMBER: Final = a.Column("TT", 12, figures=True)
 _RECIPIENTS: Final = {"individual": "cá nhân", "division": "tập thể"}
-_ROMAN: Final = "I II III IV V VI VII VIII IX X XI XII XIII XIV XV XVI XVII XVIII XIX XX".split()  # noqa: SIM905
+_ROMAN: Final = [tens + ones for tens in ("", "X", "XX") for ones in ("", "I", "II", "III", "IV", "V", "VI", "VII", "VIII", "IX")][1:]  # fmt: skip
 
 
 def _addressed(record: Record) -> str:
@@ -39,7 +42,36 @@ def _addressed(record: Record) -> str:
 
 
 def _position(record: Record) -> str:
+    """Return the post and the division, without repeating the words that they share, as in "Chánh Văn phòng"."""
+    post, division = record.post.split(), record.division.split()
+    for count in range(min(len(post), len(division)), 0, -1):
+        if " ".join(post[-count:]).casefold() == " ".join(division[:count]).casefold():
+            return " ".join(post + division[count:])
     return ", ".join(filter(None, (record.post, record.division)))
+
+
+def _achievement(check: Check, record: Record, year: int, names: Mapping[str, str]) -> str:
+    """Return what a record has that meets a condition, or nothing if that goes without saying."""
+    condition = check.condition
+    if condition is None or condition.kind in {"undisciplined", "attested"}:
+        return ""
+    met = [each for each, verdict in check.found if verdict >= Verdict.IF_GRANTED]
+    if condition.kind == "service" and condition.members is None:
+        return f"{year - (record.since or year)} năm công tác"
+    if condition.kind == "title":
+        what = f"đạt danh hiệu {names[condition.held or '']}"
+    elif condition.kind == "class" and condition.members is None:
+        lowest = min(
+            (record.classes[when] for when in met if isinstance(when, int)), key=_CLASSES.index
+        )
+        what = f"{WORDS['staff appraisal'][lowest].vi.lower()} nhiệm vụ"
+    elif condition.kind == "initiative":
+        what = f"có sáng kiến {WORDS['reach'][condition.reach].vi.lower()}"
+    else:
+        what = describe_condition(condition.model_copy(update={"members": None})).vi.lower()
+    if condition.members is not None:
+        return f"{len(met)}/{len(check.found)} thành viên {what}"
+    return f"{what} năm {', '.join(map(str, met))}"
 
 
 def _award(title: Honour) -> str:
@@ -50,28 +82,6 @@ def _counted(title: Honour, rows: Sequence[Row]) -> str:
     return f"{_award(title)} cho {len(rows):02} {_RECIPIENTS[title.recipient]}"
 
 
-def _list(
-    title: Honour, rows: Sequence[Row], *more: tuple[a.Column, Callable[[Row], str]]
-) -> a.Table:
-    """Return a numbered table of recipients, with *more* columns."""
-    room = 148 - sum(column.width for column, _ in more)
-    cells: list[tuple[a.Column, Callable[[Row], str]]] = [
-        (a.Column("Tập thể", room), lambda row: row.record.name)
-    ]
-    if title.recipient == "individual":
-        cells = [
-            (a.Column("Họ và tên", room // 2), lambda row: _addressed(row.record)),
-            (a.Column("Chức vụ, đơn vị", room - room // 2), lambda row: _position(row.record)),
-        ]
-    cells += more
-    lines = tuple(
-        (str(number), *(cell(row) for _, cell in cells)) for number, row in enumerate(rows, 1)
-    )
-    return a.Table(
-        title.name_vi, (_NUMBER, *(column for column, _ in cells)), lines, is_introduced=True
-    )
-
-
 class Papers:
     """The documents of a sitting. What the clerk has not typed is left blank."""
 
@@ -79,6 +89,7 @@ class Papers:
         self._sitting, self._texts, self._year = sitting, sitting.details.texts, sitting.year
         self._office = self._texts["office"]
         self._head = signer_title_for_organisation(self._office)
+        self._namesakes = Counter((r.name, _position(r)) for r in sitting.records.values())
         awards = [(title, sitting.recipients(title)) for title in sitting.rules.titles]
         # Documents name the collectives first.
         awards.sort(key=lambda award: award[0].recipient != "division")
@@ -93,6 +104,33 @@ class Papers:
         )
         return a.without_needless_notice(paper) if not self._sitting.open_results else paper
 
+    def _named(self, record: Record) -> str:
+        """Return a person's name, with the birth date or code if a colleague has the same name and position."""
+        is_shared = self._namesakes[record.name, _position(record)] > 1
+        detail = (f"sinh {record.birth}" if record.birth else record.code) * is_shared
+        return _addressed(record) + f" ({detail})" * bool(detail)
+
+    def _list(
+        self, title: Honour, rows: Sequence[Row], *more: tuple[a.Column, Callable[[Row], str]]
+    ) -> a.Table:
+        """Return a numbered table of recipients, with *more* columns."""
+        room = 148 - sum(column.width for column, _ in more)
+        cells: list[tuple[a.Column, Callable[[Row], str]]] = [
+            (a.Column("Tập thể", room), lambda row: row.record.name)
+        ]
+        if title.recipient == "individual":
+            cells = [
+                (a.Column("Họ và tên", room // 2), lambda row: self._named(row.record)),
+                (a.Column("Chức vụ, đơn vị", room - room // 2), lambda row: _position(row.record)),
+            ]
+        cells += more
+        lines = tuple(
+            (str(number), *(cell(row) for _, cell in cells)) for number, row in enumerate(rows, 1)
+        )
+        return a.Table(
+            title.name_vi, (_NUMBER, *(column for column, _ in cells)), lines, is_introduced=True
+        )
+
     def _letterhead(self, sign: str) -> a.Letterhead:
         head = self._sitting.letterhead
         symbol = head.symbol or self._texts["number"].partition("-")[2] or a.SHORT_BLANK
@@ -101,13 +139,16 @@ class Papers:
             number, day = self._texts["number"] or number, self._sitting.details.day
         place = a.place_and_date(self._texts["place"], day)
         return a.Letterhead(
-            head.parent or "", self._office, f"Số: {number}" if sign else "", place=place
+            self._texts["parent"], self._office, f"Số: {number}" if sign else "", place=place
         )
 
     def _council_letterhead(self, sign: str) -> a.Letterhead:
         number = f"Số: {a.SHORT_BLANK}/{sign}-HĐTĐKT" if sign else ""
         return a.Letterhead(
-            self._office, _COUNCIL, number, place=a.place_and_date(self._texts["place"])
+            self._office,
+            "Hội đồng Thi\u00a0đua\u00a0-\u00a0Khen\u00a0thưởng",
+            number,
+            place=a.place_and_date(self._texts["place"]),
         )
 
     def _bases(self) -> tuple[str, ...]:
@@ -131,8 +172,7 @@ class Papers:
     def _quota(self, title: Honour) -> Iterator[a.Block]:
         if places := self._sitting.places.get(title.short):
             yield a.Paragraph(
-                f"Số được xét theo tỷ lệ là {places.places:02} ({places.quota.percent}% của {places.base}), "
-                f"áp dụng cho các trường hợp có dấu (*)."
+                f"Các trường hợp có dấu (*) được xét trong chỉ tiêu: nhiều nhất {places.places} {_RECIPIENTS[title.recipient]}."
             )
 
     def _grounds(self, title: Honour) -> Callable[[Row], str]:
@@ -140,16 +180,13 @@ class Papers:
             result, places = row.results[title.short], self._sitting.places.get(title.short)
             if result.outcome == "exception":
                 return row.record.entry(title.short).reason
-            own = (
-                c
-                for c in self._sitting.rules.conditions
-                if (c.short, c.route) == (title.short, result.route)
+            route = next(route for route in result.routes if route.number == result.route)
+            names = {each.short: each.name_vi for each in self._sitting.rules.titles}
+            text = "; ".join(
+                filter(None, (_achievement(c, row.record, self._year, names) for c in route.checks))
             )
             is_limited = places is not None and result.route >= places.quota.first_route
-            return (
-                "; ".join(describe_condition(condition).vi for condition in own)
-                + " (*)" * is_limited
-            )
+            return text[:1].upper() + text[1:] + " (*)" * is_limited
 
         return grounds
 
@@ -166,9 +203,11 @@ class Papers:
             yield a.Heading(f"{numeral}. {title.name_vi}")
             yield from self._quota(title)
             boxes = [
-                (a.Column(heading, 16), lambda _: "") for heading in ("Đồng ý", "Không đồng ý")
+                (a.Column(heading, 19), lambda _: "") for heading in ("Đồng ý", "Không đồng ý")
             ]
-            yield _list(title, rows, (a.Column("Căn cứ", 40), self._grounds(title)), *boxes)
+            yield self._list(
+                title, rows, (a.Column("Thành tích", 40), self._grounds(title)), *boxes
+            )
 
     def _minutes(self) -> Iterator[a.Block]:
         sitting, size = self._sitting, self._sitting.council_size or a.SHORT_BLANK
@@ -179,7 +218,8 @@ class Papers:
         yield a.Paragraph(
             f"{_COUNCIL} {self._office} có {size} thành viên; có mặt {a.SHORT_BLANK} thành viên."
         )
-        yield a.Paragraph(f"Chủ trì: {a.PERSON}. Thư ký: {a.PERSON}.")
+        yield a.Paragraph(f"Chủ trì: {a.PERSON}")
+        yield a.Paragraph(f"Thư ký: {a.PERSON}")
         considered = [
             (title, rows) for title in sitting.rules.titles if (rows := self._candidates(title))
         ]
@@ -194,8 +234,8 @@ class Papers:
                 more.append((a.Column("Số phiếu", 16, figures=True), partial(self._votes, title)))
             yield from self._quota(title)
             more.append((a.Column("Kết luận", 44), partial(self._conclusion, title)))
-            yield _list(title, rows, *more)
-        if held := [_addressed(row.record) for row in sitting.rows.values() if row.record.on_hold]:
+            yield self._list(title, rows, *more)
+        if held := [self._named(row.record) for row in sitting.rows.values() if row.record.on_hold]:
             yield a.Paragraph(f"Chưa xét trong đợt này: {'; '.join(held)}.")
         yield a.Paragraph(
             f"Hội đồng trình {self._head.in_full} xem xét, quyết định. Cuộc họp kết thúc lúc {a.SHORT_BLANK} giờ cùng ngày./."
@@ -212,7 +252,7 @@ class Papers:
             return a.SHORT_BLANK
         mark = " (*)" * self._grounds(title)(row).endswith("(*)")
         if result.outcome == "exception":
-            return f"Đề nghị tặng: {row.record.entry(title.short).reason}"
+            return f"Ngoại lệ theo ý kiến thủ trưởng: {row.record.entry(title.short).reason}"
         return ("Đề nghị tặng" if result.is_granted else outcome_words(title, result)[0].vi) + mark
 
     def _annex(
@@ -229,13 +269,13 @@ class Papers:
             yield a.Heading(
                 f"{numeral}. {title.name_vi} ({len(rows):02} {_RECIPIENTS[title.recipient]})"
             )
-            yield _list(
-                title, rows, *([(a.Column("Căn cứ", 56), self._grounds(title))] * has_grounds)
+            yield self._list(
+                title, rows, *([(a.Column("Thành tích", 62), self._grounds(title))] * has_grounds)
             )
 
     def _decision(self) -> Iterator[a.Block]:
         sitting = self._sitting
-        powers = f"{a.DOTS} quy định chức năng, nhiệm vụ, quyền hạn của {self._office}"
+        powers = f"{expand_legal_reference(self._texts['powers']) or a.DOTS} quy định chức năng, nhiệm vụ, quyền hạn của {self._office}"
         yield self._letterhead("QĐ")
         yield a.DRAFT_NOTICE
         yield a.Title(
@@ -309,7 +349,7 @@ class Papers:
         lines = [
             (
                 str(number),
-                row.record.name,
+                self._named(row.record),
                 row.record.division,
                 "; ".join(t.name_vi for t in paid_titles(sitting.rules, row.granted)),
                 display_number(sitting.reward(row)),
@@ -334,11 +374,13 @@ class Papers:
             has_total=True,
             is_introduced=True,
         )
+        yield a.Paragraph(f"Bằng chữ: {a.DOTS * 3}")
         yield a.Paragraph(
             f"Chi theo Quyết định số {self._texts['number'] or a.SHORT_BLANK} {document_date(day) if day else a.DOTS} của {self._head.in_full}./."
         )
         yield a.Signatures(
             (
+                a.Signature(("Người lập",)),
                 a.Signature(("Kế toán",)),
                 a.Signature((self._head.title,), name=self._texts["signer"]),
             )

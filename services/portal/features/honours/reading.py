@@ -37,6 +37,12 @@ _YEARS: Final = re.compile(rf"({words.YEAR.pattern})(?:\s*(?:[-–]|đến)\s*({
 _PARTS: Final = re.compile(r"[;\n]")
 _SMALL_PARTS: Final = re.compile(r"[,+&]| và ")
 _YES_NO: Final = {"yes": Word("Có", "Yes"), "no": Word("Không", "No")}
+_TICKS: Final = {
+    columns.DISCIPLINED.key: ("bị kỷ luật", "disciplined"),
+    columns.HOLD.key: ("tạm dừng xét", "on hold"),
+    columns.ATTESTED.key: ("thành tích được xác nhận", "attested"),
+    columns.CHOICE.key: ("vẫn tặng", "to be included"),
+}
 _SEXES: Final = {"male": Word("Nam", "Male"), "female": Word("Nữ", "Female")}
 _CLASSES: Final = {
     **WORDS["staff appraisal"],
@@ -44,8 +50,12 @@ _CLASSES: Final = {
     words.UNKNOWN: Word("Chưa rõ", "Unknown"),
 }
 _SERIOUS: Final = re.compile(
-    r"\b(?:k[yi] luat|khien trach|canh cao|(?:bi|dang|cho) (?:thanh|dieu|kiem) tra|dinh chi|tam (?:dung|hoan)|(?:khong|chua) (?:binh )?xet|vi pham|to cao)\b"
+    r"\b(?:k[yi] luat|khien trach|canh cao|(?:bi|dang|cho) (?:thanh|dieu|kiem) tra|dinh chi|tam (?:dung|hoan)|(?:khong|chua) (?:binh )?xet|vi pham|to cao|tuyen dung|tap su|thu viec|chua du)\b"
 )
+_DOUBT: Final = re.compile(
+    r"\b(?:không|chưa|đang|chờ|đăng ký|dự kiến|bị loại|trượt)\b", re.IGNORECASE
+)
+_REJECTED: Final = Word("Không được công nhận", "Not recognised")
 _REMARK: Final = Word("Ghi chú, không chép sang sổ", "A remark, which is not copied")
 _OTHER_YEAR: Final = Word("Số liệu bình xét của năm khác", "An entry for another year")
 
@@ -130,6 +140,7 @@ class Reading:
         self._covered: set[tuple[str, str, int]] = set()
         """The field, kind of recipient and year of each history in which a blank means "none"."""
         self._gaps: set[tuple[int, str, int]] = set()
+        self._unappraised: list[Record] = []
         readers: Mapping[str, Callable[[_Fact], None]] = {
             columns.SEX.key: self._read_sex,
             columns.POST.key: self._read_post,
@@ -152,6 +163,9 @@ class Reading:
             self._ask_about_hidden_rows(table)
             for row, record in roster.rows(table, is_list=table is ordered[0]):
                 row_year = _last_year(row.take(columns.ROW_YEAR, inherit=True).text)
+                if self._is_rejected(row):
+                    row.ignore(_REJECTED)
+                    continue
                 for column in own:
                     cell = table.grid.cell(row.index, column.number)
                     fact = _Fact(record, cell, column, row, column.year or row_year)
@@ -162,7 +176,39 @@ class Reading:
                             cell.parse_name(2000)
                             readers[column.key](fact)
         self.records = roster.persons | roster.divisions
+        for record in self._unappraised:
+            record.classes[year] = "none"
         self._fill_blank_years()
+        self._note_newcomers()
+
+    def _note_newcomers(self) -> None:
+        year = self._year
+        new = (
+            r
+            for r in self.records.values()
+            if r.since == year and r.classes.get(year, "none") != "none"
+        )
+        if names := ", ".join(record.name for record in new):
+            self._account.note(
+                f"Mới vào ngành năm {year}, hãy kiểm tra đã đủ thời gian công tác để xét chưa: {names}.",
+                f"Check that those who joined in {year} have served long enough: {names}.",
+            )
+
+    def _is_rejected(self, row: Row) -> bool:
+        """Return whether a row says that its initiative or award was not recognised."""
+        cell = row.take(columns.RESULT)
+        if not cell.text or row.cells(columns.CLASS):
+            return False
+        return not self._means_yes(cell, "đã được công nhận", "recognised")
+
+    def _means_yes(self, cell: Cell, vi: str, en: str, text: str = "") -> bool:
+        """Return whether a text affirms what *vi* and *en* say, asking once for all cells that have it."""
+        text = text or cell.single_line_text
+        problem = cell.problem(
+            f"“{quoted(text)}” có nghĩa là {vi} không?", f"Does “{quoted(text)}” mean {en}?"
+        )
+        key = f"hoi/{digest(en, text.casefold())}"
+        return (words.mark_in(text) or self._account.ask(problem, _YES_NO, key)) == "yes"
 
     def _fitness_as_list(self, table: Table) -> tuple[bool, bool, int, int]:
         has_names = columns.NAME.key in table.columns
@@ -221,10 +267,7 @@ class Reading:
         return self._account.ask(problem, options, f"hoi/{digest(what.en, text.casefold())}")
 
     def _is_ticked(self, fact: _Fact) -> bool:
-        text = fact.cell.single_line_text
-        column = fact.column.heading
-        what = Word(f"câu trả lời (cột “{column}”)", f"answer (under “{column}”)")
-        return (words.mark_in(text) or self._choose(fact.cell, text, what, _YES_NO)) == "yes"
+        return self._means_yes(fact.cell, *_TICKS[fact.column.key])
 
     def _read_sex(self, fact: _Fact) -> None:
         text = fact.cell.text
@@ -280,7 +323,7 @@ class Reading:
 
     def _read_discipline(self, fact: _Fact) -> None:
         years = [] if fact.year else re.findall(r"(?<!\d)(?:19|20)\d\d(?!\d)", fact.cell.text)
-        if years or self._is_ticked(fact):
+        if (years and not _DOUBT.search(fact.cell.text)) or self._is_ticked(fact):
             fact.record.disciplined += map(int, years or [fact.year or self._table_year])
 
     def _read_hold(self, fact: _Fact) -> None:
@@ -312,6 +355,11 @@ class Reading:
         # With a column for the level, the cell has the name of one initiative.
         parts = [fact.cell.single_line_text] if stated else self._parts(fact, history)
         for part in parts:
+            is_doubtful = _DOUBT.search(part) and not fact.row.cells(columns.RESULT)
+            if is_doubtful and not self._means_yes(
+                fact.cell, "có sáng kiến được công nhận", "a recognised initiative", part
+            ):
+                continue
             reach: Any = words.reach_in(part) or words.reach_in(fact.column.heading)
             if stated:
                 reach = self._reach(stated[0])
@@ -345,10 +393,13 @@ class Reading:
             options = {
                 "hold": Word("Tạm dừng xét", "Put on hold"),
                 "disciplined": Word(f"Bị kỷ luật năm {self._year}", f"Disciplined in {self._year}"),
+                "unappraised": Word("Chưa đủ thời gian để xếp loại", "Too new to be appraised"),
                 "no": Word("Không ảnh hưởng", "Nothing"),
             }
             answer = self._account.ask(problem, options)
             fact.record.on_hold |= answer == "hold"
+            if answer == "unappraised":
+                self._unappraised.append(fact.record)
             fact.record.disciplined += [self._year] * (answer == "disciplined")
 
     def _reach(self, cell: Cell) -> Any:

@@ -32,9 +32,16 @@ _OUTCOMES: Final[Mapping[str, tuple[Word, str]]] = {
     "no-place": (Word("Hết chỉ tiêu", "No place left"), "neutral"),
     "exception": (Word("Ngoại lệ", "Exception"), "success"),
     "needs-votes": (Word("Đủ tiêu chuẩn, chờ phiếu", "Eligible; needs votes"), "info"),
+    "excess-votes": (Word("Số phiếu nhiều hơn số thành viên", "More votes than members"), "error"),
     "needs-reason": (Word("Cần ghi lý do", "Needs a reason"), "error"),
     "needs-rivals": (Word("Chờ phiếu của người khác", "Awaits others' votes"), "info"),
-    "tied": (Word("Bằng phiếu, cần chọn", "Tied; choose"), "error"),
+    "tied": (
+        Word(
+            "Bằng phiếu: chọn “Vẫn tặng” cho người được lấy",
+            "Tied: choose “Include” for who gets the place",
+        ),
+        "error",
+    ),
 }
 
 
@@ -149,7 +156,11 @@ def describe_check(check: Check, record: Record, year: int, *, english: bool) ->
         if condition.members and 0 < len(others) <= _MAX_NAMED:
             facts += f", {'not' if english else 'trừ'} {', '.join(others)}"
     elif condition.kind == "service":
-        served = _UNKNOWN[english] if record.since is None else year - record.since
+        served = (
+            _UNKNOWN[english]
+            if record.since is None
+            else f"{year - record.since} {'years' if english else 'năm'}"
+        )
         sex = {"male": Word("nam", "male"), "female": Word("nữ", "female")}.get(
             record.sex, Word("chưa rõ giới tính", "sex unknown")
         )

@@ -14,6 +14,7 @@ from thidua._honours.records import Record
 from thidua.deciding._recording import name_identity
 from thidua.excel._layout import normalise_words
 from thidua.excel.cells import CellFaultError, day_of
+from thidua.excel.faults import quoted
 from thidua.text import display_date
 from thidua.words.codes import Word
 
@@ -25,6 +26,9 @@ if TYPE_CHECKING:
     from services.portal.core.tables.tables import Row, Table
 
 _NEW: Final = "moi"
+_ADD: Final = Word("Thêm vào danh sách", "Add to the list")
+_NAME_SEPARATOR: Final = re.compile(r"[,;\n&]| và | - ")
+_TOTAL: Final = re.compile(r"(?:tổng|cộng)(?: cộng| số)?\W*\d", re.IGNORECASE)
 _MAX_NAMED: Final = 5
 _ADDRESS: Final = re.compile(r"(?:(ông)|(bà)|đ/c|đồng chí)[.:]? ", re.IGNORECASE)
 _SECTION: Final = re.compile(
@@ -58,35 +62,62 @@ class Roster:
         for row in table.rows():
             texts = [cell for cell in row.filled if not ROW_NUMBER.fullmatch(cell.text)]
             heading = split_number(texts[0].single_line_text).text if len(texts) == 1 else ""
-            if row.is_total or not texts:
+            if row.is_total or not texts or _TOTAL.match(texts[0].text):
                 row.ignore(Word("Dòng tổng, dòng trống", "A total or an empty row"))
             elif has_persons and _SECTION.match(heading) and not row.is_data:
                 self._account.use(*row.filled)
                 section = heading
             else:
                 with self._account.asking():
-                    if has_persons:
-                        record = self._person(row, section, by_name, is_list=is_list)
+                    if not has_persons:
+                        records = [self._listed_division(row)]
+                    elif (
+                        is_list
+                        and len(row.filled) == 1 < len(table.columns)
+                        and not self._is_person(row)
+                    ):
+                        continue
                     else:
-                        record = self._listed_division(row)
-                    if record is not None:
-                        yield row, record
+                        names = self._names(row, is_list=is_list)
+                        records = [
+                            self._person(row, name, section, by_name, is_list=is_list)
+                            for name in names
+                        ]
+                    yield from ((row, record) for record in records if record is not None)
         if by_name:
             names = ", ".join(list(by_name)[:_MAX_NAMED]) + "…" * (len(by_name) > _MAX_NAMED)
             vi, en = table.grid.label(english=False), table.grid.label(english=True)
             problem = Problem(
-                f"“{vi}” không ghi mã hay ngày sinh của {len(by_name)} người ({names}). Mỗi tên trùng đúng một người trong danh sách.",
+                f"“{vi}” không ghi mã hay ngày sinh của {len(by_name)} người ({names}). Theo họ tên và phòng, mỗi dòng khớp đúng một người trong danh sách.",
                 f"“{en}” has no code or birth date for {len(by_name)} persons ({names}). Each name fits one person in the list.",
             )
             self._account.confirm(problem, "Đúng là những người đó", "They are those persons")
 
+    def _is_person(self, row: Row) -> bool:
+        """Ask about a row that has one text and nothing else, such as a total or the name under a signature."""
+        [cell] = row.filled
+        text = quoted(cell.single_line_text)
+        problem = cell.problem(
+            f"Dòng này chỉ có “{text}”. Đây có phải một người trong danh sách?",
+            f"This row has only “{text}”. Is it a person in the list?",
+        )
+        answer = self._account.ask(problem, {_NEW: _ADD, IGNORE: LEAVE_OUT})
+        if answer == IGNORE:
+            row.ignore(BY_USER)
+        return answer == _NEW
+
+    def _names(self, row: Row, *, is_list: bool) -> list[str]:
+        """Return the name in a row, or those of its co-authors."""
+        cell, surname = (row.take(spec, inherit=True) for spec in (columns.NAME, columns.SURNAME))
+        whole = f"{surname.parse_name()} {cell.parse_name(300)}".strip()
+        names = [name.strip() for name in _NAME_SEPARATOR.split(cell.text) if name.strip()]
+        is_shared = not is_list and sum(name_identity(name) in self._by_name for name in names) > 1
+        return names if is_shared and not row.cell(columns.CODE).text else [whole]
+
     def _person(
-        self, row: Row, section: str, by_name: dict[str, None], *, is_list: bool
+        self, row: Row, name: str, section: str, by_name: dict[str, None], *, is_list: bool
     ) -> Record | None:
         cell, code = row.take(columns.NAME, inherit=True), row.take(columns.CODE, inherit=True)
-        name = (
-            f"{row.take(columns.SURNAME, inherit=True).parse_name()} {cell.parse_name(150)}".strip()
-        )
         address = _ADDRESS.match(name)
         births = [row.take(columns.BIRTH, inherit=True), *row.cells(columns.SEX)]
         given = Record(
@@ -102,6 +133,7 @@ class Roster:
         ]
         if [text.casefold() for text in sexes] == ["nữ"]:
             given.sex = "male"
+        given.division = division = row.take(columns.DIVISION, inherit=True).parse_name() or section
         is_repeatable = columns.ROW_YEAR.key in row.table.columns or cell.row != row.index
         record = self._by_code.get(given.code.casefold())
         if record is not None:
@@ -115,6 +147,8 @@ class Roster:
             # The other rows of a merged name belong to the person in its first row.
             key = f"{cell.grid.number}.{cell.row}"
             record = self.persons.get(key)
+            if record is not None and name_identity(record.name) != name_identity(given.name):
+                key, record = f"{key}.{digest(given.name)}", None
             if record is None:
                 is_new = is_list and not is_repeatable
                 chosen = _NEW if is_new else self._match(given, cell, by_name, is_list=is_list)
@@ -123,7 +157,6 @@ class Roster:
             row.ignore(BY_USER)
             return None
         record.sex, record.birth = record.sex or given.sex, record.birth or given.birth
-        division = row.take(columns.DIVISION, inherit=True).parse_name() or section
         # Earlier years may show an earlier division; the list shows the present one.
         if division and (is_list or not record.division):
             record.division = self._division(division).name
@@ -141,9 +174,11 @@ class Roster:
         born = [key for key, record in fitting.items() if record.birth == given.birth != ""]
         if len(born) == 1:
             return born[0]
-        if len(fitting) == 1:
+        words = normalise_words(given.division)
+        near = [key for key, record in fitting.items() if normalise_words(record.division) == words]
+        if len(fitting) == 1 or (words and len(near) == 1):
             by_name[given.name] = None
-            return next(iter(fitting))
+            return (near or list(fitting))[0]
         if is_list and not fitting:
             return _NEW
         if fitting:
@@ -158,10 +193,14 @@ class Roster:
     def _ask(self, problem: Problem, candidates: Mapping[str, Record]) -> str:
         options = {}
         for key, record in candidates.items():
-            row = f"#{int(key.partition('.')[2]) + 1}" if "." in key else ""
-            details = (record.name, record.code, record.birth, record.post, record.division, row)
-            options[key] = Word(*[", ".join(filter(None, details))] * 2)
-        options |= {_NEW: Word("Thêm vào danh sách", "Add to the list"), IGNORE: LEAVE_OUT}
+            text = ", ".join(
+                filter(None, (record.name, record.code, record.birth, record.post, record.division))
+            )
+            row = int(key.split(".")[1]) + 1 if "." in key else 0
+            options[key] = (
+                Word(f"{text} (dòng {row})", f"{text} (row {row})") if row else Word(text, text)
+            )
+        options |= {_NEW: _ADD, IGNORE: LEAVE_OUT}
         return self._account.ask(problem, options)
 
     def _add(self, key: str, record: Record) -> Record:

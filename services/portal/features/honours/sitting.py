@@ -156,14 +156,17 @@ class Sitting:
     def letterhead(self) -> Letterhead:
         read, registry = self.request.read, self.registry
         own, keeper = letterhead(read, self.office), find_office(read, registry.authority)
-        authority = self.request.formatter.full_name(registry.authority)
-        parent = "" if self.offices[self.office] == authority else authority
+        parent = self.request.formatter.full_name(registry.authority)
         if own.place is None and self.office in {
             registry.authority,
             *units_of_office(registry, [self.office]),
         }:
-            return Letterhead(parent, keeper.place, None if parent else keeper.authority_symbol)
-        return own._replace(parent=own.parent or parent)
+            is_authority = self.offices[self.office] == parent
+            own = Letterhead(
+                keeper.parent, keeper.place, keeper.authority_symbol if is_authority else None
+            )
+        parent = own.parent or parent
+        return own._replace(parent="" if parent == self.offices[self.office] else parent)
 
     def _fill_details(self) -> None:
         texts, day = (
@@ -173,6 +176,7 @@ class Sitting:
         self.recorded_salary, statutory = self.registry.salary(day), law.salary(day)
         defaults = {
             "office": self.offices[self.office],
+            "parent": self.letterhead.parent or "",
             "superior": self.letterhead.parent or "",
             "place": self.letterhead.place or "",
             "salary": display_number(statutory.amount) if statutory else "",
@@ -371,6 +375,14 @@ class Sitting:
     @staticmethod
     def _has_damage(sheet: FrozenSheet) -> bool:
         return any(row.is_changed for row in sheet.rows) or not sheet.root
+
+    @property
+    def is_withdrawn(self) -> bool:
+        """Whether the workbook has the sheet of a decision on this year that was withdrawn."""
+        own = (sheet for sheet in self.sheets if sheet.name.startswith(f"Chốt {self.year}"))
+        return self.signed is None and any(
+            sheet.root in self.registry.honour_roots for sheet in own
+        )
 
     @property
     def damaged_sheets(self) -> list[str]:

@@ -32,7 +32,8 @@ REACHES: Final = _by_spelling(
 )
 SEXES: Final = _by_spelling(male="nam, ong, m", female="nu, ba, f")
 MARKS: Final = _by_spelling(
-    yes="x, v, co, 1, dat, tang, dong y, true", no="khong, 0, khong co, khong tang, false"
+    yes="x, v, co, 1, dat, tang, dong y, true, cong nhan, duoc cong nhan, da cong nhan",
+    no="khong, 0, khong co, khong tang, false, khong dat, khong cong nhan, khong duoc cong nhan",
 )
 _REACH: Final = re.compile(rf"(?:^|\bcap )({'|'.join(REACHES)})$|^cap ({'|'.join(REACHES)})\b")
 

@@ -33,7 +33,7 @@ _GUIDE: Final = (
     "Danh hiệu: ghi tên hoặc viết tắt, cách nhau bằng dấu chấm phẩy. Để trống là không có; ghi “?” nếu chưa rõ.",
     "“đề nghị BK” là đã trình cấp trên. Khi có kết quả: được tặng thì xóa hai chữ “đề nghị”, không được thì xóa cả.",
     "Sáng kiến: ghi cấp công nhận của từng sáng kiến (cấp cơ sở, cấp tỉnh, cấp toàn quốc). Kỷ luật, tạm dừng xét: đánh dấu x.",
-    "Không sửa các trang “Chốt”: đó là bản duy nhất để đối chiếu với quyết định đã ký.",
+    "Không sửa các trang “Chốt”: đó là bản duy nhất để đối chiếu với quyết định đã ký. Hai cột cuối của trang đó là mã do máy tạo để phát hiện sửa đổi.",
     "Muốn xóa một người: xóa dòng ở trang “Cá nhân”; ở mỗi trang “Chốt”, xóa nội dung các cột B đến F của dòng đó và giữ lại mã băm.",
 )
 _Column = tuple[str, int, "Callable[[Record], str | int]"]

@@ -109,7 +109,13 @@ def initial_rules(
             return _initial_rulebook(ledger, task, offered)
         case u.HonourRulesSet(unit=office, year=year):
             rules = honour_rules_for(registry, office, year)
-            return _build_initial_form_state(task, rules.model_dump(mode="json", exclude_none=True))
+            data = rules.model_dump(mode="json", exclude_none=True)
+            # Most parameters do not apply to a given kind of condition, so their defaults are not shown.
+            data["conditions"] = [
+                each.model_dump(mode="json", exclude_defaults=True) | {"route": each.route}
+                for each in rules.conditions
+            ]
+            return _build_initial_form_state(task, data)
         case _:
             return None
 

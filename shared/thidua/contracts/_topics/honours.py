@@ -149,7 +149,7 @@ class HonourRulesSet(RegistryEvent):
     def _about(cls) -> About:
         short = FieldWords("Danh hiệu (viết tắt)", "Title (abbreviation)")
         return About(
-            name="quy định danh hiệu cho cá nhân, tập thể",
+            name="quy định tiêu chuẩn khen thưởng cá nhân, tập thể",
             vi="{who} quy định danh hiệu năm {year} cho cá nhân, tập thể thuộc {unit}: {basis}",
             en="{who} set the titles of {year} for the staff and divisions of {unit}: {basis}",
             remedy=Remedy(
@@ -196,7 +196,7 @@ class HonourRulesSet(RegistryEvent):
                 "quotas/first_route": FieldWords("Áp dụng từ trường hợp số", "From route"),
                 "quotas/percent": FieldWords("Tỷ lệ %", "Percentage"),
                 "quotas/base": FieldWords("Tính trên số đủ tiêu chuẩn", "Of those eligible for"),
-                "quotas/without_exempt": FieldWords("Trừ người ngoài chỉ tiêu", "Without those exempt"),
+                "quotas/without_exempt": FieldWords("Không tính người đạt theo các trường hợp trước", "Without those on earlier routes"),
                 "quotas/rounding": FieldWords("Làm tròn", "Rounding", codes="honour"),
                 "quotas/women_first": FieldWords("Bằng phiếu thì ưu tiên nữ", "Women first in a tie"),
             },

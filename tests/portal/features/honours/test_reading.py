@@ -135,7 +135,9 @@ def test_an_award_takes_its_level_and_an_initiative_does_not_take_one_from_its_n
         ("Xếp loại 2026", "Xuất sắc", "two different classes"),
         ("Danh hiệu 2025", "Huân chương", "Which title"),
         ("Danh hiệu", "CSTĐCS", "The year of CSTĐCS is missing"),
-        ("Kỷ luật", "Nhắc nhở", "Which answer"),
+        ("Kỷ luật", "Nhắc nhở", "mean disciplined?"),
+        ("Sáng kiến", "SK năm 2026 không được công nhận", "mean a recognised initiative?"),
+        ("Kỷ luật", "Không bị kỷ luật năm 2026", "mean disciplined?"),
         ("Số phiếu", "đủ", "Write the votes"),
         ("Năm vào ngành", "lâu rồi", "cannot be read"),
         ("Ghi chú", "Đang bị thanh tra", "What follows from it?"),
@@ -166,3 +168,30 @@ def test_a_row_is_matched_by_code_then_by_name_and_birth(row, asked):
     }
     _, questions = read(to_xlsx(sheets))
     assert [asked in question.problem.en for question in questions] == [True] * bool(asked)
+
+
+def test_co_authors_share_an_initiative_and_a_rejected_one_does_not_count():
+    sheets = {
+        "DS": [
+            ["Họ tên", "Xếp loại 2026"],
+            ["Lê A", "Tốt"],
+            ["Lê B", "Tốt"],
+            ["Lê C", "Tốt"],
+            ["Tổng cộng: 3 người"],
+        ],
+        "SK": [
+            ["Tên sáng kiến", "Tác giả", "Năm", "Kết quả"],
+            ["Số hóa", "Lê A, Lê B", 2026, "Đạt"],
+            ["Một cửa", "Lê C", 2026, "Không đạt"],
+        ],
+    }
+    records, [question] = read(to_xlsx(sheets))
+    assert "Each name fits one person" in question.problem.en
+    assert [record.initiatives for record in records] == [{2026: ["office"]}] * 2 + [{2026: []}]
+
+
+def test_a_row_with_only_a_text_is_not_taken_for_a_person():
+    records, [question] = read(
+        to_xlsx({"DS": [["Họ tên", "Xếp loại 2026"], ["Lê A", "Tốt"], ["Hết danh sách"]]})
+    )
+    assert (len(records), "Is it a person in the list?" in question.problem.en) == (1, True)

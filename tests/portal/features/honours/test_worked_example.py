@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import html
 import io
 import json
+import re
 import zipfile
 
 import openpyxl
@@ -22,6 +24,7 @@ from tests.portal.features.honours.example import (
     to_xlsx,
     workbook,
 )
+from tests.portal.features.importing.test_import import Form
 from tests.portal.features.workspace.office import cluster_events, new_cluster, text_of
 from thidua.audit._honours import check_workbooks, read_workbook
 from thidua.audit.findings import Findings
@@ -140,7 +143,7 @@ async def test_a_cleared_person_is_added_by_a_correction(clerk, audit):
     assert "✓ 70% thành viên đạt LĐTT (4/5" in clerk.reasons("Phòng B", "TTLĐTT")
     second, [event] = await clerk.sign()
     assert (event["data"]["reward"], bool(event["correction"])) == (18_480_000, True)
-    assert audit(second) == ("HOLDS", ["its decision was corrected or withdrawn"])
+    assert audit(second) == ("HOLDS", ["its decision was corrected since"])
 
 
 async def test_a_completed_history_settles_what_was_unknown(clerk):
@@ -216,7 +219,9 @@ async def test_an_exception_needs_a_reason_which_only_the_workbook_keeps(clerk, 
 
 async def test_the_head_settles_a_tie_that_the_rules_do_not(clerk):
     await clerk.open(workbook(STAFF | {"S03": ("Nam", *STAFF["S03"][1:])}), DETAILS)
-    assert {clerk.table[code]["CSTĐCS"] for code in ("S03", "S04")} == {"Bằng phiếu, cần chọn"}
+    assert {clerk.table[code]["CSTĐCS"] for code in ("S03", "S04")} == {
+        "Bằng phiếu: chọn “Vẫn tặng” cho người được lấy"
+    }
     await clerk.answer({clerk.key("S04", "choice/CSTĐCS"): "yes"})
     assert [clerk.table[code]["CSTĐCS"] for code in ("S03", "S04")] == ["Hết chỉ tiêu", GRANTED]
 
@@ -291,7 +296,7 @@ async def test_a_name_stays_text_in_every_output(clerk):
             for row in sheet
             for cell in row
         ]
-        assert {cell.data_type for cell in cells if cell.value == "=1+1"} == {"s"}
+        assert {cell.data_type for cell in cells if "=1+1" in str(cell.value)} == {"s"}
 
 
 async def test_the_sample_and_the_empty_workbook_open(clerk):
@@ -305,3 +310,25 @@ async def test_the_sample_and_the_empty_workbook_open(clerk):
 async def test_a_workbook_beyond_the_limit_is_refused(clerk):
     rows = [["Mã", "Họ tên"], *([f"M{number}", "Lê A"] for number in range(MAX_PERSONS + 1))]
     assert f"nhiều nhất {MAX_PERSONS} người" in (await clerk.open(to_xlsx({"DS": rows}))).page
+
+
+async def test_a_disciplined_person_gets_nothing_and_excess_votes_are_pointed_out(clerk):
+    await clerk.open(workbook(), DETAILS)
+    await clerk.answer(
+        {clerk.key("S01", "disciplined"): "yes", clerk.key("S02", "votes/CSTĐCS"): "10"}
+    )
+    assert clerk.table["S01"] == {}
+    assert clerk.table["S02"]["CSTĐCS"] == "Số phiếu nhiều hơn số thành viên"
+
+
+@pytest.mark.parametrize("is_unit", [False, True])
+async def test_the_form_of_the_rules_starts_from_the_template_and_changes_it(authority, is_unit):
+    office = authority.unit("SVH") if is_unit else authority
+    clerk = await Clerk(office).open(workbook(), DETAILS)
+    [address] = re.findall(r'href="([^"]*honour-rules-set[^"]*)"', clerk.page)
+    typed = Form((await office.client.get(address)).text).values | {"quotas/0/percent": "25"}
+    review = (await office.client.post(address, data=typed)).text
+    event = json.loads(html.unescape(re.search(r'data-event="([^"]*)"', review)[1]))
+    office.send([event])
+    assert (await clerk.answer({})).table["S03"]["CSTĐCS"] == GRANTED
+    assert [each["type"] for each in (await clerk.sign())[1]] == [u.HonoursDecided.TYPE]

@@ -19,6 +19,7 @@ from services.reporting.withholding import WITHHELD
 from tests.portal.support.sites import followed, seal, site_on
 from tests.reporting.entries import MINISTRY, Entries
 from tests.reporting.year import founding
+from tests.rules.mistakes.extra_lines import HONOUR_RULES
 from tests.rules.mistakes.years import year_named
 from thidua.clock import LOCAL
 from thidua.contracts import units as u
@@ -40,6 +41,8 @@ REASON = "Theo đề nghị của đơn vị"
 def marked(value):
     if isinstance(value, str):
         return f"{MARKER} {value}"
+    if isinstance(value, u.HonoursDecided):
+        value = value.model_copy(update={"rules": marked(HONOUR_RULES).digest})
     if isinstance(value, BaseModel):
         names = [
             n for n in text_fields(type(value)) if n == "basis" or not isinstance(value, NAMING)
