@@ -374,7 +374,7 @@ class Papers:
             has_total=True,
             is_introduced=True,
         )
-        yield a.Paragraph(f"Bằng chữ: {a.DOTS * 3}")
+        yield a.Paragraph(f"Bằng chữ: {a.DOTS * 2}")
         yield a.Paragraph(
             f"Chi theo Quyết định số {self._texts['number'] or a.SHORT_BLANK} {document_date(day) if day else a.DOTS} của {self._head.in_full}./."
         )

@@ -85,11 +85,11 @@ class Roster:
                         ]
                     yield from ((row, record) for record in records if record is not None)
         if by_name:
-            names = ", ".join(list(by_name)[:_MAX_NAMED]) + "…" * (len(by_name) > _MAX_NAMED)
+            listed = ", ".join(list(by_name)[:_MAX_NAMED]) + "…" * (len(by_name) > _MAX_NAMED)
             vi, en = table.grid.label(english=False), table.grid.label(english=True)
             problem = Problem(
-                f"“{vi}” không ghi mã hay ngày sinh của {len(by_name)} người ({names}). Theo họ tên và phòng, mỗi dòng khớp đúng một người trong danh sách.",
-                f"“{en}” has no code or birth date for {len(by_name)} persons ({names}). Each name fits one person in the list.",
+                f"“{vi}” không ghi mã hay ngày sinh của {len(by_name)} người ({listed}). Theo họ tên và phòng, mỗi dòng khớp đúng một người trong danh sách.",
+                f"“{en}” has no code or birth date for {len(by_name)} persons ({listed}). Each name fits one person in the list.",
             )
             self._account.confirm(problem, "Đúng là những người đó", "They are those persons")
 
