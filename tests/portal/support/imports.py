@@ -7,7 +7,6 @@ from decimal import Decimal
 
 from services.portal.core.tables.account import Account
 from services.portal.core.tables.grids import parse_grids
-from services.portal.core.tables.tables import find_tables
 from services.portal.core.tables.titles import check_titles
 from services.portal.features.importing import awards, criteria, targets, units
 from services.portal.features.importing.outline import CriteriaOutline
@@ -48,9 +47,17 @@ def read_units(account, registry=None):
     return units.read_units(account, registry, {"TINH", *registry.units})
 
 
+def targets_of(account):
+    named = [Named(code=code, name=name) for code, name in MEMBERS.items()]
+    return targets.read_targets(account, targets.find_target_tables(account, named), named)
+
+
 def read_targets(account):
-    found = targets.read_targets(account, find_tables(account, targets.FIELDS))
-    return [f"{t.sense} {t.value.normalize():f} {t.measure}" for t in found]
+    found = targets_of(account)
+    return [
+        f"{t.sense} {t.value.normalize():f} {t.measure}" + "".join(f" @{u}" for u in t.of)
+        for t in found
+    ]
 
 
 def read_awards(account):

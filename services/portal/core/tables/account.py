@@ -20,7 +20,7 @@ from hashlib import sha256
 from textwrap import shorten
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from services.portal.core.tables.cells import CellError, Problem
+from services.portal.core.tables.cells import PICTURE, CellError, Problem
 from services.portal.core.tables.prose import is_label, may_change_row
 from thidua.excel.faults import quoted
 from thidua.words.codes import Word
@@ -84,7 +84,12 @@ class Account:
                 columns = range(len(texts)) if row in hidden else grid.hidden_columns
                 self.ignore(_HIDDEN, (grid.cell(row, column) for column in columns))
         unseen = (text for grid in self.grids for text in (*grid.unseen, *_hidden_labels(grid)))
-        if listed := _listed(unseen):
+        if any(PICTURE in grid.unseen for grid in self.grids):
+            self.note(
+                "Tệp có hình ảnh. Chữ và bảng trong hình ảnh không được nhập.",
+                "The file has pictures. Text and tables in them are not imported.",
+            )
+        if listed := _listed(text for text in unseen if text != PICTURE):
             self.note(
                 f"Không nhập phần bị ẩn hoặc gạch bỏ trong tệp: {listed}.",
                 f"What the file hides or strikes out is not imported: {listed}.",
@@ -159,11 +164,20 @@ class Account:
 
     def _ask_about_remarks(self, asked: Container[tuple[int, ...]]) -> None:
         """Ask one question about all text that was set aside and is more than a label."""
-        cells = (
+        cells = [
             (self.grids[number].cell(row, column), reason)
             for (number, row, column), reason in sorted(self.marks.items())
             if reason in {TITLE, SIGNATURE, REMARK} and (number, row) not in asked
-        )
+        ]
+        if plain := _listed(
+            cell.single_line_text
+            for cell, reason in cells
+            if reason == REMARK and not may_change_row(cell.text)
+        ):
+            self.note(
+                f"Sổ không lưu và không làm theo các ghi chú: {plain}.",
+                f"These remarks are neither kept nor applied: {plain}.",
+            )
         remarks = [
             cell
             for cell, reason in cells

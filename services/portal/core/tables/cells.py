@@ -12,6 +12,8 @@ from thidua.excel.scanning import column_letters
 
 UNCALCULATED: Final = "#FORMULA!"
 """The text of a cell whose formula has no stored result."""
+PICTURE: Final = "#PICTURE!"
+"""The entry among a grid's unseen texts that says that its file has pictures."""
 NUMERIC: Final = re.compile(r"[+-]?\d[\d.,]*")
 _FORMULA_ERROR: Final = re.compile(r"#[A-Z/0_]+[!?]?")
 _THOUSANDS: Final = re.compile(r"[+-]?[1-9]\d{0,2}\.\d{3}")

@@ -10,7 +10,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
 _NUMERALS: Final = ((10, "X"), (9, "IX"), (5, "V"), (4, "IV"), (1, "I"))
-_PREFIX: Final = r"(?i:phần|mục|nhóm|tiêu chí|tiêu chuẩn|nội dung|chỉ tiêu)\s+"
+_PREFIX: Final = r"(?:(?i:phần|mục|nhóm|tiêu chí|tiêu chuẩn|nội dung|chỉ tiêu)\s+|TC\s*(?=\d))"
 _PART: Final = r"(?:\d{1,3}[a-zđ]?|[IVX]{1,4}|[A-ZĐa-zđ])"
 _NUMBER: Final = rf"{_PART}(?:[.,]{_PART}){{0,4}}"
 _BULLET: Final = r"[-–—+*•●▪]"

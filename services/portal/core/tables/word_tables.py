@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 from xml.etree.ElementTree import Element, TreeBuilder
 from xml.parsers import expat
 
-from services.portal.core.tables.cells import Grid
+from services.portal.core.tables.cells import PICTURE, Grid
 from services.portal.core.tables.lettering import from_symbol_font, raised
 from services.portal.core.tables.numbering import to_roman_numeral
 from services.portal.core.tables.prose import is_letterhead_or_signature
@@ -32,7 +32,10 @@ _NOTE_PARTS: Final = ("word/footnotes.xml", "word/endnotes.xml", "word/comments.
 def read_word_tables(parts: Mapping[str, bytes]) -> list[Grid]:
     """Return the tables of an unpacked .docx file in order; raise ``WorkbookError`` if it exceeds the limits."""
     reader = _DocumentReader(parts)
-    rest = reader.read_blocks(_parse_xml(parts[DOCUMENT_PART]))
+    document = _parse_xml(parts[DOCUMENT_PART])
+    rest = reader.read_blocks(document)
+    if any(element.tag in {"blip", "imagedata"} for element in document.iter()):
+        reader.unseen.append(PICTURE)
     notes = [
         line
         for name in _NOTE_PARTS

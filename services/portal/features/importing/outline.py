@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from services.portal.core.tables.numbering import Node
     from services.portal.core.tables.tables import Row, Table
 
-CODE: Final = NUMBER._replace(headings=f"ma tieu chi, ma so, ma, {NUMBER.headings}, code")
+CODE: Final = NUMBER._replace(headings=f"ma tieu chi, ma tc, ma so, ma, {NUMBER.headings}, code")
 NAME: Final = ColumnSpec(
     "name",
     Word("Tên tiêu chí", "Criterion"),
@@ -36,7 +36,7 @@ NAME: Final = ColumnSpec(
 MAXIMUM: Final = ColumnSpec(
     "maximum",
     Word("Điểm tối đa", "Maximum points"),
-    "diem toi da, diem chuan, thang diem, khung diem, toi da, diem quy dinh, maximum",
+    "diem toi da, diem chuan, thang diem, khung diem, toi da, diem quy dinh, diem chi tiet, maximum",
     unlike="tu cham, tu danh gia, tham dinh, cach, huong dan, diem tru, diem thuong, dat duoc",
     is_numeric=True,
 )
@@ -49,13 +49,13 @@ GROUP: Final = ColumnSpec(
 GROUP_MAXIMUM: Final = ColumnSpec(
     "group-maximum",
     Word("Điểm tối đa của nhóm", "A group's maximum"),
-    "diem nhom, diem toi da nhom, diem toi da cua nhom, diem chuan nhom",
+    "diem nhom, diem toi da nhom, diem toi da cua nhom, diem chuan nhom, diem muc",
 )
 GUIDANCE: Final = ColumnSpec(
     "guidance",
     Word("Hướng dẫn chấm", "Guidance"),
     "huong dan cham diem, huong dan cham, huong dan, cach cham diem, cach cham, cach tinh diem, cach tinh, "
-    "phuong phap cham, guidance",
+    "cach tru diem, phuong phap cham, guidance",
     repeats=True,
 )
 

@@ -29,6 +29,7 @@ from services.portal.features.importing.outline import (
     kind_of,
     settle_group_column,
 )
+from services.portal.features.importing.units import UNIT_WORD
 from services.portal.features.scoring.score_column import AGREED, OWN
 from thidua.excel._layout import is_total_row, normalise_words
 from thidua.excel.faults import quoted
@@ -84,6 +85,16 @@ _NOT_NEEDED: Final = ignored_columns(
     Word("Không cần cho điểm", "Not needed for scores"),
     f"ma don vi, bang diem so, de nghi khen thuong, de nghi, xep loai, danh hieu, {OTHER_WORDS}",
 )
+_EXTRAS: Final = {
+    "bonus": Word("Điểm thưởng", "Bonus points"),
+    "minus": Word("Điểm trừ", "Minus points"),
+}
+_EXTRA_COLUMNS: Final = tuple(
+    ColumnSpec(f"{kind}:{side}", Word(f"{extra.vi} ({label.vi})", f"{extra.en} ({label.en})"))
+    for kind, extra in _EXTRAS.items()
+    for side, label in SIDES.items()
+)
+_OUT_OF: Final = re.compile(r"\d[\d.,]* ?/ ?\d[\d.,]*")
 _FIELDS: Final = (
     CODE,
     NAME,
@@ -91,6 +102,7 @@ _FIELDS: Final = (
     ColumnSpec(OWN, SIDES[OWN], OWN_WORDS, unlike=f"{_OTHER}, giai trinh"),
     ColumnSpec(AGREED, SIDES[AGREED], AGREED_WORDS, unlike=f"{_OTHER}, y kien"),
     _SCORE,
+    *_EXTRA_COLUMNS,
     VALUE,
     DEDUCTED,
     NOTE,
@@ -141,10 +153,11 @@ _SCORE_KEYS: Final = frozenset({OWN, AGREED, _SCORE.key})
 
 
 class Sheet(NamedTuple):
-    """The lines of a score sheet, and the cell of each line by unit and side."""
+    """The lines of a score sheet, the cell of each line by unit and side, and those in columns of bonus or minus points by unit, side and kind."""
 
     source: CriteriaOutline
     cells: dict[tuple[str, str], dict[Item, Cell]]
+    extras: dict[tuple[str, str, str], dict[Item, Cell]]
 
 
 def _side_in(text: str) -> str | None:
@@ -187,6 +200,49 @@ def _reconsider_other_columns(table: Table) -> None:
             and mostly(NUMERIC, table.texts.get(column, ()))
         ):
             del table.meanings[column]
+
+
+def _extra_in(levels: Sequence[str]) -> str:
+    """Return whether a column's headings name bonus or minus points."""
+    found = re.search(
+        r"\b(?:(diem (?:thuong|cong|khuyen khich)|thuong$)|diem (?:bi )?tru|tru$|diem phat)\b",
+        normalise_words(" ".join(levels)).replace("khen thuong", "").replace("cong thuong", ""),
+    )
+    return "" if not found else "bonus" if found[1] else "minus"
+
+
+def _settle_score_columns(table: Table) -> None:
+    """Tell a side's scores from the bonus and minus points under the same heading."""
+    meanings, extras = table.meanings, {}
+    # The extras come first, because one of them may hold a meaning that belongs to the scores.
+    for column, levels in sorted(
+        enumerate(table.header.levels), key=lambda pair: not _extra_in(pair[1])
+    ):
+        if "%" in "".join(levels):
+            continue
+        words = normalise_words(" ".join(levels))
+        side = _side_in(words) or next(filter(None, map(_side_label, levels)), None)
+        is_free = meanings.get(column) in {None, *_SCORE_KEYS, DEDUCTED.key}
+        if is_free and (kind := _extra_in(levels)):
+            if meanings.get(column) in _SCORE_KEYS:
+                del meanings[column]
+            if side and "toi da" not in words:
+                extras[column] = kind, side
+        elif (
+            "diem" in words
+            and meanings.get(column) in {None, MAXIMUM.key}
+            and mostly(_OUT_OF, table.texts.get(column, ()))
+        ) or (
+            is_free
+            and side
+            and (normalise_words(levels[-1]) in _SCORE.headings.split(", ") or _side_label(words))
+        ):
+            meanings.pop(column, None)
+            if (side or _SCORE.key) not in meanings.values():
+                meanings[column] = side or _SCORE.key
+    for column, (kind, side) in extras.items():
+        if side in meanings.values() and f"{kind}:{side}" not in meanings.values():
+            meanings[column] = f"{kind}:{side}"
 
 
 def _has_scores(table: Table) -> bool:
@@ -277,10 +333,21 @@ class ScoreLayouts:
                 if meanings.get(column) in {NOTE.key, MAXIMUM.key}:
                     continue
                 meanings.pop(column, None)
+                if kind := _extra_in([rest]):
+                    side = side or self._side_of_plain_columns(table, default)
+                    key, label = f"{kind}:{side}/{unit}", table.heading(column).text
+                    table.fields = {**table.fields, key: ColumnSpec(key, Word(label, label))}
                 if (side or is_plain) and key not in taken:
                     meanings[column] = key
                     taken.add(key)
+            # Without scores beside them, bonus or minus points are a question.
+            table.meanings = {
+                column: key
+                for column, key in meanings.items()
+                if column not in named or key.rpartition(":")[2] in {key, *taken}
+            }
         else:
+            _settle_score_columns(table)
             self._find_unit_rows(table)
             table.lacks_scores = {*_SCORE_KEYS, _ACROSS.key}.isdisjoint(table.meanings.values())
 
@@ -382,6 +449,7 @@ class ScoreLayouts:
                 and (first.grid.file, first.columns.keys())
                 == (table.grid.file, table.columns.keys())
                 and self._titled_units(table) <= self._titled_units(first)
+                and not self._names_stranger(table)
             ):
                 groups[-1].append(table)
             else:
@@ -392,11 +460,12 @@ class ScoreLayouts:
             if _ACROSS.key in table.columns and _UNIT.key in table.columns:
                 yield self._sheet_across(table)
             elif not (_has_scores(table) or {DEDUCTED.key, MAXIMUM.key} <= table.columns.keys()):
-                name = table.grid.label(english=False)
+                vi = table.grid.label(english=False) or "Bảng này"
+                en = table.grid.label(english=True) or "This table"
                 self._account.ask(
                     Problem(
-                        f"{name}: chưa rõ cột nào ghi điểm. Hãy bấm vào đầu cột đó trong bảng bên dưới để chọn.",
-                        f"{name}: no column of scores was found. Press the top of that column in the table below.",
+                        f"{vi}: chưa rõ cột nào ghi điểm. Hãy bấm vào đầu cột đó trong bảng bên dưới để chọn.",
+                        f"{en}: no column of scores was found. Press the top of that column in the table below.",
                     )
                 )
             elif _UNIT.key in table.columns:
@@ -442,13 +511,30 @@ class ScoreLayouts:
         lines = [line for cell in table.titles for line in cell.text.split("\n")]
         return self._matcher.within([*lines, table.grid.name])
 
+    def _names_stranger(self, table: Table) -> bool:
+        """Return whether the text between a table and the one before it names a unit, but no member."""
+        texts = [cell.text for cell in table.titles if cell.grid is table.grid]
+        return (
+            table.grid.paragraphs is not None
+            and any(
+                other.grid.file == table.grid.file and other.grid.number < table.grid.number
+                for other in self.tables
+            )
+            and any(
+                _NAMES_UNIT.search(text)
+                or re.search(rf"(?i:^|của ){UNIT_WORD}", split_number(text).text, re.IGNORECASE)
+                for text in texts
+            )
+            and not self._matcher.within(texts)
+        )
+
     def _owner(self, table: Table) -> str:
         """Return the unit whose sheet a table is, or nothing if it is left out or the user has yet to say."""
         grid = table.grid
         named = self._titled_units(table) | self._matcher.within([grid.file.rpartition(".")[0]])
         # A unit that the title names but the cluster does not have is not the signer.
         is_nameless = not named and not any(_NAMES_UNIT.search(cell.text) for cell in table.titles)
-        if len(named) == 1 or (is_nameless and self._signer):
+        if (len(named) == 1 or (is_nameless and self._signer)) and not self._names_stranger(table):
             return named.pop() if named else self._signer or ""
         vi, en = grid.label(english=False) or "Bảng này", grid.label(english=True) or "this table"
         problem = Problem(f"{vi} là điểm của đơn vị nào?", f"Whose scores are in {en}?")
@@ -484,7 +570,7 @@ class ScoreLayouts:
     def _sheet_down(
         self, source: CriteriaOutline, tables: Sequence[Table], unit: str | None
     ) -> Sheet:
-        sheet, table = Sheet(source, {}), tables[0]
+        sheet, table = Sheet(source, {}, {}), tables[0]
         items = [*source.items, *(item for item, *_ in source.totals)]
         by_row = {item.row: item for item in items if item.row}
         lines: list[tuple[Item, Row, str | None]] = []
@@ -506,6 +592,7 @@ class ScoreLayouts:
             sheet.cells[owner, self._side_of_sheet(table)] = _after_deductions(source)
         for key in table.columns:
             kind, _, named = key.partition("/")
+            extra, _, kind = kind.rpartition(":")
             if kind not in _SCORE_KEYS:
                 continue
             owner = named or unit or self._owner(table)
@@ -513,6 +600,9 @@ class ScoreLayouts:
                 cell = row.cell(table.fields[key])
                 if not owner:
                     self._account.ignore(BY_USER, [cell])
+                elif cell.text and extra:
+                    sheet.cells.setdefault((owner, kind), {})
+                    sheet.extras.setdefault((owner, kind, extra), {}).setdefault(item, cell)
                 elif cell.text:
                     kind = kind if side or kind in SIDES else self._side_of_sheet(table)
                     # A second cell for the same line stays unexplained, and so becomes a question.
@@ -540,7 +630,7 @@ class ScoreLayouts:
                 body.append(row)
                 sections[row] = section
         lines = _lines_across(table, source, maxima)
-        sheet, default = Sheet(source, {}), self._default_side(table, is_single=False)
+        sheet, default = Sheet(source, {}, {}), self._default_side(table, is_single=False)
         for unit, own in self._rows_by_unit(body).items():
             for row in own:
                 side_of_row = _side_label(row.cell(_SIDE).text)

@@ -78,7 +78,8 @@ class Scores:
         }
         self._ask_about_lines(sheet.source, codes, scored)
         for (unit, side), cells in sheet.cells.items():
-            _Column(self, sheet.source, codes, unit, side, cells).read()
+            extras = {kind: sheet.extras.get((unit, side, kind), {}) for kind in ("bonus", "minus")}
+            _Column(self, sheet.source, codes, unit, side, cells).read(extras)
         for item in (*sheet.source.items, *(item for item, *_ in sheet.source.totals)):
             self.account.ignore(_COMPARED, [item.points_cell])
         for table in self.account.tables.values():
@@ -98,11 +99,16 @@ class Scores:
         }
         for node in _lines(source, source.outline.root, codes, self.table):
             item, name = source[node], quoted(source[node].name or node.code)
-            if node not in codes and not node.children and item in scored:
+            if codes.get(node) not in self.table.lines and not node.children and item in scored:
                 problem = item.name_cell.problem(
                     f"“{name}” là tiêu chí nào trong bảng chấm điểm của năm?",
                     f"Which criterion of the year's scoring table is “{name}”?",
                 )
+                if node in codes:
+                    problem = item.name_cell.problem(
+                        f"Trong bảng chấm điểm của năm, “{name}” gồm nhiều tiêu chí. Hãy chọn một tiêu chí, hoặc “Bỏ qua” để điền từng tiêu chí sau.",
+                        f"In the year's scoring table, “{name}” has several criteria. Choose one, or “Leave out” to enter each later.",
+                    )
                 codes[node] = self.account.ask(problem, {**options, IGNORE: LEAVE_OUT}) or IGNORE
             maximum = maxima.get(codes.get(node, ""))
             if maximum is not None and item.points not in {None, maximum}:
@@ -186,11 +192,15 @@ def match_lines(source: CriteriaOutline, table: ScoringTableV4) -> dict[Node, st
     by_name = defaultdict(list)
     for code, name in names.items():
         by_name[_name_key(name)].append(code)
+    by_initials = defaultdict(list)
+    for code in table.lines:
+        by_initials["".join(word[0] for word in _name_key(names[code]).split())].append(code)
     codes: dict[Node, str] = {}
     for node in _lines(source, source.outline.root, codes, table):
         item = source[node]
         key = _name_key(item.name)
-        named = by_name.get(key, [])
+        is_initials = item.name.isupper() and len(key) > len("TC") and not node.children
+        named = by_name.get(key) or (by_initials.get(key, []) if is_initials else [])
         numbers = (node.code, f"A.{node.code}", ".".join(node.written))
         numbered = next(
             (
@@ -207,7 +217,8 @@ def match_lines(source: CriteriaOutline, table: ScoringTableV4) -> dict[Node, st
             is_similar = item.points in {None, maxima.get(numbered)} and (
                 _abbreviates(key, other) or _abbreviates(other, key)
             )
-            if is_similar or numbered in headings:
+            # A running number may equal a heading's by chance.
+            if is_similar or (numbered in headings and node.children):
                 codes[node] = numbered
     return codes
 
@@ -249,10 +260,13 @@ class _Column:
         self._is_doubtful = False
         """Whether a question about a score makes the sums meaningless."""
 
-    def read(self) -> None:
+    def read(self, extras: Mapping[str, Mapping[Item, Cell]]) -> None:
         root, table = self._source.outline.root, self._table
         for node in root.children:
             self._read_node(node)
+        in_rows = self._extras["bonus"] - self._extras["minus"]
+        for kind, cells in extras.items():
+            self._read_extra_column(kind, cells)
         raw = table.sum_points(self._points)
         base, bonus, minus = table.scale_to_table_total(self._unit, raw), *self._extras.values()
         total = base + bonus - minus
@@ -274,6 +288,7 @@ class _Column:
             partial = {raw, base, base + bonus, sum(before, _ZERO)}
             possible = {
                 total,
+                base + in_rows,
                 *map(self._sums.get, path),
                 *(() if is_last and "(" not in item.name else partial),
             }
@@ -487,6 +502,60 @@ class _Column:
             )
         return Decimal(entry.value)
 
+    def _read_extra_column(self, kind: str, cells: Mapping[Item, Cell]) -> None:
+        """Add up a column of bonus or minus points, and check the sums in it."""
+        source, account, values = self._source, self._account, {}
+        for item, cell in cells.items():
+            with account.asking():
+                value = cell.parse_number() or _ZERO
+                values[item] = abs(value) if kind == "minus" else value
+                account.ignore(CHECKED, [cell])
+        counted: list[Item] = []
+
+        def add_up(node: Node) -> Decimal:
+            item, below = source[node], sum(map(add_up, node.children), _ZERO)
+            own = values.get(item, _ZERO)
+            if below and own not in {_ZERO, below}:
+                self._ask_about_sum(cells[item], own, below)
+            counted.extend([item] if own and not below else [])
+            return below or own
+
+        sums = {node: add_up(node) for node in source.outline.root.children}
+        whole = sum(sums.values(), _ZERO)
+        for item, _, path in source.totals:
+            if values.get(item) and not counted:
+                counted, whole = [item], values[item]
+            elif values.get(item) and values[item] not in {whole, *map(sums.get, path)}:
+                self._ask_about_sum(cells[item], values[item], whole)
+        if kind == "minus":
+            # A deduction that the line's score already reflects must not count twice.
+            counted = [
+                item
+                for item in counted
+                if self._number(item) != self._maxima.get(item, item.points or _ZERO) - values[item]
+            ]
+        if not counted:
+            return
+        points, first = sum((values[item] for item in counted), _ZERO), cells[counted[0]]
+        if kind == "minus":
+            problem = first.problem(
+                f"Có {format_number(points)} điểm trừ không khớp với điểm đạt cùng dòng. Có trừ thêm vào tổng điểm không?",
+                f"{points.normalize():f} minus points do not match the scores in their rows. Should they be taken from the total?",
+            )
+            if (
+                account.ask(problem, {"tru": Word("Trừ thêm", "Take them off"), IGNORE: LEAVE_OUT})
+                != "tru"
+            ):
+                account.marks.update((cells[item].position, BY_USER) for item in counted)
+                return
+        account.use(*(cells[item] for item in counted))
+        names = [
+            source[node].name or node.code
+            for node in source.outline.root.walk()
+            if source[node] in counted
+        ]
+        self._put_extra(kind, Entry(points, first), points, names)
+
     def _read_extra(self, node: Node) -> None:
         """Read a part of bonus or minus points. Rows that are fixed bonus items keep their own cells."""
         item, table = self._source[node], self._table
@@ -495,10 +564,6 @@ class _Column:
         if entry is None:
             return
         points = rest = Decimal(entry.value) if is_bonus else abs(Decimal(entry.value))
-        if points < 0:
-            self._account.ask(
-                entry.cell.problem("Điểm thưởng không được âm.", "A bonus cannot be negative.")
-            )
         fixed, reasons = {_name_key(one.name_vi): one for one in table.bonus_items if is_bonus}, []
         for child in node.walk():
             one, part = fixed.get(_name_key(self._source[child].name)), self._points_of(child)
@@ -509,11 +574,22 @@ class _Column:
             elif value and not child.children:
                 reasons.append(self._source[child].name)
         self._sums[node] = points
+        if is_bonus and rest > 0:
+            self._read_note(item, BONUS)
+        self._put_extra(item.kind, Entry(points, entry.cell), rest, reasons)
+
+    def _put_extra(self, kind: str, entry: Entry, rest: Decimal, reasons: list[str]) -> None:
+        """Count bonus or minus points in the total, and enter the *rest* that is no fixed bonus item."""
+        is_bonus, points, table = kind == "bonus", Decimal(entry.value), self._table
+        if points < 0:
+            self._account.ask(
+                entry.cell.problem("Điểm thưởng không được âm.", "A bonus cannot be negative.")
+            )
         cap = table.bonus_cap if is_bonus and table.bonus_cap is not None else points
-        self._extras[item.kind] += min(points, cap)
+        self._extras[kind] += min(points, cap)
         if not is_bonus and self._side == OWN:
             reason = Word("Điểm trừ do Cụm ghi", "The cluster enters minus points")
-            self._account.ignore(reason, [entry.cell])
+            self._account.marks[entry.cell.position] = reason
             if points:
                 self._account.note(
                     "Điểm trừ ở cột tự chấm không được nhập; Cụm ghi điểm trừ.",
@@ -521,8 +597,6 @@ class _Column:
                 )
             return
         self._scores.put(self._key(BONUS if is_bonus else MINUS), max(rest, _ZERO), entry.cell)
-        if is_bonus and rest > 0:
-            self._read_note(item, BONUS)
-            if reasons and self._side == OWN:
-                reason_entry = Entry(shorten("; ".join(reasons), 300, placeholder="…"), entry.cell)
-                self._scores.entries.setdefault(self._key(BONUS, "ghi-chu"), reason_entry)
+        if is_bonus and rest > 0 and reasons and self._side == OWN:
+            reason_entry = Entry(shorten("; ".join(reasons), 300, placeholder="…"), entry.cell)
+            self._scores.entries.setdefault(self._key(BONUS, "ghi-chu"), reason_entry)

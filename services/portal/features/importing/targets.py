@@ -6,12 +6,14 @@ import re
 from decimal import Decimal
 from typing import TYPE_CHECKING, Final, Literal
 
-from services.portal.core.tables.account import REMARK
+from services.portal.core.tables.account import BY_USER, REMARK
 from services.portal.core.tables.cells import CellError, Problem
-from services.portal.core.tables.headers import NUMBER, ColumnSpec, ignored_columns
+from services.portal.core.tables.headers import NUMBER, ColumnSpec, assign_columns, ignored_columns
 from services.portal.core.tables.numbering import split_number
 from services.portal.core.tables.prose import NOTE_MARK
-from services.portal.core.tables.tables import text_around
+from services.portal.core.tables.tables import find_tables, text_around
+from services.portal.core.tables.unit_names import UnitMatcher
+from services.portal.features.importing.target_scopes import UNIT, Scopes
 from thidua.contracts.pledges import TargetV2
 from thidua.excel.faults import quoted
 from thidua.excel.wording import comparable
@@ -23,6 +25,7 @@ if TYPE_CHECKING:
     from services.portal.core.tables.account import Account
     from services.portal.core.tables.cells import Cell
     from services.portal.core.tables.tables import Row, Table
+    from thidua.excel.rules import Named
 
 NAME: Final = ColumnSpec(
     "name",
@@ -40,7 +43,7 @@ MEASURE: Final = ColumnSpec(
 VALUE: Final = ColumnSpec(
     "value",
     Word("Mức phấn đấu", "Value"),
-    "muc phan dau, phan dau, muc giao uoc, ke hoach, muc dang ky, dang ky, chi tieu giao, muc tieu, so luong, gia tri, "
+    "muc phan dau, phan dau, muc giao uoc, ke hoach, kh, muc dang ky, dang ky, chi tieu giao, muc tieu, so luong, gia tri, "
     "chi tieu, muc, value",
     unlike="thuc hien, ma",
     is_numeric=True,
@@ -72,11 +75,12 @@ FIELDS: Final = (
     VALUE,
     *_BOUNDS,
     _SENSE,
+    UNIT,
     _NOTE,
     ignored_columns(
         "other",
         Word("Không thuộc chỉ tiêu", "Not part of a target"),
-        "thuc hien, th, ket qua, ket qua thuc hien, thuc hien nam, uoc thuc hien, nam truoc, don vi thuc hien, don vi chu tri, co quan chu tri, du thao so, ma chi tieu, ma so sanh, ma tinh theo",
+        "thuc hien, th, ket qua, ket qua thuc hien, thuc hien nam, uoc thuc hien, nam truoc, don vi thuc hien, don vi chu tri, co quan chu tri, thoi gian hoan thanh, thoi han, thoi gian thuc hien, du thao so, ma chi tieu, ma so sanh, ma tinh theo",
     ),
 )
 
@@ -106,19 +110,61 @@ _REMEDY: Final = re.compile(
     r"^(?:mức )?giảm\b(?!.*\b(?:xuống|còn)\b)|\b(?:ủng hộ|hỗ trợ|thoát|được|giải quyết|xử lý)\b"
 )
 _SENSES: Final = {"at-least": Word("Ít nhất", "At least"), "at-most": Word("Không quá", "At most")}
+_SECTION: Final = Word("Đề mục, sổ không lưu", "A section heading, which is not kept")
 _MAX_NAME: Final = 7000
 _FIGURE_DIGITS: Final = 15
 
 
-def read_targets(account: Account, tables: Sequence[Table]) -> tuple[TargetV2, ...]:
+def find_target_tables(account: Account, units: Sequence[Named]) -> list[Table]:
+    """Return the tables of an upload that hold targets, with the columns that name or belong to one of *units*."""
+    matcher = UnitMatcher(units)
+    by_unit = [
+        ColumnSpec(
+            f"{VALUE.key}/{unit.code}",
+            Word(f"{unit.name}: {VALUE.label.vi}", f"{unit.name}: {VALUE.label.en}"),
+        )
+        for unit in units
+    ]
+
+    def refine(table: Table) -> None:
+        meanings = table.meanings
+        for column, levels in enumerate(table.header.levels):
+            texts = table.texts.get(column, [])
+            if unit := next(filter(None, map(matcher.whole, levels)), None):
+                rest = tuple(text for text in levels if not matcher.whole(text))
+                key = assign_columns([rest], FIELDS).get(0, ("", 0))[0] if rest else VALUE.key
+                own, table.lacks_scores = f"{VALUE.key}/{unit}", True
+                meanings.pop(column, None)
+                if key == VALUE.key and own not in meanings.values():
+                    meanings[column] = own
+                elif key and table.fields[key].is_ignored:
+                    meanings[column] = key
+            elif (
+                any(matcher.whole(split_number(text).text) for text in texts)
+                and meanings.get(column) not in {NAME.key, NUMBER.key, _NOTE.key}
+                and UNIT.key not in meanings.values()
+            ):
+                meanings[column] = UNIT.key
+                if re.search("chủ trì|theo dõi|phối hợp", " ".join(levels).lower()):
+                    # The unit may only follow up a target of every unit, so the user decides.
+                    del meanings[column]
+
+    return find_tables(account, (*FIELDS, *by_unit), refine, one_sheet=True)
+
+
+def read_targets(
+    account: Account, tables: Sequence[Table], units: Sequence[Named]
+) -> tuple[TargetV2, ...]:
     """Return the targets of a pledge, numbered from one. A value is a minimum unless its row says otherwise."""
     targets: list[TargetV2] = []
+    scopes = Scopes(account, units)
     for table in tables:
-        if table.unclear and table.columns.keys().isdisjoint(
+        if table.unclear and {key.partition("/")[0] for key in table.columns}.isdisjoint(
             spec.key for spec in (VALUE, *_BOUNDS)
         ):
             # Every row would ask for its value, which may be in a column that awaits an answer.
             continue
+        scopes.start_table(table)
         heading, rows = "", list(table.rows())
         above: tuple[str, ...] = ("",)
         for row, below in zip(rows, [*rows[1:], None], strict=True):
@@ -128,23 +174,51 @@ def read_targets(account: Account, tables: Sequence[Table]) -> tuple[TargetV2, .
                 heading, above = name.rstrip(":"), parts
             has_details = below is not None and _is_detail(_numbered_name(below)[0], above)
             is_section = has_details or name.isupper() or "".join(parts).isupper()
-            if (
-                is_section
-                and not _value_cell(row).text
-                and (has_details or not row.cell(MEASURE).text)
+            if not (_value_cell(row).text or _unit_cells(row) or row.cell(UNIT).text) and (
+                has_details or not row.cell(MEASURE).text
             ):
-                account.use(*row.filled[:1], row.cell(NAME), row.cell(MEASURE))
-                _check_remark(account, row.filled[0]._replace(text=name))
+                cells = (*row.filled[:1], row.cell(NAME), row.cell(MEASURE))
+                label = row.filled[0]._replace(text=name)
+                is_scope = scopes.start_section(label, parts, is_section=is_section)
+                if is_scope or is_section:
+                    if is_scope or (has_details and not is_detail):
+                        account.use(*cells)
+                    account.ignore(_SECTION, cells)
+                    heading = "" if is_scope and not is_detail else heading
+                    _check_remark(account, label)
+                    continue
+            # "- Quốc tế" means nothing without the line above it.
+            full_name = f"{heading}: {name}" if is_detail and heading else name
+            owners = scopes.of_row(row, parts, row.cell(NAME)._replace(text=name))
+            if owners is None:
+                row.ignore(BY_USER)
                 continue
-            with account.asking():
-                # "- Quốc tế" means nothing without the line above it.
-                full_name = f"{heading}: {name}" if is_detail and heading else name
-                targets.append(_read_target(row, full_name, len(targets) + 1))
+            for of, cell in _values(row, owners):
+                with account.asking():
+                    target = _read_target(row, cell, full_name, len(targets) + 1)
+                    targets.append(target.model_copy(update={"of": of}))
     for cell in text_around(tables):
         _check_remark(account, cell)
     if not targets and not account.questions:
         account.ask(Problem("Không thấy chỉ tiêu nào có số.", "No target with a value was found."))
     return tuple(targets)
+
+
+def _unit_cells(row: Row) -> dict[str, Cell]:
+    """Return the cells with text in the units' own columns, by unit."""
+    table = row.table
+    keys = (key for key in table.columns if "/" in key)
+    return {key.partition("/")[2]: cell for key in keys for cell in row.cells(table.fields[key])}
+
+
+def _values(row: Row, owners: tuple[str, ...]) -> list[tuple[tuple[str, ...], Cell]]:
+    """Return each value of a row with its units. A dash in a unit's column means that it has no such target."""
+    own, common = _unit_cells(row), _value_cell(row)
+    if not own:
+        return [(owners, common)]
+    # A value for the whole cluster beside them stays unexplained, and so becomes a question.
+    row.table.account.use(*own.values(), row.cell(NAME), row.cell(MEASURE))
+    return [((unit,), cell) for unit, cell in own.items() if cell.text.strip("-–—")]
 
 
 def _check_remark(account: Account, cell: Cell) -> None:
@@ -176,8 +250,8 @@ def _is_detail(parts: tuple[str, ...], above: tuple[str, ...]) -> bool:
     )
 
 
-def _read_target(row: Row, name: str, number: int) -> TargetV2:
-    cell, name_cell = _value_cell(row), row.take(NAME)._replace(text=name)
+def _read_target(row: Row, cell: Cell, name: str, number: int) -> TargetV2:
+    name_cell = row.take(NAME)._replace(text=name)
     dashes = (dash for spec in _BOUNDS for dash in row.cells(spec) if not dash.text.strip("-–—"))
     row.table.account.use(cell, *dashes)
     match = _VALUE.fullmatch(_LIMIT.sub(" ", cell.parse_name()).strip())
@@ -291,4 +365,9 @@ def _sense(row: Row, value: Cell, name: Cell) -> Literal["at-least", "at-most"]:
             f"“{quoted(name.text)}”: is {value.text} a minimum or a maximum?",
         )
         senses = {row.table.account.ask(problem, _SENSES)}
+    if not senses:
+        row.table.account.note(
+            "Mức chỉ ghi con số được hiểu là “ít nhất”. Nếu là mức tối đa, hãy bấm vào ô đó trong bảng bên dưới và thêm “không quá”.",
+            "A bare figure is read as a minimum. If it is a maximum, press its cell in the table below and add “at most”.",
+        )
     return "at-most" if "at-most" in senses else "at-least"

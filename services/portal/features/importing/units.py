@@ -16,10 +16,11 @@ from services.portal.core.tables.numbering import NumberedText, split_number
 from services.portal.core.tables.prose import CHANGE, TITLE_LINE
 from services.portal.core.tables.tables import find_tables, text_around
 from services.portal.core.tables.titles import years_in
-from services.portal.core.tables.unit_names import OFFICE_WORDS
+from services.portal.core.tables.unit_names import OFFICE_WORDS, UnitMatcher
 from services.portal.features.importing.sentence_case import in_sentence_case, proper_names
 from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
+from thidua.excel.rules import Named
 from thidua.excel.wording import comparable, comparable_unit
 from thidua.words.codes import Word
 
@@ -51,7 +52,7 @@ NAME: Final = ColumnSpec(
 CODE: Final = ColumnSpec(
     "code",
     Word("Mã đơn vị", "Unit code"),
-    "ma don vi, ma dinh danh, ma co quan, ma so, ma, code",
+    "ma don vi, ma dv, ma dinh danh, ma co quan, ma so, ma, code",
     unlike="cum, khoi, thue",
 )
 SHORT: Final = ColumnSpec(
@@ -60,8 +61,8 @@ SHORT: Final = ColumnSpec(
 KIND: Final = ColumnSpec("kind", Word("Loại đơn vị", "Kind"), "loai don vi, loai hinh, loai, kind")
 CLUSTER: Final = ColumnSpec(
     "cluster",
-    Word("Cụm, khối", "Cluster"),
-    "ten cum, cum thi dua, cum khoi thi dua, khoi thi dua, cum khoi, ten khoi, thuoc cum, cum, khoi, cluster",
+    Word("Tên cụm", "Cluster"),
+    "ten cum, cum thi dua, cum khoi thi dua, khoi thi dua, cum khoi, ten khoi, thuoc cum, thuoc khoi, cum, khoi, cluster",
     unlike="cum truong, cum pho, khoi truong, khoi pho, chuc vu, vai tro, thanh vien",
 )
 CHAIR: Final = ColumnSpec(
@@ -145,23 +146,23 @@ _MARK_MEANINGS: Final = {
     "bo": Word("Ghi chú khác, bỏ khỏi tên", "Another remark, to be dropped"),
 }
 _SEVERAL_WORDS: Final = re.compile(r"(?!cụm|khối)\S+\s.+", re.IGNORECASE | re.DOTALL)
-_UNIT_WORD: Final = (
+UNIT_WORD: Final = (
     r"(?:Xã(?! hội)|Phường|Thị trấn|Thị xã|Huyện|Quận|Thành phố|Tỉnh|Đặc khu|Sở|Ban|Phòng|Trường|Trạm|Cục|Chi cục|Viện|Hội|Quỹ|Đài|Báo"
     r"|Công an|Công ty|Tổng công ty|Trung tâm|Văn phòng|Thanh tra|Bệnh viện|Ngân hàng|UBND|Ủy ban|Uỷ ban)\s"
 )
-_NEXT_UNIT: Final = re.compile(rf"[,\n]\s*(?={_UNIT_WORD})")
+_NEXT_UNIT: Final = re.compile(rf"[,\n]\s*(?={UNIT_WORD})")
 _NEXT_NAME: Final = re.compile(
     r"(?:,\s*|\n)(?=[A-ZĐÂĂÁÔƠƯỦ])(?!Thể thao|Du lịch|Truyền|Thông tin|Khen thưởng|Kỹ thuật|Thiết kế|Thương (?:mại|binh)|Xã hội)"
 )
 """A place where another name may start, although no usual first word follows."""
 _OF_ONE_KIND: Final = re.compile(r"(?:[Cc]ác|\d+) (?:xã|phường|huyện|tỉnh|trường) ?: ?")
 _ODD_NAME: Final = re.compile(
-    rf"^[\W\d]*$|:|\b(?:và|của)$|\bvà (?!Phòng|Báo|Hội|UBND|Ủy|Uỷ)(?={_UNIT_WORD})| [-–/+] (?=(?:Sở|Xã|Phường) )|\. [A-ZĐ]\w+ [a-zđ]"
+    rf"^[\W\d]*$|:|\b(?:và|của)$|\bvà (?!Phòng|Báo|Hội|UBND|Ủy|Uỷ)(?={UNIT_WORD})| [-–/+] (?=(?:Sở|Xã|Phường) )|\. [A-ZĐ]\w+ [a-zđ]"
 )
 """A sign that a name is cut off, is no name, or has more than one unit or a sentence in it."""
 _FORMER: Final = re.compile(r"\b(?:nguyên|cũ|trước|sau)\b", re.IGNORECASE)
 _MEMBERS_FOLLOW: Final = re.compile(
-    rf"(?::? gồm(?: có)?:?|:|, gồm(?: có)?:?|\n)\s*(?=(?:[-+] |\d{{1,2}}[.)] )?{_UNIT_WORD}|{_OF_ONE_KIND.pattern})"
+    rf"(?::? gồm(?: có)?:?|:|, gồm(?: có)?:?|\n)\s*(?=(?:[-+] |\d{{1,2}}[.)] )?{UNIT_WORD}|{_OF_ONE_KIND.pattern})"
 )
 _STATED_COUNT: Final = re.compile(r"(\d{1,5}) (?:đơn vị|thành viên|cơ quan)", re.IGNORECASE)
 _ONE_OR_SEVERAL: Final = {
@@ -301,6 +302,7 @@ def read_units(
             before or default_cluster or _titled_cluster(table) or _sheet_cluster(table, tables),
         )
     _add_offices_from_text(lines, tables)
+    _match_officers(account, lines)
     _check_clusters(account, lines)
     # Codes that the list gives must not be derived for an earlier row.
     reader.reserved |= {
@@ -337,13 +339,40 @@ def _add_offices_from_text(lines: list[_Line], tables: Sequence[Table]) -> None:
                 account.use(cell)
                 for (place,) in found:
                     lines[place] = lines[place]._replace(office=_office_in(label[0]))
-            elif label or re.search(_UNIT_WORD, part, re.IGNORECASE):
+            elif label or re.search(UNIT_WORD, part, re.IGNORECASE):
                 account.use(cell)
                 problem = cell.problem(
                     f"Chưa áp dụng “{quoted(part)}”. Nếu cần, hãy thêm “(Cụm trưởng)” hoặc “(Cụm phó)” sau tên đơn vị trong bảng bên dưới.",
                     f"“{quoted(part)}” was not applied. If needed, add “(Cụm trưởng)” or “(Cụm phó)” to a name in the table below.",
                 )
                 account.confirm(problem, "Tôi đã xem", "I have read it")
+
+
+def _is_spelling(text: str, name: str) -> bool:
+    """Return whether *text* may be *name* in short, or with words such as "UBND" before it."""
+    return f" {normalise_words(text)}".endswith(f" {normalise_words(name)}") or bool(
+        UnitMatcher([Named(code="MEMBER", name=name)]).whole(text)
+    )
+
+
+def _match_officers(account: Account, lines: list[_Line]) -> None:
+    """Ask whether a chair or deputy is a member of its cluster whose name is written differently."""
+    members: dict[str, dict[str, str]] = {}
+    for line in (line for line in lines if not line.office):
+        members.setdefault(line.cluster, {})[name_key(line.cell.text)] = line.cell.text
+    for place, line in enumerate(lines):
+        own, names = line.cell.text, members.get(line.cluster, {})
+        # An officer in the column of names is that unit's own row.
+        is_apart = line.office and not split_number(line.row.cell(NAME).text).text.startswith(own)
+        for name in names.values() if is_apart and name_key(own) not in names else ():
+            if _is_spelling(own, name) or _is_spelling(name, own):
+                problem = line.cell.problem(
+                    f"“{quoted(own)}” và “{quoted(name)}” là một hay nhiều đơn vị?",
+                    f"Are “{quoted(own)}” and “{quoted(name)}” one unit or several?",
+                )
+                if account.ask(problem, _ONE_OR_SEVERAL) == "mot":
+                    lines[place] = line._replace(cell=line.cell._replace(text=name))
+                    break
 
 
 def _check_clusters(account: Account, lines: Sequence[_Line]) -> None:
@@ -462,7 +491,7 @@ def _add_lines(lines: list[_Line], table: Table, cluster: str) -> None:
         )
     rows = rows if NAME.key in table.columns else []
     is_numbered = sum(bool(_numbered_name(row).parts) for row in rows) * 2 > len(rows)
-    is_worded = sum(bool(re.match(_UNIT_WORD, row.cell(NAME).text)) for row in rows) * 2 > len(rows)
+    is_worded = sum(bool(re.match(UNIT_WORD, row.cell(NAME).text)) for row in rows) * 2 > len(rows)
     is_dotted = sum(bool(_numbered_name(row).parts[1:]) for row in rows) * 2 > len(rows)
     stated = [cell.text for row in rows for cell in row.cells(CLUSTER)]
     is_on_each_row = len(set(stated)) < len(stated) or len(stated) * 3 > len(rows) * 2
@@ -498,7 +527,7 @@ def _add_lines(lines: list[_Line], table: Table, cluster: str) -> None:
             row.ignore(TITLE)
         else:
             is_unlike = (
-                is_worded and not any(table.header.levels) and not re.search(_UNIT_WORD, text)
+                is_worded and not any(table.header.levels) and not re.search(UNIT_WORD, text)
             )
             is_in_cluster = bool(row.cell(CLUSTER, inherit=True).text)
             if (
@@ -554,7 +583,7 @@ def _is_section(row: Row, below: Row | None) -> bool:
     """Return whether a row names the cluster of the rows below it."""
     parts, text = _numbered_name(row)
     number = "".join(parts)
-    if row.is_data or re.match(_UNIT_WORD, text):
+    if row.is_data or re.match(UNIT_WORD, text):
         return False
     if number.isupper() and (
         set(number) <= set("IVX")

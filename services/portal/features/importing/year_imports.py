@@ -13,7 +13,6 @@ from pydantic_core import to_json
 
 from services.pledges import queries as pledges
 from services.portal.core.tables.cells import Problem
-from services.portal.core.tables.tables import find_tables
 from services.portal.core.tables.titles import check_titles
 from services.portal.core.tables.unit_names import UnitMatcher
 from services.portal.core.workspace.cells import format_value
@@ -26,6 +25,7 @@ from services.portal.features.importing.outline import GUIDANCE, MAXIMUM, NAME, 
 from services.portal.features.importing.preview import DraftChange, ImportKind, Preview
 from services.portal.features.importing.score_layouts import SIDES, ScoreLayouts
 from services.portal.features.importing.scores import Scores, follows_table
+from services.portal.features.importing.target_scopes import EVERY_UNIT, UNIT
 from services.portal.features.pledge.tab import IMPORTED_TARGETS
 from services.portal.features.rulebook.rulebook_tables import IMPORTED_TABLE
 from services.portal.features.scoring.score_column import AGREED, BONUS, MINUS, OWN
@@ -356,10 +356,13 @@ def _preview_targets(year: Planner, account: Account) -> Preview:
     state = year.request.ledger.folds[pledges.JUDGE.service]
     current = pledges.latest_draft(state, year.cycle)
     earlier = current or pledges.latest_draft(state, year.frame.before)
-    tables = find_tables(account, targets.FIELDS, one_sheet=True)
+    members = _named_members(year)
+    tables = targets.find_target_tables(account, members)
     _check_titles(year, tables)
     imported = _reuse_existing_codes(
-        targets.read_targets(account, tables), earlier.targets if earlier else (), year.members
+        targets.read_targets(account, tables, members),
+        earlier.targets if earlier else (),
+        year.members,
     )
     text = json.dumps(
         [target.model_dump(mode="json", exclude_none=True) for target in imported],
@@ -368,8 +371,16 @@ def _preview_targets(year: Planner, account: Account) -> Preview:
     show = year.formatter.format_pledge_target
     return Preview(
         [(Word("Chỉ tiêu", "Targets"), len(imported))],
-        [targets.NAME.label, targets.VALUE.label],
-        [(item.name_vi, show(item.sense, str(item.value), item.measure)) for item in imported],
+        [targets.NAME.label, targets.VALUE.label, UNIT.label],
+        [
+            (
+                item.name_vi,
+                show(item.sense, str(item.value), item.measure),
+                ", ".join(map(year.formatter.name, item.of))
+                or year.t(EVERY_UNIT.vi, EVERY_UNIT.en),
+            )
+            for item in imported
+        ],
         {year.cycle: _replacing(year, IMPORTED_TARGETS, text, "chi-tieu/")},
     )
 
@@ -380,15 +391,21 @@ def _reuse_existing_codes(
     """
     Return the imported pledge targets with their codes assigned.
 
-    A target with the same name as one in the earlier pledge keeps that target's code and scope, so that years
-    can be compared.
+    A target with the same name as one in the earlier pledge keeps that target's code, so that years can be
+    compared. It keeps the scope too, unless the file assigns targets to units.
     """
-    old = {comparable(target.name_vi): target for target in earlier}
-    used = {target.target for target in old.values()}
+    names = [comparable(target.name_vi) for target in earlier]
+    has_scopes = any(target.of for target in imported) or len(set(names)) < len(names)
+
+    def key(target: TargetV2) -> tuple[str, tuple[str, ...]]:
+        return comparable(target.name_vi), target.of if has_scopes else ()
+
+    old = {key(target): target for target in earlier}
+    used = {target.target for target in earlier}
     free = (code for number in count(1) if (code := f"chi-tieu-{number}") not in used)
     result = []
     for target in imported:
-        same = old.pop(comparable(target.name_vi), None)
+        same = old.pop(key(target), None)
         update = (
             {"target": next(free)}
             if same is None

@@ -310,3 +310,11 @@ def test_a_units_total_adds_up_its_files():
 )
 def test_a_name_in_capitals_keeps_its_places(name):
     assert in_sentence_case(name.upper(), proper_names(["UBND xã Đông Anh"])) == name
+
+
+def test_a_documents_pictures_are_mentioned():
+    picture = "<w:p><w:r><w:pict><w:imagedata/></w:pict></w:r></w:p></w:body>"
+    raw = with_part(
+        docx(rows_of(TWO)), "word/document.xml", lambda xml: xml.replace("</w:body>", picture)
+    )
+    assert ["hình ảnh" in note.vi for note in opened(raw).notes] == [True]
