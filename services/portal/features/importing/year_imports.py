@@ -241,6 +241,13 @@ def _preview_scores(year: Planner, account: Account) -> Preview:
         table = table.model_copy(update={"step": _FINEST_STEP})
     values = list(_permitted_values(year, scores))
     changes = [*(_table_changes(year, table) if is_from_file else ()), *values]
+    if replaced := sum(
+        key in year.draft and year.draft[key].typed not in text for key, *text in values
+    ):
+        account.note(
+            f"Tệp sẽ thay {replaced} ô đang có nội dung khác trong bản nháp chưa ký.",
+            f"The file replaces different values in the unsigned draft. Cells affected: {replaced}.",
+        )
     scores.check_ranks(lambda: _ranks_with(year, changes, scores))
     if not values and not account.questions:
         account.ask(

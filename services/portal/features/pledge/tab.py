@@ -228,7 +228,7 @@ class _PledgeText:
         senses = {"at-least": t("ít nhất", "at least"), "at-most": t("không quá", "at most")}
         used = {key.split("/")[1] for key in year.draft if key.startswith("chi-tieu/+")}
         spare = sorted(used | {f"+{index:03}" for index in range(len(used) + _SPARE_ROWS)})
-        rows = []
+        rows, whose = [], ""
         for key, old in (
             *((item.target, dict(item)) for item in targets),
             *((key, {}) for key in ([] if self.lock else spare)),
@@ -254,6 +254,10 @@ class _PledgeText:
                     item.target for item in targets
                 }
                 self.targets.append({"target": free_name("ct", taken), **old, **values})
+            # Several units may have a target of the same name.
+            if (names := ", ".join(map(year.formatter.name, old.get("of", ())))) != whose:
+                rows.append(Row(names or t("Mọi đơn vị", "Every unit"), [], "section"))
+            whose = names
             rows.append(Row("", list(cells.values())))
         links = (
             []

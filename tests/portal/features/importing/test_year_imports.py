@@ -143,6 +143,23 @@ async def test_imported_targets_are_signed_with_the_draft(office):
     assert "Hồ sơ đúng hạn" in (await office.client.get(f"/nam/{CYCLE}/giao-uoc")).text
 
 
+async def test_a_units_targets_are_signed_as_its_own(office):
+    content = "Chỉ tiêu\tĐơn vị AA\tĐơn vị BB\nHồ sơ đúng hạn\t98%\t95%".encode()
+    _, changes = await import_into(office, "chi-tieu", content)
+    [targets] = map(json.loads, changes.values())
+    assert [target["of"] for target in targets] == [["AA"], ["BB"]]
+    await office.sign(SET_UP | changes | {"ky-giao-uoc/AA": day("20/3")})
+    page = text_of((await office.client.get(f"/nam/{CYCLE}/giao-uoc")).text)
+    assert page.count("đối với") == len(targets)
+
+
+async def test_an_import_says_that_it_replaces_unsigned_scores(office):
+    content = xlsx(rows_of(CONSOLIDATED))
+    for typed, is_said in (("58", False), ("57", True)):
+        text, _ = await import_into(office, "diem", content, {"tu-cham/AA/I.1": typed})
+        assert ("Tệp sẽ thay 1 ô" in text) == is_said
+
+
 def before_scores(line):
     return line.type.startswith("thidua.units.score-sheet-submitted")
 
