@@ -61,7 +61,7 @@ def _faults_of_rules(rules: u.HonourRulesSet) -> Iterator[str]:
             needed: str | None = row.base
             lower.append(row.short)
         else:
-            needed = (row.held or "?") if row.kind == "title" else None
+            needed = (row.held or "?") if row.kind == "holds" else None
             if row.kind == "class" and row.minimum is None:
                 yield Fact.HONOUR_WITHOUT_CLASS(row.short)
             if row.members is not None:

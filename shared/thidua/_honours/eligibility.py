@@ -114,9 +114,9 @@ class Eligibility:
             case "class" if year in record.classes:
                 rank = _CLASSES.index(record.classes[year])
                 return _verdict(rank >= _CLASSES.index(condition.minimum))
-            case "title" if year == self._year:
+            case "holds" if year == self._year:
                 return self._gets(record, condition.held or "")
-            case "title" if year in record.titles:
+            case "holds" if year in record.titles:
                 return _holds(record, condition.held or "", year)
             case "initiative" if year in record.initiatives:
                 best = max(map(_REACHES.index, record.initiatives[year]), default=-1)

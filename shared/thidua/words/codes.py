@@ -288,7 +288,7 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
     },
     "honour condition": {
         "class": ("Xếp loại", "Appraisal class"),
-        "title": ("Danh hiệu đã có", "Title held"),
+        "holds": ("Danh hiệu đã có", "Title held"),
         "initiative": ("Sáng kiến", "Initiative"),
         "service": ("Số năm công tác", "Service"),
         "undisciplined": ("Không bị kỷ luật", "Not disciplined"),

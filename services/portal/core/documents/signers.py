@@ -20,6 +20,9 @@ _TITLE_BY_KIND: Final = {
     "Cục": "Cục trưởng",
     "Ban": "Trưởng ban",
     "Phòng": "Trưởng phòng",
+    "Trường": "Hiệu trưởng",
+    "Trung tâm": "Giám đốc",
+    "Bệnh viện": "Giám đốc",
 }
 """The title of a body's head, by the words that begin its name. A longer beginning precedes a shorter one."""
 _COMMITTEE: Final = re.compile(r"(?:ủy ban nhân dân|uỷ ban nhân dân|ubnd)\b", re.IGNORECASE)

@@ -60,7 +60,7 @@ SERVICE: Final = ColumnSpec("service", Word("Số năm công tác", "Years of se
 ROW_YEAR: Final = ColumnSpec("year", Word("Năm", "Year"), "nam, nam hoc, nam xet, nam dat, nam cong nhan, nam khen thuong, nam danh gia, nam duoc tang", unlike="sinh")
 CLASS: Final = _yearly("class", "Xếp loại", "Appraisal class", "xep loai, danh gia, phan loai, muc do hoan thanh, xl, kq danh gia", "dang vien")
 TITLES: Final = _yearly(
-    "titles", "Danh hiệu, khen thưởng đã có", "Earlier titles", "danh hieu, khen thuong, da duoc tang, thi dua, dhtd",
+    "titles", "Danh hiệu, khen thưởng đã có", "Earlier titles", "danh hieu, khen thuong, da duoc tang, thanh tich da dat, thi dua, dhtd",
     "phieu, xac nhan, y kien, ngoai le, de nghi, dang ky, quyet dinh",
 )
 INITIATIVES: Final = _yearly("initiatives", "Sáng kiến", "Initiatives", "sang kien, ten sang kien, de tai, giai phap, sk, skkn", "cap sang kien")

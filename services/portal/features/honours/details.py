@@ -26,12 +26,14 @@ LABELS: Final = {
     "office": Word("Tên cơ quan ghi trên văn bản", "Office's name on the documents"),
     "parent": Word("Cơ quan chủ quản ghi ở đầu văn bản", "Parent body in the letterhead"),
     "powers": Word("Văn bản quy định chức năng, nhiệm vụ", "Text that defines the office's powers"),
+    "post": Word("Chức vụ người ký", "Signer's title"),
+    "achievement": Word("Thành tích ghi trên bằng, giấy", "Achievement on the certificates"),
     "signer": Word("Họ tên người ký", "Signer's name"),
     "superior": Word("Cấp trên nhận tờ trình", "Superior who gets the proposal"),
     "place": Word("Nơi ban hành văn bản", "Place of issue"),
     "salary": Word("Mức lương cơ sở (đồng)", "Base salary (đồng)"),
 }
-_OF_ONE_YEAR: Final = frozenset({"number", "day", "salary"})
+_OF_ONE_YEAR: Final = frozenset({"number", "day", "salary", "achievement"})
 
 
 def plain(text: str, limit: int = _MAX_LENGTH) -> str:

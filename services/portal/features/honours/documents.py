@@ -13,7 +13,7 @@ from services.portal.core.documents.facts import (
     expand_legal_reference,
     signature_block,
 )
-from services.portal.core.documents.signers import signer_title_for_organisation
+from services.portal.core.documents.signers import SignerTitle, signer_title_for_organisation
 from services.portal.features.honours.reasons import describe_condition, outcome_words
 from thidua._honours.eligibility import Verdict
 from thidua._honours.evaluation import paid_titles, votes_needed
@@ -58,7 +58,7 @@ def _achievement(check: Check, record: Record, year: int, names: Mapping[str, st
     met = [each for each, verdict in check.found if verdict >= Verdict.IF_GRANTED]
     if condition.kind == "service" and condition.members is None:
         return f"{year - (record.since or year)} năm công tác"
-    if condition.kind == "title":
+    if condition.kind == "holds":
         what = f"đạt danh hiệu {names[condition.held or '']}"
     elif condition.kind == "class" and condition.members is None:
         lowest = min(
@@ -66,7 +66,7 @@ def _achievement(check: Check, record: Record, year: int, names: Mapping[str, st
         )
         what = f"{WORDS['staff appraisal'][lowest].vi.lower()} nhiệm vụ"
     elif condition.kind == "initiative":
-        what = f"có sáng kiến {WORDS['reach'][condition.reach].vi.lower()}"
+        what = f"có sáng kiến {WORDS['reach'][condition.reach].vi.lower().partition(',')[0]}"
     else:
         what = describe_condition(condition.model_copy(update={"members": None})).vi.lower()
     if condition.members is not None:
@@ -88,7 +88,7 @@ class Papers:
     def __init__(self, sitting: Sitting) -> None:
         self._sitting, self._texts, self._year = sitting, sitting.details.texts, sitting.year
         self._office = self._texts["office"]
-        self._head = signer_title_for_organisation(self._office)
+        self._head = self._signer(self._office)
         self._namesakes = Counter((r.name, _position(r)) for r in sitting.records.values())
         awards = [(title, sitting.recipients(title)) for title in sitting.rules.titles]
         # Documents name the collectives first.
@@ -103,6 +103,10 @@ class Papers:
             f"{label.vi} {self._year}", self._sitting.request.now, tuple(blocks(self))
         )
         return a.without_needless_notice(paper) if not self._sitting.open_results else paper
+
+    def _signer(self, office: str) -> SignerTitle:
+        usual, typed = signer_title_for_organisation(office), self._texts["post"]
+        return usual if typed == usual.title else SignerTitle(typed, f"{typed} {office}")
 
     def _named(self, record: Record) -> str:
         """Return a person's name, with the birth date or code if a colleague has the same name and position."""
@@ -172,7 +176,8 @@ class Papers:
     def _quota(self, title: Honour) -> Iterator[a.Block]:
         if places := self._sitting.places.get(title.short):
             yield a.Paragraph(
-                f"Các trường hợp có dấu (*) được xét trong chỉ tiêu: nhiều nhất {places.places} {_RECIPIENTS[title.recipient]}."
+                f"Các trường hợp có dấu (*) được xét trong chỉ tiêu: nhiều nhất {places.places} {_RECIPIENTS[title.recipient]}, "
+                f"lấy theo số phiếu{'; bằng phiếu thì ưu tiên nữ' * places.quota.women_first}."
             )
 
     def _grounds(self, title: Honour) -> Callable[[Row], str]:
@@ -235,6 +240,8 @@ class Papers:
             yield from self._quota(title)
             more.append((a.Column("Kết luận", 44), partial(self._conclusion, title)))
             yield self._list(title, rows, *more)
+        if unknown := [self._named(row.record) for row in sitting.unknown_rows]:
+            yield a.Paragraph(f"Chưa đủ số liệu để xét một số danh hiệu: {'; '.join(unknown)}.")
         if held := [self._named(row.record) for row in sitting.rows.values() if row.record.on_hold]:
             yield a.Paragraph(f"Chưa xét trong đợt này: {'; '.join(held)}.")
         yield a.Paragraph(
@@ -386,21 +393,38 @@ class Papers:
             )
         )
 
-    def certificates(self, decision: HonoursDecided, sheet: FrozenSheet) -> dict[str, Certificate]:
-        """Return the certificates of a signed decision, by row and title. Erased and changed rows have none."""
+    def _certified(self, sheet: FrozenSheet) -> list[tuple[str, tuple[str, ...], Honour, Record]]:
+        """Return a key within the sheet, an identity across sheets, the title and the record of each award that has a certificate."""
         rows = [
             (n, row.facts())
             for n, row in enumerate(sheet.rows)
             if not (row.is_erased or row.is_changed)
         ]
         titles = sorted(self._sitting.rules.titles, key=lambda title: title.recipient != "division")
-        awards = [
-            (f"{number}-{index}", title, facts.record)
-            for index, title in enumerate(titles)
-            for number, facts in rows
-            if title.certificate and not title.upward and title.short in facts.granted
-        ]
-        head = signer_title_for_organisation(decision.name_vi)
+        awards, seen = [], Counter[tuple[str, ...]]()
+        for index, title in enumerate(titles):
+            for number, facts in rows:
+                record = facts.record
+                identity = (
+                    title.short,
+                    record.code or f"{record.name}, {record.birth}, {record.division}",
+                )
+                seen[identity] += 1
+                if title.certificate and not title.upward and title.short in facts.granted:
+                    awards.append(
+                        (f"{number}-{index}", (*identity, str(seen[identity])), title, record)
+                    )
+        return awards
+
+    def certificates(self, decision: HonoursDecided, sheet: FrozenSheet) -> dict[str, Certificate]:
+        """Return the certificates of a signed decision, by row and title. Erased and changed rows have none."""
+        awards = self._certified(sheet)
+        # A correction keeps the running numbers of the certificates that may already be printed.
+        serials: dict[tuple[str, ...], int] = {}
+        for each in (*self._sitting.superseded_sheets, sheet):
+            for _, identity, _, _ in self._certified(each):
+                serials.setdefault(identity, len(serials) + 1)
+        head = self._signer(decision.name_vi)
         return {
             key: Certificate(
                 issuer=head.in_full,
@@ -408,15 +432,15 @@ class Papers:
                 is_title=title.kind == "title",
                 recipient=_addressed(record),
                 belongs_to=", ".join(filter(None, (_position(record), decision.name_vi))),
-                achievement=f"Đã có thành tích trong phong trào thi đua năm {decision.year}",
+                achievement=self._texts["achievement"],
                 decision_number=decision.decision,
                 decided_on=decision.decided_on,
                 place=self._texts["place"],
                 signer_title=head.title,
                 signer_name=self._texts["signer"],
-                serial=serial,
+                serial=serials[identity],
             )
-            for serial, (key, title, record) in enumerate(awards, 1)
+            for key, identity, title, record in awards
         }
 
 

@@ -39,7 +39,7 @@ from services.portal.features.importing.import_page import (
 )
 from services.portal.features.rulebook.honour_rules import honour_rules_for
 from thidua._honours.evaluation import votes_needed
-from thidua.clock import local_day
+from thidua.clock import LOCAL, local_day
 from thidua.contracts import units as u
 from thidua.excel.faults import WorkbookError
 
@@ -169,10 +169,11 @@ class _HonourPages(DeskPages):
         if sitting.account.questions:
             action = ""
         elif action == "luu" or (action == "chot" and sitting.decision):
-            content = sitting.workbook(is_final=action == "chot" or sitting.is_signed)
-            return _download(
-                content, f"so-thi-dua-ca-nhan-{sitting.year}{'-da-chot' * (action == 'chot')}.xlsx"
+            mark = f"-da-chot-{sitting.request.now.astimezone(LOCAL):%Y%m%d-%H%M}" * (
+                action == "chot"
             )
+            content = sitting.workbook(is_final=action == "chot" or sitting.is_signed)
+            return _download(content, f"so-thi-dua-ca-nhan-{sitting.year}{mark}.xlsx")
         elif name in DOCUMENTS and extension in MEDIA:
             return _download(
                 self._document(sitting, name, extension), f"{name}-{sitting.year}.{extension}"

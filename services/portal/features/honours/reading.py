@@ -195,11 +195,14 @@ class Reading:
             )
 
     def _is_rejected(self, row: Row) -> bool:
-        """Return whether a row says that its initiative or award was not recognised."""
-        cell = row.take(columns.RESULT)
-        if not cell.text or row.cells(columns.CLASS):
+        """Return whether a row of a list of awards or initiatives says that its item was not recognised."""
+        if columns.CLASS.key in row.table.columns or not row.cells(columns.RESULT):
             return False
-        return not self._means_yes(cell, "đã được công nhận", "recognised")
+        return not self._is_recognised(row.take(columns.RESULT))
+
+    def _is_recognised(self, result: Cell) -> bool:
+        has_level = words.reach_in(result.text) and not _DOUBT.search(result.text)
+        return bool(has_level) or self._means_yes(result, "đã được công nhận", "recognised")
 
     def _means_yes(self, cell: Cell, vi: str, en: str, text: str = "") -> bool:
         """Return whether a text affirms what *vi* and *en* say, asking once for all cells that have it."""
@@ -323,7 +326,8 @@ class Reading:
 
     def _read_discipline(self, fact: _Fact) -> None:
         years = [] if fact.year else re.findall(r"(?<!\d)(?:19|20)\d\d(?!\d)", fact.cell.text)
-        if (years and not _DOUBT.search(fact.cell.text)) or self._is_ticked(fact):
+        is_sanction = normalise_words(fact.cell.text) in words.SANCTIONS
+        if is_sanction or (years and not _DOUBT.search(fact.cell.text)) or self._is_ticked(fact):
             fact.record.disciplined += map(int, years or [fact.year or self._table_year])
 
     def _read_hold(self, fact: _Fact) -> None:
@@ -355,12 +359,19 @@ class Reading:
         # With a column for the level, the cell has the name of one initiative.
         parts = [fact.cell.single_line_text] if stated else self._parts(fact, history)
         for part in parts:
-            is_doubtful = _DOUBT.search(part) and not fact.row.cells(columns.RESULT)
+            result = fact.row.take(columns.RESULT)
+            if result.text and not self._is_recognised(result):
+                continue
+            is_doubtful = not result.text and (
+                _DOUBT.search(part) or columns.RESULT.key in fact.row.table.columns
+            )
             if is_doubtful and not self._means_yes(
                 fact.cell, "có sáng kiến được công nhận", "a recognised initiative", part
             ):
                 continue
-            reach: Any = words.reach_in(part) or words.reach_in(fact.column.heading)
+            reach: Any = next(
+                filter(None, map(words.reach_in, (result.text, part, fact.column.heading))), None
+            )
             if stated:
                 reach = self._reach(stated[0])
             elif reach is None:

@@ -102,7 +102,7 @@ def describe_condition(condition: HonourCondition) -> Word:
                 f"xếp loại {least.vi.lower()}{above.vi}{run.vi}",
                 f"class {least.en.lower()}{above.en}{run.en}",
             )
-        case "title":
+        case "holds":
             vi, en = f"đạt {condition.held}{run.vi}", f"holds {condition.held}{run.en}"
         case "initiative":
             reach = WORDS["reach"][condition.reach]

@@ -19,6 +19,7 @@ from datetime import date
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Final
 
+from services.portal.core.documents.signers import signer_title_for_organisation
 from services.portal.core.tables.account import Account
 from services.portal.core.tables.cells import Problem
 from services.portal.features.honours.details import LABELS, Details, plain, stored_details
@@ -176,6 +177,7 @@ class Sitting:
         self.recorded_salary, statutory = self.registry.salary(day), law.salary(day)
         defaults = {
             "office": self.offices[self.office],
+            "achievement": f"Đã có thành tích trong phong trào thi đua năm {self.year}",
             "parent": self.letterhead.parent or "",
             "superior": self.letterhead.parent or "",
             "place": self.letterhead.place or "",
@@ -184,6 +186,7 @@ class Sitting:
         texts.update(
             {name: text for name, text in defaults.items() if not texts[name]}, unit=self.office
         )
+        texts["post"] = texts["post"] or signer_title_for_organisation(texts["office"]).title
         if self.recorded_salary:
             texts["salary"] = display_number(self.recorded_salary)
         self.salary = self.details.whole("salary") or 0
@@ -267,8 +270,14 @@ class Sitting:
         texts, day = self.details.texts, self.details.day
         if not self.council_size and any(title.votes is not None for title in self.rules.titles):
             yield "council", Word("Hãy ghi một số, ví dụ 9.", "Enter a number, such as 9.")
-        if not texts["number"]:
-            yield "number", Word("Hãy ghi số, ví dụ 215/QĐ-STP.", "Enter it, such as 215/QĐ-STP.")
+        if not re.match(r"[^/]+/.", texts["number"]):
+            yield (
+                "number",
+                Word(
+                    "Hãy ghi cả số và ký hiệu, ví dụ 215/QĐ-STP.",
+                    "Enter the number and symbol, such as 215/QĐ-STP.",
+                ),
+            )
         if day is None:
             yield "day", Word("Hãy ghi ngày/tháng/năm.", "Write day/month/year.")
         elif day.year < self.year or day > self.today:
@@ -377,12 +386,14 @@ class Sitting:
         return any(row.is_changed for row in sheet.rows) or not sheet.root
 
     @property
-    def is_withdrawn(self) -> bool:
-        """Whether the workbook has the sheet of a decision on this year that was withdrawn."""
-        own = (sheet for sheet in self.sheets if sheet.name.startswith(f"Chốt {self.year}"))
-        return self.signed is None and any(
-            sheet.root in self.registry.honour_roots for sheet in own
-        )
+    def superseded_sheets(self) -> list[FrozenSheet]:
+        """The sheets of this year's decisions that were corrected or withdrawn, oldest first."""
+        own = (sheet for sheet in self.sheets[::-1] if sheet.name.startswith(f"Chốt {self.year}"))
+        return [
+            sheet
+            for sheet in own
+            if sheet.root in self.registry.honour_roots and not self._is_signed(sheet)
+        ]
 
     @property
     def damaged_sheets(self) -> list[str]:

@@ -33,7 +33,10 @@ REACHES: Final = _by_spelling(
 SEXES: Final = _by_spelling(male="nam, ong, m", female="nu, ba, f")
 MARKS: Final = _by_spelling(
     yes="x, v, co, 1, dat, tang, dong y, true, cong nhan, duoc cong nhan, da cong nhan",
-    no="khong, 0, khong co, khong tang, false, khong dat, khong cong nhan, khong duoc cong nhan",
+    no="khong, 0, khong co, khong tang, false, khong dat, khong cong nhan, khong duoc cong nhan, chua cong nhan",
+)
+SANCTIONS: Final = frozenset(
+    {"khien trach", "canh cao", "ha bac luong", "giang chuc", "cach chuc", "buoc thoi viec"}
 )
 _REACH: Final = re.compile(rf"(?:^|\bcap )({'|'.join(REACHES)})$|^cap ({'|'.join(REACHES)})\b")
 

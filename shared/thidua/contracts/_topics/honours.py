@@ -80,7 +80,7 @@ class HonourCondition(Value):
     """
     One condition of a title. A title is earned by meeting all conditions of any one of its routes.
 
-    ``class`` needs the appraisal *minimum*, and ``title`` the title *held*, in each of the last *years*.
+    ``class`` needs the appraisal *minimum*, and ``holds`` the title *held*, in each of the last *years*.
     ``initiative`` needs *number* initiatives of at least that *reach* within them. ``service`` needs *years*
     of service, or *women_years* of a woman. ``attested`` is a human judgement. With *members*, the condition
     tests a division's members: that percentage of them must meet it, or any one if it is 0.
@@ -88,7 +88,7 @@ class HonourCondition(Value):
 
     short: Abbreviation
     route: _Small = 1
-    kind: Literal["class", "title", "initiative", "service", "undisciplined", "attested"]
+    kind: Literal["class", "holds", "initiative", "service", "undisciplined", "attested"]
     years: _Small = 1
     minimum: Appraisal | None = None
     held: Abbreviation | None = None
@@ -165,7 +165,7 @@ class HonourRulesSet(RegistryEvent):
             ),
             labels={
                 "unit": _OFFICE_FIELD,
-                "titles": FieldWords("Danh hiệu, hình thức khen thưởng", "Titles and commendations", "Ghi từ thấp đến cao.", "List the lower ones first."),
+                "titles": FieldWords("Danh hiệu, hình thức khen thưởng", "Titles and commendations", "Ghi từ thấp đến cao. Đã so với văn bản thì bỏ dấu “Chưa đối chiếu văn bản”.", "List the lower ones first. Untick “Unverified” once you have checked a title."),
                 "titles/short": FieldWords("Viết tắt", "Abbreviation"),
                 "titles/also": FieldWords("Cách viết khác", "Other spellings"),
                 "titles/recipient": FieldWords("Tặng cho", "For", codes="who"),

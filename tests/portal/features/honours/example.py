@@ -161,7 +161,7 @@ class Clerk:
 
     def reasons(self, code, title):
         return text_of(
-            re.search(rf'data-head="{title}"[^>]*>(.*?)<select', self._rows[code][1], re.DOTALL)[1]
+            re.search(rf'data-title="{title}"[^>]*>(.*?)<select', self._rows[code][1], re.DOTALL)[1]
         )
 
     @property
@@ -169,13 +169,13 @@ class Clerk:
         """Each row's cells other than "not eligible", and its reward, by staff code or name."""
         table = {}
         for code, (_, row) in self._rows.items():
-            cells = re.findall(r'data-head="([^"]+)".*?<summary>(.*?)</summary>', row, re.DOTALL)
+            cells = re.findall(r'data-title="([^"]+)".*?<summary>(.*?)</summary>', row, re.DOTALL)
             shown = {
                 title: text_of(text)
                 for title, text in cells
                 if text_of(text) not in {"Không đạt", "Chưa xác nhận"}
             }
-            reward = text_of(row.rpartition('<td class="n">')[2]).replace(".", "")
+            reward = text_of(row.rpartition('class="n">')[2]).replace(".", "")
             table[code] = shown | ({"đồng": int(reward)} if reward else {})
         return table
 

@@ -195,3 +195,26 @@ def test_a_row_with_only_a_text_is_not_taken_for_a_person():
         to_xlsx({"DS": [["Họ tên", "Xếp loại 2026"], ["Lê A", "Tốt"], ["Hết danh sách"]]})
     )
     assert (len(records), "Is it a person in the list?" in question.problem.en) == (1, True)
+
+
+@pytest.mark.parametrize(
+    ("result", "counted", "questions"),
+    [
+        ("Không công nhận", [], 0),
+        ("Đạt cấp tỉnh", ["province"], 0),
+        ("Đạt", ["office"], 0),
+        ("", [], 1),
+        ("Chờ xét cấp tỉnh", [], 1),
+    ],
+)
+def test_an_initiative_beside_the_class_follows_its_result(result, counted, questions):
+    rows = [
+        ["Họ tên", "Xếp loại", "Tên sáng kiến", "Kết quả công nhận"],
+        ["Lê A", "Tốt", "Số hóa", result],
+    ]
+    [record], asked = read(to_xlsx({"2026": rows}))
+    assert (record.classes, record.initiatives, len(asked)) == (
+        {2026: "good"},
+        {2026: counted},
+        questions,
+    )

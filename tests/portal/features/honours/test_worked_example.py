@@ -144,6 +144,10 @@ async def test_a_cleared_person_is_added_by_a_correction(clerk, audit):
     second, [event] = await clerk.sign()
     assert (event["data"]["reward"], bool(event["correction"])) == (18_480_000, True)
     assert audit(second) == ("HOLDS", ["its decision was corrected since"])
+    # S10 precedes S08's certificate in the list, but gets the next free running number.
+    for each in (clerk, await Clerk(clerk.office).open(second)):
+        serials = re.findall(r"Số sổ vàng: (\d+)", words_of(await each.download("in")))
+        assert serials == ["01", "02", "03", "04", "06", "05"]
 
 
 async def test_a_completed_history_settles_what_was_unknown(clerk):
