@@ -401,7 +401,8 @@ class Papers:
             if not (row.is_erased or row.is_changed)
         ]
         titles = sorted(self._sitting.rules.titles, key=lambda title: title.recipient != "division")
-        awards, seen = [], Counter[tuple[str, ...]]()
+        awards: list[tuple[str, tuple[str, ...], Honour, Record]] = []
+        seen = Counter[tuple[str, ...]]()
         for index, title in enumerate(titles):
             for number, facts in rows:
                 record = facts.record

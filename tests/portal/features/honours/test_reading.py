@@ -218,3 +218,15 @@ def test_an_initiative_beside_the_class_follows_its_result(result, counted, ques
         {2026: counted},
         questions,
     )
+
+
+def test_the_figures_in_the_name_of_an_initiative_are_not_its_year_or_number():
+    [person] = exactly(
+        **{
+            "2026": [
+                ["Họ tên", "Xếp loại", "Tên sáng kiến"],
+                ["Lê A", "Tốt", "5 giải pháp cho giai đoạn 2021-2025"],
+            ]
+        }
+    )
+    assert person.initiatives == {2026: ["office"]}
