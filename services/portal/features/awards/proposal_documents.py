@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
+from math import inf
 from typing import TYPE_CHECKING, Final
 
 from services.portal.core.documents.blocks import (
@@ -83,8 +84,9 @@ def _proposal_table(facts: DocumentData, proposed: list[Award]) -> Table:
     ranked = facts.ranking
     ranks = {line.unit: line for line in ranked.rows} if ranked else {}
     ballots = {ballot.ballot: ballot for ballot in list_ballots(facts.read, facts.cycle)}
+    places = {unit: line.rank for unit, line in ranks.items()}
     rows = []
-    for place, item in enumerate(proposed, 1):
+    for place, item in enumerate(sorted(proposed, key=lambda one: places.get(one.unit, inf)), 1):
         line = ranks.get(item.unit)
         votes = "–" if item.votes is None else f"{item.votes}"
         if ballot := ballots.get(item.ballot or ""):

@@ -50,6 +50,11 @@ def _build(year: Planner) -> list[Table]:
         year.lock(OFFICER, old),
         version=old,
     )
+    if old and state.ranking and old.data.ranking != state.ranking.version and not file.is_changed:
+        file.note = t(
+            "Tờ trình đã gửi theo bảng xếp hạng cũ. Khi bảng mới đã được thông qua, đính kèm tờ trình mới tại đây và ký thì hết cảnh báo.",
+            "This submission rests on the old ranking. Once the new one is approved, attach the new submission here and sign to clear the warning.",
+        )
     day = year.act("to-trinh/ngay", t("Ngày gửi", "Sent on"), OFFICER, old)
     cells = [file, day, *_minutes_cell(year, day.value)]
     if day.is_changed and day.value is None:

@@ -284,11 +284,14 @@ def _changes_annex(facts: DocumentData, after: int) -> list[Block]:
     undone = _reopenings_closed_again(facts) if changes else set()
     changes = [item for item in changes if item.position not in undone]
     formatter = facts.formatter
-    originals = timeline_entries_at_positions(facts.read, [change.original for change in changes])
+    entries = timeline_entries_at_positions(
+        facts.read, [at for change in changes for at in (change.original, change.position)]
+    )
     rows = tuple(
         (
             display_date(to_day(change.rx)),
-            f"{_author(facts, change.source, change.position)} {formatter.label('replaces', change.change)} nội dung “{originals[change.original].vi}”",
+            f"{_author(facts, change.source, change.position)} {formatter.label('replaces', change.change)} nội dung “{entries[change.original].vi}”"
+            + (f" thành “{entries[change.position].vi}”" if change.change == "corrected" else ""),
             change.reason or "",
         )
         for change in changes

@@ -26,7 +26,7 @@ from services.portal.core.documents.facts import (
 from services.portal.core.documents.subjects import current_and_former_members, year_subject_if
 from services.portal.core.rendering.formatting import NOTHING
 from services.reporting.projections.classes import read_performance_classes
-from services.reporting.projections.scoring.ranking import find_ranking, rankings
+from services.reporting.projections.scoring.ranking import find_ranking, rankings, self_scores
 from services.reporting.projections.scoring.score_queries import has_agreed_scores, read_unit_scores
 from services.reporting.projections.scoring.scores import assessments, sheets, teams
 
@@ -235,7 +235,7 @@ def ranking_table(
     columns = _POINT_COLUMNS | (
         _AGREED_COLUMN if has_agreed_scores(facts.read, facts.cycle) else {}
     )
-    scored = {row["unit"] for row in facts.read.rows(sheets, cycle=facts.cycle)}
+    scored = self_scores(facts.read, ranked)
     # The extra columns need the room of those that contain only zeros.
     points = {
         field: column

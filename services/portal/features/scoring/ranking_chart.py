@@ -13,7 +13,7 @@ from math import ceil, floor
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Iterator, Mapping, Sequence
 
     from services.reporting.projections.scoring.ranking import RankedUnit
 
@@ -25,7 +25,7 @@ class ChartPoint(NamedTuple):
 
     row: RankedUnit
     total_at: str
-    self_score_at: str
+    self_score_at: str | None
 
 
 class RankingChart(NamedTuple):
@@ -35,9 +35,11 @@ class RankingChart(NamedTuple):
     ticks: list[tuple[int, str]]
 
 
-def ranking_chart(rows: Sequence[RankedUnit]) -> RankingChart | None:
+def ranking_chart(
+    rows: Sequence[RankedUnit], self_scores: Mapping[str, str]
+) -> RankingChart | None:
     """Return the chart of a ranking's rows, or ``None`` if there is nothing to compare."""
-    scores = {Decimal(score) for row in rows for score in (row.total, row.self_score)}
+    scores = {Decimal(score) for score in (*(row.total for row in rows), *self_scores.values())}
     if len(rows) < 2 or len(scores) < 2:  # noqa: PLR2004 - a comparison needs two
         return None
     step = _tick_step(max(scores) - min(scores))
@@ -46,8 +48,9 @@ def ranking_chart(rows: Sequence[RankedUnit]) -> RankingChart | None:
     def axis_position(score: str | int) -> str:
         return f"{(Decimal(score) - low) * 100 / (high - low):.1f}"
 
+    own = {unit: axis_position(score) for unit, score in self_scores.items()}
     return RankingChart(
-        [ChartPoint(row, axis_position(row.total), axis_position(row.self_score)) for row in rows],
+        [ChartPoint(row, axis_position(row.total), own.get(row.unit)) for row in rows],
         [(tick, axis_position(tick)) for tick in range(low, high + 1, step)],
     )
 

@@ -22,6 +22,7 @@ from services.reporting.projections.scoring.ranking import (
     find_ranking,
     ranking_versions,
     rulebook_of_ranking,
+    self_scores,
 )
 from services.reporting.projections.scoring.score_queries import (
     Scores,
@@ -71,10 +72,12 @@ def _pages(site: Site, language: str) -> APIRouter:
             rules = rulebook_of_ranking(read, found_ranking) if found_ranking else None
             previous = find_ranking(read, next_year(cycle, int(cycle.rpartition("/")[2]) - 1))
             lines = found_ranking.rows if found_ranking else []
+            own = self_scores(read, found_ranking) if found_ranking else {}
             return {
                 "ranking": found_ranking,
                 "old_ranks": {line.unit: line.rank for line in previous.rows} if previous else {},
-                "chart": ranking_chart(lines),
+                "self_scores": own,
+                "chart": ranking_chart(lines, own),
                 "versions": versions,
                 "is_agreed": has_agreed_scores(read, cycle),
                 "table": rules.rules.scoring if rules else None,

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from decimal import Decimal
 from typing import TYPE_CHECKING, Any, cast
 
 from services.reporting.columns import (
@@ -17,6 +18,7 @@ from services.reporting.columns import (
     timestamp_column,
 )
 from services.reporting.projection import Projection
+from services.reporting.projections.conference.conferences import list_conferences
 from services.reporting.projections.recording.records import open_disputes
 from services.reporting.projections.rulebook.rules import (
     Rulebook,
@@ -25,7 +27,8 @@ from services.reporting.projections.rulebook.rules import (
     rulebooks,
 )
 from services.reporting.projections.scoring.score_queries import findings_in_force
-from services.reporting.projections.scoring.scores import adjustments, deductions
+from services.reporting.projections.scoring.scores import adjustments, deductions, sheets
+from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
@@ -64,6 +67,8 @@ rankings = define_table(
     position_column(),
     position_column("accepted_at", "mục ghi việc chấp nhận", "log position of the acceptance"),
     position_column("approved_at", "mục thông qua", "log position of the approval"),
+    code_column("accepted_by", "hội nghị chấp nhận", "conference that accepted it"),
+    code_column("approved_by", "hội nghị thông qua", "conference that approved it"),
 )
 standings = define_table(
     "standings",
@@ -95,6 +100,8 @@ ranking_rulebooks = define_table(
 )
 
 RANKING = Projection("ranking", "Xếp hạng", "Ranking", 3, rankings, standings, ranking_rulebooks)
+_ACCEPTANCE = ("accepted", "accepted_at", "accepted_by")
+_APPROVAL = ("approved", "approved_at", "approved_by")
 _Decision = u.ScoreCorrectedV4 | s.ScoreReviewedV2 | s.PointsDeducted
 _DECISIONS: tuple[type[_Decision], ...] = (u.ScoreCorrectedV4, s.ScoreReviewedV2, s.PointsDeducted)
 
@@ -107,7 +114,7 @@ def _on_ranking_consolidated(
     latest = _latest_ranking_row(entry, rows)
     if latest is not None and latest["version"] == data.version:
         # Scoring closed again with the same result, so the results that rest on it keep their basis.
-        kept = (*published, "accepted", "accepted_at", "approved", "approved_at")
+        kept = (*published, *_ACCEPTANCE, *_APPROVAL)
         published = {name: latest[name] for name in kept}
     rows.put(
         rankings,
@@ -194,6 +201,7 @@ def _on_scores_accepted(entry: ProjectedEntry, data: b.ScoresAccepted, rows: Buf
         data.ranking,
         accepted=entry.effective_time,
         accepted_at=entry.position,
+        accepted_by=data.conference,
     )
 
 
@@ -201,14 +209,14 @@ def _on_scores_accepted(entry: ProjectedEntry, data: b.ScoresAccepted, rows: Buf
 def _on_score_acceptance_withdrawn(
     entry: ProjectedEntry, item: b.ScoresAccepted, rows: BufferedRows
 ) -> None:
-    rows.upsert(rankings, entry.subject, item.ranking, accepted=None, accepted_at=None)
+    rows.upsert(rankings, entry.subject, item.ranking, **dict.fromkeys(_ACCEPTANCE))
 
 
 @RANKING.on_withdrawn(b.RankingApproved)
 def _on_ranking_approval_withdrawn(
     entry: ProjectedEntry, item: b.RankingApproved, rows: BufferedRows
 ) -> None:
-    rows.upsert(rankings, entry.subject, item.ranking, approved=None, approved_at=None)
+    rows.upsert(rankings, entry.subject, item.ranking, **dict.fromkeys(_APPROVAL))
 
 
 @RANKING.on(b.RankingApproved)
@@ -221,6 +229,7 @@ def _on_ranking_approved(
         data.ranking,
         approved=entry.effective_time,
         approved_at=entry.position,
+        approved_by=data.conference,
     )
 
 
@@ -294,8 +303,8 @@ def find_ranking(read: ReadSnapshot, cycle: str, version: int | None = None) -> 
         newest=head is all_versions[-1],
         rulebook=head["rulebook"],
         rx=head["rx"],
-        accepted=head["accepted"],
-        approved=head["approved"],
+        accepted=_time_of_act(read, cycle, head["accepted_by"], head["accepted"]),
+        approved=_time_of_act(read, cycle, head["approved_by"], head["approved"]),
         left_out=head["left_out"],
         left_out_reasons=head["left_out_reasons"] or {},
         rows=[
@@ -311,6 +320,35 @@ def find_ranking(read: ReadSnapshot, cycle: str, version: int | None = None) -> 
         outdated=head is not all_versions[-1] or head["outdated_at"] is not None,
         outdated_units=head["outdated_units"] or [],
     )
+
+
+def _time_of_act(
+    read: ReadSnapshot, cycle: str, conference: str | None, recorded: str | None
+) -> str | None:
+    """
+    Return the time of an act of *conference* whose event took effect at *recorded*.
+
+    As in the minutes, a conference that was entered afterwards has one date, which a correction can move. One
+    that was adjourned sat on several days, so its acts keep their own.
+    """
+    if conference is None or recorded is None:
+        return recorded
+    held = {one.conference: one for one in list_conferences(read, cycle)}.get(conference)
+    if held is None or not held.recorded_afterwards or held.resumes or held.starts is None:
+        return recorded
+    is_same_day = local_day(parse_instant(held.starts)) == local_day(parse_instant(recorded))
+    return recorded if is_same_day else held.starts
+
+
+def self_scores(read: ReadSnapshot, ranking: Ranking) -> dict[str, str]:
+    """Return the self-score of each unit that scored itself. The ranking itself has a zero for the others."""
+    rows = read.rows(sheets, cycle=ranking.cycle)
+    scored = {row["unit"] for row in rows if row["position"] < ranking.position}
+    return {
+        line.unit: line.self_score
+        for line in ranking.rows
+        if line.unit in scored or Decimal(line.self_score)
+    }
 
 
 def rulebook_of_ranking(read: ReadSnapshot, ranking: Ranking) -> Rulebook | None:

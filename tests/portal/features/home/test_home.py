@@ -123,11 +123,12 @@ def test_the_style_sheets_use_nothing_that_office_browsers_lack():
 
 
 def ranked(*scores):
-    return [SimpleNamespace(total=total, self_score=self_score) for total, self_score in scores]
+    rows = [SimpleNamespace(unit=unit, total=total) for unit, (total, _) in enumerate(scores)]
+    return rows, {unit: own for unit, (_, own) in enumerate(scores)}
 
 
 def test_the_chart_spreads_close_scores_over_a_labelled_axis():
-    chart = ranking_chart(ranked(("98.5", "98"), ("94", "95.5")))
+    chart = ranking_chart(*ranked(("98.5", "98"), ("94", "95.5")))
 
     assert [tick for tick, _ in chart.ticks] == [94, 95, 96, 97, 98, 99]
     assert [(dot.total_at, dot.self_score_at) for dot in chart.dots] == [
@@ -138,11 +139,11 @@ def test_the_chart_spreads_close_scores_over_a_labelled_axis():
 
 @pytest.mark.parametrize("scores", [("1000", "0"), ("0.02", "0.01"), ("3", "-7.5")])
 def test_the_axis_holds_every_score_with_few_labels(scores):
-    chart = ranking_chart(ranked(*((score, score) for score in scores)))
+    chart = ranking_chart(*ranked(*((score, score) for score in scores)))
 
     assert 2 <= len(chart.ticks) <= 7
     assert all(0 <= float(dot.total_at) <= 100 for dot in chart.dots)
 
 
 def test_equal_scores_have_no_chart():
-    assert ranking_chart(ranked(("90", "90.0"), ("90.00", "90"))) is None
+    assert ranking_chart(*ranked(("90", "90.0"), ("90.00", "90"))) is None

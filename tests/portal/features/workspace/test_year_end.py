@@ -120,6 +120,71 @@ async def test_the_draft_that_replaces_a_sent_submission_carries_no_warning(offi
     assert "vẫn ghi Đơn vị AA chủ trì" in (await office.post("", {"lanh-dao/0": "CC"})).text
 
 
+@pytest.mark.parametrize("is_corrected", [False, True])
+async def test_the_date_of_an_approval_follows_the_conference(office, is_corrected):
+    await office.sign(DECIDED | {"to-trinh/tep": FILE, "to-trinh/ngay": day("28/11")})
+    if is_corrected:
+        await office.sign(scores(DD=(41, 30)))
+        await office.sign({"hoi-nghi/thong-qua": "yes"})
+
+    await office.sign({"hoi-nghi/ngay": day("24/11")})
+
+    for query in ("", "?version=1"):
+        page = await office.client.get(f"/nam/{CYCLE}/xep-hang{query}")
+        assert f"Hội nghị thông qua ngày {day('24/11')}" in text_of(page.text)
+    assert "-11-24T" in (await office.api("ranking"))["accepted"]
+
+
+async def test_the_annex_of_the_minutes_gives_the_corrected_value(office):
+    await office.sign(DECIDED)
+    await office.sign({"hoi-nghi/dia-diem": "Nhà khách"})
+
+    [held] = await office.api("conferences")
+    page = await office.client.get(f"/nam/{CYCLE}/van-ban/bien-ban-hoi-nghi/{held['conference']}")
+
+    old, new = text_of(page.text).partition("PHỤ LỤC")[2].split("” thành “")
+    assert "Hội trường" in old
+    assert "Nhà khách" in new
+
+
+async def test_the_ranking_shows_no_self_score_for_a_unit_that_gave_none(tmp_path):
+    office = new_cluster(tmp_path)
+    bonus = {"cum-cham/BB/thuong-nhap-thay": "1", "ghi-chu/BB/thuong-nhap-thay": "Sáng kiến"}
+    await office.sign(YEAR | scores("tu-cham", CC=(59, 40)) | bonus)
+
+    page = html.fromstring((await office.client.get(f"/nam/{CYCLE}/xep-hang")).text)
+
+    assert page.xpath("(//table)[1]/tbody/tr/td[3]/text()") == ["99,0", "–", "–", "–"]
+    assert page.xpath("//td[@class='outcome']//summary/text()") == ["điểm thưởng"]
+    assert len(page.xpath("//circle[@class='self']")) == 1
+    assert page.xpath("//li[@class='axis']//text/text()")[0] == "70"
+    assert float((await office.api("ranking"))["rows"][1]["self_score"]) == 0
+
+
+async def test_a_submission_is_replaced_after_a_new_ranking(office):
+    await office.sign(DECIDED | {"to-trinh/tep": FILE, "to-trinh/ngay": day("28/11")})
+    hint = "đính kèm tờ trình mới tại đây"
+    assert hint not in await office.tab("khen-thuong")
+    await office.sign(scores(BB=(60, 40)))
+    await office.sign({"hoi-nghi/thong-qua": "yes"})
+    assert hint in await office.tab("khen-thuong")
+    draft = await office.client.get(f"/nam/{CYCLE}/van-ban/to-trinh", follow_redirects=True)
+    listed = text_of(draft.text).partition("DANH SÁCH")[2]
+    assert listed.index("1 Đơn vị BB") < listed.index("2 Đơn vị CC")
+
+    await office.sign({"to-trinh/tep": FILE.replace("ab", "cd")})
+
+    page = await office.tab("khen-thuong")
+    assert hint not in page
+    assert "Tờ trình, báo cáo đã gửi" not in page
+
+
+async def test_the_progress_tab_asks_for_no_key_before_the_browser_has_looked_for_one(office):
+    page = await office.client.get(f"/ban-lam-viec/{office.code}/nam/{CYCLE}")
+
+    assert html.fromstring(page.text).xpath("//*[@id='unseen'][@hidden]")
+
+
 async def test_a_change_that_leaves_the_ranking_as_it_is_outdates_nothing(office):
     await office.sign(DECIDED)
     report = {"bao-cao/yearly/AA/ngay": day("14/11")}
