@@ -15,6 +15,7 @@ that nobody foresaw cannot lose a value unnoticed. The user's answers are a flat
 
 from __future__ import annotations
 
+import re
 from contextlib import contextmanager
 from hashlib import sha256
 from textwrap import shorten
@@ -39,6 +40,8 @@ TITLE: Final = Word("Tiêu đề, lời văn ngoài bảng", "Title or text outs
 SIGNATURE: Final = Word("Phần ký, ghi chú", "Signature block or remark")
 REMARK: Final = Word("Ghi chú, sổ không lưu", "A remark that is not kept")
 _MAX_QUOTED: Final = 8
+_SENTENCE_END: Final = re.compile(r"(?:[;,]|(?<!\.)(?<!v\.v)\.)$")
+_ODD_END: Final = re.compile(r"[^\w)\]>%‰+”’\"'…?.]$|_$|[^\w.)%”\"…]\.$")
 _HIDDEN: Final = Word("Ẩn trong tệp", "Hidden in the file")
 
 
@@ -72,6 +75,8 @@ class Account:
         """The reason why a cell is ignored, or ``None`` if it is used."""
         self.questions: list[Question] = []
         self.answered: list[Question] = []
+        self.assumed: dict[str, tuple[Question, str]] = {}
+        """The choices that need no answer but can be changed, each with the option in force."""
         self.notes: dict[Word, None] = {}
         self.totals: set[str] = set()
         """The computed totals, which the text around a table may repeat."""
@@ -133,6 +138,29 @@ class Account:
             self._asked.add(key)
             (self.answered if answer else self.questions).append(Question(problem, key, options))
         return answer
+
+    def assume(self, problem: Problem, options: Mapping[str, Word], default: str) -> str:
+        """Return the user's choice among *options* or else *default*, and offer the choice on the page."""
+        key = f"hoi/{digest(problem.en, default)}"
+        answer = self.answers[key] if self.answers.get(key) in options else default
+        self.assumed[key] = Question(problem, key, options), answer
+        return answer
+
+    def tidy_name(self, cell: Cell) -> str:
+        """Return a name without the punctuation of the list that it is in, and ask about any other sign at its end."""
+        name = _SENTENCE_END.sub("", cell.single_line_text).rstrip()
+        if _ODD_END.search(name):
+            problem = cell.problem(
+                f"Tên “{quoted(name)}” kết thúc bằng dấu “{name[-1]}”.",
+                f"The name “{quoted(name)}” ends in “{name[-1]}”.",
+            )
+            self.confirm(problem, "Tên đúng như vậy", "The name is right")
+        return name
+
+    def note_reading(self, text: str, *results: str) -> None:
+        """Tell the user what a text was split into, completed to or recognised as."""
+        given, listed = quoted(" ".join(text.split())), "; ".join(f"“{one}”" for one in results)
+        self.note(f"“{given}” được hiểu là: {listed}.", f"“{given}” is read as: {listed}.")
 
     def confirm(self, problem: Problem, vi: str, en: str) -> bool:
         """Return whether the user has accepted what *vi* and *en* propose."""

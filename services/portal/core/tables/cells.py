@@ -17,7 +17,7 @@ PICTURE: Final = "#PICTURE!"
 NUMERIC: Final = re.compile(r"[+-]?\d[\d.,]*")
 _FORMULA_ERROR: Final = re.compile(r"#[A-Z/0_]+[!?]?")
 _THOUSANDS: Final = re.compile(r"[+-]?[1-9]\d{0,2}\.\d{3}")
-_POINTS_WORDS: Final = re.compile(r"\s*(?:điểm|đ)\.?$", re.IGNORECASE)
+_POINTS_WORDS: Final = re.compile(r"\s*(?:điểm|đ)[.;]?$", re.IGNORECASE)
 _BLANKS: Final = frozenset({"", "-", "–", "—"})
 
 

@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     from thidua.excel.sheet import Sheet
 
 _LIKE_THOUSANDS: Final = re.compile(r"-?\d{1,3}\.\d{3}")
+_CLOSING_MARK: Final = re.compile(r"\. ?/ ?\.?$", re.MULTILINE)
 _HTML_TABLE: Final = re.compile(rb"(?:\xef\xbb\xbf)?\s*<(?s:.*?)\b(?i:td)\b")
 _NUMBER_HEADING: Final = re.compile(r"(?:s?tt|số tt)\b", re.IGNORECASE)
 _POINTS_HEADING: Final = re.compile(r"(.+?) ((?:thang |khung |số |mức )?điểm\b.*)", re.IGNORECASE)
@@ -59,7 +60,16 @@ def parse_grids(raw: bytes) -> tuple[Grid, ...]:
         sheet = _sheet_grid(_delimited_sheet(text))._replace(name="")
         grids = [_with_lost_columns(sheet) if sheet.width == 1 else sheet]
     parted = (part for grid in normalise_grids(grids) for part in _stacked_tables(grid))
-    return tuple(grid for grid in parted if any(map(any, grid.rows)))
+    return tuple(
+        grid._replace(rows=tuple(tuple(map(_without_closing_mark, row)) for row in grid.rows))
+        for grid in parted
+        if any(map(any, grid.rows))
+    )
+
+
+def _without_closing_mark(text: str) -> str:
+    """Remove the "./." that ends an official document. After words it leaves a full stop, which shows a sentence."""
+    return _CLOSING_MARK.sub(lambda mark: "." * text[: mark.start()][-1:].isalpha(), text).rstrip()
 
 
 def _stacked_tables(grid: Grid) -> list[Grid]:

@@ -57,6 +57,7 @@ class UnitMatcher:
         codes = (
             self._exact.get(comparable_unit(text))
             or self._codes.get(letters)
+            or self._codes.get(normalise_words(text).replace(" va ", "").replace(" ", ""))
             or self._by_place.get(letters, set())
         )
         return next(iter(codes)) if len(codes) == 1 and not letters.isdecimal() else None

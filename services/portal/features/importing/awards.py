@@ -135,6 +135,11 @@ def read_awards(account: Account, registry: Registry) -> list[ListedAward]:
         years = next(filter(None, map(years_in, titles)), [])
         year, unit_row = str(years[0]) if len(set(years)) == 1 else "", None
         section = None
+        if year and table.columns.keys().isdisjoint({YEAR.key, _OF_YEAR.key}):
+            account.note(
+                f"Khen thưởng không ghi năm được tính cho năm {year}, theo tiêu đề hoặc tên trang tính.",
+                f"An award without a year counts for {year}, as in the title or the sheet's name.",
+            )
         for row in table.rows():
             alone = split_number(row.filled[-1].single_line_text).text
             if row.is_total:
@@ -222,7 +227,10 @@ def _iter_awards_in_row(row: Row, year: str, section: Cell | None) -> Iterator[t
         cells.append((cell, str(years[-1]) if years else year))
     for cell, of_year in cells:
         row.table.account.use(cell)
-        for text in _NEXT_AWARD.split(cell.text):
+        texts = [text.strip() for text in _NEXT_AWARD.split(cell.text) if text.strip()]
+        if texts[1:]:
+            row.table.account.note_reading(cell.text, *texts)
+        for text in texts:
             title = split_number(text.strip()).text.strip(" .-–")
             title = NOTE_MARK.sub("", title)
             if _NONE.fullmatch(title):
@@ -283,6 +291,8 @@ def _read_award(row: Row, unit: str, title: Cell, year: str) -> ListedAward:
     if match is None or int(year[-4:]) - int(match[1]) not in {0, 1}:
         message = ("Hãy ghi năm thành tích, ví dụ 2023.", "Give the award's year, such as 2023.")
         raise CellError(row.cell(YEAR).problem(*message))
+    if year[-4:] != match[1]:
+        row.table.account.note_reading(year, match[1])
     decision_cell, day, issuer_cell = (
         _take_detail(row, spec, int(match[1])) for spec in (DECISION, DATE, ISSUER)
     )
@@ -319,4 +329,5 @@ def _read_award(row: Row, unit: str, title: Cell, year: str) -> ListedAward:
         )
         row.table.account.confirm(problem, "Đúng", "Yes")
     issuer = issuer_cell.parse_name()
-    return ListedAward(unit, int(match[1]), title.parse_name(), decision, decided_on, issuer, title)
+    name = row.table.account.tidy_name(title._replace(text=title.parse_name()))
+    return ListedAward(unit, int(match[1]), name, decision, decided_on, issuer, title)

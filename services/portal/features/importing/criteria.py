@@ -174,6 +174,9 @@ class _CriteriaReader:
                 continue
             self._children[parent].remove(node)
             cells = [self._source[other].points_cell for other in (node, *node.walk())]
+            names = (self._source[other].name_cell for other in (node, *node.walk()))
+            reason = BY_USER if kind == IGNORE else SEPARATE
+            self._account.marks.update((cell.position, reason) for cell in names)
             if kind == IGNORE:
                 self._account.ignore(BY_USER, cells)
                 continue
@@ -233,16 +236,21 @@ class _CriteriaReader:
                 or item.points % points
                 or (not each and (item.is_cap or "mỗi" in item.name.lower()))
             ):
+                self._account.note(
+                    f"“{quoted(item.name)}” không thành mục thưởng cố định: điểm này gõ vào dòng điểm thưởng chung.",
+                    f"“{quoted(item.name)}” does not become a fixed bonus item: type its points in the general bonus row.",
+                )
                 continue
             with suppress(ValidationError):
                 self._bonus_items.append(
                     BonusItem(
                         code=f"muc-thuong-{len(self._bonus_items) + 1}",
-                        name_vi=item.name,
+                        name_vi=self._account.tidy_name(item.name_cell._replace(text=item.name)),
                         points=points,
                         times=int(item.points / points),
                     )
                 )
+                self._account.use(item.name_cell, item.points_cell)
 
     def _resolve_children(self, parent: Node) -> Decimal:
         """Treat the child rows that have no points as guidance text, and return the sum of the other children's points."""
@@ -273,6 +281,11 @@ class _CriteriaReader:
         if self._rows_are_levels(node):
             levels = (self._source[child].points or _ZERO for child in node.children)
             maximum = max(levels, default=_ZERO) if maximum is None else maximum
+            if any(self._source[child].has_points for child in node.walk()):
+                self._account.note(
+                    f"Các dòng dưới “{quoted(item.name)}” được hiểu là các mức điểm, không cộng lại, và ghi vào hướng dẫn chấm.",
+                    f"The rows under “{quoted(item.name)}” are read as levels, which do not add up, and become its guidance.",
+                )
             self._merge_into_guidance(node, node.children)
             self._children[node] = []
         below = self._resolve_children(node)
@@ -421,8 +434,9 @@ class _CriteriaReader:
         seen: dict[str, Node] = {}
         for node in self._walk(self._root):
             item, code = self._source[node], prefix + node.code
-            name = shorten(item.name, _MAX_NAME, placeholder="…")
-            guidance = "\n".join([item.name] * (name != item.name) + self._guidance[node])
+            whole = self._account.tidy_name(item.name_cell._replace(text=item.name))
+            name = shorten(whole, _MAX_NAME, placeholder="…")
+            guidance = "\n".join([whole] * (name != whole) + self._guidance[node])
             above = (seen[other] for other in parents(code) if other in seen)
             rival = seen.get(code) or next(
                 (other for other in above if not self._children[other]), None

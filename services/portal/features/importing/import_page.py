@@ -208,7 +208,6 @@ class _ImportPages(DeskPages):
             action=path,
             accept=f"{ACCEPTED_EXTENSIONS},.docx,.txt",
             max_megabytes=MAX_FILE // 1_000_000,
-            max_problems=_MAX_PROBLEMS,
         )
         if state["errors"] or state["field_errors"]:
             response.status_code = 422

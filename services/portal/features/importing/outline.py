@@ -78,7 +78,7 @@ _TOTAL_OF_SOMETHING: Final = re.compile(
 _AT_MOST: Final = r"tối đa|không (?:vượt )?quá|≤"
 _POINTS_IN_NAME: Final = re.compile(
     rf"\s*(?:\(\s*(?:(?:điểm )?(?:{_AT_MOST}):?\s*)?([\d.,]+)\s*(?:điểm|đ)\s*\)"
-    rf"|(?::|[,–-]? (?:{_AT_MOST}))\s*([\d.,]+)\s*điểm)[.:]?$",
+    rf"|(?::|[,–-]? (?:{_AT_MOST}))\s*([\d.,]+)\s*điểm)[.:;]?$",
     re.IGNORECASE,
 )
 _POINTS_THEN_REMARK: Final = re.compile(

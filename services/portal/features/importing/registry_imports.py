@@ -113,6 +113,12 @@ def _preview_units(context: ImportContext, account: Account) -> Preview:
         code: name for code, name in reading.clusters.items() if code not in registry.clusters
     }
 
+    if any(unit.is_new for unit in reading.units):
+        account.note(
+            "Nếu tệp không ghi mã hoặc tên viết tắt, sổ đặt theo tên đơn vị; xem ở “Nội dung sẽ nhập”.",
+            "Where the file has no code or short name, it is made from the name; see “What will be imported”.",
+        )
+
     def build_events(values: Mapping[str, Any]) -> Iterator[ImportedEvent]:
         since, basis = values["valid_from"], values["basis"]
         for code, name in new_clusters.items():
@@ -277,6 +283,7 @@ def _preview_awards(context: ImportContext, account: Account) -> Preview:
             str(award.year),
             award.title,
             f"{award.decision} {display_date(award.decided_on) if award.decided_on else ''}",
+            award.issuer,
             t("mới", "new") if key in new else t("đã có", "recorded"),
         )
         for key, award in listed.items()
@@ -294,6 +301,7 @@ def _preview_awards(context: ImportContext, account: Account) -> Preview:
             awards.YEAR.label,
             awards.TITLE.label,
             awards.DECISION.label,
+            awards.ISSUER.label,
             Word("Trong sổ", "In the log"),
         ],
         rows,

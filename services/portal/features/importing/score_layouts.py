@@ -37,7 +37,7 @@ from thidua.excel.scanning import MAX_COLUMNS
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Iterator, Mapping, Sequence
 
     from services.portal.core.tables.account import Account
     from services.portal.core.tables.cells import Cell
@@ -138,6 +138,10 @@ _VERDICT: Final = re.compile(
 )
 _WHO_SCORED: Final = Problem(
     "Điểm trong tệp do đơn vị tự chấm hay do Cụm chấm?", "Who gave the scores in the file?"
+)
+_NOBODY_SCORED: Final = Problem(
+    "Tệp có cột điểm không ghi rõ ai chấm. Điểm đó sẽ vào cột dưới đây; nếu không đúng, hãy chọn lại.",
+    "The file has scores that do not say who gave them. They go to the column below; change it if that is wrong.",
 )
 _SUM_OVER_UNITS: Final = Word("Tổng, bình quân của các đơn vị", "Sum or mean over the units")
 _COMPARISON: Final = re.compile(
@@ -281,6 +285,7 @@ class ScoreLayouts:
     def __init__(self, account: Account, units: Sequence[Named], signer: str | None) -> None:
         self._account, self._matcher, self._signer = account, UnitMatcher(units), signer
         self._names = {unit.code: Word(unit.name, unit.name) for unit in units}
+        self._written = {normalise_words(text) for unit in units for text in (unit.name, unit.full)}
         by_unit = (
             ColumnSpec(
                 f"{side}/{code}",
@@ -409,6 +414,7 @@ class ScoreLayouts:
             for pattern in _SIDE_WORDS.values():
                 words = pattern.sub("", words)
             if unit := self._matcher.whole(text) or self._matcher.whole(words):
+                self._note_unit(text, unit)
                 return unit
         return None
 
@@ -419,19 +425,22 @@ class ScoreLayouts:
         return next(filter(None, map(_side_in, titles)), OWN if is_own else AGREED)
 
     def _side_of_plain_columns(self, table: Table, default: str) -> str:
-        """Return *default*, or ask if a title names both sides."""
+        """Return *default*, which the user can change if no title gives it; ask if a title names both sides."""
         titles = (normalise_words(cell.text) for cell in table.titles)
         is_open = any(
             all(pattern.search(words) for pattern in _SIDE_WORDS.values()) for words in titles
         )
-        return (self._account.ask(_WHO_SCORED, SIDES) if is_open else "") or default
+        if is_open:
+            return self._account.ask(_WHO_SCORED, SIDES) or default
+        is_stated = any(map(_side_in, (*(cell.text for cell in table.titles), table.grid.name)))
+        return default if is_stated else self._account.assume(_NOBODY_SCORED, SIDES, default)
 
     def _side_of_sheet(self, table: Table) -> str:
         """Return who gave the scores in one unit's sheet; ask if neither the titles nor the signer tell."""
         titles = [*(cell.text for cell in table.titles), table.grid.name, table.grid.file]
         sides = set(filter(None, map(_side_in, titles)))
         if len(sides) == 1 or (self._signer and not sides):
-            return sides.pop() if sides else OWN
+            return sides.pop() if sides else self._account.assume(_NOBODY_SCORED, SIDES, OWN)
         return self._account.ask(_WHO_SCORED, SIDES, f"hoi/ai-cham-{table.grid.number}") or OWN
 
     def sheets(self) -> Iterator[Sheet]:
@@ -535,10 +544,21 @@ class ScoreLayouts:
         # A unit that the title names but the cluster does not have is not the signer.
         is_nameless = not named and not any(_NAMES_UNIT.search(cell.text) for cell in table.titles)
         if (len(named) == 1 or (is_nameless and self._signer)) and not self._names_stranger(table):
-            return named.pop() if named else self._signer or ""
+            owner = named.pop() if named else self._signer or ""
+            name = self._names[owner].vi
+            self._account.note(
+                f"{grid.label(english=False) or 'Bảng này'} được hiểu là điểm của {name}.",
+                f"{grid.label(english=True) or 'This table'} is read as the scores of {name}.",
+            )
+            return owner
         vi, en = grid.label(english=False) or "Bảng này", grid.label(english=True) or "this table"
         problem = Problem(f"{vi} là điểm của đơn vị nào?", f"Whose scores are in {en}?")
         return self._choose_unit(problem, f"hoi/don-vi-{grid.number}")
+
+    def _note_unit(self, text: str, unit: str) -> None:
+        """Say which unit an abbreviation was taken for."""
+        if unit and normalise_words(text) not in self._written:
+            self._account.note_reading(text, self._names[unit].vi)
 
     def _choose_unit(self, problem: Problem, key: str = "") -> str:
         answer = self._account.ask(problem, {**self._names, IGNORE: LEAVE_OUT}, key)
@@ -560,6 +580,7 @@ class ScoreLayouts:
                 known[cell.text] = self._matcher.whole(name) or self._choose_unit(
                     cell.problem(*message)
                 )
+                self._note_unit(name, known[cell.text])
             unit = known.get(cell.text, unit)
             if unit:
                 groups.setdefault(unit, []).append(row)
@@ -609,6 +630,41 @@ class ScoreLayouts:
                     sheet.cells.setdefault((owner, side or kind), {}).setdefault(item, cell)
         return sheet
 
+    def _without_rivals(
+        self, unit: str, rows: Sequence[Row], sections: Mapping[Row, str | None]
+    ) -> list[Row]:
+        """Return a unit's rows, after asking which counts where several name it and give the same side's scores."""
+        by_side: dict[str | None, list[Row]] = {}
+        for row in (row for row in rows if row.cell(_UNIT).text):
+            by_side.setdefault(_side_label(row.cell(_SIDE).text) or sections[row], []).append(row)
+        dropped: set[Row] = set()
+        for rivals in by_side.values():
+            columns = [cell.column for row in rivals for cell in row.cells(_ACROSS)]
+            if len(set(columns)) == len(columns):
+                continue
+            options = {
+                str(row.index): Word(
+                    f"Dòng {row.index + 1}: {text}", f"Row {row.index + 1}: {text}"
+                )
+                for row in rivals
+                for text in [quoted("; ".join(cell.text for cell in row.cells(_ACROSS)))]
+            }
+            name = self._names[unit].vi
+            problem = (
+                rivals[-1]
+                .cell(_UNIT)
+                .problem(
+                    f"{name} có {len(rivals)} dòng điểm. Lấy dòng nào?",
+                    f"{name} has {len(rivals)} rows of scores. Which one counts?",
+                )
+            )
+            answer = self._account.ask(problem, options) or str(rivals[-1].index)
+            dropped |= {row for row in rivals if str(row.index) != answer}
+        self._account.marks.update(
+            (cell.position, BY_USER) for row in dropped for cell in row.filled
+        )
+        return [row for row in rows if row not in dropped]
+
     def _sheet_across(self, table: Table) -> Sheet:
         account, grid, source = self._account, table.grid, CriteriaOutline(self._account)
         rows = table.rows()
@@ -632,7 +688,7 @@ class ScoreLayouts:
         lines = _lines_across(table, source, maxima)
         sheet, default = Sheet(source, {}, {}), self._default_side(table, is_single=False)
         for unit, own in self._rows_by_unit(body).items():
-            for row in own:
+            for row in self._without_rivals(unit, own, sections):
                 side_of_row = _side_label(row.cell(_SIDE).text)
                 account.use(*row.cells(_SIDE) if side_of_row else ())
                 side_of_row = side_of_row or sections[row]

@@ -110,6 +110,9 @@ class Scores:
                         f"In the year's scoring table, “{name}” has several criteria. Choose one, or “Leave out” to enter each later.",
                     )
                 codes[node] = self.account.ask(problem, {**options, IGNORE: LEAVE_OUT}) or IGNORE
+            line = self.table.lines.get(codes.get(node, ""))
+            if line and _name_key(line.name_vi) != _name_key(item.name):
+                self.account.note_reading(item.name or node.code, f"{line.code} {line.name_vi}")
             maximum = maxima.get(codes.get(node, ""))
             if maximum is not None and item.points not in {None, maximum}:
                 problem = item.points_cell.problem(

@@ -27,7 +27,7 @@ UNIT: Final = ColumnSpec("unit", Word("Áp dụng cho", "Applies to"), "ten don 
 EVERY_UNIT: Final = Word("Mọi đơn vị", "Every unit")
 _ALL: Final = "*"
 _COMMON: Final = re.compile(
-    r"(?:các )?chỉ tiêu chung|(?:tất cả )?các đơn vị(?: thành viên)?$|(?:toàn|cả) (?:cụm|khối)$",
+    r"(?:các )?chỉ tiêu chung|(?:tất cả )?các đơn vị(?: thành viên)?(?: (?:trong|thuộc) (?:cụm|khối))?$|(?:toàn|cả) (?:cụm|khối)$",
     re.IGNORECASE,
 )
 _LIKE_UNIT: Final = re.compile(rf"{UNIT_WORD}|(?:tên )?đơn vị ?:|(?:các|khối|nhóm) ", re.IGNORECASE)
@@ -45,6 +45,8 @@ class Scopes:
         names = {unit.code: Word(unit.name, unit.name) for unit in units}
         self._options = {_ALL: EVERY_UNIT, **names, IGNORE: LEAVE_OUT}
         self._of_table = self._owner = _ALL
+        self._is_particular = False
+        """Whether the section's heading says that its targets are not every unit's."""
         self._styles: list[str] = []
         """The numbering styles of the sections so far, down to that of the unit's heading."""
 
@@ -80,6 +82,7 @@ class Scopes:
         owner = self._matcher.whole(name) or (_ALL if _COMMON.match(name) else "")
         if not (owner or is_section or re.match(UNIT_WORD, name)):
             return False
+        self._is_particular = not owner and bool(re.search(r"\briêng\b", name.lower()))
         ends_unit = self._owner != self._of_table and style in self._styles
         if not owner and (ends_unit or _LIKE_UNIT.match(name) or self._matcher.within([name])):
             owner = self._ask(name, cell)
@@ -87,6 +90,27 @@ class Scopes:
             self._styles.append(style)
         self._owner = owner or self._owner
         return bool(owner)
+
+    def after_remarks(
+        self, owners: tuple[str, ...], name: Cell, remarks: Sequence[Cell]
+    ) -> tuple[str, ...] | None:
+        """Return the units of a target as ``of_row`` does, after asking about a remark that names other units than *owners*."""
+        text = "; ".join(cell.single_line_text for cell in remarks)
+        whole = self._matcher.whole(text)
+        named = (whole,) if whole else tuple(sorted(self._matcher.within([text])))
+        is_open = not owners and (self._is_particular or re.match(UNIT_WORD, text))
+        if not (is_open or (named and named != owners)):
+            return owners
+        label = ", ".join(self._options[unit].vi for unit in named)
+        options = ({" ".join(named): Word(label, label)} if named else {}) | self._options
+        about = f"“{quoted(name.text)}”" + f" ({quoted(text)})" * bool(text)
+        problem = name.problem(
+            f"Chỉ tiêu {about} áp dụng cho đơn vị nào?",
+            f"To which unit does the target {about} apply?",
+        )
+        answer = self._account.ask(problem, options) or _ALL
+        self._account.use(*remarks if tuple(answer.split()) == named else ())
+        return {_ALL: (), IGNORE: None}.get(answer, tuple(answer.split()))
 
     def of_row(self, row: Row, parts: tuple[str, ...], name: Cell) -> tuple[str, ...] | None:
         """Return the units of a row's target: none if it is every unit's, and ``None`` if the user left it out."""

@@ -7,7 +7,7 @@ from decimal import Decimal
 from typing import TYPE_CHECKING, Final, Literal
 
 from services.portal.core.tables.account import BY_USER, REMARK
-from services.portal.core.tables.cells import CellError, Problem
+from services.portal.core.tables.cells import CellError, Problem, format_number
 from services.portal.core.tables.headers import NUMBER, ColumnSpec, assign_columns, ignored_columns
 from services.portal.core.tables.numbering import split_number
 from services.portal.core.tables.prose import NOTE_MARK
@@ -190,8 +190,10 @@ def read_targets(
             # "- Quốc tế" means nothing without the line above it.
             full_name = f"{heading}: {name}" if is_detail and heading else name
             owners = scopes.of_row(row, parts, row.cell(NAME)._replace(text=name))
+            if owners is not None and not _unit_cells(row):
+                owners = scopes.after_remarks(owners, row.cell(NAME), row.cells(_NOTE))
             if owners is None:
-                row.ignore(BY_USER)
+                account.marks.update((cell.position, BY_USER) for cell in row.filled)
                 continue
             for of, cell in _values(row, owners):
                 with account.asking():
@@ -265,6 +267,8 @@ def _read_target(row: Row, cell: Cell, name: str, number: int) -> TargetV2:
         )
     if not name:
         raise CellError(name_cell.problem("Thiếu tên chỉ tiêu.", "The target has no name."))
+    if name != _numbered_name(row)[1]:
+        row.table.account.note_reading(row.cell(NAME).text, name)
     column = row.take(MEASURE, inherit=True)
     measure, own, scale = (
         column.parse_name(),
@@ -295,6 +299,7 @@ def _read_target(row: Row, cell: Cell, name: str, number: int) -> TargetV2:
                 )
             )
         value = round(value * Decimal(10) ** _POWERS[scale], 2)
+        row.table.account.note_reading(cell.text, f"{format_number(value)} {measure}")
     if not measure:
         message = ("Thiếu đơn vị tính, ví dụ % hoặc lượt.", "Add a unit of measure, such as %.")
         raise CellError(column.problem(*message))
@@ -309,7 +314,9 @@ def _read_target(row: Row, cell: Cell, name: str, number: int) -> TargetV2:
             _ask_about_remark(row.table.account, note)
     return TargetV2(
         target=f"chi-tieu-{number}",
-        name_vi=name_cell.parse_name(_MAX_NAME),
+        name_vi=row.table.account.tidy_name(
+            name_cell._replace(text=name_cell.parse_name(_MAX_NAME))
+        ),
         measure=measure,
         value=value,
         sense=_sense(row, cell, name_cell),

@@ -156,6 +156,9 @@ _NEXT_NAME: Final = re.compile(
 )
 """A place where another name may start, although no usual first word follows."""
 _OF_ONE_KIND: Final = re.compile(r"(?:[Cc]ác|\d+) (?:xã|phường|huyện|tỉnh|trường) ?: ?")
+_OWN_KIND: Final = re.compile(
+    r"(?:xã|phường|thị trấn|thị xã|huyện|quận|thành phố|tỉnh|đặc khu) ", re.IGNORECASE
+)
 _ODD_NAME: Final = re.compile(
     rf"^[\W\d]*$|:|\b(?:và|của)$|\bvà (?!Phòng|Báo|Hội|UBND|Ủy|Uỷ)(?={UNIT_WORD})| [-–/+] (?=(?:Sở|Xã|Phường) )|\. [A-ZĐ]\w+ [a-zđ]"
 )
@@ -296,11 +299,15 @@ def read_units(
     for table in tables:
         # A table that continues another has no title of its own.
         before = lines[-1].cluster if lines and table.grid.paragraphs == 0 else ""
+        titled, start = "" if before or default_cluster else _titled_cluster(table), len(lines)
         _add_lines(
-            lines,
-            table,
-            before or default_cluster or _titled_cluster(table) or _sheet_cluster(table, tables),
+            lines, table, before or default_cluster or titled or _sheet_cluster(table, tables)
         )
+        if titled and any(line.cluster == titled for line in lines[start:]):
+            account.note(
+                f"Tên cụm “{titled}” lấy từ tiêu đề hoặc tên trang tính.",
+                f"The cluster's name “{titled}” is taken from the title or the sheet's name.",
+            )
     _add_offices_from_text(lines, tables)
     _match_officers(account, lines)
     _check_clusters(account, lines)
@@ -706,9 +713,41 @@ def _lines_in_cell(row: Row, cell: Cell, cluster: str, *, is_list: bool) -> list
 def split_unit_names(account: Account, cell: Cell, *, is_list: bool) -> list[str]:
     """Return the unit names in a cell. A cell next to a cluster's name may list all members of that cluster."""
     text = cell.text.rstrip(" .;,")
-    if kind := _OF_ONE_KIND.match(text):
-        names = re.split(r"[,;\n]\s*| và ", text[kind.end() :])
-        return [f"{kind[0].split()[1].rstrip(':').capitalize()} {name}" for name in names if name]
+    is_of_kind = _OF_ONE_KIND.match(text)
+    names = (
+        list(_with_kind(account, cell)) if is_of_kind else _split(account, cell, is_list=is_list)
+    )
+    if is_of_kind or names[1:]:
+        account.note_reading(text, *(split_number(name.strip()).text for name in names))
+    return names
+
+
+def _with_kind(account: Account, cell: Cell) -> Iterator[str]:
+    """Yield the names in "Các phường: A, B; xã C", each with its kind; ask where that is in doubt."""
+    kind = last = ""
+    for item in re.split(r"\s*[,;\n]\s*(?:và )?| và ", cell.text.rstrip(" .;,")):
+        if label := _OF_ONE_KIND.match(item):
+            kind = last = label[0].split()[1].rstrip(":").capitalize()
+        if not (name := item[label.end() :] if label else item):
+            continue
+        written = name[0].upper() + name[1:]
+        if own := _OWN_KIND.match(name) or re.match(f"{kind} (?![A-ZĐ][^A-Z ]+$)", written):
+            last = own[0].strip().capitalize()
+            yield written
+        elif last == kind and not re.match(UNIT_WORD, written):
+            yield f"{kind} {name}"
+        else:
+            # "Trường Sơn" may be a commune, and a name after "xã C" may be of either kind.
+            options = {one: Word(one, one) for one in (f"{kind} {name}", f"{last} {name}", written)}
+            problem = cell.problem(
+                f"Tên đầy đủ của “{quoted(name)}” là gì?",
+                f"What is the full name of “{quoted(name)}”?",
+            )
+            yield account.ask(problem, options) or written
+
+
+def _split(account: Account, cell: Cell, *, is_list: bool) -> list[str]:
+    text = cell.text.rstrip(" .;,")
     lines = text.split("\n")
     if len(lines) > 1 and all(split_number(line).parts for line in lines):
         return lines
@@ -771,12 +810,16 @@ class _UnitListReader:
         name, given = cell.parse_name(), parse_unit_code(code_cell)
         short = short_cell.parse_name() or short_name(name)
         cluster = self._cluster_code(row.cell(CLUSTER)._replace(text=line.cluster).parse_name())
+        if line.cluster == f"Cụm {row.cell(CLUSTER).text}":
+            self._account.note_reading(row.cell(CLUSTER).text, line.cluster)
         for text in filter(_OFFICE_IN_NAME.search, (name, line.cluster)):
             vi = f"Tên “{quoted(text)}” có vẻ kèm cả vai trò. Nếu đúng vậy, hãy sửa ô thành “Tên đơn vị (Cụm phó)” hoặc “Tên đơn vị (Cụm trưởng)”."
             en = f"The name “{quoted(text)}” seems to include an office. If so, edit the cell to “Name (Cụm phó)” or “Name (Cụm trưởng)”."
             problem = Problem(vi, en, cell if text == name else None)
             self._account.confirm(problem, "Tên đúng như vậy", "The name is right")
-        if _ODD_NAME.search(name):
+        if not _ODD_NAME.search(name):
+            name = self._account.tidy_name(cell)
+        else:
             problem = cell.problem(
                 f"“{quoted(name)}” có đúng là tên của một đơn vị không? Nếu là nhiều đơn vị, hãy ngăn cách bằng dấu chấm phẩy.",
                 f"Is “{quoted(name)}” the name of one unit? If it is several, separate them with semicolons.",
@@ -806,6 +849,14 @@ class _UnitListReader:
             else self._registered_code(cell, code_cell._replace(text=given), short)
         )
         code = known or given or derive_code(short, self.reserved)
+        if given and given != code_cell.text:
+            self._account.note_reading(code_cell.text, given)
+        if (
+            known
+            and not earlier
+            and (held := self._registry.units[known].names[-1].name_vi) != name
+        ):
+            self._account.note_reading(name, held)
         self.reserved.add(code)
         places.append(len(self.units))
         self.units.append(

@@ -12,10 +12,10 @@ from pydantic import ValidationError
 from pydantic_core import to_json
 
 from services.pledges import queries as pledges
-from services.portal.core.tables.cells import Problem
+from services.portal.core.tables.cells import Problem, format_number
 from services.portal.core.tables.titles import check_titles
 from services.portal.core.tables.unit_names import UnitMatcher
-from services.portal.core.workspace.cells import format_value
+from services.portal.core.workspace.cells import format_value, parse_value
 from services.portal.core.workspace.draft import Change
 from services.portal.core.workspace.editor import OFFICER
 from services.portal.core.workspace.planner import Planner
@@ -32,6 +32,7 @@ from services.portal.features.scoring.score_column import AGREED, BONUS, MINUS, 
 from services.portal.features.workspace.routes import TABS
 from services.units import queries as units
 from thidua.contracts.rulebook import ScoringTableV4
+from thidua.deciding._points import is_measured
 from thidua.excel.rules import Named
 from thidua.excel.wording import comparable
 from thidua.words.codes import Word
@@ -41,6 +42,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.tables.account import Account
     from services.portal.core.tables.tables import Table
+    from services.portal.core.workspace.cells import Cell
     from services.portal.features.importing.score_layouts import Sheet
     from thidua.contracts.pledges import TargetV2
     from thidua.contracts.rulebook import BonusItem, CriterionV3
@@ -240,7 +242,14 @@ def _preview_scores(year: Planner, account: Account) -> Preview:
     if is_from_file and any(number % table.step for number in numbers):
         table = table.model_copy(update={"step": _FINEST_STEP})
     values = list(_permitted_values(year, scores))
-    changes = [*(_table_changes(year, table) if is_from_file else ()), *values]
+    filled = {key for key, *_ in values}
+    stale = [(key,) for key in year.draft if _is_left_over(key, filled, scores)]
+    changes = [*(_table_changes(year, table) if is_from_file else ()), *stale, *values]
+    if stale:
+        account.note(
+            f"Sẽ xóa {len(stale)} ô trong bản nháp chưa ký của các đơn vị này, vì tệp không có các ô đó.",
+            f"These units' unsigned values that the file does not have are cleared. Cells affected: {len(stale)}.",
+        )
     if replaced := sum(
         key in year.draft and year.draft[key].typed not in text for key, *text in values
     ):
@@ -249,6 +258,7 @@ def _preview_scores(year: Planner, account: Account) -> Preview:
             f"The file replaces different values in the unsigned draft. Cells affected: {replaced}.",
         )
     scores.check_ranks(lambda: _ranks_with(year, changes, scores))
+    _add_recorded_points(year, scores)
     if not values and not account.questions:
         account.ask(
             Problem(
@@ -277,6 +287,58 @@ def _preview_scores(year: Planner, account: Account) -> Preview:
         [(year.formatter.name(unit), *(summary(unit, side) for side in SIDES)) for unit in listed],
         {year.cycle: changes},
     )
+
+
+def _is_left_over(key: str, filled: set[str], scores: Scores) -> bool:
+    """Return whether a draft's cell is in a column that the file fills, and would change the file's total."""
+    side, _, rest = key.partition("/")
+    unit, _, name = rest.partition("/")
+    # A measured value stays, because the file's points were compared with it.
+    return (
+        (unit, side) in scores.totals
+        and key not in filled
+        and name not in scores.points[unit, side]
+        and any(f"{side}/{unit}/{code}" in filled for code in scores.points[unit, side])
+    )
+
+
+def _add_recorded_points(year: Planner, scores: Scores) -> None:
+    """Add to each total the signed values that the file does not have, which therefore stay, and say so."""
+    kept: dict[tuple[str, str], dict[str, Cell]] = {}
+    for key, cell in year.cells.items():
+        side, _, rest = key.partition("/")
+        unit, _, name = rest.partition("/")
+        if (unit, side) in scores.totals and cell.recorded and key not in scores.entries:
+            kept.setdefault((unit, side), {})[name] = cell
+    table = scores.table
+    for (unit, side), cells in kept.items():
+        points, lines = dict(scores.points[unit, side]), table.criteria_for_unit(unit)
+        bonus, minus = (
+            scores.extras[unit, side].get(kind, Decimal(0)) for kind in ("bonus", "minus")
+        )
+        listed = []
+        for name, cell in cells.items():
+            value = parse_value(cell.kind, cell.recorded, cell.options)
+            if name in points or not value:
+                continue
+            if name in lines:
+                line = lines[name]
+                value = scores.computed(unit, side, line, value) if is_measured(line) else value
+                points[name] = value or Decimal(0)
+            elif side == OWN or getattr(cell.version and cell.version.data, "kind", "") == "bonus":
+                bonus += value
+            elif name not in table.lines and hasattr(cell.version and cell.version.data, "kind"):
+                minus += value
+            listed.append(f"{cell.label} {cell.recorded}")
+        if listed:
+            base = table.scale_to_table_total(unit, table.sum_points(points))
+            total = base + min(bonus, bonus if table.bonus_cap is None else table.bonus_cap) - minus
+            own, scores.totals[unit, side] = scores.totals[unit, side], total
+            scores.points[unit, side] = points
+            scores.account.note(
+                f"Sổ vẫn giữ điểm đã ký mà tệp không có ({'; '.join(listed)}), nên tổng sẽ là {format_number(total)}, còn theo tệp là {format_number(own)}. Muốn bỏ, hãy xóa ô đó trên bảng.",
+                f"Signed points that the file does not have stay ({'; '.join(listed)}), so the total will be {total.normalize():f}; the file's is {own.normalize():f}. To remove them, clear their cells in the table.",
+            )
 
 
 def _table_for_scores(

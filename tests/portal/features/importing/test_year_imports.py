@@ -196,3 +196,16 @@ async def test_the_released_template_is_read_and_computed_points_are_compared(of
     }
     text, changes = await import_into(office, "diem", filled(31))
     assert (changes, "tính theo số liệu thực hiện. Hiện sổ tính ra: 30" in text) == (None, True)
+
+
+async def test_the_totals_after_an_import_are_the_previews(office):
+    _, first = await import_into(office, "diem", xlsx(rows_of(CONSOLIDATED)))
+    plain = "Đơn vị\tKế hoạch\tBáo cáo\nĐơn vị AA\t50\t30\nĐơn vị BB\t40\t30".encode()
+    text, changes = await import_into(office, "diem", plain, WITHOUT_TABLE | first)
+    assert [key for key in changes if changes[key] is None] == ["cum-cham/AA/thuong-nhap-thay"]
+    assert "không ghi rõ ai chấm" in text
+    await office.sign(WITHOUT_TABLE | first | {"diem/ngay-chot": day("20/11")})
+    text, changes = await import_into(office, "diem", plain)
+    assert "tổng sẽ là 85, còn theo tệp là 80" in text
+    await office.sign(changes)
+    assert await office.ranking() == ["AA 85", "BB 70"]
