@@ -139,9 +139,11 @@ class Account:
             (self.answered if answer else self.questions).append(Question(problem, key, options))
         return answer
 
-    def assume(self, problem: Problem, options: Mapping[str, Word], default: str) -> str:
+    def assume(
+        self, problem: Problem, options: Mapping[str, Word], default: str, key: str = ""
+    ) -> str:
         """Return the user's choice among *options* or else *default*, and offer the choice on the page."""
-        key = f"hoi/{digest(problem.en, default)}"
+        key = key or f"hoi/{digest(problem.en, default)}"
         answer = self.answers[key] if self.answers.get(key) in options else default
         self.assumed[key] = Question(problem, key, options), answer
         return answer

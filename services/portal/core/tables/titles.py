@@ -5,8 +5,10 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
+from services.portal.core.tables.account import YES
 from services.portal.core.tables.cells import Problem
 from services.portal.core.tables.prose import CITATION
+from services.portal.core.tables.tables import TABLE_CHOICES
 from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
 
@@ -59,6 +61,12 @@ def check_titles(tables: Sequence[Table], year: int, cluster: str) -> None:
                 vi = f"Tệp ghi “{other[0]}”, nhưng các số sẽ được nhập làm số của cả năm."
                 en = f"The file says “{other[0]}”, but its figures will count as the whole year's."
                 account.confirm(Problem(vi, en, cell), "Vẫn nhập", "Import it here")
+                if len(tables) > 1:
+                    offer = Problem(
+                        f"“{grid.label(english=False)}” ghi số của một phần năm; bạn có thể bỏ qua bảng này.",
+                        f"“{grid.label(english=True)}” covers part of the year; you can leave it out.",
+                    )
+                    account.assume(offer, TABLE_CHOICES, YES, f"bang/{grid.number}")
         named = [
             (words, cell)
             for _, cell in titles

@@ -345,6 +345,7 @@ class ScoreLayouts:
                 if (side or is_plain) and key not in taken:
                     meanings[column] = key
                     taken.add(key)
+                    self._note_unit(next(t for t in levels if self._unit_in_heading([t])), unit)
             # Without scores beside them, bonus or minus points are a question.
             table.meanings = {
                 column: key
@@ -414,7 +415,6 @@ class ScoreLayouts:
             for pattern in _SIDE_WORDS.values():
                 words = pattern.sub("", words)
             if unit := self._matcher.whole(text) or self._matcher.whole(words):
-                self._note_unit(text, unit)
                 return unit
         return None
 

@@ -9,12 +9,12 @@ from functools import cache
 from itertools import count, zip_longest
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.portal.core.tables.account import CHECKED, REMARK, TITLE, digest
+from services.portal.core.tables.account import BY_USER, CHECKED, IGNORE, REMARK, TITLE, digest
 from services.portal.core.tables.cells import CellError, Problem
 from services.portal.core.tables.headers import NUMBER, ColumnSpec, ignored_columns, mostly
 from services.portal.core.tables.numbering import NumberedText, split_number
 from services.portal.core.tables.prose import CHANGE, TITLE_LINE
-from services.portal.core.tables.tables import find_tables, text_around
+from services.portal.core.tables.tables import LEAVE_OUT, find_tables, text_around
 from services.portal.core.tables.titles import years_in
 from services.portal.core.tables.unit_names import OFFICE_WORDS, UnitMatcher
 from services.portal.features.importing.sentence_case import in_sentence_case, proper_names
@@ -669,6 +669,15 @@ def _with_office(row: Row, lines: list[_Line]) -> list[_Line]:
         for cell in row.cells(_REMARK)
         if _office_in(cell.text) and not _is_qualified(row.table, cell.text)
     ]
+    for cell in row.cells(_REMARK):
+        if re.fullmatch("[KC][TP]", cell.text):
+            problem = Problem(f"“{cell.text}” là vai trò gì?", f"Which office is “{cell.text}”?")
+            options = {CHAIR.key: CHAIR.label, DEPUTY.key: DEPUTY.label, IGNORE: LEAVE_OUT}
+            answer = row.table.account.ask(problem, options)
+            if answer in _OFFICES:
+                offices.append((cell, answer))
+            else:
+                row.table.account.ignore(BY_USER, [cell])
     offices += [
         (cell, key)
         for key in _OFFICES

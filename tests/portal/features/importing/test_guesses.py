@@ -79,3 +79,22 @@ def test_a_bonus_row_that_is_left_out_is_not_marked_as_used():
     assert [item.name_vi for item in read_criteria(account).bonus_items] == ["Mô hình"]
     assert [account.marks[0, row, 1] is None for row in (3, 4)] == [True, False]
     assert "Sáng kiến" in notes(account)
+
+
+def test_an_office_written_in_initials_is_a_choice():
+    text = "TT|Tên đơn vị|Chức danh\n1|Sở Y tế|KT\n2|Sở Nội vụ|"
+    read_units(account := opened(text))
+    again = opened(text, {account.questions[0].key: "chair"})
+    assert ([unit.office for unit in read_units(again).units], questions(again)) == (
+        ["chair", ""],
+        [],
+    )
+
+
+def test_a_sheet_for_part_of_the_year_can_be_left_out():
+    whole = f"ĐIỂM KHỐI CHẤM\n{ACROSS}".replace("|", "\t")
+    half = whole.replace("CHẤM", "CHẤM 6 THÁNG").replace("50", "20")
+    files = {"a.csv": half.encode(), "b.csv": whole.encode()}
+    read_scores(account := account_of(files))
+    again = account_of(files, dict.fromkeys(account.assumed, "-"))
+    assert (read_scores(again)["cum-cham/TC/1"], questions(again)) == (50, [])
