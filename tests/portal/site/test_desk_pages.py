@@ -178,7 +178,7 @@ async def test_every_form_of_everybody_is_a_whole_page(
         assert page.headings.count("h1") == 1
         seen.add(path)
         below = (link for link in page.links if link.startswith(path) and link != path)
-        waiting += {link for link in below if not re.search(r"#|/tep/|bang=", link)} - seen
+        waiting += {link for link in below if not re.search(r"#|/tep/|bang=|\.xlsx$", link)} - seen
     assert len(seen) > 60
 
 

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import io
+import re
 from functools import partial
+from itertools import chain, count
 from typing import TYPE_CHECKING, Any, Final
 
 from services.portal.features.honours import columns
@@ -94,14 +96,12 @@ def write_workbook(
     if details:
         add_sheet("Thông tin", (34, 60), [(DETAILS_TITLE,), *details.items()])
     add_sheet("Hướng dẫn", (130,), [(line,) for line in _GUIDE])
-    taken: set[str] = set()
     for each in frozen:
-        name = next(
-            n
-            for n in (each.name, *(f"{each.name[:24]} ({i})" for i in range(2, 999)))
-            if n.casefold() not in taken
-        )
-        taken.add(name.casefold())
+        # A file in another format may name its sheets in ways that Excel does not allow.
+        stem = re.sub(r"[\[\]:*?/\\']", "", each.name)[:24] or "Chốt"
+        taken = {sheet.name.lower() for sheet in book.worksheets()}
+        names = chain([stem], (f"{stem} ({number})" for number in count(2)))
+        name = next(name for name in names if name.lower() not in taken)
         lines: list[Sequence[str | int]] = [HEADINGS]
         lines += ((number, *row) for number, row in enumerate(each.rows, 1))
         add_sheet(name, (6, 10, 28, 24, 60, 26, 48), lines).freeze_panes(1, 0)
