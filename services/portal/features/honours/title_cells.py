@@ -114,7 +114,7 @@ class TitleReader:
                     int(first if is_yearly else last or first), int(last or first) + 1
                 )
             ]
-        if fact.likely_year != fact.decided_year:
+        if fact.year or fact.table_year != fact.decided_year:
             return [fact.likely_year]
         if title is None or title.repeats == "never":
             return [UNDATED]
