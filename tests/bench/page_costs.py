@@ -63,6 +63,7 @@ _UNLINKED_PAGES: Final = (
     *(f"{ROOT}/{AUTHORITY}/{path}" for path in ("thiet-lap", "thiet-lap/nam")),
     "/cai-dat",
     "/dang-nhap",
+    "/in-thu",
     "/ket-qua",
     "/tham-gia",
     f"{ROOT}/mo-tep/{'0' * 64}",
