@@ -6,7 +6,7 @@ import re
 from itertools import dropwhile
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.portal.core.tables.account import REMARK
+from services.portal.core.tables.account import REMARK, digest
 from services.portal.core.tables.cells import Cell, CellError, Problem
 from services.portal.core.tables.headers import NUMBER, ColumnSpec, ignored_columns
 from services.portal.core.tables.numbering import split_number
@@ -104,6 +104,7 @@ _DECISION_IN_TITLE: Final = re.compile(
     r"\s*[(,–-]\s*(?:theo )?(?:QĐ|Quyết định)(?: số)?:? ?(\d[^()]*)\)?$", re.IGNORECASE
 )
 _MIN_TITLE: Final = 2
+_UNIT_IN_TITLE: Final = re.compile(r"(?:tên )?(?:đơn vị|tập thể) ?: ?(.+?)\.?", re.IGNORECASE)
 _DATE_IN_DECISION: Final = re.compile(
     r"(?:,?\s*ngày|,) (\d{1,2}[/.-]\d{1,2}[/.-]\d{4}|\d{1,2} tháng \d{1,2} năm \d{4})"
 )
@@ -129,12 +130,14 @@ def read_awards(account: Account, registry: Registry) -> list[ListedAward]:
     for the rows below.
     """
     awards, directory = [], units.UnitDirectory(registry)
-    tables = find_tables(account, FIELDS, _find_year_columns)
+    tables = find_tables(account, FIELDS, _settle_columns)
     for table in tables:
         titles = (*(cell.text for cell in table.titles), table.grid.name)
         years = next(filter(None, map(years_in, titles)), [])
         year, unit_row = str(years[0]) if len(set(years)) == 1 else "", None
-        section = None
+        section, owner = None, None
+        if table.columns.keys().isdisjoint({units.NAME.key, _WINNERS.key}):
+            owner = _find_owner(table, registry, directory, is_only=len(tables) == 1)
         if year and table.columns.keys().isdisjoint({YEAR.key, _OF_YEAR.key}):
             account.note(
                 f"Khen thưởng không ghi năm được tính cho năm {year}, theo tiêu đề hoặc tên trang tính.",
@@ -164,9 +167,13 @@ def read_awards(account: Account, registry: Registry) -> list[ListedAward]:
             with account.asking():
                 for cell, of_year in _iter_awards_in_row(row, year, section):
                     code = units.parse_unit_code(unit_row.take(units.CODE))
-                    if unit := _find_unit(
-                        account, unit_row.cell(units.NAME), code, registry, directory
-                    ):
+                    name = unit_row.cell(units.NAME)
+                    unit = (
+                        _find_unit(account, name, code, registry, directory)
+                        if owner is None
+                        else owner
+                    )
+                    if unit:
                         awards.append(_read_award(row, unit, cell, of_year))
                 for name, title in _iter_winners(row):
                     if unit := _find_unit(account, name, "", registry, directory):
@@ -179,6 +186,46 @@ def read_awards(account: Account, registry: Registry) -> list[ListedAward]:
             )
         )
     return awards
+
+
+def _settle_columns(table: Table) -> None:
+    _find_year_columns(table)
+    found = set(table.meanings.values())
+    if found & {TITLE.key, _OF_YEAR.key, _OF_TITLE.key} and found.isdisjoint(
+        {units.NAME.key, units.CODE.key, _WINNERS.key}
+    ):
+        # One unit's own history has no column of units.
+        table.fields = {**table.fields, units.NAME.key: units.NAME._replace(required=False)}
+
+
+def _find_owner(
+    table: Table, registry: Registry, directory: units.UnitDirectory, *, is_only: bool
+) -> str:
+    """Return the unit of a table without a column of units: the one that its title names, or else the user's choice."""
+    account, grid = table.account, table.grid
+    for cell in table.titles:
+        # Of several tables, the file's letterhead may speak of the first only.
+        if (is_only or cell.grid is grid) and (
+            match := _UNIT_IN_TITLE.fullmatch(cell.single_line_text)
+        ):
+            named = directory.find_codes_by_name(match[1])
+            if len(named) != 1:
+                break
+            account.use(cell)
+            account.note(
+                f"Bảng không có cột đơn vị, nên khen thưởng được tính cho “{match[1]}”, theo tiêu đề.",
+                f"The table has no column of units, so its awards count for “{match[1]}”, as in the title.",
+            )
+            return named[0]
+    problem = Problem(
+        f"“{grid.label(english=False)}” không có cột đơn vị. Đây là khen thưởng của đơn vị nào? Nếu sổ chưa có đơn vị đó, hãy nhập danh sách đơn vị trước.",
+        f"“{grid.label(english=True)}” has no column of units. Whose awards are these? If the unit is not registered, import the list of units first.",
+    )
+    names = {code: f"{unit.names[-1].name_vi} ({code})" for code, unit in registry.units.items()}
+    options = {code: Word(name, name) for code, name in names.items()}
+    return account.ask(
+        problem, options, f"hoi/{digest(grid.number, grid.rows[: table.header.end])}"
+    )
 
 
 def _find_year_columns(table: Table) -> None:
@@ -284,6 +331,19 @@ def _take_detail(row: Row, spec: ColumnSpec, year: int) -> Cell:
     return row.cell(spec)._replace(text="") if spec.key in table.columns else row.take(spec)
 
 
+def _part_for_year(row: Row, cell: Cell, year: int) -> Cell:
+    """Return a year's own decision or date, if the cell lists one for each of the row's years."""
+    years = [int(match[1]) for match in _YEAR.finditer(row.cell(YEAR, inherit=True).text)]
+    parts = [part.strip() for part in re.split(r";|\n", cell.text) if part.strip()]
+    is_list = all(re.search(r"\d/Q[ĐD]", part) for part in parts) or all(
+        re.fullmatch(r"[\d/.-]+", part) for part in parts
+    )
+    if not (is_list and year in years and len(parts) == len(set(years)) == len(years) > 1):
+        return cell
+    row.table.account.note_reading(cell.text, *map("{}: {}".format, years, parts))
+    return cell._replace(text=parts[years.index(year)])
+
+
 def _read_award(row: Row, unit: str, title: Cell, year: str) -> ListedAward:
     year = year or "".join(map(str, years_in(title.text)))
     match = _YEAR.fullmatch(year)
@@ -294,7 +354,8 @@ def _read_award(row: Row, unit: str, title: Cell, year: str) -> ListedAward:
     if year[-4:] != match[1]:
         row.table.account.note_reading(year, match[1])
     decision_cell, day, issuer_cell = (
-        _take_detail(row, spec, int(match[1])) for spec in (DECISION, DATE, ISSUER)
+        _part_for_year(row, _take_detail(row, spec, int(match[1])), int(match[1]))
+        for spec in (DECISION, DATE, ISSUER)
     )
     decision = decision_cell.parse_name()
     if not decision and (cited := _DECISION_IN_TITLE.search(title.text)):

@@ -95,6 +95,8 @@ _LINE_KINDS: Final = {
 _EACH: Final = re.compile(
     r"(\d+(?:[.,]\d\d?)?) ?(?:điểm|đ) ?/|\bmỗi\b\D*(\d+(?:[.,]\d\d?)?) ?điểm", re.IGNORECASE
 )
+_OWN_CODE: Final = re.compile(r"(?![IVX]+\b)[^\W\d]{2,}[ .-]?\d")
+"""A code such as TC1, as opposed to a number of an outline."""
 _ZERO: Final = Decimal(0)
 
 
@@ -432,6 +434,7 @@ class _CriteriaReader:
         """Yield the scoring criteria in order. A top-level heading is stored as the section title of the first criterion under it."""
         prefix, top, section = self._prefix, set(self._children[self._root]), None
         seen: dict[str, Node] = {}
+        rewritten: list[str] = []
         for node in self._walk(self._root):
             item, code = self._source[node], prefix + node.code
             whole = self._account.tidy_name(item.name_cell._replace(text=item.name))
@@ -459,6 +462,9 @@ class _CriteriaReader:
             ):
                 section = shorten(f"{code}. {name}", _MAX_NAME, placeholder="…")
             else:
+                written = item.number_cell.single_line_text
+                if _OWN_CODE.match(written) and written != code:
+                    rewritten.append(f"{written} → {code}")
                 try:
                     yield CriterionV3(
                         code=code,
@@ -471,6 +477,11 @@ class _CriteriaReader:
                 except ValidationError as error:
                     self._account.ask(_invalid_criterion(item, str(error.errors()[0]["loc"][0])))
                 section = None
+        if listed := shorten(", ".join(rewritten), _MAX_NAME, placeholder="…"):
+            self._account.note(
+                f"Mã tiêu chí trong tệp được ghi lại theo cách đánh số của sổ: {listed}.",
+                f"The file's codes of criteria are rewritten: {listed}.",
+            )
 
 
 def _invalid_criterion(item: Item, attribute: str) -> Problem:

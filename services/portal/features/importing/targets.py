@@ -86,6 +86,7 @@ FIELDS: Final = (
 
 _AT_MOST: Final = r"≤|<=?|không (?:vượt )?quá|tối đa|nhiều nhất|dưới|thấp hơn|nhỏ hơn|(?:hoặc )?ít hơn|trở xuống|(?:trở|đổ) lại|(?:giảm )?(?:xuống )?còn|at most"
 _AT_LEAST: Final = r"≥|>=?|không (?:dưới|thấp hơn)|ít nhất|tối thiểu|trên|hơn|trở lên|at least"
+_STRICT: Final = re.compile(r"[<>]|dưới|trên|(?:thấp |nhỏ |ít )?hơn", re.IGNORECASE)
 _LIMIT: Final = re.compile(
     rf"\(?(?<!\w)(?:(?P<least>{_AT_LEAST})|{_AT_MOST})(?![^\W\d])\)?", re.IGNORECASE
 )
@@ -372,6 +373,13 @@ def _sense(row: Row, value: Cell, name: Cell) -> Literal["at-least", "at-most"]:
             f"“{quoted(name.text)}”: is {value.text} a minimum or a maximum?",
         )
         senses = {row.table.account.ask(problem, _SENSES)}
+    for match in stated:
+        if _STRICT.fullmatch(word := match[0].strip("()")):
+            vi, en = ("ít nhất", "at least") if match["least"] else ("không quá", "at most")
+            row.table.account.note(
+                f"“{word}” được hiểu là “{vi}”: kết quả đúng bằng mức đã ghi vẫn là đạt. Nếu không đúng, hãy sửa con số.",
+                f"“{word}” is read as “{en}”: a result equal to the figure meets the target. If it should not, change the figure.",
+            )
     if not senses:
         row.table.account.note(
             "Mức chỉ ghi con số được hiểu là “ít nhất”. Nếu là mức tối đa, hãy bấm vào ô đó trong bảng bên dưới và thêm “không quá”.",

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import pytest
 
+from services.portal.features.importing import awards
 from tests.portal.support.imports import (
     account_of,
     questions,
+    read_awards,
     read_criteria,
     read_targets,
     read_units,
+    registry_with,
 )
 from tests.portal.support.table_files import docx
 
@@ -97,3 +100,44 @@ def test_headings_may_have_their_maximum_in_a_column_of_their_own():
 def test_a_remark_may_follow_the_points_in_a_name():
     table, asked = read(read_criteria, "1. Thu: 35 điểm (trễ hạn trừ 2 điểm).", "2. Chi: 15 điểm.")
     assert (table.total, table.criteria[0].guidance, asked) == (50, "(trễ hạn trừ 2 điểm).", [])
+
+
+def notes(reader, text):
+    account = account_of(text.replace("|", "\t").encode())
+    reader(account)
+    return " ".join(note.en for note in account.notes)
+
+
+HISTORY = "Năm|Danh hiệu|Quyết định\n2022, 2023|Cờ thi đua|8/QĐ ngày 10/2/2023; 9/QĐ ngày 5/2/2024"
+
+
+def test_one_units_history_takes_the_unit_from_its_title_and_a_decision_for_each_year():
+    text = f"Đơn vị: Xã B\n{HISTORY}"
+    found, asked = read(lambda a: awards.read_awards(a, registry_with(XA="Xã A", XB="Xã B")), text)
+    assert [(a.unit, a.year, a.decision, str(a.decided_on)) for a in found] == [
+        ("XB", 2022, "8/QĐ", "2023-02-10"),
+        ("XB", 2023, "9/QĐ", "2024-02-05"),
+    ]
+    assert asked == []
+    assert "count for “Xã B”" in notes(read_awards, text)
+
+
+@pytest.mark.parametrize("title", ["", "Đơn vị: Xã Z\n"])
+def test_awards_of_no_known_unit_ask_for_the_unit(title):
+    account = account_of(f"{title}{HISTORY}".replace("|", "\t").encode())
+    assert read_awards(account) == []
+    [question] = account.questions
+    found, _ = read(read_awards, title + HISTORY, answers={question.key: "XA"})
+    assert [award[:2] for award in found] == [("XA", 2022), ("XA", 2023)]
+
+
+@pytest.mark.parametrize("limit", ["<", "dưới", ">", "trên", "<=", "không dưới"])
+def test_a_strict_limit_is_noted_as_including_its_figure(limit):
+    said = notes(read_targets, f"{TARGETS}\n1|Điều tra|vụ|{limit} 5|")
+    assert ("equal to the figure" in said) == (limit not in {"<=", "không dưới"})
+
+
+def test_rewritten_codes_of_criteria_are_noted():
+    table = "Mã|Tiêu chí|Điểm tối đa\n{0}1|Chất lượng|60\n{0}2|Tiến độ|40"
+    assert "TC1 → 1, TC2 → 2" in notes(read_criteria, table.format("TC"))
+    assert "rewritten" not in notes(read_criteria, table.format(""))
