@@ -462,7 +462,7 @@ class _CriteriaReader:
             ):
                 section = shorten(f"{code}. {name}", _MAX_NAME, placeholder="…")
             else:
-                written = item.number_cell.single_line_text
+                written = (item.row.cell(CODE) if item.row else item.number_cell).single_line_text
                 if _OWN_CODE.match(written) and written != code:
                     rewritten.append(f"{written} → {code}")
                 try:

@@ -138,6 +138,6 @@ def test_a_strict_limit_is_noted_as_including_its_figure(limit):
 
 
 def test_rewritten_codes_of_criteria_are_noted():
-    table = "Mã|Tiêu chí|Điểm tối đa\n{0}1|Chất lượng|60\n{0}2|Tiến độ|40"
-    assert "TC1 → 1, TC2 → 2" in notes(read_criteria, table.format("TC"))
+    table = "Mã|Nhóm tiêu chí|Tiêu chí|Điểm tối đa\n{0}1|Chuyên môn|Chất lượng|60\n{0}2||Tiến độ|40"
+    assert "TC1 → A.1, TC2 → A.2" in notes(read_criteria, table.format("TC"))
     assert "rewritten" not in notes(read_criteria, table.format(""))
