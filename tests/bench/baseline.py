@@ -22,6 +22,7 @@ from pathlib import Path
 import thidua
 from tests.bench.load import cluster, years_for
 from thidua.contracts import SERVICES
+from thidua.deciding.judge_versions import NEWEST
 
 assert Path(thidua.__file__).is_relative_to(Path.cwd()), thidua.__file__
 folder, redis_url, count, version = Path(sys.argv[1]), sys.argv[2], *map(int, sys.argv[3:])
@@ -30,7 +31,8 @@ asyncio.run(log.prepare(years_for(count)))
 load = list(log.reports(count))
 authority, kind = log.founding.authority, "thidua.units.judge-activated.v2"
 activations = [
-    log.say(authority, kind, authority, {"service": s, "version": version, "at_once": True}, load[0].rx_ms)
+    log.say(authority, kind, authority, {"service": s, "version": v, "at_once": True}, load[0].rx_ms)
+    for v in range(NEWEST + 1, version + 1)
     for s in SERVICES
 ]
 print(json.dumps([[(e.service, e.subject, e.jws.decode(), e.rx_ms) for e in part] for part in (load, activations)]))
