@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import secrets
+import threading
 from typing import TYPE_CHECKING
 
 import pytest
@@ -17,13 +18,24 @@ if TYPE_CHECKING:
 @pytest.fixture(scope="session")
 def s3_endpoint() -> Iterator[str]:
     """Provide the ``host:port`` of an S3 server."""
-    from moto.server import ThreadedMotoServer  # noqa: PLC0415 - slow import that few tests need
+    # These imports are slow, and few tests need them.
+    from moto.s3.responses import S3Response  # noqa: PLC0415
+    from moto.server import ThreadedMotoServer  # noqa: PLC0415
+
+    lock, put_object = threading.Lock(), S3Response.put_object
+
+    def put_atomically(response):
+        # Moto checks If-None-Match and then stores the object, so two writers could both win. In S3 they cannot.
+        with lock:
+            return put_object(response)
 
     port = free_port()
     server = ThreadedMotoServer(ip_address="127.0.0.1", port=port, verbose=False)
-    server.start()
-    yield f"127.0.0.1:{port}"
-    server.stop()
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(S3Response, "put_object", put_atomically)
+        server.start()
+        yield f"127.0.0.1:{port}"
+        server.stop()
 
 
 @pytest.fixture
