@@ -23,7 +23,8 @@ def cell(page, key):
 
 def open_tab(page, desk, slug):
     page.goto(desk.url(f"{YEAR}/{slug}"))
-    expect(page.locator("body.ready")).to_be_attached()
+    # While expect() finds no element it describes the whole page, which takes minutes for the largest grid.
+    page.locator("body.ready").wait_for(state="attached")
 
 
 def put_in_draft(page, values):
@@ -43,7 +44,7 @@ def paste(page, text):
 
 def review(page, *answers):
     page.get_by_role("button", name="Xem lại và ký").click()
-    expect(page.locator("#sign")).to_be_enabled()
+    page.locator("#sign:enabled").wait_for()
     for field, answer in zip(page.locator(".question input").all(), answers, strict=False):
         field.fill(answer)
 
