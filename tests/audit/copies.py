@@ -47,7 +47,9 @@ class Copy:
         """Return all sealed entries."""
         return [raw for _, raw in TileFolder(self.folder, self.size).entries()]
 
-    def verify(self, policy: Policy | None = None, *, signatures: bool = True) -> Verified:
+    def verify(
+        self, policy: Policy | None = None, *, signatures: bool = True, jobs: int = 0
+    ) -> Verified:
         """Run the full verification and return its report."""
         task = Task(
             self.folder,
@@ -55,6 +57,7 @@ class Copy:
             judges=JUDGES,
             rebuilding=temporary_rebuild,
             signatures=signatures,
+            jobs=jobs,
         )
         return verify(task)
 

@@ -39,7 +39,7 @@ from thidua.deciding._steps import (
     step_key,
     with_step,
 )
-from thidua.deciding._upheld import Removal, derived_withdrawals, removal_as_authority
+from thidua.deciding._upheld import Removal, derived_withdrawals, remove_as_authority
 from thidua.deciding.frozen import replace
 from thidua.deciding.judge import Own, Recorded, Refused, merged_fault, stale_fault
 from thidua.deciding.registry import cycle_date_range
@@ -72,7 +72,8 @@ def with_on_behalf_recording(judge: Judge[S], remove: Removal | None = None) -> 
     argument *remove* carries out the withdrawal of a record whose dispute was upheld; by default, that waits
     until the authority could withdraw the record itself.
     """
-    remove = remove or removal_as_authority(judge)
+    # The verifier pickles judges for its worker processes, so none of these functions may be a closure.
+    remove = remove or partial(remove_as_authority, judge)
     return dataclasses.replace(
         judge,
         judge=partial(_validate_with_on_behalf_rules, judge, remove),

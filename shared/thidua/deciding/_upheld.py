@@ -40,15 +40,13 @@ def withdrawal_of(service: str, key: StepKey, reason: str) -> EventData | None:
     return withdrawal if withdrawn_event_type(withdrawal) else None
 
 
-def removal_as_authority(judge: Judge[Any]) -> Removal:
-    """Return the removal that waits until *judge* would accept the withdrawal from the authority."""
-
-    def remove(data: EventData, view: View[Any], subject: str, rx: datetime) -> tuple[Own, ...]:
-        source = f"/authorities/{view.registry(subject).authority}"
-        judgement = judge.judge(said(source, subject, rx, data), view, rx)
-        return () if isinstance(judgement, Refused) else (Own(data, subject), *judgement.follows)
-
-    return remove
+def remove_as_authority(
+    judge: Judge[Any], data: EventData, view: View[Any], subject: str, rx: datetime
+) -> tuple[Own, ...]:
+    """Return the events of a withdrawal, or none until *judge* would accept it from the authority."""
+    source = f"/authorities/{view.registry(subject).authority}"
+    judgement = judge.judge(said(source, subject, rx, data), view, rx)
+    return () if isinstance(judgement, Refused) else (Own(data, subject), *judgement.follows)
 
 
 def derived_withdrawals(
