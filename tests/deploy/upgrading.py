@@ -37,6 +37,11 @@ def prove_upgrade(stack: Stack, steps: Steps, *, release: str) -> None:
         stack.write_settings(clone / "deploy")
         _run_in_clone(stack, "make up")
         _register_unit(stack, "DVA")
+        if "caretaker:" in (clone / "deploy" / "compose.yaml").read_text(encoding="utf-8"):
+            # The first backup is due two minutes after the start. If the upgrade interrupted it, the status would be bad.
+            _run_in_clone(
+                stack, "docker compose -f deploy/compose.yaml exec -T caretaker thidua backups run"
+            )
         before = _entries(stack)
     with steps.step("the manual: upgraded to this release") as notes:
         _run_in_clone(stack, forward.replace("git pull", f"git switch --quiet --detach {newest}"))
