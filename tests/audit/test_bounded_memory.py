@@ -1,5 +1,6 @@
 """What a verification moves out of memory must come back unchanged."""
 
+from datetime import date
 from tempfile import TemporaryFile
 
 import pytest
@@ -13,6 +14,7 @@ from tests.conftest import SEED
 from thidua._temporary import TemporaryFileError, temporary_folder
 from thidua.audit import _spilling_fold, rejudging
 from thidua.audit._compact_ids import CompactIds
+from thidua.deciding._steps import Step
 from thidua.log import read_entry
 from thidua.tlog.tiles import TileFolder
 
@@ -47,16 +49,24 @@ def test_cycles_read_back_from_disk_give_the_same_decisions_and_states(
             assert fold.judge.over(state) or subject in fold.active()
 
 
-def test_a_linked_list_longer_than_the_recursion_limit_is_spilled_whole():
+@pytest.mark.parametrize(
+    ("new_node", "link"),
+    [
+        (lambda event, rest: EventWithDocumentToSign(event, None, rest), "before"),
+        (lambda event, rest: Step(date(2020, 1, 1), event, False, replaced=rest), "replaced"),
+    ],
+    ids=["dataclass", "named tuple"],
+)
+def test_a_linked_list_longer_than_the_recursion_limit_is_spilled_whole(new_node, link):
     events = None
     for number in range(5000):
-        events = EventWithDocumentToSign(str(number), None, events)
+        events = new_node(str(number), events)
     states = _spilling_fold._SpilledStates()
     states.store("cycle", events)
     node, numbers = states["cycle"], []
     while node is not None:
         numbers.append(int(node.event))
-        node = node.before
+        node = getattr(node, link)
     assert numbers == list(reversed(range(5000)))
 
 

@@ -43,9 +43,14 @@ def _read_only(items: dict[Any, Any]) -> Mapping[Any, Any]:
 @cache
 def _linked_list_fields(kind: type) -> tuple[str, list[str]] | None:
     """If *kind* is a linked list's node, return the name of its link and the names of its other fields."""
-    fields = dataclasses.fields(kind) if dataclasses.is_dataclass(kind) else ()
-    link = next((field.name for field in fields if field.type == f"{kind.__name__} | None"), None)
-    return (link, [field.name for field in fields if field.name != link]) if link else None
+    if dataclasses.is_dataclass(kind):
+        fields = {field.name: field.type for field in dataclasses.fields(kind)}
+    else:
+        # A named tuple wraps each annotation in a ForwardRef.
+        annotations = kind.__annotations__ if hasattr(kind, "_fields") else {}
+        fields = {name: getattr(of, "__forward_arg__", of) for name, of in annotations.items()}
+    link = next((name for name, of in fields.items() if of == f"{kind.__name__} | None"), None)
+    return (link, [name for name in fields if name != link]) if link else None
 
 
 def _linked_list(kind: type, link: str, nodes: list[dict[str, Any]]) -> object:
