@@ -18,9 +18,8 @@ if TYPE_CHECKING:
 @pytest.fixture(scope="session")
 def s3_endpoint() -> Iterator[str]:
     """Provide the ``host:port`` of an S3 server."""
-    # These imports are slow, and few tests need them.
-    from moto.s3.responses import S3Response  # noqa: PLC0415
-    from moto.server import ThreadedMotoServer  # noqa: PLC0415
+    from moto.s3.responses import S3Response  # noqa: PLC0415 - slow import that few tests need
+    from moto.server import ThreadedMotoServer  # noqa: PLC0415 - slow import that few tests need
 
     lock, put_object = threading.Lock(), S3Response.put_object
 
