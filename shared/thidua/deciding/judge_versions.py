@@ -453,6 +453,7 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "The key of a deciding service cannot be revoked, because it cannot be replaced.",
         ),
     ),
+    6: (),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""
 
