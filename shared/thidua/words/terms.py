@@ -6,6 +6,8 @@ import re
 from datetime import date, timedelta
 from typing import Final, NamedTuple
 
+from thidua.words._years import YearKind
+
 _DEFAULT_TERM_PATTERN: Final = re.compile("Cụm trưởng|Cụm phó|CỤM|Cụm|cụm|Giám đốc")
 
 
@@ -50,9 +52,14 @@ class Terms(NamedTuple):
         """Return the name of the reporting period *code*."""
         return dict(self.periods).get(code, code)
 
+    @property
+    def year_kind(self) -> YearKind:
+        """The cluster's kind of year, which names the number of each cycle."""
+        return YearKind(self.first_month != 1, self.year_word)
+
     def year(self, year: int) -> str:
         """Return the text that follows the word *năm* (year): ``2020``, or ``học 2024–2025`` for a school year."""
-        return f"{self.year_word} {self.span(year)}".lstrip()
+        return self.year_kind.name(year)
 
     def last_day(self, year: int) -> date:
         """Return the last day of the cycle that begins in *year*."""
@@ -60,7 +67,7 @@ class Terms(NamedTuple):
 
     def span(self, year: int) -> str:
         """Return the calendar years that a cycle covers: ``2020`` or ``2024–2025``."""
-        return f"{year}" if self.first_month == 1 else f"{year}–{year + 1}"
+        return self.year_kind.span(year)
 
 
 CLUSTER: Final = Terms()
