@@ -18,7 +18,7 @@ from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
-_Events = u.HonourRulesSet | u.HonoursDecidedV2
+_Events = u.HonourRulesSetV2 | u.HonoursDecidedV2
 
 
 def _decide(data: _Events, context: RegistryContext) -> Judgement:
@@ -36,7 +36,7 @@ def _decide(data: _Events, context: RegistryContext) -> Judgement:
     return Recorded() if fault is None else Refused(Code.RULEBOOK_INVALID, {"fault": fault})
 
 
-def _faults_of_rules(rules: u.HonourRulesSet) -> Iterator[str]:
+def _faults_of_rules(rules: u.HonourRulesSetV2) -> Iterator[str]:
     titles = {title.short: title for title in rules.titles}
     order = list(titles)
     for names in (
@@ -51,7 +51,7 @@ def _faults_of_rules(rules: u.HonourRulesSet) -> Iterator[str]:
             yield Fact.TITLE_MULTIPLE_BELOW_ZERO(title.short)
         if all(condition.short != title.short for condition in rules.conditions):
             yield Fact.HONOUR_WITHOUT_CONDITION(title.short)
-    rows: list[u.HonourCondition | u.HonourQuota] = [*rules.conditions, *rules.quotas]
+    rows: list[u.HonourConditionV2 | u.HonourQuota] = [*rules.conditions, *rules.quotas]
     for row in rows:
         if row.short not in titles:
             yield Fact.HONOUR_NOT_LISTED(row.short)
@@ -131,12 +131,12 @@ def available_honour_actions(context: RegistryContext) -> Iterator[Offer]:
     """Yield the actions that set the publisher's own rules, for the years that it may be deciding now."""
     title = u.Honour(short="A", name_vi=TEXT, recipient="individual", kind="title")
     for year in (context.day.year - 1, context.day.year):
-        rules = u.HonourRulesSet(
+        rules = u.HonourRulesSetV2(
             unit=context.event.unit or context.registry.authority,
             year=year,
             basis=TEXT,
             titles=(title,),
-            conditions=(u.HonourCondition(short="A", kind="attested"),),
+            conditions=(u.HonourConditionV2(short="A", kind="attested"),),
         )
         yield build_action_with_editable_fields(rules, context, "unit", "year")
 

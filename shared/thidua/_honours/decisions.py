@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
     from thidua._honours.frozen import Facts, FrozenSheet
     from thidua._honours.records import Record
-    from thidua.contracts._topics.honours import Honour, HonourRulesSet, HonoursDecidedV2
+    from thidua.contracts._topics.honours import Honour, HonourRulesSetV2, HonoursDecidedV2
 
 _Key = TypeVar("_Key")
 _IDENTITIES: Final[tuple[Callable[[Record], Hashable], ...]] = (
@@ -59,7 +59,7 @@ class SignedSheet:
     """A decision with the rules that it cites and the sheet that has its root."""
 
     decision: HonoursDecidedV2
-    rules: HonourRulesSet
+    rules: HonourRulesSetV2
     sheet: FrozenSheet
 
     @cached_property

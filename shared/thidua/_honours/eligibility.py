@@ -7,13 +7,14 @@ from itertools import groupby
 from operator import attrgetter
 from typing import TYPE_CHECKING, Final, NamedTuple, get_args
 
+from thidua._honours.records import SEVERITIES
 from thidua.contracts._topics.honours import Appraisal, Reach
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
 
     from thidua._honours.records import Record
-    from thidua.contracts._topics.honours import Honour, HonourCondition
+    from thidua.contracts._topics.honours import Honour, HonourConditionV2
 
 _CLASSES: Final = ("none", *get_args(Appraisal))
 _REACHES: Final = get_args(Reach)
@@ -38,7 +39,7 @@ class Check(NamedTuple):
     the rule against earning the title again.
     """
 
-    condition: HonourCondition | None
+    condition: HonourConditionV2 | None
     verdict: Verdict
     found: tuple[tuple[int | Record, Verdict], ...] = ()
 
@@ -59,7 +60,7 @@ class Eligibility:
     def __init__(
         self,
         title: Honour,
-        conditions: Iterable[HonourCondition],
+        conditions: Iterable[HonourConditionV2],
         year: int,
         gets: Callable[[Record, str], Verdict],
         members: Mapping[str, Sequence[Record]],
@@ -79,7 +80,7 @@ class Eligibility:
             routes.append(Route(number, min(check.verdict for check in checks), tuple(checks)))
         return tuple(routes)
 
-    def _check(self, condition: HonourCondition, record: Record) -> Check:
+    def _check(self, condition: HonourConditionV2, record: Record) -> Check:
         if condition.members is None:
             return self._check_own(condition, record)
         # Somebody who was not appraised is not counted, but can still have been disciplined.
@@ -91,7 +92,7 @@ class Eligibility:
         needed = max(1, -(-condition.members * len(found) // 100))
         return Check(condition, _nth_best((verdict for _, verdict in found), needed), found)
 
-    def _check_own(self, condition: HonourCondition, record: Record) -> Check:
+    def _check_own(self, condition: HonourConditionV2, record: Record) -> Check:
         if condition.kind == "attested":
             return Check(condition, _verdict(record.entry(self._title.short).attested))
         if condition.kind == "service":
@@ -109,7 +110,7 @@ class Eligibility:
         otherwise = Verdict.UNKNOWN if has_gap else Verdict.NO
         return Check(condition, Verdict.YES if count >= condition.number else otherwise, found)
 
-    def _in_year(self, condition: HonourCondition, record: Record, year: int) -> Verdict:
+    def _in_year(self, condition: HonourConditionV2, record: Record, year: int) -> Verdict:
         match condition.kind:
             case "class" if year in record.classes:
                 rank = _CLASSES.index(record.classes[year])
@@ -122,11 +123,11 @@ class Eligibility:
                 best = max(map(_REACHES.index, record.initiatives[year]), default=-1)
                 return _verdict(best >= _REACHES.index(condition.reach))
             case "undisciplined":
-                return _verdict(year not in record.disciplined)
+                return _is_undisciplined(condition, record, year)
             case _:
                 return Verdict.UNKNOWN
 
-    def _has_served(self, condition: HonourCondition, record: Record) -> Verdict:
+    def _has_served(self, condition: HonourConditionV2, record: Record) -> Verdict:
         if record.since is None:
             return Verdict.UNKNOWN
         needed = {"male": condition.years, "female": condition.women_years or condition.years}
@@ -138,7 +139,7 @@ class Eligibility:
         return Verdict.UNKNOWN if len(met) > 1 else _verdict(met.pop())
 
     def _check_repetition(
-        self, conditions: Sequence[HonourCondition], record: Record
+        self, conditions: Sequence[HonourConditionV2], record: Record
     ) -> Check | None:
         """
         Return a check that an earlier award of the title fails, if there is one.
@@ -160,6 +161,14 @@ class Eligibility:
 
 def _verdict(is_met: bool) -> Verdict:
     return Verdict.YES if is_met else Verdict.NO
+
+
+def _is_undisciplined(condition: HonourConditionV2, record: Record, year: int) -> Verdict:
+    tolerated = SEVERITIES[: SEVERITIES.index(condition.sanction or "reprimand")]
+    found = record.discipline(year)
+    return (
+        Verdict.UNKNOWN if tolerated and found == "yes" else _verdict(found in {"no", *tolerated})
+    )
 
 
 def _holds(record: Record, title: str, year: int) -> Verdict:

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Container, Iterable, Mapping, Sequence
 
     from thidua._honours.records import Record
-    from thidua.contracts._topics.honours import Honour, HonourPlaces, HonourQuota, HonourRulesSet
+    from thidua.contracts._topics.honours import Honour, HonourPlaces, HonourQuota, HonourRulesSetV2
 
 Outcome = Literal[
     "granted", "exception",
@@ -92,12 +92,13 @@ class Evaluation(NamedTuple):
     places: dict[str, Places]
 
 
-def as_of(record: Record, rules: HonourRulesSet, year: int) -> Record:
+def as_of(record: Record, rules: HonourRulesSetV2, year: int) -> Record:
     """Return what a decision on *year* rests on: the record without later years, and without that decision's own results."""
     upward = {title.short for title in rules.titles if title.upward}
     titles = {when: sorted(held) for when, held in sorted(record.titles.items()) if when < year}
     if from_above := sorted(upward.intersection(record.titles.get(year, ()))):
         titles[year] = from_above
+    severity_counts = any(condition.sanction for condition in rules.conditions)
     return replace(
         record,
         classes={when: value for when, value in sorted(record.classes.items()) if when <= year},
@@ -113,6 +114,11 @@ def as_of(record: Record, rules: HonourRulesSet, year: int) -> Record:
             if when <= year
         },
         disciplined=sorted({when for when in record.disciplined if when <= year}),
+        sanctions={
+            when: severity
+            for when, severity in sorted(record.sanctions.items())
+            if severity_counts and when <= year
+        },
         decided=sorted(record.decided),
         entries={name: entry for name, entry in sorted(record.entries.items()) if entry != Entry()},
     )
@@ -124,7 +130,7 @@ def votes_needed(title: Honour, council_size: int) -> int:
 
 
 def evaluate(
-    rules: HonourRulesSet,
+    rules: HonourRulesSetV2,
     records: Iterable[Record],
     year: int,
     council_size: int,
@@ -243,7 +249,7 @@ def _apply_exception(title: Honour, result: Result, entry: Entry) -> None:
         result.outcome = "needs-reason"
 
 
-def paid_titles(rules: HonourRulesSet, granted: Iterable[str]) -> list[Honour]:
+def paid_titles(rules: HonourRulesSetV2, granted: Iterable[str]) -> list[Honour]:
     """Return which of one recipient's awards are paid: the highest title, and every commendation."""
     names = set(granted)
     own = [title for title in rules.titles if title.short in names and not title.upward]
@@ -252,13 +258,15 @@ def paid_titles(rules: HonourRulesSet, granted: Iterable[str]) -> list[Honour]:
     return [*highest, *(title for title in own if title.kind != "title")]
 
 
-def title_reward(rules: HonourRulesSet, granted: Iterable[str], salary: int) -> int:
+def title_reward(rules: HonourRulesSetV2, granted: Iterable[str], salary: int) -> int:
     """Return the reward of the highest title among one recipient's awards, in đồng."""
     paid = paid_titles(rules, granted)
     return sum(rules.reward(title, salary) for title in paid if title.kind == "title")
 
 
-def count_awards(rules: HonourRulesSet, awards: Sequence[Sequence[str]]) -> tuple[HonourCount, ...]:
+def count_awards(
+    rules: HonourRulesSetV2, awards: Sequence[Sequence[str]]
+) -> tuple[HonourCount, ...]:
     """Return the counts that the log receives, given each recipient's awards."""
     granted = Counter(short for names in awards for short in names)
     paid = Counter(title.short for names in awards for title in paid_titles(rules, names))

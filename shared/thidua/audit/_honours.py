@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from thidua._honours.records import Record
     from thidua.audit.findings import Findings
 
-_TYPES: Final = wire_names(u.HonourRulesSet, u.HonoursDecidedV2, u.RegistryEventWithdrawn)
+_TYPES: Final = wire_names(u.HonourRulesSetV2, u.HonoursDecidedV2, u.RegistryEventWithdrawn)
 _Finding = tuple[Severity, str, str]
 
 
@@ -60,14 +60,14 @@ class _Decisions:
     """Every decision and set of rules that a log has recorded, and the root of each decision in force."""
 
     def __init__(self, folder: Path, size: int) -> None:
-        self.rules: dict[str, u.HonourRulesSet] = {}
+        self.rules: dict[str, u.HonourRulesSetV2] = {}
         self.by_root: dict[str, tuple[int, u.HonoursDecidedV2]] = {}
         self.in_force: dict[tuple[str, int, int | None], str] = {}
         for entry in entries_of(folder, size):
             if not entry.is_recorded or type_of(payload_of(entry.jws or b"")) not in _TYPES:
                 continue
             match data := recorded_event(entry).data:
-                case u.HonourRulesSet():
+                case u.HonourRulesSetV2():
                     self.rules[data.digest] = data
                 case u.HonoursDecidedV2():
                     self.by_root[data.root] = entry.position, data
@@ -144,7 +144,7 @@ def check_workbooks(
 
 
 def audit_sheet(
-    sheet: FrozenSheet, decision: u.HonoursDecidedV2, rules: u.HonourRulesSet
+    sheet: FrozenSheet, decision: u.HonoursDecidedV2, rules: u.HonourRulesSetV2
 ) -> Iterator[_Finding]:
     """Yield what is wrong with a sheet whose root is that of *decision*, and what its erased rows leave unchecked."""
     signed = SignedSheet(decision, rules, sheet)
@@ -203,7 +203,11 @@ def _compare_with_others(
 
 
 def _evaluate_again(
-    rows: dict[int, Facts], decision: u.HonoursDecidedV2, rules: u.HonourRulesSet, *, is_whole: bool
+    rows: dict[int, Facts],
+    decision: u.HonoursDecidedV2,
+    rules: u.HonourRulesSetV2,
+    *,
+    is_whole: bool,
 ) -> Iterator[_Finding]:
     records = [facts.record for facts in rows.values()]
     if not is_whole:

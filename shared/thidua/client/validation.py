@@ -21,7 +21,7 @@ from thidua.contracts import CONTRACTS, Scope, service_of, wire_names
 from thidua.contracts.base import Code as UnitCode
 from thidua.contracts.base import Reason
 from thidua.contracts.envelope import SourceDocument, subject_fits
-from thidua.contracts.units import HonourRulesSet, HonoursDecidedV2
+from thidua.contracts.units import HonourRulesSetV2, HonoursDecidedV2
 from thidua.errors import RejectError
 from thidua.refusals import Code
 from thidua.text import first_not_nfc
@@ -35,7 +35,7 @@ _ATTRIBUTES: Final[dict[str, TypeAdapter[Any]]] = {
 }
 _EVENT_FIELDS: Final = frozenset({"id", "type", "subject", "data", *_ATTRIBUTES})
 _MAX_SHOWN_LENGTH: Final = 80
-_ABOUT_ANY_OFFICE = wire_names(HonourRulesSet, HonoursDecidedV2)
+_ABOUT_ANY_OFFICE = wire_names(HonourRulesSetV2, HonoursDecidedV2)
 """The event types whose ``unit`` may be the authority itself."""
 
 

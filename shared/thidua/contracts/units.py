@@ -15,10 +15,12 @@ from thidua.contracts._topics.evidence import SignatureCheck as SignatureCheck
 from thidua.contracts._topics.evidence import SignatureState as SignatureState
 from thidua.contracts._topics.honours import Honour as Honour
 from thidua.contracts._topics.honours import HonourCondition as HonourCondition
+from thidua.contracts._topics.honours import HonourConditionV2 as HonourConditionV2
 from thidua.contracts._topics.honours import HonourCount as HonourCount
 from thidua.contracts._topics.honours import HonourPlaces as HonourPlaces
 from thidua.contracts._topics.honours import HonourQuota as HonourQuota
 from thidua.contracts._topics.honours import HonourRulesSet as HonourRulesSet
+from thidua.contracts._topics.honours import HonourRulesSetV2 as HonourRulesSetV2
 from thidua.contracts._topics.honours import HonoursDecided as HonoursDecided
 from thidua.contracts._topics.honours import HonoursDecidedV2 as HonoursDecidedV2
 from thidua.contracts._topics.keys import AccessGranted as AccessGranted
@@ -228,7 +230,7 @@ UnitsRegistryEvent = (
     | ClusterFormed
     | ClusterOrganised
     | AwardImported
-    | HonourRulesSet
+    | HonourRulesSetV2
     | HonoursDecidedV2
     | UnitShared
     | UnitReferenced

@@ -223,7 +223,7 @@ def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa
         case u.AwardImported():
             award = (data.unit, data.year, data.reference)
             return replace(registry, imported_awards=registry.imported_awards | {award})
-        case u.HonourRulesSet(unit=unit_code, year=year):
+        case u.HonourRulesSetV2(unit=unit_code, year=year):
             rules = {**registry.honour_rules, (unit_code, year): data}
             return replace(registry, honour_rules=rules)
         case u.HonoursDecidedV2():

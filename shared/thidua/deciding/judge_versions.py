@@ -453,7 +453,12 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "The key of a deciding service cannot be revoked, because it cannot be replaced.",
         ),
     ),
-    6: (),
+    6: (
+        Change(
+            "Tiêu chuẩn khen thưởng cá nhân, tập thể nêu được mức kỷ luật, ví dụ từ cảnh cáo trở lên.",
+            "The conditions of staff titles can state the severity of a sanction, such as a warning or above.",
+        ),
+    ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""
 

@@ -220,7 +220,7 @@ class Registry:
         default_factory=dict, init=False, repr=False, compare=False
     )
 
-    honour_rules: Mapping[tuple[str, int], u.HonourRulesSet] = field(default_factory=dict)
+    honour_rules: Mapping[tuple[str, int], u.HonourRulesSetV2] = field(default_factory=dict)
     """The rules for the titles of staff and divisions, by office and year."""
     honours: Mapping[tuple[str, int], u.HonoursDecidedV2] = field(default_factory=dict)
     """The first decision on those titles, by office and year."""
@@ -228,7 +228,7 @@ class Registry:
     """The root of every such decision, including those that were corrected or withdrawn."""
     further_honours: Mapping[tuple[str, int, int], u.HonoursDecidedV2] = field(default_factory=dict)
     """The other decisions, by office, year and running number."""
-    past_honours: tuple[tuple[u.HonoursDecidedV2, u.HonourRulesSet], ...] = ()
+    past_honours: tuple[tuple[u.HonoursDecidedV2, u.HonourRulesSetV2], ...] = ()
     """Every decision that was ever recorded, oldest first, with the rules that it cites."""
 
     def _honours_in_force(self) -> list[u.HonoursDecidedV2]:
@@ -236,7 +236,7 @@ class Registry:
         decisions = (*self.honours.values(), *self.further_honours.values())
         return sorted(decisions, key=lambda each: (each.unit, each.year, each.part or 1))
 
-    def _honour_rules_of(self, office: str, year: int) -> u.HonourRulesSet | None:
+    def _honour_rules_of(self, office: str, year: int) -> u.HonourRulesSetV2 | None:
         """Return an office's own rules for *year*, or else those of the authority."""
         rules = self.honour_rules
         return rules.get((office, year)) or rules.get((self.authority, year))

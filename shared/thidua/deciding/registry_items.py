@@ -50,7 +50,7 @@ def registry_without_event(registry: Registry, item: EventData) -> Registry | No
             award := (item.unit, item.year, item.reference)
         ) in registry.imported_awards:
             return replace(registry, imported_awards=registry.imported_awards - {award})
-        case u.HonourRulesSet(unit=code, year=year) if (code, year) in registry.honour_rules:
+        case u.HonourRulesSetV2(unit=code, year=year) if (code, year) in registry.honour_rules:
             return replace(registry, honour_rules=omit(registry.honour_rules, (code, year)))
         case u.HonoursDecidedV2(unit=code, year=year, part=None) if (
             code,

@@ -356,6 +356,11 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         "good": ("Hoàn thành tốt", "Good"),
         "excellent": ("Hoàn thành xuất sắc", "Excellent"),
     },
+    "sanction": {
+        "reprimand": ("Khiển trách", "Reprimand"),
+        "warning": ("Cảnh cáo", "Warning"),
+        "heavier": ("Nặng hơn cảnh cáo", "Heavier than a warning"),
+    },
     "reach": {
         "office": ("Cấp cơ sở", "Office level"),
         "province": ("Cấp tỉnh, bộ", "Province or ministry level"),

@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 
 from thidua.words._years import YearKind
 
-_DEFAULT_TERM_PATTERN: Final = re.compile("Cụm trưởng|Cụm phó|CỤM|Cụm|cụm|Giám đốc")
+_DEFAULT_TERM_PATTERN: Final = re.compile("Cụm trưởng|Cụm phó|CỤM|Cụm|cụm|Giám đốc(?! Sở)")
 
 
 class Terms(NamedTuple):

@@ -50,7 +50,7 @@ EXTRA_FIELDS: Final = {
 
 # fmt: off
 _HONOUR_RULES = {"unit": "SOA", "year": 2023, "titles": [{"short": "LĐTT", "name_vi": "Lao động tiên tiến", "recipient": "individual", "kind": "title"}], "conditions": [{"short": "LĐTT", "kind": "attested"}]} | _BASIS
-HONOUR_RULES = u.HonourRulesSet.model_validate_json(json.dumps(_HONOUR_RULES))
+HONOUR_RULES = u.HonourRulesSetV2.model_validate_json(json.dumps(_HONOUR_RULES))
 _HONOURS = {
     "unit": "SOA", "year": 2023, "name_vi": "Sở tỉnh A", "decision": "12/QĐ-SA", "decided_on": "2024-01-10", "council_size": 5, "salary": 1800000, "reward": 0, "root": "A" * 43,
     "rules": HONOUR_RULES.digest, "counts": [{"name_vi": "Lao động tiên tiến", "recipient": "individual", "granted": 3, "paid": 3}],
@@ -68,7 +68,7 @@ EXTRA_LINES: Final[dict[str, list[tuple[Any, ...]]]] = {
         ("2024-01-11 08:10", _MINISTRY, u.LetterheadSet, {"unit": "SOA", "parent": "UBND tỉnh A", "place": "Tỉnh A"}),
         ("2024-01-11 08:12", _MINISTRY, u.RecordingOfficeNamed, {"name_vi": "Văn phòng Bộ", "place": "Hà Nội"}),
         ("2024-01-11 08:15", _MINISTRY, u.AwardImported, {"unit": "SOA", "year": 2022, "reference": "kt-1", "title_vi": "Bằng khen"} | _BASIS),
-        ("2024-01-11 08:16", "SOA", u.HonourRulesSet, _HONOUR_RULES),
+        ("2024-01-11 08:16", "SOA", u.HonourRulesSetV2, _HONOUR_RULES),
         ("2024-01-11 08:17", "SOA", u.HonoursDecidedV2, _HONOURS),
         ("2024-01-11 08:20", "SOA", u.DelegateAppointed, {"unit": "SOA", "delegate": "van-thu", "role_vi": "Văn thư", "commitment": "ab" * 32, "valid_from": "2024-01-11"}),
         ("2024-01-11 08:30", _MINISTRY, u.DossierRequirementsSet, {"year": 2024, "papers": [{"kind": "to-trinh", "name_vi": "Tờ trình"}]} | _BASIS),

@@ -104,7 +104,7 @@ def test_a_unit_acts_only_for_itself(log):
     log.accepts(NOW, MINISTRY, honour_template(AUTHORITY, 2019))
     assert send(log, "/units/BBB", DECISION) == "ROLE_REQUIRED"
     assert send(log, OFFICE, honour_template(AUTHORITY, 2020)) == "ROLE_REQUIRED"
-    assert send(log, OFFICE, withdrawal(u.HonourRulesSet, AUTHORITY)) == "ROLE_REQUIRED"
+    assert send(log, OFFICE, withdrawal(u.HonourRulesSetV2, AUTHORITY)) == "ROLE_REQUIRED"
     assert send(log, MINISTRY, honour_template("ZZZ", 2019)) == "UNIT_UNKNOWN"
 
 
@@ -113,7 +113,7 @@ def test_the_rules_of_the_authority_apply_only_to_a_unit_without_its_own(log):
     log.accepts(NOW, MINISTRY, general)
     citing = DECISION.model_copy(update={"rules": general.digest})
     assert send(log, OFFICE, citing) == "REFERENCE_UNKNOWN"
-    log.accepts(NOW, OFFICE, withdrawal(u.HonourRulesSet))
+    log.accepts(NOW, OFFICE, withdrawal(u.HonourRulesSetV2))
     assert send(log, OFFICE, DECISION) == "REFERENCE_UNKNOWN"
     assert send(log, OFFICE, citing) == "recorded"
 
@@ -158,7 +158,7 @@ def test_the_salary_is_the_one_that_the_authority_recorded(log):
 def test_rules_that_cannot_be_evaluated_are_refused(log, table, row, change):
     fields = RULES.model_dump(mode="json")
     fields[table][row] |= change
-    rules = u.HonourRulesSet.model_validate_json(json.dumps(fields))
+    rules = u.HonourRulesSetV2.model_validate_json(json.dumps(fields))
     assert send(log, OFFICE, rules) == "RULEBOOK_INVALID"
 
 

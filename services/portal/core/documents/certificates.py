@@ -182,14 +182,16 @@ def _texts_by_field(one: Certificate) -> dict[str, str]:
         "belongs_to": one.belongs_to,
         "achievement": one.achievement,
         "place_and_date": place_and_date(one.place, one.decided_on),
-        "signer_title": one.signer_title,
         "signer_name": one.signer_name,
     }
     number = " ".join(one.decision_number.split())
     decision = (
         f"Quyết định số: {number}\n{document_date(one.decided_on)}\nSố sổ vàng: {one.serial:02}"
     )
-    return {name: " ".join(text.split()) for name, text in texts.items()} | {"decision": decision}
+    return {name: " ".join(text.split()) for name, text in texts.items()} | {
+        "decision": decision,
+        "signer_title": one.signer_title,
+    }
 
 
 def _text_frame(text: str, box: Box, printing: Printing) -> str:

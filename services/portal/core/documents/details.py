@@ -37,6 +37,8 @@ class Blank(NamedTuple):
     kind: Kind
     is_optional: bool
     is_shared: bool
+    assumed: str = ""
+    """What the document prints unless the user types something else. The field shows it, marked as assumed."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,9 +64,14 @@ class Details:
         """Return the same details for the document whose own keys begin with *name*."""
         return replace(self, document=f"{name}/")
 
-    def line(self, key: str, label: str, empty: str = DOTS) -> str:
-        """Return a short text, or else *empty*. A detail whose *empty* has no dots is optional."""
-        return self._ask(key, label, "line", is_optional=SHORT_BLANK not in empty) or empty
+    def line(self, key: str, label: str, empty: str = DOTS, *, assumed: str = "") -> str:
+        """
+        Return a short text, or else the *assumed* one, or else *empty*, which is dots or nothing.
+
+        A detail is optional if leaving it out prints no dots.
+        """
+        is_optional = bool(assumed) or SHORT_BLANK not in empty
+        return self._ask(key, label, "line", is_optional=is_optional, assumed=assumed) or empty
 
     def text(self, key: str, label: str, empty: str = DOTS) -> str:
         """Return a text that may have several lines, or else *empty*."""
@@ -75,9 +82,9 @@ class Details:
         typed = self._ask(key, label, "person")
         return typed[:1].upper() + typed[1:] or PERSON
 
-    def signer(self, key: str, label: str) -> str:
+    def signer(self, key: str, label: str, *, assumed: str = "") -> str:
         """Return the same person's name as it stands below a signature, or nothing."""
-        return _HONORIFIC.sub("", self._ask(key, label, "person"))
+        return _HONORIFIC.sub("", self._ask(key, label, "person", assumed=assumed))
 
     def day(self, key: str, label: str) -> date | None:
         """Return a date; raise :class:`InvalidDetailError` if the text is not one."""
@@ -99,12 +106,14 @@ class Details:
     def _full(self, key: str) -> str:
         return key if "/" in key else self.document + key
 
-    def _ask(self, key: str, label: str, kind: Kind, *, is_optional: bool = False) -> str:
+    def _ask(
+        self, key: str, label: str, kind: Kind, *, is_optional: bool = False, assumed: str = ""
+    ) -> str:
         full = self._full(key)
-        self.blanks.setdefault(full, Blank(full, label, kind, is_optional, "/" in key))
+        self.blanks.setdefault(full, Blank(full, label, kind, is_optional, "/" in key, assumed))
         typed = unicodedata.normalize("NFC", self.typed.get(full, ""))
         if len(typed) > MAX_LENGTH:
             fix = f"Hãy rút còn {MAX_LENGTH} ký tự.", f"Shorten it to {MAX_LENGTH} characters."
             raise InvalidDetailError(full, label, *fix)
         lines = (" ".join(line.split()) for line in typed.splitlines())
-        return ("\n" if kind == "text" else " ").join(filter(None, lines))
+        return ("\n" if kind == "text" else " ").join(filter(None, lines)) or assumed

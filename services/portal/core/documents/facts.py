@@ -30,11 +30,16 @@ from services.portal.core.documents.blocks import (
 )
 from services.portal.core.documents.details import Details
 from services.portal.core.documents.signers import (
+    Signer,
     is_peoples_committee,
     parent_by_name,
     roles_for_body,
+    roles_for_chair,
     roles_for_delegate,
+    signer_for,
     signer_title_for_organisation,
+    statutory_head,
+    symbol_by_name,
     title_issuer,
 )
 from services.reporting.projections.awards.awards import read_awards
@@ -367,8 +372,20 @@ class DocumentData:
         """Return the place of issue of a *body* for which the log has none."""
         return self.details.line(f"dia-danh/{key}", f"Địa danh: {body}", SHORT_BLANK * 3)
 
-    def _symbol_of(self, key: str, body: str, usual: str = SHORT_BLANK) -> str:
-        return self.details.line(f"ky-hieu/{key}", f"Ký hiệu văn bản: {body}", usual)
+    def _symbol_of(self, key: str, body: str, assumed: str = "") -> str:
+        return self.details.line(
+            f"ky-hieu/{key}",
+            f"Ký hiệu văn bản: {body}",
+            SHORT_BLANK,
+            assumed=symbol_by_name(body) or assumed,
+        )
+
+    def _parent_of(self, key: str, body: str) -> str:
+        if (usual := parent_by_name(body)) == "":
+            return ""
+        return self.details.line(
+            f"chu-quan/{key}", f"Cơ quan chủ quản: {body}", SHORT_BLANK * 5, assumed=usual or ""
+        )
 
     def _letterhead(
         self, names: tuple[str, str], ending: str, place: str, number: str, day: date | None
@@ -377,7 +394,7 @@ class DocumentData:
         number = number or self.details.line("so", "Số văn bản", SHORT_BLANK)
         return Letterhead(
             *names,
-            f"Số: {number}" if "/" in number else f"Số: {number}/{ending}",
+            f"Số: {complete_number(number, ending)}",
             place=place_and_date(place, day or self.details.day("ngay", "Ngày ký")),
         )
 
@@ -410,19 +427,15 @@ class DocumentData:
     ) -> Letterhead:
         """Return the letterhead of the authority, or of another *issuer*. A letter has no *sign*."""
         body = issuer or self.authority_name
-        symbol = (
-            (None if issuer else self.office.authority_symbol)
-            or ("UBND" if is_peoples_committee(body) else "TTg" * (body == _PRIME_MINISTER))
-            or self._symbol_of(
-                self._body_key(issuer), body, SHORT_BLANK if issuer else self.authority
-            )
+        symbol = (None if issuer else self.office.authority_symbol) or self._symbol_of(
+            self._body_key(issuer), body, "" if issuer else self.authority
         )
         ending = f"{sign}-{symbol}"
         if not sign:
             division = self.details.line("don-vi-soan", "Ký hiệu đơn vị soạn thảo", SHORT_BLANK)
             ending = f"{symbol}-{division}"
-        names = parent_by_name(body) or "", body
-        return self._letterhead(names, ending, self.issuing_place(issuer), number, day)
+        parent = self._parent_of(self._body_key(issuer), body) if parent_by_name(body) else ""
+        return self._letterhead((parent, body), ending, self.issuing_place(issuer), number, day)
 
     def unit_document_opening(
         self, sign: str, kind: str, subject: str, *, to: str | None = None, unit: str | None = None
@@ -436,10 +449,8 @@ class DocumentData:
         known, office, name = letterhead(self.read, unit), self.office, self.unit_full_name(unit)
         if known.place is None and is_same_name(office.name_vi or "", name):
             known = known._replace(parent=office.parent or self.authority_name, place=office.place)
-        if (parent := known.parent or parent_by_name(name)) is None:
-            label = f"Cơ quan chủ quản: {name}"
-            parent = self.details.line(f"chu-quan/{unit}", label, SHORT_BLANK * 5)
-        symbol = known.symbol or "UBND" * is_peoples_committee(name) or self._symbol_of(unit, name)
+        parent = known.parent or self._parent_of(unit, name)
+        symbol = known.symbol or self._symbol_of(unit, name)
         ending = f"{sign}-{symbol}"
         place = known.place or self.place_of(unit, name)
         head = self._letterhead((parent, name), ending, place, "", None)
@@ -463,16 +474,13 @@ class DocumentData:
 
         A *decision* that the log records keeps its number and date.
         """
-        body = issuer or self.authority_name
         number = decision_number(decision or "")
         day = to_day(decided_on) if decision and decided_on else None
         if issuer == self.cluster_name:
             head = self._cluster_letterhead("QĐ", number, day)
-            signer = self.chair_title_in_full
             bases = (*self.emulation_law, *self.legal_bases)
         else:
             head = self._authority_letterhead("QĐ", issuer, number, day)
-            signer = signer_title_for_organisation(body).in_full
             # A superior does not rest its decision on the authority's regulation.
             own = () if issuer else self._authority_legal_bases
             bases = (self._powers_of(issuer), *self.emulation_law, *own)
@@ -480,7 +488,7 @@ class DocumentData:
             head,
             DRAFT_NOTICE,
             Title("QUYẾT ĐỊNH", subject),
-            Heading(signer.upper(), centred=True),
+            Heading(self.signer(issuer).issuer.upper(), centred=True),
             LegalBases(bases, proposer),
             Heading("QUYẾT ĐỊNH:", centred=True),
         )
@@ -514,10 +522,8 @@ class DocumentData:
 
     def letter_signature_blocks(self, *recipients: str) -> tuple[Block, ...]:
         """Return the signature area of a letter or notice, which is the authority's own and not its head's."""
-        title = signer_title_for_organisation(self.authority_name).title
-        signs = Signature(
-            roles_for_body(self.authority_name, title), name=self.issuer_head_name(None)
-        )
+        signer = self.signer(None)
+        signs = Signature(roles_for_body(self.authority_name, signer.roles), name=signer.name)
         label = "Họ tên người ký thay, ký thừa lệnh"
         position = self.details.line(
             "chuc-vu-ky-thay", "Chức vụ người ký thay, ký thừa lệnh (nếu có)", ""
@@ -533,19 +539,33 @@ class DocumentData:
         """Return the signature area of a decision that the head of the authority, or of *issuer*, signs."""
         if issuer == self.cluster_name:
             return self.chair_signature_blocks(*recipients)
-        title = signer_title_for_organisation(issuer or self.authority_name).title
-        return signature_block(
-            Signature((title,), name=self.issuer_head_name(issuer)), recipients=recipients
-        )
+        signer = self.signer(issuer)
+        return signature_block(Signature(signer.roles, name=signer.name), recipients=recipients)
 
-    def issuer_head_name(self, issuer: str | None) -> str:
-        """Return the name of the person who signs for the authority, or for another *issuer*."""
-        if issuer == self.cluster_name:
-            if chair := self.officers.chair:
-                return self.unit_head_name(chair)
-            return self.details.signer(f"thu-truong/{self.cluster}", f"Người ký: {issuer}")
-        label = f"Người ký: {issuer or self.authority_name}"
-        return self.details.signer(f"thu-truong/{self._body_key(issuer)}", label)
+    def signer(self, issuer: str | None) -> Signer:
+        """Return who signs for the authority, or for another *issuer*."""
+        if issuer != self.cluster_name:
+            body = issuer or self.authority_name
+            return self._ask_signer(
+                self._body_key(issuer), body, signer_title_for_organisation(body).title
+            )
+        title, chair = self.apply_cluster_terms("Cụm trưởng"), self.officers.chair
+        own = (
+            self.unit_signer(chair)
+            if chair
+            else self._ask_signer(self.cluster, self.cluster_name, title)
+        )
+        return Signer(self.chair_title_in_full, roles_for_chair(title, own.roles), own.name)
+
+    def unit_signer(self, unit: str) -> Signer:
+        """Return who signs for a member unit."""
+        name = self.unit_full_name(unit)
+        return self._ask_signer(unit, name, statutory_head(name) or self.unit_head_title)
+
+    def _ask_signer(self, key: str, body: str, head: str) -> Signer:
+        name = self.details.signer(f"thu-truong/{key}", f"Người ký: {body}")
+        position = self.details.line(f"chuc-vu/{key}", f"Chức vụ người ký của {body}", assumed=head)
+        return signer_for(body, position, name)
 
     def unit_head_name(self, unit: str) -> str:
         """Return the name of the person who signs for a member unit."""
@@ -554,8 +574,8 @@ class DocumentData:
     def unit_head_signature(self, unit: str | None = None) -> Signature:
         """Return the signature field of the head of *unit*, by default the one that the document is about."""
         unit = unit or self.about
-        roles = roles_for_body(self.unit_full_name(unit), self.unit_head_title)
-        return Signature(roles, name=self.unit_head_name(unit))
+        signer = self.unit_signer(unit)
+        return Signature(roles_for_body(self.unit_full_name(unit), signer.roles), name=signer.name)
 
     def conference_role(self, role: Literal["chu-tri", "thu-ky"]) -> tuple[str, Signature]:
         """Return who presides over the cluster's meetings or takes their minutes: for a sentence, and as a signature field."""
@@ -617,10 +637,10 @@ class DocumentData:
     def chair_signature_blocks(self, *recipients: str) -> tuple[Block, ...]:
         """Return the signature area of a document that the chair signs for the cluster."""
         chair = self.officers.chair
-        ours = map(self.apply_cluster_terms, ("TM. Cụm thi đua", "Cụm trưởng"))
-        roles = (*ours, *([self.unit_full_name(chair)] if chair else []))
-        name = self.issuer_head_name(self.cluster_name)
-        return signature_block(Signature(roles, name=name), recipients=recipients)
+        signer = self.signer(self.cluster_name)
+        unit = [self.unit_full_name(chair)] if chair else []
+        roles = (self.apply_cluster_terms("TM. Cụm thi đua"), *signer.roles, *unit)
+        return signature_block(Signature(roles, name=signer.name), recipients=recipients)
 
 
 def held_at(conference: Conference) -> str | None:
@@ -631,6 +651,11 @@ def held_at(conference: Conference) -> str | None:
 def slug(name: str) -> str:
     """Return a name as lower-case ASCII words joined by hyphens."""
     return "-".join(re.findall(r"[a-z0-9]+", search_form(name)))
+
+
+def complete_number(number: str, ending: str) -> str:
+    """Return a document's number with its *ending*, such as ``QĐ-STP``, unless it already has one."""
+    return number if "/" in number else f"{number}/{ending}"
 
 
 def decision_number(decision: str) -> str:

@@ -104,9 +104,13 @@ class _WordWriter:
             form.line_spacing_rule, form.line_spacing = WD_LINE_SPACING.EXACTLY, Pt(1)
 
     def _add_annex_title(self, annex: a.Annex) -> None:
+        # Each annex numbers its own pages (Phụ lục I, Phần I, Mục III.1.đ), so it is a section.
         self._end_page()
-        title = self._word.add_paragraph(xml_safe(annex.title), "Title")
-        title.paragraph_format.page_break_before = True
+        section = self._word.add_section()._sectPr
+        self._end_page()
+        if not section.xpath("w:pgNumType"):
+            section.pgMar.addnext(create_xml_element("w:pgNumType", start="1"))
+        self._word.add_paragraph(xml_safe(annex.title), "Title")
         self._word.add_paragraph(xml_safe(annex.about), "Subtitle")
         reference = self._word.add_paragraph()
         _add_formatted_text(reference, annex.reference, italic=True)

@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING, NamedTuple
 from services.portal.core.documents.blocks import DOTS
 from services.portal.core.documents.certificates import Certificate
 from services.portal.core.documents.facts import decision_number, to_day
-from services.portal.core.documents.signers import SignerTitle, signer_title_for_organisation
 from services.portal.features.commendations.documents import commended_person
 from services.reporting.projections.awards.awards import Award, read_awards
 from services.reporting.projections.commendations import Commendation, list_commendations
@@ -108,11 +107,8 @@ def _certificate(facts: DocumentData, one: Conferred, serial: int) -> Certificat
         facts.formatter.title_or_office_name(one.title),
         facts.other_awarding_body(one.title),
     )
-    signer = signer_title_for_organisation(body or facts.authority_name)
-    if body == facts.cluster_name:
-        signer = SignerTitle(facts.apply_cluster_terms("Cụm trưởng"), facts.chair_title_in_full)
+    signer = facts.signer(body)
     recipient, belongs_to = facts.unit_full_name(one.unit), facts.cluster_name
-    achievement = f"Đã có thành tích xuất sắc trong phong trào thi đua năm {facts.year_label}"
     if ad_hoc := one.commendation:
         achievement = ad_hoc.achieved
         if ad_hoc.who == "individual":
@@ -120,8 +116,14 @@ def _certificate(facts: DocumentData, one: Conferred, serial: int) -> Certificat
             recipient = commended_person(facts, ad_hoc)
         elif ad_hoc.who == "division":
             recipient, belongs_to = ad_hoc.name_vi, recipient
+    else:
+        achievement = facts.details.line(
+            f"thanh-tich/{facts.cluster}",
+            "Thành tích ghi trên bằng, giấy",
+            assumed=f"Đã có thành tích xuất sắc trong phong trào thi đua năm {facts.year_label}",
+        )
     return Certificate(
-        issuer=signer.in_full,
+        issuer=signer.issuer,
         # The line above already says whose "Bằng khen" it is.
         award=name if is_title else name.partition(" của ")[0],
         is_title=is_title,
@@ -131,7 +133,7 @@ def _certificate(facts: DocumentData, one: Conferred, serial: int) -> Certificat
         decision_number=decision_number(one.decision),
         decided_on=to_day(one.decided_on),
         place=facts.issuing_place(body),
-        signer_title=signer.title,
-        signer_name=facts.issuer_head_name(body) or DOTS,
+        signer_title="\n".join(signer.roles),
+        signer_name=signer.name or DOTS,
         serial=serial,
     )

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.tables.tables import Table
     from services.portal.features.honours.title_names import TitleNames
-    from thidua.contracts.units import HonourRulesSet
+    from thidua.contracts.units import HonourRulesSetV2
 
 
 def _yearly(
@@ -163,7 +163,7 @@ _FIXED: Final = (
 )  # fmt: skip
 
 
-def column_specs(rules: HonourRulesSet) -> tuple[ColumnSpec, ...]:
+def column_specs(rules: HonourRulesSetV2) -> tuple[ColumnSpec, ...]:
     """Return the fields of a workbook. A column may be headed by one title or one class, and have marks below."""
     titles = ", ".join(name for title in rules.titles for name in spellings(title))
     entries = (VOTES, ATTESTED, CHOICE, REASON)

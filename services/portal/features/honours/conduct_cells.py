@@ -16,7 +16,7 @@ from services.portal.features.honours.facts import (
 )
 from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
-from thidua.words.codes import Word
+from thidua.words.codes import WORDS, Word
 
 if TYPE_CHECKING:
     from thidua._honours.records import Record
@@ -34,7 +34,41 @@ EFFECTS: Final = {
     ),
     "no": Word("Không ảnh hưởng", "Nothing"),
 }
-_SANCTIONS: Final = {**words.YES_NO, "hold": EFFECTS["hold"]}
+DISCIPLINE: Final = {
+    "no": words.YES_NO["no"],
+    **WORDS["sanction"],
+    "yes": Word("Có, chưa rõ hình thức", "Yes, of unknown severity"),
+}
+_SANCTIONS: Final = {**DISCIPLINE, "hold": EFFECTS["hold"]}
+_SEVERITIES: Final = {
+    "heavier": re.compile(
+        r"\b(?:nang hon canh cao|ha bac luong|giang chuc|cach chuc|buoc thoi viec|khai tru)\b"
+    ),
+    "warning": re.compile(r"\bcanh cao\b"),
+    "reprimand": re.compile(r"\bkhien trach\b(?! tro len)"),
+}
+
+
+def severity_in(text: str) -> str:
+    """Return the severity that a text about a sanction names, or ``yes`` if it names none or several."""
+    rest, named = normalise_words(text), []
+    for severity, pattern in _SEVERITIES.items():
+        rest, count = pattern.subn("", rest)
+        if count:
+            named.append(severity)
+    return named[0] if len(named) == 1 else "yes"
+
+
+def parse_discipline(text: str) -> str | None:
+    """Return the key of ``DISCIPLINE`` for a text that is only a mark or the name of a sanction."""
+    return words.mark_in(text) or (severity_in(text) if _is_plain(text) else None)
+
+
+def describe_sanction(year: int, severity: str) -> Word:
+    """Return a year's sanction as a phrase, with its severity if that is known."""
+    name = WORDS["sanction"].get(severity)
+    vi, en = (f" ({name.vi.lower()})", f" ({name.en.lower()})") if name else ("", "")
+    return Word(f"kỷ luật năm {year}{vi}", f"disciplined in {year}{en}")
 
 
 def denies_sanction(text: str) -> bool:
@@ -51,7 +85,9 @@ def apply_effect(record: Record, effect: str, year: int) -> None:
 
 def _is_plain(text: str) -> bool:
     """Return whether a text without its years says no more than that there was a sanction."""
-    return not unknown_words(text, words.SANCTIONS, "kl, bi, hinh thuc, x, co, va")
+    return not unknown_words(
+        text, words.SANCTIONS, "kl, bi, hinh thuc, x, co, va, nang hon canh cao"
+    )
 
 
 def read_discipline(fact: Fact) -> None:
@@ -62,11 +98,28 @@ def read_discipline(fact: Fact) -> None:
     rest = _SANCTIONED_BY.sub(" ", rest)
     if not known and _is_plain(rest) and (stated or any(map(str.isalpha, rest))):
         known = "yes"
+    if known == "yes":
+        known = _severity_of_cell(fact)
     answer = fact.decode(text, columns.DISCIPLINED.label, _SANCTIONS, known, "")
     record.on_hold |= answer == "hold"
-    for year in _years_of_sanction(fact, stated) if answer == "yes" else ():
-        record.disciplined += [year] * (year not in record.disciplined)
-        fact.account.show(fact.cell, Word(f"kỷ luật năm {year}", f"disciplined in {year}"))
+    if answer in DISCIPLINE and answer != "no":
+        for year in _years_of_sanction(fact, stated):
+            record.add_discipline(year, answer)
+            fact.account.show(fact.cell, describe_sanction(year, answer))
+
+
+def _severity_of_cell(fact: Fact) -> str:
+    """Return the severity in a cell. For a mark or a date, it is in an undated cell beside it."""
+    if (own := severity_in(fact.cell.single_line_text)) != "yes":
+        return own
+    years = fact.layout.years
+    beside = (
+        cell.single_line_text
+        for cell in fact.row.cells(columns.DISCIPLINED, inherit=True)
+        if years.get(cell.column) == years.get(fact.cell.column)
+        and _is_plain(cell.single_line_text)
+    )
+    return severity_in(" ".join((fact.cell.single_line_text, *beside)))
 
 
 def _years_of_sanction(fact: Fact, stated: list[int]) -> list[int]:

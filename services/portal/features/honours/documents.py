@@ -11,6 +11,7 @@ from services.portal.core.documents.amounts import amount_in_words, amount_with_
 from services.portal.core.documents.certificates import Certificate
 from services.portal.core.documents.details import Blank, Details
 from services.portal.core.documents.facts import (
+    complete_number,
     emulation_law,
     end_with_full_stop,
     expand_legal_reference,
@@ -18,9 +19,12 @@ from services.portal.core.documents.facts import (
     signature_block,
 )
 from services.portal.core.documents.signers import (
+    Signer,
     SignerTitle,
+    head_for_position,
     issuing_body,
     roles_for_body,
+    signer_for,
     signer_title_for_organisation,
     submission_addressee,
 )
@@ -149,10 +153,9 @@ class Papers:
         self._details = self._details.of_document(f"ca-nhan-{sitting.office}-{sitting.part}/{name}")
 
     def _line(self, key: str, label: str, usual: str | None = None, empty: str = a.DOTS) -> str:
-        """Return a typed detail, or else its *usual* text, which the label then names. A key that ends in a slash is the office's."""
+        """Return a typed detail, or else its *usual* text, which the field shows as assumed. A key that ends in a slash is the office's."""
         key += self._sitting.office * key.endswith("/")
-        shown = f"{label} (để trống là “{usual}”)" if usual else label
-        return self._details.line(key, shown, usual or empty)
+        return self._details.line(key, label, empty, assumed=usual or "")
 
     def _office_key(self, key: str) -> str:
         return f"{key}/{self._sitting.office}"
@@ -162,9 +165,9 @@ class Papers:
 
     @property
     def _head_name(self) -> str:
-        kept = self._texts["signer"]
-        label = "Họ tên người ký" + f" (để trống là “{kept}”)" * bool(kept)
-        return self._details.signer(self._office_key("thu-truong"), label) or kept
+        return self._details.signer(
+            self._office_key("thu-truong"), "Họ tên người ký", assumed=self._texts["signer"]
+        )
 
     @property
     def _place(self) -> str:
@@ -173,12 +176,23 @@ class Papers:
 
     @property
     def _head(self) -> SignerTitle:
-        return self._signer(self._office)
+        return head_for_position(self._office, self._signer_position(self._office))
 
-    def _signer(self, office: str) -> SignerTitle:
-        usual = signer_title_for_organisation(office)
-        typed = self._line("chuc-vu/", "Chức vụ người ký", self._texts["post"] or usual.title)
-        return usual if typed == usual.title else SignerTitle(typed, f"{typed} {office}")
+    def _signer_position(self, office: str) -> str:
+        usual = self._texts["post"] or signer_title_for_organisation(office).title
+        return self._line("chuc-vu/", "Chức vụ người ký", usual)
+
+    def _signer(self, office: str) -> Signer:
+        return signer_for(office, self._signer_position(office), self._head_name)
+
+    @property
+    def _roles(self) -> tuple[str, ...]:
+        return self._signer(self._office).roles
+
+    @property
+    def has_certificates(self) -> bool:
+        """Whether anybody gets a title that comes with a certificate."""
+        return any(title.certificate for title, _ in self._own)
 
     @property
     def awarded_signers(self) -> list[str]:
@@ -252,13 +266,23 @@ class Papers:
     def _number_and_day(self, sign: str, symbol: str) -> tuple[str, date | None]:
         """Return a paper's typed number, completed with its type and symbol, and its date."""
         number = self._details.line("so", "Số", a.SHORT_BLANK)
-        whole = number if "/" in number else f"{number}/{sign}-{symbol}"
-        return whole, self._details.day("ngay", "Ngày")
+        return complete_number(number, f"{sign}-{symbol}"), self._details.day("ngay", "Ngày")
 
     @property
     def _symbol(self) -> str:
-        known = self._sitting.letterhead.symbol or self._texts["number"].partition("-")[2]
-        return known or self._line("ky-hieu/", "Chữ viết tắt tên cơ quan", empty=a.SHORT_BLANK)
+        return self._line(
+            "ky-hieu/", "Chữ viết tắt tên cơ quan", self._sitting.usual_symbol, a.SHORT_BLANK
+        )
+
+    @property
+    def _council_symbol(self) -> str:
+        return self._line(
+            f"ky-hieu/{self._sitting.office}-hoi-dong", "Chữ viết tắt tên Hội đồng", "HĐTĐKT"
+        )
+
+    @property
+    def _decision_number(self) -> str:
+        return complete_number(self._texts["number"] or a.SHORT_BLANK, f"QĐ-{self._symbol}")
 
     def _letterhead(self, number: str, day: date | None) -> a.Letterhead:
         usual = self._texts["parent"] or self._sitting.letterhead.parent
@@ -337,7 +361,7 @@ class Papers:
 
     def _minutes(self) -> Iterator[a.Block]:
         sitting, size = self._sitting, self._sitting.council_size or a.SHORT_BLANK
-        details, (number, day) = self._details, self._number_and_day("BB", "HĐTĐKT")
+        details, (number, day) = self._details, self._number_and_day("BB", self._council_symbol)
         chair = self._office_key("chu-tich-hoi-dong"), "Chủ tịch Hội đồng"
         secretary = self._office_key("thu-ky-hoi-dong"), "Thư ký Hội đồng"
         yield self._council_letterhead(number, day)
@@ -422,6 +446,17 @@ class Papers:
                 title, rows, *([(a.Column("Thành tích", 62), self._grounds(title))] * has_grounds)
             )
 
+    def _correction_note(self) -> Iterator[a.Block]:
+        sitting = self._sitting
+        if sitting.signed and not sitting.is_signed:
+            yield a.Note(
+                f"Bản này khác Quyết định số {sitting.signed.decision} đã ghi sổ; nội dung đính chính chưa được ký."
+            )
+        elif day := sitting.corrected_on:
+            yield a.Note(
+                f"Quyết định đã được đính chính {document_date(day)}; bản này in theo nội dung sau đính chính."
+            )
+
     def _decision(self) -> Iterator[a.Block]:
         sitting = self._sitting
         text = self._line(
@@ -430,12 +465,13 @@ class Papers:
             self._texts["powers"],
         )
         powers = f"{expand_legal_reference(text)} quy định chức năng, nhiệm vụ, quyền hạn của {self._office}"
-        number = self._texts["number"] or f"{a.SHORT_BLANK}/QĐ-{self._symbol}"
+        number = self._decision_number
         yield self._letterhead(number, sitting.details.day)
         yield a.DRAFT_NOTICE
         yield a.Title(
             "QUYẾT ĐỊNH", f"Về việc tặng danh hiệu thi đua và khen thưởng năm {self._year}"
         )
+        yield from self._correction_note()
         yield a.Heading(self._head.in_full.upper(), centred=True)
         yield a.LegalBases((*self._bases(), powers), f"{_COUNCIL} {self._office}")
         yield a.Heading("QUYẾT ĐỊNH:", centred=True)
@@ -470,7 +506,7 @@ class Papers:
             "Quyết định này có hiệu lực kể từ ngày ký. Người đứng đầu các bộ phận có liên quan và các tập thể, cá nhân có tên tại Điều 1 chịu trách nhiệm thi hành Quyết định này./.",
             "Điều 3.",
         )
-        yield from self._head_signs((self._head.title,), "Như Điều 3")
+        yield from self._head_signs(self._roles, "Như Điều 3")
         yield from self._annex(
             "Quyết định",
             f"Tập thể, cá nhân được khen thưởng năm {self._year}",
@@ -489,7 +525,7 @@ class Papers:
             self._number_and_day("TTr", self._symbol),
         )
         self._begin("bien-ban")
-        minutes, met_on = self._number_and_day("BB", "HĐTĐKT")
+        minutes, met_on = self._number_and_day("BB", self._council_symbol)
         yield self._letterhead(*issued)
         yield a.DRAFT_NOTICE
         yield a.Title("TỜ TRÌNH", f"Về việc đề nghị khen thưởng năm {self._year}")
@@ -511,7 +547,7 @@ class Papers:
         )
         asked = " và ".join(steps[key] for key in sorted(steps, reverse=True))
         yield a.Paragraph(f"Kính trình {superior} xem xét, {asked}./.")
-        yield from self._head_signs(roles_for_body(self._office, self._head.title), "Như trên")
+        yield from self._head_signs(roles_for_body(self._office, self._roles), "Như trên")
         yield from self._annex(
             "Tờ trình",
             f"Tập thể, cá nhân đề nghị khen thưởng năm {self._year}",
@@ -549,6 +585,7 @@ class Papers:
         yield self._letterhead("", self._details.day("ngay", "Ngày lập"))
         yield a.DRAFT_NOTICE
         yield a.Title("DANH SÁCH", f"Chi tiền thưởng năm {self._year}")
+        yield from self._correction_note()
         yield a.Table(
             "",
             columns,
@@ -558,13 +595,13 @@ class Papers:
         )
         yield a.Paragraph(f"Bằng chữ: {amount_in_words(sitting.total)}.")
         yield a.Paragraph(
-            f"Chi theo Quyết định số {self._texts['number'] or a.SHORT_BLANK} {document_date(day) if day else a.DOTS} của {self._head.in_full}./."
+            f"Chi theo Quyết định số {self._decision_number} {document_date(day) if day else a.DOTS} của {self._head.in_full}./."
         )
         yield a.Signatures(
             (
                 self._signs("Người lập", "nguoi-lap", "Người lập danh sách chi"),
                 self._signs("Kế toán", "ke-toan", "Kế toán"),
-                a.Signature((self._head.title,), name=self._head_name),
+                a.Signature(self._roles, name=self._head_name),
             )
         )
 
@@ -580,10 +617,10 @@ class Papers:
             or f"Đã có thành tích trong phong trào thi đua năm {self._year}"
         )
         achievement = self._line("thanh-tich", "Thành tích ghi trên bằng, giấy", usual)
-        head, place, signer = self._signer(decision.name_vi), self._place, self._head_name
+        signer, place = self._signer(decision.name_vi), self._place
         return {
             f"{row}-{index}": Certificate(
-                issuer=head.in_full,
+                issuer=signer.issuer,
                 award=title.name_vi,
                 is_title=title.kind == "title",
                 recipient=_addressed(record),
@@ -592,8 +629,8 @@ class Papers:
                 decision_number=decision.decision,
                 decided_on=decision.decided_on,
                 place=place,
-                signer_title=head.title,
-                signer_name=signer,
+                signer_title="\n".join(signer.roles),
+                signer_name=signer.name,
                 serial=serials[row, title.short],
             )
             for index, title in enumerate(certified_titles(signed.rules))

@@ -27,6 +27,7 @@ from services.portal.core.tables.excel_files import ACCEPTED_EXTENSIONS, Workboo
 from services.portal.core.tables.review import review_upload
 from services.portal.core.tables.source_view import SourceView
 from services.portal.features.honours import reasons
+from services.portal.features.honours.conduct_cells import DISCIPLINE
 from services.portal.features.honours.details import LABELS
 from services.portal.features.honours.documents import DOCUMENTS, Papers
 from services.portal.features.honours.sitting import (
@@ -44,11 +45,11 @@ from services.portal.features.importing.import_page import (
     problem_from_refusal,
     problem_from_upload_error,
 )
-from services.portal.features.rulebook.honour_rules import honour_rules_for
+from services.portal.features.rulebook.honour_rules import STAFF_TITLES_SINCE, honour_rules_for
 from thidua._honours.evaluation import votes_needed
 from thidua._honours.frozen import read_frozen
 from thidua.clock import LOCAL, local_day
-from thidua.contracts import taken_by
+from thidua.contracts import taken_by, upcast
 from thidua.contracts import units as u
 from thidua.excel.faults import WorkbookError
 
@@ -133,9 +134,13 @@ def _with_frozen_sheet(sitting: Sitting, typed: FormInput) -> FormInput:
 
 
 def _read(
-    request: DeskRequest, grids: Sequence[Grid], seed: bytes, answers: Mapping[str, str]
+    request: DeskRequest,
+    grids: Sequence[Grid],
+    seed: bytes,
+    details: Details,
+    answers: Mapping[str, str],
 ) -> tuple[Account, Sitting]:
-    sitting = Sitting(request, grids, answers, seed)
+    sitting = Sitting(request, grids, answers, seed, details)
     return sitting.account, sitting
 
 
@@ -192,7 +197,7 @@ class _HonourPages(DeskPages):
                     if form.GRIDS_FIELD in typed
                     else ()
                 ):
-                    reader = partial(_read, request, grids, seed.encode())
+                    reader = partial(_read, request, grids, seed.encode(), Details.from_form(typed))
                     review = review_upload(form.parse_answers(typed), reader)
                     if review.doubts or not (action or review.answers.get(REVIEWING) == "no"):
                         return self._render_import_review(review, typed)
@@ -210,7 +215,7 @@ class _HonourPages(DeskPages):
             ]
             return self._render(
                 request, "honours_start.html", errors, year=year, decisions=decisions, most=MAX_PERSONS,
-                rules=honour_rules_for(registry, code, year), accept=f"{ACCEPTED_EXTENSIONS},.docx",
+                rules=honour_rules_for(registry, code, year, request.ledger.folds["units"].version()), accept=f"{ACCEPTED_EXTENSIONS},.docx",
             )  # fmt: skip
 
     def _render_import_review(self, review: Review[Sitting], typed: FormInput) -> Response:
@@ -266,7 +271,7 @@ class _HonourPages(DeskPages):
                 )
                 return render_batch_review(
                     self, request, plan, title=title, back=_PAGE, typed=typed,
-                    template="honours_review.html", script="honours_review", sitting=sitting, papers=papers,
+                    template="honours_review.html", script="honours_review", sitting=sitting, papers=papers, labels=LABELS,
                 )  # fmt: skip
         certificates = papers.certificates()
         if action == "in":
@@ -297,7 +302,7 @@ class _HonourPages(DeskPages):
             request, "honours.html", errors, sitting=sitting, year=sitting.year, rules=sitting.rules, typed=typed,
             account=sitting.account, is_checked=action in {"ky", "chot"},
             persons=persons[first : first + _ROWS_PER_PAGE], starts=starts, first=first, person_count=len(persons),
-            labels=LABELS, documents=DOCUMENTS, papers=papers, certificates=certificates, layouts=LAYOUTS,
+            labels=LABELS, discipline=DISCIPLINE, documents=DOCUMENTS, papers=papers, certificates=certificates, layouts=LAYOUTS,
         )  # fmt: skip
 
     @staticmethod
@@ -319,7 +324,7 @@ class _HonourPages(DeskPages):
         """Add the rules, if they are new, and the decision or its correction. Return why that would be refused."""
         registry, signed, refused = sitting.registry, sitting.signed, None
         if registry._honour_rules_of(sitting.office, sitting.year) is None:
-            refused = plan.add(registry.authority, sitting.rules)
+            refused = plan.add(registry.authority, taken_by(sitting.rules, sitting.version))
         # The reason is public, so it is not typed: it could name a person.
         reason = signed and (
             "Sửa thông tin của quyết định"
@@ -336,7 +341,7 @@ class _HonourPages(DeskPages):
     ) -> Response:
         path, is_old = (
             f"{ROOT}/{request.code}/{_PAGE}",
-            request.ledger.folds["units"].version() < u.HonourRulesSet.SINCE,
+            request.ledger.folds["units"].version() < STAFF_TITLES_SINCE,
         )
         registry = home_registry(request)
         tasks = request.tasks(request.now, registry.authority) if not is_old else ()
@@ -344,7 +349,8 @@ class _HonourPages(DeskPages):
         edit = (
             t.name
             for t in tasks
-            if isinstance(data := t.offer.data, u.HonourRulesSet) and (data.unit, data.year) == own
+            if isinstance(data := upcast(t.offer.data), u.HonourRulesSetV2)
+            and (data.unit, data.year) == own
         )
         response = self.render_page(
             template, path, request.read, request.ledger, code=request.code, signer=request.source, action=path, errors=errors,

@@ -56,7 +56,7 @@ if TYPE_CHECKING:
     from services.portal.core.tables.tables import Row, Table
     from services.portal.features.honours.layout import Layout
     from thidua._honours.records import Record
-    from thidua.contracts.units import HonourRulesSet
+    from thidua.contracts.units import HonourRulesSetV2
 
 
 _MAX_SERVICE: Final = 70
@@ -74,7 +74,7 @@ _REJECTED: Final = Word("Không được công nhận", "Not recognised")
 _OTHER_YEAR: Final = Word("Số liệu bình xét của năm khác", "An entry for another year")
 
 
-def find_staff_tables(account: Account, rules: HonourRulesSet) -> list[Table]:
+def find_staff_tables(account: Account, rules: HonourRulesSetV2) -> list[Table]:
     """Return the tables of a workbook that are about persons or divisions."""
     refine = partial(columns.assign_meanings, TitleNames(rules))
     tables = find_tables(
@@ -102,7 +102,7 @@ class Reading:
         self,
         account: Account,
         tables: Sequence[Table],
-        rules: HonourRulesSet,
+        rules: HonourRulesSetV2,
         year: int,
         *,
         file_year: int | None = None,

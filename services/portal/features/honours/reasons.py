@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from thidua._honours.eligibility import Check
     from thidua._honours.evaluation import Result
     from thidua._honours.records import Record
-    from thidua.contracts.units import Honour, HonourCondition
+    from thidua.contracts.units import Honour, HonourConditionV2
 
 _MAX_NAMED: Final = 6
 _UNKNOWN: Final = Word("chưa rõ", "unknown")
@@ -92,7 +92,7 @@ def needs_only_attestation(result: Result) -> bool:
     )
 
 
-def describe_condition(condition: HonourCondition) -> Word:
+def describe_condition(condition: HonourConditionV2) -> Word:
     """Return a condition as a phrase."""
     years, number = condition.years, condition.number
     run = Word(f" {years} năm liền", f" for {years} years running") if years > 1 else Word("", "")
@@ -121,6 +121,10 @@ def describe_condition(condition: HonourCondition) -> Word:
                 f"công tác {years} năm (nữ: {women})",
                 f"{years} years of service (women: {women})",
             )
+        case "undisciplined" if condition.sanction:
+            least = WORDS["sanction"][condition.sanction]
+            vi = f"không bị kỷ luật từ mức {least.vi.lower()} trở lên{run.vi}"
+            en = f"no sanction of the severity “{least.en.lower()}” or above{run.en}"
         case "undisciplined":
             vi, en = f"không bị kỷ luật{run.vi}", f"not disciplined{run.en}"
         case _:
@@ -159,6 +163,8 @@ def describe_check(check: Check, record: Record, year: int, *, english: bool) ->
         facts = f"{met}/{len(check.found)}"
         if condition.members and 0 < len(others) <= _MAX_NAMED:
             facts += f", {'not' if english else 'trừ'} {', '.join(others)}"
+        if condition.kind == "undisciplined" and others and check.verdict is Verdict.UNKNOWN:
+            facts += "; the severity is unknown" if english else "; chưa rõ hình thức kỷ luật"
     elif condition.kind == "service":
         served = (
             _UNKNOWN[english]
@@ -178,7 +184,9 @@ def describe_check(check: Check, record: Record, year: int, *, english: bool) ->
     return f"{describe_condition(condition)[english]}{f' ({facts})' if facts else ''}"
 
 
-def _fact_of_year(condition: HonourCondition, record: Record, year: int, verdict: Verdict) -> Word:
+def _fact_of_year(
+    condition: HonourConditionV2, record: Record, year: int, verdict: Verdict
+) -> Word:
     if verdict is Verdict.UNKNOWN:
         return _UNKNOWN
     match condition.kind:
@@ -194,6 +202,9 @@ def _fact_of_year(condition: HonourCondition, record: Record, year: int, verdict
                 if reaches
                 else _NONE
             )
+        case "undisciplined" if year in record.sanctions:
+            word = WORDS["sanction"][record.sanctions[year]]
+            return Word(word.vi.lower(), word.en.lower())
         case "undisciplined":
             return _NONE if verdict is Verdict.YES else Word("bị kỷ luật", "disciplined")
         case _:

@@ -10,6 +10,7 @@ from services.portal.core.tables.cells import Problem
 from services.portal.core.tables.values import unknown_words
 from services.portal.features.honours import columns
 from services.portal.features.honours import spellings as words
+from services.portal.features.honours.conduct_cells import parse_discipline
 from services.portal.features.honours.details import plain
 from services.portal.features.honours.roster import division_key, parse_birth
 from services.portal.features.honours.title_names import TitleNames
@@ -20,7 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from services.portal.core.tables.account import Account
-    from thidua.contracts.units import HonourRulesSet
+    from thidua.contracts.units import HonourRulesSetV2
 
 _FIELD: Final = re.compile(r"([a-z]+)(?:-(0|(?:19|20)\d\d))?")
 _MAX_LENGTHS: Final = {"code": 50, "birth": 50, "titles": 2000, "initiatives": 2000}
@@ -32,7 +33,7 @@ class _BadEditError(Exception):
     """Raised with what to type instead, in Vietnamese and English."""
 
 
-def apply_edits(account: Account, records: dict[str, Record], rules: HonourRulesSet) -> None:
+def apply_edits(account: Account, records: dict[str, Record], rules: HonourRulesSetV2) -> None:
     """Change *records* as the user has typed, and doubt each edit that cannot be read."""
     edits = [
         (key, name, found[1], int(found[2]) if found[2] else None)
@@ -60,7 +61,7 @@ def apply_edits(account: Account, records: dict[str, Record], rules: HonourRules
 
 
 class _Editor:
-    def __init__(self, records: dict[str, Record], rules: HonourRulesSet) -> None:
+    def __init__(self, records: dict[str, Record], rules: HonourRulesSetV2) -> None:
         self._records, self._rules, self._titles = records, rules, TitleNames(rules)
         self._left: set[str] = set()
 
@@ -174,10 +175,12 @@ class _Editor:
 
     @staticmethod
     def _set_discipline(record: Record, year: int, text: str) -> None:
-        if not (mark := words.mark_in(text)):
-            raise _BadEditError("Hãy ghi x hoặc để trống.", "Write x, or leave it empty.")
-        others = [each for each in record.disciplined if each != year]
-        record.disciplined = others + [year] * (mark == "yes")
+        if not (value := parse_discipline(text)):
+            raise _BadEditError(
+                "Hãy ghi hình thức kỷ luật, ghi x nếu chưa rõ hình thức, hoặc để trống.",
+                "Name the sanction, write x if its severity is unknown, or leave it empty.",
+            )
+        record.set_discipline(year, value)
 
 
 def _items(text: str) -> list[str]:

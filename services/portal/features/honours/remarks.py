@@ -7,7 +7,13 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.tables.answers import digest
 from services.portal.features.honours import spellings as words
-from services.portal.features.honours.conduct_cells import EFFECTS, apply_effect, denies_sanction
+from services.portal.features.honours.conduct_cells import (
+    EFFECTS,
+    apply_effect,
+    denies_sanction,
+    describe_sanction,
+    severity_in,
+)
 from services.portal.features.honours.facts import parse_years
 from thidua.excel._layout import normalise_words
 from thidua.words.codes import Word
@@ -45,9 +51,11 @@ def settle_remark(account: Account, remark: Remark, decided_year: int) -> None:
     years = [year for year in (*stated, remark.year, decided_year) if year <= decided_year]
     is_revoked = any(each["revoked"] for each in found)
     held = dict(_revocable(record)) if is_revoked else {}
+    severity = severity_in(text)
+    sanctions = {str(year): describe_sanction(year, severity) for year in years}
     options = {
         **{name: Word(f"Không tính: {name}", f"Does not count: {name}") for name in held},
-        **{str(year): Word(f"Bị kỷ luật năm {year}", f"Disciplined in {year}") for year in years},
+        **{key: Word(f"Bị {each.vi}", each.en.capitalize()) for key, each in sanctions.items()},
         **EFFECTS,
     }
     problem = remark.cell.problem(
@@ -61,8 +69,8 @@ def settle_remark(account: Account, remark: Remark, decided_year: int) -> None:
         items, revoked = held[answer]
         for item in revoked:
             items.remove(item)
-    elif answer.isdecimal() and int(answer) not in record.disciplined:
-        record.disciplined.append(int(answer))
+    elif answer in sanctions:
+        record.add_discipline(int(answer), severity)
 
 
 def _revocable(record: Record) -> Iterator[tuple[str, tuple[list[str], list[str]]]]:

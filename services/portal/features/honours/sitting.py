@@ -24,6 +24,9 @@ from functools import cached_property
 from itertools import count
 from typing import TYPE_CHECKING, Any, Final
 
+from services.portal.core.documents.details import Details
+from services.portal.core.documents.facts import complete_number, to_day
+from services.portal.core.documents.signers import symbol_by_name
 from services.portal.core.tables.account import Account
 from services.portal.core.tables.cells import Problem
 from services.portal.features.honours.details import DecisionDetails, plain, stored_details
@@ -36,6 +39,7 @@ from services.portal.features.honours.reading import (
 from services.portal.features.honours.workbook import write_workbook
 from services.portal.features.honours.year_decisions import YearDecisions, certified_titles
 from services.portal.features.rulebook.honour_rules import honour_rules_for
+from services.reporting.projections.log.corrections import item_events, recorded_item_key
 from services.reporting.projections.recording.offices import find_office
 from services.reporting.projections.registry.letterheads import Letterhead, letterhead
 from thidua._honours.eligibility import Verdict
@@ -86,9 +90,16 @@ class Sitting:
     """A workbook with the user's answers, its evaluation, and what the log has for its office and year."""
 
     def __init__(
-        self, request: DeskRequest, grids: Sequence[Grid], answers: Mapping[str, str], seed: bytes
+        self,
+        request: DeskRequest,
+        grids: Sequence[Grid],
+        answers: Mapping[str, str],
+        seed: bytes,
+        paper_details: Details | None = None,
     ) -> None:
         self.request, self.registry, self._seed = request, home_registry(request), seed
+        self.version = request.ledger.folds["units"].version()
+        self._paper_details = paper_details or Details()
         self.today = local_day(request.now)
         self.sheets: list[FrozenSheet] = []
         stored: dict[str, str] = {}
@@ -108,7 +119,6 @@ class Sitting:
         if not (self.records or self.account.doubts):
             self.account.ask(Problem("Tệp chưa có ai.", "The file lists nobody."))
         self._stored = stored if stored.get("unit", self.office) == self.office else {}
-        self.version = request.ledger.folds["units"].version()
         self.decisions = self._decisions_of(self.year)
         if not self.account.doubts:
             self.decisions.ask_about_unmatched(self.account)
@@ -133,6 +143,13 @@ class Sitting:
     @property
     def allows_several(self) -> bool:
         return self.version >= u.HonoursDecidedV2.SINCE
+
+    @property
+    def ignores_severity(self) -> bool:
+        """Whether somebody was disciplined this year, and the log's judge is too old for rules that tell sanctions apart."""
+        return self.version < u.HonourRulesSetV2.SINCE and any(
+            self.year in record.disciplined for record in self.records.values()
+        )
 
     @property
     def part_key(self) -> str:
@@ -215,7 +232,7 @@ class Sitting:
     def _read(self, grids: Sequence[Grid], answers: Mapping[str, str], saved: str) -> None:
         """Find the year, which selects the rules, whose titles may in turn head the columns."""
         typed = _YEAR.fullmatch(answers.get("qd/year", ""))
-        latest_rules = honour_rules_for(self.registry, self.office, self.today.year)
+        latest_rules = honour_rules_for(self.registry, self.office, self.today.year, self.version)
         self.account = Account(grids, answers)
         tables = find_staff_tables(self.account, latest_rules)
         # Refuse a long list before the work of reading it.
@@ -223,7 +240,7 @@ class Sitting:
             raise TooManyPersonsError
         file_year = max(latest_appraised_year(tables) or self.today.year, 1990)
         self.year = int(typed[0]) if typed else file_year
-        self.rules = honour_rules_for(self.registry, self.office, self.year)
+        self.rules = honour_rules_for(self.registry, self.office, self.year, self.version)
         if self.rules.titles != latest_rules.titles:
             self.account = Account(grids, answers)
             tables = find_staff_tables(self.account, self.rules)
@@ -255,12 +272,31 @@ class Sitting:
     def _likely_day(self) -> date:
         return self.details.day or min(self.today, date(self.year, 12, 31))
 
+    @property
+    def usual_symbol(self) -> str:
+        """The office's symbol according to its letterhead, the number of this or an earlier decision, or its name."""
+        texts = self.details.texts
+        earlier = [
+            each.decision for each in self.registry._honours_in_force() if each.unit == self.office
+        ]
+        used = (
+            number.partition("/")[2].partition("-")[2]
+            for number in (texts["number"], *reversed(earlier))
+        )
+        return self.letterhead.symbol or next(filter(None, used), symbol_by_name(texts["office"]))
+
     def _fill_details(self) -> None:
         texts, day = self.details.texts, self._likely_day
         self.recorded_salary, statutory = self.registry.salary(day), law.salary(day)
-        texts["unit"], texts["office"] = self.office, texts["office"] or self.offices[self.office]
-        if statutory and not texts["salary"]:
-            texts["salary"] = display_number(statutory.amount)
+        self.assumed = {"office": self.offices[self.office]}
+        if statutory and not self.recorded_salary:
+            self.assumed["salary"] = display_number(statutory.amount)
+        texts["unit"] = self.office
+        for name, text in self.assumed.items():
+            texts[name] = texts[name] or text
+        typed_symbol = plain(self._paper_details.typed.get(f"ky-hieu/{self.office}", ""))
+        if texts["number"] and (symbol := typed_symbol or self.usual_symbol):
+            texts["number"] = plain(complete_number(texts["number"], f"QĐ-{symbol}"))
         if self.recorded_salary:
             texts["salary"] = display_number(self.recorded_salary)
         self.salary = self.details.whole("salary") or 0
@@ -305,8 +341,7 @@ class Sitting:
             case ["hold"]:
                 record.on_hold = text == "yes"
             case ["disciplined"]:
-                others = [year for year in record.disciplined if year != self.year]
-                record.disciplined = others + [self.year] * (text == "yes")
+                record.set_discipline(self.year, text)
             case [name, short] if short in titles:
                 votes = re.fullmatch(r"([0-9]{1,3})(?:/[0-9]+)?", text)
                 values = {
@@ -385,8 +420,8 @@ class Sitting:
             yield (
                 "number",
                 Word(
-                    "Hãy ghi cả số và ký hiệu, ví dụ 215/QĐ-STP.",
-                    "Enter the number and symbol, such as 215/QĐ-STP.",
+                    "Hãy ghi cả số và ký hiệu, ví dụ 215/QĐ-STP, hoặc ghi số và điền ô “Chữ viết tắt tên cơ quan”.",
+                    "Enter the number and symbol, such as 215/QĐ-STP, or the number alone and fill in “Chữ viết tắt tên cơ quan”.",
                 ),
             )
         if day is None:
@@ -504,6 +539,22 @@ class Sitting:
     @property
     def is_signed(self) -> bool:
         return self.signed is not None and self.decision == self.signed
+
+    @property
+    def corrected_on(self) -> date | None:
+        """The day of the signed decision's last correction. One that replaces a withdrawn decision has none."""
+        if self.signed is None:
+            return None
+        history = self.request.read.values(
+            item_events,
+            "position",
+            "action",
+            "rx",
+            subject=self.registry.authority,
+            item=recorded_item_key(self.signed),
+        )
+        _, action, arrived = max(history, default=(0, "", ""))
+        return to_day(arrived) if action == "corrected" else None
 
     @property
     def final_sheets(self) -> list[FrozenSheet]:

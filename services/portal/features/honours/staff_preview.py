@@ -8,8 +8,10 @@ from services.portal.core.tables.account import RecordField
 from services.portal.core.tables.source_view import page_of
 from services.portal.features.honours import columns
 from services.portal.features.honours import spellings as words
+from services.portal.features.honours.conduct_cells import DISCIPLINE
 from services.portal.features.honours.workbook import (
     class_text,
+    discipline_text,
     initiatives_text,
     titles_text,
     years_of,
@@ -81,13 +83,8 @@ def _fields(
     sitting: Sitting, key: str, years: Sequence[int], remarks: str
 ) -> Iterator[str | RecordField]:
     record, field = sitting.records[key], sitting.account.field
-
-    def tick(name: str, *, is_on: bool) -> RecordField:
-        # The page of titles has the same two controls, so they share their answers.
-        return RecordField(
-            f"xet/{sitting.year}/{key}/{name}", "yes" if is_on else "no", words.YES_NO
-        )
-
+    # The page of titles has the same controls for a hold and a sanction, so they share their answers.
+    shared = f"xet/{sitting.year}/{key}"
     yield field(key, "name", record.name)
     if record.recipient == "individual":
         yield field(key, "code", record.code)
@@ -98,7 +95,7 @@ def _fields(
     else:
         yield from [""] * len(_PARTICULARS)
     yield remarks
-    yield tick("hold", is_on=record.on_hold)
+    yield RecordField(f"{shared}/hold", "yes" if record.on_hold else "no", words.YES_NO)
     for year in years:
         # A list in each cell of ten years would make the page several times as large.
         if year == sitting.year:
@@ -110,7 +107,7 @@ def _fields(
         yield field(key, f"titles-{year}", titles_text(year, record))
         yield field(key, f"initiatives-{year}", initiatives_text(year, record))
         if year == sitting.year:
-            yield tick("disciplined", is_on=year in record.disciplined)
+            yield RecordField(f"{shared}/disciplined", record.discipline(year), DISCIPLINE)
         else:
-            yield field(key, f"disciplined-{year}", "x" * (year in record.disciplined))
+            yield field(key, f"disciplined-{year}", discipline_text(year, record))
     yield field(key, f"titles-{UNDATED}", titles_text(UNDATED, record))

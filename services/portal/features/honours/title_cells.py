@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from services.portal.core.tables.tables import Row
     from services.portal.core.tables.values import Period
     from services.portal.features.honours.year_cells import YearReader
-    from thidua.contracts.units import Honour, HonourRulesSet
+    from thidua.contracts.units import Honour, HonourRulesSetV2
 
 OTHER: Final = "(khac)"
 _NOT_AWARDED: Final = "(khong)"
@@ -42,7 +42,7 @@ _PROPOSAL: Final = re.compile(rf"^(?:đang |đã )?{words.PROPOSED}", re.IGNOREC
 class TitleReader:
     """A reader that recognises the titles of one set of rules by their spellings."""
 
-    def __init__(self, rules: HonourRulesSet, years: YearReader) -> None:
+    def __init__(self, rules: HonourRulesSetV2, years: YearReader) -> None:
         self._rules, self._years, self._names = rules, years, TitleNames(rules)
         self._options = {
             recipient: {

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 from services.portal.features.honours import spellings as words
 
 if TYPE_CHECKING:
-    from thidua.contracts.units import Honour, HonourRulesSet
+    from thidua.contracts.units import Honour, HonourRulesSetV2
 
 _WON: Final = re.compile(
     r"^(?:đã )?(?:đạt|được tặng|được công nhận|được|nhận) (?=\w)", re.IGNORECASE
@@ -53,7 +53,7 @@ def _reach_of(issuer: str) -> str | None:
 class TitleNames:
     """The titles of one set of rules by their spellings."""
 
-    def __init__(self, rules: HonourRulesSet) -> None:
+    def __init__(self, rules: HonourRulesSetV2) -> None:
         self.spelt: dict[tuple[str, str], Honour] = {
             (title.recipient, name): title
             for title in reversed(rules.titles)

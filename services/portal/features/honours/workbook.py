@@ -12,6 +12,7 @@ from services.portal.core.tables.answers import digest
 from services.portal.features.honours import columns
 from services.portal.features.honours.spellings import CLASS_NAMES, LEVEL_NAMES, PROPOSED, UNKNOWN
 from thidua._honours.records import UNDATED
+from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -29,7 +30,7 @@ _GUIDE: Final = (
     "Xếp loại: để trống nếu chưa rõ; chọn “Không xếp loại” nếu năm đó không được đánh giá.",
     "Danh hiệu: ghi tên hoặc viết tắt, cách nhau bằng dấu chấm phẩy. Để trống là không có; ghi “?” nếu chưa rõ.",
     "“đề nghị BK” là đã trình cấp trên. Khi có kết quả: được tặng thì xóa hai chữ “đề nghị”, không được thì xóa cả.",
-    "Sáng kiến: ghi cấp công nhận của từng sáng kiến (cấp cơ sở, cấp tỉnh, cấp toàn quốc). Kỷ luật, tạm dừng xét: đánh dấu x.",
+    "Sáng kiến: ghi cấp công nhận của từng sáng kiến (cấp cơ sở, cấp tỉnh, cấp toàn quốc). Kỷ luật: ghi hình thức (khiển trách, cảnh cáo…), hoặc x nếu chưa rõ. Tạm dừng xét: đánh dấu x.",
     "Không sửa, không xóa các trang “Chốt”: đó là bản duy nhất để đối chiếu với quyết định đã ký và để ra quyết định tiếp theo trong năm. Hai cột cuối của trang đó là mã do máy tạo để phát hiện sửa đổi.",
     "Muốn xóa một người: xóa dòng ở trang “Cá nhân”; ở mỗi trang “Chốt”, xóa nội dung các cột B đến F của dòng đó và giữ lại mã băm.",
 )
@@ -140,6 +141,13 @@ def years_of(records: Iterable[Record]) -> set[int]:
     } - {UNDATED}
 
 
+def discipline_text(year: int, record: Record) -> str:
+    """Return the name of a year's sanction, or a mark if its severity is unknown."""
+    if year in record.sanctions:
+        return WORDS["sanction"][record.sanctions[year]].vi
+    return "x" if year in record.disciplined else ""
+
+
 def class_text(year: int, record: Record) -> str:
     return _CLASSES.get(record.classes.get(year, ""), "")
 
@@ -173,7 +181,7 @@ def _columns_of_year(
     ):
         yield f"Sáng kiến {year}", 12, partial(initiatives_text, year)
     if is_open or any(year in record.disciplined for record in records):
-        yield f"Kỷ luật {year}", 7, lambda record: "x" * (year in record.disciplined)
+        yield f"Kỷ luật {year}", 12, partial(discipline_text, year)
     if any(year in record.titles for record in records) or not (records or is_open):
         yield f"Danh hiệu {year}", 20, partial(titles_text, year)
 

@@ -26,7 +26,7 @@ _GONE: Final = "khong-con"
 _MAX_NAMED: Final = 10
 
 
-def certified_titles(rules: u.HonourRulesSet) -> list[u.Honour]:
+def certified_titles(rules: u.HonourRulesSetV2) -> list[u.Honour]:
     """Return the titles that have a certificate, in the order in which certificates are numbered."""
     own = (title for title in rules.titles if title.certificate and not title.upward)
     return sorted(own, key=lambda title: title.recipient != "division")
@@ -126,7 +126,7 @@ class YearDecisions:
     def others(self, part: int) -> list[SignedSheet]:
         return [each for other, each in self.signed.items() if other != part]
 
-    def decided(self, part: int, rules: u.HonourRulesSet) -> dict[str, list[str]]:
+    def decided(self, part: int, rules: u.HonourRulesSetV2) -> dict[str, list[str]]:
         """Return what the decisions other than *part* gave to each record, abbreviated as in *rules*."""
         held = defaultdict[str, list[str]](list)
         for other in self.others(part):
@@ -135,7 +135,7 @@ class YearDecisions:
                 held[key] += [shorts[short] for short in facts.granted if short in shorts]
         return held
 
-    def taken(self, part: int, rules: u.HonourRulesSet) -> tuple[u.HonourPlaces, ...]:
+    def taken(self, part: int, rules: u.HonourRulesSetV2) -> tuple[u.HonourPlaces, ...]:
         """Return the places in the quotas that the decisions other than *part* took."""
         places = Counter[str]()
         for other in self.others(part):
@@ -204,7 +204,7 @@ class YearDecisions:
             for root, signed in self._sheets.items()
         }
 
-    def issued(self, rules: u.HonourRulesSet) -> dict[tuple[str, str], int]:
+    def issued(self, rules: u.HonourRulesSetV2) -> dict[tuple[str, str], int]:
         """Return the number that each record's certificate for a title has had, also in a decision that was since corrected or withdrawn."""
         return {
             (key, shorts[short]): serial
@@ -232,7 +232,7 @@ class YearDecisions:
         }
         return last + sum(lost.values())
 
-    def update_history(self, account: Account, rules: u.HonourRulesSet) -> None:
+    def update_history(self, account: Account, rules: u.HonourRulesSetV2) -> None:
         """Make the list agree with this earlier year's decisions, which may have changed since it was saved."""
         year, changed = self._year, {}
         held, own = self.decided(0, rules), {t.short for t in rules.titles if not t.upward}
@@ -263,7 +263,7 @@ class YearDecisions:
             )
 
 
-def _abbreviations(old: u.HonourRulesSet, new: u.HonourRulesSet) -> dict[str, str]:
+def _abbreviations(old: u.HonourRulesSetV2, new: u.HonourRulesSetV2) -> dict[str, str]:
     """Return the present abbreviation of each title of earlier rules."""
     by_name = {(title.name_vi, title.recipient): title.short for title in new.titles}
     return {t.short: by_name.get((t.name_vi, t.recipient), t.short) for t in old.titles}

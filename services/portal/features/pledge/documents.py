@@ -22,6 +22,7 @@ from services.portal.core.documents.facts import (
     signature_block,
     split_paragraphs,
 )
+from services.portal.core.documents.signers import roles_for_position
 from services.portal.core.documents.subjects import year_subject_if
 from services.portal.features.pledge.text_cells import TEXT_ON_PAPER
 from services.reporting.projections.pledge.pledge_queries import find_campaign_launch, find_pledge
@@ -230,10 +231,11 @@ def _unrecorded_text(facts: DocumentData, signers: int) -> tuple[Block, ...]:
 def _signature_field(
     facts: DocumentData, unit: str, signature: PledgeSignature | None
 ) -> Signature:
-    name = facts.unit_head_name(unit)
+    body, name = facts.unit_full_name(unit), facts.unit_head_name(unit)
+    recorded = signature.signer_role if signature else None
+    roles = (body, *(roles_for_position(recorded) if recorded else facts.unit_signer(unit).roles))
     if signature is None:
-        return Signature((facts.unit_full_name(unit), facts.unit_head_title), name=name)
-    roles = (facts.unit_full_name(unit), signature.signer_role or facts.unit_head_title)
+        return Signature(roles, name=name)
     # The signatures of a pledge for several years were made in its first year.
     position = signature.position or 0
     if paper_records_at_positions(facts.read, [position]):

@@ -3,26 +3,33 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final, cast
 
+from thidua.contracts import taken_by, upcast
 from thidua.contracts import units as u
 from thidua.law.in_force import _read_json_text
 
 if TYPE_CHECKING:
     from thidua.deciding.registry import Registry
 
+STAFF_TITLES_SINCE: Final = 4
+"""The first judge version that accepts rules and decisions on staff titles."""
 
-def honour_rules_for(registry: Registry, office: str, year: int) -> u.HonourRulesSet:
-    """Return the rules in force, or else a copy of the latest earlier ones, or else of the template."""
+
+def honour_rules_for(
+    registry: Registry, office: str, year: int, version: int
+) -> u.HonourRulesSetV2:
+    """Return the rules in force, or else a copy of the latest earlier ones, or else the template as judge *version* accepts it."""
     if in_force := registry._honour_rules_of(office, year):
         return in_force
     for earlier in sorted({of for _, of in registry.honour_rules if of < year}, reverse=True):
         if rules := registry._honour_rules_of(office, earlier):
             return rules.model_copy(update={"unit": office, "year": year})
-    return honour_template(office, year)
+    accepted = taken_by(honour_template(office, year), max(version, STAFF_TITLES_SINCE))
+    return cast("u.HonourRulesSetV2", upcast(accepted))
 
 
-def honour_template(office: str, year: int) -> u.HonourRulesSet:
+def honour_template(office: str, year: int) -> u.HonourRulesSetV2:
     """Return the rules that are shipped as a starting point."""
     fields = {**json.loads(_read_json_text("honours")), "unit": office, "year": year}
-    return u.HonourRulesSet.model_validate_json(json.dumps(fields))
+    return u.HonourRulesSetV2.model_validate_json(json.dumps(fields))

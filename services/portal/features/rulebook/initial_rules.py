@@ -107,8 +107,8 @@ def initial_rules(
             return _initial_dossier_checklist(task, offered, before)
         case u.RulebookAdoptedV4() as offered:
             return _initial_rulebook(ledger, task, offered)
-        case u.HonourRulesSet(unit=office, year=year):
-            rules = honour_rules_for(registry, office, year)
+        case u.HonourRulesSetV2(unit=office, year=year):
+            rules = honour_rules_for(registry, office, year, ledger.folds["units"].version())
             data = rules.model_dump(mode="json", exclude_none=True)
             # Most parameters do not apply to a given kind of condition, so their defaults are not shown.
             data["conditions"] = [

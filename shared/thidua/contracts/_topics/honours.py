@@ -22,6 +22,7 @@ from thidua.contracts._remedy import ANY_TIME, Bilingual, Remedy
 from thidua.contracts.base import (
     Code,
     Count,
+    EventData,
     LegalBasis,
     Name,
     Points,
@@ -36,6 +37,8 @@ Appraisal = Literal["failed", "completed", "good", "excellent"]
 """The classes of the yearly appraisal, lowest first."""
 Reach = Literal["office", "province", "nation"]
 """The levels at which an initiative is recognised, lowest first. A ministry counts as a province."""
+Sanction = Literal["reprimand", "warning", "heavier"]
+"""The severities of a disciplinary sanction, lightest first: *khiển trách*, *cảnh cáo*, and any heavier one."""
 Recipient = Literal["individual", "division"]
 Abbreviation = Annotated[str, StringConstraints(pattern=r"^[^\s;,()?]( ?[^\s;,()?]){0,19}$")]
 """The short name by which a workbook refers to a title, such as ``LĐTT``."""
@@ -100,6 +103,12 @@ class HonourCondition(Value):
     members: _Percent | None = None
 
 
+class HonourConditionV2(HonourCondition):
+    """A condition in which ``undisciplined`` counts only a *sanction* of that severity or above, or any if there is none."""
+
+    sanction: Sanction | None = None
+
+
 class HonourQuota(Value):
     """
     A limit on those who earn a title by *first_route* or a later route.
@@ -147,6 +156,34 @@ class HonourRulesSet(RegistryEvent):
         """Return a title's reward in đồng: its multiple of the base salary, rounded up to the step."""
         return ceil(Fraction(title.multiple or 0) * salary / self.reward_step) * self.reward_step
 
+
+class HonourRulesSetV2(HonourRulesSet):
+    """
+    A year's titles for persons and divisions, whose conditions may state the severity of a sanction.
+
+    *unit* is the office whose rules they are. An authority's own rules also apply to each of its units that
+    has none. A title may depend only on titles that are listed before it. A later event replaces this one.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.honour-rules-set.v2"
+    SINCE: ClassVar[int] = 6
+    conditions: Annotated[tuple[HonourConditionV2, ...], Field(min_length=1, max_length=100)]
+
+    @classmethod
+    def from_former(cls, data: EventData) -> EventData:
+        """Convert earlier rules, including their conditions, to this version. Their digest stays the same."""
+        return cls._with_newer(data, "conditions", HonourConditionV2)
+
+    def to_former(self, kind: type[EventData]) -> EventData:
+        """Convert these rules to the earlier version *kind*, in which every sanction counts."""
+        return kind.model_validate_json(
+            self.model_dump_json(
+                include=set(kind.model_fields),
+                exclude={"conditions": {"__all__": {"sanction"}}},
+                exclude_unset=True,
+            )
+        )
+
     @classmethod
     def _about(cls) -> About:
         short = FieldWords("Danh hiệu (viết tắt)", "Title (abbreviation)")
@@ -193,6 +230,7 @@ class HonourRulesSet(RegistryEvent):
                 "conditions/reach": FieldWords("Cấp sáng kiến", "Their level", codes="reach"),
                 "conditions/women_years": FieldWords("Số năm công tác của nữ", "Years for women"),
                 "conditions/members": FieldWords("% thành viên phải đạt (0: ít nhất một người)", "% of members (0: any one)"),
+                "conditions/sanction": FieldWords("Tính kỷ luật từ mức (để trống: mọi mức)", "Lightest sanction that counts (empty: any)", codes="sanction"),
                 "quotas": FieldWords("Chỉ tiêu", "Quotas"),
                 "quotas/short": short,
                 "quotas/first_route": FieldWords("Áp dụng từ trường hợp số", "From route"),

@@ -214,5 +214,11 @@ def test_a_table_without_rows_has_one_to_fill() -> None:
 def test_the_paragraph_after_a_last_table_is_too_small_to_start_a_page() -> None:
     table = a.Table("Bảng", (a.Column("TT", 160),), (("1",),), is_introduced=True)
     lines = of_blocks(a.Title("A", "b"), table, a.Annex("B", "c"), table).word.paragraphs
-    annex = next(n for n, line in enumerate(lines) if line.paragraph_format.page_break_before)
+    annex = next(n for n, line in enumerate(lines) if line.text == "B")
     assert [lines[n].paragraph_format.line_spacing for n in (annex - 1, -1)] == [Pt(1)] * 2
+
+
+def test_each_annex_numbers_its_own_pages() -> None:
+    word = of_blocks(a.Title("A", "b"), a.Annex("B", "c"), a.Annex("C", "d")).word
+    starts = [section._sectPr.xpath("w:pgNumType/@w:start") for section in word.sections]
+    assert starts == [[], ["1"], ["1"]]

@@ -80,7 +80,7 @@ def filled_papers(read, log, cycle):
             typed = {
                 key: TEXTS.get(one.kind, "Đã ghi")
                 for key, one in asked.blanks.items()
-                if not key.endswith("-ky-thay")
+                if not (key.endswith("-ky-thay") or one.assumed)
             }
             paper = build_document(read, boxes, kind, cycle, about, Details(typed))
             papers[kind.code, about] = paper

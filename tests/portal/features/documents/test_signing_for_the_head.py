@@ -6,7 +6,11 @@ from services.portal.core.documents.ballot_archives import BallotArchiveCache
 from services.portal.core.documents.blocks import DOTS, Signatures
 from services.portal.core.documents.details import Details
 from services.portal.core.documents.signers import roles_for_delegate
-from services.portal.features.documents.catalogue import DOCUMENT_KINDS, build_document
+from services.portal.features.documents.catalogue import (
+    DOCUMENT_KINDS,
+    available_documents,
+    build_document,
+)
 from services.reporting.snapshot import read_snapshot
 from tests.portal.support.sites import followed
 from tests.reporting.entries import CYCLE
@@ -19,6 +23,10 @@ COMMITTEE = "Ủy ban nhân dân tỉnh Hải Vân"
     ("body", "position", "roles"),
     [
         ("Bộ Y tế", "thứ trưởng", ("KT. Bộ trưởng", "Thứ trưởng")),
+        ("Sở Y tế", "Phó Giám đốc phụ trách", ("KT. Giám đốc", "Phó Giám đốc phụ trách")),
+        ("Sở Y tế", "Phó Giám đốc Sở", ("KT. Giám đốc", "Phó Giám đốc Sở")),
+        ("Sở Y tế", "Quyền Giám đốc", ("Q. Giám đốc",)),
+        ("Viện Mẫu", "Phó Viện trưởng", ("KT. Viện trưởng", "Phó Viện trưởng")),
         ("Sở Y tế", "Giám đốc", ("Giám đốc",)),
         ("Sở Y tế", "Phó Chánh Văn phòng", ("TL. Giám đốc", "Phó Chánh Văn phòng")),
         (COMMITTEE, "Chánh Văn phòng", ("TL. Chủ tịch", "Chánh Văn phòng")),
@@ -47,3 +55,26 @@ def test_the_return_of_a_dossier_is_signed_by_whoever_is_entered(tmp_path):
         typed = Details({position: "Chánh Văn phòng", name: "Bà Zxq A"})
         assert signature(typed) == (("TL. Bộ trưởng", "Chánh Văn phòng"), "Zxq A")
         assert signature(Details({name: "Zxq A"})) == (("TL. Bộ trưởng", DOTS), "Zxq A")
+
+
+def test_a_deputy_changes_the_signature_of_every_paper_and_nothing_else(tmp_path):
+    boxes, signed = BallotArchiveCache(lambda: 0, lambda *_: iter(())), set()
+    with followed(year_2020(), tmp_path) as engine, read_snapshot(engine) as read:
+        for kind, subjects in available_documents(read, boxes, CYCLE):
+            for about in list(subjects)[:1]:
+                usual = build_document(read, boxes, kind, CYCLE, about, asked := Details())
+                typed = {
+                    key: f"Phó {blank.assumed}"
+                    for key, blank in asked.blanks.items()
+                    if key.startswith("chuc-vu/")
+                }
+                paper = build_document(read, boxes, kind, CYCLE, about, Details(typed))
+                changed = [block for block in paper.blocks if block not in usual.blocks]
+                assert bool(changed) == bool(typed), kind.code
+                for block in changed:
+                    assert isinstance(block, Signatures), kind.code
+                    assert any(
+                        role.startswith("KT. ") for place in block.places for role in place.roles
+                    )
+                    signed.add(kind.code)
+    assert signed >= {"to-trinh", "xep-hang", "bo-sung-ho-so"}

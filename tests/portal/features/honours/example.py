@@ -50,7 +50,7 @@ INITIATIVES = [("S01", YEAR - 1, "Tỉnh"), ("S02", YEAR, "Cấp tỉnh"), *((co
 def rules(office, percent=25):
     fields = honour_template(office, YEAR).model_dump(mode="json")
     fields["titles"][5]["votes"], fields["quotas"][0]["percent"] = None, percent
-    return u.HonourRulesSet.model_validate_json(json.dumps(fields))
+    return u.HonourRulesSetV2.model_validate_json(json.dumps(fields))
 
 
 def to_xlsx(sheets):

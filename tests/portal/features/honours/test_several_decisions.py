@@ -20,6 +20,7 @@ from tests.portal.features.honours.example import (
     workbook,
 )
 from tests.portal.features.workspace.office import cluster_events, new_cluster, text_of
+from thidua.contracts import taken_by
 from thidua.contracts import units as u
 
 DECIDED, UNCHANGED = "Đã có ở quyết định khác", 'data-events="[]"'
@@ -251,7 +252,7 @@ async def test_the_audit_says_which_other_decision_it_could_not_compare(clerk, a
 async def test_a_log_under_judge_version_4_has_one_decision_a_year(tmp_path):
     authority = new_cluster(tmp_path, ("AA",), judge_version=4)
     authority.send(cluster_events(("SVH",))[1:2])
-    publish(authority, SALARY, rules("SVH"))
+    publish(authority, SALARY, taken_by(rules("SVH"), 4))
     clerk = await Clerk(authority.unit("SVH")).open(workbook(), DETAILS)
     frozen, [event] = await clerk.sign()
     assert event["type"] == u.HonoursDecided.TYPE

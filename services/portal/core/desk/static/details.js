@@ -22,13 +22,26 @@ function stored() {
 
 function show() {
   const details = stored();
-  for (const field of fields()) if (field !== document.activeElement) field.value = details[keyOf(field)] ?? "";
+  for (const field of fields()) {
+    const typed = details[keyOf(field)];
+    if (field !== document.activeElement) field.value = typed ?? field.defaultValue;
+    field.closest("label")?.querySelector("[data-assumed]")?.toggleAttribute("hidden", typed !== undefined);
+  }
 }
 
 document.addEventListener("input", ({ target }) => {
   if (!target.name?.startsWith(PREFIX)) return;
-  localStorage.setItem(placeOf(year), JSON.stringify({ ...stored(), [keyOf(target)]: target.value || undefined }));
+  localStorage.setItem(placeOf(year), JSON.stringify({ ...stored(), [keyOf(target)]: target.value.trim() || undefined }));
   show();
+});
+// An emptied field shows its assumed value again, because that is what the document prints.
+document.addEventListener("focusout", ({ target }) => {
+  if (target.name?.startsWith(PREFIX) && target.value.trim() === "") target.value = target.defaultValue;
+});
+// An assumed value is not sent, so that it follows a change to what it derives from, such as the office's name.
+document.addEventListener("formdata", ({ formData }) => {
+  const details = stored();
+  for (const field of fields()) if (field.value === field.defaultValue && !(keyOf(field) in details)) formData.delete(field.name);
 });
 // Enter would press the form's first button, which downloads some other document.
 document.addEventListener("keydown", (event) => {

@@ -1,0 +1,57 @@
+"""The signer, number and assumed values of staff papers."""
+
+import re
+
+from tests.portal.features.honours.example import DETAILS, YEAR, to_xlsx, words_of, workbook
+
+ONE_PERSON = {"DS": [["Họ và tên", f"Xếp loại {YEAR}"], ["Zxq Văn A", "Tốt"]]}
+
+
+async def test_neither_a_deputy_nor_an_acting_head_replaces_the_issuer(clerk):
+    await clerk.open(workbook(), DETAILS | {"qd/office": "Sở Y tế"})
+    await clerk.sign()
+    for position, lines in (
+        ("Phó Giám đốc", "KT. GIÁM ĐỐC PHÓ GIÁM ĐỐC"),
+        ("Quyền Giám đốc", "Q. GIÁM ĐỐC"),
+    ):
+        for paper in ("quyet-dinh.docx", "chi-thuong.docx", "in"):
+            text = words_of(await clerk.download(paper, **{"ghi/chuc-vu/SVH": position})).upper()
+            assert lines in text
+            assert "GIÁM ĐỐC SỞ Y TẾ" in text
+            assert f"{position.upper()} SỞ" not in text
+
+
+async def test_a_bare_number_is_completed_on_the_papers_and_in_the_log(clerk):
+    await clerk.open(to_xlsx(ONE_PERSON), DETAILS | {"qd/number": "45"})
+    assert "Hãy ghi cả số và ký hiệu" in clerk.page
+    symbol = {"ghi/ky-hieu/SVH": "SYT"}
+    for paper in ("quyet-dinh.docx", "chi-thuong.docx"):
+        assert "45/QĐ-SYT" in words_of(await clerk.download(paper, **symbol))
+    assert re.search('data-events="[^"]*45/Q[^"]+-SYT', (await clerk.post("ky", **symbol)).text)
+
+
+async def test_an_assumed_value_fills_its_field_and_is_marked(clerk):
+    await clerk.open(to_xlsx(ONE_PERSON), DETAILS | {"qd/office": "Sở Y tế"})
+    marked = dict(
+        re.findall(
+            r'Điền sẵn</span></span>\s*<input name="ghi/([^"]+)"[^>]*value="([^"]+)"', clerk.page
+        )
+    )
+    assert (marked["chuc-vu/SVH"], marked["ky-hieu/SVH"]) == ("Giám đốc", "SVH")
+
+
+async def test_no_certificate_is_promised_for_titles_that_have_none(clerk):
+    await clerk.open(to_xlsx(ONE_PERSON), DETAILS)
+    assert "In giấy khen" not in (await clerk.post("ky")).text
+    await clerk.sign()
+    assert "không có bằng, giấy để in" in clerk.page
+
+
+async def test_the_reprint_of_a_corrected_decision_says_so(clerk):
+    await clerk.open(to_xlsx(ONE_PERSON), DETAILS)
+    await clerk.sign()
+    assert "đính chính" not in words_of(await clerk.download("quyet-dinh.docx"))
+    await clerk.answer({"qd/day": f"17/12/{YEAR}"})
+    assert "đính chính chưa được ký" in words_of(await clerk.download("quyet-dinh.docx"))
+    await clerk.sign()
+    assert "đã được đính chính ngày" in words_of(await clerk.download("quyet-dinh.docx"))
