@@ -72,7 +72,7 @@ def decide(user, own):
     expect(page.locator("#tiep")).to_be_enabled()
     user.look("titles-file", audit=True)
     user.click("Tiếp tục: xét danh hiệu")
-    expect(user.main.get_by_text("Đạt nếu được CSTĐCS")).to_have_count(2)
+    expect(user.main.get_by_text("Đạt nếu được CSTĐCS")).to_have_count(3)
     user.fill("Số thành viên Hội đồng", "9")
     user.fill("Số phiếu CSTĐCS: Zxq Thị H", "3")
     user.click("Điền đủ phiếu")
@@ -82,6 +82,16 @@ def decide(user, own):
         user.main.get_by_text("✓ Có 1 sáng kiến cấp cơ sở trong năm").locator("visible=true")
     ).to_have_count(1)
     user.look("titles-table", audit=True)
+
+    position = user.main.locator("label", has_text="Chức vụ người ký")
+    field, mark = position.locator("input"), position.get_by_text("Điền sẵn")
+    assumed = field.input_value()
+    field.fill("Phó Giám đốc")
+    expect(mark).to_be_hidden()
+    field.clear()
+    field.blur()
+    expect(mark).to_be_visible()
+    assert field.input_value() == assumed != ""
 
     page.once("dialog", lambda dialog: dialog.dismiss())
     with page.expect_event("dialog"):
