@@ -15,6 +15,7 @@ from services.reporting.snapshot import read_snapshot
 from tests.portal.support.sites import followed
 from tests.reporting.entries import CYCLE
 from tests.reporting.year import year_2020
+from thidua.words.terms import Terms
 
 COMMITTEE = "Ủy ban nhân dân tỉnh Hải Vân"
 
@@ -78,3 +79,7 @@ def test_a_deputy_changes_the_signature_of_every_paper_and_nothing_else(tmp_path
                     )
                     signed.add(kind.code)
     assert signed >= {"to-trinh", "xep-hang", "bo-sung-ho-so"}
+
+
+def test_the_title_of_the_members_heads_does_not_rename_a_departments_director():
+    assert Terms(head="Hiệu trưởng").say("Giám đốc, Giám đốc Sở") == "Hiệu trưởng, Giám đốc Sở"

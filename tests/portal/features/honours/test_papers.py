@@ -34,7 +34,7 @@ async def test_an_assumed_value_fills_its_field_and_is_marked(clerk):
     await clerk.open(to_xlsx(ONE_PERSON), DETAILS | {"qd/office": "Sở Y tế"})
     marked = dict(
         re.findall(
-            r'Điền sẵn</span></span>\s*<input name="ghi/([^"]+)"[^>]*value="([^"]+)"', clerk.page
+            r'Điền sẵn(?:</span>)+\s*<input name="ghi/([^"]+)"[^>]*value="([^"]+)"', clerk.page
         )
     )
     assert (marked["chuc-vu/SVH"], marked["ky-hieu/SVH"]) == ("Giám đốc", "SVH")
