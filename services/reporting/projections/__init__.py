@@ -15,7 +15,7 @@ from services.reporting.projections.evidence.file_signatures import (
     SIGNATURE_CHECKS,
 )
 from services.reporting.projections.evidence.signed_papers import SIGNED_PAPERS
-from services.reporting.projections.honours import HONOURS
+from services.reporting.projections.honours import HONOURS, STAFF_YEARS
 from services.reporting.projections.inspections import INSPECTIONS
 from services.reporting.projections.keys.invitations import INVITATIONS
 from services.reporting.projections.keys.keys import KEYS
@@ -90,6 +90,7 @@ ALL: tuple[Projection, ...] = (
     LETTERHEADS,
     IMPORTED_AWARDS,
     HONOURS,
+    STAFF_YEARS,
     CLASSES,
     COMMENDATIONS,
     ORGANISATIONS,

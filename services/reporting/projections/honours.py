@@ -38,6 +38,21 @@ honour_decisions = define_table(
 
 HONOURS = Projection("honours", "Khen thưởng cá nhân, tập thể", "Staff titles", 2, honour_decisions)
 
+staff_years = define_table(
+    "staff_years",
+    "Cơ quan xét khen thưởng theo năm dương lịch hay năm học",
+    "The kind of year in each office's rules for staff titles",
+    code_column("unit", "đơn vị, hoặc chính cơ quan chủ trì", "the unit, or the authority itself", key=True),
+    integer_column("year", "năm; với năm học là năm kết thúc", "the year, or the end of a school year", key=True),
+    code_column("year_kind", "loại năm, nếu đã ghi", "the kind of year, if stated"),
+    position_column(),
+)  # fmt: skip
+
+STAFF_YEARS = Projection(
+    "staff_years", "Loại năm xét khen thưởng", "Years of staff titles", 1, staff_years
+)
+STAFF_YEARS.mirror(u.HonourRulesSetV2, staff_years)
+
 
 @HONOURS.on(u.HonoursDecidedV2)
 def _on_decided(entry: ProjectedEntry, data: u.HonoursDecidedV2, rows: BufferedRows) -> None:

@@ -163,5 +163,10 @@ def _last_year_as_chair(earlier: CycleEvents, unit: str) -> _Figure:
             return _Figure(0, BilingualText("chưa từng", "never"))
         if chair is not None and chair.unit == unit and chair.status != "refused":
             basis = tuple(recorded for recorded in events if recorded.event.hash == chair.by)
-            return _Figure(frame.year, BilingualText(f"năm {frame.year}", str(frame.year)), basis)
+            kind = earlier.year_kind(frame.year)
+            return _Figure(
+                frame.year,
+                BilingualText(f"năm {kind.name(frame.year)}", kind.span(frame.year)),
+                basis,
+            )
         subject = frame.before

@@ -13,13 +13,20 @@ from services.reporting.projections.log.corrections import (
 )
 from thidua.contracts import ballots as b
 from thidua.contracts.remedies import withdrawn_event_data
-from thidua.contracts.units import DatedName, RegulationIssuedV4, UnitReferenced, UnitRegisteredV2
+from thidua.contracts.units import (
+    ClusterOrganised,
+    DatedName,
+    RegulationIssuedV4,
+    UnitReferenced,
+    UnitRegisteredV2,
+)
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.evolve import OF_FRAMES
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.log_index import recorded_event
 from thidua.deciding.state import registry_of, touched
 from thidua.log.entry import read_entry
+from thidua.words._years import CALENDAR, YearKind
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
@@ -88,6 +95,15 @@ class CycleEvents:
         """The events that are neither corrected nor withdrawn."""
         replaced = {original.position for original, _ in self.replacements}
         return [recorded for recorded in self.history if recorded.position not in replaced]
+
+    def year_kind(self, year: int) -> YearKind:
+        """Return the kind that the cluster's organisation gives to *year*."""
+        cluster = self.cycle.split("/")[1]
+        earlier = self.all_of_type(
+            ClusterOrganised, lambda data: data.cluster == cluster and data.year <= year
+        )
+        by_year = {recorded.data.year: recorded.data.organisation for recorded in earlier}
+        return by_year[max(by_year)].terms.year_kind if by_year else CALENDAR
 
     def all_of_type(
         self, kind: type[D], where: Callable[[D], bool] = lambda _: True

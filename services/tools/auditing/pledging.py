@@ -120,10 +120,11 @@ def _explain_continued_pledge(
     Its text and first signatures are part of the explanation for the year in which it was signed.
     """
     pledge = continued.data
+    kind = facts.year_kind(pledge.first)
     chain.add_event(
         continued,
-        f"giao ước ký năm {pledge.first} có hiệu lực đến hết năm {pledge.until}",
-        f"the pledge signed in {pledge.first} is in force until the end of {pledge.until}",
+        f"giao ước ký năm {kind.name(pledge.first)} có hiệu lực đến hết năm {kind.name(pledge.until)}",
+        f"the pledge signed in {kind.span(pledge.first)} is in force until the end of {kind.span(pledge.until)}",
     )
     signed = facts.events_in_force(p.PledgeSigned)
     for signature in signed:
@@ -132,8 +133,8 @@ def _explain_continued_pledge(
         )
     count = f"{len({*pledge.signed, *(signature.data.unit for signature in signed)})}/{len(pledge.members)}"
     chain.conclusion = BilingualText(
-        f"giao ước ký năm {pledge.first}, đến hết năm {pledge.until}: {count} chữ ký",
-        f"signed in {pledge.first}, until {pledge.until}: {count} signatures",
+        f"giao ước ký năm {kind.name(pledge.first)}, đến hết năm {kind.name(pledge.until)}: {count} chữ ký",
+        f"signed in {kind.span(pledge.first)}, until {kind.span(pledge.until)}: {count} signatures",
     )
 
 

@@ -47,6 +47,7 @@ from thidua.contracts._topics.log import LogOpened as LogOpened
 from thidua.contracts._topics.log import LogRestored as LogRestored
 from thidua.contracts._topics.registry import AuthorityEstablished as AuthorityEstablished
 from thidua.contracts._topics.registry import AwardImported as AwardImported
+from thidua.contracts._topics.registry import AwardImportedV2 as AwardImportedV2
 from thidua.contracts._topics.registry import ClusterFormed as ClusterFormed
 from thidua.contracts._topics.registry import ClusterOrganised as ClusterOrganised
 from thidua.contracts._topics.registry import DatedName as DatedName
@@ -229,7 +230,7 @@ UnitsRegistryEvent = (
     | AccessRevoked
     | ClusterFormed
     | ClusterOrganised
-    | AwardImported
+    | AwardImportedV2
     | HonourRulesSetV2
     | HonoursDecidedV2
     | UnitShared

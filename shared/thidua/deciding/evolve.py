@@ -220,7 +220,7 @@ def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa
                 sorted((*unit.names, _unit_name_from_event(data)), key=lambda n: n.valid_from)
             )
             return _with_updated_units(registry, replace(unit, names=names))
-        case u.AwardImported():
+        case u.AwardImportedV2():
             award = (data.unit, data.year, data.reference)
             return replace(registry, imported_awards=registry.imported_awards | {award})
         case u.HonourRulesSetV2(unit=unit_code, year=year):

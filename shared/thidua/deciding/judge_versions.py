@@ -455,6 +455,10 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
     ),
     6: (
         Change(
+            "Khen thưởng cá nhân, tập thể và khen thưởng nhập từ hồ sơ ghi rõ được là của năm học hay năm dương lịch.",
+            "Staff titles and imported awards can state whether their year is a school year or a calendar year.",
+        ),
+        Change(
             "Tiêu chuẩn khen thưởng cá nhân, tập thể nêu được mức kỷ luật, ví dụ từ cảnh cáo trở lên.",
             "The conditions of staff titles can state the severity of a sanction, such as a warning or above.",
         ),

@@ -46,7 +46,7 @@ def registry_without_event(registry: Registry, item: EventData) -> Registry | No
             return replace(registry, units=units, letterheads=letterheads)
         case u.UnitRenamedV2() if item.unit in registry.units:
             return _undo_unit_renaming(registry, item)
-        case u.AwardImported() if (
+        case u.AwardImportedV2() if (
             award := (item.unit, item.year, item.reference)
         ) in registry.imported_awards:
             return replace(registry, imported_awards=registry.imported_awards - {award})

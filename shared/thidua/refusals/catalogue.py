@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Any, Final
 from thidua.refusals.dates import in_document_form
 from thidua.refusals.fact_words import Said, said
 from thidua.refusals.form_words import faults_in
+from thidua.words._years import CALENDAR
 from thidua.words.terms import CLUSTER
 
 if TYPE_CHECKING:
@@ -228,6 +229,9 @@ class Refusal:
         en: dict[str, str] = {}
         for name in self.facts:
             fact = facts.get(name, facts.get(ELSEWHERE.get(name, "")))
+            if name == "year" and (year := CALENDAR.number(str(fact))):
+                vi[name], en[name] = terms.year(year), terms.span(year)
+                continue
             if (
                 self.stage is Stage.RULE
                 and name in _QUANTITIES

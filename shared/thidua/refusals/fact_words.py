@@ -19,7 +19,7 @@ from functools import cache
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from thidua.refusals.fact_phrases import GAP, PHRASES
-from thidua.refusals.fact_steps import BY_FACT, STEPS
+from thidua.refusals.fact_steps import BY_FACT, STEPS, Fact
 from thidua.words.events import EVENT_NAMES, event_name
 from thidua.words.terms import CLUSTER
 
@@ -99,6 +99,16 @@ _WORD_OR_NAME_PLACEHOLDERS: Final = frozenset({"about"})
 """Placeholders that contain either a known word, such as an office, or a user-defined title name."""
 _VERBATIM_PLACEHOLDERS: Final = frozenset({"year", "next"})
 _QUANTITY_PLACEHOLDERS: Final = frozenset({"n", "m", "low", "high", "total", "minimum"})
+_ABOUT_A_CYCLE: Final = frozenset(
+    fact.value
+    for fact in (
+        Fact.YEAR_OR_NEXT, Fact.YEAR_AND_NEXT, Fact.ORGANISATION_OF, Fact.DOSSIER_PAPERS_OF_YEAR, Fact.REGULATION_OF_YEAR,
+        Fact.END_OF_SCORING, Fact.MID_YEAR_REVIEW, Fact.CLASSES_OF_YEAR, Fact.OFFICE_OF_YEAR, Fact.BOTH_OFFICES,
+        Fact.MOVEMENT_OF_YEAR, Fact.LATER_YEAR_THAN, Fact.HAS_ORGANISATION, Fact.HAS_REGULATION, Fact.PLEDGE_CONTINUES_IN,
+        Fact.DEADLINE_OUTSIDE_YEAR,
+    )
+)  # fmt: skip
+"""The phrases whose numbers are a cluster's years, which are shown by name."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,6 +116,7 @@ class _PhraseTemplate:
     shape: re.Pattern[str]
     vi: str
     en: str
+    is_about_cycle: bool
 
     def translate(
         self,
@@ -134,6 +145,13 @@ class _PhraseTemplate:
                 vi[gap], en[gap] = _translate_exact(gap, value, terms) or Said(
                     called(value), called(value)
                 )
+            elif (
+                self.is_about_cycle
+                and gap in {"n", "year", "next"}
+                and re.fullmatch(_PLACEHOLDER_PATTERNS["year"], value)
+            ):
+                en[gap] = terms.span(int(value))
+                vi[gap] = en[gap] if gap == "next" else terms.year(int(value))
             elif gap in _QUANTITY_PLACEHOLDERS:
                 vi[gap] = en[gap] = figure(value)
             else:
@@ -165,7 +183,11 @@ def _templates_by_first_word() -> dict[str, tuple[_PhraseTemplate, ...]]:
         if GAP.search(text):
             first = text.partition(" ")[0]
             key = "" if GAP.search(first) else first
-            index[key].append(_PhraseTemplate(_compile_template(text), vi, en[0] if en else text))
+            index[key].append(
+                _PhraseTemplate(
+                    _compile_template(text), vi, en[0] if en else text, text in _ABOUT_A_CYCLE
+                )
+            )
     return {first: tuple(phrases) for first, phrases in index.items()}
 
 

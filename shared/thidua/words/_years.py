@@ -54,8 +54,14 @@ class YearKind(NamedTuple):
 CALENDAR: Final = YearKind()
 SCHOOL: Final = YearKind(is_split=True, word="học", is_numbered_by_end=True)
 """School years as staff titles and imported awards number them."""
+SCHOOL_FIRST_MONTH: Final = 9
 YEAR_KINDS: Final = {"calendar": CALENDAR, "school": SCHOOL, "school-by-start": SCHOOL.by_start}
 """The kinds by the codes that events use."""
+
+
+def joint_span(kinds: Iterable[YearKind], number: int) -> str:
+    """Name the years of several *kinds* where the name stands alone: ``2025 / 2025–2026``."""
+    return joint_name(kinds, number, english=True)
 
 
 def joint_name(kinds: Iterable[YearKind], number: int, *, english: bool = False) -> str:

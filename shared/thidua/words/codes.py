@@ -361,6 +361,15 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         "warning": ("Cảnh cáo", "Warning"),
         "heavier": ("Nặng hơn cảnh cáo", "Heavier than a warning"),
     },
+    "year kind": {
+        "calendar": ("Năm dương lịch", "Calendar year"),
+        "school": ("Năm học", "School year"),
+    },
+    "year number": {
+        "calendar": ("Năm dương lịch", "A calendar year"),
+        "school": ("Năm học kết thúc vào năm đó", "The school year that ends in it"),
+        "school-by-start": ("Năm học bắt đầu vào năm đó", "The school year that starts in it"),
+    },
     "reach": {
         "office": ("Cấp cơ sở", "Office level"),
         "province": ("Cấp tỉnh, bộ", "Province or ministry level"),

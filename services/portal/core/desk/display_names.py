@@ -23,6 +23,7 @@ from services.reporting.projections.log.timeline import (
 )
 from services.reporting.projections.movement import list_good_practice_examples
 from services.reporting.projections.pledge.pledge_queries import find_pledge
+from services.reporting.projections.registry.year_kinds import event_year_kinds
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.scoring.score_queries import read_unit_scores
 from services.reporting.projections.scoring.scores import protests
@@ -38,6 +39,7 @@ from thidua.contracts._declared import ABOUT, BY_WORD
 from thidua.contracts.rulebook import Holder
 from thidua.contracts.units import CycleOpened, PaperAttached, ProtestResolvedV2, ScoreProtestedV3
 from thidua.deciding.registry import Frame, regulation_in_force
+from thidua.words._years import joint_span
 from thidua.words.codes import WORDS
 from thidua.words.events import event_name
 from thidua.words.fields import PAPERS, field_words
@@ -59,6 +61,8 @@ _DISTINGUISHING_FIELDS: Final = (
     "year", "for_year", "event", "recorder",
 )  # fmt: skip
 """The fields that distinguish two tasks of the same event type."""
+_YEARS_OFFERED: Final = 10
+"""How many years before and after the present one a form lists."""
 
 
 class DisplayNames:
@@ -117,6 +121,24 @@ class DisplayNames:
                 return usual | self.dossier_document_names
             case _:
                 return {}
+
+    def year_name(self, task: Task, year: int, entered: Mapping[str, Any] | None = None) -> str:
+        """Return the name of the number *year* in a task's event, with the values that were *entered* in its form."""
+        data = task.offer.data.model_dump(mode="json", exclude_none=True) | dict(entered or {})
+        return joint_span(
+            event_year_kinds(self._read, task.event_name, self._subject, data, year), year
+        )
+
+    def year_options(
+        self, task: Task, entered: Mapping[str, Any] | None = None
+    ) -> Mapping[str, str]:
+        """Return the years that a task's form offers by name, or nothing if they are typed as numbers."""
+        # Such a form asks for the number and for what it means.
+        if entered is None and {"year", "year_kind"} <= task.offer.asked:
+            return {}
+        years = range(self._day.year - _YEARS_OFFERED, self._day.year + _YEARS_OFFERED + 1)
+        names = {str(year): self.year_name(task, year, entered) for year in years}
+        return names if any(number != name for number, name in names.items()) else {}
 
     def use_cluster_terms(self, ours: str) -> str:
         """Replace the standard terms in a Vietnamese label with the cluster's own terms."""
@@ -441,7 +463,7 @@ def task_title(task: Task, names: DisplayNames) -> str:
     details = ", ".join(part for part in parts if part)
     if isinstance(data, CycleOpened):
         # Name the year being opened, because the page belongs to a different year.
-        details = names._formatter.terms.year(int(task.offer.subject.rpartition("/")[2]))
+        details = names._formatter.year_span(task.offer.subject)
     return f"{action[:1].upper()}{action[1:]}" + (f": {details}" if details else "")
 
 
@@ -453,7 +475,7 @@ def _title_text_for_field(task: Task, names: DisplayNames, member: str) -> str |
     """
     code = getattr(task.offer.data, member, None)
     if member in {"year", "for_year"} and code is not None:
-        return str(code)
+        return names.year_name(task, code)
     if not isinstance(code, str) or code == (task.represented or task.source.rpartition("/")[2]):
         return None
     if member in {"kind", "mode"}:

@@ -9,9 +9,11 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from services.portal.core.forms.field_specs import COMMITMENTS
 from services.portal.core.forms.thresholds import format_proportion
 from services.reporting.projections.pledge.pledge_queries import target_names
+from services.reporting.projections.registry.year_kinds import YEAR_FIELDS, event_year_kinds
 from services.reporting.projections.rulebook.rules import find_rulebook
 from thidua.contracts._declared import ABOUT
 from thidua.contracts.units import PeriodReportedV2, ReportSubmittedV3, UnitRegisteredV2
+from thidua.words._years import joint_span
 from thidua.words.codes import WORDS
 from thidua.words.events import event_name
 from thidua.words.fields import field_words
@@ -174,6 +176,10 @@ class _EventDescriber:
 
     def _display_text(self, value: Any, path: tuple[str, ...]) -> str:
         words = field_words(self._event, path)
+        if len(path) == 1 and path[0] in YEAR_FIELDS and isinstance(value, int):
+            return joint_span(
+                event_year_kinds(self._read, self._event, self._subject, self._data, value), value
+            )
         if words.known == "criterion":
             return self._criterion_names.get(value, str(value))
         if words.known == "target":

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final, Literal, Union, get_arg
 from pydantic import AwareDatetime
 from typing_extensions import get_type_hints
 
+from services.reporting.projections.registry.year_kinds import YEAR_FIELDS
 from thidua.contracts import base
 from thidua.contracts.envelope import EventHash
 from thidua.words.fields import FieldWords, field_words
@@ -64,6 +65,10 @@ class FieldSpec:
     """Whether a checkbox starts ticked, because the contract's default is true."""
     blank_is_empty: bool = False
     """Whether blank input means an empty list, table or group, because leaving the field out would not."""
+
+    @property
+    def is_year(self) -> bool:
+        return self.kind == "whole" and self.name in YEAR_FIELDS
 
 
 @cache

@@ -168,6 +168,8 @@ class FormBuilder:
     criterion_notes: Mapping[str, RowNote] = field(default_factory=dict)
     search_urls: Mapping[str, str] = field(default_factory=dict)
     """The URL that searches each kind of choice whose list can be long."""
+    years: Callable[[], Mapping[str, str]] = dict
+    """A function that returns the names of years by number, if they are not calendar years."""
 
     def build_fields(self, shapes: Sequence[FieldSpec], at: str = "") -> tuple[Field, ...]:
         """Build the form fields from their specifications (*shapes*), prefixing each name with the argument *at*."""
@@ -196,6 +198,12 @@ class FormBuilder:
             fault=self.faults.get(at, ""),
             is_internal=shape.is_internal,
         )
+        if shape.is_year and (years := self.years()):
+            named = {text: text for text in built.typed if text} | dict(years)
+            options = tuple(
+                Option(code, name, code in built.typed) for code, name in sorted(named.items())
+            )
+            built = replace(built, kind="select", options=options)
         match shape.kind:
             case "yes":
                 is_ticked = "yes" in built.typed if any(built.typed) else shape.ticked

@@ -26,6 +26,7 @@ from services.reporting.projections.registry.organisations import (
     read_shared_terminology,
 )
 from services.reporting.projections.registry.unit_queries import get_name_lookup
+from services.reporting.projections.registry.year_kinds import cluster_year_kind, year_kinds_under
 from services.reporting.projections.rulebook.rules import find_rulebook, title_names
 from services.reporting.projections.voting.ballot_queries import ballot_names
 from services.reporting.projections.voting.outdated import outdated_results
@@ -34,6 +35,7 @@ from thidua.clock import LOCAL, format_instant, parse_instant, parse_rfc3339
 from thidua.contracts import CONTRACTS
 from thidua.refusals import CATALOGUE, Code
 from thidua.text import display_date, display_number
+from thidua.words._years import YearKind, joint_name, joint_span
 from thidua.words.codes import WORDS
 from thidua.words.events import event_name
 from thidua.words.terms import CLUSTER
@@ -111,12 +113,28 @@ class Formatter:
 
         A calendar year gives ``2020``, and a school year gives ``học 2024–2025``.
         """
-        return self.terms.span(year) if self.english else self.terms.year(year)
+        return joint_name(self._year_kinds(year), year, english=self.english)
+
+    def span(self, year: int) -> str:
+        """Format a year where it stands alone: ``2020`` or ``2024–2025``."""
+        return joint_span(self._year_kinds(year), year)
+
+    def _year_kinds(self, year: int) -> set[YearKind]:
+        """Return the kinds of *year* that the page is about. One without a cluster may be about both."""
+        if self._read is None or self._scope:
+            return {self.terms.year_kind}
+        return year_kinds_under(self._read, self._record_subject or "", year)
+
+    def year_kind(self, cycle: str) -> YearKind:
+        """Return the kind of year of any cycle."""
+        if self._read is None or cycle == self._scope:
+            return self.terms.year_kind
+        authority, cluster, year = cycle.split("/")
+        return cluster_year_kind(self._read, authority, cluster, int(year))
 
     def year_span(self, cycle: str) -> str:
         """Format the calendar year or years that a cycle spans, such as ``2020`` or ``2024–2025``."""
-        terms = read_cluster_terminology(self._read, cycle) if self._read else self.terms
-        return terms.span(int(cycle.rpartition("/")[2]))
+        return self.year_kind(cycle).span(int(cycle.rpartition("/")[2]))
 
     def label(self, kind: str, code: str | None) -> str:
         """Return the display label of a code stored in the read models, or a dash for ``None``."""
@@ -431,8 +449,8 @@ class Formatter:
     def cycle_name(self, cycle: str) -> str:
         """Format a cycle as its cluster's name and year."""
         cluster, _, year = cycle.rpartition("/")
-        terms = read_cluster_terminology(self._read, cycle) if self._read else self.terms
-        named = terms.span(int(year)) if self.english else f"năm {terms.year(int(year))}"
+        kind = self.year_kind(cycle)
+        named = kind.span(int(year)) if self.english else f"năm {kind.name(int(year))}"
         return f"{self.full_name(cluster)}, {named}"
 
     def subject_link(self, subject: str) -> Markup:

@@ -11,8 +11,11 @@ from services.portal.core.desk.display_names import DisplayNames
 from services.portal.core.desk.request_context import ROOT
 from services.portal.core.forms.field_specs import field_specs
 from services.portal.core.forms.personal_data import PersonalDataMatch, find_personal_data_in_text
+from services.reporting.projections.registry.year_kinds import own_year_kind
 from thidua.clock import format_instant
 from thidua.contracts import CONTRACTS
+from thidua.contracts.units import HonourRulesSetV2
+from thidua.words._years import joint_span
 from thidua.words.events import event_name
 
 if TYPE_CHECKING:
@@ -54,6 +57,7 @@ def render_batch_review(
     for event in plan.events:
         envelope = event.envelope
         lookup.look_up(envelope["subject"], "unit", envelope.get(_UNIT_ATTRIBUTE, ""))
+        lookup.look_up_years(envelope)
         for spec, text in _iter_text_values(
             field_specs(CONTRACTS[envelope["type"]].data), envelope["data"]
         ):
@@ -132,7 +136,7 @@ def _describe_fields(request: DeskRequest, specs: Iterable[FieldSpec]) -> dict[s
         spec.name: {
             "label": request.formatter.t(spec.words.vi, spec.words.en),
             "kind": spec.kind,
-            "isYear": spec.kind == "whole" and spec.name in {"year", "for_year", "until"},
+            "isYear": spec.is_year,
             "vocabulary": _name_category_for_field(spec),
             "internal": spec.is_internal or bool(spec.words.made),
             "parts": _describe_fields(
@@ -167,7 +171,31 @@ class _NameLookup:
     def __init__(self, request: DeskRequest, plan: EventBatchPlan) -> None:
         self.names: dict[str, dict[str, dict[str, str]]] = {}
         self._request, self._plan = request, plan
+        self._staff_kind: dict[str, Any] = {}
         self._choices: dict[tuple[str, str], Mapping[str, str]] = {}
+
+    def look_up_years(self, envelope: Mapping[str, Any]) -> None:
+        """Store the names of an event's years. Types and offices number them differently, so each has its own."""
+        subject, data, model = (
+            envelope["subject"],
+            envelope["data"],
+            CONTRACTS[envelope["type"]].data,
+        )
+        for year in (
+            data[spec.name] for spec in field_specs(model) if spec.is_year and spec.name in data
+        ):
+            # The read models do not know a kind of year that the batch itself sets.
+            kind = own_year_kind(self._request.read, model.word(), subject, self._staff_kind | data)
+            authority, cluster, *_ = f"{subject}/{data.get('cluster', '')}".split("/")
+            registry = self._plan.ledger.registry(authority)
+            clusters = [cluster] if cluster else data.get("clusters") or registry.clusters
+            kinds = {kind} if kind else {registry.terms(code, year).year_kind for code in clusters}
+            vocabulary = " ".join(
+                (envelope["type"], data.get("unit", ""), data.get("year_kind", ""))
+            )
+            self.names[subject].setdefault(vocabulary, {})[str(year)] = joint_span(kinds, year)
+        if issubclass(model, HonourRulesSetV2):
+            self._staff_kind = {"year_kind": data.get("year_kind")}
 
     def look_up(self, subject: str, vocabulary: str, code: str) -> None:
         """Look up and store the display names of an event's cycle or registry, and of one code that the event uses."""
@@ -175,7 +203,8 @@ class _NameLookup:
         registry, formatter = self._plan.ledger.registry(authority), self._request.formatter
         if subject not in self.names:
             cluster, _, year = cycle.partition("/")
-            title = f"{registry.clusters.get(cluster, cluster)}, {year}" if cycle else ""
+            span = cycle and registry.terms(cluster, int(year)).span(int(year))
+            title = f"{registry.clusters.get(cluster, cluster)}, {span}" if cycle else ""
             self.names[subject] = {"subject": {subject: title or formatter.name(authority)}}
         if not vocabulary or not code:
             return

@@ -12,6 +12,7 @@ from services.portal.core.tables.tables import TABLE_CHOICES
 from services.portal.core.tables.values import Period, parse_periods
 from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
+from thidua.words._years import CALENDAR, YearKind
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -38,7 +39,7 @@ def periods_in(text: str) -> list[Period]:
 
 def years_in(text: str) -> list[int]:
     """Return the cluster's years that a title names. A cluster's school year is filed under the year in which it starts."""
-    return [period.first - period.is_school for period in periods_in(text)]
+    return [period.kind.start(period.first) for period in periods_in(text)]
 
 
 def doubt_qualified_tables(tables: Sequence[Table], status: re.Pattern[str] | None = None) -> None:
@@ -63,7 +64,9 @@ def doubt_qualified_tables(tables: Sequence[Table], status: re.Pattern[str] | No
         table.account.ask(problem, TABLE_CHOICES, table_key(table.grid), guess)
 
 
-def check_titles(tables: Sequence[Table], year: int, cluster: str) -> None:
+def check_titles(
+    tables: Sequence[Table], year: int, cluster: str, kind: YearKind = CALENDAR
+) -> None:
     """Doubt each table whose titles, headings or names give another period or cluster."""
     own = _distinctive_words(cluster)
     doubt_qualified_tables(tables)
@@ -81,12 +84,13 @@ def check_titles(tables: Sequence[Table], year: int, cluster: str) -> None:
         # The nearest title says what the table is about; earlier prose may cite any year.
         for text, cell in (*dated[:1], *((cell.text, cell) for cell in headings)):
             if (years := years_in(text)) and year not in years:
-                vi = f"“{quoted(text)}” ghi năm {years[0]}, nhưng bạn đang nhập cho năm {year}."
-                en = f"“{quoted(text)}” says {years[0]}, but you are importing into {year}."
+                stated = periods_in(text)[0]
+                vi = f"“{quoted(text)}” ghi năm {stated.kind.name(stated.first)}, nhưng bạn đang nhập cho năm {kind.name(year)}."
+                en = f"“{quoted(text)}” says {stated.kind.span(stated.first)}, but you are importing into {kind.span(year)}."
                 account.confirm(
                     Problem(vi, en, cell),
-                    f"Vẫn nhập cho năm {year}",
-                    f"Import it into {year}",
+                    f"Vẫn nhập cho năm {kind.name(year)}",
+                    f"Import it into {kind.span(year)}",
                     is_safe=False,
                 )
         for heading in headings:

@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Final, Generic, NamedTuple, TypeVar
 from thidua.excel._layout import normalise_words
 from thidua.excel.cells import CellFaultError, day_of
 from thidua.text import display_date
+from thidua.words._years import CALENDAR, SCHOOL, SCHOOL_FIRST_MONTH, YearKind
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -67,12 +68,21 @@ class Period(NamedTuple):
     last: int
     is_school: bool = False
 
+    @property
+    def kind(self) -> YearKind:
+        return SCHOOL if self.is_school else CALENDAR
+
 
 class Dated(NamedTuple):
     """A day or a month as the pages write it, and its year."""
 
     text: str
     year: int
+    month: int
+
+    def year_of(self, kind: YearKind) -> int:
+        """Return the number of the calendar or school year in which it falls."""
+        return self.year + (kind == SCHOOL and self.month >= SCHOOL_FIRST_MONTH)
 
 
 def _without(match: re.Match[str]) -> str:
@@ -113,19 +123,21 @@ def parse_date(text: str) -> Parsed[Dated | None]:
     """Parse the first day or month in a text."""
     if match := _DATE.search(text):
         if match["month"]:
-            month = Dated(f"{int(match['month']):02}/{match['year']}", int(match["year"]))
+            month = Dated(
+                f"{int(match['month']):02}/{match['year']}", int(match["year"]), int(match["month"])
+            )
             return Parsed(month, _without(match))
         with suppress(CellFaultError):
             day = day_of(match["day"])
-            return Parsed(Dated(display_date(day), day.year), _without(match))
+            return Parsed(Dated(display_date(day), day.year, day.month), _without(match))
     return Parsed(None, text)
 
 
-def parse_year(text: str) -> Parsed[int | None]:
-    """Parse the one year that a text states, as a year, a school year or a date."""
+def parse_year(text: str, kind: YearKind = CALENDAR) -> Parsed[int | None]:
+    """Parse the one year that a text states, as a year, a school year or a date in a year of that *kind*."""
     dated, rest = parse_date(text)
     if dated:
-        return Parsed(dated.year, rest)
+        return Parsed(dated.year_of(kind), rest)
     periods, rest = parse_periods(text)
     years = {year for period in periods for year in (period.first, period.last)}
     return Parsed(years.pop(), rest) if len(years) == 1 else Parsed(None, text)

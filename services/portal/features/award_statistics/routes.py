@@ -21,6 +21,8 @@ from services.reporting.projections.awards.statistics import (
 from services.reporting.projections.honours import honour_decisions
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.registry.units import authorities, units
+from services.reporting.projections.registry.year_kinds import staff_year, year_kinds_under
+from thidua.words._years import YearKind, joint_name, joint_span
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site
@@ -58,6 +60,10 @@ def _pages(site: Site, language: str) -> APIRouter:
             total = compare_years(
                 (one._replace(office="", title="", who="") for one in chosen), year
             )
+            kinds: dict[int, set[YearKind]] = {}
+            for one in chosen or counts:
+                kinds.setdefault(one.year, set()).add(one.kind)
+            usual = {one.kind for one in chosen} or year_kinds_under(read, "", year)
             return site.renderer.render_page(
                 "statistics.html",
                 language,
@@ -65,13 +71,27 @@ def _pages(site: Site, language: str) -> APIRouter:
                 read,
                 year=year,
                 years=sorted({year, *(one.year for one in counts)} - {0}, reverse=True),
+                year_name=joint_name(kinds.get(year, usual), year, english=language == "en"),
+                span=lambda when: joint_span(kinds.get(when, usual), when),
+                # An entry that is assumed for a neighbouring year may belong to this one.
+                assumed=list(
+                    {
+                        one.assumed_at: one
+                        for one in chosen
+                        if one.assumed_at and abs(one.year - year) <= 1
+                    }.values()
+                ),
                 office=office,
                 offices=offices,
                 # An authority's decision on its own staff names the office that made it.
                 own_names={
                     row["unit"]: row["name_vi"]
                     for row in read.rows(honour_decisions)
-                    if row["unit"] == row["authority"] and row["year"] <= year
+                    if row["unit"] == row["authority"]
+                    and staff_year(read, row["unit"], row["unit"], row["year"]).kind.start(
+                        row["year"]
+                    )
+                    <= year
                 },
                 totals=sorted(totals, key=_title_order),
                 total=next(iter(total), None),

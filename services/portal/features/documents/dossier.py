@@ -21,6 +21,7 @@ from services.portal.features.documents.files import File, render_files
 from services.reporting.projections.awards.awards import read_awards
 from services.reporting.projections.dossiers import list_dossiers
 from services.reporting.projections.log.timeline import last_arrival_time
+from services.reporting.projections.registry.organisations import read_cluster_terminology
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.rulebook.requirements import (
     missing_required_documents,
@@ -198,7 +199,7 @@ def _build_index(
         state = (Paragraph("Còn thiếu theo quy định của cơ quan chủ trì:"), BulletList(missing))
     else:
         state = (Paragraph("Đủ thành phần theo quy định của cơ quan chủ trì."),)
-    year = cycle.rpartition("/")[2]
+    year = read_cluster_terminology(read, cycle).year(int(cycle.rpartition("/")[2]))
     moment = last_arrival_time(read)
     if moment is None:
         msg = f"{cycle} is known from entries, and each has its moment"

@@ -18,12 +18,15 @@ from services.reporting.projections.year.cycles import Cycle, cycles
 from services.reporting.stages import cycle_stages
 from services.reporting.unused_steps import unused_steps
 from thidua.clock import local_day
+from thidua.contracts.base import next_year
 from thidua.deciding.duties import YEARS
+from thidua.words._years import SCHOOL
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from services.portal.core.desk.request_context import DeskRequest
+    from services.portal.core.rendering.formatting import Formatter
     from services.reporting.progress import Board
     from thidua.deciding.registry import Registry
 
@@ -44,6 +47,16 @@ class ClusterRow:
     work: Mapping[str, int]
     other_years: Mapping[int, bool]
     """The year before, and the year after once it can be prepared, with whether each is open."""
+    is_new: bool
+    """Whether the cluster's kind of year has yet to be chosen."""
+
+    def year_name(self, formatter: Formatter, year: int) -> str:
+        """Return what follows the word *năm* in a link to *year*. A new cluster's link leads to either kind."""
+        if self.is_new:
+            return f"{year} {formatter.t('hoặc năm học', 'or school year')} {SCHOOL.by_start.span(year)}"
+        return formatter.year_kind(next_year(self.cycle, year)).name(
+            year, english=formatter.english
+        )
 
 
 @dataclass(frozen=True, slots=True)
@@ -186,6 +199,7 @@ def _cluster_rows(
     of_year = {cycle.cluster: cycle for cycle in known if cycle.year == year}
     with_members = {membership.cluster for membership in registry.memberships}
     opened = {(cycle.cluster, cycle.year) for cycle in known if cycle.opened}
+    begun = {cluster for cluster, _ in (*opened, *registry.organisations)}
     rows = []
     for cluster, name, formed in request.read.values(
         clusters, "cluster", "name_vi", "valid_from", authority=request.code
@@ -211,7 +225,9 @@ def _cluster_rows(
             )
             if is_opened or (is_due and other >= today.year - 1):
                 others[other] = is_opened
-        rows.append(ClusterRow(subject, name, is_open, is_closed, waiting, others))
+        rows.append(
+            ClusterRow(subject, name, is_open, is_closed, waiting, others, cluster not in begun)
+        )
     return sorted(rows, key=lambda row: (not row.work, name_key(row.name)))
 
 

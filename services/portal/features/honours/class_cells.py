@@ -108,10 +108,12 @@ class ClassReader:
         if not value:
             return
         year, label = stated or fact.likely_year, words.CLASS_NAMES[value]
-        dated = Word(f"{label.vi} {year}", f"{label.en} {year}")
+        dated = Word(
+            f"{label.vi} {fact.year_kind.span(year)}", f"{label.en} {fact.year_kind.span(year)}"
+        )
         fact.account.show(fact.cell, dated if stated else label)
         if value != words.UNKNOWN and fact.record.classes.setdefault(year, value) != value:
             name = fact.record.name
-            vi = f"{name} có hai mức xếp loại khác nhau cho năm {year}. Hãy sửa hoặc xóa một mức."
-            en = f"{name} has two different classes for {year}. Correct or clear one."
+            vi = f"{name} có hai mức xếp loại khác nhau cho năm {fact.year_kind.name(year)}. Hãy sửa hoặc xóa một mức."
+            en = f"{name} has two different classes for {fact.year_kind.span(year)}. Correct or clear one."
             raise CellError(fact.cell.problem(vi, en))

@@ -20,6 +20,7 @@ from thidua.words.codes import WORDS, Word
 
 if TYPE_CHECKING:
     from thidua._honours.records import Record
+    from thidua.words._years import YearKind
 
 _DENIAL: Final = re.compile(
     r"(?:khong|chua)(?: tung)?(?: bi| co)?(?: xu ly| hinh thuc)? (?:k[yi] luat|kl|vi pham)|khong bi|chua co"
@@ -64,11 +65,11 @@ def parse_discipline(text: str) -> str | None:
     return words.mark_in(text) or (severity_in(text) if _is_plain(text) else None)
 
 
-def describe_sanction(year: int, severity: str) -> Word:
+def describe_sanction(year: int, severity: str, kind: YearKind) -> Word:
     """Return a year's sanction as a phrase, with its severity if that is known."""
     name = WORDS["sanction"].get(severity)
     vi, en = (f" ({name.vi.lower()})", f" ({name.en.lower()})") if name else ("", "")
-    return Word(f"kỷ luật năm {year}{vi}", f"disciplined in {year}{en}")
+    return Word(f"kỷ luật năm {kind.name(year)}{vi}", f"disciplined in {kind.span(year)}{en}")
 
 
 def denies_sanction(text: str) -> bool:
@@ -93,7 +94,7 @@ def _is_plain(text: str) -> bool:
 def read_discipline(fact: Fact) -> None:
     """Add the years of the sanction in a cell to its record."""
     record, text = fact.record, fact.cell.single_line_text
-    stated, rest = parse_years(text)
+    stated, rest = parse_years(text, fact.year_kind)
     known = "no" if denies_sanction(rest) else words.mark_in(text)
     rest = _SANCTIONED_BY.sub(" ", rest)
     if not known and _is_plain(rest) and (stated or any(map(str.isalpha, rest))):
@@ -105,7 +106,7 @@ def read_discipline(fact: Fact) -> None:
     if answer in DISCIPLINE and answer != "no":
         for year in _years_of_sanction(fact, stated):
             record.add_discipline(year, answer)
-            fact.account.show(fact.cell, describe_sanction(year, answer))
+            fact.account.show(fact.cell, describe_sanction(year, answer, fact.year_kind))
 
 
 def _severity_of_cell(fact: Fact) -> str:
@@ -135,14 +136,14 @@ def _years_of_sanction(fact: Fact, stated: list[int]) -> list[int]:
             year
             for cell in row.cells(columns.DISCIPLINED, inherit=True)
             if not fact.layout.years.get(cell.column)
-            for years, rest in [parse_years(cell.single_line_text)]
+            for years, rest in [parse_years(cell.single_line_text, fact.year_kind)]
             if not unknown_words(rest)
             for year in years
         ]
-        decided = years_of_row(row, columns.DECISION)
+        decided = years_of_row(row, columns.DECISION, fact.year_kind)
         if beside or (is_log and len(decided) == 1):
             return beside or decided
-        likely = decided + years_of_row(row, columns.REMARK)
+        likely = decided + years_of_row(row, columns.REMARK, fact.year_kind)
         # A list of sanctions may go back any number of years.
         is_open = (is_log and not fact.layout.is_dated) or parse_references(text).value
         if set(likely) <= {fact.likely_year} and not is_open:

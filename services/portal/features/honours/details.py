@@ -10,6 +10,7 @@ from services.portal.features.honours.workbook import DETAILS_TITLE
 from thidua.contracts._topics.honours import MAX_DECISIONS
 from thidua.excel.cells import CellFaultError, day_of
 from thidua.text import display_date, display_number
+from thidua.words._years import SCHOOL
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -57,11 +58,13 @@ def stored_details(grid: Grid) -> dict[str, str] | None:
         return None
     names = {label: name for name, label in _ALL.items()}
     rows = ((grid.cell_text(row, 0), grid.cell_text(row, 1)) for row in range(len(grid.rows)))
-    return {
+    stored = {
         _key(names[found[1]], int(found[2] or 1)): text
         for label, text in rows
         if (found := _FURTHER.fullmatch(label)) and found[1] in names
     }
+    school_year = SCHOOL.number(stored.get("year", ""))
+    return stored | ({"year": str(school_year)} if school_year else {})
 
 
 def details_of_event(decision: HonoursDecidedV2) -> dict[str, str]:

@@ -71,14 +71,14 @@ def _position(record: Record) -> str:
     return ", ".join(filter(None, (record.post, record.division)))
 
 
-def _achievement(check: Check, record: Record, year: int, names: Mapping[str, str]) -> str:
+def _achievement(check: Check, record: Record, sitting: Sitting, names: Mapping[str, str]) -> str:
     """Return what a record has that meets a condition, or nothing if that goes without saying."""
     condition = check.condition
     if condition is None or condition.kind in {"undisciplined", "attested"}:
         return ""
     met = [each for each, verdict in check.found if verdict >= Verdict.IF_GRANTED]
     if condition.kind == "service" and condition.members is None:
-        return f"{year - (record.since or year)} năm công tác"
+        return f"{sitting.year - (record.since or sitting.year)} năm công tác"
     if condition.kind == "holds":
         what = f"đạt danh hiệu {names[condition.held or '']}"
     elif condition.kind == "class" and condition.members is None:
@@ -92,7 +92,8 @@ def _achievement(check: Check, record: Record, year: int, names: Mapping[str, st
         what = describe_condition(condition.model_copy(update={"members": None})).vi.lower()
     if condition.members is not None:
         return f"{len(met)}/{len(check.found)} thành viên {what}"
-    return f"{what} năm {', '.join(map(str, met))}"
+    kind, years = sitting.year_kind, [when for when in met if isinstance(when, int)]
+    return f"{what} năm {', '.join([*map(kind.name, years[:1]), *map(kind.span, years[1:])])}"
 
 
 def _award(title: Honour) -> str:
@@ -115,7 +116,7 @@ class Papers:
     """The documents of a sitting, filled with the *details* that the clerk typed for them."""
 
     def __init__(self, sitting: Sitting, details: Details) -> None:
-        self._sitting, self._texts, self._year = sitting, sitting.details.texts, sitting.year
+        self._sitting, self._texts, self._year = sitting, sitting.details.texts, sitting.year_name
         self._office, self._details = self._texts["office"], details
         self._namesakes = Counter((r.name, _position(r)) for r in sitting.records.values())
         awards = [(title, sitting.recipients(title)) for title in sitting.rules.titles]
@@ -134,7 +135,7 @@ class Papers:
         label, blocks = DOCUMENTS[name]
         self._begin(name)
         paper = a.OfficialDocument(
-            f"{label.vi} {self._year}", self._sitting.request.now, tuple(blocks(self))
+            f"{label.vi} {self._sitting.year_span}", self._sitting.request.now, tuple(blocks(self))
         )
         return a.without_needless_notice(paper) if not self._sitting.open_results else paper
 
@@ -331,7 +332,9 @@ class Papers:
             route = next(route for route in result.routes if route.number == result.route)
             names = {each.short: each.name_vi for each in self._sitting.rules.titles}
             text = "; ".join(
-                filter(None, (_achievement(c, row.record, self._year, names) for c in route.checks))
+                filter(
+                    None, (_achievement(c, row.record, self._sitting, names) for c in route.checks)
+                )
             )
             is_limited = places is not None and result.route >= places.quota.first_route
             return text[:1].upper() + text[1:] + " (*)" * is_limited

@@ -9,6 +9,7 @@ from services.portal.core.tables.answers import digest
 from services.portal.core.tables.values import Parsed, parse_date, parse_periods, parse_references
 from services.portal.features.honours import spellings as words
 from services.portal.features.honours.layout import year_options
+from thidua.words._years import CALENDAR, YearKind
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -44,6 +45,10 @@ class Fact(NamedTuple):
         return self.layout.year
 
     @property
+    def year_kind(self) -> YearKind:
+        return self.layout.year_kind
+
+    @property
     def likely_year(self) -> int:
         return self.year or self.table_year
 
@@ -73,20 +78,20 @@ class Fact(NamedTuple):
         return self.account.decode(cell, kind, options, known, guess)
 
 
-def parse_years(text: str) -> Parsed[list[int]]:
+def parse_years(text: str, kind: YearKind = CALENDAR) -> Parsed[list[int]]:
     """Parse the years that a text states, or else that of its date. The numbers of documents state none."""
     dated, rest = parse_date(parse_references(text).rest)
     periods, rest = parse_periods(rest)
     years = [year for period in periods for year in range(period.first, period.last + 1)]
-    return Parsed(years or ([dated.year] if dated else []), rest)
+    return Parsed(years or ([dated.year_of(kind)] if dated else []), rest)
 
 
-def years_of_row(row: Row, spec: ColumnSpec) -> list[int]:
+def years_of_row(row: Row, spec: ColumnSpec, kind: YearKind = CALENDAR) -> list[int]:
     """Return the different years in a row's cells for one field."""
     years = (
         year
         for cell in row.cells(spec, inherit=True)
-        for year in parse_years(cell.single_line_text).value
+        for year in parse_years(cell.single_line_text, kind).value
     )
     return list(dict.fromkeys(years))
 
@@ -101,7 +106,10 @@ def ask_year(
     fact: Fact, problem: Problem, likely: Sequence[int], cause: object, guess: int | None = None
 ) -> int | None:
     """Return the year that the user chose, once for all cells with the same *cause* and *likely* years."""
-    options, key = year_options(likely, fact.decided_year), f"hoi/{digest('year', cause, *likely)}"
+    options, key = (
+        year_options(likely, fact.decided_year, fact.year_kind),
+        f"hoi/{digest('year', cause, *likely)}",
+    )
     answer = fact.account.ask(problem, options, key, str(guess or ""))
     return int(answer) if answer else None
 

@@ -167,9 +167,13 @@ def _years(fact: Fact, item: _Stated, text: str) -> tuple[int, ...]:
     hints = [year for year in item.in_name if year in recent]
     if not fact.year:
         dated = parse_date(parse_references(text).rest).value
-        hints += [dated.year] if dated and dated.year in recent else []
+        hints += (
+            [dated.year_of(fact.year_kind)]
+            if dated and dated.year_of(fact.year_kind) in recent
+            else []
+        )
         if columns.TITLES.key not in fact.row.table.columns:
-            hints += years_of_row(fact.row, columns.DECISION)
+            hints += years_of_row(fact.row, columns.DECISION, fact.year_kind)
     if set(hints) <= {fact.likely_year}:
         return (fact.likely_year,)
     problem = fact.cell.problem(
@@ -199,7 +203,9 @@ def _add(fact: Fact, item: _Stated, text: str, result: str) -> None:
         return
     for year in _years(fact, item, text):
         history.setdefault(year, []).extend([reach] * count)
-        vi, en = (f"{count} × {name.lower()}, {year}" for name in _LEVELS[reach][:2])
+        vi, en = (
+            f"{count} × {name.lower()}, {fact.year_kind.span(year)}" for name in _LEVELS[reach][:2]
+        )
         fact.account.show(fact.cell, Word(vi, en))
 
 

@@ -26,6 +26,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
     from services.portal.core.tables.tables import Table
+    from thidua.words._years import YearKind
 
 MAX_PAST: Final = 11
 """The number of years that a choice of year offers."""
@@ -67,6 +68,7 @@ class Layout:
     is_dated: bool
     is_list: bool
     columns: Sequence[Column]
+    year_kind: YearKind
 
     @cached_property
     def years(self) -> dict[int, int | None]:
@@ -87,10 +89,12 @@ def has_persons(table: Table) -> bool:
     return not {columns.NAME.key, columns.CODE.key}.isdisjoint(table.columns)
 
 
-def year_options(years: Iterable[int | None], latest: int) -> dict[str, Word]:
+def year_options(years: Iterable[int | None], latest: int, kind: YearKind) -> dict[str, Word]:
     """Return *years* and those up to *latest* as the options of a control."""
     offered = {*filter(None, years), *range(latest, latest - MAX_PAST, -1)}
-    return {str(year): Word(str(year), str(year)) for year in sorted(offered, reverse=True)}
+    return {
+        str(year): Word(kind.span(year), kind.span(year)) for year in sorted(offered, reverse=True)
+    }
 
 
 def latest_appraised_year(tables: Sequence[Table]) -> int | None:
@@ -109,8 +113,28 @@ def latest_appraised_year(tables: Sequence[Table]) -> int | None:
     return max(filter(None, years), default=None)
 
 
+def names_school_years(tables: Sequence[Table]) -> bool:
+    """Return whether the appraisals are headed by school years, in a title, a column's heading or a column of years."""
+    texts = (
+        text
+        for table in tables
+        for number in table.columns.get(columns.CLASS.key, ())
+        for text in (
+            table.grid.name,
+            *(cell.text for cell in table.titles),
+            *table.header.levels[number],
+            *(
+                year
+                for at in table.columns.get(columns.ROW_YEAR.key, ())
+                for year in table.texts.get(at, ())
+            ),
+        )
+    )
+    return any(period.is_school for text in set(texts) for period in periods_in(text))
+
+
 def settle_layouts(
-    tables: Sequence[Table], year: int, file_year: int, saved_year: int | None
+    tables: Sequence[Table], year: int, file_year: int, saved_year: int | None, year_kind: YearKind
 ) -> list[Layout]:
     """
     Offer the choices about each table, and return the layouts, starting with the lists of staff.
@@ -121,14 +145,16 @@ def settle_layouts(
     ordered = sorted(tables, key=lambda table: _fitness_as_list(table, file_year), reverse=True)
     layouts = []
     for table in ordered:
-        own = _settle_year(table, year, file_year)
+        own = _settle_year(table, year, file_year, year_kind)
         problem = Problem("Bảng này là", "This table is")
         kind = LIST if table is ordered[0] else FURTHER
         if has_persons(table):
             kind = table.account.assume(problem, _KINDS, kind, table_key(table.grid, "loai"))
-        dated = [_settle_column(table, each, own, saved_year) for each in _columns_of(table)]
+        dated = [
+            _settle_column(table, each, own, saved_year, year_kind) for each in _columns_of(table)
+        ]
         is_dated = own != file_year or bool(_titled_year(table))
-        layouts.append(Layout(table, own, is_dated, kind == LIST, dated))
+        layouts.append(Layout(table, own, is_dated, kind == LIST, dated, year_kind))
     return sorted(layouts, key=lambda layout: not layout.is_list)
 
 
@@ -190,9 +216,9 @@ def _fitness_as_list(table: Table, year: int) -> tuple[bool, bool, bool, int]:
     )
 
 
-def _settle_year(table: Table, year: int, file_year: int) -> int:
+def _settle_year(table: Table, year: int, file_year: int, kind: YearKind) -> int:
     account, key, titled = table.account, table_key(table.grid, "nam"), _titled_year(table)
-    options = year_options((titled, _stated_year(table), year), file_year + 1)
+    options = year_options((titled, _stated_year(table), year), file_year + 1, kind)
     needs_year = columns.ROW_YEAR.key not in table.columns and any(
         _is_yearly(table, column)
         and not column.year
@@ -201,25 +227,26 @@ def _settle_year(table: Table, year: int, file_year: int) -> int:
         for column in _columns_of(table)
     )
     if titled or year == file_year or not needs_year:
-        problem = Problem(
-            "Năm của bảng (năm học tính theo năm kết thúc)",
-            "The table's year (a school year counts as the one in which it ends)",
-        )
+        problem = Problem("Năm của bảng", "The table's year")
         return int(account.assume(problem, options, str(titled or file_year), key))
     problem = Problem(
-        f"Bảng không ghi năm và đã được đọc là của năm {file_year}, nhưng nay bạn xét năm {year}. Bảng là của năm nào?",
-        f"The table has no year and was read as that of {file_year}, but you are now deciding {year}. Which is its year?",
+        f"Bảng không ghi năm và đã được đọc là của năm {kind.name(file_year)}, nhưng nay bạn xét năm {kind.name(year)}. Bảng là của năm nào?",
+        f"The table has no year and was read as that of {kind.span(file_year)}, but you are now deciding {kind.span(year)}. Which is its year?",
     )
     return int(account.ask(problem, options, key, "") or file_year)
 
 
-def _settle_column(table: Table, column: Column, year: int, saved_year: int | None) -> Column:
+def _settle_column(
+    table: Table, column: Column, year: int, saved_year: int | None, kind: YearKind
+) -> Column:
     """Offer the choice of a column's year, in a table of *year*."""
     if not _is_yearly(table, column):
         return column
     account, heading = table.account, table.heading(column.number)
     key, headed = column_property_key(table.grid, column.number, "nam"), _headed_year(column.whole)
-    options = {_UNDATED: _AS_TABLE} | year_options((headed, column.year, saved_year), year + 1)
+    options = {_UNDATED: _AS_TABLE} | year_options(
+        (headed, column.year, saved_year), year + 1, kind
+    )
     name, texts = quoted(column.whole), table.texts.get(column.number, ())
     _doubt_month(table, column)
     last = columns.LAST_YEAR.search(column.whole)
@@ -238,8 +265,8 @@ def _settle_column(table: Table, column: Column, year: int, saved_year: int | No
         guess = ""
     elif column.key == columns.HOLD.key and texts and not headed and saved_year not in {None, year}:
         # Releases up to 0.5.0 wrote this heading without its year.
-        vi = f"Cột “{name}” không ghi năm, và sổ được lưu khi xét năm {saved_year}."
-        en = f"The column “{name}” has no year, and the workbook was saved for {saved_year}."
+        vi = f"Cột “{name}” không ghi năm, và sổ được lưu khi xét năm {kind.name(saved_year)}."
+        en = f"The column “{name}” has no year, and the workbook was saved for {kind.span(saved_year)}."
         guess = str(saved_year)
     else:
         account.assume(heading.problem("Năm", "Year"), options, str(headed or _UNDATED), key)

@@ -46,6 +46,7 @@ from services.portal.features.importing.import_page import (
     problem_from_upload_error,
 )
 from services.portal.features.rulebook.honour_rules import STAFF_TITLES_SINCE, honour_rules_for
+from services.reporting.projections.registry.year_kinds import staff_year
 from thidua._honours.evaluation import votes_needed
 from thidua._honours.frozen import read_frozen
 from thidua.clock import LOCAL, local_day
@@ -157,15 +158,19 @@ class _HonourPages(DeskPages):
     def download_template(self, code: given.Code) -> Response:
         """Return an empty workbook."""
         with self.read_models.open_snapshot() as read:
-            year = local_day(self.build_request_context(code, read).now).year
-        return _download(write_workbook((), year, {}, ()), "so-thi-dua-ca-nhan.xlsx")
+            request = self.build_request_context(code, read)
+            year = local_day(request.now).year
+            kind = staff_year(read, home_registry(request).authority, code, year).kind
+        return _download(write_workbook((), year, {}, (), kind=kind), "so-thi-dua-ca-nhan.xlsx")
 
     def download_sample(self, code: given.Code) -> Response:
         """Return the workbook of an invented office."""
         with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
             sitting = Sitting(request, _sample(local_day(request.now).year), {}, b"")
-            content = write_workbook(list(sitting.records.values()), sitting.year, {}, ())
+            content = write_workbook(
+                list(sitting.records.values()), sitting.year, {}, (), kind=sitting.year_kind
+            )
         return _download(content, "so-mau.xlsx")
 
     async def handle(self, request: Request, code: given.Code) -> Response:
@@ -213,8 +218,10 @@ class _HonourPages(DeskPages):
                 for each in registry._honours_in_force()
                 if code in {each.unit, registry.authority}
             ]
+            reading_of = partial(staff_year, read, registry.authority)
             return self._render(
-                request, "honours_start.html", errors, year=year, decisions=decisions, most=MAX_PERSONS,
+                request, "honours_start.html", errors, reading_of=reading_of, year_kind=reading_of(code, year).kind,
+                year=year, decisions=decisions, most=MAX_PERSONS,
                 rules=honour_rules_for(registry, code, year, request.ledger.folds["units"].version()), accept=f"{ACCEPTED_EXTENSIONS},.docx",
             )  # fmt: skip
 
@@ -245,13 +252,14 @@ class _HonourPages(DeskPages):
     ) -> Response:
         request, papers = sitting.request, Papers(sitting, details)
         name, _, extension = action.partition(".")
-        suffix = f"{sitting.year}" + f"-lan-{sitting.part}" * (sitting.part > 1)
+        year = sitting.year_span.replace("–", "-")
+        suffix = year + f"-lan-{sitting.part}" * (sitting.part > 1)
         if action == "luu" or (action == "chot" and sitting.decision):
             mark = f"-da-chot-{sitting.request.now.astimezone(LOCAL):%Y%m%d-%H%M}" * (
                 action == "chot"
             )
             content = sitting.workbook(is_final=action == "chot" or sitting.is_signed)
-            return _download(content, f"so-thi-dua-ca-nhan-{sitting.year}{mark}.xlsx")
+            return _download(content, f"so-thi-dua-ca-nhan-{year}{mark}.xlsx")
         if name in DOCUMENTS and extension in MEDIA and not sitting.decisions.missing:
             if name in papers.names:
                 content = self._document(sitting, papers.build(name), extension)
@@ -266,8 +274,8 @@ class _HonourPages(DeskPages):
                 errors = [_TOO_LARGE]
             if not errors:
                 title = request.formatter.t(
-                    f"Khen thưởng cá nhân, tập thể năm {sitting.year}",
-                    f"Staff titles of {sitting.year}",
+                    f"Khen thưởng cá nhân, tập thể năm {sitting.year_name}",
+                    f"Staff titles of {sitting.year_span}",
                 )
                 return render_batch_review(
                     self, request, plan, title=title, back=_PAGE, typed=typed,
@@ -299,7 +307,7 @@ class _HonourPages(DeskPages):
             (start for start in starts if str(start) == sitting.account.answers.get("trang")), 0
         )
         return self._render(
-            request, "honours.html", errors, sitting=sitting, year=sitting.year, rules=sitting.rules, typed=typed,
+            request, "honours.html", errors, sitting=sitting, year=sitting.year, year_kind=sitting.year_kind, rules=sitting.rules, typed=typed,
             account=sitting.account, is_checked=action in {"ky", "chot"},
             persons=persons[first : first + _ROWS_PER_PAGE], starts=starts, first=first, person_count=len(persons),
             labels=LABELS, discipline=DISCIPLINE, documents=DOCUMENTS, papers=papers, certificates=certificates, layouts=LAYOUTS,
@@ -323,7 +331,7 @@ class _HonourPages(DeskPages):
     ) -> list[Problem]:
         """Add the rules, if they are new, and the decision or its correction. Return why that would be refused."""
         registry, signed, refused = sitting.registry, sitting.signed, None
-        if registry._honour_rules_of(sitting.office, sitting.year) is None:
+        if sitting.has_new_rules:
             refused = plan.add(registry.authority, taken_by(sitting.rules, sitting.version))
         # The reason is public, so it is not typed: it could name a person.
         reason = signed and (

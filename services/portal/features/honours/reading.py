@@ -46,6 +46,7 @@ from services.portal.features.honours.year_cells import YearReader
 from thidua._honours.records import Entry
 from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
+from thidua.words._years import CALENDAR, YearKind
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -107,9 +108,10 @@ class Reading:
         *,
         file_year: int | None = None,
         saved_year: int | None = None,
+        year_kind: YearKind = CALENDAR,
     ) -> None:
-        self._account, self._year = account, year
-        years = YearReader(tables)
+        self._account, self._year, self._year_kind = account, year, year_kind
+        years = YearReader(tables, year_kind)
         self.remarks: list[Remark] = []
         self._times: list[Fact] = []
         self._titles = TitleReader(rules, years)
@@ -140,7 +142,7 @@ class Reading:
         file_year = file_year or latest_appraised_year(tables) or year
         members = {
             layout: self._read_table(roster, layout)
-            for layout in settle_layouts(tables, year, file_year, saved_year)
+            for layout in settle_layouts(tables, year, file_year, saved_year, year_kind)
         }
         roster.close()
         self.records = roster.persons | roster.divisions
@@ -149,7 +151,7 @@ class Reading:
         for fact in self._times:
             read_time(fact)
         for remark in self.remarks:
-            settle_remark(account, remark, year)
+            settle_remark(account, remark, year, year_kind)
         self._fill_blank_years()
         apply_edits(account, self.records, rules)
         self._note_newcomers()
@@ -204,9 +206,9 @@ class Reading:
         return counts_for_each(self._account, cell, fact.column.key)
 
     def _year_of_row(self, cell: Cell) -> int | None:
-        year, rest = parse_year(cell.single_line_text)
+        year, rest = parse_year(cell.single_line_text, self._year_kind)
         if year:
-            self._account.read_as(cell, str(year), unknown_words(rest))
+            self._account.read_as(cell, self._year_kind.span(year), unknown_words(rest))
         elif cell.text.strip("-–—"):
             text = quoted(cell.single_line_text)
             vi = f"Không đọc được “{text}”. Hãy ghi một năm hoặc một năm học, ví dụ 2024 hoặc 2023-2024."

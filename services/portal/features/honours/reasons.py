@@ -15,6 +15,7 @@ if TYPE_CHECKING:
     from thidua._honours.evaluation import Result
     from thidua._honours.records import Record
     from thidua.contracts.units import Honour, HonourConditionV2
+    from thidua.words._years import YearKind
 
 _MAX_NAMED: Final = 6
 _UNKNOWN: Final = Word("chưa rõ", "unknown")
@@ -136,13 +137,19 @@ def describe_condition(condition: HonourConditionV2) -> Word:
     return Word(vi[0].upper() + vi[1:], en[0].upper() + en[1:])
 
 
-def describe_check(check: Check, record: Record, year: int, *, english: bool) -> str:
+def describe_check(
+    check: Check, record: Record, year: int, kind: YearKind, *, english: bool
+) -> str:
     """Return a condition with the facts that decide it."""
     condition = check.condition
     if condition is None:
         texts = []
         for when, verdict in check.found:
-            dated = "" if when == UNDATED else f" {when}"
+            dated = (
+                f" {kind.name(when, english=english)}"
+                if isinstance(when, int) and when != UNDATED
+                else ""
+            )
             proposed = Word(
                 f"Đã đề nghị năm{dated}, chưa ghi kết quả",
                 f"Proposed in{dated}; the answer is not recorded",
@@ -177,7 +184,7 @@ def describe_check(check: Check, record: Record, year: int, *, english: bool) ->
         facts = f"{served}, {sex[english]}"
     else:
         facts = "; ".join(
-            f"{when}: {_fact_of_year(condition, record, when, verdict)[english]}"
+            f"{kind.span(when)}: {_fact_of_year(condition, record, when, verdict)[english]}"
             for when, verdict in check.found
             if isinstance(when, int)
         )

@@ -24,6 +24,7 @@ if TYPE_CHECKING:
     from services.portal.core.tables.account import Account
     from services.portal.core.tables.cells import Cell
     from thidua._honours.records import Record
+    from thidua.words._years import YearKind
 
 _SERIOUS: Final = re.compile(
     rf"\b(?:{words.SANCTIONS.replace(', ', '|')}|kl|khai tru|vi pham|(?:bi|xu) phat|phat tu|an treo|dinh chi|khoi to"
@@ -41,18 +42,18 @@ class Remark(NamedTuple):
     year: int
 
 
-def settle_remark(account: Account, remark: Remark, decided_year: int) -> None:
+def settle_remark(account: Account, remark: Remark, decided_year: int, kind: YearKind) -> None:
     """Make the user decide about a serious remark, and apply the answer. Call it once all titles are read."""
     record, text = remark.record, remark.text
     found = list(_SERIOUS.finditer(normalise_words(text)))
-    stated, rest = parse_years(text) if found else ([], text)
+    stated, rest = parse_years(text, kind) if found else ([], text)
     if not found or denies_sanction(rest):
         return
     years = [year for year in (*stated, remark.year, decided_year) if year <= decided_year]
     is_revoked = any(each["revoked"] for each in found)
-    held = dict(_revocable(record)) if is_revoked else {}
+    held = dict(_revocable(record, kind)) if is_revoked else {}
     severity = severity_in(text)
-    sanctions = {str(year): describe_sanction(year, severity) for year in years}
+    sanctions = {str(year): describe_sanction(year, severity, kind) for year in years}
     options = {
         **{name: Word(f"Không tính: {name}", f"Does not count: {name}") for name in held},
         **{key: Word(f"Bị {each.vi}", each.en.capitalize()) for key, each in sanctions.items()},
@@ -73,11 +74,11 @@ def settle_remark(account: Account, remark: Remark, decided_year: int) -> None:
         record.add_discipline(int(answer), severity)
 
 
-def _revocable(record: Record) -> Iterator[tuple[str, tuple[list[str], list[str]]]]:
+def _revocable(record: Record, kind: YearKind) -> Iterator[tuple[str, tuple[list[str], list[str]]]]:
     """Yield a name for each title, year's titles and initiative, with the list that has it and the items to remove."""
     for year, titles in sorted(record.titles.items(), reverse=True):
         for group in filter(None, (*([title] for title in titles), [*titles])):
-            yield f"{', '.join(group)} {year or ''}".strip(), (titles, group)
+            yield f"{', '.join(group)} {kind.span(year) if year else ''}".strip(), (titles, group)
     for year, reaches in sorted(record.initiatives.items(), reverse=True):
         for reach in reaches:
-            yield f"sáng kiến {words.LEVEL_NAMES[reach]} {year}", (reaches, [reach])  # type: ignore[misc]
+            yield f"sáng kiến {words.LEVEL_NAMES[reach]} {kind.span(year)}", (reaches, [reach])  # type: ignore[misc]

@@ -6,6 +6,7 @@ The page carries the workbook's cells and the user's answers. Besides those of t
 =================================  ==========================================================
 ``xem-tep``                        ``no`` once the user has confirmed how the file was read
 ``lan/OFFICE/YEAR``                which of the year's decisions the page shows: its part
+``loai-nam/OFFICE``                the office's kind of year: ``calendar`` or ``school``
 ``qd/NAME``, ``qd/NAME/PART``      a detail of the first decision or of a further one
 ``pham-vi/YEAR/PART/TITLE``        whether that decision covers a title
 ``xet/YEAR/RECORD/FIELD``          a hold or a disciplinary measure
@@ -29,8 +30,12 @@ from services.portal.core.documents.facts import complete_number, to_day
 from services.portal.core.documents.signers import symbol_by_name
 from services.portal.core.tables.account import Account
 from services.portal.core.tables.cells import Problem
-from services.portal.features.honours.details import DecisionDetails, plain, stored_details
-from services.portal.features.honours.layout import latest_appraised_year
+from services.portal.features.honours.details import LABELS, DecisionDetails, plain, stored_details
+from services.portal.features.honours.layout import (
+    latest_appraised_year,
+    names_school_years,
+    year_options,
+)
 from services.portal.features.honours.reading import (
     Reading,
     find_staff_tables,
@@ -42,6 +47,7 @@ from services.portal.features.rulebook.honour_rules import honour_rules_for
 from services.reporting.projections.log.corrections import item_events, recorded_item_key
 from services.reporting.projections.recording.offices import find_office
 from services.reporting.projections.registry.letterheads import Letterhead, letterhead
+from services.reporting.projections.registry.year_kinds import staff_year
 from thidua._honours.eligibility import Verdict
 from thidua._honours.evaluation import count_awards, evaluate, paid_titles, title_reward
 from thidua._honours.frozen import Facts, freeze, read_frozen
@@ -52,7 +58,8 @@ from thidua.contracts._topics.honours import MAX_DECISIONS
 from thidua.deciding._recording import units_of_office
 from thidua.law import in_force as law
 from thidua.text import display_number
-from thidua.words.codes import Word
+from thidua.words._years import SCHOOL, YEAR_KINDS
+from thidua.words.codes import WORDS, Word
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -124,7 +131,7 @@ class Sitting:
             self.decisions.ask_about_unmatched(self.account)
         for year in sorted({each.year for each, _ in self.registry.past_honours}):
             if year < self.year:
-                self._decisions_of(year).update_history(self.account, self.rules)
+                self._decisions_of(year).update_history(self.account, self.rules, self.year_kind)
         self.proposals = [
             (f"ket-qua/{year}/{key}/{short}", record, year, short)
             for key, record in self.records.items()
@@ -241,16 +248,66 @@ class Sitting:
         file_year = max(latest_appraised_year(tables) or self.today.year, 1990)
         self.year = int(typed[0]) if typed else file_year
         self.rules = honour_rules_for(self.registry, self.office, self.year, self.version)
+        self._settle_year_kind(answers, is_school_file=names_school_years(tables))
         if self.rules.titles != latest_rules.titles:
             self.account = Account(grids, answers)
             tables = find_staff_tables(self.account, self.rules)
         reading = Reading(
             self.account, tables, self.rules, self.year,
-            file_year=file_year, saved_year=int(saved) if _YEAR.fullmatch(saved) else None,
+            file_year=file_year, saved_year=int(saved) if _YEAR.fullmatch(saved) else None, year_kind=self.year_kind,
         )  # fmt: skip
         self.records, self.remarks, self._voters = reading.records, reading.remarks, reading.voters
         if sum(record.recipient == "individual" for record in self.records.values()) > MAX_PERSONS:
             raise TooManyPersonsError
+
+    def _settle_year_kind(self, answers: Mapping[str, str], *, is_school_file: bool) -> None:
+        """Take the kind of year from the user, the file or the log, and put it into the rules unless the log is sure of it."""
+        registry, own = self.registry, (self.office, self.year)
+        self.logged_year = logged = staff_year(self.request.read, registry.authority, *own)
+        is_stated = (
+            self.rules == registry.honour_rules.get(own) and self.rules.year_kind is not None
+        )
+        code = answers.get(self.year_kind_key, "")
+        if code not in WORDS["year kind"]:
+            is_school = logged.kind == SCHOOL or (is_school_file and not is_stated)
+            code = "school" if is_school else "calendar"
+        self.year_kind = YEAR_KINDS[code]
+        # An office's copy of its authority's rules has another digest, which would outdate its signed decisions.
+        keeps_shared_rules = self.rules.unit != self.office and any(
+            (each.unit, each.year) == own for each in registry._honours_in_force()
+        )
+        if self.records_year_kind and (
+            self.has_new_rules
+            or self.year_kind != logged.kind
+            or (logged.is_assumed and not keeps_shared_rules)
+        ):
+            self.rules = self.rules.model_copy(update={"unit": self.office, "year_kind": code})
+
+    @property
+    def records_year_kind(self) -> bool:
+        return self.version >= u.HonourRulesSetV2.SINCE
+
+    @property
+    def has_new_rules(self) -> bool:
+        """Whether a signature also records the rules, which hold the kind of year."""
+        return self.rules != self.registry._honour_rules_of(self.office, self.year)
+
+    @property
+    def year_kind_key(self) -> str:
+        return f"loai-nam/{self.office}"
+
+    @property
+    def year_name(self) -> str:
+        """The year as papers print it after the word *năm*."""
+        return self.year_kind.name(self.year)
+
+    @property
+    def year_span(self) -> str:
+        return self.year_kind.span(self.year)
+
+    @property
+    def year_choices(self) -> dict[str, Word]:
+        return year_options([self.year], self.today.year + 1, self.year_kind)
 
     @cached_property
     def letterhead(self) -> Letterhead:
@@ -430,8 +487,8 @@ class Sitting:
             yield (
                 "day",
                 Word(
-                    f"Cần một ngày từ đầu năm {self.year} đến hôm nay.",
-                    f"It must lie between the start of {self.year} and today.",
+                    f"Cần một ngày từ 01/01/{self.year} đến hôm nay.",
+                    f"It must lie between 1 January {self.year} and today.",
                 ),
             )
         if not self.salary:
@@ -498,7 +555,7 @@ class Sitting:
         """The sheet of the present evaluation. One that the workbook already has keeps its salts."""
         if self._unchanged:
             return self._unchanged.sheet
-        name = f"Chốt {self.year}" + f" lần {self.part}" * (self.part > 1)
+        name = f"Chốt {self.year_span}" + f" lần {self.part}" * (self.part > 1)
         new = freeze(name, self._facts.values(), self._seed)
         return next((s for s in self.sheets if s.has_content_of(new) and not s.is_damaged), new)
 
@@ -565,7 +622,7 @@ class Sitting:
             if sheet.root != self.frozen.root
             and (
                 sheet.root in self.registry.honour_roots
-                or not sheet.name.startswith(f"Chốt {self.year}")
+                or not re.match(rf"Chốt ({self.year}|{SCHOOL.span(self.year)})(?!–)", sheet.name)
                 or sheet.is_damaged
             )
         )
@@ -577,7 +634,10 @@ class Sitting:
         if is_final:
             records = [self._with_results(self.records[key], row) for key, row in self.rows.items()]
             sheets = self.final_sheets
-        return write_workbook(records, self.year, self.details.lines(), sheets, is_final=is_final)
+        details = self.details.lines() | {LABELS["year"].vi: self.year_span}
+        return write_workbook(
+            records, self.year, details, sheets, is_final=is_final, kind=self.year_kind
+        )
 
     def _with_results(self, record: Record, row: Row) -> Record:
         own = {title.short for title in self.rules.titles if not title.upward}

@@ -58,14 +58,18 @@ def preview_of(sitting: Sitting) -> Preview:
         [
             (Word("Cá nhân", "Persons"), persons),
             (Word("Tập thể", "Divisions"), len(records) - persons),
-            (Word("Năm xét", "Year"), str(sitting.year)),
+            (Word("Năm xét", "Year"), sitting.year_span),
         ],
         [
             Word("Họ và tên, tập thể", "Person or division"),
             *(spec.label for spec in _PARTICULARS),
             Word("Ghi chú trong tệp", "Remarks in the file"),
             columns.HOLD.label,
-            *(Word(f"{w.vi} {year}", f"{w.en} {year}") for year in years for w in _YEARLY),
+            *(
+                Word(f"{w.vi} {year}", f"{w.en} {year}")
+                for year in map(sitting.year_kind.span, years)
+                for w in _YEARLY
+            ),
             Word("Đã được tặng, không rõ năm", "Awards without a year"),
         ],
         [

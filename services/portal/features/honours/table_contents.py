@@ -41,7 +41,11 @@ def describe_contents(layout: Layout, records: Sequence[Record]) -> Word:
     for key, fact in _FACTS.items():
         own = [c for c in layout.columns if c.key == key and c.number in layout.table.texts]
         if own:
-            years = ", ".join(map(str, sorted({year for c in own for year in _years(layout, c)})))
+            years = ", ".join(
+                map(
+                    layout.year_kind.span, sorted({year for c in own for year in _years(layout, c)})
+                )
+            )
             vi.append(fact.vi + f" năm {years}" * bool(years))
             en.append(fact.en + f" for {years}" * bool(years))
     return Word("; ".join(vi), "; ".join(en))
@@ -57,7 +61,11 @@ def _years(layout: Layout, column: Column) -> set[int]:
     if column.year:
         return {column.year}
     if dated := table.columns.get(columns.ROW_YEAR.key):
-        return {year for text in table.texts.get(dated[0], ()) if (year := parse_year(text).value)}
+        return {
+            year
+            for text in table.texts.get(dated[0], ())
+            if (year := parse_year(text, layout.year_kind).value)
+        }
     is_open = column.key == columns.TITLES.key or (
         column.key != columns.CLASS.key and columns.DECISION.key in table.columns
     )

@@ -126,7 +126,11 @@ class TitleReader:
             record.titles.setdefault(year, [])
             held = (record.proposed if is_proposed else record.titles).setdefault(year, [])
             held += [label] * (label not in held)
-            shown = (words.PROPOSED * is_proposed, label, str(year) * (year != UNDATED))
+            shown = (
+                words.PROPOSED * is_proposed,
+                label,
+                fact.year_kind.span(year) * (year != UNDATED),
+            )
             if label != fact.cell.text or year != fact.year:
                 fact.account.show(fact.cell, " ".join(filter(None, shown)))
 

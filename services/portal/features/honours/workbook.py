@@ -12,6 +12,7 @@ from services.portal.core.tables.answers import digest
 from services.portal.features.honours import columns
 from services.portal.features.honours.spellings import CLASS_NAMES, LEVEL_NAMES, PROPOSED, UNKNOWN
 from thidua._honours.records import UNDATED
+from thidua.words._years import CALENDAR, YearKind
 from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
@@ -50,6 +51,7 @@ def write_workbook(
     frozen: Sequence[FrozenSheet],
     *,
     is_final: bool = False,
+    kind: YearKind = CALENDAR,
 ) -> bytes:
     """Return the workbook of *year*; a final one also has empty columns for the next. Every text is written as text."""
     import xlsxwriter  # noqa: PLC0415 - keeps office libraries out of startup
@@ -76,8 +78,8 @@ def write_workbook(
     for name, recipient in (("Cá nhân", "individual"), ("Tập thể", "division")):
         own = [record for record in records if record.recipient == recipient]
         layout = [
-            *_columns(own, year, year + is_final, is_person=recipient == "individual"),
-            *_columns_of_entries(own, year),
+            *_columns(own, year, year + is_final, kind, is_person=recipient == "individual"),
+            *_columns_of_entries(own, year, kind),
         ]
         rows: list[Sequence[str | int]] = [
             [heading for heading, _, _ in layout],
@@ -110,7 +112,7 @@ def write_workbook(
 
 
 def _columns(
-    records: Sequence[Record], decided_year: int, last_year: int, *, is_person: bool
+    records: Sequence[Record], decided_year: int, last_year: int, kind: YearKind, *, is_person: bool
 ) -> Iterator[_Column]:
     if is_person:
         yield "Mã cán bộ", 10, lambda record: record.code
@@ -122,13 +124,15 @@ def _columns(
         yield "Năm vào ngành", 9, lambda record: record.since or ""
     else:
         yield "Tập thể", 34, lambda record: record.name
-    yield f"Tạm dừng xét {decided_year}", 9, lambda record: "x" * record.on_hold
+    yield f"Tạm dừng xét {kind.span(decided_year)}", 9, lambda record: "x" * record.on_hold
     if last_year != decided_year:
-        yield f"Tạm dừng xét {last_year}", 9, lambda _: ""
+        yield f"Tạm dừng xét {kind.span(last_year)}", 9, lambda _: ""
     yield "Đã được tặng", 14, lambda record: "; ".join(record.titles.get(UNDATED, ()))
     known = years_of(records)
     for year in sorted({*known, last_year, *(() if records else (last_year - 2, last_year - 1))}):
-        yield from _columns_of_year(records, year, is_open=year == last_year, is_person=is_person)
+        yield from _columns_of_year(
+            records, year, kind, is_open=year == last_year, is_person=is_person
+        )
 
 
 def years_of(records: Iterable[Record]) -> set[int]:
@@ -172,21 +176,21 @@ def _history(year: int, record: Record, items: Sequence[str] | None) -> str:
 
 
 def _columns_of_year(
-    records: Sequence[Record], year: int, *, is_open: bool, is_person: bool
+    records: Sequence[Record], year: int, kind: YearKind, *, is_open: bool, is_person: bool
 ) -> Iterator[_Column]:
     if is_open or not records or any(year in record.classes for record in records):
-        yield f"Xếp loại {year}", 20, partial(class_text, year)
+        yield f"Xếp loại {kind.span(year)}", 20, partial(class_text, year)
     if any(year in record.initiatives for record in records) or (
         is_person and (is_open or not records)
     ):
-        yield f"Sáng kiến {year}", 12, partial(initiatives_text, year)
+        yield f"Sáng kiến {kind.span(year)}", 12, partial(initiatives_text, year)
     if is_open or any(year in record.disciplined for record in records):
-        yield f"Kỷ luật {year}", 12, partial(discipline_text, year)
+        yield f"Kỷ luật {kind.span(year)}", 12, partial(discipline_text, year)
     if any(year in record.titles for record in records) or not (records or is_open):
-        yield f"Danh hiệu {year}", 20, partial(titles_text, year)
+        yield f"Danh hiệu {kind.span(year)}", 20, partial(titles_text, year)
 
 
-def _columns_of_entries(records: Sequence[Record], year: int) -> Iterator[_Column]:
+def _columns_of_entries(records: Sequence[Record], year: int, kind: YearKind) -> Iterator[_Column]:
     for short in dict.fromkeys(short for record in records for short in record.entries):
         cells: Mapping[str, Callable[[Entry], str | int]] = {
             "Số phiếu": lambda entry: "" if entry.votes is None else entry.votes,
@@ -199,7 +203,7 @@ def _columns_of_entries(records: Sequence[Record], year: int) -> Iterator[_Colum
         for heading, of_entry in cells.items():
             cell = partial(_entry_cell, of_entry, short)
             if any(cell(record) != "" for record in records):
-                yield f"{heading} {short} {year}", 12, cell
+                yield f"{heading} {short} {kind.span(year)}", 12, cell
 
 
 def _entry_cell(of_entry: Callable[[Entry], str | int], short: str, record: Record) -> str | int:

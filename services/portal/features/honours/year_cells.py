@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 from services.portal.core.tables.values import Period, parse_date, parse_periods, parse_references
 from services.portal.features.honours import columns
 from thidua.excel.faults import quoted
+from thidua.words._years import SCHOOL, YearKind
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -67,8 +68,8 @@ def spell_out_years(text: str, now: int) -> str:
 class YearReader:
     """A reader of dated lists that knows whether a workbook counts in school years."""
 
-    def __init__(self, tables: Sequence[Table]) -> None:
-        self._tables = tables
+    def __init__(self, tables: Sequence[Table], kind: YearKind) -> None:
+        self._tables, self._kind = tables, kind
 
     def dated_names(
         self,
@@ -124,7 +125,7 @@ class YearReader:
             for text in texts
             for period in parse_periods(text).value
         ]
-        if any(period.is_school for period in periods):
+        if self._kind == SCHOOL or any(period.is_school for period in periods):
             return True
         rows = (row for table in self._tables for row in table.grid.rows)
         return False if periods and not any(_SCHOOL.search(" ".join(row)) for row in rows) else None

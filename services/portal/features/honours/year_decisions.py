@@ -21,6 +21,7 @@ if TYPE_CHECKING:
     from thidua._honours.frozen import FrozenSheet
     from thidua._honours.records import Record
     from thidua.deciding.registry import Registry
+    from thidua.words._years import YearKind
 
 _GONE: Final = "khong-con"
 _MAX_NAMED: Final = 10
@@ -232,7 +233,7 @@ class YearDecisions:
         }
         return last + sum(lost.values())
 
-    def update_history(self, account: Account, rules: u.HonourRulesSetV2) -> None:
+    def update_history(self, account: Account, rules: u.HonourRulesSetV2, kind: YearKind) -> None:
         """Make the list agree with this earlier year's decisions, which may have changed since it was saved."""
         year, changed = self._year, {}
         held, own = self.decided(0, rules), {t.short for t in rules.titles if not t.upward}
@@ -253,13 +254,13 @@ class YearDecisions:
         if changed:
             who = ", ".join(list(changed.values())[:_MAX_NAMED]) + "…" * (len(changed) > _MAX_NAMED)
             account.note(
-                f"Danh hiệu năm {year} được sửa theo các quyết định đang có hiệu lực: {who}.",
-                f"The titles of {year} were changed to agree with the decisions in force: {who}.",
+                f"Danh hiệu năm {kind.name(year)} được sửa theo các quyết định đang có hiệu lực: {who}.",
+                f"The titles of {kind.span(year)} were changed to agree with the decisions in force: {who}.",
             )
         if self._sheets and (numbers := ", ".join(each.decision for each in self.missing)):
             account.note(
-                f"Sổ này không có trang đã chốt của quyết định {numbers}. Hãy kiểm tra danh hiệu năm {year} đã đủ chưa.",
-                f"This workbook lacks the frozen sheet of decision {numbers}. Check that the titles of {year} are complete.",
+                f"Sổ này không có trang đã chốt của quyết định {numbers}. Hãy kiểm tra danh hiệu năm {kind.name(year)} đã đủ chưa.",
+                f"This workbook lacks the frozen sheet of decision {numbers}. Check that the titles of {kind.span(year)} are complete.",
             )
 
 

@@ -484,9 +484,9 @@ def _read_award(row: Row, unit: str, title: Cell, year: str) -> ListedAward | No
         raise CellError(row.cell(YEAR).problem(*_WRITE_YEAR))
     [period] = _years(written)
     last = period.last
+    vi, en = period.kind.name(last), period.kind.span(last)
     if period.is_school:
-        account.note_reading(written, str(last))
-        account.show(row.cell(YEAR), str(last))
+        account.show(row.cell(YEAR), Word(f"năm {vi}", f"school year {en}"))
     decision_cell, day, issuer_cell = (
         _part_for_year(row, _take_detail(row, spec, last), last)
         for spec in (DECISION, DATE, ISSUER)
@@ -496,10 +496,10 @@ def _read_award(row: Row, unit: str, title: Cell, year: str) -> ListedAward | No
         decision, title = cited[1].strip(), title._replace(text=title.text[: cited.start()])
     if {one.last for one in periods_in(title.text)} - {last}:
         problem = title.problem(
-            f"“{quoted(title.text)}” ghi năm khác với năm {last}.",
-            f"“{quoted(title.text)}” names another year than {last}.",
+            f"“{quoted(title.text)}” ghi năm khác với năm {vi}.",
+            f"“{quoted(title.text)}” names another year than {en}.",
         )
-        account.confirm(problem, f"Tính cho năm {last}", f"Count it for {last}")
+        account.confirm(problem, f"Tính cho năm {vi}", f"Count it for {en}")
     if not day.text and (dated := _DATE_IN_DECISION.search(decision)):
         decision, day = decision.replace(dated[0], ""), decision_cell._replace(text=dated[1])
     texts = (
@@ -529,8 +529,8 @@ def _read_award(row: Row, unit: str, title: Cell, year: str) -> ListedAward | No
         decided_on and decided_on.year - last not in {0, 1}
     ):
         problem = (day if decided_on else decision_cell).problem(
-            f"Quyết định “{quoted(f'{decision} {day.text}'.strip())}” có đúng là của “{quoted(title.text)}” năm {last} không?",
-            f"Is “{quoted(f'{decision} {day.text}'.strip())}” the decision on “{quoted(title.text)}” for {last}?",
+            f"Quyết định “{quoted(f'{decision} {day.text}'.strip())}” có đúng là của “{quoted(title.text)}” năm {vi} không?",
+            f"Is “{quoted(f'{decision} {day.text}'.strip())}” the decision on “{quoted(title.text)}” for {en}?",
         )
         row.table.account.confirm(problem, "Đúng", "Yes")
     issuer = issuer_cell._replace(text=fields[3].text).parse_name()

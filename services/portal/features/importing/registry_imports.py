@@ -6,11 +6,11 @@ import re
 from collections import Counter
 from datetime import date
 from hashlib import sha256
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import TYPE_CHECKING, Any, Final, NamedTuple, cast
 
 from services.portal.core.tables.answers import table_key
 from services.portal.core.tables.cells import Problem
-from services.portal.core.tables.titles import years_in
+from services.portal.core.tables.titles import periods_in, years_in
 from services.portal.features.importing import awards, units
 from services.portal.features.importing.preview import (
     DraftChange,
@@ -21,11 +21,13 @@ from services.portal.features.importing.preview import (
 )
 from services.reporting.projections.log.timeline import timeline
 from services.reporting.projections.registry.imported_awards import list_imported_awards
+from services.reporting.projections.registry.year_kinds import is_among_schools
 from thidua.clock import local_day
+from thidua.contracts import taken_by, wire_names
 from thidua.contracts import units as u
-from thidua.contracts import wire_names
 from thidua.excel._layout import normalise_words
 from thidua.text import display_date
+from thidua.words._years import CALENDAR, YEAR_KINDS
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -35,6 +37,7 @@ if TYPE_CHECKING:
     from services.portal.core.ledger.ledger import LiveLedger
     from services.portal.core.tables.account import Account, RecordField
     from thidua.contracts import EventData
+    from thidua.contracts._topics.registry import YearNumbering
     from thidua.deciding.registry import Registry
 
 CLUSTER_SETTING: Final = "cum"
@@ -205,10 +208,13 @@ def _officer_drafts(
     dated = (int(year) for text in titles for year in re.findall(r"(?:năm |/)(20\d\d)\b", text))
     stated = next(filter(None, map(years_in, titles)), None)
     year = stated[0] if stated else max(dated, default=_start_date(context, reading).year)
+    kind = next((one.kind.by_start for text in titles for one in periods_in(text)), CALENDAR)
     if any(unit.office for unit in reading.units):
         problem = Problem("Cụm trưởng, Cụm phó của năm", "The chair and the deputy are those of")
         key = table_key(reading.units[0].cell.grid, "nam")
-        year = int(account.state(problem, key, str(year), re.compile(r"20\d\d").fullmatch) or year)
+        typed = account.state(problem, key, kind.span(year), years_in)
+        for period in periods_in(typed)[:1]:
+            kind, year = period.kind.by_start, period.kind.start(period.first)
     drafts: dict[str, list[DraftChange]] = {}
     seats: set[tuple[str, str]] = set()
     for unit in reading.units:
@@ -227,8 +233,8 @@ def _officer_drafts(
             )
     if drafts:
         account.note(
-            f"Cụm trưởng, Cụm phó sẽ được điền sẵn khi bạn mở năm {year} trên máy này.",
-            f"The chair and the deputy will be filled in when you open {year} on this computer.",
+            f"Cụm trưởng, Cụm phó sẽ được điền sẵn khi bạn mở năm {kind.name(year)} trên máy này.",
+            f"The chair and the deputy will be filled in when you open {kind.span(year)} on this computer.",
         )
     return drafts
 
@@ -284,11 +290,16 @@ def _preview_awards(context: ImportContext, account: Account) -> Preview:
         and not _is_recorded_otherwise(context, award, names[key], listed)
     }
 
+    version = context.request.ledger.folds["units"].version()
+    has_kinds = version >= u.AwardImportedV2.SINCE
+    kinds = {key: _year_kind(context, account, award) for key, award in new.items() if has_kinds}
+
     def build_events(values: Mapping[str, Any]) -> Iterator[ImportedEvent]:
         for (unit, year, reference), award in new.items():
-            imported = u.AwardImported(
+            imported = u.AwardImportedV2(
                 unit=unit,
                 year=year,
+                year_kind=kinds.get((unit, year, reference)),
                 reference=reference,
                 title_vi=award.title,
                 decision=award.decision or None,
@@ -296,7 +307,7 @@ def _preview_awards(context: ImportContext, account: Account) -> Preview:
                 authority_vi=award.issuer or None,
                 basis=values["basis"],
             )
-            yield ImportedEvent(imported, award.cell)
+            yield ImportedEvent(taken_by(imported, version), award.cell)
 
     rows: list[tuple[str | RecordField, ...]] = [
         (
@@ -325,8 +336,29 @@ def _preview_awards(context: ImportContext, account: Account) -> Preview:
         ],
         rows,
         {},
-        [legal_basis_setting(context.latest_legal_basis(u.AwardImported), source)],
+        [legal_basis_setting(context.latest_legal_basis(u.AwardImportedV2), source)],
         build_events,
+    )
+
+
+def _year_kind(
+    context: ImportContext, account: Account, award: awards.ListedAward
+) -> YearNumbering | None:
+    """Return what an award's year stands for, if the file or the user says so. A school's single number is asked about once."""
+    if award.is_of_school_year:
+        return "school"
+    if not is_among_schools(context.request.read, award.unit, award.year):
+        return None
+    problem = award.cell.problem(
+        f"Đơn vị này thi đua theo năm học, mà tệp chỉ ghi “{award.year}”. Đó là năm nào? Các năm khác trong tệp được hiểu cùng cách.",
+        f"This unit counts in school years, but the file says only “{award.year}”. Which year is that? The file's other years are read alike.",
+    )
+    options = {
+        code: Word(f"Năm {kind.name(award.year)}", kind.span(award.year))
+        for code, kind in YEAR_KINDS.items()
+    }
+    return cast(
+        "YearNumbering | None", account.ask(problem, options, "hoi/loai-nam", "school") or None
     )
 
 

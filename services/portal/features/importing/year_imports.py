@@ -80,7 +80,12 @@ def _named_members(year: YearEditor) -> list[Named]:
 
 
 def _check_titles(year: YearEditor, tables: Sequence[Table]) -> None:
-    check_titles(tables, year.frame.year, year.registry.clusters[year.frame.cluster])
+    check_titles(
+        tables,
+        year.frame.year,
+        year.registry.clusters[year.frame.cluster],
+        year.formatter.terms.year_kind,
+    )
 
 
 def _drafted_table(year: YearEditor) -> ScoringTableV4 | None:

@@ -32,6 +32,7 @@ from services.reporting.projections.registry.unit_queries import (
 )
 from services.reporting.projections.registry.units import clusters, memberships
 from services.reporting.projections.registry.units import units as unit_table
+from services.reporting.projections.registry.year_kinds import cluster_year_kind
 from services.reporting.projections.scoring.ranking import RankedUnit, find_ranking
 from services.reporting.projections.voting.outdated import outdated_results
 from services.reporting.projections.year.cycles import all_cycles
@@ -143,9 +144,9 @@ def _unit_results_by_year(
     read: ReadSnapshot, unit: Unit, imported: list[ImportedAward]
 ) -> list[_UnitYear]:
     """Return each year of the unit's clusters or imported awards, newest first."""
-    by_year: dict[int, list[ImportedAward]] = {}
+    by_year: dict[str, list[ImportedAward]] = {}
     for award in imported:
-        by_year.setdefault(award.year, []).append(award)
+        by_year.setdefault(award.year_name, []).append(award)
     joined = {(membership.authority, membership.cluster) for membership in unit.memberships}
     cycles = [
         cycle
@@ -159,13 +160,15 @@ def _unit_results_by_year(
             next((row for row in ranked.rows if row.unit == unit.unit), None) if ranked else None
         )
         awards = [award for award in read_awards(read, cycle.cycle).rows if award.unit == unit.unit]
+        kind = cluster_year_kind(read, cycle.authority, cycle.cluster, cycle.year)
         earlier, is_outdated = (
-            by_year.pop(cycle.year, []),
+            by_year.pop(kind.span(cycle.year), []),
             bool(outdated_results(read, cycle.cycle)),
         )
         years.append(_UnitYear(cycle.year, cycle.cycle, place, awards, earlier, is_outdated))
     years += [
-        _UnitYear(year, None, None, [], rows, is_outdated=False) for year, rows in by_year.items()
+        _UnitYear(rows[0].start, None, None, [], rows, is_outdated=False)
+        for rows in by_year.values()
     ]
     return sorted(years, key=lambda one: -one.year)
 

@@ -10,16 +10,22 @@ from services.portal.core.workspace.facts import Fact
 from services.portal.features.rulebook.default_rules import default_regulation, likely_template
 from services.reporting.projections.registry.organisations import organisations
 from thidua.contracts import units as u
-from thidua.contracts.organisation import Leadership
+from thidua.contracts.organisation import UNSAID, Leadership
 from thidua.law import in_force as law
+from thidua.words._years import CALENDAR, SCHOOL, SCHOOL_FIRST_MONTH, YEAR_KINDS, YearKind
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from services.portal.core.workspace.editor import YearEditor
     from services.portal.features.rulebook.basis import Basis
+    from thidua.words.terms import Terms
 
 _TEMPLATE: Final = "quy-che/mau"
+_YEAR_SETTINGS: Final[dict[str, dict[str, Any]]] = {
+    "calendar": {"first_month": 1, "year_vi": None},
+    "school": {"first_month": SCHOOL_FIRST_MONTH, "year_vi": SCHOOL.word},
+}
 
 
 class OrganisationCells:
@@ -39,7 +45,16 @@ class OrganisationCells:
         self.template = _template_cell(year, is_offered=is_offered)
         self._is_new = is_offered and not is_organised and year.require(self.template)
         start = law.starting_point("organisation", self.template.value) if self._is_new else {}
+        is_earlier = is_organised and year.registry.organised(frame.cluster, frame.year) is UNSAID
+        if is_earlier and basis.is_starting and not has_begun:
+            # A year that is entered after a later one is of the same kind.
+            first = min(key for key in year.registry.organisations if key[0] == frame.cluster)
+            self._is_new = True
+            start = year.registry.organisations[first].model_dump(
+                include={*_YEAR_SETTINGS["school"]}
+            )
         self._start = self._in_force | start
+        self.year_kind = self._year_kind_cell(year)
         ways = {way: year.formatter.label("leadership", way) for way in get_args(Leadership)}
         labels: dict[str, tuple[Kind, str]] = {
             "chair_vi": ("line", t("Tên gọi đơn vị đứng đầu", "What the chair is called")),
@@ -83,6 +98,49 @@ class OrganisationCells:
             "to-chuc/can-cu", "line", label, row and row["basis"], lock, basis.document
         )
 
+    @property
+    def _start_kind(self) -> str:
+        """The code of the kind of year before it is edited. The organisation's own form can set any ``other``."""
+        kind = YearKind(self._start["first_month"] != 1, self._start["year_vi"] or "")
+        return {CALENDAR: "calendar", SCHOOL.by_start: "school"}.get(kind, "other")
+
+    def _year_kind_cell(self, year: YearEditor) -> Cell:
+        t, number = year.t, year.frame.year
+        options = {
+            code: f"{year.formatter.label('year kind', code)} {YEAR_KINDS[code].by_start.span(number)}"
+            for code in _YEAR_SETTINGS
+        }
+        month = self._start["first_month"]
+        options.setdefault(
+            self._start_kind, t(f"Năm tính từ {month}/{number}", f"A year from {month}/{number}")
+        )
+        label = t("Năm thi đua tính theo", "Kind of year")
+        return self._cell(
+            year,
+            "to-chuc/loai-nam",
+            "choice",
+            label,
+            self._start_kind,
+            options=options,
+            is_required=True,
+        )
+
+    @property
+    def _year_settings(self) -> dict[str, Any]:
+        """The first month and the word of the chosen kind. An unchanged kind keeps its own first month."""
+        chosen = self.year_kind.value
+        if chosen in _YEAR_SETTINGS and chosen != self._start_kind:
+            return _YEAR_SETTINGS[chosen]
+        return {name: self._start[name] for name in _YEAR_SETTINGS["school"]}
+
+    def terms(self, year: YearEditor) -> Terms:
+        """Return the cluster's terms with the chosen kind of year, even while the draft is incomplete."""
+        terms, chosen = (
+            year.registry.terms(year.frame.cluster, year.frame.year),
+            self._year_settings,
+        )
+        return terms._replace(first_month=chosen["first_month"], year_word=chosen["year_vi"] or "")
+
     def _cell(
         self, year: YearEditor, key: str, kind: Kind, label: str, value: object, **options: Any
     ) -> Cell:
@@ -93,16 +151,21 @@ class OrganisationCells:
     def facts(self) -> Iterator[Fact]:
         settings, consent = self._settings, self._consent
         wanted = self._start | {name: cell.value for name, cell in settings.items()}
+        wanted |= self._year_settings
         kept = (x for x in self._start["by_consent"] if x not in consent or consent[x].value)
         ticked = (code for code, cell in consent.items() if cell.value)
         wanted["by_consent"] = tuple(dict.fromkeys((*kept, *ticked)))
         if self._is_recorded or wanted != self._in_force:
             yield Fact(
-                [*settings.values(), *consent.values(), self._basis],
+                [*settings.values(), self.year_kind, *consent.values(), self._basis],
                 u.ClusterOrganised,
                 AUTHORITY,
                 self._item | {"basis": self._basis.value, "organisation": wanted},
-                needs=[*settings.values(), *([] if self._basis.value else [self._document])],
+                needs=[
+                    self.year_kind,
+                    *settings.values(),
+                    *([] if self._basis.value else [self._document]),
+                ],
             )
 
     def tables(self, year: YearEditor) -> list[Table]:

@@ -32,13 +32,13 @@ def _parts(year: YearEditor) -> Iterator[Part]:
     organisation = OrganisationCells(year, basis)
     yield Part("organisation", organisation.facts(), lambda: organisation.tables(year), place=1)
     # The read models know the cluster's terms only once they are signed.
-    year.formatter.terms = year.registry.terms(year.frame.cluster, year.frame.year)
+    year.formatter.terms = organisation.terms(year)
     yield member_part(year)._replace(place=4)
     for part in regulation_parts(year, basis, organisation.template.value):
         yield part._replace(place=3)
     yield _opening(year, basis)
     officers = OfficerCells(year, basis)
-    general = [basis.document, basis.day, *officers.cells]
+    general = [organisation.year_kind, basis.document, basis.day, *officers.cells]
     yield Part(
         "officers",
         officers.facts() if year.frame.opened else (),

@@ -21,6 +21,7 @@ from services.reporting.projections.log.search_queries import (
     has_search_index,
 )
 from services.reporting.projections.registry.units import clusters, memberships
+from services.reporting.projections.registry.year_kinds import cluster_year_kind
 from services.reporting.projections.year.cycles import all_cycles
 from services.reporting.search_tokens import contains_phrase, parse_query, tokenise
 from thidua.contracts import pledges as p
@@ -192,7 +193,8 @@ def _find_documents(read: ReadSnapshot, query: SearchQuery) -> list[FoundDocumen
         (row["authority"], row["cluster"]): row["name_vi"] for row in read.rows(clusters)
     }
     cycles = {
-        cycle.cycle: f"{cluster_names.get((cycle.authority, cycle.cluster), '')} năm {cycle.year}"
+        cycle.cycle: f"{cluster_names.get((cycle.authority, cycle.cluster), '')} năm "
+        + cluster_year_kind(read, cycle.authority, cycle.cluster, cycle.year).name(cycle.year)
         for cycle in all_cycles(read)
         if cycle.opened
     }

@@ -148,6 +148,7 @@ class _BatchPages(DeskPages):
             errors,
             names.hidden_fields,
             own=names.use_cluster_terms,
+            years=lambda: names.year_options(group.tasks[0]),
             search_urls={
                 "cluster": registry_search_urls(context.formatter.root, context.code)["cluster"]
             },

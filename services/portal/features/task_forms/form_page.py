@@ -263,6 +263,7 @@ class _FormPages(DeskPages):
             notes=notes,
             more=more,
             own=names.use_cluster_terms,
+            years=lambda: names.year_options(task),
             criterion_notes=names.criterion_notes,
             search_urls={}
             if names.cycle

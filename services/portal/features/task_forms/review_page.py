@@ -96,6 +96,7 @@ def render_review(
         idle=names.hidden_fields,
         spare=0,
         own=names.use_cluster_terms,
+        years=lambda: names.year_options(task, event.data),
     )
     fields = [item for item in writer.build_fields(shapes) if item.name in signed]
     display_names = {

@@ -12,9 +12,16 @@ from services.reporting.projections.commendations import commendations
 from services.reporting.projections.honours import honour_decisions
 from services.reporting.projections.registry.imported_awards import imported_awards
 from services.reporting.projections.registry.units import units
+from services.reporting.projections.registry.year_kinds import (
+    YearReading,
+    cluster_year_kind,
+    imported_award_year,
+    staff_year,
+)
 from services.reporting.projections.rulebook.rules import title_names
 from services.reporting.projections.scoring.ranking import standings
 from thidua.deciding._recording import is_same_name, name_identity
+from thidua.words._years import CALENDAR, YearKind
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -28,7 +35,9 @@ class AwardCount(NamedTuple):
     Awards of one title to an office, or to its divisions or persons (*who*). An unknown *reward* is ``None``.
 
     A count without a title says that the log has the office's year, so that what it does not list is zero.
-    An office's own awards (*is_staff*) are known apart from those that it receives.
+    An office's own awards (*is_staff*) are known apart from those that it receives. *year* is the calendar
+    year in which a year of that *kind* begins. *assumed_at* is the position of the entry, if its number could
+    also mean another year.
     """
 
     authority: str
@@ -40,6 +49,8 @@ class AwardCount(NamedTuple):
     reward: int | None
     is_imported: bool = False
     is_staff: bool = False
+    kind: YearKind = CALENDAR
+    assumed_at: int | None = None
 
 
 @dataclass(slots=True)
@@ -65,31 +76,53 @@ def award_counts(read: ReadSnapshot) -> list[AwardCount]:
             unmatched[one.office].append((one, row))
     authority_of = {row["unit"]: row["authority"] for row in read.rows(units)}
     for row in read.rows(imported_awards):
-        unit = row["unit"]
-        if twin := next((pair for pair in unmatched[unit] if _is_same_award(row, *pair)), None):
+        unit, reading = row["unit"], imported_award_year(read, row)
+        one = _count_of(authority_of.get(unit, ""), row, reading)
+        if twin := next(
+            (pair for pair in unmatched[unit] if _is_same_award(row, one.year, *pair)), None
+        ):
             unmatched[unit].remove(twin)
         else:
-            authority = authority_of.get(unit, "")
             counts.append(
-                AwardCount(
-                    authority, unit, row["year"], row["title_vi"], "unit", 1, None, is_imported=True
-                )
+                one._replace(title=row["title_vi"], who="unit", number=1, is_imported=True)
             )
     for cycle in sorted({row["cycle"] for _, row in decided if "who" not in row}):
-        authority, _, year = cycle.split("/")
+        authority, cluster, year = cycle.split("/")
+        kind = cluster_year_kind(read, authority, cluster, int(year))
         ranked = sorted({row["unit"] for row in read.rows(standings, cycle=cycle)})
-        counts += (AwardCount(authority, unit, int(year), "", "", 0, None) for unit in ranked)
+        counts += (
+            AwardCount(authority, unit, int(year), "", "", 0, None, kind=kind) for unit in ranked
+        )
     return [*counts, *_staff_titles(read)]
 
 
 def _staff_titles(read: ReadSnapshot) -> Iterator[AwardCount]:
     """Yield the counts of the offices' own decisions. The log has only their total reward, which gets no title."""
     for row in read.rows(honour_decisions):
-        office = (row["authority"], row["unit"], row["year"])
+        reading = staff_year(read, row["authority"], row["unit"], row["year"])
+        empty = _count_of(row["authority"], row, reading)._replace(is_staff=True)
         for one in row["counts"]:
-            title = (one["name_vi"], one["recipient"])
-            yield AwardCount(*office, *title, one["granted"], None, is_staff=True)
-        yield AwardCount(*office, "", "", 0, row["reward"] or None, is_staff=True)
+            yield empty._replace(title=one["name_vi"], who=one["recipient"], number=one["granted"])
+        yield empty._replace(reward=row["reward"] or None)
+
+
+def _count_of(authority: str, row: Row, reading: YearReading) -> AwardCount:
+    """Return an empty count for the office and year of a *row* that does not belong to a cycle."""
+    year, position = (
+        reading.kind.start(row["year"]),
+        row["position"] if reading.is_assumed else None,
+    )
+    return AwardCount(
+        authority,
+        row["unit"],
+        year,
+        "",
+        "",
+        0,
+        None,
+        kind=reading.kind.by_start,
+        assumed_at=position,
+    )
 
 
 def compare_years(counts: Iterable[AwardCount], year: int) -> list[StatisticsLine]:
@@ -123,21 +156,25 @@ def _decided_awards(read: ReadSnapshot) -> Iterator[tuple[AwardCount, Row]]:
             cycle, code = row["cycle"], row["award"]
             if cycle not in names:
                 names[cycle] = title_names(read, cycle)
-            authority, _, year = cycle.split("/")
+            authority, cluster, year = cycle.split("/")
+            kind = cluster_year_kind(read, authority, cluster, int(year))
             title, who = names[cycle].get(code, code), row.get("who", "unit")
             # A title without a rate is recorded with a reward of 0.
             reward = row["reward"] or None
-            yield AwardCount(authority, row["unit"], int(year), title, who, 1, reward), row
+            yield (
+                AwardCount(authority, row["unit"], int(year), title, who, 1, reward, kind=kind),
+                row,
+            )
 
 
-def _is_same_award(imported: Row, decided: AwardCount, row: Row) -> bool:
+def _is_same_award(imported: Row, year: int, decided: AwardCount, row: Row) -> bool:
     """
-    Return whether an imported award is one that the log decided for the same unit.
+    Return whether an imported award of *year* is one that the log decided for the same unit.
 
     Records word things freely. If both have a decision's number, it decides, with the title's first word
     (``Cờ``, ``Bằng``) and the year or the day of the decision. Otherwise the year and the title decide.
     """
-    is_same_year = imported["year"] == decided.year
+    is_same_year = year == decided.year
     theirs, ours = (re.search(r"\d+", each["decision"] or "") for each in (imported, row))
     if theirs is None or ours is None:
         return is_same_year and is_same_name(imported["title_vi"], decided.title)

@@ -44,11 +44,13 @@ from services.reporting.projections.log.timeline_sentences import (
 from services.reporting.projections.pledge.pledge_queries import target_names
 from services.reporting.projections.pledge.pledges import drafts
 from services.reporting.projections.recording.records import Record, paper_records_at_positions
+from services.reporting.projections.registry.imported_awards import imported_awards
 from services.reporting.projections.registry.organisations import (
     read_cluster_terminology,
     read_shared_terminology,
 )
 from services.reporting.projections.registry.unit_queries import UnitNameLookup, get_name_lookup
+from services.reporting.projections.registry.year_kinds import YEAR_FIELDS, event_year_kinds
 from services.reporting.projections.rulebook.cluster_rules import extensions
 from services.reporting.projections.rulebook.rules import title_names
 from services.reporting.projections.secret_ballots.secret_ballots import elections
@@ -57,6 +59,7 @@ from services.reporting.projections.voting.ballots import ballots
 from thidua.clock import format_instant, local_day, parse_instant
 from thidua.contracts import CONTRACTS
 from thidua.contracts.base import format_points
+from thidua.contracts.units import AwardImportedV2
 from thidua.words.events import EVENTS
 
 if TYPE_CHECKING:
@@ -66,6 +69,7 @@ if TYPE_CHECKING:
     from services.reporting.rows import BufferedRows, Row
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import EventData
+    from thidua.words._years import YearKind
     from thidua.words.terms import Terms
 
 timeline = define_table(
@@ -333,6 +337,7 @@ def _describe_rows(read: ReadSnapshot, rows: list[Row]) -> list[TimelineEntry]:
             {
                 **row,
                 "record": records.get(row["position"]),
+                "year_kinds": _year_kinds(read, row),
                 "suspect_from": _suspect_from(read, row),
             },
             display_names,
@@ -345,6 +350,23 @@ def _describe_rows(read: ReadSnapshot, rows: list[Row]) -> list[TimelineEntry]:
         replace(entry, replaced=replaced.get(entry.position), replaces=replaces.get(entry.position))
         for entry in entries
     ]
+
+
+def _year_kinds(read: ReadSnapshot, row: Row) -> dict[str, set[YearKind]]:
+    """Return the kinds of year for each of an entry's facts that is the number of a year."""
+    facts = row["facts"] or {}
+    years = {name: facts[name] for name in YEAR_FIELDS if isinstance(facts.get(name), int)}
+    if not years:
+        return {}
+    event = row["type"].split(".")[2]
+    data = {"unit": row["unit"], **facts}
+    if event == AwardImportedV2.word():
+        awards = read.rows(imported_awards, unit=row["unit"], year=facts["year"])
+        data |= next((one for one in awards if one["position"] == row["position"]), {})
+    return {
+        name: event_year_kinds(read, event, row["subject"], data, year)
+        for name, year in years.items()
+    }
 
 
 def _suspect_from(read: ReadSnapshot, row: Row) -> str | None:

@@ -13,6 +13,7 @@ from thidua.contracts.ballots import BallotOpened
 from thidua.contracts.units import CycleClosed, ScoringClosed
 from thidua.refusals import CATALOGUE, Code
 from thidua.text import display_date, display_moment, display_number
+from thidua.words._years import joint_name
 from thidua.words.codes import WORDS
 from thidua.words.events import EVENTS, event_name
 
@@ -80,6 +81,8 @@ def describe_recorded_entry(
         name: _format_fact(name, value, names, titles, terms, language, day)
         for name, value in facts.items()
     }
+    for name, kinds in row.get("year_kinds", {}).items():
+        formatted[name] = joint_name(kinds, facts[name], english=language == "en")
     if ballot_name := ballots.get(formatted.get("ballot", "")):
         formatted["ballot"] = f"“{ballot_name}”"
     if target := targets.get(formatted.get("target", "")):
@@ -151,7 +154,7 @@ def _format_fact(
     if name == "period":
         return terms.period(value)
     if isinstance(value, int):
-        return _format_integer(name, value, terms, language)
+        return _format_integer(name, value, language)
     for kind in _LABEL_GROUPS.get(name, ()):
         if value in WORDS[kind]:
             return terms.say(WORDS[kind][value].inside(language))
@@ -179,9 +182,7 @@ def _format_code(name: str, value: str, names: UnitNameLookup, language: str, da
     )
 
 
-def _format_integer(name: str, value: int, terms: Terms, language: str) -> str:
-    if name == "for_year":
-        return terms.span(value) if language == "en" else terms.year(value)
+def _format_integer(name: str, value: int, language: str) -> str:
     if name in _FIELDS_WITHOUT_SEPARATORS:
         return f"{value}"
     return f"{value:,}" if language == "en" else display_number(value)

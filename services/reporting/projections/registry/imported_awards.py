@@ -13,6 +13,7 @@ from services.reporting.columns import (
     text_column,
 )
 from services.reporting.projection import Projection
+from services.reporting.projections.registry.year_kinds import YearReading, imported_award_year
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
@@ -33,12 +34,17 @@ imported_awards = define_table(
     text_column("authority_vi", "cấp khen thưởng", "who conferred it"),
     text_column("basis"),
     position_column(),
+    code_column(
+        "year_kind",
+        "số năm là năm dương lịch hay năm học, nếu đã ghi",
+        "what the number of the year means, if stated",
+    ),
 )
 
 IMPORTED_AWARDS = Projection(
-    "imported_awards", "Khen thưởng các năm trước", "Awards of earlier years", 1, imported_awards
+    "imported_awards", "Khen thưởng các năm trước", "Awards of earlier years", 2, imported_awards
 )
-IMPORTED_AWARDS.mirror(u.AwardImported, imported_awards)
+IMPORTED_AWARDS.mirror(u.AwardImportedV2, imported_awards)
 
 
 class ImportedAward(NamedTuple):
@@ -50,10 +56,26 @@ class ImportedAward(NamedTuple):
     decided_on: str | None
     authority_vi: str | None
     position: int
+    reading: YearReading
+
+    @property
+    def start(self) -> int:
+        """The calendar year in which the award's year begins, which is the number of that cycle."""
+        return self.reading.kind.start(self.year)
+
+    @property
+    def year_name(self) -> str:
+        return self.reading.kind.span(self.year)
 
 
 def list_imported_awards(read: ReadSnapshot, unit: str) -> list[ImportedAward]:
     """Return a unit's imported awards, latest year first."""
     rows = read.rows(imported_awards, unit=unit)
-    awards = (ImportedAward(*(row[name] for name in ImportedAward._fields)) for row in rows)
-    return sorted(awards, key=lambda award: (-award.year, award.position))
+    stored = [name for name in ImportedAward._fields if name in imported_awards.columns]
+    awards = (
+        ImportedAward(
+            **{name: row[name] for name in stored}, reading=imported_award_year(read, row)
+        )
+        for row in rows
+    )
+    return sorted(awards, key=lambda award: (-award.start, award.position))

@@ -64,6 +64,14 @@ def find_cluster_organisation(
     return _parse_cluster_settings(in_effect[-1]) if in_effect else None
 
 
+def find_first_organisation(
+    read: ReadSnapshot, cluster: str, authority: str
+) -> Organisation | None:
+    """Return the earliest organisation of *cluster*, or ``None`` if its authority has set none."""
+    history = read.memoise(_cluster_settings_histories).get((authority, cluster))
+    return _parse_cluster_settings(history[0][1]) if history else None
+
+
 def _cluster_settings_histories(read: ReadSnapshot) -> dict[tuple[str, str], list[tuple[int, str]]]:
     """
     Return each cluster's organisational settings, keyed by the year from which they apply.

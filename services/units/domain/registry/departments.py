@@ -25,7 +25,7 @@ from thidua.refusals.fact_steps import Fact
 _Events = (
     u.UnitRegisteredV2
     | u.UnitRenamedV2
-    | u.AwardImported
+    | u.AwardImportedV2
     | u.LetterheadSet
     | u.RecordingOfficeNamed
     | u.UnitMerged
@@ -40,7 +40,7 @@ def _decide(data: _Events, context: RegistryContext) -> Judgement:
             return validate_unit_registered_event(data, context)
         case u.UnitRenamedV2():
             return validate_unit_renamed_event(data, context)
-        case u.AwardImported():
+        case u.AwardImportedV2():
             return validate_award_imported_event(data, context)
         case u.LetterheadSet():
             return validate_letterhead_change(data, context)
@@ -90,7 +90,7 @@ def validate_letterhead_change(data: u.LetterheadSet, context: RegistryContext) 
     return Recorded()
 
 
-def validate_award_imported_event(data: u.AwardImported, context: RegistryContext) -> Judgement:
+def validate_award_imported_event(data: u.AwardImportedV2, context: RegistryContext) -> Judgement:
     """
     Validate an award from before the log existed, which the authority enters from its own files.
 
@@ -200,7 +200,7 @@ def available_unit_actions(context: RegistryContext) -> Iterator[Offer]:
             u.UnitDissolved(unit=unit, on=today, basis=TEXT), context
         )
         reference = free_name("kt", {name for _, _, name in context.registry.imported_awards})
-        award = u.AwardImported(
+        award = u.AwardImportedV2(
             unit=unit, year=today.year - 1, reference=reference, title_vi=TEXT, basis=TEXT
         )
         yield build_action_with_editable_fields(award, context, "reference")

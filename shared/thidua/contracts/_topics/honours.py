@@ -148,7 +148,7 @@ class HonourRulesSet(RegistryEvent):
     @property
     def digest(self) -> str:
         """The hash by which a decision cites these rules: that of their compact, sorted JSON without default values."""
-        fields = self.model_dump(mode="json", exclude_defaults=True)
+        fields = self.model_dump(mode="json", exclude_defaults=True, exclude={"year_kind"})
         text = json.dumps(fields, ensure_ascii=False, sort_keys=True, separators=(",", ":"))
         return encode_digest(sha256(text.encode()).digest())
 
@@ -163,11 +163,14 @@ class HonourRulesSetV2(HonourRulesSet):
 
     *unit* is the office whose rules they are. An authority's own rules also apply to each of its units that
     has none. A title may depend only on titles that are listed before it. A later event replaces this one.
+    *year_kind* says how the office counts from this year on. A ``school`` year is numbered by its end, so 2026
+    is 2025–2026. That changes no result, and is not part of the digest.
     """
 
     TYPE: ClassVar[str] = "thidua.units.honour-rules-set.v2"
     SINCE: ClassVar[int] = 6
     conditions: Annotated[tuple[HonourConditionV2, ...], Field(min_length=1, max_length=100)]
+    year_kind: Literal["calendar", "school"] | None = None
 
     @classmethod
     def from_former(cls, data: EventData) -> EventData:
@@ -204,6 +207,7 @@ class HonourRulesSetV2(HonourRulesSet):
             ),
             labels={
                 "unit": _OFFICE_FIELD,
+                "year_kind": FieldWords("Xét theo", "Kind of year", codes="year kind"),
                 "titles": FieldWords("Danh hiệu, hình thức khen thưởng", "Titles and commendations", "Ghi từ thấp đến cao. Đã so với văn bản thì bỏ dấu “Chưa đối chiếu văn bản”.", "List the lower ones first. Untick “Unverified” once you have checked a title."),
                 "titles/short": FieldWords("Viết tắt", "Abbreviation"),
                 "titles/also": FieldWords("Cách viết khác", "Other spellings"),

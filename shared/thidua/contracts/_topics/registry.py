@@ -443,6 +443,23 @@ class AwardImported(RegistryEvent):
     authority_vi: Name | None = None
     basis: LegalBasis
 
+
+YearNumbering = Literal["calendar", "school", "school-by-start"]
+
+
+class AwardImportedV2(AwardImported):
+    """
+    An award that a unit received for a year that this log does not cover, entered from the authority's records.
+
+    It is always shown as imported, and changes no ranking, quota or reward. *year_kind* says what a *year*
+    such as 2024 means: that ``calendar`` year, the ``school`` year 2023–2024, or with ``school-by-start``
+    2024–2025. Without it, a school's year is shown as assumed.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.award-imported.v2"
+    SINCE: ClassVar[int] = 6
+    year_kind: YearNumbering | None = None
+
     @classmethod
     def _about(cls) -> About:
         return About(
@@ -456,6 +473,9 @@ class AwardImported(RegistryEvent):
                 "reference": FieldWords("Ký hiệu", "Reference"),
                 "title_vi": FieldWords("Danh hiệu, hình thức khen thưởng", "Award"),
                 "authority_vi": FieldWords("Cấp khen thưởng", "Conferred by"),
+                "year_kind": FieldWords(
+                    "Số năm đã nhập là", "The number of the year means", codes="year number"
+                ),
             },
         )
 

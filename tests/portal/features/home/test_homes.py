@@ -325,7 +325,9 @@ def test_a_new_installation_is_led_from_units_to_members_without_a_guessed_clust
             .fields["cluster"]
         )
         desk.publish_event(u.MembershipStarted(cluster="MOT", unit="AA", **since))
-        assert f"Mở năm thi đua: Cụm MOT, năm {this_year()}" in screen(desk, home).row("Cụm MOT")
+        assert f"Mở năm thi đua {this_year()} hoặc năm học {this_year()}–" in screen(
+            desk, home
+        ).row("Cụm MOT")
 
 
 def test_an_authority_on_an_older_judge_version_is_shown_the_changes_and_activates_them(

@@ -40,7 +40,7 @@ class Form(HTMLParser):
         if (
             tag == "input"
             and "name" in given
-            and (given["type"] != "checkbox" or "checked" in given)
+            and (given["type"] not in {"checkbox", "radio"} or "checked" in given)
         ):
             self.values.setdefault(given["name"], []).append(given["value"])
         elif tag == "option" and (self._name not in self.values or "selected" in given):
@@ -172,7 +172,7 @@ def test_a_school_year_is_its_later_year_and_one_stored_under_the_first_is_not_a
 def test_the_preview_shows_a_reading_and_one_question_for_equal_cells(clerk):
     rows = "Đơn vị|Năm|Danh hiệu|Ngày\nXã A|2014-2015|Cờ\nXã A|2016|Cờ|hè\nXã C|2016|Cờ|hè"
     preview = clerk.upload("khen-thuong", xlsx(rows_of(rows)))
-    assert 'data-read="2015">2014-2015<' in preview
+    assert 'data-read="năm học 2014–2015">2014-2015<' in preview
     [key] = re.findall(r'data-answer="(chu/[^"]+)"', preview)
     again = clerk.submit(preview, **{"tra-loi": json.dumps({key: "1/7/2016"})})
     events = events_of(clerk.submit(again, basis="Sổ"))

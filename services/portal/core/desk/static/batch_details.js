@@ -42,7 +42,6 @@ const usedParts = (parts, records) =>
 function render(value, field, names) {
   if (value === undefined || value === null) return "";
   const { label, kind, parts = {} } = field;
-  if (field.isYear) return String(value);
   const nameOf = (code, vocabulary) => names[vocabulary]?.[code];
   if (kind === "keyed") {
     const item = { label, parts, vocabulary: field.itemVocabulary };
@@ -67,7 +66,8 @@ export function eventDetails(caption, events, fields, names) {
     ...usedParts(ATTRIBUTES, events).map(([name, field]) => ({ field, read: (event) => event[name] })),
     ...usedParts(fields, events.map(({ data }) => data)).map(([name, field]) => ({ field, read: ({ data }) => data[name] })),
   ];
-  const cell = ({ field, read }, event) => render(read(event), field, names[event.subject]);
+  const yearName = (year, { subject, type, data }) => names[subject][[type, data.unit, data.year_kind].join(" ")]?.[year] ?? String(year ?? "");
+  const cell = ({ field, read }, event) => (field.isYear ? yearName(read(event), event) : render(read(event), field, names[event.subject]));
   const shared = columns.filter(({ read }) => new Set(events.map((event) => JSON.stringify(read(event)))).size === 1);
   const varying = columns.filter((column) => !shared.includes(column));
   const rows = events.map((event) => varying.map((column) => cell(column, event)));

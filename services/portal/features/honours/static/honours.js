@@ -27,7 +27,7 @@ addEventListener("beforeunload", (event) => {
 
 form.addEventListener("input", ({ target }) => {
   if (target.dataset.answer === undefined) return;
-  if (/^(trang|xem-tep|qd\/unit|lan\/.*)$/.test(target.dataset.answer)) {
+  if (/^(trang|xem-tep|qd\/(unit|year)|(lan|loai-nam)\/.*)$/.test(target.dataset.answer)) {
     form.action = form.action.split("#")[0];
     document.getElementById("tiep").click();
     return;
