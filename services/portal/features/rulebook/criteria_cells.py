@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import re
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
+from services.portal.features.rulebook.spare_rows import spare_keys
 from thidua.contracts.rulebook import parents
 
 if TYPE_CHECKING:
@@ -13,8 +13,6 @@ if TYPE_CHECKING:
 
     from services.portal.core.workspace.cells import Cell
     from services.portal.core.workspace.editor import YearEditor
-
-_SPARE_ROWS: Final = 2
 
 
 class Criterion(NamedTuple):
@@ -59,8 +57,7 @@ class CriteriaCells:
                 cell(f"{key}/ten", "line", f"{label}: {name_label}", None),
                 cell(f"{key}/diem", "number", f"{label}: {points_label}", None),
             )
-            for index in range(0 if lock else _spare_rows(year))
-            for key in [f"tieu-chi/+{index}"]
+            for key in spare_keys(year, "tieu-chi", lock)
         ]
         self.lines = [row for row in self.rows if row.name.value or row.points.value is not None]
         """The rows that the table has with the draft, in order."""
@@ -106,13 +103,3 @@ class CriteriaCells:
             capped += [line["code"]] if line["code"] in sums and maximum != below else []
             criteria.append(line | {"name_vi": name.value, "maximum": maximum})
         return {"criteria": criteria, "capped": capped, "total": sums.get("", Decimal(0))}
-
-
-def _spare_rows(year: YearEditor) -> int:
-    """Return how many rows for new criteria to show: those in the draft, and some blank ones."""
-    numbers = (key.split("/")[1][1:] for key in year.draft if key.startswith("tieu-chi/+"))
-    used = max(
-        (int(number) + 1 for number in numbers if re.fullmatch("[0-9]{1,3}", number)),
-        default=0,
-    )
-    return used + _SPARE_ROWS

@@ -9,6 +9,7 @@ from services.portal.core.documents.facts import slug
 from services.portal.core.documents.signers import THE_AUTHORITY, title_issuer
 from services.portal.core.workspace.cells import Heading, Row, Table
 from services.portal.core.workspace.editor import AUTHORITY
+from services.portal.features.rulebook.spare_rows import spare_keys
 from services.reporting.projections.recording.offices import find_office
 from thidua.contracts.rulebook import TitleV2
 from thidua.deciding._recording import is_same_name
@@ -19,12 +20,11 @@ if TYPE_CHECKING:
     from services.portal.core.workspace.cells import Cell
     from services.portal.core.workspace.editor import YearEditor
 
-_NEW: Final = "danh-hieu/+"
 _MAX_CODE_LENGTH: Final = 44
 
 
 class TitleCells:
-    """A row for each title, and one for a new title. Emptying a name removes its title."""
+    """A row for each title, and rows for new titles. Emptying a name removes its title."""
 
     def __init__(
         self, year: YearEditor, titles: Sequence[dict[str, Any]], cell: Callable[..., Cell]
@@ -46,10 +46,12 @@ class TitleCells:
                 names = {} if name.value == old else {"name_vi": name.value, "name_en": name.value}
                 self.titles.append(title | names | {"authority_vi": issuer.value})
                 _mark_unknown_issuer(year, self.titles[-1], issuer)
-        if not lock:
+        for spare in spare_keys(year, "danh-hieu", lock):
+            # Stored drafts hold the first new row under a key without a number.
+            key = spare.replace("+0", "+")
             label = t("Danh hiệu mới", "New title")
-            name = year.cell(f"{_NEW}/ten", "line", f"{label}: {name_label}", None, lock)
-            issuer = year.cell(f"{_NEW}/cap", "line", f"{label}: {issuer_label}", None, lock)
+            name = year.cell(f"{key}/ten", "line", f"{label}: {name_label}", None, lock)
+            issuer = year.cell(f"{key}/cap", "line", f"{label}: {issuer_label}", None, lock)
             self._rows.append(Row(t("Thêm", "Add"), [name, issuer]))
             if (name.value or issuer.value) and year.require(name, issuer):
                 self._add(year, name, issuer)

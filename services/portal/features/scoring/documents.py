@@ -18,7 +18,6 @@ from services.portal.core.documents.facts import (
     format_date,
     format_period,
     join_names,
-    list_with_introduction,
     signature_block,
 )
 from services.portal.core.documents.subjects import current_and_former_members, year_subject_if
@@ -26,14 +25,16 @@ from services.portal.core.rendering.formatting import NOTHING
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.scoring.ranking import find_ranking, rankings, self_scores
 from services.reporting.projections.scoring.score_queries import has_agreed_scores, read_unit_scores
-from services.reporting.projections.scoring.scores import assessments, sheets, teams
+from services.reporting.projections.scoring.scores import adjustments, assessments, sheets, teams
 from services.reporting.projections.scoring.self_scores import read_self_scores
 from thidua.contracts.rulebook import parents
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator
+
     from services.portal.core.documents.blocks import OfficialDocument
     from services.portal.core.documents.facts import DocumentData
-    from services.reporting.projections.scoring.ranking import Ranking
+    from services.reporting.projections.scoring.ranking import RankedUnit, Ranking
     from services.reporting.projections.scoring.score_queries import Scores
     from services.reporting.rows import Row
     from thidua.contracts.rulebook import CriterionV3, ScoringTableV4
@@ -347,22 +348,63 @@ def left_out_notes(facts: DocumentData, ranked: Ranking) -> list[Paragraph]:
     return [Paragraph(f"Không xếp hạng: {names}.")] if names else []
 
 
-def _adjustment_notes(facts: DocumentData, ranked: Ranking) -> list[str]:
-    """List the bonus and minus points that have a reason, recorded or typed; the table has the others."""
-    formatter, notes = facts.formatter, []
+def _adjustment_details(facts: DocumentData, ranked: Ranking) -> list[Heading | Table]:
+    """List all bonus and minus points, so that they add up to the ranking's. Without any reason, the list would only repeat it."""
+    rows, points = [], facts.formatter.points
     for line in ranked.rows:
+        for place, (kind, what, value) in enumerate(_adjustment_entries(facts, ranked, line)):
+            figures = (points(str(value)) if kind == one else "" for one in ("bonus", "minus"))
+            rows.append(("" if place else facts.unit_full_name(line.unit), what, *figures))
+    if not any(row[1] for row in rows):
+        return []
+    totals = (
+        points(str(sum(Decimal(getattr(line, kind)) for line in ranked.rows)))
+        for kind in ("bonus", "minus")
+    )
+    columns = (
+        Column("Đơn vị", 54),
+        Column("Nội dung", 72),
+        _POINT_COLUMNS["bonus"],
+        _POINT_COLUMNS["minus"],
+    )
+    title = "Điểm thưởng, điểm trừ"
+    return [
+        Heading(title),
+        Table(
+            title, columns, (*rows, ("Tổng cộng", "", *totals)), has_total=True, is_introduced=True
+        ),
+    ]
+
+
+def _adjustment_entries(
+    facts: DocumentData, ranked: Ranking, line: RankedUnit
+) -> Iterator[tuple[str, str, Decimal]]:
+    """Yield the kind, the reason and the points of a unit's adjustments, and of what the cap or a later decision changed."""
+    formatter, table = facts.formatter, facts.rulebook.rules.scoring if facts.rulebook else None
+    names = {item.code: item.name_vi for item in table.bonus_items} if table else {}
+    items = {
+        row["position"]: names.get(row["adjustment"])
+        for row in facts.read.rows(adjustments, cycle=facts.cycle, unit=line.unit)
+    }
+    for kind, grounds in (("bonus", {"bonus"}), ("minus", {"minus", "deduction"})):
+        rest = counted = Decimal(getattr(line, kind))
         for each in line.reasons:
-            if each["criterion"] or (ranked.outdated and each["position"] >= ranked.position):
+            is_later = ranked.outdated and each["position"] >= ranked.position
+            if each["kind"] not in grounds or is_later or not Decimal(each["points"]):
                 continue
-            what = f"{facts.unit_full_name(line.unit)}: {formatter.label('ground', each['kind'])} {formatter.points(each['points'])}"
             reason = each["reason"]
             if reason in _NO_REASON:
+                what = f"{facts.unit_full_name(line.unit)}: {formatter.label('ground', each['kind'])} {formatter.points(each['points'])}"
                 reason = facts.details.line(
                     f"ly-do-{line.unit}-{each['kind']}", f"Lý do: {what}", ""
                 )
-            if reason:
-                notes.append(f"{what}. Lý do: {reason}")
-    return notes
+            texts = dict.fromkeys(filter(None, (items.get(each["position"]), reason)))
+            rest -= Decimal(each["points"])
+            yield kind, ": ".join(texts), Decimal(each["points"])
+        if rest < 0 and kind == "bonus" and table and counted == table.bonus_cap:
+            yield kind, f"Phần vượt mức tối đa {formatter.points(str(counted))} điểm", rest
+        elif rest:
+            yield kind, "Chênh lệch do giải quyết kiến nghị hoặc đính chính", rest
 
 
 def consolidated_ranking(facts: DocumentData) -> OfficialDocument | None:
@@ -394,7 +436,7 @@ def consolidated_ranking(facts: DocumentData) -> OfficialDocument | None:
         *ranking_notes(facts, ranked),
         *notes,
         *left_out_notes(facts, ranked),
-        *list_with_introduction(Heading("Điểm thưởng, điểm trừ"), _adjustment_notes(facts, ranked)),
+        *_adjustment_details(facts, ranked),
         Paragraph(f"Trên đây là kết quả chấm điểm, xếp hạng của {len(ranked.rows):02} đơn vị./."),
         *facts.chair_signature_blocks(facts.authority_name, facts.all_members_phrase),
         source=f"bảng xếp hạng ở mục {ranked.position}",

@@ -11,6 +11,7 @@ import pytest
 
 from services.portal.core.documents import blocks as a
 from services.portal.core.documents.ballot_archives import BallotArchiveCache
+from services.portal.core.documents.blocks import Table
 from services.portal.core.documents.details import Details
 from services.portal.features.documents.catalogue import (
     DOCUMENT_KINDS,
@@ -256,14 +257,17 @@ async def test_an_unknown_issuer_is_a_gap_until_the_rules_tab_corrects_it(tmp_pa
     assert await office.api("outdated") == []
 
 
-async def test_the_rules_tab_adds_a_title_with_its_issuer_and_removes_it(tmp_path):
+async def test_the_rules_tab_adds_several_titles_with_their_issuers_and_removes_one(tmp_path):
     office = await office_with(tmp_path, "khoi-so", DEPARTMENT, SET_UP)
     new = {"danh-hieu/+/ten": "Giấy khen của Giám đốc Sở"}
     assert "Cấp quyết định tặng" in await office.obstacles(new)
     twice = {"danh-hieu/+/ten": "Cờ luân lưu của Khối", "danh-hieu/+/cap": "Giám đốc Sở"}
     assert "Đã có danh hiệu này" in await office.obstacles(twice)
 
-    await office.sign(new | {"danh-hieu/+/cap": "Giám đốc Sở"})
+    second = {"danh-hieu/+1/ten": "Kỷ niệm chương", "danh-hieu/+1/cap": "Giám đốc Sở"}
+    assert 'name="danh-hieu/+3/ten"' in await office.tab("quy-che", second)
+    await office.sign(new | {"danh-hieu/+/cap": "Giám đốc Sở"} | second)
+    assert "danh-hieu/ky-niem-chuong/ten" in await office.values("quy-che")
     key = "danh-hieu/giay-khen-cua-giam-doc-so"
     assert (await office.values("quy-che"))[f"{key}/cap"] == "Giám đốc Sở"
     await office.sign({f"{key}/ten": ""})
@@ -287,4 +291,9 @@ async def test_a_recorded_count_keeps_its_number_and_the_ranking_explains_its_po
     assert count.blocks[0].number == "Số: 1/BB-KP"
     ranking = list(texts(papers["xep-hang", "ca-nam"].blocks))
     assert "Điểm tự chấm chưa gồm điểm thưởng do đơn vị đề nghị." in ranking
-    assert "Đơn vị BB: điểm trừ 1,0. Lý do: Đã ghi" in ranking
+    *_, details = (x.rows for x in papers["xep-hang", "ca-nam"].blocks if isinstance(x, Table))
+    assert details == (
+        ("Đơn vị CC", "Đã ghi", "1,0", ""),
+        ("Đơn vị BB", "Đã ghi", "", "1,0"),
+        ("Tổng cộng", "", "1,0", "1,0"),
+    )
