@@ -247,6 +247,12 @@ async def test_the_kind_of_year_is_seen_before_the_first_signature_and_holds_for
     assert "năm học 2025–2026" not in await page_text(office, f"/nam/{CYCLE}")
 
 
+async def test_a_year_cannot_become_a_school_year_that_begins_after_its_scores(tmp_path):
+    office = new_cluster(tmp_path)
+    await office.sign(RANKED | {"diem/ngay-chot": day("20/6")})
+    assert "sẽ bắt đầu ngày 01/09/2025" in await office.obstacles({"to-chuc/loai-nam": "school"})
+
+
 async def test_staff_titles_of_an_older_log_are_assumed_until_the_office_states_their_year(
     tmp_path,
 ):

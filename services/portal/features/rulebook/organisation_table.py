@@ -2,17 +2,21 @@
 
 from __future__ import annotations
 
+from datetime import date
 from typing import TYPE_CHECKING, Any, Final, get_args
 
 from services.portal.core.workspace.cells import Cell, Kind, Table, fields
 from services.portal.core.workspace.editor import AUTHORITY
-from services.portal.core.workspace.facts import Fact
+from services.portal.core.workspace.facts import Fact, Fault
 from services.portal.features.rulebook.default_rules import default_regulation, likely_template
 from services.reporting.projections.registry.organisations import organisations
 from thidua.contracts import units as u
 from thidua.contracts.organisation import UNSAID, Leadership
+from thidua.deciding._steps import ABOUT_THE_YEAR
 from thidua.law import in_force as law
+from thidua.text import display_date
 from thidua.words._years import CALENDAR, SCHOOL, SCHOOL_FIRST_MONTH, YEAR_KINDS, YearKind
+from thidua.words.codes import Word
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -55,6 +59,7 @@ class OrganisationCells:
             )
         self._start = self._in_force | start
         self.year_kind = self._year_kind_cell(year)
+        self._number, self._first_reported = frame.year, _first_reported(year)
         ways = {way: year.formatter.label("leadership", way) for way in get_args(Leadership)}
         labels: dict[str, tuple[Kind, str]] = {
             "chair_vi": ("line", t("Tên gọi đơn vị đứng đầu", "What the chair is called")),
@@ -148,7 +153,13 @@ class OrganisationCells:
         lock = year.lock(AUTHORITY)
         return year.cell(key, kind, label, recorded, lock, suggested=suggested, **options)
 
-    def facts(self) -> Iterator[Fact]:
+    def facts(self) -> Iterator[Fact | Fault]:
+        begins = date(self._number, self._year_settings["first_month"], 1)
+        if self.year_kind.value != self._start_kind and self._first_reported < begins:
+            # The judges compare these days only when a report or score is entered.
+            vi = f"Năm này sẽ bắt đầu ngày {display_date(begins)}, nhưng sổ đã có báo cáo hoặc điểm ghi ngày {display_date(self._first_reported)}. Hãy sửa ngày đó và ký trước."
+            en = f"The year would begin on {begins}, but a report or score is dated {self._first_reported}. Correct that date and sign first."
+            yield Fault(self.year_kind, Word(vi, en))
         settings, consent = self._settings, self._consent
         wanted = self._start | {name: cell.value for name, cell in settings.items()}
         wanted |= self._year_settings
@@ -172,6 +183,17 @@ class OrganisationCells:
         template = [self.template] if self.template.key else []
         cells = [*template, *self._settings.values(), *self._consent.values()]
         return [fields(year.t("Cách tổ chức", "Organisation"), *cells)._replace(download="to-chuc")]
+
+
+def _first_reported(year: YearEditor) -> date:
+    """Return the earliest date of the recorded steps that cannot precede their year."""
+    days = (
+        step.day
+        for fold in year.request.ledger.folds.values()
+        for key, step in fold.cycle(year.cycle).frame.recording.steps.items()
+        if key[0] in ABOUT_THE_YEAR
+    )
+    return min(days, default=date.max)
 
 
 def _in_force(year: YearEditor) -> dict[str, Any]:
