@@ -400,7 +400,9 @@ def _adjustment_entries(
                 )
             texts = dict.fromkeys(filter(None, (items.get(each["position"]), reason)))
             rest -= Decimal(each["points"])
-            yield kind, ": ".join(texts), Decimal(each["points"])
+            is_deduction = each["kind"] == "deduction"
+            giver = f" ({formatter.label('ground', 'deduction')})" if is_deduction else ""
+            yield kind, ": ".join(texts) + giver, Decimal(each["points"])
         if rest < 0 and kind == "bonus" and table and counted == table.bonus_cap:
             yield kind, f"Phần vượt mức tối đa {formatter.points(str(counted))} điểm", rest
         elif rest:
