@@ -314,7 +314,12 @@ def _build_unit_step_cell(
 
 def _waive_if_needless(records: CycleRecords, unit: str, cell: Cell) -> Cell:
     """Waive an outstanding step if its unit has left, or if the year is settled and no rule asks for the step."""
-    is_optional = records.is_settled and cell.until is None and cell.step not in records.required
+    # A ranked year in which no unit has the step was entered without it, so its deadline shows no lateness.
+    is_optional = (
+        records.is_settled
+        and cell.step not in records.required
+        and (cell.until is None or all(step != cell.step for _, step in records.steps))
+    )
     if (
         cell.state in OUTSTANDING
         and cell.step != "dossier"

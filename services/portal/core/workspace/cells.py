@@ -88,6 +88,8 @@ class Cell:
     is_conflict: bool = False
     is_unread: bool = False
     """Whether the draft's text is not of the cell's kind."""
+    is_assumed: bool = False
+    """Whether its value, or the placeholder that stands for a blank, is neither the user's nor the log's."""
     is_wide_only: bool = False
     version: Version | None = None
     is_copy: bool = False
@@ -138,6 +140,7 @@ class Table(NamedTuple):
     """Whether the user can choose to see one unit's columns alone."""
     download: str = ""
     """The name of its download. A new table needs one, because the others are numbered in their order."""
+    is_folded: bool = False
 
 
 def fields(

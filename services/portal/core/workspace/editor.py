@@ -223,29 +223,33 @@ class YearEditor:
         version: Version | None = None,
         options: Mapping[str, str] = NO_OPTIONS,
         suggested: Any = None,
+        default: str = "",
         placeholder: str = "",
         is_required: bool = False,
     ) -> Cell:
         """
         Return the cell *key*, whose value in the log is *recorded*, with the draft's change if there is one.
 
-        A *suggested* value, such as last year's, counts as a change unless the draft has another. With
-        *is_required*, a recorded value cannot be emptied.
+        A *suggested* value, such as last year's, counts as a change unless the draft has another. *default* is
+        the text that is recorded for a blank. The review marks both as assumed. With *is_required*, a recorded
+        value cannot be emptied.
         """
         # A dumped event holds its numbers as text.
         recorded = Decimal(recorded) if kind == "number" and recorded is not None else recorded
-        text = format_value(kind, recorded)
+        text, placeholder = format_value(kind, recorded), placeholder or default
         cell = Cell(
             text, kind, key, label, text, recorded, options, placeholder, lock=lock, version=version
         )
         self.cells[key], self.tab_of[key] = cell, self.tab
         change = self.draft.get(key)
         if change is None and suggested is not None and not lock and self.is_editing:
-            change = Change(format_value(kind, suggested))
+            change, cell.is_assumed = Change(format_value(kind, suggested)), True
         if change is not None and change.typed != text:
             self._apply(cell, change)
         if is_required and cell.is_changed and not self.require(cell):
             cell.value, cell.is_changed = recorded, False
+        if default and not cell.text:
+            cell.is_assumed = version is None or cell.is_changed
         return cell
 
     def copy(
@@ -280,6 +284,7 @@ class YearEditor:
         cell.is_moved = is_recorded and follows and own != wanted and not cell.is_changed
         cell.value = source.value if follows and not (lock and is_recorded) else recorded
         cell.placeholder = cell.show(format_value(kind, cell.value))
+        cell.is_assumed = not is_recorded
         return cell
 
     def leftover(

@@ -57,6 +57,8 @@ class Planner:
         self.questions: dict[str, Cell] = {}
         """What the review asks once, such as the reason for the corrections."""
         self.warnings: list[str] = []
+        self._published: dict[str, str] = {}
+        """The text with which each cell enters a planned event."""
         self._withdrawn: list[Cell] = []
         self.waits_for_reopening = False
         self.needs_newer_rules = False
@@ -132,6 +134,13 @@ class Planner:
     def removed(self) -> list[Cell]:
         """The recorded values that go out of force because of a change elsewhere."""
         return [cell for cell in self._withdrawn if not self._kept.get(cell.key, ("",))[0]]
+
+    @property
+    def assumptions(self) -> list[tuple[Cell, str]]:
+        """The values that the plan records although the user did not enter them, each with its text."""
+        texts = {cell.key: cell.show(cell.text) for cell in self.year.changes} | self._published
+        cells = (cell for cell in self.year.cells.values() if cell.is_assumed)
+        return [(cell, texts[cell.key]) for cell in cells if texts.get(cell.key)]
 
     @property
     def resumable_draft(self) -> Draft:
@@ -280,11 +289,21 @@ class Planner:
         while refused is not None and self._reopen(fact, data, refused):
             refused = self._add(subject, data, attributes)
         if refused is None:
+            self._note_published(fact.at, is_dated_today="stated" in attributes and day is None)
             return True
         year.refused.append(data)
         if is_correction and refused.code is Code.ALREADY_DONE and year.judge_version < NEWEST:
             return self.refuse_under_older_rules(fact.at)
         return self._refuse(fact, data, refused)
+
+    def _note_published(self, at: Sequence[Cell], *, is_dated_today: bool) -> None:
+        blank = {
+            "yes": self.year.t("Không", "No"),
+            "day": format_value("day", self.year.today) if is_dated_today else "",
+        }
+        for cell in at:
+            text = cell.show(cell.text) or cell.placeholder
+            self._published[cell.key] = text or blank.get(cell.kind, "")
 
     def _add(
         self, subject: str, data: EventData, attributes: dict[str, str | None]

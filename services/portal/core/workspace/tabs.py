@@ -102,10 +102,10 @@ def _values_set_apart(year: YearEditor, slug: str, tables: Sequence[Table]) -> I
         Row(
             cell.label,
             [cell],
-            hint=cell.text and cell.source and f"{t('Để trống', 'If blank')}: {cell.source}",
+            hint=cell.source and f"{t('Để trống', 'If blank')}: {cell.source}",
         )
         for key, cell in year.cells.items()
-        if cell.is_copy and (cell.is_apart or cell.text or cell.error) and not cell.lock
+        if cell.is_copy and (cell.is_apart or key in year.draft or cell.error) and not cell.lock
         if year.tab_of[key] == slug and key not in placed
     ]
     if rows:

@@ -57,7 +57,7 @@ class Session:
             starts and starts.time(),
             lock,
             version=old,
-            placeholder=f"{_USUAL_START:%H:%M}",
+            default=f"{_USUAL_START:%H:%M}",
         )
         place = old and old.data.place
         self.place = year.cell(
@@ -144,6 +144,7 @@ class Session:
             None if recorded == _NO_REASON else recorded,
             self.presiding.lock,
             version=old,
+            default=_NO_REASON,
         )
 
     def _attendance_cells(self, year: YearEditor, members: Sequence[str]) -> dict[str, Cell]:
@@ -171,6 +172,7 @@ class Session:
                     lock,
                     version=old,
                     suggested=suggested,
+                    default="" if lock or (old and unit not in recorded) else options["absent"],
                     options=options,
                 )
             else:
@@ -214,13 +216,10 @@ class Session:
                 cells, b.ConferenceConvened, OFFICER, values, self._convened, stated, needs=needs
             )
 
-    def assumptions(self, year: YearEditor) -> Iterator[str]:
-        """Yield a warning if the usual time stands in for a blank one, which the event cannot hold."""
-        if self.day.value and not self.time.value and (self.day.is_changed or self.time.is_changed):
-            yield year.t(
-                f"Chưa ghi giờ bắt đầu hội nghị, nên sổ và biên bản sẽ ghi {_USUAL_START:%H:%M}.",
-                f"The conference has no starting time, so the log and the minutes will say {_USUAL_START:%H:%M}.",
-            )
+    def attending(self, year: YearEditor) -> int:
+        """Return how many of the units that may vote attend, as the cells say."""
+        units = {x for x, cell in self.attendance.items() if cell.value in {"present", "remote"}}
+        return len(self.state(year).voters & units)
 
     def meeting(self, approved: Cell | None) -> Iterator[Fact | Fault]:
         """Yield the opening and the attendance. Any value of the meeting opens it, or resumes it after an adjournment."""

@@ -76,7 +76,7 @@ def _parts(year: YearEditor) -> Iterator[Part]:
     if year.frame.rulebook is None:
         return
     session = Session(year)
-    yield Part("convening", session.convening(), notes=lambda: session.assumptions(year))
+    yield Part("convening", session.convening())
     if session.day.value is None:
         yield Part(tables=lambda: [_undated_table(year, session)])
         return

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, get_args
 
+from services.portal.core.workspace.cells import Cell
 from services.portal.core.workspace.editor import AUTHORITY
 from services.portal.core.workspace.facts import Fact, Fault
 from thidua.contracts import ballots as b
@@ -13,7 +14,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
     from services.ballots.queries import Ballot
-    from services.portal.core.workspace.cells import Cell, Kind
+    from services.portal.core.workspace.cells import Kind
     from services.portal.core.workspace.editor import YearEditor
     from services.portal.core.workspace.recorded import Version
     from services.portal.features.conference.session import Session
@@ -92,12 +93,12 @@ class Count:
 
     def _add_details(self, year: YearEditor) -> None:
         """Add the cells that say how the vote was taken. Those of a paper ballot appear once it is chosen."""
-        t, data, state = year.t, self.old and self.old.data, self._session.state(year)
+        t, data = year.t, self.old and self.old.data
         rulebook, details = year.frame.rulebook, self.details
         methods = {"paper": t("Phiếu kín", "Paper ballot")}
         if data or (rulebook and self.question.about in rulebook.by_hands):
             methods["hands"] = t("Giơ tay", "Show of hands")
-        attending = len(state.voters & state.conference.attending) if state.conference else 0
+        self._attending = self._session.attending(year)
         details["method"] = self._cell(
             year,
             "hinh-thuc",
@@ -107,14 +108,16 @@ class Count:
             options=methods,
             suggested=None if data else [*methods][-1],
         )
-        details["issued"] = self._cell(
-            year,
-            "phat-ra",
+        details["issued"] = year.copy(
+            f"{self._key}/phat-ra",
             "whole",
-            t("Số đơn vị biểu quyết", "Units that voted"),
+            f"{self.title}: {t('Số đơn vị biểu quyết', 'Units that voted')}",
             data and data.issued,
-            suggested=None if data else attending,
+            self._lock,
+            Cell(label=t("theo điểm danh", "as many as attended"), value=self._attending),
+            version=self.old,
         )
+        self.cells.append(details["issued"])
         if details["method"].value != "paper":
             return
         details["record"] = self._cell(
@@ -131,7 +134,7 @@ class Count:
             "whole",
             t("Số phiếu thu về", "Slips returned"),
             data.returned if data and data.returned != data.issued else None,
-            placeholder=str(details["issued"].value or ""),
+            default=str(details["issued"].value or ""),
         )
         for why in get_args(b.InvalidReason):
             label = f"{t('Phiếu không hợp lệ', 'Invalid slips')}: {year.formatter.inline_label('invalid', why)}"
@@ -146,7 +149,28 @@ class Count:
     @property
     def is_changed(self) -> bool:
         """Whether the draft changes anything on which the result rests."""
-        return any(cell.is_changed for cell in self.cells if cell is not self.details.get("record"))
+        return bool(self.edited)
+
+    @property
+    def edited(self) -> list[Cell]:
+        cells = (cell for cell in self.cells if cell is not self.details.get("record"))
+        return [cell for cell in cells if cell.is_changed or (cell.is_moved and not cell.lock)]
+
+    def _excess(self) -> Iterator[Fault]:
+        """Yield the totals that exceed what they are a part of. A judge would refuse them without naming the cell."""
+        issued, returned, most = (
+            self.details["issued"],
+            self.details.get("returned"),
+            self._attending,
+        )
+        if issued.value > most:
+            yield Fault(
+                issued, Word(f"Chỉ có {most} đơn vị dự họp.", f"Only {most} units attended.")
+            )
+        if returned and (returned.value or 0) > (most := issued.value):
+            yield Fault(
+                returned, Word(f"Chỉ phát ra {most} phiếu.", f"Only {most} slips were issued.")
+            )
 
     @property
     def _needs_record(self) -> list[Cell]:
@@ -170,6 +194,7 @@ class Count:
         if not self.is_filled or any(cell.error for cell in self.cells):
             return
         details = self.details
+        yield from self._excess()
         # The rows follow the ranking, which a corrected score can change.
         nominees = {
             unit: self.marks[unit]
@@ -179,14 +204,15 @@ class Count:
         needs = [*(yes for yes, _ in nominees.values()), details["method"], details["issued"]]
         values = {field: cell.value for field, cell in details.items() if cell.value is not None}
         invalid = {why: values.pop(why) for why in get_args(b.InvalidReason) if why in values}
-        valid = values.setdefault("returned", values.get("issued", 0)) - sum(invalid.values())
+        valid = values.setdefault("returned", values["issued"]) - sum(invalid.values())
         marks = {}
         for unit, (yes, no) in nominees.items():
             counted = {"yes": yes.value or 0, "no": no.value or 0}
             marks[unit] = counted | {"none": valid - sum(counted.values())}
-            if marks[unit]["none"] < 0 and "issued" in values:
+            if marks[unit]["none"] < 0:
                 yield Fault(
-                    yes, Word(f"Chỉ có {valid} phiếu hợp lệ.", f"Only {valid} votes are valid.")
+                    no if no.is_changed and counted["yes"] <= valid else yes,
+                    Word(f"Chỉ có {valid} phiếu hợp lệ.", f"Only {valid} votes are valid."),
                 )
         fact = self._session.act(
             self.cells,
@@ -224,7 +250,17 @@ class Tie:
             )
             for unit in (ballot.tied.among if ballot.tied else ())
         }
-        self.cells = list(self.chosen.values())
+        usual = "Bốc thăm tại hội nghị" if self.is_by_lots else "Hội nghị thảo luận và quyết định"
+        self.reason = year.cell(
+            f"phieu/{ballot.about}/{number}/ly-do",
+            "line",
+            f"{self.title}: {year.t('lý do', 'reason')}",
+            old.data.reason if old and old.data.reason != usual else None,
+            _result_lock(year, session, old),
+            version=old,
+            default=usual,
+        )
+        self.cells = [*self.chosen.values(), self.reason]
 
     @property
     def is_changed(self) -> bool:
@@ -234,14 +270,13 @@ class Tie:
         return self._session.act(self.cells, b.TieDecided, self.old, ballot=ballot.name)
 
     def facts(self) -> Iterator[Fact]:
-        reason = "Bốc thăm tại hội nghị" if self.is_by_lots else "Hội nghị thảo luận và quyết định"
         if chosen := [unit for unit, cell in self.chosen.items() if cell.value]:
             yield self._session.act(
                 self.cells,
                 b.TieDecided,
                 ballot=self.ballot.name,
                 chosen=chosen,
-                reason=self.old.data.reason if self.old else reason,
+                reason=self.reason.value or self.reason.placeholder,
             )
 
 

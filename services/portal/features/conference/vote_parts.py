@@ -171,8 +171,7 @@ class Votes:
                     "Không ghi lại được vòng này theo quy chế và bảng xếp hạng hiện nay; muốn bỏ, hãy xóa hết số phiếu.",
                     "The present rules and ranking allow no such round. To remove it, clear all its votes.",
                 )
-                edited = next(cell for cell in count.cells if cell.is_changed)
-                faults = [Fault(edited, message)] if count.is_filled else []
+                faults = [Fault(count.edited[0], message)] if count.is_filled else []
                 tables = partial(count_tables, year, self._session, count, "", {})
                 yield Part(f"{held.question.about} unplanned", faults, tables)
 

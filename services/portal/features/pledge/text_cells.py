@@ -52,7 +52,7 @@ class PledgeText:
             "line",
             t("Chủ đề", "Theme"),
             draft and draft.theme,
-            placeholder=f"Giao ước thi đua năm {span}",
+            default=f"Giao ước thi đua năm {span}",
         )
         self.text = self._cell(
             year,
@@ -60,7 +60,7 @@ class PledgeText:
             "text",
             t("Nội dung", "Text"),
             draft and draft.text,
-            placeholder=TEXT_ON_PAPER,
+            default=TEXT_ON_PAPER,
         )
         days = [cell.value for cell in signatures if cell.value]
         self._is_signed, recorded = bool(days), self._old and self._old.day

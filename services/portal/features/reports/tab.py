@@ -47,6 +47,7 @@ class _Report:
             f"{key}/ngay", labels[0], unit, old, implied_by=(f"{key}/tep", f"{key}/tom-tat")
         )
         self.file = year.cell(f"{key}/tep", "file", labels[1], first, lock, version=old)
+        is_bare = self.day.value and not (self.file.value or self._further or self._is_own)
         self.summary = year.cell(
             f"{key}/tom-tat",
             "text" if data and "\n" in (data.summary or "") else "line",
@@ -54,6 +55,7 @@ class _Report:
             data.summary if data and data.summary != ON_PAPER else None,
             lock,
             version=old,
+            default=ON_PAPER if is_bare and not lock else "",
         )
         self.cells = [self.day, self.file, self.summary]
 

@@ -1,8 +1,7 @@
 """
 The default rules that the set-up pages suggest for a new cluster: names from a template, plus suggested figures.
 
-The figures in ``default_rules.json`` are not law. They are shown before signing, and the forms for the
-regulation and the rulebook change them.
+The figures in ``default_rules.json`` are not law. Each has a cell on the Rules tab, which the review marks as assumed.
 """
 
 from __future__ import annotations

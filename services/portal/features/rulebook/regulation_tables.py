@@ -12,6 +12,7 @@ from services.portal.core.workspace.editor import AUTHORITY
 from services.portal.core.workspace.facts import Answer, Fact
 from services.portal.core.workspace.tabs import Part
 from services.portal.features.rulebook.default_rules import default_regulation
+from services.portal.features.rulebook.further_rules import OF_REGULATION, RuleCells, folded_table
 from services.portal.features.rulebook.title_cells import TitleCells
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
@@ -66,10 +67,15 @@ class _RegulationCells:
             ),
             self.data.get("agreed_scores"),
         )
+        self.further = RuleCells(year, OF_REGULATION, self.data, partial(self._cell, year))
 
-    def _cell(self, year: YearEditor, key: str, kind: Kind, label: str, value: object) -> Cell:
+    def _cell(
+        self, year: YearEditor, key: str, kind: Kind, label: str, value: object, **options: Any
+    ) -> Cell:
         recorded, suggested = (value, None) if self.basis.regulation else (None, value)
-        return year.cell(key, kind, label, recorded, year.lock(AUTHORITY), suggested=suggested)
+        return year.cell(
+            key, kind, label, recorded, year.lock(AUTHORITY), suggested=suggested, **options
+        )
 
     def _title(self, year: YearEditor, title: dict[str, Any]) -> _Title:
         t, name, key = year.t, title["name_vi"], f"danh-hieu/{title['code']}"
@@ -98,7 +104,7 @@ class _RegulationCells:
             | ({} if quota.version else {"quota": quota.value})
             for title, quota, multiple in self.titles
         ]
-        values = self.data | {
+        values = self.further.applied_to(self.data) | {
             "year": self.year,
             "basis": document.value,
             "deadlines": deadlines,
@@ -107,6 +113,7 @@ class _RegulationCells:
         }
         cells = [cell for _, *pair in self.titles for cell in pair]
         at = [document, *self.deadlines.values(), *self.names.cells, *cells, self.agreed]
+        at += self.further.cells.values()
         yield Fact(at, u.RegulationIssuedV4, AUTHORITY, values)
 
     def facts_of_this_cluster(self) -> Iterator[Fact]:
@@ -201,4 +208,9 @@ def _tables(year: YearEditor, cells: _RegulationCells) -> list[Table]:
             note,
         ),
         fields(t("Cách chấm điểm", "How scores are given"), cells.agreed),
+        folded_table(
+            t("Quy định khác của cơ quan chủ trì", "The authority's other rules"),
+            [*cells.further.cells.values()],
+            "quy-dinh-khac",
+        ),
     ]

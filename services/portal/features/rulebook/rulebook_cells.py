@@ -11,6 +11,12 @@ from services.portal.core.workspace.editor import ANSWER_LENGTH, OFFICER
 from services.portal.core.workspace.facts import Fact, Fault
 from services.portal.features.rulebook.criteria_cells import CriteriaCells
 from services.portal.features.rulebook.default_rules import default_questions, default_rulebook
+from services.portal.features.rulebook.further_rules import (
+    OF_RULEBOOK,
+    RuleCells,
+    TieCells,
+    with_share,
+)
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import ScoringTableV4
 from thidua.words.codes import Word
@@ -74,7 +80,15 @@ class RulebookCells:
         self._scoring |= self._imported_table(year)
         self.criteria = CriteriaCells(year, self._scoring, cell, self.lock)
         self._questions = list(self._question_cells(year))
-        self.settings = self._setting_cells(year) if self.criteria.lines else None
+        self.settings: Settings | None = None
+        self.further: list[Cell] = []
+        if self.criteria.lines:
+            self.settings = self._setting_cells(year)
+            setting = partial(self._setting, year)
+            self._ties = TieCells(year, self._rules["ties"], setting)
+            self._further = RuleCells(year, OF_RULEBOOK, self._rules, setting)
+            self._base = self._base_cell(year)
+            self.further = [*self._ties.cells, self._base, *self._further.cells.values()]
         label = t("Quy chế của Cụm", "The cluster's rules")
         self._document = basis.copy(year, "quy-che-cum", label, self.lock, self._old)
 
@@ -84,6 +98,24 @@ class RulebookCells:
         cell = year.cell(key, kind, label, recorded, self.lock, version=self._old, **options)
         self._cells.append(cell)
         return cell
+
+    def _setting(self, year: YearEditor, key: str, *declared: Any, **options: Any) -> Cell:
+        """Return the cell of a setting. A new rulebook assumes its value, which alone is no reason to record one."""
+        cell = self._cell(year, key, *declared, **options)
+        cell.is_assumed = self._old is None and key not in year.draft
+        return cell
+
+    def _base_cell(self, year: YearEditor) -> Cell:
+        bases = {question["base"] for question in self._rules["voting"]["questions"]}
+        return self._setting(
+            year,
+            "quy-che/tinh-tren",
+            "choice",
+            year.t("Tỷ lệ tán thành tính trên", "The votes needed are a share of"),
+            next(iter(bases)) if len(bases) == 1 else None,
+            options={x: year.formatter.label("base", x) for x in ("members", "present", "valid")},
+            is_required=True,
+        )
 
     def _fit_to_this_year(self, year: YearEditor) -> None:
         """Drop the exemptions of former members, and let a title's number of places follow this year's quota."""
@@ -153,7 +185,7 @@ class RulebookCells:
             )
 
     def _setting_cells(self, year: YearEditor) -> Settings:
-        t, cell, voting = year.t, partial(self._cell, year), self._rules["voting"]
+        t, cell, voting = year.t, partial(self._setting, year), self._rules["voting"]
         required = {"registration": True, "pledge": True, **self._rules["requirements"]}
         shares = {_share(question["threshold"]) for question in voting["questions"]}
         return Settings(
@@ -239,7 +271,7 @@ class RulebookCells:
                 # A tie-break rule cannot name a part that the table lacks.
                 "ties": [
                     rule
-                    for rule in self._rules["ties"]
+                    for rule in self._ties.values()
                     if "group" not in rule or rule["group"] in named[rule["by"]]
                 ],
             }
@@ -250,7 +282,7 @@ class RulebookCells:
             [*self._cells, basis.day, self._document, *copies],
             u.RulebookAdoptedV4,
             OFFICER,
-            values,
+            self._further.applied_to(values),
             old,
             basis.day.value,
             document if is_source and len(document or "") in ANSWER_LENGTH else None,
@@ -264,15 +296,16 @@ class RulebookCells:
             if is_voted.value:
                 is_same_form = (places.value is None) == ("places" not in question)
                 form = question["form"] if is_same_form else "choose" if places.value else "agree"
-                threshold = _with_share(question["threshold"], settings.threshold)
+                threshold = with_share(question["threshold"], settings.threshold)
                 values = question | {"form": form, "places": places.value, "threshold": threshold}
+                values["base"] = self._base.value or question["base"]
                 questions.append({name: v for name, v in values.items() if v is not None})
         listed = {question["about"] for question in voting["questions"]}
         by_paper = (
             set() if settings.hands.is_changed else listed - {*self._rules.get("by_hands", ())}
         )
         abouts = [question["about"] for question in questions if settings.hands.value]
-        quorum = _with_share(voting["quorum"], settings.quorum)
+        quorum = with_share(voting["quorum"], settings.quorum)
         return {
             "voting": voting | {"quorum": quorum, "questions": questions},
             "by_hands": [about for about in abouts if about not in by_paper],
@@ -281,7 +314,3 @@ class RulebookCells:
 
 def _share(share: dict[str, Any]) -> tuple[int, int]:
     return share["num"], share["den"]
-
-
-def _with_share(share: dict[str, Any], cell: Cell) -> dict[str, Any]:
-    return share | (dict(zip(("num", "den"), cell.value, strict=True)) if cell.value else {})

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.portal.core.workspace.cells import Cell, Heading, Row, Table, fields, format_value
+from services.portal.features.rulebook.further_rules import folded_table
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -33,3 +34,6 @@ def rulebook_tables(year: YearEditor, rulebook: RulebookCells) -> Iterator[Table
     )
     if cells := [*([rulebook.reuse] if rulebook.reuse else []), *(rulebook.settings or ())]:
         yield fields(t("Quy chế của Cụm", "The cluster's rules"), *cells)
+    if rulebook.further:
+        title = t("Quy định khác của Cụm", "The cluster's other rules")
+        yield folded_table(title, rulebook.further, "quy-dinh-cum")

@@ -19,6 +19,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.desk.request_context import DeskPages
     from services.portal.core.workspace.cells import Cell
+    from services.portal.core.workspace.editor import YearEditor
     from services.portal.core.workspace.tabs import PlannedYear
 
 
@@ -32,6 +33,9 @@ class _Review:
             *((c.label, c.show(c.was), c.placeholder) for c in moved if not c.lock and c.source),
             *((c.label, c.show(c.recorded), "") for c in planned.planner.removed),
         ]
+        assumed = planned.planner.assumptions
+        self.assumed = _by_tab(year, [pair for pair in assumed if not pair[0].is_copy])
+        self.copied = [pair for pair in assumed if pair[0].is_copy]
         self.effects = [note for note in notes if isinstance(note, Table)]
         self.results = [note for note in notes if isinstance(note, Link)]
         kept = (year.stays_unchanged(cell) for cell in moved if cell.lock)
@@ -40,13 +44,19 @@ class _Review:
         ]
 
 
+def _by_tab(year: YearEditor, pairs: list[tuple[Cell, str]]) -> dict[str, list[tuple[Cell, str]]]:
+    tabs: dict[str, list[tuple[Cell, str]]] = {}
+    for cell, text in pairs:
+        tabs.setdefault(year.tab_of[cell.key], []).append((cell, text))
+    return tabs
+
+
 def render_review(pages: DeskPages, planned: PlannedYear, tab: str) -> Response:
     """Render the review, or the list of what must be put right first. *tab* is the one that the user came from."""
     year, planner, _ = planned
     request, path = year.request, f"nam/{year.cycle}"
-    changes: dict[str, list[Cell]] = {}
-    for cell in year.changes:
-        changes.setdefault(year.tab_of[cell.key], []).append(cell)
+    entered = (cell for cell in year.changes if cell.key in year.draft)
+    changes = _by_tab(year, [(cell, cell.show(cell.text)) for cell in entered])
     context: dict[str, Any] = {
         "cycle": year.cycle,
         "year": year,
@@ -117,6 +127,7 @@ def _fingerprint(planned: PlannedYear, review: _Review) -> str:
         [(cell.key, cell.recorded, cell.text) for cell in year.changes],
         [event.envelope["type"] for event in planner.batch.events],
         [[cell.text for cell in row.cells] for table in review.effects for row in table.rows],
+        [(cell.key, text) for cell, text in planner.assumptions],
         review.consequences,
         review.warnings,
         [

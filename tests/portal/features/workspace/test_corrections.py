@@ -214,7 +214,7 @@ async def test_the_notice_asks_only_for_the_steps_that_remain(office):
     ("draft", "is_marked"),
     [
         ({"cum-cham/DD/1": "41"}, True),
-        ({"du-hop/AA": "absent", "du-hop/DD": "absent"}, True),
+        ({"quy-che/tan-thanh": "4/5"}, True),
         ({"hoi-nghi/dia-diem": "Nhà khách"}, False),
     ],
 )
@@ -241,7 +241,7 @@ async def test_the_review_names_the_starting_time_that_it_assumes(tmp_path, time
 
     review = text_of((await office.post("", DECIDED | time)).text)
 
-    assert ("biên bản sẽ ghi 08:00" in review) == is_assumed
+    assert ("Giờ bắt đầu : 08:00" in review) == is_assumed
 
 
 @pytest.mark.parametrize("typed", [{}, {"to-chuc/chair_vi": "Cụm trưởng"}])

@@ -15,6 +15,8 @@ const saveAnswers = () => draft.change(questions.map(({ name, value }) => [name,
 if (draft.text === "{}") draft.text = document.querySelector("#back [name=nhap]").value;
 if (document.getElementById("unchanged") !== null) draft.text = "{}";
 review.addEventListener("change", saveAnswers);
+// A tab shows a copied value's own cell only once the draft has it. While that is blank, it still follows its source.
+review.addEventListener("click", ({ target }) => target.dataset.copy && draft.change([[target.dataset.copy, ""]]));
 attendHanding(() => draft.fields);
 
 steps.before = async (key) => {

@@ -91,6 +91,7 @@ function controlsOf(keys) {
 
 /** Select the cells `keys`, and return whether this page has any of them. */
 function showCells(keys) {
+  for (const control of controlsOf(keys)) control.closest("details")?.setAttribute("open", "");
   const cells = controlsOf(keys).map((control) => control.closest("td")).filter((cell) => cell.offsetParent !== null);
   if (cells.length > 0) grid.select(cells[0], cells[cells.length - 1]);
   return cells.length > 0;

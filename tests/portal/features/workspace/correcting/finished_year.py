@@ -21,7 +21,7 @@ def each(key, value):
 def votes(about, number, method="hands", **yes):
     key = f"phieu/{about}/{number}"
     counts = {f"{key}/co/{unit}": str(count) for unit, count in yes.items()}
-    return counts | {f"{key}/hinh-thuc": method, f"{key}/phat-ra": "5"}
+    return counts | {f"{key}/hinh-thuc": method}
 
 
 def scoring_table(target="100", *, has_bonus_item=True):

@@ -26,7 +26,7 @@ from tests.seeds import seeds
 ROUNDS = len(ORDINARY) if os.environ.get("THIDUA_SWEEP") == "each" else 12
 _NAME = re.compile(
     rf"\b({'|'.join((*UNITS, FLAG, MERIT))}|FF|ctdcp|chair|deputy|yearly|half-year|quy-1|ct-\d|sang-kien)\b"
-    r"|\b(thuong|tru)-nhap-thay|(?<=hong/).*|(?<=han/).*|\+?\d[\d.]*"
+    r"|\b(thuong|tru)-nhap-thay|(?<=hong/).*|(?<=han/).*|(?<=quy-dinh/).*|\+?\d[\d.]*"
 )
 
 

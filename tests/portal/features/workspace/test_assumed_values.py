@@ -1,0 +1,92 @@
+"""A value that the user did not enter is shown as assumed before it is signed."""
+
+import pytest
+from lxml import html
+
+from services.portal.features.rulebook.default_rules import default_regulation
+from services.portal.features.rulebook.further_rules import OF_REGULATION, OF_RULEBOOK
+from tests.portal.features.workspace.office import day, new_cluster
+from tests.portal.features.workspace.test_year_end import DECIDED, MET, YEAR, votes
+from thidua.law import in_force as law
+
+
+@pytest.fixture
+def office(tmp_path):
+    return new_cluster(tmp_path)
+
+
+async def assumed(office, draft):
+    page = html.fromstring((await office.post("", draft)).text)
+    return {
+        item.find("a").get("href").partition("#")[2]: item.find("strong").text
+        for item in page.xpath("//*[@id='assumed']//li")
+    }
+
+
+async def test_the_review_lists_the_values_that_the_user_did_not_enter_and_no_others(office):
+    draft = YEAR | DECIDED | {"bao-cao/yearly/AA/ngay": day("1/11"), "ky-giao-uoc/AA": day("1/2")}
+
+    shown = await assumed(office, draft)
+
+    assert not shown.keys() & draft.keys()
+    assert shown.items() >= {
+        ("phieu/co-bo/0/hinh-thuc", "Giơ tay"),
+        ("phieu/co-bo/0/phat-ra", "4"),
+        ("hoi-nghi/gio", "08:00"),
+        ("du-hop/DD", "Có mặt"),
+        ("quy-che/tuc-so", "2/3"),
+        ("chuc-vu-ky/AA", "Giám đốc"),
+        ("ngay-cham/AA", day("20/11")),
+    }
+    assert shown.keys() >= {
+        "quy-che/mau",
+        "bang-diem-nhau/1",
+        "giao-uoc/chu-de",
+        "bao-cao/yearly/AA/tom-tat",
+    }
+    assert shown.keys() >= {f"quy-dinh/{rule.path}" for rule in (*OF_REGULATION, *OF_RULEBOOK)}
+    await office.sign(draft)
+    assert await assumed(office, {"hoi-nghi/dia-diem": "Nhà khách"}) == {}
+
+
+@pytest.mark.parametrize("template", law.templates())
+def test_every_default_of_a_regulation_has_a_cell(template):
+    paths = set()
+    for name, value in default_regulation(template).items():
+        if name not in {"titles", "deadlines", "agreed_scores"}:
+            paths |= {f"{name}.{inner}" for inner in value} if isinstance(value, dict) else {name}
+
+    assert paths == {rule.path for rule in OF_REGULATION}
+
+
+async def test_an_assumed_rule_or_copy_can_be_changed_before_it_is_signed(office):
+    assert 'name="ngay-cham/AA"' in await office.tab("diem", YEAR | {"ngay-cham/AA": ""})
+
+    await office.sign(YEAR | {"quy-dinh/voting.self_vote": "", "bang-diem-nhau/1": "bonus"})
+
+    rules = (await office.api("rulebook"))["rules"]
+    assert (rules["voting"]["self_vote"], rules["ties"][0]["by"]) == (False, "bonus")
+
+
+async def test_the_units_that_voted_follow_the_attendance(office):
+    await office.sign(YEAR | MET | votes("chair", DD=4))
+    absent = {"du-hop/BB": "absent"}
+    assert "Đơn vị DD, tán thành : Chỉ có 3 phiếu hợp lệ" in await office.obstacles(absent)
+    too_many = absent | {"phieu/chair/0/phat-ra": "4"}
+    assert "Số đơn vị biểu quyết : Chỉ có 3 đơn vị dự họp" in await office.obstacles(too_many)
+
+    events, _ = await office.plan(absent | votes("chair", DD=3))
+
+    assert [x["data"]["issued"] for x in events if "vote-recorded" in x["type"]] == [3]
+
+
+async def test_a_ranked_year_that_was_entered_without_its_reports_shows_nobody_as_overdue(office):
+    async def missed():
+        rows = (await office.api("board"))["rows"]
+        return {row["unit"] for row in rows for cell in row["cells"] if cell["state"] == "missed"}
+
+    await office.sign(YEAR)
+    assert await missed() == set()
+
+    await office.sign({"bao-cao/yearly/AA/ngay": day("1/11")})
+    assert await missed() == {"BB", "CC", "DD"}
