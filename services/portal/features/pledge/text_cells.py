@@ -45,14 +45,14 @@ class PledgeText:
                 "Units have signed this text themselves. To replace it, draft a new one on the Progress tab; they then sign again.",
             )
         self._cells: list[Cell] = []
-        span = year.formatter.terms.span(year.frame.year)
+        name = year.formatter.terms.year(year.frame.year)
         self.theme = self._cell(
             year,
             "giao-uoc/chu-de",
             "line",
             t("Chủ đề", "Theme"),
             draft and draft.theme,
-            default=f"Giao ước thi đua năm {span}",
+            default=f"Giao ước thi đua năm {name}",
         )
         self.text = self._cell(
             year,

@@ -157,6 +157,9 @@ async function refresh() {
   if (retractUnread(fresh)) await refresh();
   else if (show(fresh)) {
     showState(page.getElementById("draft-state").dataset);
+    // The draft may change the kind of year, and so its name.
+    const [title, freshTitle] = [document, page].map((one) => one.querySelector(".year-title"));
+    if (title.textContent !== freshTitle.textContent) title.replaceWith(freshTitle);
     if (pending.wanted.length > 0) showCells(pending.wanted);
     report(pending);
     pending = { skipped: [], unread: [], wanted: [] };

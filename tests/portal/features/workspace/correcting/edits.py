@@ -191,6 +191,7 @@ ORDINARY = [
 DECISIVE = [
     *cell("lanh-dao/1", ""),
     Edit({"lanh-dao/0": "BB", "lanh-dao/1": "AA"}),
+    *cell("to-chuc/loai-nam", "school"),
     *cell("to-chuc/deputies", "2"),
     *cell("to-chuc/leadership", "rotation"),
     *cell(f"khong-bo-phieu/{MERIT}", ""),
