@@ -57,7 +57,7 @@ def ranked_by(step, folder):
     """Return the events of the seed year up to its ranking, with *step* as the only tie-break."""
     rule = {"by": step} | {"group": {"group": "IV"}, "criterion": {"group": "I.4"}}.get(step, {})
     lines = [
-        changed(line, type=u.RulebookAdoptedV4.TYPE, data=line.data | {"ties": [rule]})
+        changed(line, type=u.RulebookAdoptedV5.TYPE, data=line.data | {"ties": [rule]})
         if "rulebook-adopted" in line.type
         else changed(line, data=line.data | {"women_percent": "70"})
         if (line.type, line.publisher) == (u.ParticipationRegistered.TYPE, "LCH")

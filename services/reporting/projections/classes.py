@@ -120,7 +120,8 @@ def read_performance_classes(
     argument *version* selects the version of the ranking, with the categories of its time (default: the latest).
     """
     ranked, row = find_ranking(read, cycle, version), read.first(class_lists, cycle=cycle)
-    if ranked and version is not None:
+    # A ranking that is closed again unchanged keeps its version, and takes the corrected classes.
+    if ranked and version is not None and (ranked.outdated or not ranked.newest):
         former = read.rows(former_class_lists, cycle=cycle)
         row = next((old for old in former if old["reopened_at"] > ranked.position), row)
     if row is None:

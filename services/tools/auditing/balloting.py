@@ -153,7 +153,7 @@ def _written_opinions(
     """Return the votes that units submitted in writing before the ballot box was opened, keyed by unit."""
     box = earlier.last_of_type(b.BoxOpened, lambda data: data.ballot == opened.ballot)
     in_time = earlier if box is None else earlier.events_before_position(box.position)
-    rules = earlier.last_of_type(u.RulebookAdoptedV4)
+    rules = earlier.last_of_type(u.RulebookAdoptedV5)
     if rules is None or not rules.data.voting.written_opinions:
         return {}
     opinions: dict[str, b.Marks] = {}
@@ -172,7 +172,7 @@ def _effective_votes(earlier: CycleEvents, chain: Explanation, ballot: str) -> d
     If a unit voted more than once, the ``repeat`` setting of the ballot's question decides which vote counts.
     A vote that a unit signed itself overrides a vote that someone else recorded for it in a show of hands.
     """
-    rules = earlier.last_of_type(u.RulebookAdoptedV4)
+    rules = earlier.last_of_type(u.RulebookAdoptedV5)
     opened = earlier.last_of_type(b.BallotOpened, lambda data: data.ballot == ballot)
     questions = rules.data.voting.questions if rules is not None else ()
     about = opened.data.about if opened is not None else ""
@@ -275,7 +275,7 @@ def _check_outcome(
     chain.add_event(outcome, "kết quả theo quy tắc đã chốt", "the outcome under the frozen rules")
     add_triggering_event(chain, outcome, facts.find_by_hash(outcome.event.cause))
     rules = facts.events_before_position(outcome.position).last_of_type(
-        u.RulebookAdoptedV4, lambda item: item.version == data.rulebook
+        u.RulebookAdoptedV5, lambda item: item.version == data.rulebook
     )
     if chain.add_required_event(
         rules, f"quy chế bản {data.rulebook}", f"rulebook version {data.rulebook}"

@@ -75,7 +75,7 @@ def explain_standings(
     chain.add_event(
         ranking, f"bảng xếp hạng, bản {data.version}", f"ranking, version {data.version}"
     )
-    rules = earlier.last_of_type(u.RulebookAdoptedV4, lambda one: one.version == data.rulebook)
+    rules = earlier.last_of_type(u.RulebookAdoptedV5, lambda one: one.version == data.rulebook)
     if not chain.add_required_event(
         rules,
         f"quy chế bản {data.rulebook}: bảng điểm và cách xếp khi bằng điểm",
@@ -100,7 +100,7 @@ def _check_ranking_row(
     earlier: CycleEvents,
     chain: Explanation,
     ranking: RecordedEvent[u.RankingConsolidatedV3],
-    rules: u.RulebookAdoptedV4,
+    rules: u.RulebookAdoptedV5,
     row: u.Standing,
 ) -> dict[str, Decimal] | None:
     """Recompute a row, and return the unit's points by criterion, or ``None`` if nobody scored it."""

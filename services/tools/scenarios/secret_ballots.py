@@ -21,7 +21,7 @@ from thidua.contracts import EventData, event_of
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.contracts.rulebook import Question
-from thidua.contracts.units import ClockAdvanced, RulebookAdoptedV4
+from thidua.contracts.units import ClockAdvanced, RulebookAdoptedV5
 from thidua.errors import StopError
 from thidua.voting.credentials import draw_base58
 from thidua.voting.election import Election, read_election
@@ -386,6 +386,6 @@ def voting_questions_by_topic(scenario: Scenario) -> dict[str, Question]:
     return {
         question["about"]: Question.model_validate(question, strict=False)
         for line in scenario.lines
-        if event_of(line.type) is RulebookAdoptedV4
+        if event_of(line.type) is RulebookAdoptedV5
         for question in line.data["voting"]["questions"]
     }

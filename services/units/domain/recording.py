@@ -261,7 +261,7 @@ def note_record(cycle: Cycle, event: Event) -> Cycle:
         event.onbehalfof,
         signer_code(event.source),
         is_changeable,
-        isinstance(event.data, u.RulebookAdoptedV4),
+        isinstance(event.data, u.RulebookAdoptedV5),
     )
     return replace(cycle, records={**cycle.records, event.hash: record})
 

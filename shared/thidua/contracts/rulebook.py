@@ -310,6 +310,54 @@ class ScoringTableV4(ScoringTableV3):
         return self.sum_points({code: line.maximum for code, line in lines.items()})
 
 
+class AdjustmentItem(Value):
+    """
+    A ground for bonus or minus points, which a claim or an adjustment names by its *code*.
+
+    With *points*, each occurrence counts that much. *maximum* is the most that a unit can have in a year; it
+    is allowed even if it is no multiple of *points*.
+    """
+
+    code: Slug
+    kind: Literal["bonus", "minus"]
+    name_vi: Name
+    points: Points | None = None
+    maximum: Points | None = None
+
+    @classmethod
+    def from_fixed(cls, item: BonusItem) -> AdjustmentItem:
+        """Return the item that allows the same points as a fixed bonus."""
+        # The product may exceed what the field accepts.
+        return cls.model_construct(
+            code=item.code,
+            kind="bonus",
+            name_vi=item.name_vi,
+            points=item.points,
+            maximum=item.points * item.times,
+        )
+
+    def allows(self, points: Decimal) -> bool:
+        """Return whether a unit can have *points*, which are not negative, for this item."""
+        if self.maximum is not None and points >= self.maximum:
+            return points == self.maximum
+        return not (self.points and points % self.points)
+
+
+class ScoringTableV5(ScoringTableV4):
+    """A scoring table whose bonus and minus items may have a ceiling, fixed points, or both."""
+
+    # A table without them is written exactly as in version 4, so older logs take it and fingerprints stay valid.
+    adjustment_items: tuple[AdjustmentItem, ...] = Field(
+        default=(), exclude_if=lambda items: not items
+    )
+
+    @property
+    def adjustments(self) -> Mapping[str, AdjustmentItem]:
+        """The ``bonus_items`` and the ``adjustment_items``, keyed by code, in table order."""
+        fixed = map(AdjustmentItem.from_fixed, self.bonus_items)
+        return {item.code: item for item in (*fixed, *self.adjustment_items)}
+
+
 def proportional_points(
     maximum: Decimal, target: Decimal, value: Decimal, step: Decimal, rounding: Rounding
 ) -> Decimal:

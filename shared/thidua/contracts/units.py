@@ -86,6 +86,7 @@ from thidua.contracts._topics.rulebook import RulebookAdopted as RulebookAdopted
 from thidua.contracts._topics.rulebook import RulebookAdoptedV2 as RulebookAdoptedV2
 from thidua.contracts._topics.rulebook import RulebookAdoptedV3 as RulebookAdoptedV3
 from thidua.contracts._topics.rulebook import RulebookAdoptedV4 as RulebookAdoptedV4
+from thidua.contracts._topics.rulebook import RulebookAdoptedV5 as RulebookAdoptedV5
 from thidua.contracts._topics.rulebook import Salary as Salary
 from thidua.contracts._topics.scoring import CrossCheckPlanned as CrossCheckPlanned
 from thidua.contracts._topics.scoring import CrossCheckRecorded as CrossCheckRecorded
@@ -245,7 +246,7 @@ UnitsRegistryEvent = (
 UnitsCycleEvent = (
     CycleOpened
     | CycleClosed
-    | RulebookAdoptedV4
+    | RulebookAdoptedV5
     | DeadlineExtended
     | ExceptionGranted
     | UnitSuspended

@@ -31,7 +31,7 @@ OF_FRAMES: Final[frozenset[type[EventData]]] = frozenset(
         u.CycleClosed,
         u.CycleEventWithdrawn,
         u.DeadlineExtended,
-        u.RulebookAdoptedV4,
+        u.RulebookAdoptedV5,
         r.RecordingGranted,
         r.RecordingEnded,
         b.OfficerCarriedOver,
@@ -67,7 +67,7 @@ def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: C901, PLR0911, P
             return replace(frame, opened=False)
         case u.CycleEventWithdrawn(event=name) if name == u.CycleClosed.word():
             return replace(frame, closed_on=None)
-        case u.RulebookAdoptedV4() as rulebook:
+        case u.RulebookAdoptedV5() as rulebook:
             return replace(
                 frame, rulebook=rulebook, rulebooks={**frame.rulebooks, rulebook.version: rulebook}
             )

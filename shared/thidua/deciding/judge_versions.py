@@ -455,6 +455,10 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
     ),
     6: (
         Change(
+            "Bảng điểm có các mục điểm thưởng, điểm trừ với mức tối đa riêng.",
+            "A scoring table can have bonus and minus items with their own ceilings.",
+        ),
+        Change(
             "Khen thưởng cá nhân, tập thể và khen thưởng nhập từ hồ sơ ghi rõ được là của năm học hay năm dương lịch.",
             "Staff titles and imported awards can state whether their year is a school year or a calendar year.",
         ),

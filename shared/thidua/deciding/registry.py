@@ -339,8 +339,8 @@ class Frame:
     subject: str
     opened: bool = False
     closed_on: date | None = None
-    rulebook: u.RulebookAdoptedV4 | None = None
-    rulebooks: Mapping[int, u.RulebookAdoptedV4] = field(default_factory=dict)
+    rulebook: u.RulebookAdoptedV5 | None = None
+    rulebooks: Mapping[int, u.RulebookAdoptedV5] = field(default_factory=dict)
     chair: Officer | None = None
     deputy: Officer | None = None
     further: tuple[Officer, ...] = ()

@@ -234,7 +234,7 @@ def gather(kind: Kind, events: Iterable[Told], cycle: str | None = None) -> Rule
         (event.subject, data) for event in events if (data := event.parsed()) is not None
     ]
     of_cycle = [data for where, data in parsed_events if where == subject]
-    rulebooks = [data for data in of_cycle if isinstance(data, u.RulebookAdoptedV4)]
+    rulebooks = [data for data in of_cycle if isinstance(data, u.RulebookAdoptedV5)]
     drafts = [data for data in of_cycle if isinstance(data, p.PledgeDraftedV3)]
     revised = {d.target: d.value for d in of_cycle if isinstance(d, p.TargetRevisedV2)}
     return rules_of(
@@ -274,7 +274,7 @@ def rules_of(
     kind: Kind,
     subject: str,
     *,
-    rulebook: u.RulebookAdoptedV4 | None,
+    rulebook: u.RulebookAdoptedV5 | None,
     regulation: u.RegulationIssuedV4 | None,
     pledge: p.PledgeDraftedV3 | None,
     revised: dict[str, Decimal],
@@ -293,7 +293,7 @@ def rules_of(
     if kind == "ket-qua" and pledge is None:
         raise RulesMissingError("giao ước / pledge-drafted")
     # Programs written for earlier releases pass an earlier version of the event.
-    table = cast("u.RulebookAdoptedV4", upcast(rulebook)).scoring if rulebook else None
+    table = cast("u.RulebookAdoptedV5", upcast(rulebook)).scoring if rulebook else None
     titles = regulation.titles if regulation else ()
     targets = pledge.targets if pledge else ()
     return Rules(
@@ -321,7 +321,7 @@ def rules_of(
 
 
 def _find_single_cycle_in_events(events: tuple[Told, ...]) -> str:
-    rule_types = wire_names(u.RulebookAdoptedV4, p.PledgeDraftedV3)
+    rule_types = wire_names(u.RulebookAdoptedV5, p.PledgeDraftedV3)
     subjects = sorted({event.subject for event in events if event.type in rule_types})
     if len(subjects) != 1 or subjects[0].count("/") != 2:  # noqa: PLR2004 - authority/cluster/year
         which = (

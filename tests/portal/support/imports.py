@@ -13,7 +13,7 @@ from services.portal.features.importing import awards, criteria, targets, units
 from services.portal.features.importing.outline import CriteriaOutline
 from services.portal.features.importing.score_layouts import ScoreLayouts
 from services.portal.features.importing.scores import Scores
-from thidua.contracts.rulebook import ScoringTableV4
+from thidua.contracts.rulebook import ScoringTableV5
 from thidua.deciding.registry import Name, Registry, Unit
 from thidua.excel.rules import Named
 
@@ -78,7 +78,7 @@ def read_awards(account):
 
 
 def table_of(reading):
-    return ScoringTableV4(step=Decimal("0.01"), **reading._asdict())
+    return ScoringTableV5(step=Decimal("0.01"), **reading._asdict())
 
 
 def read_scores(account, table=None, members=MEMBERS, signer=None):

@@ -34,7 +34,7 @@ class Dutiful:
         self.done: list[tuple[str, EventData]] = []
         self.answers: dict[type[EventData], dict[str, Any]] = {
             u.RegulationIssuedV4: dict(upcast(year.regulation(**regulation))),
-            u.RulebookAdoptedV4: {**dict(upcast(year.rulebook())), "adopted_on": date(2020, 3, 1)},
+            u.RulebookAdoptedV5: {**dict(upcast(year.rulebook())), "adopted_on": date(2020, 3, 1)},
         }
         self._initialise()
 

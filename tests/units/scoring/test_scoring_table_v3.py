@@ -17,7 +17,7 @@ from tests.units.test_cycle_remedies import AGAINST, DEPUTY, MINUS, UPHELD, WHY,
 from thidua.contracts import scoring as s
 from thidua.contracts import taken_by, upcast
 from thidua.contracts import units as u
-from thidua.contracts.rulebook import CriterionV3, ScoringTableV4, proportional_points
+from thidua.contracts.rulebook import CriterionV3, ScoringTableV5, proportional_points
 from thidua.deciding import Recorded
 from thidua.deciding.offers import offers
 from thidua.refusals import Code
@@ -45,7 +45,7 @@ def rulebook(*, approval=True, **tourism):
             code="I.5.đ", group="I", name_vi="Lượt khách", maximum=Decimal(30), **visitors | tourism
         ),
     )
-    scoring = ScoringTableV4(
+    scoring = ScoringTableV5(
         total=Decimal(100), step=Decimal("0.5"), criteria=criteria, own_bonus_approval=approval
     )
     return upcast(year.rulebook(ties=())).model_copy(update={"scoring": scoring})

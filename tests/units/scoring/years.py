@@ -20,7 +20,7 @@ from tests.units.scoring.test_scoring_table_v3 import explained, totals
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts import upcast
-from thidua.contracts.rulebook import Band, CriterionV3, ScoringTableV4
+from thidua.contracts.rulebook import Band, CriterionV3, ScoringTableV5
 from thidua.deciding import Recorded
 from thidua.testing.story import told_once
 
@@ -48,7 +48,7 @@ LINES = (
 
 
 def rulebook(criteria=LINES, total=100, **more):
-    table = ScoringTableV4(total=Decimal(total), step=Decimal("0.5"), criteria=criteria, **more)
+    table = ScoringTableV5(total=Decimal(total), step=Decimal("0.5"), criteria=criteria, **more)
     return upcast(year.rulebook(ties=())).model_copy(update={"scoring": table})
 
 

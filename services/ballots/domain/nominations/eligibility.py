@@ -30,7 +30,7 @@ ELIGIBILITY_EVENT_TYPES: Final[frozenset[type[EventData]]] = frozenset(
         u.UnitSuspended,
         u.SuspensionLifted,
         u.RankingConsolidatedV3,
-        u.RulebookAdoptedV4,
+        u.RulebookAdoptedV5,
         p.PledgeSigned,
         p.PledgeContinued,
         p.PledgeDiscontinued,
@@ -189,7 +189,7 @@ def _apply_event(  # noqa: PLR0911 - one return per event
             return replace(considered, signatures={}, pledge=None)
         case u.RankingConsolidatedV3():
             return replace(considered, ranking=_build_ranking(data, evidence), reopened=False)
-        case u.RulebookAdoptedV4():
+        case u.RulebookAdoptedV5():
             return considered
         case b.EligibilityDeterminedV2(version=version, rows=rows):
             last = considered.determined

@@ -59,7 +59,7 @@ def validate_ballot_opened_event(
         return Refused(Code.ALREADY_DONE, {"what": Fact.BALLOT_NAMED(data.ballot)})
     rulebook = cycle.frame.rulebook
     if rulebook is None:
-        return state_fault(Fact.NO_RULEBOOK, u.RulebookAdoptedV4.word())
+        return state_fault(Fact.NO_RULEBOOK, u.RulebookAdoptedV5.word())
     question = next((q for q in rulebook.voting.questions if q.about == data.about), None)
     if question is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.QUESTION, "given": data.about})

@@ -266,7 +266,7 @@ class DisplayNames:
             rulebook = (
                 self._ledger.shared_cycle_state(self._subject).rulebook if self.cycle else None
             )
-            items = rulebook.scoring.bonus_items if rulebook else ()
+            items = rulebook.scoring.adjustments.values() if rulebook else ()
             return next((item.name_vi for item in items if item.code == code), None)
         kind = self._formatter.inline_label("ground", found["kind"])
         return f"{kind} {self._formatter.points(found['points'])}"

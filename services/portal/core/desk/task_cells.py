@@ -49,7 +49,7 @@ _REASON: Final = Word("lý do, minh chứng", "reasons and evidence")
 CELLS: Final[Mapping[type[EventData], TaskCell]] = {
     u.CycleOpened: TaskCell("quy-che", "quy-che/can-cu"),
     b.OfficerCarriedOver: TaskCell("quy-che", "lanh-dao/0"),
-    u.RulebookAdoptedV4: TaskCell("quy-che", "quy-che/buoc-diem", Word("thang điểm, cách phân hạng, biểu quyết", "bands, tie-breaks and voting")),
+    u.RulebookAdoptedV5: TaskCell("quy-che", "quy-che/buoc-diem", Word("thang điểm, cách phân hạng, biểu quyết", "bands, tie-breaks and voting")),
     u.DeadlineExtended: TaskCell("quy-che", "gia-han/{deadline}"),
     u.ParticipationRegistered: TaskCell("giao-uoc", "dang-ky/{unit}/ngay", Word("nhiều danh hiệu, mục tiêu", "further titles and goals")),
     p.PledgeDraftedV3: TaskCell("giao-uoc", "giao-uoc/chu-de", Word("thời hạn, chỉ tiêu riêng", "its term, targets for some units")),
@@ -88,7 +88,7 @@ def find_cell(ledger: Ledger, offer: Offer) -> TaskCell | None:
 def _has_row(ledger: Ledger, cycle: str, fields: Mapping[str, Any]) -> bool:
     """Return whether bonus or minus points have a row of their own, as fixed items and recorded ones do."""
     frame = ledger.folds["units"].cycle(cycle).frame
-    items = frame.rulebook.scoring.bonus_items if frame.rulebook else ()
+    items = frame.rulebook.scoring.adjustments.values() if frame.rulebook else ()
     kinds: tuple[type[EventData], ...] = (s.BonusClaimed, u.PointsAdjusted)
     recorded = (step_key(kind.model_construct(None, **fields)) for kind in kinds)
     return any(item.code == fields["adjustment"] for item in items) or any(

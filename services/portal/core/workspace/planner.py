@@ -292,6 +292,13 @@ class Planner:
             self._note_published(fact.at, is_dated_today="stated" in attributes and day is None)
             return True
         year.refused.append(data)
+        if refused.code is Code.TYPE_UNKNOWN:
+            self.needs_newer_rules = True
+            message = year.t(
+                "Cơ quan chủ trì cần chuyển sổ sang bộ quy tắc mới thì mới ghi được nội dung này.",
+                "The authority has to activate the new rules before this can be recorded.",
+            )
+            return year.fail(fact.at, message)
         if is_correction and refused.code is Code.ALREADY_DONE and year.judge_version < NEWEST:
             return self.refuse_under_older_rules(fact.at)
         return self._refuse(fact, data, refused)

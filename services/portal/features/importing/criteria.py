@@ -7,7 +7,7 @@ from contextlib import suppress
 from decimal import Decimal
 from itertools import accumulate, pairwise
 from textwrap import shorten
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import TYPE_CHECKING, Final, Literal, NamedTuple
 
 from pydantic import ValidationError
 
@@ -34,7 +34,7 @@ from services.portal.features.importing.outline import (
     settle_group_column,
 )
 from thidua.client.validation import FormFault, faults_in
-from thidua.contracts.rulebook import BonusItem, CriterionV3, parents
+from thidua.contracts.rulebook import AdjustmentItem, CriterionV3, parents
 from thidua.excel.faults import quoted
 from thidua.words.codes import Word
 
@@ -77,6 +77,7 @@ FIELDS: Final = (
     ignored_columns("other", Word("Không thuộc tiêu chí", "Not part of a criterion"), OTHER_WORDS),
 )
 SEPARATE: Final = Word("Điểm thưởng, điểm trừ", "Bonus or minus points")
+ITEM_STEMS: Final = {"bonus": "muc-thuong", "minus": "muc-tru"}
 
 _MAX_GROUPS: Final = 16
 """The number of top-level groups that a rulebook may have."""
@@ -99,19 +100,20 @@ _EACH: Final = re.compile(
     r"(\d+(?:[.,]\d\d?)?) ?(?:điểm|đ) ?/|\bmỗi\b\D*(\d+(?:[.,]\d\d?)?) ?điểm", re.IGNORECASE
 )
 _POINTS: Final = re.compile(r"(?<![\d.,])(\d+(?:[.,]\d\d?)?) ?(?:điểm|đ)\b", re.IGNORECASE)
+_UP_TO: Final = re.compile(r"\b(?:tối đa|không quá|đến) \d", re.IGNORECASE)
 _OWN_CODE: Final = re.compile(r"(?![IVX]+\b)[^\W\d]{2,}[ .-]?\d")
 """A code such as TC1, as opposed to a number of an outline."""
 _ZERO: Final = Decimal(0)
 
 
 class ParsedCriteria(NamedTuple):
-    """The criteria of a scoring table, their total, the limit on bonus points, the headings that cap their rows, and the fixed bonuses."""
+    """The criteria of a scoring table, their total, the limit on bonus points, the headings that cap their rows, and the bonus and minus items."""
 
     criteria: tuple[CriterionV3, ...]
     total: Decimal
     bonus_cap: Decimal | None
     capped: tuple[str, ...]
-    bonus_items: tuple[BonusItem, ...]
+    adjustment_items: tuple[AdjustmentItem, ...]
 
 
 def find_scoring_tables(account: Account, is_unit: Callable[[str], object]) -> list[Table]:
@@ -138,7 +140,7 @@ class _CriteriaReader:
     def __init__(self, source: CriteriaOutline) -> None:
         self._source, self._account, self._root = source, source.account, source.outline.root
         self._bonus: Decimal | None = None
-        self._bonus_items: list[BonusItem] = []
+        self._items: list[AdjustmentItem] = []
         self._bonus_parts: dict[Node, Decimal] = {}
         self._sums: dict[Node, Decimal] = {}
         self._children = {node: list(node.children) for node in (self._root, *self._root.walk())}
@@ -165,7 +167,7 @@ class _CriteriaReader:
             self._account.ask(Problem(*message))
         capped = tuple(self._prefix + node.code for node in self._capped)
         self._account.totals |= {format_number(total), format_number(total + (self._bonus or 0))}
-        return ParsedCriteria(criteria, total, self._bonus, capped, tuple(self._bonus_items))
+        return ParsedCriteria(criteria, total, self._bonus, capped, tuple(self._items))
 
     def _walk(self, parent: Node) -> Iterator[Node]:
         for node in self._children[parent]:
@@ -193,8 +195,11 @@ class _CriteriaReader:
                 self._account.ignore(BY_USER, cells)
                 continue
             parts = [self._source[child] for child in node.children]
-            if kind == "bonus":
-                self._add_bonus_items(node)
+            first = len(self._items)
+            self._add_items(node, "bonus" if kind == "bonus" else "minus")
+            if kind == "minus":
+                self._note_minus_limit(item, self._items[first:])
+            else:
                 if item.fault:
                     self._ask(item.fault)
                 is_known = not any(part.fault for part in parts)
@@ -240,41 +245,58 @@ class _CriteriaReader:
         self._is_doubtful |= not answer
         return answer
 
-    def _add_bonus_items(self, part: Node) -> None:
-        """Make a fixed item of each line that gives exact points, once or for each achievement. Other bonuses are typed freely."""
+    def _note_minus_limit(self, part: Item, items: list[AdjustmentItem]) -> None:
+        """Say that a limit on all minus points is not applied, unless the items' ceilings imply it."""
+        limit, ceilings = abs(part.points or _ZERO), [item.maximum for item in items]
+        if limit and (None in ceilings or sum(filter(None, ceilings)) > limit):
+            self._account.note(
+                f"Sổ chỉ giới hạn từng mục điểm trừ, không giới hạn tổng {format_number(limit)} điểm của “{quoted(part.name)}”.",
+                f"Only each minus item is limited, and not the sum of “{quoted(part.name)}” to {limit.normalize():f} points.",
+            )
+
+    def _add_items(self, part: Node, kind: Literal["bonus", "minus"]) -> None:
+        """Make an item of each line that states its points."""
         for node in part.children:
             item, below = self._source[node], [self._source[other] for other in node.walk()]
             if below and (not item.has_points or any(row.has_points for row in below)):
-                self._add_bonus_items(node)
-            elif fixed := self._fixed_bonus(item, below):
-                self._bonus_items.append(fixed)
+                self._add_items(node, "minus" if item.kind == "minus" else kind)
+            elif found := self._adjustment_item(item, below, kind):
+                self._items.append(found)
                 self._account.use(item.name_cell, item.points_cell)
             else:
                 self._account.note(
-                    f"“{quoted(item.name)}” không thành mục thưởng cố định: điểm này gõ vào dòng điểm thưởng chung.",
-                    f"“{quoted(item.name)}” does not become a fixed bonus item: type its points in the general bonus row.",
+                    f"“{quoted(item.name)}” không thành mục riêng: điểm này gõ vào dòng điểm thưởng, điểm trừ chung.",
+                    f"“{quoted(item.name)}” does not become an item: type its points in the general bonus or minus row.",
                 )
 
-    def _fixed_bonus(self, item: Item, remarks: Iterable[Item]) -> BonusItem | None:
-        text = " ".join(line for row in (item, *remarks) for line in (row.name, *row.guidance))
-        each = _EACH.search(text)
-        points = Decimal((each[1] or each[2]).replace(",", ".")) if each else item.points
-        stated = {Decimal(figure.replace(",", ".")) for figure in _POINTS.findall(text)}
-        if (
-            not (points and item.points)
-            # Other figures are levels, which a fixed item could not give.
-            or stated - {_ZERO, points, item.points}
-            or item.points % points
-            or (not each and (item.is_cap or "mỗi" in item.name.lower()))
-        ):
+    def _adjustment_item(
+        self, item: Item, remarks: Iterable[Item], kind: Literal["bonus", "minus"]
+    ) -> AdjustmentItem | None:
+        """Return a line's item. Its figure is a ceiling, and only its wording can fix the points."""
+        lines = [line for row in (item, *remarks) for line in (row.name, *row.guidance)]
+        text = " ".join([*lines, item.points_cell.text] if item.fault else lines)
+        stated = {Decimal(figure.replace(",", ".")) for figure in _POINTS.findall(text)} - {_ZERO}
+        points, maximum = None, abs(item.points or _ZERO) or None
+        if each := _EACH.search(text):
+            points = Decimal((each[1] or each[2]).replace(",", "."))
+        elif not item.is_cap and "mỗi" in item.name.lower():
+            points, maximum = maximum, None
+        elif stated and not (item.is_cap or _UP_TO.search(text)):
+            points = maximum
+        # Other figures are levels, which fixed points could not give.
+        if stated - {points, maximum} or (points and maximum and points > maximum):
+            points = None
+        if not (points or maximum) or (kind == "bonus" and (item.points or 0) < 0):
             return None
+        values = {
+            "code": f"{ITEM_STEMS[kind]}-{1 + sum(one.kind == kind for one in self._items)}",
+            "kind": kind,
+            "name_vi": self._account.tidy_name(item.name_cell._replace(text=item.name)),
+            "points": points,
+            "maximum": maximum,
+        }
         with suppress(ValidationError):
-            return BonusItem(
-                code=f"muc-thuong-{len(self._bonus_items) + 1}",
-                name_vi=self._account.tidy_name(item.name_cell._replace(text=item.name)),
-                points=points,
-                times=int(item.points / points),
-            )
+            return AdjustmentItem.model_validate({name: one for name, one in values.items() if one})
         return None
 
     def _read_bonus_column(self) -> None:

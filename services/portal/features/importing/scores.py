@@ -39,7 +39,7 @@ if TYPE_CHECKING:
     from services.portal.core.tables.numbering import Node
     from services.portal.features.importing.outline import CriteriaOutline, Item
     from services.portal.features.importing.score_layouts import Sheet
-    from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV4
+    from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV5
 
 _NAME_KEY_LENGTH: Final = 200
 _NOT_A_PART: Final = re.compile(
@@ -72,7 +72,7 @@ class Scores:
     def __init__(
         self,
         account: Account,
-        table: ScoringTableV4,
+        table: ScoringTableV5,
         computed: Callable[[str, str, CriterionV3, Decimal | None], Decimal | None],
         step: Decimal | None = None,
     ) -> None:
@@ -214,7 +214,7 @@ def _name_key(name: str) -> str:
     return normalise_words(shorten(name, _NAME_KEY_LENGTH, placeholder=""))
 
 
-def _by_likeness(name: str, table: ScoringTableV4) -> dict[str, float]:
+def _by_likeness(name: str, table: ScoringTableV5) -> dict[str, float]:
     """Return the share of words that *name* has in common with each criterion's, by code and largest first."""
     words = set(_name_key(name).split())
 
@@ -233,7 +233,7 @@ def _abbreviates(short: str, full: str) -> bool:
 
 
 def _lines(
-    source: CriteriaOutline, parent: Node, codes: Mapping[Node, str], table: ScoringTableV4
+    source: CriteriaOutline, parent: Node, codes: Mapping[Node, str], table: ScoringTableV5
 ) -> Iterator[Node]:
     """Yield the headings and criteria, without bonus and minus points and without the rows inside a criterion."""
     for node in parent.children:
@@ -243,7 +243,7 @@ def _lines(
                 yield from _lines(source, node, codes, table)
 
 
-def match_lines(source: CriteriaOutline, table: ScoringTableV4) -> dict[Node, str]:
+def match_lines(source: CriteriaOutline, table: ScoringTableV5) -> dict[Node, str]:
     """
     Return the code of the criterion or heading that each line is.
 
@@ -287,7 +287,7 @@ def match_lines(source: CriteriaOutline, table: ScoringTableV4) -> dict[Node, st
     return codes
 
 
-def follows_table(source: CriteriaOutline, table: ScoringTableV4) -> bool:
+def follows_table(source: CriteriaOutline, table: ScoringTableV5) -> bool:
     """Return whether every criterion of a sheet is in *table*, with the same maximum."""
     codes = match_lines(source, table)
     return all(
@@ -633,7 +633,7 @@ class _Column:
         self._put_extra(kind, Entry(points, first), points, names)
 
     def _read_extra(self, node: Node) -> None:
-        """Read a part of bonus or minus points. Rows that are fixed bonus items keep their own cells."""
+        """Read a part of bonus or minus points. Rows that are items of the table keep their own cells."""
         item, table = self._source[node], self._table
         is_bonus = item.kind == "bonus"
         entry = self._points_of(node, table.bonus_cap if is_bonus else None)
@@ -643,22 +643,55 @@ class _Column:
         if words := " ".join(word for word in unknown.split() if not word.isdecimal()):
             self._account.read_as(item.name_cell, EXTRAS[item.kind], words)
         points = rest = Decimal(entry.value) if is_bonus else abs(Decimal(entry.value))
-        fixed, reasons = {_name_key(one.name_vi): one for one in table.bonus_items if is_bonus}, []
-        for child in node.walk():
-            one, part = fixed.get(_name_key(self._source[child].name)), self._points_of(child)
-            value = Decimal(part.value) if part else _ZERO
-            if one and part and value % one.points == 0 and value <= one.points * one.times:
-                self._scores.put(self._key(one.code), *part)
-                rest -= value
-            elif value and not child.children:
-                reasons.append(self._source[child].name)
+        found, reasons = self._match_items(node)
+        listed = sum((Decimal(part.value) for _, part in found.values()), _ZERO)
+        # If the part's own figure is below its rows, and not because of the cap, that figure counts.
+        if listed <= points or (is_bonus and points == table.bonus_cap):
+            rest -= listed
+            for code, (row, part) in found.items():
+                self._scores.put(self._key(code), *part)
+                if part.value:
+                    self._read_note(row, code)
         self._sums[node] = points
         if is_bonus and rest > 0:
             self._read_note(item, BONUS)
         self._put_extra(item.kind, Entry(points, entry.cell), rest, reasons)
 
+    def _match_items(self, part: Node) -> tuple[dict[str, tuple[Item, Entry]], list[str]]:
+        """Return the rows of a part that are items of the table, by code, and the names of its other rows with points."""
+        kind, found, others = self._source[part].kind, {}, []
+        if kind == "minus" and self._side == OWN:
+            return {}, []
+        free = [one for one in self._table.adjustments.values() if one.kind == kind]
+        for node in part.walk():
+            row, entry = self._source[node], self._points_of(node)
+            item = next((x for x in free if _name_key(x.name_vi) == _name_key(row.name)), None)
+            free = [one for one in free if one is not item]
+            if entry is None:
+                continue
+            value = abs(Decimal(entry.value)) if kind == "minus" else Decimal(entry.value)
+            name = quoted(row.name)
+            if item and value >= 0 and item.allows(value):
+                found[item.code] = row, Entry(value, entry.cell)
+            elif item:
+                others.append(row.name)
+                problem = entry.cell.problem(
+                    f"Theo bảng chấm điểm, “{name}” không có mức {format_number(value)} điểm. Hãy sửa ô này, hoặc sửa mục đó ở thẻ Quy chế.",
+                    f"The scoring table does not allow {value.normalize():f} points for “{name}”. Edit this cell, or the item on the Rules tab.",
+                )
+                self._account.confirm(
+                    problem, "Ghi vào dòng chung", "Enter them in the general row"
+                )
+            elif value and not node.children:
+                others.append(row.name)
+                self._account.note(
+                    f"“{name}” không phải mục riêng trong bảng chấm điểm, nên được cộng vào dòng điểm thưởng, điểm trừ chung.",
+                    f"“{name}” is not an item of the scoring table, so it is added to the general bonus or minus row.",
+                )
+        return found, others
+
     def _put_extra(self, kind: str, entry: Entry, rest: Decimal, reasons: list[str]) -> None:
-        """Count bonus or minus points in the total, and enter the *rest* that is no fixed bonus item."""
+        """Count bonus or minus points in the total, and enter the *rest* that is no item of the table."""
         is_bonus, points, table = kind == "bonus", Decimal(entry.value), self._table
         if points < 0:
             self._account.ask(

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from contextlib import suppress
 from decimal import Decimal
-from itertools import count
+from itertools import count, groupby
 from typing import TYPE_CHECKING, Final
 
 from pydantic import ValidationError
@@ -20,17 +20,19 @@ from services.portal.core.workspace.cells import format_value, parse_value
 from services.portal.core.workspace.draft import Change
 from services.portal.core.workspace.editor import OFFICER, YearEditor
 from services.portal.features.importing import criteria, targets
+from services.portal.features.importing.class_bands import class_changes, read_classes
 from services.portal.features.importing.outline import GUIDANCE, MAXIMUM, NAME, CriteriaOutline
 from services.portal.features.importing.preview import DraftChange, ImportKind, Preview
 from services.portal.features.importing.score_layouts import SIDES, ScoreLayouts
 from services.portal.features.importing.scores import Scores, follows_table
 from services.portal.features.importing.target_scopes import EVERY_UNIT, UNIT
 from services.portal.features.pledge.text_cells import IMPORTED_TARGETS
+from services.portal.features.rulebook.item_cells import ITEMS, item_fields
 from services.portal.features.rulebook.rulebook_cells import IMPORTED_TABLE
 from services.portal.features.scoring.score_column import AGREED, OWN
 from services.portal.features.workspace.routes import plan_draft
 from services.units import queries as units
-from thidua.contracts.rulebook import ScoringTableV4
+from thidua.contracts.rulebook import ScoringTableV5
 from thidua.deciding._points import is_measured
 from thidua.excel.rules import Named
 from thidua.excel.wording import comparable
@@ -44,7 +46,7 @@ if TYPE_CHECKING:
     from services.portal.core.workspace.cells import Cell
     from services.portal.features.importing.score_layouts import Sheet
     from thidua.contracts.pledges import TargetV2
-    from thidua.contracts.rulebook import BonusItem, CriterionV3
+    from thidua.contracts.rulebook import AdjustmentItem, CriterionV3
 
 _FINEST_STEP: Final = Decimal("0.01")
 _COMPUTED_SCORING: Final = ("ladder", "bands", "evidence", "target", "exempt")
@@ -88,20 +90,20 @@ def _check_titles(year: YearEditor, tables: Sequence[Table]) -> None:
     )
 
 
-def _drafted_table(year: YearEditor) -> ScoringTableV4 | None:
+def _drafted_table(year: YearEditor) -> ScoringTableV5 | None:
     """Return the year's scoring table. One that is only in the draft counts, even if the year cannot be opened yet."""
     imported, reused = year.cells.get(IMPORTED_TABLE), year.cells.get("quy-che/nhu-nam-truoc")
     recorded = year.request.ledger.shared_cycle_state(year.cycle).rulebook
     rulebook = year.frame.rulebook
     if imported and imported.value and rulebook == recorded:
         with suppress(ValidationError):
-            return ScoringTableV4.model_validate_json(imported.text)
+            return ScoringTableV5.model_validate_json(imported.text)
     if rulebook is None and reused and reused.value:
         rulebook = year.ledger.shared_cycle_state(year.frame.before).rulebook
     return rulebook.scoring if rulebook else None
 
 
-def _read_table(year: YearEditor, source: CriteriaOutline) -> ScoringTableV4 | None:
+def _read_table(year: YearEditor, source: CriteriaOutline) -> ScoringTableV5 | None:
     """Return the scoring table of an outline. What a file cannot say stays as in the year's table, or else last year's."""
     reading = criteria.read_criteria(source)
     last_year = year.ledger.shared_cycle_state(year.frame.before).rulebook
@@ -125,14 +127,13 @@ def _read_table(year: YearEditor, source: CriteriaOutline) -> ScoringTableV4 | N
         "capped": reading.capped,
     }
     values |= {} if reading.bonus_cap is None else {"bonus_cap": reading.bonus_cap}
-    if reading.bonus_items:
-        values["bonus_items"] = _with_known_codes(
-            reading.bonus_items, earlier.bonus_items if earlier else ()
-        )
-        if any(item.points % values["step"] for item in reading.bonus_items):
+    if items := reading.adjustment_items:
+        known = [*earlier.adjustments.values()] if earlier else []
+        values |= item_fields(_with_known_codes(items, known))
+        if any((x or 0) % values["step"] for item in items for x in (item.points, item.maximum)):
             values["step"] = _FINEST_STEP
     try:
-        return ScoringTableV4.model_validate_json(to_json(values, exclude_none=True))
+        return ScoringTableV5.model_validate_json(to_json(values, exclude_none=True))
     except ValidationError as error:
         if not source.account.doubts:
             fault = error.errors()[0]
@@ -150,26 +151,29 @@ def _read_table(year: YearEditor, source: CriteriaOutline) -> ScoringTableV4 | N
         return None
 
 
-def _with_known_codes(items: Sequence[BonusItem], earlier: Sequence[BonusItem]) -> list[BonusItem]:
-    """Return the bonus items with the codes of their namesakes in *earlier*, to which recorded bonuses refer."""
-    old = {comparable(item.name_vi): item.code for item in earlier}
-    used = set(old.values())
-    free = (code for number in count(1) if (code := f"muc-thuong-{number}") not in used)
-    return [
-        item.model_copy(update={"code": old.pop(comparable(item.name_vi), None) or next(free)})
-        for item in items
-    ]
+def _with_known_codes(
+    items: Sequence[AdjustmentItem], earlier: Sequence[AdjustmentItem]
+) -> list[AdjustmentItem]:
+    """Return the items with the codes of their namesakes in *earlier*, to which recorded points refer."""
+    old = {(item.kind, comparable(item.name_vi)): item.code for item in earlier}
+    used, result = {item.code for item in earlier}, []
+    for item in items:
+        codes = (f"{criteria.ITEM_STEMS[item.kind]}-{number}" for number in count(1))
+        free = next(code for code in codes if code not in used)
+        used.add(code := old.pop((item.kind, comparable(item.name_vi)), free))
+        result.append(item.model_copy(update={"code": code}))
+    return result
 
 
-def _replacing(year: YearEditor, key: str, value: str, rows: str) -> list[DraftChange]:
+def _replacing(year: YearEditor, key: str, value: str, *rows: str) -> list[DraftChange]:
     """Return the changes that put a whole table into the draft, and drop the edits of its former *rows*."""
     return [*((other,) for other in year.draft if other.startswith(rows)), (key, value)]
 
 
-def _table_changes(year: YearEditor, table: ScoringTableV4) -> list[DraftChange]:
+def _table_changes(year: YearEditor, table: ScoringTableV5) -> list[DraftChange]:
     recorded = year.request.ledger.shared_cycle_state(year.cycle).rulebook
     text = table.model_dump_json(exclude_none=True, exclude_unset=True)
-    changes = _replacing(year, IMPORTED_TABLE, text, "tieu-chi/")
+    changes = _replacing(year, IMPORTED_TABLE, text, "tieu-chi/", f"{ITEMS}/")
     is_same = recorded is not None and recorded.scoring.model_dump() == table.model_dump()
     return [*changes[:-1], (IMPORTED_TABLE,)] if is_same else changes
 
@@ -184,29 +188,38 @@ def _preview_scoring_table(year: YearEditor, account: Account) -> Preview:
     for line in table.criteria:
         rows += [(line.section,)] if line.section else []
         rows.append((line.code, line.name_vi, _points(year, line.maximum), line.guidance or ""))
-    rows += [(year.t("Điểm thưởng", "Bonus points"),)] * bool(table.bonus_items)
-    rows += (
-        (
-            "",
-            item.name_vi,
-            _points(year, item.points * item.times),
-            f"{item.times} × {_points(year, item.points)}" * (item.times > 1),
-        )
-        for item in table.bonus_items
-    )
+    rows += _item_rows(year, table)
+    classes = read_classes(account)
+    rows += [(year.t("Xếp loại", "Classes"),)] * bool(classes)
+    rows += (("", one.name_vi, "", f"≥ {format_value('number', one.least)}") for one in classes)
     return Preview(
         _table_figures(year, table),
         [Word("Số", "No."), NAME.label, MAXIMUM.label, GUIDANCE.label],
         rows,
-        {year.cycle: _table_changes(year, table)},
+        {year.cycle: [*_table_changes(year, table), *class_changes(year, classes)]},
     )
+
+
+def _item_rows(year: YearEditor, table: ScoringTableV5) -> Iterator[tuple[str, ...]]:
+    t = year.t
+    headings = {"bonus": t("Điểm thưởng", "Bonus points"), "minus": t("Điểm trừ", "Minus points")}
+    for kind, items in groupby(table.adjustments.values(), lambda item: item.kind):
+        yield (headings[kind],)
+        for item in items:
+            each, most = (_points(year, x) if x else "" for x in (item.points, item.maximum))
+            rule = (
+                t(f"Mỗi lần {each} điểm", f"{each} points each time")
+                if each
+                else t(f"Chấm từ 0 đến {most} điểm", f"Any points up to {most}")
+            )
+            yield "", item.name_vi, most, rule
 
 
 def _points(year: YearEditor, points: Decimal) -> str:
     return year.formatter.points(str(points))
 
 
-def _table_figures(year: YearEditor, table: ScoringTableV4) -> list[tuple[Word, object]]:
+def _table_figures(year: YearEditor, table: ScoringTableV5) -> list[tuple[Word, object]]:
     figures: list[tuple[Word, object]] = [
         (Word("Tiêu chí được chấm", "Scored criteria"), len(table.lines)),
         (Word("Tổng điểm chuẩn", "Total"), _points(year, table.total)),
@@ -366,7 +379,7 @@ def _add_recorded_points(year: YearEditor, scores: Scores) -> None:
 
 def _table_for_scores(
     year: YearEditor, account: Account, sheets: Sequence[Sheet]
-) -> tuple[ScoringTableV4 | None, bool]:
+) -> tuple[ScoringTableV5 | None, bool]:
     """Return the scoring table to read the scores with, and whether it comes from the file."""
     table, source, lock = (
         _drafted_table(year),
@@ -401,6 +414,7 @@ def _table_for_scores(
 
 def _permitted_values(year: YearEditor, scores: Scores) -> Iterator[DraftChange]:
     """Yield the values that the signer may change, and say why the others are left out."""
+    extras = {BONUS, MINUS, *scores.table.adjustments}
     for key, (value, source) in scores.entries.items():
         side, unit, name = key.split("/")
         cell, text = (
@@ -415,7 +429,7 @@ def _permitted_values(year: YearEditor, scores: Scores) -> Iterator[DraftChange]
         claim = scores.entries.get(f"{OWN}/{unit}/{name}")
         # No bonus is the same as a blank, unless it answers a claim or replaces a figure.
         is_blank = (
-            (name in {BONUS, MINUS} or any(item.code == name for item in scores.table.bonus_items))
+            name in extras
             and not value
             and not (cell and cell.text)
             and not (claim and claim.value)

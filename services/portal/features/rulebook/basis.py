@@ -28,7 +28,7 @@ class Basis:
         self.regulation = regulation_in_force(year.registry, Frame(year.cycle))
         self.last_year = regulation_in_force(year.registry, Frame(frame.before))
         self.rulebook = year.recorded.find(
-            u.RulebookAdoptedV4, version=frame.rulebook.version if frame.rulebook else 1
+            u.RulebookAdoptedV5, version=frame.rulebook.version if frame.rulebook else 1
         )
         is_set_up = self.regulation is not None and frame.opened
         self.is_starting = year.is_editing and not lock and not is_set_up

@@ -105,7 +105,7 @@ def initial_rules(
                 (candidate for candidate in (year, year - 1) if candidate in registry.papers), None
             )
             return _initial_dossier_checklist(task, offered, before)
-        case u.RulebookAdoptedV4() as offered:
+        case u.RulebookAdoptedV5() as offered:
             return _initial_rulebook(ledger, task, offered)
         case u.HonourRulesSetV2(unit=office, year=year):
             rules = honour_rules_for(registry, office, year, ledger.folds["units"].version())
@@ -293,7 +293,7 @@ _BY_ARTICLE_84: Final = Word(
 
 
 def _initial_rulebook(
-    ledger: Ledger, task: Task, offered: u.RulebookAdoptedV4
+    ledger: Ledger, task: Task, offered: u.RulebookAdoptedV5
 ) -> InitialRulesFormState:
     frame = ledger.shared_cycle_state(task.offer.subject)
     rulebooks = {

@@ -17,8 +17,9 @@ from services.portal.features.rulebook.further_rules import (
     TieCells,
     with_share,
 )
+from services.portal.features.rulebook.item_cells import ItemCells
 from thidua.contracts import units as u
-from thidua.contracts.rulebook import ScoringTableV4
+from thidua.contracts.rulebook import ScoringTableV5
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -28,7 +29,7 @@ if TYPE_CHECKING:
     from services.portal.features.rulebook.basis import Basis
 
 IMPORTED_TABLE: Final = "quy-che/bang-diem"
-"""The cell that holds an imported scoring table: the JSON of a ``ScoringTableV4``. Keys below ``tieu-chi/`` edit its rows."""
+"""The cell that holds an imported scoring table: the JSON of a ``ScoringTableV5``. Keys below ``tieu-chi/`` edit its rows."""
 _FINEST_STEP: Final = Decimal("0.01")
 
 
@@ -79,6 +80,7 @@ class RulebookCells:
         self._scoring = {"criteria": [], "step": _FINEST_STEP, **self._rules["scoring"]}
         self._scoring |= self._imported_table(year)
         self.criteria = CriteriaCells(year, self._scoring, cell, self.lock)
+        self.items = ItemCells(year, self._scoring, cell, self.lock)
         self._questions = list(self._question_cells(year))
         self.settings: Settings | None = None
         self.further: list[Cell] = []
@@ -130,14 +132,18 @@ class RulebookCells:
     def _imported_table(self, year: YearEditor) -> dict[str, Any]:
         t = year.t
         cell = self._cell(year, IMPORTED_TABLE, "data", t("Bảng chấm điểm", "Scoring table"), None)
-        table = None if cell.value is None else year.build([cell], ScoringTableV4, cell.value)
+        table = None if cell.value is None else year.build([cell], ScoringTableV5, cell.value)
         if table is None:
             return {}
         count, total = len(table.lines), format_value("number", table.total)
         cell.options = {
             cell.text: t(f"{count} tiêu chí, {total} điểm", f"{count} criteria, {total} points")
         }
-        return {"capped": (), **table.model_dump(exclude_none=True, exclude_unset=True)}
+        return {
+            "capped": (),
+            "adjustment_items": (),
+            **table.model_dump(exclude_none=True, exclude_unset=True),
+        }
 
     def _question_cells(self, year: YearEditor) -> Iterator[_Question]:
         """Yield the questions, which follow the titles' quotas and the organisation. A copy of last year's follows what has changed since."""
@@ -248,7 +254,7 @@ class RulebookCells:
             message = Word("Hãy nhập bảng chấm điểm trước.", "Enter the scoring table first.")
             yield Fault(changed[0], message)
             return
-        scoring = self._scoring | self.criteria.values()
+        scoring = self._scoring | self.criteria.values() | self.items.values()
         scoring |= {"step": settings.step.value, "bonus_cap": settings.cap.value}
         named = {
             "group": {line["group"] for line in scoring["criteria"]},
@@ -280,7 +286,7 @@ class RulebookCells:
         is_source = old is None or old.event.document == old.data.basis
         yield Fact(
             [*self._cells, basis.day, self._document, *copies],
-            u.RulebookAdoptedV4,
+            u.RulebookAdoptedV5,
             OFFICER,
             self._further.applied_to(values),
             old,

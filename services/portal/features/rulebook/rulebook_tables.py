@@ -32,6 +32,7 @@ def rulebook_tables(year: YearEditor, rulebook: RulebookCells) -> Iterator[Table
         [[*map(Heading, (t("Số", "No."), *criteria.labels))]],
         links=[] if rulebook.lock else [link],
     )
+    yield from rulebook.items.tables(year)
     if cells := [*([rulebook.reuse] if rulebook.reuse else []), *(rulebook.settings or ())]:
         yield fields(t("Quy chế của Cụm", "The cluster's rules"), *cells)
     if rulebook.further:

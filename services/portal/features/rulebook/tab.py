@@ -10,6 +10,7 @@ from services.portal.core.workspace.editor import AUTHORITY
 from services.portal.core.workspace.facts import Fact
 from services.portal.core.workspace.tabs import Part, Tab
 from services.portal.features.rulebook.basis import Basis
+from services.portal.features.rulebook.class_cells import ClassCells
 from services.portal.features.rulebook.member_table import member_part
 from services.portal.features.rulebook.officer_cells import OfficerCells
 from services.portal.features.rulebook.organisation_table import OrganisationCells
@@ -49,6 +50,13 @@ def _parts(year: YearEditor) -> Iterator[Part]:
         "rulebook",
         rulebook.facts() if year.frame.opened else (),
         lambda: rulebook_tables(year, rulebook),
+        place=2,
+    )
+    classes = ClassCells(year, basis, keeps_last_year=bool(rulebook.reuse and rulebook.reuse.value))
+    yield Part(
+        "classes",
+        classes.facts() if year.frame.opened else (),
+        lambda: classes.tables(year),
         place=2,
     )
 

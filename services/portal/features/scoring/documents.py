@@ -37,7 +37,7 @@ if TYPE_CHECKING:
     from services.reporting.projections.scoring.ranking import RankedUnit, Ranking
     from services.reporting.projections.scoring.score_queries import Scores
     from services.reporting.rows import Row
-    from thidua.contracts.rulebook import CriterionV3, ScoringTableV4
+    from thidua.contracts.rulebook import CriterionV3, ScoringTableV5
 
 _POINT_COLUMNS: Final = {
     "self_score": Column("Tự chấm", 17, figures=True),
@@ -101,14 +101,14 @@ def self_score_sheet(facts: DocumentData) -> OfficialDocument | None:
     )  # fmt: skip
 
 
-def _subtotal(table: ScoringTableV4, criterion: CriterionV3, parts: dict[str, Decimal]) -> Decimal:
+def _subtotal(table: ScoringTableV5, criterion: CriterionV3, parts: dict[str, Decimal]) -> Decimal:
     """Return the points of a criterion or heading. The caps of the headings above it do not apply."""
     capped = tuple(code for code in table.capped if code not in parents(criterion.code))
     return table.model_copy(update={"capped": capped}).sum_points(parts)
 
 
 def _self_score_totals(
-    facts: DocumentData, table: ScoringTableV4, own: Scores
+    facts: DocumentData, table: ScoringTableV5, own: Scores
 ) -> list[tuple[str, ...]]:
     """Return the last rows of a self-score sheet: the sum, its scaling, the bonus claims and the total."""
     points, score = facts.formatter.points, read_self_scores(facts.read, facts.cycle).get(own.unit)
@@ -120,11 +120,11 @@ def _self_score_totals(
     if score and own.claims:
         cap = "" if table.bonus_cap is None else points(str(table.bonus_cap))
         rows.append(("", "Điểm thưởng đề nghị", cap, points(str(score.bonus)), ""))
-    items = {item.code: item for item in table.bonus_items}
+    items = table.adjustments
     for claim in own.claims:
         item, reason = items.get(claim["adjustment"]), claim["reason"]
         name = item.name_vi if item else "Thành tích khác" if reason in _NO_REASON else reason
-        most = points(str(item.points * item.times)) if item else ""
+        most = points(str(item.maximum)) if item and item.maximum else ""
         note = "" if reason in {name, *_NO_REASON} else reason
         rows.append(("–", name, most, points(claim["points"]), note))
     note = "Đã quy đổi" if own.exempt else ""
@@ -140,7 +140,7 @@ def _describe_criterion(facts: DocumentData, criterion: CriterionV3) -> str:
     return f"{criterion.name_vi} ({details})" if details else criterion.name_vi
 
 
-def _score_scaling_note(facts: DocumentData, table: ScoringTableV4, unit: str) -> list[Paragraph]:
+def _score_scaling_note(facts: DocumentData, table: ScoringTableV5, unit: str) -> list[Paragraph]:
     """Return a note on how the unit's total is scaled when some scoring criteria do not apply to it."""
     exempt = ", ".join(code for code in table.lines if code not in table.criteria_for_unit(unit))
     own, total = (
@@ -381,7 +381,7 @@ def _adjustment_entries(
 ) -> Iterator[tuple[str, str, Decimal]]:
     """Yield the kind, the reason and the points of a unit's adjustments, and of what the cap or a later decision changed."""
     formatter, table = facts.formatter, facts.rulebook.rules.scoring if facts.rulebook else None
-    names = {item.code: item.name_vi for item in table.bonus_items} if table else {}
+    names = {item.code: item.name_vi for item in table.adjustments.values()} if table else {}
     items = {
         row["position"]: names.get(row["adjustment"])
         for row in facts.read.rows(adjustments, cycle=facts.cycle, unit=line.unit)
@@ -392,13 +392,13 @@ def _adjustment_entries(
             is_later = ranked.outdated and each["position"] >= ranked.position
             if each["kind"] not in grounds or is_later or not Decimal(each["points"]):
                 continue
-            reason = each["reason"]
+            reason, item = each["reason"], items.get(each["position"])
             if reason in _NO_REASON:
                 what = f"{facts.unit_full_name(line.unit)}: {formatter.label('ground', each['kind'])} {formatter.points(each['points'])}"
-                reason = facts.details.line(
+                reason = item or facts.details.line(
                     f"ly-do-{line.unit}-{each['kind']}", f"Lý do: {what}", ""
                 )
-            texts = dict.fromkeys(filter(None, (items.get(each["position"]), reason)))
+            texts = dict.fromkeys(filter(None, (item, reason)))
             rest -= Decimal(each["points"])
             is_deduction = each["kind"] == "deduction"
             giver = f" ({formatter.label('ground', 'deduction')})" if is_deduction else ""

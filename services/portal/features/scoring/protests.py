@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.desk.tasks import Task
     from services.reporting.snapshot import ReadSnapshot
-    from thidua.contracts.units import RulebookAdoptedV4
+    from thidua.contracts.units import RulebookAdoptedV5
 
 
 class ContestableScore(NamedTuple):
@@ -65,7 +65,7 @@ def point_adjustments(
     ]
 
 
-def score_sheet_total(data: Mapping[str, Any], rulebook: RulebookAdoptedV4 | None) -> str | None:
+def score_sheet_total(data: Mapping[str, Any], rulebook: RulebookAdoptedV5 | None) -> str | None:
     """Return the total points of a score sheet, or ``None`` for any other event."""
     marks = data.get("marks")
     if not isinstance(marks, list) or not all("criterion" in mark for mark in marks):

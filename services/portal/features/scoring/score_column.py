@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.core.workspace.cells import Cell, format_value, stored_file
-from services.portal.core.workspace.editor import OFFICER
+from services.portal.core.workspace.editor import ANSWER_LENGTH, OFFICER
 from services.portal.core.workspace.facts import Answer, Fact, Fault
 from services.units import queries as units
 from thidua.contracts import scoring as s
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.workspace.editor import YearEditor
     from services.portal.core.workspace.recorded import Version
-    from thidua.contracts.rulebook import CriterionV3, ScoringTableV4
+    from thidua.contracts.rulebook import CriterionV3, ScoringTableV5
 
 OWN, AGREED = "tu-cham", "cum-cham"
 """A cell's key is one of these, the unit, and the code of a criterion or the name of a bonus or penalty."""
@@ -28,7 +28,7 @@ _LATER_DECISIONS: Final = frozenset({"protest", "review"})
 
 
 class AdjustmentRow(NamedTuple):
-    """A row of bonus or minus points; *name* identifies it in the events, and *maximum* limits a fixed item."""
+    """A row of bonus or minus points; *name* identifies it in the events, and *maximum* limits an item of the table."""
 
     name: str
     kind: str
@@ -77,7 +77,7 @@ def _prescribed_points(
 
 
 def _misfits(
-    table: ScoringTableV4,
+    table: ScoringTableV5,
     lines: Mapping[str, CriterionV3],
     cells: Mapping[str, Cell],
     *,
@@ -104,7 +104,7 @@ class Sheet:
     A measured criterion's cell takes the measured value, and one for punctuality has no cell.
     """
 
-    def __init__(self, year: YearEditor, table: ScoringTableV4, unit: str, scored_on: Cell) -> None:
+    def __init__(self, year: YearEditor, table: ScoringTableV5, unit: str, scored_on: Cell) -> None:
         t, old = year.t, year.recorded.find(u.ScoreSheetSubmittedV3, unit=unit)
         self.old, self._table, self._unit, self._lines = (
             old,
@@ -237,7 +237,7 @@ class Sheet:
 class AgreedScores:
     """The cluster's scores for a unit, by criterion. A score that came from a cross-check is changed by the cluster's correction."""
 
-    def __init__(self, year: YearEditor, table: ScoringTableV4, unit: str, scored_on: Cell) -> None:
+    def __init__(self, year: YearEditor, table: ScoringTableV5, unit: str, scored_on: Cell) -> None:
         t, old = year.t, year.recorded.find(s.ScoresAgreed, unit=unit)
         self.old, self._table, self._unit, self._lines = (
             old,
@@ -372,7 +372,10 @@ class Adjustment:
             own_lock if claim else lock and (own_lock if self.claim.key else lock),
             version=first,
         )
-        self._reason = Cell(label=self.note.label, value=self.note.value or row.label)
+        # An item's name can be too short for a reason.
+        general = "Điểm thưởng" if row.kind == "bonus" else "Điểm trừ"
+        usual = row.label if len(row.label) >= ANSWER_LENGTH.start else general
+        self._reason = Cell(label=self.note.label, value=self.note.value or usual)
         self._given_reason = year.copy(
             f"ly-do-diem/{key}",
             "line",
@@ -436,7 +439,7 @@ class ScoreColumn:
     def __init__(
         self,
         year: YearEditor,
-        table: ScoringTableV4,
+        table: ScoringTableV5,
         unit: str,
         rows: list[AdjustmentRow],
         scored_on: Cell,

@@ -34,7 +34,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from services.portal.core.workspace.editor import YearEditor
-    from thidua.contracts.rulebook import CriterionV3, ScoringTableV4
+    from thidua.contracts.rulebook import CriterionV3, ScoringTableV5
 
 
 class _Points(NamedTuple):
@@ -87,7 +87,7 @@ def _own_points(column: ScoreColumn) -> dict[str, Decimal]:
 
 def score_grid(
     year: YearEditor,
-    table: ScoringTableV4,
+    table: ScoringTableV5,
     adjustments: list[AdjustmentRow],
     columns: list[ScoreColumn],
 ) -> Table:
@@ -145,7 +145,10 @@ def score_grid(
         pair = partial(_bonus_cells, table, adjustments)
         heading = t("Phần điểm thưởng", "Bonus")
         rows.append(row(heading, table.bonus_cap, pair, style="section"))
+    penalties = [item for item in adjustments if item.kind == "minus"]
     for item in adjustments:
+        if len(penalties) > 1 and item is penalties[0]:
+            rows.append(row(t("Phần điểm trừ", "Minus"), None, _minus_cells, style="section"))
         most = table.bonus_cap if item.name == BONUS and not has_heading else item.maximum
         rows.append(row(item.label, most, partial(_adjustment_cells, item.name), item.name))
     earlier = find_ranking(year.request.read, year.frame.before)
@@ -221,7 +224,7 @@ def _hint(year: YearEditor, line: CriterionV3, *, is_single: bool) -> str:
     return f"{measured}{(is_single and line.guidance) or ''}"
 
 
-def _criterion_cells(table: ScoringTableV4, line: CriterionV3, one: _Points) -> tuple[Cell, Cell]:
+def _criterion_cells(table: ScoringTableV5, line: CriterionV3, one: _Points) -> tuple[Cell, Cell]:
     """Return a unit's two cells in a criterion's row; those of a heading show the sum of its rows."""
     column, code = one.column, line.code
     if code in column.own:
@@ -232,7 +235,7 @@ def _criterion_cells(table: ScoringTableV4, line: CriterionV3, one: _Points) -> 
     return _subtotals(table, code, below, one)
 
 
-def _section_criteria(table: ScoringTableV4, first: CriterionV3) -> list[str]:
+def _section_criteria(table: ScoringTableV5, first: CriterionV3) -> list[str]:
     """Return the scored criteria from *first* to the next section's heading, or to the end of the rows that contain it."""
     above = {line.code for line in table.criteria}.intersection(parents(first.code))
     following = takewhile(
@@ -242,7 +245,7 @@ def _section_criteria(table: ScoringTableV4, first: CriterionV3) -> list[str]:
     return [line.code for line in (first, *following) if line.code in table.lines]
 
 
-def _sum_within(table: ScoringTableV4, code: str, points: dict[str, Decimal]) -> Decimal | None:
+def _sum_within(table: ScoringTableV5, code: str, points: dict[str, Decimal]) -> Decimal | None:
     """Return the sum of *points* without the caps of the rows above *code*, or ``None`` if there are none."""
     capped = tuple(cap for cap in table.capped if cap not in parents(code))
     within = table if capped == table.capped else table.model_copy(update={"capped": capped})
@@ -250,7 +253,7 @@ def _sum_within(table: ScoringTableV4, code: str, points: dict[str, Decimal]) ->
 
 
 def _subtotals(
-    table: ScoringTableV4, code: str, codes: list[str], one: _Points
+    table: ScoringTableV5, code: str, codes: list[str], one: _Points
 ) -> tuple[Cell, Cell]:
     own, agreed = (
         number_cell(_sum_within(table, code, {key: points[key] for key in codes if key in points}))
@@ -260,17 +263,21 @@ def _subtotals(
 
 
 def _bonus_cells(
-    table: ScoringTableV4, adjustments: list[AdjustmentRow], one: _Points
+    table: ScoringTableV5, adjustments: list[AdjustmentRow], one: _Points
 ) -> tuple[Cell, Cell]:
     claimed = _self_score(table, adjustments, one).bonus
     return number_cell(claimed or None), number_cell((one.line and one.line.bonus) or None)
+
+
+def _minus_cells(one: _Points) -> tuple[Cell, Cell]:
+    return Cell(), number_cell((one.line and one.line.minus) or None)
 
 
 def _adjustment_cells(name: str, one: _Points) -> tuple[Cell, Cell]:
     return one.column.own.get(name) or Cell(), one.column.agreed[name]
 
 
-def _self_score(table: ScoringTableV4, adjustments: list[AdjustmentRow], one: _Points) -> SelfScore:
+def _self_score(table: ScoringTableV5, adjustments: list[AdjustmentRow], one: _Points) -> SelfScore:
     claims = (one.column.own[row.name].value for row in adjustments if row.kind == "bonus")
     return self_score(table, one.column.unit, one.own, filter(None, claims))
 

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.workspace.editor import YearEditor
     from services.portal.core.workspace.tabs import Note
-    from thidua.contracts.rulebook import ScoringTableV4
+    from thidua.contracts.rulebook import ScoringTableV5
 
 SCORED_ON, CLOSED_ON = "diem/ngay-cham", "diem/ngay-chot"
 
@@ -92,11 +92,11 @@ def _has_new_record(year: YearEditor, column: ScoreColumn) -> bool:
     )
 
 
-def _adjustment_rows(year: YearEditor, table: ScoringTableV4) -> list[AdjustmentRow]:
-    """Return a row for each fixed bonus item, for other bonus and minus points, and for each further name in the log."""
+def _adjustment_rows(year: YearEditor, table: ScoringTableV5) -> list[AdjustmentRow]:
+    """Return a row for each item of the table, for other bonus and minus points, and for each further name in the log."""
     rows = {
-        item.code: AdjustmentRow(item.code, "bonus", item.name_vi, item.points * item.times)
-        for item in table.bonus_items
+        item.code: AdjustmentRow(item.code, item.kind, item.name_vi, item.maximum)
+        for item in table.adjustments.values()
     }
     rows[BONUS] = AdjustmentRow(BONUS, "bonus", year.t("Điểm thưởng", "Bonus points"))
     rows[MINUS] = AdjustmentRow(MINUS, "minus", year.t("Điểm trừ", "Minus points"))
@@ -148,7 +148,7 @@ def _notes(year: YearEditor, columns: list[ScoreColumn]) -> Iterator[Note]:
 
 
 def _evidence_table(
-    year: YearEditor, table: ScoringTableV4, rows: list[AdjustmentRow], columns: list[ScoreColumn]
+    year: YearEditor, table: ScoringTableV5, rows: list[AdjustmentRow], columns: list[ScoreColumn]
 ) -> list[Table]:
     """Return the files of the unit that is shown alone at the desk. A column of the grid would not fit on a phone."""
     t = year.t

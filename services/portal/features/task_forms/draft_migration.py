@@ -18,7 +18,7 @@ from services.portal.features.secret_ballots.secret_drafts import ELECTION_DRAFT
 from services.reporting.projections.rulebook.rules import find_rulebook
 from thidua.contracts import EventData
 from thidua.contracts.pledges import PledgeDraftedV3
-from thidua.contracts.units import RulebookAdoptedV4
+from thidua.contracts.units import RulebookAdoptedV5
 from thidua.words.fields import field_words
 
 if TYPE_CHECKING:
@@ -36,7 +36,7 @@ _CONTROL_FIELDS: Final = frozenset(
     {EDIT_FIELD, PREVIOUS_INPUT_FIELD, SANDBOX_TIME, DRAFT_FIELD, LEFTOVERS_FIELD}
 )
 _VERSION_FIELDS: Final = ("rulebook", "ranking", "version")
-_NUMBERED_DOCUMENTS: Final = frozenset({RulebookAdoptedV4.word(), PledgeDraftedV3.word()})
+_NUMBERED_DOCUMENTS: Final = frozenset({RulebookAdoptedV5.word(), PledgeDraftedV3.word()})
 """The events whose ``version`` numbers the event itself; the task for the next version is a different one."""
 _CRITERION: Final = "criterion"
 _ALWAYS_SUBMITTED: Final = frozenset({"line", "text", "lines", "whole", "number", "day", "moment"})

@@ -196,9 +196,9 @@ def _on_regulation_withdrawn(
         rows.delete(regulations, entry.subject, item.year)
 
 
-@RULES.on(u.RulebookAdoptedV4)
+@RULES.on(u.RulebookAdoptedV5)
 def _on_rulebook_adopted(
-    entry: ProjectedEntry, data: u.RulebookAdoptedV4, rows: BufferedRows
+    entry: ProjectedEntry, data: u.RulebookAdoptedV5, rows: BufferedRows
 ) -> None:
     rows.put(
         rulebooks,
@@ -216,7 +216,7 @@ class Rulebook:
     """One version of a cluster's rulebook, with the time, hash and log position of its adoption."""
 
     version: int
-    rules: u.RulebookAdoptedV4
+    rules: u.RulebookAdoptedV5
     rx: str
     hash: str
     position: int
@@ -280,7 +280,7 @@ def find_rulebook(read: ReadSnapshot, cycle: str, version: int | None = None) ->
 
 def parse_rulebook(row: Row) -> Rulebook:
     """Return the rulebook that a row stores."""
-    rules = u.RulebookAdoptedV4.model_validate_json(row["body"])
+    rules = u.RulebookAdoptedV5.model_validate_json(row["body"])
     return Rulebook(row["version"], rules, row["rx"], row["hash"], row["position"])
 
 

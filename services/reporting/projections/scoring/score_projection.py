@@ -161,9 +161,9 @@ def _on_score_sheet_submitted(
     )
 
 
-@SCORES.on(u.RulebookAdoptedV4, fills=False)
+@SCORES.on(u.RulebookAdoptedV5, fills=False)
 def _on_rulebook_adopted(
-    entry: ProjectedEntry, data: u.RulebookAdoptedV4, rows: BufferedRows
+    entry: ProjectedEntry, data: u.RulebookAdoptedV5, rows: BufferedRows
 ) -> None:
     for sheet in rows.where(sheets, cycle=entry.subject) if entry.correction else ():
         total = _self_total(data.model_dump_json(), sheet["unit"], sheet["marks"])
@@ -180,7 +180,7 @@ def _self_total(rulebook: str | None, unit: str, marks: Mapping[str, Any]) -> st
 
 @lru_cache(maxsize=32)
 def _scoring_table(rulebook: str) -> ScoringTableV4:
-    return u.RulebookAdoptedV4.model_validate_json(rulebook).scoring
+    return u.RulebookAdoptedV5.model_validate_json(rulebook).scoring
 
 
 @SCORES.on_withdrawn(u.CrossCheckPlanned)

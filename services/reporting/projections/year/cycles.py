@@ -91,7 +91,7 @@ CYCLES = Projection(
 CYCLES.delete_when_withdrawn(u.UnitSuspended, suspensions)
 
 MILESTONES: Final[dict[type[EventData], str]] = {
-    u.RulebookAdoptedV4: "rulebook",
+    u.RulebookAdoptedV5: "rulebook",
     p.PledgeOpened: "pledge-opened",
     p.PledgeContinued: "pledge-continued",
     p.PledgeConcluded: "pledge-concluded",

@@ -30,7 +30,7 @@ from thidua.contracts.rulebook import (
     Ladder,
     Question,
     Requirements,
-    ScoringTableV4,
+    ScoringTableV5,
     TieRule,
     VotingRules,
     parents,
@@ -55,7 +55,7 @@ _TOTAL_POINTS: Final = Decimal(100)
 _MORE_THAN_HALF: Final = Share(num=1, den=2, op="more-than")
 _MINIMAL_RULEBOOK: Final = {
     "basis": TEXT,
-    "scoring": ScoringTableV4(
+    "scoring": ScoringTableV5(
         total=_TOTAL_POINTS,
         step=Decimal("0.5"),
         criteria=(CriterionV3(code="I", group="I", name_vi=TEXT, maximum=_TOTAL_POINTS),),
@@ -77,7 +77,7 @@ _MINIMAL_RULEBOOK: Final = {
 """Fields of the minimal valid rulebook, used to prefill the form for a cluster that has never had one."""
 
 
-def validate_rulebook_adopted_event(data: u.RulebookAdoptedV4, context: CycleContext) -> Judgement:
+def validate_rulebook_adopted_event(data: u.RulebookAdoptedV5, context: CycleContext) -> Judgement:
     """
     Validate a cluster's rulebook.
 
@@ -107,6 +107,7 @@ def validate_rulebook_adopted_event(data: u.RulebookAdoptedV4, context: CycleCon
     error = (
         _find_table_error(data.scoring, context.version)
         or _find_cap_or_bonus_error(data.scoring)
+        or _find_item_error(data.scoring)
         or _find_exemption_error(data.scoring, context)
         or _find_tie_break_error(data.ties, data.scoring)
         or _find_voting_error(data, context)
@@ -118,7 +119,7 @@ def validate_rulebook_adopted_event(data: u.RulebookAdoptedV4, context: CycleCon
 
 
 def _check_existing_scores_remain_valid(
-    data: u.RulebookAdoptedV4, context: CycleContext
+    data: u.RulebookAdoptedV5, context: CycleContext
 ) -> Refused | None:
     """
     Refuse a change to the rules that the ranking or the score sheets are based on.
@@ -149,11 +150,11 @@ def _check_existing_scores_remain_valid(
     return None
 
 
-def _tie_break_criteria(rulebook: u.RulebookAdoptedV4) -> list[tuple[str, str | None]]:
+def _tie_break_criteria(rulebook: u.RulebookAdoptedV5) -> list[tuple[str, str | None]]:
     return [(rule.by, rule.group) for rule in rulebook.ties]
 
 
-def _scores_match_scoring_table(context: CycleContext, table: ScoringTableV4, unit: str) -> bool:
+def _scores_match_scoring_table(context: CycleContext, table: ScoringTableV5, unit: str) -> bool:
     """Return whether the score sheet and the cross-check of *unit* would be accepted under *table*."""
     scores = context.cycle.cross_checked_scores(unit)
     checked = {score.criterion: score.points for score in scores if score.points is not None}
@@ -170,7 +171,7 @@ def _scores_match_scoring_table(context: CycleContext, table: ScoringTableV4, un
     )
 
 
-def _check_criterion_point_sums(table: ScoringTableV4) -> Refused | None:
+def _check_criterion_point_sums(table: ScoringTableV5) -> Refused | None:
     """Refuse a scoring table whose criteria do not add up to its total or to their parent headings."""
     maxima = {code: line.maximum for code, line in table.lines.items()}
     for criterion in table.criteria:
@@ -181,7 +182,7 @@ def _check_criterion_point_sums(table: ScoringTableV4) -> Refused | None:
     return None if actual == table.total else _wrong_sum_refusal(table.total, actual, "total")
 
 
-def _sum_within(table: ScoringTableV4, heading: str, points: dict[str, Decimal]) -> Decimal:
+def _sum_within(table: ScoringTableV5, heading: str, points: dict[str, Decimal]) -> Decimal:
     """Return the sum of the *points* below a *heading*, ignoring the caps of the headings above it."""
     capped = tuple(code for code in table.capped if code not in parents(heading))
     return table.model_copy(update={"capped": capped}).sum_points(points)
@@ -193,7 +194,7 @@ def _wrong_sum_refusal(expected: Decimal, actual: Decimal, of: str) -> Refused:
     )
 
 
-def _find_table_error(table: ScoringTableV4, version: int) -> str | None:
+def _find_table_error(table: ScoringTableV5, version: int) -> str | None:
     """Return a description of the first error in the scoring table, or ``None``; sums are checked separately."""
     version = min(version, max(MAX_GROUPS))
     if table.step <= ZERO:
@@ -243,7 +244,7 @@ def _find_criterion_error(criterion: CriterionV3, step: Decimal, *, heading: boo
     )
 
 
-def _find_cap_or_bonus_error(table: ScoringTableV4) -> str | None:
+def _find_cap_or_bonus_error(table: ScoringTableV5) -> str | None:
     headings = {criterion.code for criterion in table.criteria} - table.lines.keys()
     if stray := [code for code in table.capped if code not in headings]:
         return Fact.CRITERION_FAULT(stray[0], Fact.CAP_WITHOUT_ROWS)
@@ -255,7 +256,21 @@ def _find_cap_or_bonus_error(table: ScoringTableV4) -> str | None:
     return None
 
 
-def _find_exemption_error(table: ScoringTableV4, context: CycleContext) -> str | None:
+def _find_item_error(table: ScoringTableV5) -> str | None:
+    codes = {item.code for item in table.bonus_items}
+    for item in table.adjustment_items:
+        if item.code in codes:
+            return Fact.ITEM_STANDS_TWICE(item.code)
+        codes.add(item.code)
+        figures = [one for one in (item.points, item.maximum) if one is not None]
+        if any(one <= ZERO or one % table.step for one in figures):
+            return Fact.ITEM_OFF_STEP(item.name_vi)
+        if figures != sorted(figures):
+            return Fact.ITEM_ABOVE_MAXIMUM(item.name_vi)
+    return None
+
+
+def _find_exemption_error(table: ScoringTableV5, context: CycleContext) -> str | None:
     for criterion in table.criteria:
         for unit in criterion.exempt:
             if unit not in context.registry.units:
@@ -305,7 +320,7 @@ def _find_score_bands_error(bands: tuple[Band, ...]) -> str | None:
     return None
 
 
-def _find_tie_break_error(ties: tuple[TieRule, ...], table: ScoringTableV4) -> str | None:
+def _find_tie_break_error(ties: tuple[TieRule, ...], table: ScoringTableV5) -> str | None:
     """Return a description of the first error in the tie-break rules, or ``None``."""
     if twice := first_duplicate(tuple((rule.by, rule.group) for rule in ties)):
         return Fact.TIE_STEP_STANDS_TWICE(twice[0])
@@ -327,7 +342,7 @@ def _find_tie_break_error(ties: tuple[TieRule, ...], table: ScoringTableV4) -> s
     return None
 
 
-def _find_voting_error(data: u.RulebookAdoptedV4, context: CycleContext) -> str | None:
+def _find_voting_error(data: u.RulebookAdoptedV5, context: CycleContext) -> str | None:
     voting = data.voting
     if not _is_threshold_reachable(voting.quorum):
         return Fact.QUORUM_OUT_OF_RANGE
@@ -372,7 +387,7 @@ def _is_threshold_reachable(share: Share) -> bool:
     return 0 < share.num <= share.den
 
 
-def _find_deadline_error(table: ScoringTableV4, context: CycleContext) -> str | None:
+def _find_deadline_error(table: ScoringTableV5, context: CycleContext) -> str | None:
     for code, criterion in table.lines.items():
         ladder = criterion.ladder
         if (
@@ -383,7 +398,7 @@ def _find_deadline_error(table: ScoringTableV4, context: CycleContext) -> str | 
     return None
 
 
-def _undo(cycle: Cycle, item: u.RulebookAdoptedV4) -> Cycle | None:
+def _undo(cycle: Cycle, item: u.RulebookAdoptedV5) -> Cycle | None:
     return cycle if item.version == max(cycle.frame.rulebooks, default=0) else None
 
 
@@ -399,7 +414,7 @@ def _available_rulebook_actions(context: CycleContext) -> Iterator[Offer]:
     current = context.shared_cycle_state.rulebook
     version = 1 if current is None else current.version + 1
     new_fields = {"version": version, "adopted_on": context.day}
-    input_fields = frozenset(u.RulebookAdoptedV4.model_fields) - {"version"}
+    input_fields = frozenset(u.RulebookAdoptedV5.model_fields) - {"version"}
     for base in (current, context.before.rulebook):
         if base is not None:
             adopted = base.model_copy(update=new_fields)
@@ -410,16 +425,16 @@ def _available_rulebook_actions(context: CycleContext) -> Iterator[Offer]:
                 until,
                 owed=current is None,
             )
-    minimal = u.RulebookAdoptedV4.model_validate({**_MINIMAL_RULEBOOK, **new_fields})
+    minimal = u.RulebookAdoptedV5.model_validate({**_MINIMAL_RULEBOOK, **new_fields})
     yield Offer(
         minimal, context.shared_cycle_state.subject, input_fields, until, owed=current is None
     )
 
 
 TOPIC: Final = Topic(
-    (u.RulebookAdoptedV4,),
+    (u.RulebookAdoptedV5,),
     decide=validate_rulebook_adopted_event,
     undo=_undo,
-    replacing=(u.RulebookAdoptedV4,),
+    replacing=(u.RulebookAdoptedV5,),
     chair_actions=_available_rulebook_actions,
 )

@@ -28,7 +28,7 @@ from thidua.refusals.fact_steps import Fact
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
-    from thidua.contracts.rulebook import ScoringTableV4
+    from thidua.contracts.rulebook import ScoringTableV5
 
 
 _MAX_POINTS: Final = Decimal(10_000)
@@ -113,13 +113,29 @@ def validate_points_adjusted_event(data: u.PointsAdjusted, context: CycleContext
     least = ZERO if is_claimed else table.step
     return (
         check_adjusted_points(data.kind, data.points, table.step, least=least, others=others)
-        or check_bonus_item(table, data.adjustment, data.points)
+        or check_item(table, data.kind, data.adjustment, data.points)
         or Recorded()
     )
 
 
-def check_bonus_item(table: ScoringTableV4, name: str, points: Decimal) -> Refused | None:
-    """Refuse bonus *points* that differ from those of the fixed item called *name*, if the table has one."""
+def check_item(table: ScoringTableV5, kind: str, name: str, points: Decimal) -> Refused | None:
+    """Refuse bonus or minus *points* that the item called *name* does not allow, if the table has one."""
+    item = next((item for item in table.adjustment_items if item.code == name), None)
+    if item is None:
+        return _check_fixed_bonus(table, name, points)
+    if item.kind != kind:
+        what = Fact.BONUS if item.kind == "bonus" else Fact.MINUS
+        return Refused(Code.OVERLAP, {"what": what, "given": name})
+    if item.allows(points):
+        return None
+    facts = {"criterion": name, "given": format_points(points)}
+    if item.maximum is not None and points > item.maximum:
+        bounds = {"min": "0", "max": format_points(item.maximum)}
+        return Refused(Code.CRITERION_OUT_OF_RANGE, facts | bounds)
+    return Refused(Code.SCORE_STEP_WRONG, facts | {"step": format_points(item.points or ZERO)})
+
+
+def _check_fixed_bonus(table: ScoringTableV5, name: str, points: Decimal) -> Refused | None:
     item = next((item for item in table.bonus_items if item.code == name), None)
     if item is None or (points % item.points == 0 and points <= item.points * item.times):
         return None
@@ -198,12 +214,12 @@ def _undo(cycle: Cycle, item: EventData) -> Cycle | None:
 
 
 def _available_adjustment_actions(context: CycleContext) -> Iterator[Offer]:
-    """Yield the actions that give bonus points and penalty points under an unused identifier, and each fixed bonus item."""
+    """Yield the actions that give bonus points and penalty points under an unused identifier, and each item of the table."""
     rulebook = context.shared_cycle_state.rulebook
     if rulebook is None:
         return
     used_names = {name for _, name in (*context.cycle.adjustments, *context.cycle.claims)}
-    used_names |= {item.code for item in rulebook.scoring.bonus_items}
+    used_names |= rulebook.scoring.adjustments.keys()
     input_fields = frozenset({"unit", "points", "reason", "evidence"})
     for unit in context.scored_members[:1]:
         for kind, stem in (("bonus", "thuong"), ("minus", "tru")):
@@ -212,11 +228,15 @@ def _available_adjustment_actions(context: CycleContext) -> Iterator[Offer]:
                 {**fields, "points": rulebook.scoring.step, "reason": TEXT}
             )
             yield Offer(adjusted, context.shared_cycle_state.subject, input_fields)
-    for item in rulebook.scoring.bonus_items:
+    for item in rulebook.scoring.adjustments.values():
         given = context.cycle.adjustments
         for unit in [unit for unit in context.scored_members if (unit, item.code) not in given][:1]:
             adjusted = u.PointsAdjusted(
-                unit=unit, adjustment=item.code, kind="bonus", points=item.points, reason=TEXT
+                unit=unit,
+                adjustment=item.code,
+                kind=item.kind,
+                points=item.points or rulebook.scoring.step,
+                reason=TEXT,
             )
             yield Offer(adjusted, context.shared_cycle_state.subject, input_fields)
 

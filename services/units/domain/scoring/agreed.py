@@ -27,7 +27,7 @@ from thidua.refusals.fact_steps import Fact
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
-    from thidua.contracts.rulebook import ScoringTableV4
+    from thidua.contracts.rulebook import ScoringTableV5
 
 
 def validate_agreed_scores(data: s.ScoresAgreed, context: CycleContext) -> Judgement:
@@ -64,7 +64,7 @@ def _check_regulation_allows(data: s.ScoresAgreed, context: CycleContext) -> Ref
 
 
 def _check_lines(
-    data: s.ScoresAgreed, context: CycleContext, table: ScoringTableV4
+    data: s.ScoresAgreed, context: CycleContext, table: ScoringTableV5
 ) -> Refused | None:
     if twice := first_duplicate(tuple(line.criterion for line in data.scores)):
         return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_MARK, "given": twice})

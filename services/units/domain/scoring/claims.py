@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING, Final
 
 from services.units.domain.event_context import CycleContext, check_publisher, check_scoring_open
-from services.units.domain.scoring.adjustments import check_adjusted_points, check_bonus_item
+from services.units.domain.scoring.adjustments import check_adjusted_points, check_item
 from services.units.domain.scoring.score_checks import check_unit_can_score_itself
 from services.units.domain.topic import Topic
 from thidua.contracts import Event, EventData
@@ -37,7 +37,7 @@ def validate_bonus_claim(data: s.BonusClaimed, context: CycleContext) -> Judgeme
     table = rulebook.scoring
     return (
         check_adjusted_points("bonus", data.points, table.step, least=table.step)
-        or check_bonus_item(table, data.adjustment, data.points)
+        or check_item(table, "bonus", data.adjustment, data.points)
         or Recorded()
     )
 
@@ -65,8 +65,12 @@ def _available_claim_actions(context: CycleContext, unit: str) -> Iterator[Offer
         return
     table = frame.rulebook.scoring
     used = {name for owner, name in (*cycle.claims, *cycle.adjustments) if owner == unit}
-    examples = {item.code: item.points for item in table.bonus_items}
-    examples[free_name("de-nghi-thuong", {*used, *examples})] = table.step
+    examples = {
+        item.code: item.points or table.step
+        for item in table.adjustments.values()
+        if item.kind == "bonus"
+    }
+    examples[free_name("de-nghi-thuong", {*used, *table.adjustments})] = table.step
     for name, points in examples.items():
         if name not in used:
             claim = s.BonusClaimed(unit=unit, adjustment=name, points=points, reason=TEXT)

@@ -33,7 +33,7 @@ from services.units.domain.topic import Topic
 from thidua.contracts import Event, EventData, Role
 from thidua.contracts import units as u
 from thidua.contracts.base import Deadline
-from thidua.contracts.rulebook import Band, CriterionV3, ScoringTableV4
+from thidua.contracts.rulebook import Band, CriterionV3, ScoringTableV5
 from thidua.deciding import Judgement, Recorded, Refused, role_required, state_fault
 from thidua.deciding._points import COMPUTED_SINCE, Score, find_score_band, is_measured
 from thidua.deciding.frozen import omit, replace
@@ -251,7 +251,7 @@ def _check_findings(data: u.CrossCheckRecordedV3, context: CycleContext) -> Refu
 def _check_scores_complete(
     data: u.CrossCheckRecordedV3,
     context: CycleContext,
-    table: ScoringTableV4,
+    table: ScoringTableV5,
     values: Mapping[str, Decimal | None],
 ) -> Refused | None:
     """Refuse findings that contradict computed points or leave a criterion without points. Computed points need no finding."""

@@ -16,7 +16,7 @@ from thidua.deciding.frozen import omit, replace
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
     from thidua.contracts import Event
-    from thidua.contracts.rulebook import Deadlines, ScoringTableV4
+    from thidua.contracts.rulebook import Deadlines, ScoringTableV5
 
 
 Ground = Literal["protest", "adjustment", "correction", "review"]
@@ -55,7 +55,7 @@ class State(CrossCheckState, AdjustmentState, ReportState):
         return [*self.assessed_scores(unit), *later]
 
     def verified_scores(
-        self, table: ScoringTableV4, unit: str, deadlines: Deadlines, version: int
+        self, table: ScoringTableV5, unit: str, deadlines: Deadlines, version: int
     ) -> dict[str, Score]:
         """Return the score of *unit* that counts for each criterion."""
         reporting = self.reporting(unit, deadlines, version)

@@ -8,7 +8,7 @@ from decimal import Decimal
 from typing import TYPE_CHECKING, Final, get_args
 
 from services.units.domain.event_context import CycleContext, check_publisher, check_scoring_open
-from services.units.domain.scoring.adjustments import check_adjusted_points, check_bonus_item
+from services.units.domain.scoring.adjustments import check_adjusted_points, check_item
 from services.units.domain.scoring.points import Ground, with_decision
 from services.units.domain.scoring.score_checks import (
     check_criterion_points,
@@ -158,7 +158,7 @@ def _check_adjustment_points(
     others = rest.adjusted_points(unit, adjustment.kind, context.version)
     return check_adjusted_points(
         adjustment.kind, points, rulebook.scoring.step, others=others
-    ) or check_bonus_item(rulebook.scoring, name, points)
+    ) or check_item(rulebook.scoring, adjustment.kind, name, points)
 
 
 def check_protest_unanswered(context: CycleContext, unit: str, name: str) -> Refused | None:

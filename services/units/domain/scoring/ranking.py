@@ -10,7 +10,7 @@ from services.units.domain.event_context import CycleContext, check_publisher, c
 from services.units.domain.recheck import is_published_ranking
 from services.units.domain.recording import check_no_open_dispute
 from services.units.domain.registry.clusters import MAX_MEMBERS
-from services.units.domain.scoring.adjustments import check_bonus_item
+from services.units.domain.scoring.adjustments import check_item
 from services.units.domain.scoring.crosscheck import measured_examples
 from services.units.domain.scoring.entrants import (
     FROM_FACTS_SINCE,
@@ -33,7 +33,7 @@ from thidua.contracts import Event, EventData, in_oldest
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
-from thidua.contracts.rulebook import ScoringTableV4
+from thidua.contracts.rulebook import ScoringTableV5
 from thidua.deciding import Judgement, Own, Recorded, Refused, role_required, state_fault
 from thidua.deciding._points import COMPUTED_SINCE, Score, is_measured
 from thidua.deciding.frozen import omit, replace
@@ -117,7 +117,7 @@ def validate_scoring_closed_event(data: u.ScoringClosed, context: CycleContext) 
 
 
 def _check_points_final(
-    context: CycleContext, table: ScoringTableV4, units: tuple[str, ...]
+    context: CycleContext, table: ScoringTableV5, units: tuple[str, ...]
 ) -> Refused | None:
     """
     Refuse to rank *units* while their points are not final.
@@ -146,7 +146,7 @@ def _check_points_final(
 
 
 def _check_unit_fits_table(
-    context: CycleContext, table: ScoringTableV4, unit: str
+    context: CycleContext, table: ScoringTableV5, unit: str
 ) -> Refused | None:
     misfits = [
         code
@@ -157,8 +157,15 @@ def _check_unit_fits_table(
         return state_fault(
             Fact.POINTS_DO_NOT_FIT(unit, ", ".join(misfits)), Fact.SCORES_CORRECTED_FIRST
         )
-    bonuses = context.cycle.adjustment_points(unit, "bonus", context.version)
-    return next(filter(None, (check_bonus_item(table, *bonus) for bonus in bonuses.items())), None)
+    # A penalty was never compared with a fixed bonus item of the same name.
+    fixed = {item.code for item in table.bonus_items}
+    refusals = (
+        check_item(table, kind, name, points)
+        for kind in ("bonus", "minus")
+        for name, points in context.cycle.adjustment_points(unit, kind, context.version).items()
+        if kind == "bonus" or name not in fixed
+    )
+    return next(filter(None, refusals), None)
 
 
 def validate_score_corrected_event(data: u.ScoreCorrectedV4, context: CycleContext) -> Judgement:

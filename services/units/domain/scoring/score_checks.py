@@ -18,7 +18,7 @@ from services.units.domain.event_context import (
 from services.units.domain.reports import deadlines_in_force, points_for_report_punctuality
 from services.units.domain.scoring.scoring_table import check_points_range
 from thidua.contracts.base import format_points
-from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV4, proportional_points
+from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV5, proportional_points
 from thidua.deciding import Refused, state_fault
 from thidua.deciding._points import COMPUTED_SINCE, Score, find_score_band, is_measured, points_of
 from thidua.deciding.registry import regulation_in_force
@@ -68,7 +68,7 @@ def check_not_own_unit(context: CycleContext, unit: str) -> Refused | None:
 
 
 def check_criterion_points(
-    table: ScoringTableV4, unit: str, code: str, points: Decimal
+    table: ScoringTableV5, unit: str, code: str, points: Decimal
 ) -> Refused | None:
     """
     Refuse *points* that the scoring table does not allow for one criterion of *unit*.
@@ -82,7 +82,7 @@ def check_criterion_points(
     return check_points_range(criterion, points, table.step)
 
 
-def unscored_criterion_refusal(table: ScoringTableV4, unit: str, code: str) -> Refused:
+def unscored_criterion_refusal(table: ScoringTableV5, unit: str, code: str) -> Refused:
     """Return the refusal for points on a criterion that is not in the table or does not apply to *unit*."""
     if code in table.lines:
         return state_fault(Fact.CRITERION_EXEMPT(unit, code), Fact.CRITERION_LEFT_OUT)
@@ -97,7 +97,7 @@ def check_not_reviewed(context: CycleContext, unit: str, code: str) -> Refused |
 
 
 def check_points_set_by_decision(
-    context: CycleContext, table: ScoringTableV4, unit: str, score: Score, points: Decimal
+    context: CycleContext, table: ScoringTableV5, unit: str, score: Score, points: Decimal
 ) -> Refused | None:
     """
     Validate the *score*, with its *points*, that a protest's answer, a correction or a review gives *unit*.
@@ -118,7 +118,7 @@ def check_points_set_by_decision(
 
 def check_score(
     context: CycleContext,
-    table: ScoringTableV4,
+    table: ScoringTableV5,
     unit: str,
     line: CriterionV3,
     score: Score,
@@ -166,7 +166,7 @@ def check_points_prescribed_by_rules(
 
 
 def check_measured_points(
-    table: ScoringTableV4, criterion: CriterionV3, points: Decimal | None, value: Decimal | None
+    table: ScoringTableV5, criterion: CriterionV3, points: Decimal | None, value: Decimal | None
 ) -> Refused | None:
     """Refuse *points* that differ from those that the criterion prescribes for the measured *value*."""
     if not is_measured(criterion):

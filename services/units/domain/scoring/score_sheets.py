@@ -32,7 +32,7 @@ from services.units.domain.scoring.scoring_table import (
 from services.units.domain.topic import SharedState, Topic
 from thidua.contracts import Event, EventData
 from thidua.contracts import units as u
-from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV4
+from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV5
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding._points import COMPUTED_SINCE, points_of, scores_in_force
 from thidua.deciding.frozen import omit, replace
@@ -78,7 +78,7 @@ def validate_score_sheet_submitted_event(
 
 
 def _check_no_own_raise(
-    data: u.ScoreSheetSubmittedV3, context: CycleContext, table: ScoringTableV4
+    data: u.ScoreSheetSubmittedV3, context: CycleContext, table: ScoringTableV5
 ) -> Refused | None:
     """Refuse a sheet with which a unit raises its own cross-checked points, which nobody else would have seen."""
     is_own = (context.event.signer or context.event.source) == f"/units/{data.unit}"
@@ -121,7 +121,7 @@ def _uses_current_scoring_table(context: CycleContext, version: int) -> bool:
 
 
 def check_self_assessed_points(
-    scoring: ScoringTableV4, unit: str, marks: Collection[u.Mark]
+    scoring: ScoringTableV5, unit: str, marks: Collection[u.Mark]
 ) -> Refused | None:
     """
     Check the self-assessed scores (*marks*) on the score sheet of *unit*.
@@ -142,7 +142,7 @@ def check_self_assessed_points(
     return Refused(Code.SCORES_INCOMPLETE, {"missing": missing}) if missing else None
 
 
-def _check_mark(table: ScoringTableV4, line: CriterionV3, mark: u.Mark) -> Refused | None:
+def _check_mark(table: ScoringTableV5, line: CriterionV3, mark: u.Mark) -> Refused | None:
     if refusal := check_points_range(line, mark.points, table.step) or _check_evidence(line, mark):
         return refusal
     if line.target is None:

@@ -31,7 +31,7 @@ _SortKey = tuple[Decimal, ...]
 
 
 def rank(
-    context: CycleContext, rulebook: u.RulebookAdoptedV4, entrants: Entrants
+    context: CycleContext, rulebook: u.RulebookAdoptedV5, entrants: Entrants
 ) -> u.RankingConsolidatedV3:
     """Return the next version of the ranking of *entrants*, from the facts in force. Missing points count as zero."""
     cycle = context.cycle
@@ -64,7 +64,7 @@ def _last_year_as_chair(frame: Frame, view: View[Cycle], unit: str) -> int:
 
 
 def depends_on_earlier_years(
-    rulebook: u.RulebookAdoptedV4, ranking: u.RankingConsolidatedV3
+    rulebook: u.RulebookAdoptedV5, ranking: u.RankingConsolidatedV3
 ) -> bool:
     """Return whether a change to an earlier year could change *ranking*."""
     is_tied = any(row.tie for row in ranking.rows)
@@ -73,7 +73,7 @@ def depends_on_earlier_years(
 
 def compute_ranking(
     cycle: Cycle,
-    rulebook: u.RulebookAdoptedV4,
+    rulebook: u.RulebookAdoptedV5,
     entrants: Entrants,
     *,
     version: int,
@@ -127,7 +127,7 @@ def compute_ranking(
 
 def _compute_unit_totals(
     cycle: Cycle,
-    rulebook: u.RulebookAdoptedV4,
+    rulebook: u.RulebookAdoptedV5,
     unit: str,
     points: Mapping[str, Decimal],
     judge: int,

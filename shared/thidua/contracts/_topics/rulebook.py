@@ -32,6 +32,7 @@ from thidua.contracts.rulebook import (
     ScoringTableV2,
     ScoringTableV3,
     ScoringTableV4,
+    ScoringTableV5,
     TieRule,
     TieRuleV2,
     TieRuleV3,
@@ -402,6 +403,31 @@ class RulebookAdoptedV4(RulebookAdoptedV3):
         scoring = _convert_model_version(self.scoring, ScoringTableV3)
         return _convert_model_version(self, kind).model_copy(update={"scoring": scoring})
 
+
+class RulebookAdoptedV5(RulebookAdoptedV4):
+    """
+    The cluster's rules and scoring table for the year; the table may have bonus and minus items with a ceiling.
+
+    After the first scores, a later version must keep the scoring table; only a correction changes it.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.rulebook-adopted.v5"
+    SINCE: ClassVar[int] = 6
+    scoring: SerializeAsAny[ScoringTableV5]
+
+    @classmethod
+    def from_former(cls, data: EventData) -> EventData:
+        """Convert an earlier rulebook, including its scoring table, to this version."""
+        scoring = _convert_scoring_table(dict(data)["scoring"], ScoringTableV5, CriterionV3)
+        return super().from_former(data).model_copy(update={"scoring": scoring})
+
+    def to_former(self, kind: type[EventData]) -> EventData:
+        """Convert this rulebook, including its scoring table, to the earlier version *kind*."""
+        if kind is not RulebookAdoptedV4:
+            return super().to_former(kind)
+        scoring = _convert_model_version(self.scoring, ScoringTableV4)
+        return _convert_model_version(self, kind).model_copy(update={"scoring": scoring})
+
     @classmethod
     def _about(cls) -> About:
         return About(
@@ -434,6 +460,16 @@ class RulebookAdoptedV4(RulebookAdoptedV3):
                 "scoring/bonus_items/code": FieldWords("Mã", "Code", made="muc-thuong"),
                 "scoring/bonus_items/name_vi": FieldWords("Nội dung", "Achievement"),
                 "scoring/bonus_items/times": FieldWords("Số lần tối đa", "Counted at most (times)"),
+                "scoring/adjustment_items": FieldWords(
+                    "Các mục điểm thưởng, điểm trừ", "Bonus and minus items"
+                ),
+                "scoring/adjustment_items/code": FieldWords("Mã", "Code", made="muc-diem"),
+                "scoring/adjustment_items/kind": FieldWords(
+                    "Thưởng hay trừ", "Bonus or minus", codes="ground"
+                ),
+                "scoring/adjustment_items/name_vi": FieldWords("Nội dung", "Item"),
+                "scoring/adjustment_items/points": FieldWords("Điểm mỗi lần", "Points each time"),
+                "scoring/adjustment_items/maximum": FieldWords("Tối đa", "At most"),
             },
         )
 

@@ -146,7 +146,7 @@ def comparable(shapes, data):
     """Return *data* with ``None`` for each group without any value, which means the same."""
     result = dict(data)
     for shape in shapes:
-        value = data[shape.name]
+        value = data.get(shape.name)
         if shape.kind == "group" and value:
             parts = comparable(shape.parts, value)
             result[shape.name] = parts if any(part is not None for part in parts.values()) else None
@@ -177,6 +177,6 @@ def test_every_valid_value_is_signed_as_it_was_shown(kind):
 
 
 def test_a_new_form_shows_the_defaults_of_its_checkboxes():
-    typed = submitted(task_for(u.RulebookAdoptedV4.model_construct()), {})
+    typed = submitted(task_for(u.RulebookAdoptedV5.model_construct()), {})
     assert "yes" in typed["requirements/pledge"]
     assert typed["voting/self_vote"] == ("no",)

@@ -56,7 +56,7 @@ def criteria(account):
     lines = [
         f"{c.code} {c.name_vi} {c.maximum:.0f} {c.guidance or ''}".strip() for c in found.criteria
     ]
-    bonuses = [f"{item.times}×{item.points:.0f}" for item in found.bonus_items]
+    bonuses = [f"{item.points or 0:.0f}/{item.maximum or 0:.0f}" for item in found.adjustment_items]
     return "; ".join([*lines, *bonuses, *([f"≤{found.bonus_cap:.0f}"] if found.bonus_cap else [])])
 
 
@@ -111,7 +111,7 @@ EXACT = {
     "bonus items": (
         criteria,
         f"{CRITERIA}|Điểm trừ\n1|Thu|9|2\nII|Điểm thưởng không quá 8 điểm, gồm\n1|Sáng kiến (2 điểm/lần)|6\n2|Cờ|4\n3|Khác (tối đa)|3",
-        "1 Thu 9 Điểm trừ: 2; 3×2; 1×4; ≤8",
+        "1 Thu 9 Điểm trừ: 2; 2/6; 0/4; 0/3; ≤8",
     ),
     "last year's column": (
         read_targets,

@@ -77,7 +77,7 @@ def test_a_bonus_row_that_is_left_out_is_not_marked_as_used():
     account = opened(
         "TT|Nội dung|Điểm\nI|Kế hoạch|90\nII|Điểm thưởng|10\n1|Mô hình|4\n2|Sáng kiến|tùy mức"
     )
-    assert [item.name_vi for item in read_criteria(account).bonus_items] == ["Mô hình"]
+    assert [item.name_vi for item in read_criteria(account).adjustment_items] == ["Mô hình"]
     assert [account.marks[0, row, 1] is None for row in (3, 4)] == [True, False]
     assert "Sáng kiến" in notes(account)
 

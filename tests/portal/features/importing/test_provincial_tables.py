@@ -156,17 +156,17 @@ def test_a_heading_may_include_the_bonus_that_stands_under_it():
     ("rule", "fixed"),
     [
         ("Nộp sớm được 05 điểm, nộp muộn 0 điểm", [5]),
-        ("Sớm một tuần được 02 điểm; sớm một tháng được 05 điểm", []),
+        ("Sớm một tuần được 02 điểm; sớm một tháng được 05 điểm", [None]),
     ],
 )
 @pytest.mark.parametrize("line", ["1 | Báo cáo | 5 | {}", "1 | Báo cáo | 5 |\n- | {} | |"])
-def test_a_bonus_with_levels_is_no_fixed_item(line, rule, fixed):
+def test_a_bonus_with_levels_has_only_a_ceiling(line, rule, fixed):
     table = "TT | Tiêu chí | Điểm tối đa | Cách chấm\nI | Hồ sơ | 20 |\nII | Điểm thưởng | 5 |"
     reading = exactly(read_criteria, xlsx(rows_of(f"{table}\n{line.format(rule)}")))
-    assert ([item.points for item in reading.bonus_items], reading.bonus_cap) == (fixed, 5)
+    assert ([item.points for item in reading.adjustment_items], reading.bonus_cap) == (fixed, 5)
 
 
-def test_a_bonus_whose_name_is_too_long_for_a_fixed_item_has_a_note():
+def test_a_bonus_whose_name_is_too_long_for_an_item_has_a_note():
     account = account_of(plain(f"I | Hồ sơ | 20\nII | Điểm thưởng | 5\n1 | {'Nộp sớm ' * 50} | 5"))
-    assert read_criteria(account).bonus_items == ()
-    assert any("does not become a fixed bonus item" in note.en for note in account.notes)
+    assert read_criteria(account).adjustment_items == ()
+    assert any("does not become an item" in note.en for note in account.notes)

@@ -78,7 +78,7 @@ async def test_a_consolidated_sheet_gives_a_new_year_its_table_and_its_own_ranki
     recorded = len(office.desk.door.raw)
     _, changes = await import_into(office, "diem", xlsx(rows_of(CONSOLIDATED)))
     assert len(office.desk.door.raw) == recorded
-    assert changes["tu-cham/AA/thuong-nhap-thay"] == "7"
+    assert changes["tu-cham/AA/muc-thuong-1"] == "7"
     await office.sign(WITHOUT_TABLE | changes | {"diem/ngay-chot": day("20/11")})
     assert await office.ranking() == ["AA 90.5", "BB 90"]
     payloads = (json.loads(raw)["jws"].split(".")[1] for raw in office.desk.door.raw)
@@ -202,7 +202,7 @@ async def test_the_totals_after_an_import_are_the_previews(office):
     _, first = await import_into(office, "diem", xlsx(rows_of(CONSOLIDATED)))
     plain = "Đơn vị\tKế hoạch\tBáo cáo\nĐơn vị AA\t50\t30\nĐơn vị BB\t40\t30".encode()
     text, changes = await import_into(office, "diem", plain, WITHOUT_TABLE | first)
-    assert [key for key in changes if changes[key] is None] == ["cum-cham/AA/thuong-nhap-thay"]
+    assert [key for key in changes if changes[key] is None] == ["cum-cham/AA/muc-thuong-1"]
     assert "không ghi rõ ai chấm" in text
     await office.sign(WITHOUT_TABLE | first | {"diem/ngay-chot": day("20/11")})
     text, changes = await import_into(office, "diem", plain)

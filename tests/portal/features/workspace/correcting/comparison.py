@@ -24,7 +24,7 @@ from thidua.deciding.judge_versions import NEWEST
 
 _CLOSING, _APPROVAL, _SUBMISSION = "diem/ngay-chot", "hoi-nghi/thong-qua", "to-trinh/tep"
 _ROLE = "giao-uoc/chuc-vu"
-_IMPORTS = {"quy-che/bang-diem": "tieu-chi/", "giao-uoc/chi-tieu": "chi-tieu/"}
+_IMPORTS = {"quy-che/bang-diem": ("tieu-chi/", "muc-diem/"), "giao-uoc/chi-tieu": ("chi-tieu/",)}
 _PAPERS = {"approval", "minutes", "cluster-report"}
 _BEFORE_THE_VOTES = ("ranking.rows", "eligibility", "rulebook", "scores", "cell ")
 """What must be right even if a vote is marked."""
@@ -235,7 +235,7 @@ class _Correction:
         year.was_warned = False
         typed = {key: text for key, text in draft.items() if text is not None}
         # An imported table replaces the rows that were typed before.
-        replaced = tuple(rows for key, rows in _IMPORTS.items() if key in draft)
+        replaced = tuple(row for key in draft for row in _IMPORTS.get(key, ()))
         kept = {k: v for k, v in self.values.items() if not k.startswith(replaced)}
         self.values = {k: v for k, v in (kept | draft).items() if v is not None}
         clerks = before if year.clerk is year.authority else year.cells(year.clerk)
@@ -258,7 +258,7 @@ class _Correction:
             self.bring_copies_along(office, before)
         for key in (self.values.keys() & before.keys()) - typed.keys():
             is_gone = key not in after or not (after[key].recorded or after[key].is_copy)
-            if is_gone and before[key].recorded and not key.startswith((*_IMPORTS.values(),)):
+            if is_gone and before[key].recorded and not any(map(key.startswith, _IMPORTS.values())):
                 self.values[key] = ""
 
     def bring_copies_along(self, office, before):

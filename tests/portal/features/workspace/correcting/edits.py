@@ -57,11 +57,16 @@ _NEW_TARGET = row(
     "chi-tieu/+000", name_vi="Số hội thi", sense="at-least", value="2", measure="cuộc"
 )
 _NEW_TITLE = row("danh-hieu/+", ten="Giấy khen", cap="Cơ quan chủ trì")
+_NEW_TITLE |= row("danh-hieu/+1", ten="Kỷ niệm chương", cap="Cơ quan chủ trì")
+_NEW_ITEM = row("muc-diem/+0", ten="Chậm", loai="minus", **{"moi-lan": "2", "toi-da": "6"})
+# A year that is entered from the start has the class in a new row.
+_OTHER_CLASS = row("xep-loai/tot-1", ten="", tu="") | row("xep-loai/+0", ten="Giỏi", tu="10")
 _NEW_MEMBER = row("thanh-vien/+", tu=day("10/12")) | {"thanh-vien/+/don-vi": OUTSIDER}
 
 ORDINARY = [
     *cell("quy-che/can-cu", "Quyết định số 21/QĐ-UBND"),
     *dated("quy-che/ngay", "10/1", "25/1"),
+    *cell("xep-loai/can-cu", "Quy chế số 3/QC-CTĐ"),
     *cell("lanh-dao/0", "CC"),
     *cell("lanh-dao/1", "DD"),
     *cell("quy-che/nhap-thay", "DD"),
@@ -196,7 +201,19 @@ DECISIVE = [
     *cell("to-chuc/leadership", "rotation"),
     *cell(f"khong-bo-phieu/{MERIT}", ""),
     *cell(f"danh-hieu/{FLAG}/so-luong", "3", "1"),
-    Edit(_NEW_TITLE, dict.fromkeys(_NEW_TITLE) | {"danh-hieu/giay-khen/ten": ""}),
+    Edit(
+        _NEW_TITLE,
+        dict.fromkeys(_NEW_TITLE)
+        | {"danh-hieu/giay-khen/ten": "", "danh-hieu/ky-niem-chuong/ten": ""},
+    ),
+    Edit(_NEW_ITEM, dict.fromkeys(_NEW_ITEM) | {"muc-diem/muc-cham/ten": ""}),
+    Edit(
+        _OTHER_CLASS,
+        dict.fromkeys(_OTHER_CLASS) | recorded("xep-loai/") | {"xep-loai/gioi-1/ten": ""},
+    ),
+    Edit({"muc-diem/sang-kien/loai": "minus"} | emptied("CC/sang-kien")),
+    Edit({"muc-diem/sang-kien/ten": "Sáng kiến cấp tỉnh"} | emptied("CC/sang-kien")),
+    Edit(row("muc-diem/sang-kien", **{"moi-lan": "", "toi-da": "2,5"})),
     *cell("danh-hieu/ctdcp/ten", ""),
     *cell(f"danh-hieu/{MERIT}/ten", ""),
     *cell(f"bieu-quyet/{FLAG}/so-cho", "1"),

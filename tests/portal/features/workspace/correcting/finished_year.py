@@ -87,6 +87,8 @@ SET_UP = {
 OPENING = {
     "quy-che/bang-diem": scoring_table(),
     "quy-che/thuong-toi-da": "5",
+    "xep-loai/+0/ten": "Tốt",
+    "xep-loai/+0/tu": "0",
     "quy-che/can-dang-ky": "yes",
     "quy-che/can-giao-uoc": "yes",
     "gia-han/yearly_report": day("12/11"),

@@ -1,0 +1,115 @@
+"""The cells of a year's performance classes (*xếp loại*)."""
+
+from __future__ import annotations
+
+from collections import Counter
+from itertools import zip_longest
+from typing import TYPE_CHECKING, Any, Final
+
+from services.portal.core.documents.facts import slug
+from services.portal.core.workspace.cells import Heading, Row, Table, is_row_filled
+from services.portal.core.workspace.editor import ANSWER_LENGTH, AUTHORITY, OFFICER
+from services.portal.core.workspace.facts import Fact
+from services.portal.features.rulebook.spare_rows import spare_keys
+from thidua.contracts.classes import ClassesAdopted
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from services.portal.core.workspace.cells import Cell
+    from services.portal.core.workspace.editor import YearEditor
+    from services.portal.features.rulebook.basis import Basis
+
+CLASSES: Final = "xep-loai"
+"""A cell's key is this, the row, and ``ten`` for the name or ``tu`` for the least total."""
+_MAX_KEY_LENGTH: Final = 44
+
+
+class ClassCells:
+    """A row for each class, and rows for new ones. Those suggest last year's classes if its rulebook is kept."""
+
+    def __init__(self, year: YearEditor, basis: Basis, *, keeps_last_year: bool) -> None:
+        t, old = year.t, year.recorded.find(ClassesAdopted)
+        earlier = year.ledger.folds["units"].cycle(year.frame.before).classes
+        kept = earlier if keeps_last_year and old is None else None
+        model = old.data if old else kept
+        self._old, self._basis = old, basis
+        self._decided_by = model.decided_by if model else "cluster"
+        self._by = AUTHORITY if self._decided_by == "authority" else OFFICER
+        lock = year.lock(self._by, old)
+        self._title = t("Xếp loại", "Classes")
+        self._labels = t("Tên loại", "Class"), t("Từ số điểm", "From a total of")
+        self._rows: list[tuple[Cell, Cell]] = []
+
+        def add_row(key: str, recorded: Any = None, suggested: Any = None) -> None:
+            label = f"{self._title} {len(self._rows) + 1}"
+            name = year.cell(
+                f"{key}/ten",
+                "line",
+                f"{label}: {self._labels[0]}",
+                recorded and recorded.name_vi,
+                lock,
+                version=old,
+                suggested=suggested and suggested.name_vi,
+            )
+            least = year.cell(
+                f"{key}/tu",
+                "number",
+                f"{label}: {self._labels[1]}",
+                recorded and recorded.least,
+                lock,
+                version=old,
+                suggested=suggested.least if suggested and name.value else None,
+            )
+            self._rows.append((name, least))
+
+        stems: Counter[str] = Counter()
+        for one in old.data.classes if old else ():
+            # "A" and "A+" have the same slug.
+            stem = slug(one.name_vi)[:_MAX_KEY_LENGTH]
+            stems[stem] += 1
+            add_row(f"{CLASSES}/{stem}-{stems[stem]}", one)
+        suggestions = kept.classes if kept and not lock else ()
+        for key, one in zip_longest(spare_keys(year, CLASSES, lock, len(suggestions)), suggestions):
+            add_row(key, suggested=one)
+        self._filled = [row for row in self._rows if is_row_filled(*row) and year.require(row[0])]
+        self._document = basis.copy(year, CLASSES, self._title, lock, old)
+
+    def facts(self) -> Iterator[Fact]:
+        # An interrupted batch may have recorded a new row already.
+        classes = dict.fromkeys((name.value, least.value) for name, least in self._filled)
+        if not classes:
+            return
+        # Classes without points keep their places, and the others fall into order.
+        ranked = iter(sorted((x for x in classes if x[1] is not None), key=lambda x: -x[1]))
+        ordered = (one if one[1] is None else next(ranked) for one in classes)
+        old, document = self._old, self._document.value
+        values = {
+            "basis": document,
+            "decided_by": self._decided_by,
+            "classes": [
+                {"name_vi": name} | ({} if least is None else {"least": least})
+                for name, least in ordered
+            ],
+        }
+        is_source = old is None or old.event.document == old.data.basis
+        yield Fact(
+            [*(cell for row in self._rows for cell in row), self._document],
+            ClassesAdopted,
+            self._by,
+            values,
+            old,
+            # The judge refuses a correction of the date alone, which no paper shows.
+            None if old else self._basis.day.value,
+            document if is_source and len(document or "") in ANSWER_LENGTH else None,
+            needs=[] if document else [self._basis.document],
+        )
+
+    def tables(self, year: YearEditor) -> list[Table]:
+        note = year.t(
+            "Loại thấp nhất ghi từ 0 điểm. Loại không ghi điểm thì xếp bằng quyết định riêng. Xóa trống tên để bỏ một loại.",
+            "The lowest class starts from 0. A class without points is given by a decision. Empty a name to remove its class.",
+        )
+        rows = [Row(f"{number}", cells) for number, cells in enumerate(self._rows, 1)]
+        headings = [[*map(Heading, (year.t("TT", "No."), *self._labels))]]
+        return [Table(self._title, rows, headings, note, download=CLASSES)] if rows else []
