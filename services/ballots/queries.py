@@ -149,6 +149,12 @@ class YearEndState:
         return None if facts.reopened else facts.ranking
 
     @property
+    def last_ranks(self) -> Mapping[str, int]:
+        """Each unit's rank in the last published ranking, even while scoring is reopened."""
+        ranking = self._cycle.considered.ranking
+        return {} if ranking is None else ranking.ranks
+
+    @property
     def approved_ranking_version(self) -> int | None:
         """The version of the ranking that was approved."""
         return self._cycle.approved

@@ -453,3 +453,30 @@ async def test_pages_and_papers_give_the_cause_and_the_next_step(tmp_path):
     for path, text in zip(paths, await fetch(together, tmp_path, *paths), strict=True):
         assert "danh sách dự họp không còn khớp" in text, path
         assert "cơ quan chủ trì hủy kết quả bình xét" in text, path
+
+
+@pytest.mark.parametrize(("yes", "expected"), [(3, set()), (5, lost("reopened", "EEE"))])
+def test_reopened_scoring_marks_a_vote_only_if_the_ranking_broke_its_tie(yes, expected):
+    together = played(yes=(0, 0, 1, yes, 5), places=1)
+    withdraw(together, u.ScoringClosed())
+    assert marks(together) == {("ranking", None, "reopened")} | expected
+
+
+def test_a_loser_that_proves_ineligible_marks_nothing():
+    together = played()
+    rulebook = together.told(u.RulebookAdopted)[0]
+    strict = rulebook.requirements.model_copy(update={"minimum_total": Decimal(18)})
+    correct(together, CHAIR, rulebook.model_copy(update={"requirements": strict}))
+    rows = together.told(b.EligibilityDetermined)[-1].rows
+    assert {row.unit for row in rows if row.eligible} == {"DDD", "EEE"}
+    assert marks(together) == set()
+
+
+async def test_the_total_shows_a_marked_award_apart(tmp_path):
+    together = awarded()
+    together.accepts(MET, MINISTRY, award("EEE"))
+    correct_voting(together, threshold(2, 3))
+    [page] = await fetch(together, tmp_path, f"{YEAR}/khen-thuong")
+    total, marked = (f"{n * award().reward:,}".replace(",", ".") for n in (2, 1))
+    assert f"Tổng tiền thưởng: {total}" in page
+    assert f"thuộc quyết định cần xem lại: {marked}" in page

@@ -269,13 +269,11 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         ),
     },
     "outdated next step": {
-        "ranking": (
-            "Thông qua bảng xếp hạng mới rồi nộp biên bản, tờ trình mới; cuộc bỏ phiếu nào cần xem lại thì cơ quan chủ trì hủy để bình xét lại",
-            "Approve the new ranking and attach new minutes and a new submission; the authority annuls any outdated vote so that it can be decided again",
-        ),
-        "annulment": (
-            "Bình xét lại rồi nộp biên bản, tờ trình mới; quyết định nào không còn căn cứ thì cơ quan chủ trì thu hồi",
-            "Decide the question again and attach new minutes and a new submission; the authority revokes an award that is left without a basis",
+        "ranking": ("Thông qua bảng xếp hạng mới", "Approve the new ranking"),
+        "annulment": ("Bình xét lại", "Decide the question again"),
+        "award": (
+            "Cơ quan chủ trì thu hồi quyết định không còn căn cứ",
+            "The authority revokes an award that is left without a basis",
         ),
         "papers": (
             "Nộp bản mới của văn bản được nêu",
@@ -291,10 +289,10 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
             "The authority grants an exception, refuses the proposal or revokes the award",
         ),
         **dict.fromkeys(
-            ("quota", "rules", "attendance", "membership"),
+            ("vote", "quota", "rules", "attendance", "membership"),
             (
-                "Nếu nhập nhầm thì sửa lại như trước; nếu không, cơ quan chủ trì hủy kết quả bình xét để ghi lại cho đúng, và thu hồi quyết định không còn căn cứ",
-                "If the change was a mistake, undo it; otherwise the authority annuls the result so that it can be entered again, and revokes an award that is left without a basis",
+                "Nếu nhập nhầm thì sửa lại như trước; nếu không, cơ quan chủ trì hủy kết quả bình xét để ghi lại cho đúng",
+                "If the change was a mistake, undo it; otherwise the authority annuls the result so that it can be entered again",
             ),
         ),
         "reward": (

@@ -144,10 +144,16 @@ class Formatter:
         return self.t(known.vi, known.en) if known else code
 
     def outdated_next_step(self, results: Iterable[OutdatedResult], cause: str) -> str:
-        """Return what remains to be done about the *results* that are outdated for this *cause*."""
-        kinds = {result.kind for result in results if result.cause == cause}
-        is_decided = cause in {"ranking", "annulment"} and kinds <= {"minutes", "cluster-report"}
-        return self.label("outdated next step", "papers" if is_decided else cause)
+        """Return the first thing to do about the *results* that are outdated for this *cause*."""
+        kinds, step = {result.kind for result in results if result.cause == cause}, cause
+        if cause in {"ranking", "annulment"} and "approval" not in kinds:
+            if kinds & {"ballot", "proposal"}:
+                step = "vote" if cause == "ranking" else cause
+            else:
+                step = "award" if "award" in kinds else "papers"
+        elif cause in {"quota", "rules"} and kinds == {"award"}:
+            step = "award"
+        return self.label("outdated next step", step)
 
     def outdated_vote(self, cycle: str, ballot: str) -> str:
         """Return the mark that stands beside the result of an outdated vote, or nothing if it is current."""

@@ -15,9 +15,11 @@ from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
 from services.reporting.projections.awards.awards import Awards, read_awards
 from services.reporting.projections.commendations import list_commendations
 from services.reporting.projections.rulebook.rules import awarding_bodies_by_title
+from services.reporting.projections.voting.outdated import outdated_results
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site
+    from services.reporting.snapshot import ReadSnapshot
 
 
 def _api(site: Site) -> APIRouter:
@@ -31,6 +33,17 @@ def _api(site: Site) -> APIRouter:
     return routes
 
 
+def _page_data(read: ReadSnapshot, cycle: str) -> dict[str, object]:
+    awards = read_awards(read, cycle)
+    marked = {(one.unit, one.name) for one in outdated_results(read, cycle) if one.kind == "award"}
+    return {
+        "awards": awards,
+        "outdated_awards": [row for row in awards.rows if (row.unit, row.award) in marked],
+        "commendations": list_commendations(read, cycle),
+        "conferred_by": awarding_bodies_by_title(read, cycle),
+    }
+
+
 def _pages(site: Site, language: str) -> APIRouter:
     routes = APIRouter(route_class=PageRoute)
 
@@ -42,11 +55,7 @@ def _pages(site: Site, language: str) -> APIRouter:
             cycle,
             "/khen-thuong",
             "/awards",
-            lambda read: {
-                "awards": read_awards(read, cycle),
-                "commendations": list_commendations(read, cycle),
-                "conferred_by": awarding_bodies_by_title(read, cycle),
-            },
+            lambda read: _page_data(read, cycle),
             shows_results=True,
         )
 

@@ -140,7 +140,28 @@ def _parts(year: YearEditor) -> Iterator[Part]:
     awards = dict.fromkeys((*proposed, *(award for award in decided if award in state.awards)))
     decisions = {award: _Decision(year, state, *award) for award in awards}
     yield from (Part(f"decision {award}", one.facts()) for award, one in decisions.items())
-    yield Part(tables=lambda: [_dossier_table(year, dossiers), _decision_table(year, decisions)])
+    yield Part(
+        tables=lambda: [_dossier_table(year, dossiers), _decision_table(year, decisions)],
+        notes=partial(_overtaken_proposals, year),
+    )
+
+
+def _overtaken_proposals(year: YearEditor) -> Iterator[str]:
+    """Warn of each unit that keeps its proposal although the draft ranks it below a unit without that title."""
+    before, after = _state(year.unedited), _state(year)
+    old, new, name = before.last_ranks, after.last_ranks, year.formatter.name
+    for unit in sorted(
+        before.proposals.keys() & old.keys() & new.keys(), key=lambda x: (new[x], x)
+    ):
+        ahead = [x for x in new if new[x] < new[unit] and old.get(x, old[unit]) >= old[unit]]
+        for code in after.proposals.get(unit, ()):
+            others = ", ".join(name(x) for x in ahead if code not in after.proposals.get(x, ()))
+            if others and code in before.proposals[unit]:
+                title = _title_name(year, code)
+                yield year.t(
+                    f"{name(unit)} nay xếp hạng {new[unit]}, sau {others}, nhưng vẫn được đề nghị “{title}”. Muốn bình xét lại, cơ quan chủ trì phải hủy kết quả cũ.",
+                    f"{name(unit)} now has rank {new[unit]}, below {others}, but is still proposed for “{title}”. To decide again, the authority must annul that result.",
+                )
 
 
 def _submission_table(year: YearEditor, submission: Submission, cells: list[Cell]) -> Table:

@@ -162,7 +162,8 @@ def outdated_results(read: ReadSnapshot, cycle: str) -> list[OutdatedResult]:
         decisions = list(_results_outdated_before_judge_5(read, cycle, results, versions))
     found += [*decisions, *_papers_that_print(results, decisions)]
     if versions and versions[-1]["outdated_at"]:
-        found.extend(_results_awaiting_a_ranking(results, versions))
+        tied = {row["ballot"] for row in read.rows(ties, cycle=cycle)}
+        found.extend(_results_awaiting_a_ranking(results, versions, tied))
     if len(versions) > 1:
         since = versions[-1]["position"]
         found.extend(_papers_of_rankings(results, versions, "ranking", since, until=since))
@@ -267,7 +268,7 @@ def _papers_that_print(
 
 
 def _results_awaiting_a_ranking(
-    results: _CycleResults, versions: list[Row]
+    results: _CycleResults, versions: list[Row], tied: set[str]
 ) -> Iterator[OutdatedResult]:
     """Yield the outdated ranking, its papers, and the votes that cannot be recounted until a new one is published."""
     ranking = versions[-1]
@@ -279,8 +280,8 @@ def _results_awaiting_a_ranking(
     doubted = {row["ballot"] for row in votes if row["tie_by"] and changed & {*row["reached"]}}
     doubted |= {row["ballot"] for row in results.proposals if row["unit"] in changed}
     if cause == "reopened":
-        doubted |= {row["ballot"] for row in votes if row["about"] not in get_args(b.Office)}
-        doubted |= {row["ballot"] for row in results.proposals}
+        # The ranking decides a vote only where the counts are equal.
+        doubted |= tied | {row["ballot"] for row in votes if row["tie_by"]}
     yield from (_mark("ballot", row, cause, since) for row in votes if row["ballot"] in doubted)
     stale = [row for row in results.proposals if row["ballot"] in doubted]
     yield from results.resting_on(stale, cause, since)

@@ -1,0 +1,41 @@
+"""What the desk says about the results that a correction affects."""
+
+import pytest
+from lxml import html
+
+from tests.portal.features.workspace.office import day, new_cluster, scores, text_of
+from tests.portal.features.workspace.test_year_end import DECIDED, YEAR
+
+
+@pytest.fixture
+async def office(tmp_path):
+    office = new_cluster(tmp_path)
+    await office.sign(YEAR | DECIDED)
+    return office
+
+
+@pytest.mark.parametrize("is_reopened", [False, True])
+async def test_the_review_warns_when_an_overtaken_unit_keeps_the_flag(office, is_reopened):
+    closing = {}
+    if is_reopened:
+        await office.sign({"diem/ngay-chot": ""})
+        closing = {"diem/ngay-chot": day("24/11")}
+
+    overtaken = await office.post("", scores(DD=(60, 40), AA=(60, 39)) | closing)
+    unmoved = await office.post("", scores(DD=(41, 30)) | closing)
+
+    warning = "Đơn vị CC nay xếp hạng 3, sau Đơn vị DD, Đơn vị AA, nhưng vẫn được đề nghị “Cờ"
+    assert warning in text_of(overtaken.text)
+    assert "vẫn được đề nghị" not in text_of(unmoved.text)
+
+
+async def test_a_notice_gives_one_cause_and_one_step_and_folds_its_list(office):
+    await office.sign(scores(DD=(60, 40)) | {"quy-che/tan-thanh": "4/5"})
+    marks = await office.api("outdated")
+    assert {mark["cause"] for mark in marks} == {"ranking", "rules"}
+
+    page = html.fromstring(await office.tab("khen-thuong"))
+
+    [notice] = page.xpath("//div[p/strong[contains(., 'Kết quả cần xem lại')]]")
+    assert len(notice.xpath("p")) == 1
+    assert len(notice.xpath("details[not(@open)]//li")) == len(marks)
