@@ -82,7 +82,7 @@ POLICY: Final = (
     ),
     AccessRule(
         AccessLevel.MEMBER,
-        "/v1/timeline/** /v1/corrections /v1/entries/** /v1/refused/** /v1/parked",
+        "/v1/timeline/** /v1/corrections /v1/typing-errors /v1/entries/** /v1/refused/** /v1/parked",
     ),
     AccessRule(
         AccessLevel.MEMBER, "/v1/fingerprints /v1/receipt /v1/proofs/* /v1/checks /archive/**"

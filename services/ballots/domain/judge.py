@@ -69,6 +69,7 @@ _ALLOWED_AFTER_CLOSE: Final = (
     b.ResultNotified,
     b.OfficerRecognised,
     b.RecognitionRefused,
+    b.TypingErrorConfirmed,
     c.CommendationDecided,
     c.CommendationRefused,
     c.CommendationRevoked,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Final, get_args
 
-from services.ballots.domain import commendations, dossiers, officers
+from services.ballots.domain import commendations, dossiers, officers, typing_errors
 from services.ballots.domain.awards import conferring, council
 from services.ballots.domain.conference import meeting, report
 from services.ballots.domain.nominations import nominating
@@ -39,7 +39,14 @@ class AwardProcessState(
 
 
 @dataclass(frozen=True, kw_only=True)
-class Cycle(meeting.State, report.State, ballot.State, elections.State, circumstances.State):
+class Cycle(
+    meeting.State,
+    report.State,
+    ballot.State,
+    elections.State,
+    circumstances.State,
+    typing_errors.State,
+):
     """The ballots service's state of one cluster's year."""
 
     frame: Frame
@@ -65,6 +72,7 @@ TOPICS: Final = (
     conferring.TOPIC,
     commendations.TOPIC,
     counting.TOPIC,
+    typing_errors.TOPIC,
 )
 """The topics, in the order in which they receive an event and their actions are listed."""
 TOPIC_OF: Final = topics_by_event(TOPICS)

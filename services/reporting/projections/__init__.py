@@ -46,6 +46,7 @@ from services.reporting.projections.scoring.ranking import RANKING
 from services.reporting.projections.scoring.score_projection import SCORES
 from services.reporting.projections.secret_ballots.secret_ballots import SECRET_BALLOTS
 from services.reporting.projections.takedowns import CITATIONS, TAKEDOWNS
+from services.reporting.projections.typing_errors import TYPING_ERRORS
 from services.reporting.projections.voting.ballots import BALLOTS
 from services.reporting.projections.voting.outdated import ANNULMENTS
 from services.reporting.projections.voting.rechecks import RECHECKS
@@ -98,6 +99,7 @@ ALL: tuple[Projection, ...] = (
     PLEDGE_TERMS,
     UNIT_KINDS,
     CORRECTIONS,
+    TYPING_ERRORS,
     OFFICES,
     RECORDS,
     TAKEDOWNS,

@@ -67,7 +67,7 @@ def explain_ballot(
     if opened.data.mode == "secret":
         explain_secret_ballot(facts, chain, ballot, tally)
     else:
-        _check_tally(facts.events_before_position(closed.position), chain, opened.data, tally)
+        _check_tally(facts.events_before_position(tally.position), chain, opened.data, tally)
     if void is not None:
         chain.add_event(void, "phiếu bị hủy: không có kết quả", "the ballot is void: no outcome")
         return None

@@ -37,19 +37,31 @@ def explain_versions(
         _explain_decisions(facts, chain, unit, title)
     if any(isinstance(data, p.PledgeOpened) for data in linked):
         _explain_pledges(facts, chain)
+    _explain_typing_errors(facts, chain)
     chain.notes.sort(key=lambda note: (note.kind != "tie", note.position))
+
+
+def _explain_typing_errors(facts: CycleEvents, chain: Explanation) -> None:
+    for stated in facts.all_of_type(u.TypingErrorStated):
+        data = stated.data
+        values = "; ".join(f"{x.label}: {x.before or '–'} → {x.after or '–'}" for x in data.values)
+        chain.add_event(stated, "lời khai lỗi đánh máy", "the statement of a typing error")
+        chain.add_note("change", stated, f"lỗi đánh máy ({values})", f"a typing error ({values})")
 
 
 def _explain_rankings(facts: CycleEvents, chain: Explanation, unit: str | None) -> None:
     # Closing again with the same result publishes a version again, and its first entry stands for it.
     published = reversed(facts.all_of_type(u.RankingConsolidatedV3))
     versions = sorted({one.data.version: one for one in published}.values())
+    figures = {
+        one.data.version: one.data.rows for one in facts.all_of_type(u.RankingConsolidatedV3)
+    }
     for ranking, following in zip_longest(versions, versions[1:]):
         number = ranking.data.version
         state = _explain_approval(facts, chain, number)
         if following is not None:
             state = BilingualText(f"{state.vi}; đã có bản mới", f"{state.en}; replaced")
-        rows = [row for row in ranking.data.rows if unit in (None, row.unit)]
+        rows = [row for row in figures[number] if unit in (None, row.unit)]
         vi, en = (
             ", ".join(
                 f"{row.rank}. {row.unit} {format_points_text(row.total, english=english)}"

@@ -14,6 +14,7 @@ from services.units.domain import (
     recording,
     reports,
     takedowns,
+    typing_errors,
     year,
 )
 from services.units.domain.keys import invitations, signing_keys
@@ -65,6 +66,7 @@ TOPICS: Final = (
     classes.TOPIC,
     evidence.TOPIC,
     recording.TOPIC,
+    typing_errors.TOPIC,
 )
 """The topics, in the order in which their actions occur during a year."""
 TOPIC_OF: Final = topics_by_event(TOPICS)
@@ -87,6 +89,7 @@ class Cycle(
     classes.State,
     recording.State,
     takedowns.State,
+    typing_errors.State,
 ):
     """The units service's state of one cluster's year."""
 

@@ -49,6 +49,7 @@ from thidua.contracts._topics.officers import OfficerCarriedOver as OfficerCarri
 from thidua.contracts._topics.officers import OfficerElectionAnnulled as OfficerElectionAnnulled
 from thidua.contracts._topics.officers import OfficerRecognised as OfficerRecognised
 from thidua.contracts._topics.officers import RecognitionRefused as RecognitionRefused
+from thidua.contracts._topics.typing_errors import TypingErrorConfirmed as TypingErrorConfirmed
 from thidua.contracts._topics.voting import Answer as Answer
 from thidua.contracts._topics.voting import Answers as Answers
 from thidua.contracts._topics.voting import BallotClosed as BallotClosed
@@ -177,6 +178,7 @@ BallotsEvent = (
     | ResultNotified
     | OfficerRecognised
     | RecognitionRefused
+    | TypingErrorConfirmed
     | BallotEventWithdrawn
     | CommendationsEvent
     | SecretBallotsEvent

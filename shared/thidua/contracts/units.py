@@ -123,6 +123,8 @@ from thidua.contracts._topics.takedowns import ErasureGround as ErasureGround
 from thidua.contracts._topics.takedowns import FileTakenDown as FileTakenDown
 from thidua.contracts._topics.takedowns import PersonalDataErased as PersonalDataErased
 from thidua.contracts._topics.takedowns import TextWithheld as TextWithheld
+from thidua.contracts._topics.typing_errors import MistypedValue as MistypedValue
+from thidua.contracts._topics.typing_errors import TypingErrorStated as TypingErrorStated
 from thidua.contracts._topics.year import Aim as Aim
 from thidua.contracts._topics.year import CycleClosed as CycleClosed
 from thidua.contracts._topics.year import CycleOpened as CycleOpened
@@ -273,6 +275,7 @@ UnitsCycleEvent = (
     | ClassesEvent
     | ScoringEvent
     | RecordingEvent
+    | TypingErrorStated
     | CycleEventWithdrawn
 )
 

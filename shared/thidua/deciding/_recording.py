@@ -59,7 +59,15 @@ PUT_RIGHT_SINCE: Final = 4
 _FILE: Final = re.compile(r"[0-9a-f]{64}")
 _TONE_MARKS: Final = "\u0300\u0301\u0303\u0309\u0323"
 _FIRST_YEAR: Final = 1991
-_PERSONAL_ACTS: Final = frozenset({b.VoteCast, b.VoteCorrected, *get_args(r.RecordingEvent)})
+_PERSONAL_ACTS: Final = frozenset(
+    {
+        b.VoteCast,
+        b.VoteCorrected,
+        u.TypingErrorStated,
+        b.TypingErrorConfirmed,
+        *get_args(r.RecordingEvent),
+    }
+)
 _SUBJECT_FIELDS: Final = ("unit", "nominee", "units", "nominees", "chosen", "marks", "yes", "no")
 """The fields that name the units about which an event decides."""
 

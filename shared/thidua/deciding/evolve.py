@@ -17,6 +17,7 @@ from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import _invitations
 from thidua.deciding._read_tokens import ReadToken
 from thidua.deciding._recording_state import apply_permission_change
+from thidua.deciding._typing_errors import STATEMENT_LASTS
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.registry import Frame, Key, Membership, Name, Officer, Registry, Unit
 from thidua.deciding.registry_items import (
@@ -149,6 +150,16 @@ def _undo_officer_status_change(frame: Frame, office: str, unit: str, status: st
 
 def evolve_registry(registry: Registry, event: Event) -> Registry:
     """Return *registry* after applying *event*; unrelated events leave it unchanged."""
+    after = _registry_after(registry, event)
+    rules = {x: getattr(registry, x) for x in ("regulations", "group_regulations", "organisations")}
+    if all(getattr(after, name) is value for name, value in rules.items()):
+        return after
+    # A typing error is confirmed against the deadlines at the time of its statement.
+    recent = (one for one in registry.recent_rules if event.rx - one[0] <= STATEMENT_LASTS)
+    return replace(after, recent_rules=(*recent, (event.rx, Registry(registry.authority, **rules))))
+
+
+def _registry_after(registry: Registry, event: Event) -> Registry:
     data = event.data
     if isinstance(data, u.RegistryEventWithdrawn):
         item = withdrawn_event_data(data)

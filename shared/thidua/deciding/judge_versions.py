@@ -466,6 +466,10 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "Tiêu chuẩn khen thưởng cá nhân, tập thể nêu được mức kỷ luật, ví dụ từ cảnh cáo trở lên.",
             "The conditions of staff titles can state the severity of a sanction, such as a warning or above.",
         ),
+        Change(
+            "Lỗi đánh máy không làm đổi kết quả nào được sửa mà không phải thông qua lại bảng xếp hạng hay hủy cuộc bỏ phiếu.",
+            "A typing error that changes no outcome is corrected without approving the ranking again or annulling a vote.",
+        ),
     ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""

@@ -230,6 +230,10 @@ class Registry:
     """The other decisions, by office, year and running number."""
     past_honours: tuple[tuple[u.HonoursDecidedV2, u.HonourRulesSetV2], ...] = ()
     """Every decision that was ever recorded, oldest first, with the rules that it cites."""
+    recent_rules: tuple[tuple[datetime, Registry], ...] = field(
+        default=(), repr=False, compare=False
+    )
+    """The time of each recent change of the regulations or organisations, with a registry of only those before it."""
 
     def _honours_in_force(self) -> list[u.HonoursDecidedV2]:
         """Return the decisions on staff titles, ordered by office, year and running number."""

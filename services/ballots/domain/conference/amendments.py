@@ -8,9 +8,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from services.ballots.domain.recheck.recount import retyped_count
+from services.ballots.domain.voting.counting import check_count_totals
+from services.ballots.domain.voting.recorded_votes import check_voters, check_voting_method
 from thidua.contracts import Role
 from thidua.contracts import ballots as b
-from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
 from thidua.deciding._steps import step_key, steps_out_of_order, with_step
 from thidua.deciding.corrections import unknown_item_refusal
 from thidua.refusals import Code
@@ -37,7 +40,7 @@ def judge_correction(item: Events, context: EventContext) -> Judgement:
         facts = {"required": [Fact.PRESIDING], "held": sorted(context.roles)}
         return Refused(Code.ROLE_REQUIRED, facts)
     if isinstance(item, b.VoteRecorded):
-        return _check_counting_record(item, context) or Recorded()
+        return _judge_count(item, context)
     if conference.resumed:
         return state_fault(Fact.CONFERENCE_RESUMED, b.ConferenceAdjourned.word())
     if Role.CHAIR not in context.roles and item.chair_absent is None:
@@ -45,19 +48,48 @@ def judge_correction(item: Events, context: EventContext) -> Judgement:
     return _check_moved_acts(context) or Recorded()
 
 
-def _check_counting_record(item: b.VoteRecorded, context: EventContext) -> Refused | None:
-    """Refuse to correct anything but the number or the scan of the counting record."""
+def _judge_count(item: b.VoteRecorded, context: EventContext) -> Judgement:
+    """Decide the correction of a counting record's number or scan, or of figures that were mistyped."""
     recorded = context.cycle.recorded_votes.get(item.ballot)
     if recorded is None or context.cycle.ballots[item.ballot].state == "voided":
         return unknown_item_refusal(item)
     cited = {"record", "document"}
     if item.model_dump(exclude=cited) != recorded.model_dump(exclude=cited):
+        if _may_retype(item, recorded, context):
+            return _judge_retyped_count(item, context)
         return state_fault(
             b.VoteRecorded.word(), Fact.UNDONE_BY_THE_AUTHORITY(b.BallotOpened.word())
         )
     if item.method == "paper" and item.record is None and item.document is None:
         return state_fault(Fact.NO_COUNTING_RECORD, Fact.COUNTING_RECORD)
-    return None
+    return Recorded()
+
+
+def _may_retype(item: b.VoteRecorded, recorded: b.VoteRecorded, context: EventContext) -> bool:
+    """Return whether the authority, which alone may undo a vote, is correcting a typing error about the same question."""
+    event, cycle = context.event, context.cycle
+    question = {"conference", "about", "for_year", "previous"}
+    return (
+        event.signer == f"/authorities/{cycle.frame.authority}"
+        and cycle.typing_errors.statement_of(event.signer, event.rx) is not None
+        and item.model_dump(include=question) == recorded.model_dump(include=question)
+        and item.marks.keys() == recorded.marks.keys()
+    )
+
+
+def _judge_retyped_count(item: b.VoteRecorded, context: EventContext) -> Judgement:
+    cycle = context.cycle
+    ballot = cycle.ballots[item.ballot]
+    if refusal := (
+        check_voting_method(item, ballot, cycle)
+        or check_count_totals(item, ballot, item.issued)
+        or check_voters(item, ballot, ballot.roll & cycle.conferences[item.conference].attending)
+    ):
+        return refusal
+    figures = retyped_count(item, context)
+    if figures is None:
+        return state_fault(Fact.OUTCOME_CHANGED, Fact.ORDINARY_CORRECTION)
+    return Recorded(tuple(Own(data, cycle.frame.subject) for data in figures))
 
 
 def _check_moved_acts(context: EventContext) -> Refused | None:

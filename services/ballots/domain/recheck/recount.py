@@ -21,10 +21,11 @@ from services.ballots.domain.voting.opening import number_of_winners_allowed
 from services.ballots.domain.voting.outcome import (
     build_events_for_outcome,
     build_events_for_winners,
+    build_tally,
     count_units_able_to_vote,
 )
 from services.ballots.domain.voting.places import count_awards_proposed_or_reserved
-from services.ballots.domain.voting.recorded_votes import check_voters
+from services.ballots.domain.voting.recorded_votes import MODES, check_voters
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.contracts.base import next_year
@@ -73,11 +74,7 @@ def recount_vote(
         return Recount(None)
     if previous is not None and previous.cause is not None:
         return Recount(previous.cause, previous.proposals)
-    then = _with_attendance(replace(occasion.then, frame=context.cycle.frame), occasion.attending)
-    # Only the other office bars a nominee that has enough votes.
-    enough = 1 if ballot.tie else outcome.needed
-    barred = {unit for unit, votes in outcome.votes.items() if votes >= enough} - {*outcome.reached}
-    facts = original = _Facts(ballot, then, frozenset(barred))
+    facts = original = _original_facts(occasion, context.cycle, outcome)
 
     def events_of(facts: _Facts) -> list[EventData]:
         return build_events_for_outcome(
@@ -107,6 +104,41 @@ def recount_vote(
         roll=tuple(sorted(facts.ballot.roll)), issued=issued, outcome=restated
     )
     return Recount(None, proposals, figures, restated.places - len(restated.passed))
+
+
+def _original_facts(occasion: Occasion, cycle: Cycle, outcome: b.OutcomeDecided) -> _Facts:
+    ballot = cycle.ballots[occasion.opening.ballot]
+    then = _with_attendance(replace(occasion.then, frame=cycle.frame), occasion.attending)
+    # Only the other office bars a nominee that has enough votes.
+    enough = 1 if ballot.tie else outcome.needed
+    barred = {unit for unit, votes in outcome.votes.items() if votes >= enough} - {*outcome.reached}
+    return _Facts(ballot, then, frozenset(barred))
+
+
+def retyped_count(
+    count: b.VoteRecorded, context: EventContext
+) -> tuple[b.TallyPublished, b.OutcomeDecided] | None:
+    """Return the figures that the corrected *count* gives, or ``None`` if it changes the result or the order of the proposals."""
+    cycle, version = context.cycle, context.version
+    ballot, occasion = cycle.ballots[count.ballot], cycle.rechecks.occasions[count.ballot]
+    if ballot.outcome is None or occasion.tally is None or count.issued < ballot.quorum:
+        return None
+    facts = _original_facts(occasion, cycle, ballot.outcome)
+    now = _with_attendance(facts.cycle, attending(occasion.opening, cycle))
+    tally = build_tally(replace(ballot, mode=MODES[count.method]), cycle, count)
+    old = build_events_for_outcome(
+        ballot, facts.cycle, occasion.tally, ballot.outcome.participants, facts.barred, version
+    )
+    new = build_events_for_outcome(ballot, now, tally, count.issued, facts.barred, version)
+
+    def outcome_of(events: list[EventData]) -> object:
+        orders = {unit: one.order for unit, one in _proposals(events, facts).items()}
+        (decided,) = _of_type(b.OutcomeDecided, events)
+        return _result(events, ballot, cycle), orders, decided.passed, decided.tie_by
+
+    return (
+        (tally, _of_type(b.OutcomeDecided, new)[0]) if outcome_of(old) == outcome_of(new) else None
+    )
 
 
 def _changes(

@@ -138,7 +138,7 @@ def conclude_ballot(
     drops out, and a filled office is not filled again.
     """
     subject = cycle.frame.subject
-    tally = _build_tally(ballot, cycle, count)
+    tally = build_tally(ballot, cycle, count)
     participant_count = count_participants(ballot, count)
     events: list[EventData] = [
         b.BallotClosed(ballot=ballot.name, reason=reason),
@@ -300,7 +300,7 @@ def build_events_for_winners(
     ]
 
 
-def _build_tally(ballot: Ballot, cycle: Cycle, count: BallotCount | None) -> b.TallyPublished:
+def build_tally(ballot: Ballot, cycle: Cycle, count: BallotCount | None) -> b.TallyPublished:
     """Build the ballot's tally; written opinions are included in the totals and also counted separately."""
     written = len(ballot.written)
     opinions = tuple(ballot.written.values())

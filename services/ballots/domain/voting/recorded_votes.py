@@ -21,6 +21,8 @@ if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
     from thidua.contracts import Event
 
+MODES: Final[dict[str, b.Mode]] = {"hands": "roll-call", "paper": "paper"}
+
 
 def decide(data: b.VoteRecorded, context: EventContext) -> Judgement:
     """
@@ -36,7 +38,7 @@ def decide(data: b.VoteRecorded, context: EventContext) -> Judgement:
         ballot=data.ballot,
         conference=data.conference,
         about=data.about,
-        mode="roll-call" if data.method == "hands" else "paper",
+        mode=MODES[data.method],
         nominees=tuple(data.marks),
         for_year=data.for_year,
         previous=data.previous,
@@ -50,7 +52,7 @@ def decide(data: b.VoteRecorded, context: EventContext) -> Judgement:
     ballot = cycle.ballots[data.ballot]
     voters = ballot.roll & cycle.conferences[data.conference].attending
     refusal = (
-        _check_voting_method(data, ballot, cycle)
+        check_voting_method(data, ballot, cycle)
         or check_count_totals(data, ballot, data.issued)
         or check_voters(data, ballot, voters)
     )
@@ -60,7 +62,7 @@ def decide(data: b.VoteRecorded, context: EventContext) -> Judgement:
     return Recorded((*opening, *closing))
 
 
-def _check_voting_method(data: b.VoteRecorded, ballot: Ballot, cycle: Cycle) -> Refused | None:
+def check_voting_method(data: b.VoteRecorded, ballot: Ballot, cycle: Cycle) -> Refused | None:
     if data.method == "paper":
         is_cited = data.record is not None or data.document is not None
         return None if is_cited else state_fault(Fact.NO_COUNTING_RECORD, Fact.COUNTING_RECORD)
@@ -84,6 +86,8 @@ def check_voters(data: b.VoteRecorded, ballot: Ballot, voters: frozenset[str]) -
 
 def evolve(cycle: Cycle, event: Event) -> Cycle:
     data = cast("b.VoteRecorded", event.data)
+    if event.correction is not None:
+        cycle = cycle.with_ballot(replace(cycle.ballots[data.ballot], mode=MODES[data.method]))
     return replace(cycle, recorded_votes={**cycle.recorded_votes, data.ballot: data})
 
 

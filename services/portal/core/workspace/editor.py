@@ -49,6 +49,8 @@ if TYPE_CHECKING:
 
 UNFINISHED: Final = "ky/dang-ky"
 """The key that marks a draft whose signing has begun."""
+MISTYPED: Final = "ky/go-nham"
+"""The key of the statement that the draft corrects a typing error."""
 ANSWER_LENGTH: Final = range(5, 301)
 AUTHORITY: Final = "@authority"
 OFFICER: Final = "@officer"
@@ -79,6 +81,8 @@ class YearEditor:
         self.recorded = RecordedYear(request.ledger, live, request.read, cycle)
         self.ledger = request.ledger
         self.today = local_day(request.now)
+        self.is_typing_error = False
+        """Whether the draft is planned as one, so that no vote is annulled."""
         self.tab = ""
         """The tab that is being built."""
         self.cells: dict[str, Cell] = {}
@@ -93,6 +97,7 @@ class YearEditor:
         """Return an editor of the recorded values alone. Its cells must be declared before this editor's."""
         self.unedited = YearEditor(self.request, self.live, self.cycle, {}, self.unit)
         self.unedited.recorded = self.recorded
+        self.unedited.is_typing_error = self.is_typing_error
         return self.unedited
 
     @property

@@ -9,6 +9,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final
 
+from pydantic import ValidationError
+from pydantic_core import to_json
+
 from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.workspace.cells import YES, format_value
 from services.portal.core.workspace.draft import Change, Draft
@@ -40,7 +43,7 @@ if TYPE_CHECKING:
     from thidua.contracts.base import Evidence
     from thidua.deciding import Refused
 
-REASON, SOURCE, SOURCE_FILE = "ky/ly-do", "ky/nguon", "ky/tep"
+REASON, SOURCE, SOURCE_FILE, ORIGINAL = "ky/ly-do", "ky/nguon", "ky/tep", "ky/ban-goc"
 """The keys of the review's questions."""
 _NEEDS_OPEN_SCORING: Final = (Phrase.SCORING_REOPENED_FIRST, Phrase.SCORING_OPEN)
 _REOPENED_BY_AUTHORITY: Final = (u.ScoringClosed, u.CycleClosed)
@@ -92,6 +95,21 @@ class Planner:
                 self._change(recorded[key], fact)
             else:
                 self._enter(fact)
+
+    def state(self, kind: type[EventData], **values: object) -> bool:
+        """Add the signer's own statement, which has no cell, and return whether it would be recorded."""
+        try:
+            data = kind.model_validate_json(to_json(values))
+        except ValidationError:
+            return False
+        return self._add(self.year.cycle, data, {}) is None
+
+    def original(self) -> str:
+        """Ask for the signed original of a typing error, and return the answer so far."""
+        label = self.year.t(
+            "Tên, số, ngày của bản gốc đã ký", "Name, number and date of the signed original"
+        )
+        return self._ask(ORIGINAL, "line", label) or _UNANSWERED
 
     def check_dates(self) -> None:
         """Refuse a corrected date that is later than a step which depends on it. The judges check only the other direction."""
@@ -334,6 +352,9 @@ class Planner:
 
     def _answer(self, answer: Answer) -> str:
         t = self.year.t
+        if self.year.is_typing_error:
+            original = self.original()
+            return f"Gõ nhầm so với {original}" if answer is Answer.REASON else original
         if answer is Answer.REASON:
             return self._ask(REASON, "line", t("Lý do sửa", "Reason for the change")) or _UNANSWERED
         label = t(

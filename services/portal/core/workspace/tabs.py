@@ -67,14 +67,16 @@ class PlannedYear(NamedTuple):
         return [*(note for _, part in self.parts for note in part.notes()), *self.planner.warnings]
 
 
-def plan_year(year: YearEditor, tabs: Sequence[Tab], shown: str | None = None) -> PlannedYear:
+def plan_year(
+    year: YearEditor, tabs: Sequence[Tab], shown: str | None = None, planner: Planner | None = None
+) -> PlannedYear:
     """
     Plan the difference between the facts that *tabs* state for the recorded values and for the edited ones.
 
     To show the tab *shown* without a draft, nothing is planned, unless the year has yet to be set up from
     suggested values.
     """
-    planner = Planner(year)
+    planner = planner or Planner(year)
     is_set_up = year.frame.opened and year.regulation is not None
     if shown is not None and not year.draft and (is_set_up or not year.is_authority):
         return PlannedYear(year, planner, [*_parts(year, [x for x in tabs if x.slug == shown])])

@@ -60,6 +60,8 @@ class Count:
         t, data = year.t, old and old.data
         self._session, self.question, self.old, self.is_live = session, question, old, is_live
         """A round *is_live* if the members voted in the system, so that it has no cells."""
+        self.is_retyped = year.is_typing_error
+        """Whether a recorded count is corrected in place."""
         self.title = question_title(year, question.about)
         self.title += f", {t('vòng', 'round')} {number + 1}" if number else ""
         self.units = list(dict.fromkeys(units))
@@ -177,15 +179,22 @@ class Count:
         has_scan = self.old and self.old.data.document
         return [self.details["record"]] if "record" in self.details and not has_scan else []
 
-    def as_held(self, ballot: Ballot) -> Fact:
-        """Return the round as it stands in the log, where only the number of its counting record can change."""
+    def as_held(self, ballot: Ballot) -> Iterator[Fact | Fault]:
+        """Yield the round as it stands in the log. Unless it was mistyped, only the number of its counting record can change."""
         if self.old is None:
-            return Fact([], b.BallotOpened, AUTHORITY, {"ballot": ballot.name})
-        record = self.details["record"].value if "record" in self.details else None
-        fact = self._session.act(
-            self.cells, b.VoteRecorded, self.old, ballot=ballot.name, record=record
-        )
-        return fact._replace(needs=self._needs_record)
+            yield Fact([], b.BallotOpened, AUTHORITY, {"ballot": ballot.name})
+        elif self.is_retyped and self.is_changed:
+            for fact in self.facts(ballot.name, self.old.data.for_year, ballot.previous):
+                if isinstance(fact, Fact):
+                    yield fact._replace(old=self.old, values={"record": None, **fact.values})
+                else:
+                    yield fact
+        else:
+            record = self.details["record"].value if "record" in self.details else None
+            fact = self._session.act(
+                self.cells, b.VoteRecorded, self.old, ballot=ballot.name, record=record
+            )
+            yield fact._replace(needs=self._needs_record)
 
     def facts(
         self, name: str, for_year: int | None, previous: str | None
@@ -233,6 +242,8 @@ class Count:
 class Tie:
     """The choice among the units that a round left tied, filled in from *old* if it was recorded."""
 
+    is_retyped = False
+
     def __init__(
         self, year: YearEditor, session: Session, ballot: Ballot, number: int, old: Version | None
     ) -> None:
@@ -266,8 +277,8 @@ class Tie:
     def is_changed(self) -> bool:
         return any(cell.is_changed for cell in self.cells)
 
-    def as_held(self, ballot: Ballot) -> Fact:
-        return self._session.act(self.cells, b.TieDecided, self.old, ballot=ballot.name)
+    def as_held(self, ballot: Ballot) -> Iterator[Fact]:
+        yield self._session.act(self.cells, b.TieDecided, self.old, ballot=ballot.name)
 
     def facts(self) -> Iterator[Fact]:
         if chosen := [unit for unit, cell in self.chosen.items() if cell.value]:
@@ -287,7 +298,10 @@ class Consent:
         self._session, self.about, self.title = session, about, question_title(year, about)
         self.agreements = [x for x in year.recorded.all(b.TitleAgreed) if x.data.title == about]
         agreed = {unit: old for old in self.agreements for unit in old.data.units}
-        candidates = (candidate.unit for candidate in session.state(year).candidates(about))
+        state = session.state(year)
+        candidates = (
+            [x.unit for x in state.candidates(about)] if about in state.consensus_titles else []
+        )
         self.cells = {
             unit: year.cell(
                 f"thong-nhat/{about}/{unit}",

@@ -44,7 +44,9 @@ class _Held:
             self.steps.append((count, ballot))
             if decision := ballot.settled and year.recorded.find(b.TieDecided, ballot=ballot.name):
                 self.steps.append((Tie(year, session, ballot, number + 1, decision), ballot))
-        self.standing = list(takewhile(lambda step: not step[0].is_changed, self.steps))
+        self.standing = list(
+            takewhile(lambda step: step[0].is_retyped or not step[0].is_changed, self.steps)
+        )
 
 
 class Votes:
@@ -64,9 +66,10 @@ class Votes:
             True for consent in self._consents for _ in consent.held_facts()
         )
 
-    def held_facts(self) -> Iterator[Fact]:
+    def held_facts(self) -> Iterator[Fact | Fault]:
         for held in self._held:
-            yield from (step.as_held(ballot) for step, ballot in held.standing)
+            for step, ballot in held.standing:
+                yield from step.as_held(ballot)
         for consent in self._consents:
             yield from consent.held_facts()
 

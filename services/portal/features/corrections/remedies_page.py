@@ -27,6 +27,7 @@ from services.reporting.projections.log.timeline import (
     timeline_entries,
     timeline_entries_at_positions,
 )
+from services.reporting.projections.typing_errors import list_typing_errors
 from thidua.contracts.remedies import REMEDIES, NoRemedy, Remedy
 from thidua.deciding.duties import subjects_of
 
@@ -157,6 +158,7 @@ class _CorrectionsPage(DeskPages):
                 code=code,
                 subject=subject,
                 subjects=subjects,
+                typing_errors=list_typing_errors(read, subject),
                 is_single=single is not None,
                 of_others=khac,
                 is_authority=is_authority,

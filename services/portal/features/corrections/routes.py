@@ -12,6 +12,7 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.routing import Feature
 from services.portal.features.corrections.remedies_page import correction_pages
 from services.reporting.projections.log.corrections import Replacement, list_corrections
+from services.reporting.projections.typing_errors import TypingError, list_typing_errors
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site
@@ -27,6 +28,14 @@ def _api(site: Site) -> APIRouter:
         """List the corrections and withdrawals in a cycle or registry, with the log entries that they replace."""
         with site.read_models.open_snapshot() as read:
             return site.answer(read, list_corrections(read, subject))
+
+    @routes.get("/typing-errors", summary="Lỗi đánh máy / typing errors")
+    def typing_errors(
+        subject: Annotated[str, Query(pattern=given.SUBJECT, examples=["BVHTTDL/BGPB/2020"])],
+    ) -> Answer[list[TypingError]]:
+        """List a cycle's typing errors, with their values before and after, who stated them and when."""
+        with site.read_models.open_snapshot() as read:
+            return site.answer(read, list_typing_errors(read, subject))
 
     return routes
 

@@ -12,7 +12,11 @@ from services.portal.core.forms.personal_data import find_personal_data_in_text
 from services.portal.core.signing.batch_review import envelopes_for_browser, render_batch_review
 from services.portal.core.workspace.cells import Table
 from services.portal.core.workspace.draft import FIELD, format_draft
+from services.portal.core.workspace.editor import MISTYPED, OFFICER
 from services.portal.core.workspace.tabs import Link
+from services.portal.features.workspace.typing_errors import FILED_RIGHT, is_ticked
+from thidua.contracts import ballots as b
+from thidua.contracts import units as u
 
 if TYPE_CHECKING:
     from fastapi import Response
@@ -21,6 +25,8 @@ if TYPE_CHECKING:
     from services.portal.core.workspace.cells import Cell
     from services.portal.core.workspace.editor import YearEditor
     from services.portal.core.workspace.tabs import PlannedYear
+
+_FILED = (b.ClusterReportSubmitted, b.MinutesIssued, u.PaperAttached)
 
 
 class _Review:
@@ -51,7 +57,9 @@ def _by_tab(year: YearEditor, pairs: list[tuple[Cell, str]]) -> dict[str, list[t
     return tabs
 
 
-def render_review(pages: DeskPages, planned: PlannedYear, tab: str) -> Response:
+def render_review(
+    pages: DeskPages, planned: PlannedYear, tab: str, *, offers_typing_error: bool
+) -> Response:
     """Render the review, or the list of what must be put right first. *tab* is the one that the user came from."""
     year, planner, _ = planned
     request, path = year.request, f"nam/{year.cycle}"
@@ -63,6 +71,10 @@ def render_review(pages: DeskPages, planned: PlannedYear, tab: str) -> Response:
         "planner": planner,
         "changes": changes,
         "tab": tab,
+        "offers_typing_error": offers_typing_error,
+        "is_mistyped": is_ticked(year, MISTYPED),
+        "are_filed_right": is_ticked(year, FILED_RIGHT),
+        "has_filed": not year.lock(OFFICER) and any(map(year.recorded.all, _FILED)),
     }
     if _is_blocked(planned):
         response = pages.render_page(
@@ -130,6 +142,7 @@ def _fingerprint(planned: PlannedYear, review: _Review) -> str:
         [(cell.key, text) for cell, text in planner.assumptions],
         review.consequences,
         review.warnings,
+        is_ticked(year, FILED_RIGHT),
         [
             [*find_personal_data_in_text(cell.text)]
             for cell in planner.questions.values()

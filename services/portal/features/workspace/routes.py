@@ -22,7 +22,7 @@ from services.portal.core.rendering.formatting import Formatter
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_PAGE, Feature
 from services.portal.core.workspace.draft import FIELD, Draft, parse_draft
-from services.portal.core.workspace.editor import OFFICER, YearEditor
+from services.portal.core.workspace.editor import MISTYPED, OFFICER, YearEditor
 from services.portal.core.workspace.tabs import PlannedYear, plan_year
 from services.portal.features.awards import tab as awards
 from services.portal.features.conference import tab as conference
@@ -34,6 +34,7 @@ from services.portal.features.workspace import closing
 from services.portal.features.workspace.former_pages import former_pages
 from services.portal.features.workspace.marks import check_results
 from services.portal.features.workspace.review import events_to_sign, render_review
+from services.portal.features.workspace.typing_errors import is_ticked, plan_typing_error
 from services.reporting.projections.voting.outdated import outdated_results
 from thidua.clock import WallClock, local_day
 
@@ -134,7 +135,13 @@ class _YearPages(DeskPages):
         with self.read_models.open_snapshot() as read:
             year = open_year(self.build_request_context(code, read), self.live, cycle, draft)
             planned = plan_draft(year)
-            return events_to_sign(planned) if tab is None else render_review(self, planned, tab)
+            if tab is None:
+                return events_to_sign(planned)
+            is_offered = planned.year.is_typing_error or (
+                any(cell.recorded or cell.version or cell.kind == "number" for cell in year.changes)
+                and plan_typing_error(planned, TABS) is not None
+            )
+            return render_review(self, planned, tab, offers_typing_error=is_offered)
 
     def _render_tab(
         self, code: str, cycle: str, tab: str, draft: Draft, unit: str | None
@@ -154,7 +161,7 @@ class _YearPages(DeskPages):
                 cycle=cycle,
                 tabs_at=root,
                 tab=tab,
-                year=year,
+                year=planned.year,
                 tables=planned.tables(tab),
                 outdated=outdated_results(read, cycle),
                 is_unfinished=year.is_resuming and bool(planned.planner.batch.events),
@@ -178,6 +185,8 @@ def open_year(
 def plan_draft(year: YearEditor, shown: str | None = None) -> PlannedYear:
     """Plan the year's draft through all tabs."""
     planned = plan_year(year, TABS, shown)
+    if is_ticked(year, MISTYPED):
+        planned = plan_typing_error(planned, TABS) or planned
     check_results(planned.planner)
     return planned
 

@@ -319,6 +319,7 @@ def _on_tally_published(entry: ProjectedEntry, data: b.TallyPublished, rows: Buf
         entry.subject,
         data.ballot,
         state="tallied",
+        mode=data.mode,
         issued=data.issued,
         returned=data.returned,
         valid=data.valid,
@@ -331,6 +332,9 @@ def _on_tally_published(entry: ProjectedEntry, data: b.TallyPublished, rows: Buf
 @BALLOTS.on(b.OutcomeDecided)
 def _on_outcome_decided(entry: ProjectedEntry, data: b.OutcomeDecided, rows: BufferedRows) -> None:
     decided = {"state": "decided", "decided": entry.effective_time, "decided_at": entry.position}
+    if (row := rows.get(ballots, entry.subject, data.ballot)) and row["decided_at"]:
+        # A mistyped count was corrected, which is no new decision.
+        decided = {"state": "decided"}
     rows.upsert(ballots, entry.subject, data.ballot, **decided, **_outcome_columns(data))
 
 

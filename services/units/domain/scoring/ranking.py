@@ -29,6 +29,7 @@ from services.units.domain.scoring.score_checks import (
 from services.units.domain.scoring.scoring_table import ZERO, check_points_range
 from services.units.domain.scoring.standings import rank
 from services.units.domain.topic import SharedState, Topic
+from services.units.domain.typing_errors import is_retyped_ranking
 from thidua.contracts import Event, EventData, in_oldest
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
@@ -112,7 +113,7 @@ def validate_scoring_closed_event(data: u.ScoringClosed, context: CycleContext) 
             context.version >= RECOUNTED_SINCE
             and is_published_ranking(context.view, context.cycle, same)
         )
-        ranking = same if is_same else ranking
+        ranking = same if is_same or is_retyped_ranking(context, last, ranking) else ranking
     return _record_with_ranking(ranking, context)
 
 

@@ -563,8 +563,8 @@ class VoteRecorded(EventData):
                     "Only the counting record's number and scan can be corrected (from judge version 5), until the year is closed.",
                 ),
                 effect=Bilingual(
-                    "Kết quả không đổi. Nếu số phiếu sai, cơ quan chủ trì hủy cuộc bỏ phiếu (rút lại việc mở bỏ phiếu), rồi cụm ghi lại số phiếu đúng.",
-                    "The result stays. If the count is wrong, the authority annuls the ballot by withdrawing its opening, and the right count is then recorded.",
+                    "Kết quả không đổi. Nếu số phiếu sai, cơ quan chủ trì hủy cuộc bỏ phiếu (rút lại việc mở bỏ phiếu), rồi cụm ghi lại số phiếu đúng. Sau khi khai lỗi đánh máy, cơ quan chủ trì đính chính được số phiếu không làm đổi kết quả.",
+                    "The result stays. If the count is wrong, the authority annuls the ballot by withdrawing its opening, and the right count is then recorded. After stating a typing error, it can instead correct a count that gives the same result.",
                 ),
             ),
             labels={"marks": FieldWords("Số phiếu của từng đơn vị", "Votes of each nominee")},

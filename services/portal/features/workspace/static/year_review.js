@@ -17,6 +17,14 @@ if (document.getElementById("unchanged") !== null) draft.text = "{}";
 review.addEventListener("change", saveAnswers);
 // A tab shows a copied value's own cell only once the draft has it. While that is blank, it still follows its source.
 review.addEventListener("click", ({ target }) => target.dataset.copy && draft.change([[target.dataset.copy, ""]]));
+// A statement changes what is signed, so the review is planned again.
+for (const box of review.querySelectorAll(".statements input")) {
+  box.addEventListener("change", () => {
+    draft.change([[box.name, box.checked ? "yes" : undefined]]);
+    draft.review();
+  });
+  box.disabled = false;
+}
 attendHanding(() => draft.fields);
 
 steps.before = async (key) => {

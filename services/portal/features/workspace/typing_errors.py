@@ -1,0 +1,62 @@
+"""The plan of a draft as a typing error. The judges decide whether it is one."""
+
+from __future__ import annotations
+
+from textwrap import shorten
+from typing import TYPE_CHECKING, Final
+
+from services.portal.core.workspace.cells import YES
+from services.portal.core.workspace.draft import Change
+from services.portal.core.workspace.editor import MISTYPED, YearEditor
+from services.portal.core.workspace.planner import Planner
+from services.portal.core.workspace.tabs import PlannedYear, Tab, plan_year
+from thidua.contracts import ballots as b
+from thidua.contracts import units as u
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from services.portal.core.workspace.cells import Cell
+
+FILED_RIGHT: Final = "ky/ban-nop-dung"
+"""The key of the statement that the filed papers have the right values."""
+_LABEL_LENGTH: Final = 300
+
+
+def is_ticked(year: YearEditor, key: str) -> bool:
+    return key in year.draft and year.draft[key].typed == YES
+
+
+def plan_typing_error(ordinary: PlannedYear, tabs: Sequence[Tab]) -> PlannedYear | None:
+    """Plan a draft again, between the statement of a typing error and its confirmation. Return ``None`` if it is none."""
+    seen = ordinary.year
+    request = seen.request
+    state = request.ledger.folds["ballots"].cycle(seen.cycle)
+    is_stated = seen.is_resuming and state.typing_errors.statement_of(request.source, request.now)
+    # Before the first result, no correction leaves a mark.
+    has_results = state.considered.ranking is not None or bool(state.ballots)
+    if not is_stated and not (has_results and seen.changes):
+        return None
+    draft = {**seen.draft, MISTYPED: Change(YES)}
+    year = YearEditor(request, seen.live, seen.cycle, draft, seen.unit)
+    year.is_typing_error = True
+    planner = Planner(year)
+    if not is_stated:
+        moved = (cell for cell in seen.cells.values() if cell.is_moved and not cell.lock)
+        values = [_mistyped(cell) for cell in (*seen.changes, *moved)]
+        if not planner.state(u.TypingErrorStated, original=planner.original(), values=values):
+            return None
+    planned = plan_year(year, tabs, planner=planner)
+    is_confirmed = not year.errors and planner.state(
+        b.TypingErrorConfirmed, filed_originals_right=is_ticked(year, FILED_RIGHT)
+    )
+    return planned if is_confirmed else None
+
+
+def _mistyped(cell: Cell) -> dict[str, str]:
+    texts = {
+        "label": shorten(cell.label, _LABEL_LENGTH, placeholder="…"),
+        "before": cell.show(cell.was or cell.recorded),
+        "after": cell.show(cell.text) or cell.placeholder,
+    }
+    return {name: text for name, text in texts.items() if text}
