@@ -480,3 +480,20 @@ async def test_the_total_shows_a_marked_award_apart(tmp_path):
     total, marked = (f"{n * award().reward:,}".replace(",", ".") for n in (2, 1))
     assert f"Tổng tiền thưởng: {total}" in page
     assert f"thuộc quyết định cần xem lại: {marked}" in page
+
+
+def test_an_election_in_a_year_closed_without_a_ranking_is_compared_on_reopening():
+    together = short_year.initial_cluster(CODES, CODES[:2], Deadlines())
+    model = played(about="chair", places=1)
+    for event in model.events:
+        is_vote = event.type.startswith("thidua.ballots.") and event.source.startswith("/units/")
+        is_needed = is_vote or event.data.word() == u.RulebookAdopted.word()
+        if is_needed and not isinstance(event.data, b.ScoresAccepted):
+            together.accepts(event.rx, event.source, event.data)
+    together.settle(MET)
+    together.accepts(AT, MINISTRY, u.CycleClosed())
+    left = u.MembershipEnded(cluster=CLUSTER, unit="EEE", last_day=date(2020, 12, 30), basis="QĐ 5")
+    together.accepts(AT, MINISTRY, left)
+    assert marks(together) == set()
+    withdraw(together, u.CycleClosed())
+    assert marks(together) == lost("membership")

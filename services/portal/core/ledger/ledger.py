@@ -216,10 +216,12 @@ class LiveLedger:
 
     def recorded_event(self, position: int) -> Event | None:
         """Return the event at a log position, or ``None`` if it was refused or is not archived yet."""
-        if not 1 <= position <= self._archive.position:
+        archived = self._archive.position
+        if not 1 <= position <= archived:
             return None
         event = self._archived_event(position)
-        self.latest_snapshot()  # Brings the mask up to date.
+        if self._snapshot is None or self._snapshot.position != archived:
+            self.latest_snapshot()  # Brings the mask up to date.
         return event and self._mask.mask_event(event)
 
     def _read_event(self, position: int) -> Event | None:

@@ -375,6 +375,8 @@ class Adjustment:
         # An item's name can be too short for a reason.
         general = "Điểm thưởng" if row.kind == "bonus" else "Điểm trừ"
         usual = row.label if len(row.label) >= ANSWER_LENGTH.start else general
+        if self.claim.value or self.given.value:
+            self.note.placeholder = usual
         self._reason = Cell(label=self.note.label, value=self.note.value or usual)
         self._given_reason = year.copy(
             f"ly-do-diem/{key}",

@@ -70,7 +70,13 @@ def _parts(year: YearEditor) -> Iterator[Part]:
 
 def _scored_on(year: YearEditor, closed_on: Cell) -> Cell:
     """Return the date that most of the recorded scores bear."""
-    records = [old for old in year.recorded.all(s.ScoresAgreed) if old.step.is_dated_by_record]
+    agreed = year.recorded.all(s.ScoresAgreed)
+    records = [old for old in agreed if old.step.is_dated_by_record]
+    is_signed = bool(agreed) and not records
+    if is_signed:
+        # An officer's own scores bear the day of signing, so only the claims that it recorded have the typed date.
+        claims = (old for old in year.recorded.all(s.BonusClaimed) if old.step.is_dated_by_record)
+        records = sorted(claims, key=lambda old: old.day, reverse=True)
     day = mode(old.day for old in records) if records else None
     usual = next((old for old in records if old.day == day), None)
     # The scores keep their date when scoring is reopened.
@@ -78,7 +84,8 @@ def _scored_on(year: YearEditor, closed_on: Cell) -> Cell:
     label = year.t(
         "Ngày chấm điểm, nếu trước ngày chốt", "Date of the scores, if before the closing"
     )
-    return year.date_of(SCORED_ON, label, OFFICER, usual, source)
+    by = usual.data.unit if usual and is_signed else OFFICER
+    return year.date_of(SCORED_ON, label, by, usual, source)
 
 
 def _has_new_record(year: YearEditor, column: ScoreColumn) -> bool:

@@ -73,7 +73,7 @@ class Cluster:
     def __init__(self, folder, clerk=AUTHORITY, version=NEWEST):
         folder.mkdir()
         self.folder, self.version = folder, version
-        self._cells = {}
+        self._cells, self._signed = {}, {}
         self.was_warned = False
         """Whether a review has said that a locked value stays."""
         self.authority = new_cluster(folder, UNITS, version)
@@ -96,9 +96,10 @@ class Cluster:
             return planned, json.loads(events_to_sign(planned).body)
 
     def cells(self, office=None):
+        """Return the recorded cells, with the notes and evidence that only the view of one unit has."""
         key = (office or self.authority).code, len(self.authority.desk.door.raw)
         if key not in self._cells:
-            planned, answer = self.plan(office or self.authority, {})
+            planned, answer = self.plan(office or self.authority, {}, unit="CC")
             assert answer["events"] == [], "a draft with no edits planned something"
             self._cells[key] = planned.year.cells
         return self._cells[key]
@@ -109,12 +110,22 @@ class Cluster:
         if answer["events"] is None:
             raise RefusedError(planned)
         events = answer["events"]
+        typed = {key: cell for key, cell in planned.year.cells.items() if key in draft}
         self.was_warned |= any(cell.is_moved and cell.lock for cell in planned.year.cells.values())
         if stop_after is not None and events:
             office.send(events[: int(stop_after * len(events)) + 1])
             planned, answer = self.plan(office, parse_draft(answer["draft"]))
             assert answer["events"] is not None, f"not resumed: {RefusedError(planned)}"
         office.send(answer["events"])
+        self._signed |= typed
+
+    def read_back(self):
+        """Check that the log has each value that was signed since the last call."""
+        signed, self._signed, cells = self._signed, {}, self.cells()
+        lost = {
+            key: cell.text for key, cell in signed.items() if not _is_saved(cell, cells, signed)
+        }
+        assert not lost, f"signed, but not saved: {lost}"
 
     def enter(self, values):
         """Enter a year with these *values* from the start. Those that have no cell in it are left out."""
@@ -265,6 +276,37 @@ class Cluster:
 _OWN_ACT = re.compile(
     r"(dang-ky|bao-cao/[^/]+)/AA/ngay|ky-giao-uoc/AA|giao-uoc/ngay-gui|diem/ngay-chot|to-trinh/ngay"
 )
+
+
+def _is_saved(typed, cells, signed):
+    """Return whether the recorded *cells* have the value of a *typed* one."""
+    if typed.kind == "data":
+        # An import is not stored as such. It fills the rows of a table, unless they were edited too.
+        keys = (
+            [f"tieu-chi/{row['code']}/ten" for row in typed.value["criteria"]]
+            if isinstance(typed.value, dict)
+            else [f"chi-tieu/{row['target']}/name_vi" for row in typed.value]
+        )
+        return all(key in signed or (key in cells and cells[key].recorded) for key in keys)
+    if "/+" in typed.key:
+        # A new row gets its key when it is saved, and its code or unit becomes part of that key.
+        table, _, column = typed.key.split("/")
+        rows = {key: cell for key, cell in cells.items() if key.startswith(f"{table}/")}
+        if column in {"ma", "don-vi"}:
+            return any(key.split("/")[1] == typed.text for key in rows)
+        return any(_holds(cell, typed) for key, cell in rows.items() if key.endswith(f"/{column}"))
+    return _holds(cells[typed.key], typed) if typed.key in cells else not typed.text
+
+
+def _holds(cell, typed):
+    if not typed.text:
+        return cell.recorded in {"", typed.placeholder}
+    if typed.kind == "file":
+        return cell.value is not None and cell.value.sha256 == typed.value.sha256
+    if typed.kind == "yes":
+        # Another office sees a ticked act as its date.
+        return bool(cell.recorded)
+    return typed.text == (cell.was if cell.is_copy else cell.recorded)
 
 
 def _is_set_up(key):

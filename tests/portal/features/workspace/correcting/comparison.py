@@ -101,7 +101,12 @@ class Trial:
         self.empty = Cluster(folder / "empty", clerk)
         self.year = Cluster(folder / "year", clerk, version)
         self.lacks = (
-            ("rulebook.rules.scoring.own_bonus_approval",) if version < EDITABLE_SINCE else ()
+            (
+                "rulebook.rules.scoring.own_bonus_approval",
+                "cell quy-dinh/scoring.own_bonus_approval",
+            )
+            if version < EDITABLE_SINCE
+            else ()
         )
         """What a new rulebook has by default, and one of judge version 3 could not have."""
         if version < EDITABLE_SINCE:
@@ -115,6 +120,7 @@ class Trial:
             self.year.sign(self.year.authority, self.values)
         else:
             self.year.enter(self.values)
+        self.year.read_back()
         self.original = self.year.view()
         assert not self.year.marks()
         ours, theirs = self.year.cells(), self.year.cells(self.year.clerk)
@@ -164,6 +170,7 @@ class Trial:
             self.empty.enter(values)
         except RefusedError as refused:
             return {"refused": str(refused)}
+        self.empty.read_back()
         return {"view": self.empty.view()}
 
 
@@ -253,6 +260,7 @@ class _Correction:
         for office, part in ((year.authority, for_authority), (year.clerk, for_clerk)):
             if part:
                 self.sign(office, year.as_typed_by(office, part))
+        year.read_back()
         after = year.cells()
         for office in () if year.clerk is year.authority else (year.authority, year.clerk):
             self.bring_copies_along(office, before)

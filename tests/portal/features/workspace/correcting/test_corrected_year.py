@@ -11,7 +11,7 @@ import pytest
 
 from tests.portal.features.workspace.correcting.cluster import Cluster
 from tests.portal.features.workspace.correcting.comparison import Trial
-from tests.portal.features.workspace.correcting.edits import DECISIVE, ORDINARY
+from tests.portal.features.workspace.correcting.edits import DECISIVE, ORDINARY, emptied
 from tests.portal.features.workspace.correcting.finished_year import (
     FLAG,
     MERIT,
@@ -70,7 +70,19 @@ RARE = {
         [{"lanh-dao/0": "BB", "lanh-dao/1": "AA"}, {"cum-cham/BB/tru-nhap-thay": "2"}],
         [{"cum-cham/CC/1.1": "20"}, {"diem/ngay-chot": day("5/12")}],
     ],
-    "chair": [[{"quy-che/can-cu": "Quyết định số 21/QĐ-UBND"}]],
+    "chair": [
+        [{"quy-che/can-cu": "Quyết định số 21/QĐ-UBND"}],
+        [
+            emptied("quyet-dinh/CC/"),
+            {f"khong-bo-phieu/{MERIT}": ""},
+            {f"thong-nhat/{MERIT}/AA": "yes"},
+        ],
+        [
+            {"tieu-chi/1.1/diem": "35", "tu-cham/BB/thuong-nhap-thay": ""},
+            {"tieu-chi/1.1/diem": "30"},
+            {"tu-cham/BB/thuong-nhap-thay": "3"},
+        ],
+    ],
     "recorder": [
         [{"phieu/chair/0/khong/DD": "1"}, {"thong-nhat/bang-khen-bo/BB": ""}],
     ],
