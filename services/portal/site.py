@@ -32,6 +32,7 @@ from services.portal.features.commendations import routes as commendations
 from services.portal.features.conference import routes as conference
 from services.portal.features.corrections import routes as corrections
 from services.portal.features.documents import routes as documents
+from services.portal.features.documents.filed_papers import FiledPapers
 from services.portal.features.dossiers import routes as dossiers
 from services.portal.features.evidence import routes as evidence
 from services.portal.features.excel import routes as excel
@@ -153,11 +154,11 @@ def add_site(
         branding=branding,
         members_only=access.members_only,
     )
-    read_models = ReadModelProvider(engine, archive)
-    app.state.read_models, app.state.access = read_models, access
     boxes = BallotArchiveCache(
         lambda: archive.position, lambda after, until: archive.tile_folder().entries(after, until)
     )
+    read_models = ReadModelProvider(engine, archive, FiledPapers(boxes))
+    app.state.read_models, app.state.access = read_models, access
     app.state.ledger = LiveLedger(archive, engine=engine)
     site = Site(read_models, archive, boxes, app.state.ledger, renderer, sandbox)
     # Routes are tried in order, and one event can cause hundreds of feed requests.

@@ -5,18 +5,20 @@ from __future__ import annotations
 import sys
 from typing import TYPE_CHECKING
 
-from services.reporting.database import open_engine
+from services.reporting.database import open_engine, write_transaction
 from services.reporting.projections import ALL
 from services.reporting.projector import Projector
 from services.reporting.rebuild import BATCH_SIZE
+from services.reporting.rows import BufferedRows
 from services.reporting.snapshot import read_snapshot
 from thidua.errors import LogCorruptError
 
 if TYPE_CHECKING:
-    from collections.abc import Generator, Iterable
+    from collections.abc import Generator, Iterable, Sequence
 
     from sqlalchemy import Engine
 
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.projection import Projection
     from services.reporting.rebuild import PageReader
     from services.reporting.snapshot import ReadSnapshot
@@ -40,12 +42,15 @@ def read_models_as_of(
 
 
 def replay_excerpt(
-    entries: Iterable[tuple[int, bytes]], stops: Iterable[int]
+    entries: Iterable[tuple[int, bytes]],
+    stops: Iterable[int],
+    planned: Sequence[ProjectedEntry] = (),
 ) -> Generator[ReadSnapshot, None, None]:
     """
     Yield read models of only these *entries*, such as those of one cluster, as of each position in *stops*.
 
     An entry that depends on one outside the excerpt is skipped. A snapshot is valid until the next is asked for.
+    The *planned* entries, which nobody has signed yet, are applied for a stop at the last of them.
     """
     engine, excerpt = open_engine("sqlite://"), list(entries)
     try:
@@ -53,6 +58,12 @@ def replay_excerpt(
         projector.start()
         for stop in stops:
             projector.apply([entry for entry in excerpt if entry[0] <= stop])
+            if planned and stop == planned[-1].position:
+                rows = BufferedRows(projector.generation.number, projector.plan.tables)
+                with write_transaction(engine) as connection:
+                    rows.use_connection(connection)
+                    projector.plan.project_batch(planned, rows)
+                    rows.flush()
             with read_snapshot(engine) as read:
                 yield read
     finally:

@@ -16,17 +16,23 @@ from services.reporting.projections.voting.outdated import outdated_results
 from services.reporting.snapshot import read_snapshot
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+
     from sqlalchemy import Engine
 
+    from services.reporting.projections.voting.outdated import OutdatedResult
 
-def read_cycle_outcome(engine: Engine, cycle: str) -> dict[str, Any]:
+
+def read_cycle_outcome(
+    engine: Engine, cycle: str, marks: Sequence[OutdatedResult] | None = None
+) -> dict[str, Any]:
     """
     Return the results of *cycle* (one year of a cluster).
 
     They are the ranking, ballots, awards and total reward money, and the next year's officers and pledge.
     ``classes`` is included only if units are graded into performance classes that year, and
     ``outdated`` only if a result is outdated. ``entries``, ``recorded`` and ``refused`` are counts over the
-    whole log up to ``position``.
+    whole log up to ``position``. A caller that can compare the filed papers passes all the *marks*.
     """
     cluster, _, year = cycle.rpartition("/")
     next_cycle = f"{cluster}/{int(year) + 1}"
@@ -41,7 +47,8 @@ def read_cycle_outcome(engine: Engine, cycle: str) -> dict[str, Any]:
             if classes
             else []
         )
-        outdated = [asdict(result) for result in outdated_results(read, cycle)]
+        marks = outdated_results(read, cycle) if marks is None else marks
+        outdated = [asdict(result) for result in marks]
         entry_counts = count_entries_by_outcome(read)
         return {
             "cycle": cycle,

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
     from pydantic_core import SchemaValidator
 
-    from thidua.contracts import EventData
+    from thidua.contracts import Event, EventData
     from thidua.deciding.log_index import Opened
     from thidua.log import Entry
 
@@ -193,6 +193,29 @@ def to_projected_entry(entry: Entry, opened: Opened | None = None) -> ProjectedE
         fields.onbehalfof,
         fields.document,
         fields.stated,
+    )
+
+
+def planned_entry(event: Event, position: int, by: str) -> ProjectedEntry:
+    """Return the entry that the event of a dry run would have if the judge *by* recorded it at *position*."""
+    return ProjectedEntry(
+        position=position,
+        rx=format_instant(event.rx),
+        by=by,
+        outcome="recorded",
+        hash=event.hash,
+        kid=event.kid,
+        seq=0,
+        id=event.id,
+        source=event.source,
+        type=event.type,
+        subject=event.subject,
+        time=format_instant(event.time),
+        data=event.data,
+        correction=event.correction,
+        onbehalfof=event.onbehalfof,
+        document=event.document,
+        stated=event.stated,
     )
 
 

@@ -23,6 +23,7 @@ if TYPE_CHECKING:
 
     from sqlalchemy import ColumnElement, Connection, CursorResult, Engine, Select
 
+    from services.reporting.filed_papers import PaperComparison
     from services.reporting.rows import Row
 
 T = TypeVar("T")
@@ -42,7 +43,8 @@ class ReadSnapshot:
     Every query takes a snapshot, so the results of several queries agree with each other. ``position`` is the
     last projected log position. ``is_earlier`` is true if the client requested that position instead of the
     latest. ``mask`` hides withheld text in the rows that the methods return; set it before the first query.
-    A custom SQL statement that selects text must apply it itself.
+    A custom SQL statement that selects text must apply it itself. ``papers`` compares the filed papers with
+    their present text; it is set by readers that have the archive.
     """
 
     def __init__(self, connection: Connection, generation: Generation) -> None:
@@ -52,6 +54,7 @@ class ReadSnapshot:
         self.position = generation.position
         self.is_earlier = False
         self.mask = TextMask()
+        self.papers: PaperComparison | None = None
         self._columns = generation.columns
         self._cache: dict[tuple[object, ...], list[Row]] = {}
         self._shared: dict[object, object] = {}

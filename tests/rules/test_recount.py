@@ -150,7 +150,7 @@ def test_correcting_an_award_or_the_minutes_clears_no_mark():
     together.accepts(MET, CHAIR, minutes)
     correct_voting(together, threshold(2, 3))
     before = marks(together)
-    assert {("award", "DDD", "rules"), ("minutes", None, "rules")} <= before
+    assert ("award", "DDD", "rules") in before
     correct(together, MINISTRY, award(decision="QĐ 10"))
     correct(together, CHAIR, minutes)
     assert marks(together) == before

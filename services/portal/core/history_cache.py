@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     from sqlalchemy import Engine
 
     from services.archive.store import SealedLog
+    from services.reporting.filed_papers import PaperComparison
 
 MAX_CACHED: Final = 4
 MAX_REBUILT_ENTRIES: Final = 100_000
@@ -84,9 +85,15 @@ class ReadModelProvider:
     """
 
     def __init__(
-        self, live: Engine, archive: SealedLog, *, most_entries: int = MAX_REBUILT_ENTRIES
+        self,
+        live: Engine,
+        archive: SealedLog,
+        papers: PaperComparison | None = None,
+        *,
+        most_entries: int = MAX_REBUILT_ENTRIES,
     ) -> None:
         self.live = live
+        self._papers = papers
         self.figures = FingerprintCache()
         self._archive = archive
         self._takedowns = PendingTakedowns(archive)
@@ -101,6 +108,7 @@ class ReadModelProvider:
         """Open the read models at the position that the current request asks for."""
         with self.open_engine() as engine, read_snapshot(engine) as read:
             read.is_earlier = engine is not self.live
+            read.papers = self._papers
             if read.is_earlier:
                 # Today's withholdings apply to every earlier date.
                 with read_snapshot(self.live) as latest:

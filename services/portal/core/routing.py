@@ -12,9 +12,9 @@ from pydantic_core import to_jsonable_python
 
 from services.portal.core.api_responses import Answer
 from services.portal.core.rendering.errors import require_found
+from services.reporting.filed_papers import outdated_results_and_papers
 from services.reporting.projections.recording.record_summary import record_summary
 from services.reporting.projections.recording.records import read_paper_records
-from services.reporting.projections.voting.outdated import outdated_results
 from services.reporting.projections.year.cycles import find_cycle
 from services.reporting.snapshot import ReadSnapshot
 
@@ -74,7 +74,7 @@ class Site:
                 sandbox=self.sandbox,
                 data=data,
                 records=[record for position, record in records.items() if position in cited],
-                outdated=outdated_results(read, cycle),
+                outdated=outdated_results_and_papers(read, cycle),
             )
 
     def render_cycle_page(
@@ -104,7 +104,7 @@ class Site:
                 source=f"/v1/cycles/{cycle}{source}",
                 of_year=of_year,
                 recording=record_summary(read, cycle),
-                outdated=outdated_results(read, cycle) if shows_results else [],
+                outdated=outdated_results_and_papers(read, cycle) if shows_results else [],
                 **load_context(read),
             )
 

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
+from services.reporting.filed_papers import outdated_results_and_papers
 from services.reporting.projections.log.corrections import (
     recorded_item_key,
     replaces_earlier_event_of_same_type,
 )
-from services.reporting.projections.voting.outdated import outdated_results
 from thidua.contracts import ballots as b
 from thidua.contracts import service_of
 from thidua.contracts import units as u
@@ -114,16 +114,24 @@ def flag_outdated_results(read: ReadSnapshot, facts: CycleEvents, chain: Explana
     For each one, also add the event that made it outdated.
     """
     by_position = {recorded.position: recorded for recorded in facts.history}
-    for result in outdated_results(read, facts.cycle):
-        if result.position in chain.links:
+    # The filed papers report what the conference decided, although no decision rests on them.
+    is_reported = any(
+        service_of(one.data.TYPE) == "ballots"
+        for one in facts.history
+        if one.position in chain.links
+    )
+    for result in outdated_results_and_papers(read, facts.cycle):
+        if result.position in chain.links or (result.changes and is_reported):
             what, cause = (
                 WORDS["outdated result"][result.kind],
                 WORDS["outdated cause"][result.cause],
             )
             name = "".join(f" {part}" for part in (result.name, result.unit) if part)
-            chain.add_event(by_position[result.since], cause.vi, cause.en)
+            changes = "".join(f"; {change}" for change in result.changes)
+            if result.since in by_position:
+                chain.add_event(by_position[result.since], cause.vi, cause.en)
             chain.add_outdated_result(
                 result.position,
-                f"{what.vi}{name}: {cause.vi} (mục {result.since})",
-                f"{what.en}{name}: {cause.en} (entry {result.since})",
+                f"{what.vi}{name}: {cause.vi} (mục {result.since}){changes}",
+                f"{what.en}{name}: {cause.en} (entry {result.since}){changes}",
             )

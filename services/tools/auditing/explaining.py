@@ -6,6 +6,8 @@ import base64
 from datetime import date
 from typing import TYPE_CHECKING, Final
 
+from services.portal.core.documents.ballot_archives import BallotArchiveCache
+from services.portal.features.documents.filed_papers import FiledPapers
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
 from services.reporting.projections.recording.records import Record, open_disputes
 from services.tools.auditing.awarding import explain_award
@@ -170,6 +172,7 @@ def _annotate_entries(
     by_position = {recorded.position: recorded for recorded in facts.with_other_years()}
     keys = keys_of(archive.folder, archive.size)
     with replay_read_models(archive.pages, until) as read:
+        read.papers = FiledPapers(BallotArchiveCache(lambda: archive.size, archive.entries))
         flag_outdated_results(read, facts, chain)
         for record in open_disputes(read, facts.cycle):
             chain.add_outdated_result(

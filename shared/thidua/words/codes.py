@@ -235,6 +235,10 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         "pledge": ("Giao ước đã ký kết", "The concluded pledge"),
     },
     "outdated cause": {
+        "text": (
+            "nội dung của văn bản đã nộp nay đã khác",
+            "what a filed paper states has changed",
+        ),
         "ranking": ("bảng xếp hạng đã có bản mới", "there is a newer ranking"),
         "annulment": (
             "cơ quan chủ trì đã hủy kết quả bình xét",

@@ -4,7 +4,10 @@ from __future__ import annotations
 
 from contextlib import contextmanager
 from datetime import timedelta
+from functools import cache
 
+from services.portal.core.documents.ballot_archives import BallotArchiveCache
+from services.portal.features.documents.filed_papers import FiledPapers
 from services.reporting.database import open_engine
 from services.reporting.projector import Projector
 from services.reporting.snapshot import read_snapshot
@@ -64,16 +67,20 @@ def rank_again(story, version=2):
     story.due()
 
 
-@contextmanager
-def projected(story, url="sqlite://"):
+def _entries(story):
     log = Entries(judge=3)
     for event in story.events:
         at = f"{event.rx + timedelta(hours=7):%Y-%m-%d %H:%M}"
         log.publish_event(event.source, event.data, event.subject, at, correction=event.correction)
+    return log.raw
+
+
+@contextmanager
+def projected(story, url="sqlite://"):
     engine = open_engine(url)
     projector = Projector(engine)
     projector.start()
-    projector.apply(log.raw)
+    projector.apply(_entries(story))
     yield engine
     engine.dispose()
 
@@ -81,4 +88,9 @@ def projected(story, url="sqlite://"):
 @contextmanager
 def read_models(story):
     with projected(story) as engine, read_snapshot(engine) as read:
+        log = cache(lambda: _entries(story))
+        archive = BallotArchiveCache(
+            lambda: len(log()), lambda after, until: iter(log()[after:until])
+        )
+        read.papers = FiledPapers(archive)
         yield read

@@ -7,10 +7,10 @@ from datetime import date
 import pytest
 
 from services.pledges.domain import JUDGE as PLEDGES
+from services.reporting.filed_papers import outdated_results_and_papers
 from services.reporting.projections.awards.awards import read_awards
 from services.reporting.projections.officers.officers import read_officers
 from services.reporting.projections.voting.ballot_queries import list_ballots
-from services.reporting.projections.voting.outdated import outdated_results
 from services.units.domain import JUDGE as UNITS_JUDGE
 from tests.ballots import conference_2020 as conf
 from tests.ballots import year_2020 as year
@@ -51,7 +51,9 @@ def opens(story, *nominees, about="co-bo"):
 
 def outdated(story):
     with read_models(story) as read:
-        return {(item.kind, item.unit, item.cause) for item in outdated_results(read, CYCLE)}
+        return {
+            (item.kind, item.unit, item.cause) for item in outdated_results_and_papers(read, CYCLE)
+        }
 
 
 def award_flag(story):
@@ -150,7 +152,7 @@ def test_what_rests_on_an_annulled_ballot_is_outdated_until_it_is_done_again():
     assert outdated(story) == set()
     withdraw(story, opening)
     assert ("LCA", "co-bo") in story.state.decisions.awards
-    documents = {("minutes", None, "annulment"), ("cluster-report", None, "annulment")}
+    documents = {("minutes", None, "text"), ("cluster-report", None, "text")}
     assert outdated(story) == documents | {
         ("ballot", None, "annulment"),
         ("proposal", "LCA", "annulment"),
@@ -160,21 +162,17 @@ def test_what_rests_on_an_annulled_ballot_is_outdated_until_it_is_done_again():
     vote(other, "co-bo", {"LSN": 7}, "lai")
     assert outdated(other) == documents | {("award", "LCA", "annulment")}
     vote(story, "co-bo", {"LCA": 7}, "lai")
-    assert outdated(story) == documents
+    assert outdated(story) == {("minutes", None, "text")}, "the submission reads as before"
     publish(story, MINUTES, CHAIR)
-    publish(story, b.ClusterReportSubmitted(ranking=1, document="1" * 64), CHAIR, REASON)
     assert outdated(story) == set()
 
 
-def test_a_new_ranking_with_the_same_winners_outdates_only_its_approval_and_papers():
+def test_a_new_ranking_with_the_same_winners_outdates_only_its_approval():
     story = one_flag()
     vote(story, "co-bo", {"LCA": 7})
     award_flag(story)
     rank_again(story)
-    documents = {(kind, None, "ranking") for kind in ("approval", "minutes", "cluster-report")}
-    assert outdated(story) == documents
-    assert answer(publish(story, MINUTES, CHAIR, REASON)) == "recorded"
-    assert outdated(story) == documents
+    assert outdated(story) == {("approval", None, "ranking")}
 
 
 def test_after_a_failed_ballot_only_other_units_stand_until_the_facts_change():

@@ -90,7 +90,5 @@ async def test_pages_and_the_api_list_outdated_results(tmp_path):
         "ballot",
         "proposal",
         "approval",
-        "minutes",
-        "cluster-report",
         "award",
     ]

@@ -147,7 +147,9 @@ def chair_actions(context: EventContext) -> Iterator[Offer]:
     )
     yield Offer(approved, subject, frozenset(), until, owed=True)
     reported = b.ClusterReportSubmitted(ranking=ranking.version, document=HASH)
-    yield Offer(reported, subject, frozenset({"document"}), until, owed=True)
+    # A new ranking need not change what the report states.
+    is_owed = context.cycle.reported is None
+    yield Offer(reported, subject, frozenset({"document"}), until, owed=is_owed)
 
 
 TOPIC: Final = Topic(

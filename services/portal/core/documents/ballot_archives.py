@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from services.reporting.snapshot import ReadSnapshot
 
 T = TypeVar("T")
-MAX_CACHED: Final = 64
+MAX_CACHED: Final = 512
 _ELECTION_EVENT_TYPES: Final = wire_names(
     s.ElectionDrafted,
     s.TrusteePublished,

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.portal.core.documents.blocks import Paragraph
+from services.reporting.projections.conference.conferences import conferences
 from services.reporting.projections.scoring.ranking import rankings
 from services.reporting.projections.voting.ballots import ballots
 from services.reporting.projections.voting.outdated import outdated_results
@@ -49,6 +50,10 @@ def _is_about_another(facts: DocumentData, result: OutdatedResult) -> bool:
         ballot = facts.read.first(ballots, cycle=facts.cycle, ballot=result.name)
         # An annulled vote is printed as annulled.
         return ballot is None or ballot["conference"] != facts.about or result.cause == "annulment"
+    if result.kind == "approval" and (
+        held := facts.read.first(conferences, cycle=facts.cycle, conference=facts.about)
+    ):
+        return not (held["ranking_accepted"] or held["ranking_approved"])
     return result.name not in {None, facts.about}
 
 

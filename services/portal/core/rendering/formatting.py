@@ -150,7 +150,9 @@ class Formatter:
             if kinds & {"ballot", "proposal"}:
                 step = "vote" if cause == "ranking" else cause
             else:
-                step = "award" if "award" in kinds else "papers"
+                step = "award"
+        elif cause == "text":
+            step = "papers"
         elif cause in {"quota", "rules"} and kinds == {"award"}:
             step = "award"
         return self.label("outdated next step", step)

@@ -85,6 +85,8 @@ class EventBatchPlan:
         self.ledger = request.ledger
         self.events: list[PlannedEvent] = []
         self.derived: list[Event] = []
+        self.simulated: list[Event] = []
+        """The planned and the derived events, in the order of the dry run."""
         self.unchanged = 0
         self._request = request
         self._earlier: dict[tuple[str, str], dict[str, _EarlierEvent]] = {}
@@ -172,6 +174,7 @@ class EventBatchPlan:
             return result.refused
         self.ledger = result.ledger
         self.derived += result.follows
+        self.simulated += event, *result.follows
         local = (own_source(service), event.subject)
         return any((derived.source, derived.subject) != local for derived in result.follows)
 

@@ -18,6 +18,7 @@ from services.portal.core.routing import Feature
 from services.portal.core.sealed_entries import read_archived_entry_bytes
 from services.portal.features.audit.audit_pages import audit_pages
 from services.portal.features.audit.receipts import MAX_RECEIPT_LENGTH, check_receipt
+from services.reporting.filed_papers import outdated_results_and_papers
 from services.reporting.fingerprint import is_built_by_this_release
 from services.reporting.outcome import read_cycle_outcome
 from services.reporting.projections.year.cycles import find_cycle
@@ -38,8 +39,9 @@ def _api(site: Site) -> APIRouter:
         """Return a cycle's ranking, ballots, awards and rewards, and the next year's officers and pledge."""
         with site.read_models.open_snapshot() as read:
             require_found(find_cycle(read, cycle), cycle)
+            marks = outdated_results_and_papers(read, cycle)
         with site.read_models.open_engine() as engine:
-            return read_cycle_outcome(engine, cycle)
+            return read_cycle_outcome(engine, cycle, marks)
 
     @routes.get("/fingerprints", summary="Mã băm số liệu / fingerprints of the read models")
     def fingerprints_now(*, bound_to_log: bool = True) -> dict[str, Any]:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 from services.portal.core.workspace.cells import Cell, is_row_filled, stored_file
 from services.portal.core.workspace.editor import OFFICER
 from services.portal.core.workspace.facts import Fact, Fault
-from services.reporting.projections.voting.outdated import outdated_results
+from services.reporting.filed_papers import outdated_results_and_papers
 from thidua.contracts import ballots as b
 from thidua.words.codes import Word
 
@@ -19,8 +19,8 @@ if TYPE_CHECKING:
 
 _SUBMISSION: Final = "to-trinh"
 _SAME_FILE: Final = Word(
-    "Đây là tệp đã gửi theo kết quả cũ. Hãy tải dự thảo mới, ký lại và đính kèm tệp đó.",
-    "This is the file that was sent with the earlier results. Download the new draft, sign it and attach that.",
+    "Đây là tệp đã gửi trước khi nội dung thay đổi. Hãy tải dự thảo mới, ký lại và đính kèm tệp đó.",
+    "This is the file that was sent before its content changed. Download the new draft, sign it and attach that.",
 )
 
 
@@ -29,7 +29,13 @@ def _is_outdated_file(year: YearEditor, cell: Cell, kind: str) -> bool:
     change = year.draft.get(cell.key)
     if not (change and change.typed and cell.value) or cell.is_changed or year.is_resuming:
         return False
-    return any(result.kind == kind for result in outdated_results(year.request.read, year.cycle))
+    return is_outdated(year, kind)
+
+
+def is_outdated(year: YearEditor, kind: str) -> bool:
+    """Return whether a filed paper of this *kind* is outdated."""
+    marks = outdated_results_and_papers(year.request.read, year.cycle)
+    return any(mark.kind == kind for mark in marks)
 
 
 class Submission:
@@ -47,7 +53,6 @@ class Submission:
         current = state.ranking and state.ranking.version
         # A new file reports the ranking that is approved now.
         self._ranking = old.data.ranking if old and not file.is_changed else current
-        self.is_outdated = current is not None and self._ranking != current
         earlier = (
             year.recorded.history(b.ClusterReportSubmitted)
             if file.is_changed and file.value

@@ -18,7 +18,12 @@ from services.portal.core.workspace.cells import (
 from services.portal.core.workspace.editor import AUTHORITY
 from services.portal.core.workspace.facts import Fact
 from services.portal.core.workspace.tabs import Part, Tab
-from services.portal.features.awards.submission_cells import Dossier, Minutes, Submission
+from services.portal.features.awards.submission_cells import (
+    Dossier,
+    Minutes,
+    Submission,
+    is_outdated,
+)
 from thidua.clock import start_of_local_day
 from thidua.contracts import ballots as b
 from thidua.refusals import Code
@@ -166,10 +171,10 @@ def _overtaken_proposals(year: YearEditor) -> Iterator[str]:
 
 def _submission_table(year: YearEditor, submission: Submission, cells: list[Cell]) -> Table:
     t = year.t
-    if submission.is_outdated and submission.file.recorded:
+    if is_outdated(year, "cluster-report"):
         submission.file.note = t(
-            "Tờ trình đã gửi theo bảng xếp hạng cũ. Khi bảng mới đã được thông qua, đính kèm tờ trình mới tại đây và ký thì hết cảnh báo.",
-            "This submission rests on the old ranking. Once the new one is approved, attach the new submission here and sign to clear the warning.",
+            "Nội dung tờ trình đã thay đổi sau khi gửi. Đính kèm tờ trình mới tại đây và ký thì hết cảnh báo.",
+            "What this submission states has changed. Attach the new submission here and sign to clear the warning.",
         )
     is_drafted = _state(year.unedited).proposals
     link = (

@@ -68,9 +68,7 @@ class DocumentKind:
     filled: Callable[[DocumentData], list[str]] | None = None
 
 
-_SUBMITTED_RESULTS: Final = ("ranking", "approval", "proposal", "award")
-"""A new draft of the submission replaces the one that was sent, and so does not rest on it."""
-_YEAR_RESULTS: Final = (*_SUBMITTED_RESULTS, "cluster-report")
+_YEAR_RESULTS: Final = ("ranking", "approval", "proposal", "award")
 DOCUMENT_KINDS: Final = {
     kind.code: kind
     for kind in (
@@ -90,9 +88,9 @@ DOCUMENT_KINDS: Final = {
         DocumentKind("giay-moi", "Giấy mời hội nghị", "Invitation", conference.convened_conferences, conference.build_conference_invitation, sources=recorded.position_reader_for_table(conferences, about="conference")),
         DocumentKind("phieu-bau", "Phiếu bầu để in", "Ballot slip", conference.nominated_titles, conference.build_ballot_paper),
         DocumentKind("bien-ban-kiem-phieu", "Biên bản kiểm phiếu", "Counting minutes", counting.finished_ballots, counting.build_counting_minutes_document, sources=recorded.ballot_log_positions, rests_on=("ballot",)),
-        DocumentKind("bien-ban-hoi-nghi", "Biên bản hội nghị", "Conference minutes", minutes.opened_conferences, corrections_note.minutes_with_pointer, sources=recorded.conference_log_positions, rests_on=("minutes", "ballot", "proposal")),
+        DocumentKind("bien-ban-hoi-nghi", "Biên bản hội nghị", "Conference minutes", minutes.opened_conferences, corrections_note.minutes_with_pointer, sources=recorded.conference_log_positions, rests_on=("approval", "ballot", "proposal")),
         DocumentKind("dinh-chinh-bien-ban", "Bản đính chính biên bản", "Note of corrections to the minutes", corrections_note.corrected_conferences, corrections_note.build_corrections_note),
-        DocumentKind("to-trinh", "Tờ trình và danh sách đề nghị", "Submission with its list", proposal.year_if_awards_proposed, proposal.build_award_proposal_letter, is_list=True, sources=recorded.conference_log_positions, rests_on=_SUBMITTED_RESULTS),
+        DocumentKind("to-trinh", "Tờ trình và danh sách đề nghị", "Submission with its list", proposal.year_if_awards_proposed, proposal.build_award_proposal_letter, is_list=True, sources=recorded.conference_log_positions, rests_on=_YEAR_RESULTS),
         DocumentKind("bao-cao-thanh-tich", "Báo cáo thành tích", "Achievement report", proposal.proposed_units, proposal.achievement_report, sources=recorded.score_log_positions, rests_on=_YEAR_RESULTS, filled=lambda _: []),
         DocumentKind("bien-ban-hoi-dong", "Biên bản họp Hội đồng của đơn vị", "Minutes of the unit's council", proposal.proposed_units, proposal.build_council_minutes, rests_on=("proposal", "award"), filled=lambda _: []),
         DocumentKind("bo-sung-ho-so", "Công văn đề nghị bổ sung hồ sơ", "Return of a dossier", proposal.units_with_returned_dossier, proposal.build_dossier_return_letter),

@@ -29,9 +29,9 @@ from services.portal.features.home.idle_chores import idle_chores
 from services.portal.features.home.next_year_setup import next_year_checklist
 from services.portal.features.log.judge_upgrade import pending_rule_changes
 from services.portal.features.registry.registry_tables import SearchText, cluster_members
+from services.reporting.filed_papers import outdated_results_and_papers
 from services.reporting.projections.keys.invitations import find_invitations
 from services.reporting.projections.log.timeline import timeline_entries
-from services.reporting.projections.voting.outdated import outdated_results
 from thidua.clock import local_day
 
 if TYPE_CHECKING:
@@ -124,7 +124,7 @@ class _HomePages(DeskPages):
                 # The page has its own notice, with links, for a ranking that is reopened or outdated.
                 outdated=[
                     one
-                    for one in outdated_results(read, cycle)
+                    for one in outdated_results_and_papers(read, cycle)
                     if one.cause not in {"reopened", "facts"}
                 ],
                 most_bytes=MAX_DOSSIER_BYTES,

@@ -1,4 +1,4 @@
-"""The table of a year's members, in which the authority corrects when they joined and left."""
+"""The table of a year's members, in which the authority corrects their names and when they joined and left."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from services.portal.core.workspace.cells import Cell, Heading, Row, Table, is_r
 from services.portal.core.workspace.editor import AUTHORITY
 from services.portal.core.workspace.facts import Answer, Fact
 from services.portal.core.workspace.tabs import Part
+from services.portal.features.rulebook.name_cells import NameCells, name_labels
 from thidua.contracts import units as u
 from thidua.deciding.registry_items import latest_membership
 
@@ -23,6 +24,7 @@ _MAX_CHOICES: Final = 200
 class _Member(NamedTuple):
     first: Cell
     last: Cell
+    name: NameCells
 
 
 class _NewMember(NamedTuple):
@@ -56,6 +58,7 @@ def _member_cells(year: YearEditor) -> dict[str, _Member]:
             members[unit] = _Member(
                 year.cell(f"{key}/tu", "day", f"{name}: {since}", membership.valid_from, lock),
                 year.cell(f"{key}/den", "day", f"{name}: {until}", membership.last_day, lock),
+                NameCells(year, unit),
             )
     return members
 
@@ -76,7 +79,8 @@ def _new_member_cells(year: YearEditor, members: Mapping[str, _Member]) -> _NewM
 
 def _facts(cluster: str, members: Mapping[str, _Member], new: _NewMember | None) -> Iterator[Fact]:
     item = {"cluster": cluster, "basis": Answer.SOURCE}
-    for unit, (first, last) in members.items():
+    for unit, (first, last, name) in members.items():
+        yield name.fact()
         if not is_row_filled(first, last):
             continue
         values = item | {"unit": unit, "valid_from": first.value}
@@ -91,9 +95,12 @@ def _facts(cluster: str, members: Mapping[str, _Member], new: _NewMember | None)
 
 def _table(year: YearEditor, members: Mapping[str, _Member], new: _NewMember | None) -> Table:
     t = year.t
-    rows = [Row(year.formatter.name(unit), cells) for unit, cells in members.items()]
-    rows += [Row(new.unit.label, new)] if new else []
-    headings = [[*map(Heading, (t("Đơn vị", "Unit"), *_labels(year)))]]
+    rows = [
+        Row(year.formatter.name(unit), (x.first, x.last, *x.name.cells))
+        for unit, x in members.items()
+    ]
+    rows += [Row(new.unit.label, (*new, Cell(), Cell()))] if new else []
+    headings = [[*map(Heading, (t("Đơn vị", "Unit"), *_labels(year), *name_labels(year)))]]
     link = t("Nhập danh sách đơn vị", "Import the list of units"), year.desk_url("nhap/don-vi")
     links = [] if year.lock(AUTHORITY) else [link]
     return Table(t("Thành viên", "Members"), rows, headings, links=links)

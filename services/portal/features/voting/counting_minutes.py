@@ -186,6 +186,9 @@ def _nominee_lines(ballot: Ballot, *, listed: bool) -> list[NomineeLine]:
 def _is_list_ballot(read: ReadSnapshot, full: BallotDetails, cycle: str) -> bool:
     """Return whether voters marked names in a list instead of answering for each nominee."""
     ballot = full.ballot
+    # A count from paper may have votes against, whichever form the rulebook prescribes.
+    if ballot.recorded and any(marks.get("no") for marks in ballot.marks.values()):
+        return False
     secret = find_secret_election(read, cycle, ballot.ballot)
     if secret is not None:
         return secret.form == "list"

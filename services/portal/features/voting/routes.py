@@ -15,6 +15,7 @@ from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
 from services.portal.features.voting.counting_minutes import CountingMinutes, build_counting_minutes
+from services.reporting.filed_papers import outdated_results_and_papers
 from services.reporting.projections.conference.conferences import list_conferences
 from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.secret_ballots.secret_queries import upcoming_elections
@@ -30,7 +31,7 @@ from services.reporting.projections.voting.ballot_queries import (
     list_ballots,
     list_nominations,
 )
-from services.reporting.projections.voting.outdated import OutdatedResult, outdated_results
+from services.reporting.projections.voting.outdated import OutdatedResult
 from services.reporting.snapshot import ReadSnapshot
 
 if TYPE_CHECKING:
@@ -57,7 +58,7 @@ def _api(site: Site) -> APIRouter:
     @routes.get(f"{CYCLE_API}/outdated", summary="Kết quả cần xem lại / outdated results")
     def outdated(cycle: given.Cycle) -> Answer[list[OutdatedResult]]:
         """List the results that are based on a superseded ranking or on an annulled ballot."""
-        return site.query_cycle(cycle, lambda read: outdated_results(read, cycle))
+        return site.query_cycle(cycle, lambda read: outdated_results_and_papers(read, cycle))
 
     @routes.get(
         f"{CYCLE_API}/ballots/{{ballot}}/minutes",

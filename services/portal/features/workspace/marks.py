@@ -5,9 +5,10 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from services.ballots import queries as ballots
+from services.reporting.projected_entry import planned_entry
 from services.units import queries as units
-from thidua.contracts import ballots as b
 from thidua.contracts import scoring as s
+from thidua.contracts import service_of
 
 if TYPE_CHECKING:
     from services.portal.core.workspace.editor import YearEditor
@@ -50,17 +51,23 @@ def check_results(planner: Planner) -> None:
         for cause, names in sorted(by_cause.items())
         for words in [formatter.label("outdated cause", cause)]
     )
-    old, new = _rankings(year)
-    is_reranked = old is not None and (new is None or new.version != old.version)
-    has_papers = year.recorded.all(b.ClusterReportSubmitted) or year.recorded.all(b.MinutesIssued)
-    # A unit that becomes ineligible does not change what the conference decided.
-    if has_papers and (is_reranked or by_cause.keys() - {"eligibility"}):
-        planner.warnings.append(
-            year.t(
-                "Biên bản, tờ trình đã nộp có nêu kết quả cũ sẽ được đánh dấu cần xem lại.",
-                "Signed minutes or a submission that print the former results will be marked as outdated.",
-            )
-        )
+
+
+def check_filed_papers(planner: Planner) -> None:
+    """Warn of each filed paper whose text the plan changes, and name the changes."""
+    year, read = planner.year, planner.year.request.read
+    if year.errors or not planner.batch.events or read.papers is None:
+        return
+    first = max(read.position, year.request.ledger.position) + 1
+    planned = [
+        planned_entry(event, position, f"{service_of(event.type)}/{year.judge_version}")
+        for position, event in enumerate(planner.batch.simulated, first)
+    ]
+    words = year.t("sẽ được đánh dấu cần xem lại", "will be marked as outdated")
+    planner.warnings += (
+        f"{year.formatter.label('outdated result', paper.kind)} {words}. {paper.summary}."
+        for paper in read.papers.outdated_by(read, year.cycle, planned)
+    )
 
 
 def _rankings(year: YearEditor) -> list[u.RankingConsolidatedV3 | None]:

@@ -32,10 +32,10 @@ from services.portal.features.rulebook import tab as rules
 from services.portal.features.scoring import tab as scores
 from services.portal.features.workspace import closing
 from services.portal.features.workspace.former_pages import former_pages
-from services.portal.features.workspace.marks import check_results
+from services.portal.features.workspace.marks import check_filed_papers, check_results
 from services.portal.features.workspace.review import events_to_sign, render_review
 from services.portal.features.workspace.typing_errors import is_ticked, plan_typing_error
-from services.reporting.projections.voting.outdated import outdated_results
+from services.reporting.filed_papers import outdated_results_and_papers
 from thidua.clock import WallClock, local_day
 
 if TYPE_CHECKING:
@@ -135,6 +135,7 @@ class _YearPages(DeskPages):
         with self.read_models.open_snapshot() as read:
             year = open_year(self.build_request_context(code, read), self.live, cycle, draft)
             planned = plan_draft(year)
+            check_filed_papers(planned.planner)
             if tab is None:
                 return events_to_sign(planned)
             is_offered = planned.year.is_typing_error or (
@@ -163,7 +164,7 @@ class _YearPages(DeskPages):
                 tab=tab,
                 year=planned.year,
                 tables=planned.tables(tab),
-                outdated=outdated_results(read, cycle),
+                outdated=outdated_results_and_papers(read, cycle),
                 is_unfinished=year.is_resuming and bool(planned.planner.batch.events),
             )
 

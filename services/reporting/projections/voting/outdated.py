@@ -21,7 +21,6 @@ from services.reporting.projections.awards.awards import (
     proposals,
     proposals_of_annulled_result,
 )
-from services.reporting.projections.conference.conferences import cluster_reports, conferences
 from services.reporting.projections.nominations import eligibilities
 from services.reporting.projections.pledge.pledges import pledges
 from services.reporting.projections.registry.unit_queries import list_cluster_members
@@ -107,10 +106,26 @@ _Cause = Literal[
     "membership",
     "reward",
     "signature",
+    "text",
 ]
 _Kind = Literal[
     "ranking", "ballot", "proposal", "approval", "minutes", "cluster-report", "award", "pledge"
 ]
+
+
+_MAX_NAMED: Final = 3
+
+
+@dataclass(frozen=True, slots=True)
+class TextChange:
+    """What a filed paper states at one place, and what it would state now. The texts are in Vietnamese."""
+
+    place: str
+    before: str
+    after: str
+
+    def __str__(self) -> str:
+        return f"{self.place}: {self.before} → {self.after}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -122,7 +137,8 @@ class OutdatedResult:
     ``position`` is the log position of the result, and ``since`` that of the entry which shows the cause: a newer
     ``ranking``, an ``annulment``, ``reopened`` scoring, ``facts`` that now give another ranking, the unit's loss of
     ``eligibility``, another ``quota``, corrected voting ``rules`` or ``attendance``, a change of ``membership``,
-    another amount of ``reward``, or a withdrawn ``signature`` on the pledge.
+    another amount of ``reward``, or a withdrawn ``signature`` on the pledge. A filed paper is outdated by its
+    ``text``, whose ``changes`` are listed.
     """
 
     kind: _Kind
@@ -131,11 +147,18 @@ class OutdatedResult:
     cause: _Cause
     position: int
     since: int
+    changes: tuple[TextChange, ...] = ()
+
+    @property
+    def summary(self) -> str:
+        """The first changes, and the number of the others."""
+        named, others = self.changes[:_MAX_NAMED], self.changes[_MAX_NAMED:]
+        return ". ".join(map(str, named)) + (f" (+{len(others)})" if others else "")
 
 
 def outdated_results(read: ReadSnapshot, cycle: str) -> list[OutdatedResult]:
     """
-    Return a year's outdated results, in log order.
+    Return a year's outdated results in log order, without the filed papers of :mod:`services.reporting.filed_papers`.
 
     A result is current again when its cause is undone, or when it is annulled and decided again. Correcting
     a result's details does not confirm it.
@@ -149,24 +172,21 @@ def outdated_results(read: ReadSnapshot, cycle: str) -> list[OutdatedResult]:
         held,
         list(read.rows(proposals, cycle=cycle)),
         list(read.rows(awards, cycle=cycle)),
-        [row for row in read.rows(conferences, cycle=cycle) if row["minutes_at"] is not None],
-        read.first(cluster_reports, cycle=cycle),
         {
             (row["kind"], row["name"], row["unit"]): row["position"]
             for row in read.rows(first_entries, cycle=cycle)
         },
     )
     if compared := list(read.rows(rechecks, cycle=cycle)):
-        decisions = list(_rechecked_results(results, compared))
+        found.extend(_rechecked_results(results, compared))
     else:
-        decisions = list(_results_outdated_before_judge_5(read, cycle, results, versions))
-    found += [*decisions, *_papers_that_print(results, decisions)]
+        found.extend(_results_outdated_before_judge_5(read, cycle, results, versions))
     if versions and versions[-1]["outdated_at"]:
         tied = {row["ballot"] for row in read.rows(ties, cycle=cycle)}
         found.extend(_results_awaiting_a_ranking(results, versions, tied))
     if len(versions) > 1:
         since = versions[-1]["position"]
-        found.extend(_papers_of_rankings(results, versions, "ranking", since, until=since))
+        found.extend(_approval_of_rankings(versions, "ranking", since, until=since))
     for annulment in sorted(read.rows(annulments, cycle=cycle), key=lambda row: row["position"]):
         found.extend(_results_outdated_by_annulment(results, annulment))
     latest = {(result.kind, result.name, result.unit): result for result in found}
@@ -178,8 +198,6 @@ class _CycleResults:
     ballots: list[Row]
     proposals: list[Row]
     awards: list[Row]
-    minutes: list[Row]
-    report: Row | None
     first_entries: dict[tuple[str, str, str], int]
 
     def proposals_leading_to_award(self, award: Row) -> list[Row]:
@@ -213,25 +231,18 @@ class _CycleResults:
             if is_open and behind and all(proposal in stale for proposal in behind):
                 yield _mark("award", row, cause, since)
 
-    def minutes_issued_before(self, since: float) -> list[Row]:
-        """Return the cycle's minutes, or none if a file of minutes was issued after the log position *since*."""
-        issued = (self.first_entries["minutes", row["conference"], ""] for row in self.minutes)
-        return [] if any(position > since for position in issued) else self.minutes
-
 
 _NAME_COLUMNS: Final = {
     "ballot": "ballot",
     "proposal": "title",
     "award": "award",
-    "minutes": "conference",
 }
 
 
 def _mark(kind: _Kind, row: Row, cause: _Cause, since: int) -> OutdatedResult:
     name = row[_NAME_COLUMNS[kind]] if kind in _NAME_COLUMNS else None
     unit = row["unit"] if kind in {"proposal", "award"} else None
-    position = row["minutes_at" if kind == "minutes" else "position"]
-    return OutdatedResult(kind, name, unit, cause, position, since)
+    return OutdatedResult(kind, name, unit, cause, row["position"], since)
 
 
 def _rechecked_results(results: _CycleResults, compared: list[Row]) -> Iterator[OutdatedResult]:
@@ -248,34 +259,15 @@ def _rechecked_results(results: _CycleResults, compared: list[Row]) -> Iterator[
                 yield _mark(kind, row, recheck["cause"], recheck["position"])
 
 
-def _papers_that_print(
-    results: _CycleResults, decisions: list[OutdatedResult]
-) -> Iterator[OutdatedResult]:
-    """Yield the minutes and the submission that report an outdated vote or agreement, however new their file is."""
-    held = {row["ballot"]: row for row in results.ballots}
-    agreed = {(row["title"], row["unit"]) for row in results.proposals if row["ballot"] not in held}
-    for one in decisions:
-        vote = held[one.name] if one.kind == "ballot" else None
-        is_agreed = one.kind == "proposal" and (one.name, one.unit) in agreed
-        # A unit that becomes ineligible does not change what the conference decided.
-        if one.cause == "eligibility" or not (vote or is_agreed):
-            continue
-        for row in results.minutes:
-            if vote["conference"] == row["conference"] if vote else row["ranking_accepted"]:
-                yield _mark("minutes", row, one.cause, one.since)
-        if results.report is not None and not (vote and vote["about"] in get_args(b.Office)):
-            yield _mark("cluster-report", results.report, one.cause, one.since)
-
-
 def _results_awaiting_a_ranking(
     results: _CycleResults, versions: list[Row], tied: set[str]
 ) -> Iterator[OutdatedResult]:
-    """Yield the outdated ranking, its papers, and the votes that cannot be recounted until a new one is published."""
+    """Yield the outdated ranking, its approval, and the votes that cannot be recounted until a new one is published."""
     ranking = versions[-1]
     cause: _Cause = "reopened" if ranking["reopened"] else "facts"
     since, changed = ranking["outdated_at"], {*(ranking["outdated_units"] or ())}
     yield _mark("ranking", ranking, cause, since)
-    yield from _papers_of_rankings(results, versions, cause, since, until=inf)
+    yield from _approval_of_rankings(versions, cause, since, until=inf)
     votes = [row for row in results.ballots if row["state"] != "void"]
     doubted = {row["ballot"] for row in votes if row["tie_by"] and changed & {*row["reached"]}}
     doubted |= {row["ballot"] for row in results.proposals if row["unit"] in changed}
@@ -287,19 +279,14 @@ def _results_awaiting_a_ranking(
     yield from results.resting_on(stale, cause, since)
 
 
-def _papers_of_rankings(
-    results: _CycleResults, versions: list[Row], cause: _Cause, since: int, *, until: float
+def _approval_of_rankings(
+    versions: list[Row], cause: _Cause, since: int, *, until: float
 ) -> Iterator[OutdatedResult]:
-    """Yield the approval and the papers of the rankings that were published before the log position *until*."""
+    """Yield the approval, if its ranking was published before the log position *until*."""
     superseded = {row["version"] for row in versions if row["position"] < until}
     approvals = [row for row in versions if row["approved_at"] is not None]
     if approvals and approvals[-1]["version"] in superseded:
         yield OutdatedResult("approval", None, None, cause, approvals[-1]["approved_at"], since)
-    for row in results.minutes_issued_before(until):
-        if row["ranking_accepted"] or row["ranking_approved"]:
-            yield _mark("minutes", row, cause, since)
-    if results.report is not None and results.report["ranking"] in superseded:
-        yield _mark("cluster-report", results.report, cause, since)
 
 
 def _pledge_without_answers(read: ReadSnapshot, cycle: str) -> Iterator[OutdatedResult]:
@@ -408,12 +395,6 @@ def _results_outdated_by_annulment(
             )
         for unit in annulment["units"]:
             yield OutdatedResult("proposal", about, unit, "annulment", decided_at, since)
-    for row in results.minutes_issued_before(since):
-        if row["opened_at"] < decided_at < results.first_entries["minutes", row["conference"], ""]:
-            yield _mark("minutes", row, "annulment", since)
-    report = results.report
-    if report is not None and decided_at < results.first_entries["cluster-report", "", ""] < since:
-        yield _mark("cluster-report", report, "annulment", since)
     for row in results.awards:
         unit, title = row["unit"], row["award"]
         if row["state"] != "decided" or results.first_entries["award", title, unit] > since:

@@ -71,8 +71,8 @@ async def test_a_cell_that_a_colleague_emptied_is_a_conflict(office):
 
 
 async def test_the_file_of_an_outdated_submission_is_not_accepted_as_the_new_one(office):
-    await office.sign(scores(DD=(41, 30)) | {"hoi-nghi/thong-qua": "yes"})
-    message = "Đây là tệp đã gửi theo kết quả cũ"
+    await office.sign(scores(CC=(60, 40)) | {"hoi-nghi/thong-qua": "yes"})
+    message = "Đây là tệp đã gửi trước khi nội dung thay đổi"
     assert message in await office.obstacles({"to-trinh/tep": FILE})
 
     await office.sign({"to-trinh/tep": FILE.replace("ab", "cd")})
@@ -169,8 +169,9 @@ async def test_the_note_gives_each_correction_with_its_values_author_and_reason(
     assert "Hội trường" not in minutes
     assert "Biên bản này đã được đính chính" in minutes
     assert re.search(
-        r"1\. Nội dung do Bộ [^.]+ đính chính ngày \d\d tháng \d+ năm \d{4}\. Lý do: Ghi nhầm nơi họp\..*Địa điểm: Hội trường\. 2\. Địa điểm: Nhà khách\."
-        r" 2\. Nội dung do .* Lý do: Gõ sai số\..*Căn cứ Quyết định số 12\S* Quyết định số 21 ",
+        r"1 Địa điểm Hội trường Nhà khách 2 Căn cứ Quyết định số 12\S* Quyết định số 21 "
+        r"Nội dung do Bộ [^.]+ đính chính ngày \d\d tháng \d+ năm \d{4}\. "
+        r"Lý do: Ghi nhầm nơi họp \(dòng 1\); Gõ sai số \(dòng 2\)\.",
         note,
     )
 
@@ -200,7 +201,7 @@ async def test_filling_in_ones_own_row_ticks_its_box(tmp_path, draft, event):
 
 
 async def test_the_notice_asks_only_for_the_steps_that_remain(office):
-    await office.sign({"cum-cham/DD/1": "41"})
+    await office.sign(scores(CC=(60, 40)))
     assert "Thông qua bảng xếp hạng mới" in text_of(await office.tab("khen-thuong"))
 
     await office.sign({"hoi-nghi/thong-qua": "yes"})
@@ -213,8 +214,9 @@ async def test_the_notice_asks_only_for_the_steps_that_remain(office):
 @pytest.mark.parametrize(
     ("draft", "is_marked"),
     [
-        ({"cum-cham/DD/1": "41"}, True),
-        ({"quy-che/tan-thanh": "4/5"}, True),
+        ({"cum-cham/DD/1": "41", "hoi-nghi/thong-qua": "yes"}, False),
+        ({"cum-cham/CC/1": "60", "hoi-nghi/thong-qua": "yes"}, True),
+        ({"lanh-dao/0": "DD"}, True),
         ({"hoi-nghi/dia-diem": "Nhà khách"}, False),
     ],
 )
@@ -222,7 +224,7 @@ async def test_the_review_says_whether_the_sent_submission_will_be_marked(office
     review = text_of((await office.post("", draft)).text)
     await office.sign(draft)
 
-    assert ("tờ trình đã nộp có nêu kết quả cũ" in review) == is_marked
+    assert ("đã gửi của cụm sẽ được đánh dấu" in review) == is_marked
     assert ("Kết quả cần xem lại" in await office.tab("khen-thuong")) == is_marked
 
 

@@ -109,7 +109,7 @@ async def test_a_corrected_score_repeats_neither_the_approval_nor_a_vote(office)
 
 async def test_the_draft_that_replaces_a_sent_submission_carries_no_warning(office):
     await office.sign(DECIDED | {"to-trinh/tep": FILE, "to-trinh/ngay": day("28/11")})
-    await office.sign(scores(DD=(41, 30)))
+    await office.sign(scores(CC=(60, 40)))
     draft = f"/nam/{CYCLE}/van-ban/to-trinh"
     assert "CẦN XEM LẠI" in (await office.client.get(draft, follow_redirects=True)).text
 
@@ -150,7 +150,7 @@ async def test_the_ranking_shows_no_self_score_for_a_unit_that_gave_none(tmp_pat
 
 async def test_a_submission_is_replaced_after_a_new_ranking(office):
     await office.sign(DECIDED | {"to-trinh/tep": FILE, "to-trinh/ngay": day("28/11")})
-    hint = "đính kèm tờ trình mới tại đây"
+    hint = "Đính kèm tờ trình mới tại đây"
     assert hint not in await office.tab("khen-thuong")
     await office.sign(scores(BB=(60, 40)))
     await office.sign({"hoi-nghi/thong-qua": "yes"})

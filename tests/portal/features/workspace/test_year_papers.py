@@ -47,8 +47,8 @@ async def test_documents_show_a_correction_but_not_the_reopening_that_it_needed(
     assert "96,0 2 3/4" in await paper(office, "to-trinh/ca-nam")
     assert minutes.count("đính chính") == 2, "one line says so, and names the note"
     note = await paper(office, "dinh-chinh-bien-ban/hoi-nghi-1")
-    assert "Đơn vị CC: hạng 1 2" in note
-    assert re.search(r"Đơn vị DD: tổng điểm \d\d,0 100,0", note)
+    assert "Đơn vị CC hạng 1 hạng 2" in note
+    assert re.search(r"Đơn vị DD hạng 4;.* tổng điểm \d\d,0 hạng 1;.* tổng điểm 100,0", note)
     assert not [step for step in ("bế mạc", "kết thúc năm", "chốt") if step in note]
 
 

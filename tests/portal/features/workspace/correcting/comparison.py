@@ -11,6 +11,7 @@ from random import Random
 
 from services.portal.core.desk.task_cells import EDITABLE_SINCE
 from tests.portal.features.workspace.correcting.cluster import Cluster, RefusedError
+from tests.portal.features.workspace.correcting.filed_papers import FilingCabinet
 from tests.portal.features.workspace.correcting.finished_year import (
     CHAIR,
     OPENING,
@@ -206,6 +207,7 @@ class _Correction:
     def __init__(self, trial, random, *, is_interrupted):
         self.year, self.original, self.values = trial.year, trial.original, dict(trial.values)
         self.random, self.is_interrupted, self.files = random, is_interrupted, iter(range(10))
+        self.cabinet = FilingCabinet(self.year)
 
     def run(self, drafts):
         year = self.year
@@ -215,22 +217,22 @@ class _Correction:
             except RefusedError as refused:
                 return {"refused": str(refused), "values": self.values}
         year.activate()
-        view, kinds = year.view(), {mark["kind"] for mark in year.marks()}
-        if kinds and kinds <= _PAPERS:
-            results = ("ranking.rows", "ballots", "awards.rows")
-            changed = [
-                line for line in differences(view, self.original) if line.startswith(results)
-            ]
-            # Several drafts can take each other back, and each has replaced what the papers cite.
-            assert changed or len(drafts) > 1, f"{kinds} are marked, but no result has changed"
-            try:
-                self.renew_papers(kinds)
-            except RefusedError as refused:
-                return {"refused": str(refused), "values": self.values}
-            view = year.view()
-            assert not year.marks(), year.marks()
+        # The minutes print a new ranking only once it is approved.
+        for renewed in ({"approval"}, _PAPERS):
+            kinds = {mark["kind"] for mark in year.marks()}
+            if kinds & renewed and kinds <= _PAPERS:
+                if "approval" in kinds and len(drafts) == 1:
+                    changed = differences(year.view(), self.original)
+                    assert any(x.startswith("ranking.rows") for x in changed), (
+                        "the ranking is the same"
+                    )
+                try:
+                    self.renew_papers(kinds & renewed)
+                except RefusedError as refused:
+                    return {"refused": str(refused), "values": self.values}
+                assert not renewed & {mark["kind"] for mark in year.marks()}, year.marks()
         return {
-            "view": view,
+            "view": year.view(),
             "marks": year.marks(),
             "values": self.values,
             "ballots": year.ballot_topics(),
@@ -280,6 +282,7 @@ class _Correction:
         if left:
             assert self.year.was_warned, f"nobody was told that these stay: {left}"
             self.sign(office, dict.fromkeys(left, ""))
+            self.year.read_back()
 
     def sign(self, office, draft):
         """Sign a draft, after doing what its refusal asks for, if that is a step of its own."""
@@ -291,6 +294,8 @@ class _Correction:
                 self.sign(self.year.authority, draft)
             else:
                 self.sign(office, self.remedy(office, draft, refused))
+        else:
+            self.cabinet.check()
 
     def remedy(self, office, draft, refused):
         year, cells = self.year, refused.year.cells

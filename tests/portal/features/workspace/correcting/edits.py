@@ -72,6 +72,8 @@ ORDINARY = [
     *cell("quy-che/nhap-thay", "DD"),
     *cell("to-chuc/chair_vi", "Trưởng cụm"),
     *cell("to-chuc/deputy_vi", "Phó cụm"),
+    *cell("thanh-vien/CC/ten", "Đơn vị CC mới"),
+    *cell("thanh-vien/BB/ten-ngan", "BB mới"),
     *dated("thanh-vien/EE/tu", "5/1"),
     *dated("thanh-vien/AA/den", "30/12"),
     Edit(_NEW_MEMBER, dict.fromkeys(_NEW_MEMBER) | {f"thanh-vien/{OUTSIDER}/tu": ""}),
