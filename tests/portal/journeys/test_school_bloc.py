@@ -3,6 +3,7 @@
 import re
 
 import pytest
+from playwright.sync_api import expect
 
 from tests.portal.journeys import school_bloc
 from tests.portal.journeys.test_first_afternoon import POLLING, User
@@ -54,6 +55,7 @@ def test_the_files_of_a_school_bloc_give_its_ranking_and_its_awards(new_page, er
         served.start()
         user = User(page := new_page())
         school_bloc.enter_year(user, served.setup_link())
+        year = page.url
 
         user.click("Biên bản hội nghị")
         user.wait_for_text("Hòa Phong làm Khối phó năm học 2026–2027")
@@ -73,3 +75,62 @@ def test_the_files_of_a_school_bloc_give_its_ranking_and_its_awards(new_page, er
         assert rows_of(page, "Nội dung") == DETAILS
         [request_for_source] = (error for error in errors if not POLLING.search(error))
         assert "status of 422" in request_for_source
+
+        page.goto(year)
+        correct_five_values(user)
+
+
+def sign_as_typing_error(user):
+    user.click("Xem lại và ký")
+    with user.page.expect_navigation():
+        user.tick("Tôi gõ nhầm")
+    user.sign("school-typing-error", "Biên bản số 05/BB-KTĐ")
+    user.click("Về năm thi đua")
+    expect(user.main).not_to_contain_text("Kết quả cần xem lại")
+    return user.spent()
+
+
+def correct_five_values(user):
+    def field(pattern):
+        return user.main.get_by_label(re.compile(pattern)).last
+
+    user.spent()
+    user.click("Điểm")
+    user.fill(
+        user.main.locator('[name^="cum-cham/"][name$="/I.1.1"][aria-label*="Đông Lâm"]'), "77,5"
+    )
+    efforts = [sign_as_typing_error(user)]
+
+    user.click("Hội nghị")
+    user.fill("Ngày họp", "13/6/2026")
+    efforts.append(sign_as_typing_error(user))
+
+    user.choose(field("Nậm Sài: dự họp"), "Vắng")
+    for question, votes in school_bloc.VOTES.items():
+        for school, count in votes.items():
+            if right := {9: "8", 7: "6"}.get(count):
+                user.fill(field(f"^{question}.*: .*{school}, tán thành"), right)
+    efforts.append(sign_as_typing_error(user))
+
+    user.click("Quy chế")
+    user.fill(
+        user.main.locator('input[value="Trường PTDTNT THPT tỉnh"]').first,
+        "Trường PTDTNT THPT tỉnh Vân Sơn",
+    )
+    efforts.append(sign_as_typing_error(user))
+    assert efforts == [(5, 1)] * 4
+
+    user.click("Điểm")
+    user.fill(
+        user.main.locator(f'[name^="cum-cham/"][aria-label*="Hòa Phong"][aria-label*="{PRIZE}"]'),
+        "30",
+    )
+    user.click("Xem lại và ký")
+    expect(user.page.locator("#sign")).to_be_enabled()
+    expect(user.main).not_to_contain_text("Tôi gõ nhầm")
+    user.sign("school-change", "Bổ sung điểm thưởng")
+    user.click("Về năm thi đua")
+    user.wait_for_text("Kết quả cần xem lại")
+    user.click("Xem bảng xếp hạng đã công bố")
+    for text in ("924,5", "870,5", "PTDTNT THPT tỉnh Vân Sơn"):
+        user.wait_for_text(text)

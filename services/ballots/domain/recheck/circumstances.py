@@ -105,6 +105,12 @@ def _noted(rechecks: Rechecks, cycle: Cycle, event: Event) -> Rechecks:  # noqa:
         case b.VoteRecorded():
             return replace(rechecks, counts={**rechecks.counts, data.ballot: data})
         case b.TallyPublished():
+            # A retyped count is published under the original rules, so its figures must be restated again.
+            restated = rechecks.found.get(("ballot", data.ballot, None))
+            if restated is not None and restated.cause is None:
+                rechecks = replace(
+                    rechecks, found=omit(rechecks.found, ("ballot", data.ballot, None))
+                )
             return _with_changed(
                 rechecks,
                 lambda one: one.opening.ballot == data.ballot,
