@@ -13,6 +13,8 @@ if TYPE_CHECKING:
 
 _STEMS: Final = {
     "muc-thuong": Word("mức thưởng", "bonus item"),
+    "muc-tru": Word("mục điểm trừ", "minus item"),
+    "muc-diem": Word("mục điểm", "bonus or minus item"),
     "chi-tieu": Word("chỉ tiêu", "target"),
     "han-che": Word("hạn chế", "shortcoming"),
     "doan": Word("tổ", "team"),
