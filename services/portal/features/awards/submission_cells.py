@@ -51,8 +51,9 @@ class Submission:
             "to-trinh/ngay", t("Ngày gửi", "Sent on"), OFFICER, old, implied_by=[file.key]
         )
         current = state.ranking and state.ranking.version
-        # A new file reports the ranking that is approved now.
-        self._ranking = old.data.ranking if old and not file.is_changed else current
+        # The judge accepts a change only for the present ranking. The text shows whether the file still fits it.
+        is_changed = file.is_changed or self.day.is_changed
+        self._ranking = old.data.ranking if old and not is_changed else current
         earlier = (
             year.recorded.history(b.ClusterReportSubmitted)
             if file.is_changed and file.value

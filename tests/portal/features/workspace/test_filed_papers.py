@@ -59,6 +59,9 @@ async def test_a_score_that_the_submission_does_not_print_outdates_only_the_minu
 
     assert list(await changes(office)) == ["minutes"]
 
+    await office.sign(NAME | {"to-trinh/ngay": day("29/11")})
+    assert (await changes(office))["cluster-report"] == ["Trường Hoa Sen"], "it is the same file"
+
 
 async def test_a_typing_error_outdates_the_filed_papers_but_gives_no_note(office):
     await office.sign(DATE | MISTYPED)
