@@ -318,6 +318,7 @@ def _is_set_up(key):
         "to-chuc/",
         "thanh-vien/",
         "mo-nam/",
+        *(f"quy-dinh/{rule}" for rule in ("acting", "council.", "working_days.", "reward_step")),
     )
     return key.startswith(groups) or key in {*finished.SET_UP, "quy-che/nhap-thay"}
 
