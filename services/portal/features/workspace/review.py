@@ -15,8 +15,7 @@ from services.portal.core.workspace.draft import FIELD, format_draft
 from services.portal.core.workspace.editor import MISTYPED, OFFICER
 from services.portal.core.workspace.tabs import Link
 from services.portal.features.workspace.typing_errors import FILED_RIGHT, is_ticked
-from thidua.contracts import ballots as b
-from thidua.contracts import units as u
+from services.reporting.filed_papers import list_filed_papers
 
 if TYPE_CHECKING:
     from fastapi import Response
@@ -25,8 +24,6 @@ if TYPE_CHECKING:
     from services.portal.core.workspace.cells import Cell
     from services.portal.core.workspace.editor import YearEditor
     from services.portal.core.workspace.tabs import PlannedYear
-
-_FILED = (b.ClusterReportSubmitted, b.MinutesIssued, u.PaperAttached)
 
 
 class _Review:
@@ -74,7 +71,7 @@ def render_review(
         "offers_typing_error": offers_typing_error,
         "is_mistyped": is_ticked(year, MISTYPED),
         "are_filed_right": is_ticked(year, FILED_RIGHT),
-        "has_filed": not year.lock(OFFICER) and any(map(year.recorded.all, _FILED)),
+        "has_filed": not year.lock(OFFICER) and bool(list_filed_papers(request.read, year.cycle)),
     }
     if _is_blocked(planned):
         response = pages.render_page(
