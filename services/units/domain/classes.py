@@ -21,6 +21,7 @@ from services.units.domain.topic import SharedState, Topic
 from thidua.contracts import Event, EventData, Role
 from thidua.contracts import classes as c
 from thidua.deciding import Judgement, Recorded, Refused, role_required, state_fault
+from thidua.deciding._recording import CLASSES_REDATED_SINCE
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
@@ -62,7 +63,12 @@ def validate_performance_classes_adopted_event(
     if refusal := check_publisher(context, data) or check_role_may_classify_units(context):
         return refusal
     current = context.cycle.classes
-    if current == data:
+    is_redated = (
+        context.version >= CLASSES_REDATED_SINCE
+        and context.event.correction
+        and context.event.stated
+    )
+    if current == data and not is_redated:
         return Refused(
             Code.ALREADY_DONE, {"what": Fact.CLASSES_OF_YEAR(context.shared_cycle_state.year)}
         )

@@ -54,6 +54,8 @@ if TYPE_CHECKING:
     from thidua.deciding.judge import Judge, Judgement, S, View
     from thidua.deciding.registry import Frame, Registry
 
+CLASSES_REDATED_SINCE: Final = 6
+"""The first judge version in which a correction may change only the date of recorded classes."""
 PUT_RIGHT_SINCE: Final = 4
 """The first judge version in which every record can be put right and stated dates keep the order of the steps."""
 _FILE: Final = re.compile(r"[0-9a-f]{64}")

@@ -455,6 +455,10 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
     ),
     6: (
         Change(
+            "Các mức xếp loại do bên khác nhập thay được đính chính riêng ngày thông qua.",
+            "A correction can change only the date of classes that were recorded on an officer's behalf.",
+        ),
+        Change(
             "Bảng điểm có các mục điểm thưởng, điểm trừ với mức tối đa riêng.",
             "A scoring table can have bonus and minus items with their own ceilings.",
         ),

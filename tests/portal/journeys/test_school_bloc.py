@@ -26,16 +26,16 @@ PRIZE, MODEL = "Có học sinh đạt giải quốc gia", "Có mô hình mới �
 LATE = "Nộp báo cáo chậm (trừ 2 điểm/lần)"
 DETAILS = [
     ["Chuyên Vân Sơn", PRIZE, "30,0", ""],
-    ["", MODEL, "10,0", ""],
+    ["Chuyên Vân Sơn", MODEL, "10,0", ""],
     ["Bình Khê", PRIZE, "10,0", ""],
-    ["", MODEL, "10,0", ""],
+    ["Bình Khê", MODEL, "10,0", ""],
     ["Số 1 Kim Giang", PRIZE, "10,0", ""],
     ["Hòa Phong", MODEL, "10,0", ""],
     ["Đông Lâm", LATE, "", "2,0"],
     ["Tân Lộc", "Có viên chức bị kỷ luật (trừ 10 điểm/người)", "", "10,0"],
     ["Số 2 Kim Giang", LATE, "", "4,0"],
     ["Nậm Sài", MODEL, "10,0", ""],
-    ["", LATE, "", "2,0"],
+    ["Nậm Sài", LATE, "", "2,0"],
     ["Tổng cộng", "", "90,0", "18,0"],
 ]
 

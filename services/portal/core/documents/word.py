@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 import re
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final
 
 from docx import Document
@@ -187,6 +188,11 @@ class _WordWriter:
                     cell.paragraphs[0].alignment = _LEFT
         _set_column_widths(grid, widths)
         self._add_spacer_paragraph()
+        if table.has_total:
+            # A total stays with a row above it, and with the text that is signed below it.
+            last = (cell.paragraphs[0] for row in grid.rows[-2:] for cell in row.cells)
+            for line in (*last, self._word.paragraphs[-1]):
+                line.paragraph_format.keep_with_next = True
 
     def _add_signatures(self, block: a.Signatures) -> None:
         self._keep_with_next()
@@ -201,7 +207,10 @@ class _WordWriter:
             _set_last_row_property(table, "w:cantSplit")
             # A single signature goes on the right, where the responsible official signs.
             for cell, signature in zip(cells[-len(row) :], row, strict=True):
-                _write_signature_field(cell, signature, is_narrow=width > _PAIR)
+                # Blank lines keep the names level when one signer has more roles.
+                blanks = ("",) * (max(len(one.roles) for one in row) - len(signature.roles))
+                level = replace(signature, roles=(*signature.roles, *blanks))
+                _write_signature_field(cell, level, is_narrow=width > _PAIR)
                 cell.paragraphs[0].paragraph_format.space_before = Pt(14 if at else 0)
                 # Many rows that moved to the next page together would leave this one half empty.
                 for line in cell.paragraphs:

@@ -71,6 +71,9 @@ def _split_into_sheets(blocks: Iterable[a.Block]) -> Iterator[list[a.Block]]:
     for block in blocks:
         further = isinstance(block, a.Table) and any(isinstance(item, a.Table) for item in current)
         if current and (further or isinstance(block, a.Annex)):
+            # The next sheet begins with the table's caption, so the same heading would stay behind alone.
+            if isinstance(block, a.Table) and current[-1] == a.Heading(block.caption):
+                current.pop()
             yield current
             current = []
         current.append(block)

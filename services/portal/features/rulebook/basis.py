@@ -46,7 +46,7 @@ class Basis:
             "quy-che/ngay",
             "day",
             t(
-                "Ngày thông qua quy chế, cử Cụm trưởng",
+                "Ngày thông qua quy chế, cử đơn vị đứng đầu",
                 "Date on which the rules were adopted and the chair named",
             ),
             self.rulebook.data.adopted_on if self.rulebook else named and named.data.elected_on,

@@ -7,16 +7,16 @@ from itertools import zip_longest
 from typing import TYPE_CHECKING, Any, Final
 
 from services.portal.core.documents.facts import slug
-from services.portal.core.workspace.cells import Heading, Row, Table, is_row_filled
+from services.portal.core.workspace.cells import Cell, Heading, Row, Table, is_row_filled
 from services.portal.core.workspace.editor import ANSWER_LENGTH, AUTHORITY, OFFICER
 from services.portal.core.workspace.facts import Fact
 from services.portal.features.rulebook.spare_rows import spare_keys
 from thidua.contracts.classes import ClassesAdopted
+from thidua.deciding._recording import CLASSES_REDATED_SINCE
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.portal.core.workspace.cells import Cell
     from services.portal.core.workspace.editor import YearEditor
     from services.portal.features.rulebook.basis import Basis
 
@@ -74,6 +74,10 @@ class ClassCells:
             add_row(key, suggested=one)
         self._filled = [row for row in self._rows if is_row_filled(*row) and year.require(row[0])]
         self._document = basis.copy(year, CLASSES, self._title, lock, old)
+        self._day = Cell()
+        if old is None or year.judge_version >= CLASSES_REDATED_SINCE:
+            label = f"{self._title}: {t('ngày thông qua', 'date of adoption')}"
+            self._day = year.date_of(f"{CLASSES}/ngay", label, self._by, old, basis.day)
 
     def facts(self) -> Iterator[Fact]:
         # An interrupted batch may have recorded a new row already.
@@ -94,13 +98,12 @@ class ClassCells:
         }
         is_source = old is None or old.event.document == old.data.basis
         yield Fact(
-            [*(cell for row in self._rows for cell in row), self._document],
+            [*(cell for row in self._rows for cell in row), self._document, self._day],
             ClassesAdopted,
             self._by,
             values,
             old,
-            # The judge refuses a correction of the date alone, which no paper shows.
-            None if old else self._basis.day.value,
+            self._day.value,
             document if is_source and len(document or "") in ANSWER_LENGTH else None,
             needs=[] if document else [self._basis.document],
         )

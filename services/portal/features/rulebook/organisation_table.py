@@ -62,6 +62,11 @@ class OrganisationCells:
         self._number, self._first_reported = frame.year, _first_reported(year)
         ways = {way: year.formatter.label("leadership", way) for way in get_args(Leadership)}
         labels: dict[str, tuple[Kind, str]] = {
+            "kind_vi": ("line", t("Tên gọi nhóm thi đua", "What the cluster is called")),
+            "head_vi": (
+                "line",
+                t("Chức danh thủ trưởng các đơn vị", "What a member's head is called"),
+            ),
             "chair_vi": ("line", t("Tên gọi đơn vị đứng đầu", "What the chair is called")),
             "deputy_vi": ("line", t("Tên gọi cấp phó", "What a deputy is called")),
             "deputies": ("whole", t("Số cấp phó", "Number of deputies")),

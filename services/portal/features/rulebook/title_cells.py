@@ -40,7 +40,9 @@ class TitleCells:
         for number, title in enumerate(titles, 1):
             key, old = f"danh-hieu/{title['code']}", title["name_vi"]
             name = cell(f"{key}/ten", "line", f"{old}: {name_label}", old)
-            issuer = cell(f"{key}/cap", "line", f"{old}: {issuer_label}", title.get("authority_vi"))
+            # A suggested title that was removed has no issuer to suggest.
+            body = title.get("authority_vi") if name.value or name.recorded else None
+            issuer = cell(f"{key}/cap", "line", f"{old}: {issuer_label}", body)
             self._rows.append(Row(f"{number}", [name, issuer]))
             if name.value:
                 names = {} if name.value == old else {"name_vi": name.value, "name_en": name.value}

@@ -352,9 +352,9 @@ def _adjustment_details(facts: DocumentData, ranked: Ranking) -> list[Heading | 
     """List all bonus and minus points, so that they add up to the ranking's. Without any reason, the list would only repeat it."""
     rows, points = [], facts.formatter.points
     for line in ranked.rows:
-        for place, (kind, what, value) in enumerate(_adjustment_entries(facts, ranked, line)):
+        for kind, what, value in _adjustment_entries(facts, ranked, line):
             figures = (points(str(value)) if kind == one else "" for one in ("bonus", "minus"))
-            rows.append(("" if place else facts.unit_full_name(line.unit), what, *figures))
+            rows.append((facts.unit_full_name(line.unit), what, *figures))
     if not any(row[1] for row in rows):
         return []
     totals = (
@@ -362,8 +362,8 @@ def _adjustment_details(facts: DocumentData, ranked: Ranking) -> list[Heading | 
         for kind in ("bonus", "minus")
     )
     columns = (
-        Column("Đơn vị", 54),
-        Column("Nội dung", 72),
+        Column("Đơn vị", 60),
+        Column("Nội dung", 66),
         _POINT_COLUMNS["bonus"],
         _POINT_COLUMNS["minus"],
     )

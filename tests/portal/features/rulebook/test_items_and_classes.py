@@ -1,11 +1,22 @@
 """The Rules tab holds bonus and minus items and performance classes, typed or imported."""
 
+import io
+
 import pytest
+from docx import Document
+from openpyxl import load_workbook
 
 from services.portal.core.documents.blocks import Table
 from services.portal.features.importing.class_bands import read_classes
 from tests.portal.features.documents.test_every_paper import papers_of
-from tests.portal.features.workspace.office import CYCLE, LAST_YEAR, RANKED, SET_UP, new_cluster
+from tests.portal.features.workspace.office import (
+    CYCLE,
+    LAST_YEAR,
+    RANKED,
+    SET_UP,
+    day,
+    new_cluster,
+)
 from tests.portal.support.imports import account_of, questions, read_criteria, read_scores
 from tests.portal.support.table_files import rows_of, xlsx
 
@@ -34,11 +45,21 @@ async def test_points_must_fit_their_item_and_the_details_add_up(tmp_path):
     assert [row[-2:] for row in ranking[:2]] == [("100,0", "Tốt"), ("85,0", "Khá")]
     assert details == (
         ("Đơn vị CC", "Giải", "5,5", ""),
-        ("", "Phần vượt mức tối đa 4,0 điểm", "-1,5", ""),
+        ("Đơn vị CC", "Phần vượt mức tối đa 4,0 điểm", "-1,5", ""),
         ("Đơn vị BB", "Chậm: ba lần", "", "5,0"),
         ("Tổng cộng", "", "4,0", "5,0"),
     )
     assert "Chậm" in await office.obstacles({"muc-diem/muc-cham/toi-da": "4"})
+
+    path = f"/nam/{CYCLE}/van-ban/xep-hang/ca-nam"
+    book = load_workbook(io.BytesIO((await office.client.get(f"{path}.xlsx")).content))
+    headings = [
+        sheet.title for sheet in book for row in sheet.values if row[0] == "Điểm thưởng, điểm trừ"
+    ]
+    assert headings == ["Trang 2"]
+    *_, table, _ = Document(io.BytesIO((await office.client.get(f"{path}.docx")).content)).tables
+    kept = [row.cells[0].paragraphs[0].paragraph_format.keep_with_next for row in table.rows[1:]]
+    assert kept == [None, None, True, True]
 
 
 async def test_the_next_year_keeps_the_items_and_the_classes(tmp_path):
@@ -47,6 +68,15 @@ async def test_the_next_year_keeps_the_items_and_the_classes(tmp_path):
     await office.sign({"lanh-dao/0": "CC"}, following)
     values = await office.values("quy-che", cycle=following)
     assert (values["xep-loai/tot-1/tu"], values["muc-diem/muc-cham/toi-da"]) == ("90", "5")
+
+
+@pytest.mark.parametrize(("version", "dates"), [(5, []), (6, [f"{LAST_YEAR}-01-05"])])
+async def test_the_date_of_the_classes_follows_that_of_the_rules(tmp_path, version, dates):
+    office = new_cluster(tmp_path, judge_version=version)
+    await office.sign(RANKED | CLASSES)
+    events, _ = await office.plan({"quy-che/ngay": day("5/1")})
+    office.send(events)
+    assert [x["stated"][:10] for x in events if "classes-adopted" in x["type"]] == dates
 
 
 async def test_an_older_log_takes_fixed_bonuses_and_offers_the_new_rules_for_a_ceiling(tmp_path):

@@ -66,10 +66,13 @@ _NEW_MEMBER = row("thanh-vien/+", tu=day("10/12")) | {"thanh-vien/+/don-vi": OUT
 ORDINARY = [
     *cell("quy-che/can-cu", "Quyết định số 21/QĐ-UBND"),
     *dated("quy-che/ngay", "10/1", "25/1"),
+    *dated("xep-loai/ngay", "12/1", "26/1"),
     *cell("xep-loai/can-cu", "Quy chế số 3/QC-CTĐ"),
     *cell("lanh-dao/0", "CC"),
     *cell("lanh-dao/1", "DD"),
     *cell("quy-che/nhap-thay", "DD"),
+    *cell("to-chuc/kind_vi", "Khối"),
+    *cell("to-chuc/head_vi", "Chủ tịch"),
     *cell("to-chuc/chair_vi", "Trưởng cụm"),
     *cell("to-chuc/deputy_vi", "Phó cụm"),
     *cell("thanh-vien/CC/ten", "Đơn vị CC mới"),
