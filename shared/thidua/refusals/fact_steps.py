@@ -397,7 +397,7 @@ class Fact(Phrase):
     HONOUR_RULES = "the rules for staff titles of {unit} for {year}", "quy định danh hiệu cá nhân, tập thể năm {year} của {unit}"
     HONOURS = "the decision on staff titles of {unit} for {year}", "quyết định khen thưởng cá nhân, tập thể năm {year} của {unit}"
     HONOURS_NUMBERED = "the decision {name} on staff titles", "quyết định khen thưởng cá nhân, tập thể số {name}"
-    OTHER_HONOURS_DIFFER = "the office's other decisions for {year} are not those that this one cites", "các quyết định khác cho năm {year} của cơ quan không đúng như quyết định này đã dẫn"
+    OTHER_HONOURS_DIFFER = "the office's other decisions for {year} are not those that this one cites", "các quyết định khác cho cùng năm của cơ quan không đúng như quyết định này đã dẫn", "the office's other decisions for the same year are not those that this one cites"
     HONOURS_COMPARED = "evaluation with the newest frozen workbook", "xét lại bằng sổ đã chốt mới nhất"
     IMPORTED_AWARD = "an imported award of {unit} for {year}", "khen thưởng năm {year} đã nhập của {unit}"
     HAS_DELEGATE = "{unit} has a delegate", "{unit} có người đại diện"

@@ -1,5 +1,6 @@
 """Each fact stands under its own year, and no text for people names a school year by one number."""
 
+import html
 import io
 import json
 import re
@@ -13,6 +14,7 @@ import pytest
 
 from services.archive.event_source import EventSource
 from services.archive.store import SealedLog
+from services.portal.core.rendering.formatting import Formatter
 from services.portal.features.honours.documents import DOCUMENTS
 from services.reporting.database import open_engine
 from services.reporting.projections.log.timeline import timeline
@@ -34,10 +36,13 @@ from tests.portal.features.workspace.office import (
     text_of,
 )
 from tests.portal.support.html import Page
+from tests.portal.support.navigation import listed_forms
 from tests.portal.support.open_desk import AUTHORITY
 from thidua.audit.verified_archive import hold
 from thidua.contracts import units as u
 from thidua.deciding.judge_versions import NEWEST
+from thidua.refusals import Code
+from thidua.refusals.fact_steps import Fact
 from thidua.words._years import YEAR_KINDS
 
 DESK = f"/ban-lam-viec/{AUTHORITY}"
@@ -288,6 +293,75 @@ async def test_a_schools_award_with_one_number_is_assumed_until_its_year_is_stat
     assert "Đó là năm nào?" in await import_award(office, "2021", {"hoi/loai-nam": "calendar"})
     page = await page_text(office, "/don-vi/CC")
     assert "2023–2024 – – Cờ nhập từ hồ sơ 2021 – – Giấy khen cũ nhập từ hồ sơ 2019" in page
+
+
+async def form_path(office, event, *pages):
+    forms = [form for page in pages for form in listed_forms((await office.client.get(page)).text)]
+    return next(form for form in forms if f"/{event}." in form)
+
+
+async def test_the_form_of_an_earlier_award_takes_a_school_year_by_name(tmp_path):
+    office = new_cluster(tmp_path)
+    path = await form_path(
+        office, "award-imported", f"{DESK}/danh-muc/don-vi", f"{DESK}/danh-muc/quy-dinh"
+    )
+    form = (await office.client.get(path)).text
+    assert 'value="2023–2024"' in form
+    assert re.search(r'value="calendar"[^>]*(checked|selected)', form)
+    values = {"unit": "CC", "year": "2023–2024", "title_vi": "Cờ", "basis": "Sổ cũ"}
+    review = html.unescape((await office.client.post(path, data=values)).text)
+    assert re.search(r'"year": ?2024,.*"year_kind": ?"school"', review)
+
+
+async def test_the_form_that_opens_a_first_year_says_its_kind(tmp_path):
+    office = new_cluster(tmp_path)
+    await office.sign(SET_UP)
+    office.send(
+        [
+            {
+                "type": u.ClusterFormed.TYPE,
+                "subject": AUTHORITY,
+                "data": {
+                    "cluster": "K2",
+                    "name_vi": "Cụm số 2",
+                    "valid_from": "2020-01-01",
+                    "basis": "QĐ 1",
+                },
+            }
+        ]
+    )
+    await office.sign({"lanh-dao/0": "CC"}, NEXT)
+    path = await form_path(office, "cycle-opened", f"{DESK}/dieu-hanh/{AUTHORITY}/K2/2026")
+    assert (
+        "là năm dương lịch: Cụm số 2."
+        in (await office.client.post(path, data={"basis": "KH 1"})).text
+    )
+
+
+async def test_a_refusal_names_the_school_year_of_an_office(tmp_path):
+    office = await school_bloc(tmp_path)
+    award = {"unit": "CC", "year": 2025, "reference": "co", "title_vi": "Cờ", "basis": "Sổ"}
+    publish(office, u.AwardImportedV2(**award, year_kind="school-by-start"))
+    with office.desk._site.state.read_models.open_snapshot() as read:
+        formatter = Formatter("vi", read)
+        for fact in (
+            Fact.HONOURS("CC", 2026),
+            Fact.HONOUR_RULES("CC", 2026),
+            Fact.IMPORTED_AWARD("CC", 2025),
+        ):
+            problem = {"code": Code.ALREADY_DONE, "facts": {"what": fact}}
+            assert re.search(
+                "năm học 2025–2026 .*của Đơn vị CC",
+                formatter.explain_refusal(problem, AUTHORITY)["detail"],
+            )
+
+
+async def test_a_template_suggests_its_terms_but_nothing_for_a_removed_title(tmp_path):
+    draft = SET_UP | {"quy-che/mau": "truong-hoc", "danh-hieu/tap-the-xuat-sac/ten": ""}
+    values = await new_cluster(tmp_path).values("quy-che", draft)
+    assert (values["to-chuc/kind_vi"], values["to-chuc/head_vi"]) == ("Cụm", "Hiệu trưởng")
+    assert values["danh-hieu/giay-khen/cap"]
+    assert "danh-hieu/tap-the-xuat-sac/cap" not in values
 
 
 async def test_a_dated_sanction_counts_in_the_school_year_of_its_day(tmp_path):

@@ -39,7 +39,7 @@ from thidua.contracts._declared import ABOUT, BY_WORD
 from thidua.contracts.rulebook import Holder
 from thidua.contracts.units import CycleOpened, PaperAttached, ProtestResolvedV2, ScoreProtestedV3
 from thidua.deciding.registry import Frame, regulation_in_force
-from thidua.words._years import joint_span
+from thidua.words._years import SCHOOL, joint_span
 from thidua.words.codes import WORDS
 from thidua.words.events import event_name
 from thidua.words.fields import PAPERS, field_words
@@ -61,6 +61,7 @@ _DISTINGUISHING_FIELDS: Final = (
     "year", "for_year", "event", "recorder",
 )  # fmt: skip
 """The fields that distinguish two tasks of the same event type."""
+_YEARS_ON_RECORD: Final = 60
 _YEARS_OFFERED: Final = 10
 """How many years before and after the present one a form lists."""
 
@@ -133,10 +134,15 @@ class DisplayNames:
         self, task: Task, entered: Mapping[str, Any] | None = None
     ) -> Mapping[str, str]:
         """Return the years that a task's form offers by name, or nothing if they are typed as numbers."""
-        # Such a form asks for the number and for what it means.
-        if entered is None and {"year", "year_kind"} <= task.offer.asked:
-            return {}
         years = range(self._day.year - _YEARS_OFFERED, self._day.year + _YEARS_OFFERED + 1)
+        if entered is None and {"year", "year_kind"} <= task.offer.asked:
+            # Such a form can state either kind, and takes its years from old records.
+            years = range(self._day.year - _YEARS_ON_RECORD, years.stop)
+            return {
+                name: f"{self.label('year kind', code)} {name}"
+                for year in years
+                for code, name in (("calendar", str(year)), ("school", SCHOOL.by_start.span(year)))
+            }
         names = {str(year): self.year_name(task, year, entered) for year in years}
         return names if any(number != name for number, name in names.items()) else {}
 

@@ -20,6 +20,7 @@ from thidua.contracts import CONTRACTS
 from thidua.contracts.units import ReportSubmittedV3
 from thidua.refusals import Code
 from thidua.signing import MAX_TOKEN_BYTES
+from thidua.words._years import SCHOOL
 from thidua.words.fields import FieldWords
 
 if TYPE_CHECKING:
@@ -120,6 +121,9 @@ def input_field_specs(task: Task) -> tuple[FieldSpec, ...]:
 
 def build_event(task: Task, typed: FormInput) -> FormResult:
     """Return the event that the form input for *task* describes, or its errors."""
+    if "year_kind" in task.offer.asked and (year := SCHOOL.number("".join(typed.get("year", ())))):
+        # The name of a school year states both fields.
+        typed = {**typed, "year": (str(year),), "year_kind": ("school",)}
     read = parse_form(input_field_specs(task), typed)
     offered = task.offer.data
     fixed = {

@@ -70,6 +70,9 @@ def _initial_event_input(ledger: Ledger, task: Task) -> FormInput:
     data = _without_placeholders(
         task.offer.data.model_dump(mode="json", exclude_none=True, exclude={*_NOMINEE_FIELDS})
     )
+    if {"year", "year_kind"} <= task.offer.asked:
+        # Such a form lists each single number as a calendar year.
+        data.setdefault("year_kind", "calendar")
     shapes = input_field_specs(task)
     if any(_lists_dossier_documents(item) for item in shapes):
         asked = [item for item in data["documents"] if "name" in item]

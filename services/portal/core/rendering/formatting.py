@@ -19,6 +19,7 @@ from services.portal.core.rendering.conclusion import (
     describe_vote_threshold,
 )
 from services.portal.core.rendering.navigation import REFUSAL_CATALOGUE
+from services.portal.core.rendering.office_years import name_office_year
 from services.reporting.projections.log.timeline_sentences import publisher_display_name
 from services.reporting.projections.recording.records import Record, read_paper_records
 from services.reporting.projections.registry.organisations import (
@@ -290,8 +291,17 @@ class Formatter:
             rulebook = find_rulebook(self._read, cycle)
         items = names_in((rulebook and rulebook.rules, *unrecorded), english=self.english)
         names = {**ballots, **titles, **dict(items)}
+        facts = problem["facts"]
+        if self._read is not None:
+            authority = (cycle or "").partition("/")[0]
+            facts = {
+                name: name_office_year(
+                    self._read, authority, fact, self.full_name, english=self.english
+                )
+                for name, fact in facts.items()
+            }
         words = CATALOGUE[Code(problem["code"])].words(
-            problem["facts"], lambda fact: self._name_codes(fact, names), terms, self._quantity
+            facts, lambda fact: self._name_codes(fact, names), terms, self._quantity
         )
         if self.english:
             title, detail, fix = words.title_en, words.detail_en, words.fix_en

@@ -34,6 +34,7 @@ from services.portal.core.signing.batches import (
     tasks_that_would_be_accepted,
 )
 from services.portal.features.registry.pickers import registry_search_urls
+from services.portal.features.task_forms.signing_warnings import first_year_warnings
 from thidua.clock import format_instant
 from thidua.contracts.units import CycleOpened
 from thidua.words.fields import FieldWords
@@ -125,7 +126,15 @@ class _BatchPages(DeskPages):
                 return self._render_form(context, group, typed, picked, (fault,))
             title = event_title(group.tasks[0].offer.data.TYPE, self.language)
             return render_batch_review(
-                self, context, plan, title=title, back=f"cung-luc/{name}", typed=typed
+                self,
+                context,
+                plan,
+                title=title,
+                back=f"cung-luc/{name}",
+                typed=typed,
+                signing_warnings=list(
+                    first_year_warnings(context, (one.envelope for one in plan.events))
+                ),
             )
 
     def _render_form(

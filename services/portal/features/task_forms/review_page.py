@@ -43,7 +43,10 @@ from services.portal.features.scoring.protests import (
     score_sheet_total,
 )
 from services.portal.features.task_forms.answers import submissions_that_task_responds_to
-from services.portal.features.task_forms.signing_warnings import signing_warnings
+from services.portal.features.task_forms.signing_warnings import (
+    first_year_warnings,
+    signing_warnings,
+)
 from services.portal.features.task_forms.task_context import (
     back_links,
     cluster_terminology_context,
@@ -152,11 +155,12 @@ def render_review(
             (item, task_title(item, desk_request.display_names(item)))
             for item in (new_tasks or required)[:_NEXT_TASKS_SHOWN]
         ],
-        doubts=list(
-            signing_warnings(
+        doubts=[
+            *first_year_warnings(desk_request, [event.envelope()]),
+            *signing_warnings(
                 event, typed, dict(iter_field_labels(fields)), context, desk_request.formatter, at
-            )
-        ),
+            ),
+        ],
         total=score_sheet_total(
             event.data,
             desk_request.ledger.shared_cycle_state(event.subject).rulebook

@@ -7,13 +7,15 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.portal.core.forms.form_parsing import PENDING_FILE_PREFIX, files_awaiting_upload
 from thidua.clock import local_day, parse_instant
-from thidua.contracts.units import PeriodReportedV2, ReportSubmittedV3
+from thidua.contracts.organisation import UNSAID
+from thidua.contracts.units import CycleOpened, PeriodReportedV2, ReportSubmittedV3
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Iterable, Iterator, Mapping
     from datetime import datetime
 
     from services.portal.core.desk.form_validation import UnsignedEvent
+    from services.portal.core.desk.request_context import DeskRequest
     from services.portal.core.forms.form_parsing import FormInput
     from services.portal.core.rendering.formatting import Formatter
 
@@ -22,6 +24,30 @@ _CONTENT: Final = {
     "summary": ("Báo cáo không có phần tóm tắt.", "The report has no summary."),
     "evidence": ("Báo cáo không có tệp nào kèm theo.", "The report comes without any file."),
 }
+
+
+def first_year_warnings(
+    request: DeskRequest, envelopes: Iterable[Mapping[str, Any]]
+) -> Iterator[str]:
+    """Yield a warning if the events open the first year of clusters for which nobody chose a kind of year."""
+    ledger, formatter = request.ledger, request.formatter
+    frames = (
+        ledger.shared_cycle_state(one["subject"])
+        for one in envelopes
+        if one["type"] == CycleOpened.TYPE
+    )
+    names = "; ".join(
+        formatter.full_name(f"{frame.authority}/{frame.cluster}")
+        for frame in frames
+        if ledger.registry(frame.authority).organised(frame.cluster, frame.year) is UNSAID
+        and not (frame.opened or ledger.shared_cycle_state(frame.before).opened)
+    )
+    if names:
+        message = formatter.t(
+            "Muốn tính theo năm học, hãy mở năm ở thẻ Quy chế và chọn ở ô “Năm thi đua tính theo”. Nếu ký ở đây, năm thi đua là năm dương lịch",
+            "For school years, open the year on the Rules tab and choose its “Kind of year”. Signing here opens a calendar year",
+        )
+        yield f"{message}: {names}."
 
 
 def signing_warnings(

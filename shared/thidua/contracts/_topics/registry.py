@@ -474,7 +474,11 @@ class AwardImportedV2(AwardImported):
                 "title_vi": FieldWords("Danh hiệu, hình thức khen thưởng", "Award"),
                 "authority_vi": FieldWords("Cấp khen thưởng", "Conferred by"),
                 "year_kind": FieldWords(
-                    "Số năm đã nhập là", "The number of the year means", codes="year number"
+                    "Số năm đã nhập là",
+                    "The number of the year means",
+                    "Không cần sửa ô này nếu đã chọn một năm học ở trên.",
+                    "This is ignored if you chose a school year above.",
+                    codes="year number",
                 ),
             },
         )

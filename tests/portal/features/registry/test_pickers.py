@@ -74,7 +74,7 @@ def test_a_batch_for_many_clusters_covers_all_but_the_excluded_ones(desk):
         return httpx.post(desk.url(path), data={"basis": "KH 1", "tru-cum": excluded}, timeout=60)
 
     review = submit(["C2", "C31"])
-    assert Screen(review).text
+    assert "năm thi đua là năm dương lịch" in Screen(review).text
     assert [event["subject"] for event in events(review.text)] == [
         f"{AUTHORITY}/C{number}/{year}" for number in (1, *range(3, COUNT))
     ]

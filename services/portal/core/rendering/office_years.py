@@ -1,0 +1,38 @@
+"""The refusal details about an office's own year, whose kind only the read models know."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Final
+
+from services.reporting.projections.registry.imported_awards import imported_awards
+from services.reporting.projections.registry.year_kinds import imported_award_year, staff_year
+from thidua.refusals.fact_steps import Fact
+from thidua.words._years import joint_name
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from services.reporting.snapshot import ReadSnapshot
+
+_PATTERNS: Final = {
+    phrase: re.compile(phrase(r"(\S+)", "([0-9]{4})"))
+    for phrase in (Fact.HONOUR_RULES, Fact.HONOURS, Fact.IMPORTED_AWARD)
+}
+
+
+def name_office_year(
+    read: ReadSnapshot, authority: str, fact: object, called: Callable[[str], str], *, english: bool
+) -> object:
+    """Translate a *fact* about staff titles or an imported award with its year's name, and return any other unchanged."""
+    for phrase, pattern in _PATTERNS.items():
+        if found := pattern.fullmatch(str(fact)):
+            unit, year = found[1], int(found[2])
+            if phrase is Fact.IMPORTED_AWARD:
+                awards = read.rows(imported_awards, unit=unit, year=year)
+                kinds = {imported_award_year(read, award).kind for award in awards}
+            else:
+                kinds = {staff_year(read, authority, unit, year).kind}
+            text = phrase.en if english else phrase.vi
+            return text.format(unit=called(unit), year=joint_name(kinds, year, english=english))
+    return fact
