@@ -10,6 +10,7 @@ from services.portal.core.workspace.facts import Fact, Fault
 from services.reporting.filed_papers import outdated_results_and_papers
 from thidua.contracts import ballots as b
 from thidua.words.codes import Word
+from thidua.words.terms import BLOCK, CLUSTER
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -18,6 +19,7 @@ if TYPE_CHECKING:
     from services.portal.core.workspace.editor import YearEditor
 
 _SUBMISSION: Final = "to-trinh"
+_COVER_NAME: Final = "Tờ trình chung"
 _SAME_FILE: Final = Word(
     "Đây là tệp đã gửi trước khi nội dung thay đổi. Hãy tải dự thảo mới, ký lại và đính kèm tệp đó.",
     "This is the file that was sent before its content changed. Download the new draft, sign it and attach that.",
@@ -172,10 +174,14 @@ class Dossier:
             )
             for kind, paper in self._names.items()
         }
-        self._cover_name = year.formatter.terms.say("Tờ trình của Cụm")
+        # Earlier releases named it after the cluster's term, which may have changed since.
+        former = (
+            f"Tờ trình của {terms.cluster}" for terms in (year.formatter.terms, CLUSTER, BLOCK)
+        )
         cover = self._documents.get(_SUBMISSION)
         # A required paper of the same kind takes the place of the cluster's submission.
-        is_copied = old is None or (cover and cover.name == self._cover_name)
+        is_copied = old is None or (cover and cover.name in {_COVER_NAME, *former})
+        self._cover_name = cover.name if cover and is_copied else _COVER_NAME
         self._cover = year.copy(
             f"{key}/to-trinh",
             "file",
