@@ -60,8 +60,9 @@ class RecordedYear:
 
     def history(self, kind: type[EventData]) -> list[Any]:
         """Return the data of every recorded event of a type, including those that are no longer in force."""
+        subject = self._cycle if kind.SCOPE == "cycle" else self._cycle.partition("/")[0]
         rows = self._read.values(
-            timeline, "position", subject=self._cycle, outcome="recorded", type=kind.TYPE
+            timeline, "position", subject=subject, outcome="recorded", type=kind.TYPE
         )
         events = (self._live.recorded_event(position) for (position,) in rows)
         return [event.data for event in events if event is not None]

@@ -11,6 +11,7 @@ from services.portal.core.workspace.cells import Heading, Row, Table
 from services.portal.core.workspace.editor import AUTHORITY
 from services.portal.features.rulebook.spare_rows import spare_keys
 from services.reporting.projections.recording.offices import find_office
+from thidua.contracts import units as u
 from thidua.contracts.rulebook import TitleV2
 from thidua.deciding._recording import is_same_name
 
@@ -21,6 +22,12 @@ if TYPE_CHECKING:
     from services.portal.core.workspace.editor import YearEditor
 
 _MAX_CODE_LENGTH: Final = 44
+_REGULATIONS: Final = (
+    u.RegulationIssuedV4,
+    u.RegulationIssuedV3,
+    u.RegulationIssuedV2,
+    u.RegulationIssued,
+)
 
 
 class TitleCells:
@@ -72,8 +79,17 @@ class TitleCells:
         stem = slug(name.value)[:_MAX_CODE_LENGTH] or "danh-hieu"
         taken = {"chair", "deputy", *(title["code"] for title in self.titles)}
         codes = (f"{stem}-{n}" if n > 1 else stem for n in range(1, len(taken) + 2))
+        # Proposals and awards refer to a title by its code, so one that is added again gets that back.
+        former = (
+            one.code
+            for kind in _REGULATIONS
+            for regulation in year.recorded.history(kind)
+            if regulation.year == year.frame.year
+            for one in regulation.titles
+            if is_same_name(one.name_vi, name.value)
+        )
         title = {
-            "code": next(code for code in codes if code not in taken),
+            "code": next(code for code in (*former, *codes) if code not in taken),
             "name_vi": name.value,
             "name_en": name.value,
             "kind": "commendation" if "khen" in name.value.casefold() else "title",

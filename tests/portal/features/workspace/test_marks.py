@@ -39,3 +39,14 @@ async def test_a_notice_gives_one_cause_and_one_step_and_folds_its_list(office):
     [notice] = page.xpath("//div[p/strong[contains(., 'Kết quả cần xem lại')]]")
     assert len(notice.xpath("p")) == 1
     assert len(notice.xpath("details[not(@open)]//li")) == len(marks)
+
+
+async def test_adding_a_removed_title_again_clears_its_marks(office):
+    await office.sign({"danh-hieu/bang-khen-bo/ten": ""})
+    assert await office.api("outdated")
+
+    await office.sign(
+        {"danh-hieu/+/ten": "Bằng khen của Bộ trưởng", "danh-hieu/+/cap": "Bộ trưởng"}
+    )
+
+    assert await office.api("outdated") == []

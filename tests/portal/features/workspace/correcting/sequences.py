@@ -36,9 +36,16 @@ def random_drafts(trial, seed):
         chosen = random.sample(edits, random.randint(1, 2))
         if len(chosen) > 1 and chosen[0].draft.keys() & chosen[1].draft.keys():
             chosen.pop()
-        made += chosen
+        made += [edit for edit in chosen if not _removes_a_title(edit)]
         drafts.append({key: text for edit in chosen for key, text in edit.draft.items()})
     return drafts
+
+
+def _removes_a_title(edit):
+    """Return whether an edit leaves no cell in which to take it back. A title returns through a new row, at the end of the list."""
+    return any(
+        re.fullmatch(r"danh-hieu/.*/ten", key) and not text for key, text in edit.draft.items()
+    )
 
 
 def _is_possible(trial, edit):
