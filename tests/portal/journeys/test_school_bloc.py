@@ -8,6 +8,7 @@ from playwright.sync_api import expect
 from tests.portal.journeys import school_bloc
 from tests.portal.journeys.test_first_afternoon import POLLING, User
 from tests.tools.serve.running import Served
+from thidua.testing.waiting import wait_until
 
 pytestmark = pytest.mark.page
 
@@ -82,11 +83,18 @@ def test_the_files_of_a_school_bloc_give_its_ranking_and_its_awards(new_page, er
 
 def sign_as_typing_error(user):
     user.click("Xem lại và ký")
-    with user.page.expect_navigation():
-        user.tick("Tôi gõ nhầm")
+    # A checkbox on the review, or a button where an ordinary correction would first need a file.
+    user.main.locator('[name="ky/go-nham"], [data-key="ky/go-nham"]').click()
+    user.effort["clicks"] += 1
+    expect(user.main.get_by_label("của bản gốc đã ký")).to_be_visible()
     user.sign("school-typing-error", "Biên bản số 05/BB-KTĐ")
     user.click("Về năm thi đua")
-    expect(user.main).not_to_contain_text("Kết quả cần xem lại")
+    wait_until(
+        lambda: (
+            "Kết quả cần xem lại" not in user.main.inner_text() or (user.page.reload() and False)
+        ),
+        "the read models to reach the end of the correction",
+    )
     return user.spent()
 
 

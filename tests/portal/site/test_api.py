@@ -52,6 +52,7 @@ RESOURCES = {
     "/v1/refused": "/v1/refused",
     "/v1/parked": "/v1/parked",
     "/v1/corrections?subject=BVHTTDL": "/v1/corrections",
+    "/v1/typing-errors?subject=BVHTTDL/BGPB/2020": "/v1/typing-errors",
     f"/v1/outcome?cycle={CYCLE}": "/v1/outcome",
     "/v1/fingerprints": "/v1/fingerprints",
     "/v1/archive": "/v1/archive",

@@ -182,7 +182,8 @@ async def test_a_corrected_score_keeps_its_reason_when_the_new_ranking_is_approv
 
     await office.sign({"hoi-nghi/thong-qua": "yes", "ky/ly-do": "Thông qua lại"})
 
-    assert re.search("Cộng nhầm điểm.*Thông qua lại.*Đơn vị DD: tổng điểm", await _note(office))
+    note = await _note(office)
+    assert re.search("Đơn vị DD: tổng điểm.*Cộng nhầm điểm.*Thông qua lại", note), note
 
 
 @pytest.mark.parametrize(
