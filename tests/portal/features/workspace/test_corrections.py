@@ -183,7 +183,7 @@ async def test_a_corrected_score_keeps_its_reason_when_the_new_ranking_is_approv
     await office.sign({"hoi-nghi/thong-qua": "yes", "ky/ly-do": "Thông qua lại"})
 
     note = await _note(office)
-    assert re.search("Đơn vị DD: tổng điểm.*Cộng nhầm điểm.*Thông qua lại", note), note
+    assert re.search("Đơn vị DD.*tổng điểm 31,0.*Cộng nhầm điểm.*Thông qua lại", note), note
 
 
 @pytest.mark.parametrize(
