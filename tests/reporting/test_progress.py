@@ -134,7 +134,10 @@ def test_a_settled_year_awaits_only_the_steps_that_a_rule_or_a_deadline_asks_for
 
     assert awaited() == set()
     assert awaited(required={"pledge"}) == {"pledge"}
-    assert awaited(deadlines=Deadlines(half_year_report=by(7, 10))) == {"half-year-report"}
+    deadlines = Deadlines(half_year_report=by(7, 10))
+    of_another = {("BB", "half-year-report"): {"rx": RX, "position": 1}}
+    assert awaited(deadlines=deadlines, steps=of_another) == {"half-year-report"}
+    assert awaited(deadlines=deadlines) == set()
 
 
 @pytest.mark.parametrize("deadlines", [Deadlines(), Deadlines(cluster_report=by(11, 30))])
