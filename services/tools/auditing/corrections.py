@@ -9,6 +9,7 @@ from services.reporting.projections.log.corrections import (
     recorded_item_key,
     replaces_earlier_event_of_same_type,
 )
+from services.reporting.projections.voting.outdated import outdated_results
 from thidua.contracts import ballots as b
 from thidua.contracts import service_of
 from thidua.contracts import units as u
@@ -120,7 +121,17 @@ def flag_outdated_results(read: ReadSnapshot, facts: CycleEvents, chain: Explana
         for one in facts.history
         if one.position in chain.links
     )
-    for result in outdated_results_and_papers(read, facts.cycle):
+    try:
+        results = outdated_results_and_papers(read, facts.cycle)
+    except (AttributeError, LookupError, TypeError, ValueError):
+        # The papers rely on entries that a dishonest operator may have left out of an auditor's archive.
+        results = outdated_results(read, facts.cycle)
+        chain.add_finding(
+            None,
+            "không lập lại được văn bản đã nộp từ sổ này; hãy chạy thidua verify",
+            "the filed papers cannot be rebuilt from this log; run thidua verify",
+        )
+    for result in results:
         if result.position in chain.links or (result.changes and is_reported):
             what, cause = (
                 WORDS["outdated result"][result.kind],
