@@ -6,7 +6,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from services.reporting.projections.log.timeline import timeline
-from thidua.contracts import service_of
+from thidua.contracts import service_of, wire_names
 from thidua.deciding._steps import Step, step_key
 
 if TYPE_CHECKING:
@@ -61,8 +61,12 @@ class RecordedYear:
     def history(self, kind: type[EventData]) -> list[Any]:
         """Return the data of every recorded event of a type, including those that are no longer in force."""
         subject = self._cycle if kind.SCOPE == "cycle" else self._cycle.partition("/")[0]
-        rows = self._read.values(
-            timeline, "position", subject=subject, outcome="recorded", type=kind.TYPE
+        rows = sorted(
+            row
+            for name in wire_names(kind)
+            for row in self._read.values(
+                timeline, "position", subject=subject, outcome="recorded", type=name
+            )
         )
         events = (self._live.recorded_event(position) for (position,) in rows)
         return [event.data for event in events if event is not None]

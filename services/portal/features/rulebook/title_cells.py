@@ -22,12 +22,6 @@ if TYPE_CHECKING:
     from services.portal.core.workspace.editor import YearEditor
 
 _MAX_CODE_LENGTH: Final = 44
-_REGULATIONS: Final = (
-    u.RegulationIssuedV4,
-    u.RegulationIssuedV3,
-    u.RegulationIssuedV2,
-    u.RegulationIssued,
-)
 
 
 class TitleCells:
@@ -82,8 +76,7 @@ class TitleCells:
         # Proposals and awards refer to a title by its code, so one that is added again gets that back.
         former = (
             one.code
-            for kind in _REGULATIONS
-            for regulation in year.recorded.history(kind)
+            for regulation in year.recorded.history(u.RegulationIssuedV4)
             if regulation.year == year.frame.year
             for one in regulation.titles
             if is_same_name(one.name_vi, name.value)
