@@ -267,7 +267,7 @@ def score_itself_on_a_phone(unit, link):
     unit.make_key()
     unit.look("unit-home", audit=True)
     year = unit.main.locator("section", has_text=f"năm {YEAR + 1}")
-    year.locator('a[href*="/diem#tu-cham/"]', has_text="Tự chấm điểm").first.click()
+    year.locator('a[href*="/diem?viec=tu-cham"]', has_text="Tự chấm điểm").first.click()
     expect(unit.page.locator("body.ready")).to_be_attached()
     for field in unit.main.get_by_label(re.compile(r"\d: tự chấm$")).all():
         unit.fill(field, "50")
@@ -276,7 +276,9 @@ def score_itself_on_a_phone(unit, link):
     total = unit.main.locator("tr.total").first
     expect(total).to_contain_text("365")
     assert unit.page.evaluate("document.documentElement.scrollWidth - innerWidth") <= 0
-    unit.submit("unit-scores")
+    unit.page.locator("#sign").click()
+    expect(unit.page.locator("#receipt")).to_be_visible()
+    unit.page.reload()
     expect(total).to_contain_text("365")
     expect(unit.page.locator("#to-review")).to_be_disabled()
 

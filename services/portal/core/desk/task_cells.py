@@ -22,6 +22,8 @@ if TYPE_CHECKING:
 
 EDITABLE_SINCE: Final = 4
 """The first judge version under which every table can be edited."""
+TASK_PARAMETER, UNIT_PARAMETER = "viec", "don-vi"
+"""The query parameters that narrow a tab to one task of the signer, or to one unit's columns."""
 BONUS, MINUS = "thuong-nhap-thay", "tru-nhap-thay"
 """The names of a unit's bonus and minus points that belong to no fixed item."""
 
@@ -30,16 +32,20 @@ class TaskCell(NamedTuple):
     """
     A tab and the key of a cell on it. In ``CELLS``, the key is a format string of the event's fields.
 
-    *more* says what only the event's form can hold.
+    *more* says what only the event's form can hold. *page* names the short page on which a unit does the task
+    itself, and *unit* the one whose columns anybody else needs to see; both are format strings too.
     """
 
     tab: str
     key: str
     more: Word | None = None
+    page: str = ""
+    unit: str = ""
 
     def path(self, cycle: str) -> str:
         """Return the cell's address below a signer's desk."""
-        return f"nam/{cycle}/{self.tab}#{quote(self.key)}"
+        query = self.unit and f"?{UNIT_PARAMETER}={self.unit}"
+        return f"nam/{cycle}/{self.tab}{query}#{quote(self.key)}"
 
 
 _REPORT: Final = Word("số liệu, nhiều tệp, tệp Excel", "figures, further files, a workbook")
@@ -51,15 +57,15 @@ CELLS: Final[Mapping[type[EventData], TaskCell]] = {
     b.OfficerCarriedOver: TaskCell("quy-che", "lanh-dao/0"),
     u.RulebookAdoptedV5: TaskCell("quy-che", "quy-che/buoc-diem", Word("thang điểm, cách phân hạng, biểu quyết", "bands, tie-breaks and voting")),
     u.DeadlineExtended: TaskCell("quy-che", "gia-han/{deadline}"),
-    u.ParticipationRegistered: TaskCell("giao-uoc", "dang-ky/{unit}/ngay", Word("nhiều danh hiệu, mục tiêu", "further titles and goals")),
+    u.ParticipationRegistered: TaskCell("giao-uoc", "dang-ky/{unit}/ngay", Word("nhiều danh hiệu, mục tiêu", "further titles and goals"), "dang-ky"),
     p.PledgeDraftedV3: TaskCell("giao-uoc", "giao-uoc/chu-de", Word("thời hạn, chỉ tiêu riêng", "its term, targets for some units")),
-    p.PledgeSigned: TaskCell("giao-uoc", "ky-giao-uoc/{unit}", Word("người đại diện ký", "a delegate who signs")),
+    p.PledgeSigned: TaskCell("giao-uoc", "ky-giao-uoc/{unit}", Word("người đại diện ký", "a delegate who signs"), "ky"),
     p.PledgeSent: TaskCell("giao-uoc", "giao-uoc/ngay-gui", Word("bản ký giấy", "the signed paper")),
-    u.ReportSubmittedV3: TaskCell("bao-cao", "bao-cao/{kind}/{unit}/tep", _REPORT),
-    u.PeriodReportedV2: TaskCell("bao-cao", "bao-cao/{period}/{unit}/tep", _REPORT),
-    p.TargetResultReportedV2: TaskCell("bao-cao", "ket-qua/{unit}/{target}", _NOTE),
-    u.ScoreSheetSubmittedV3: TaskCell("diem", "tu-cham/{unit}/{marks[0].criterion}", Word("nhiều tệp minh chứng, tệp Excel", "further evidence, a workbook")),
-    s.BonusClaimed: TaskCell("diem", "tu-cham/{unit}/{adjustment}", _FILES),
+    u.ReportSubmittedV3: TaskCell("bao-cao", "bao-cao/{kind}/{unit}/tep", _REPORT, "nop-{kind}"),
+    u.PeriodReportedV2: TaskCell("bao-cao", "bao-cao/{period}/{unit}/tep", _REPORT, "nop-{period}"),
+    p.TargetResultReportedV2: TaskCell("bao-cao", "ket-qua/{unit}/{target}", _NOTE, "ket-qua"),
+    u.ScoreSheetSubmittedV3: TaskCell("diem", "tu-cham/{unit}/{marks[0].criterion}", Word("nhiều tệp minh chứng, tệp Excel", "further evidence, a workbook"), "tu-cham", "{unit}"),
+    s.BonusClaimed: TaskCell("diem", "tu-cham/{unit}/{adjustment}", _FILES, "tu-cham", "{unit}"),
     s.ScoresAgreed: TaskCell("diem", "cum-cham/{unit}/{scores[0].criterion}", _REASON),
     u.PointsAdjusted: TaskCell("diem", "cum-cham/{unit}/{adjustment}", _REASON),
     u.ScoringClosed: TaskCell("diem", "diem/ngay-chot", _NOTE),
@@ -82,7 +88,11 @@ def find_cell(ledger: Ledger, offer: Offer) -> TaskCell | None:
     fields = dict(data)
     if "adjustment" in fields and not _has_row(ledger, offer.subject, fields):
         fields["adjustment"] = MINUS if fields.get("kind") == "minus" else BONUS
-    return cell._replace(key=cell.key.format(**fields))
+    return cell._replace(
+        key=cell.key.format(**fields),
+        page=cell.page.format(**fields),
+        unit=cell.unit.format(**fields),
+    )
 
 
 def _has_row(ledger: Ledger, cycle: str, fields: Mapping[str, Any]) -> bool:
@@ -97,6 +107,10 @@ def _has_row(ledger: Ledger, cycle: str, fields: Mapping[str, Any]) -> bool:
 
 
 def task_path(ledger: Ledger, task: Task) -> str:
-    """Return the address, below the signer's desk, at which a task is done: its cell, or else its form."""
+    """Return the address, below the signer's desk, at which a task is done: its short page, its cell, or else its form."""
     cell = find_cell(ledger, task.offer)
-    return task.name if cell is None else cell.path(task.scope)
+    if cell is None:
+        return task.name
+    if cell.page and task.source == f"/units/{dict(task.offer.data)['unit']}":
+        return f"nam/{task.scope}/{cell.tab}?{TASK_PARAMETER}={quote(cell.page)}"
+    return cell.path(task.scope)

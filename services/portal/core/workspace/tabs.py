@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+from types import MappingProxyType
 from typing import TYPE_CHECKING, NamedTuple
 
 from services.portal.core.workspace.cells import Heading, Row, Table
 from services.portal.core.workspace.planner import Planner
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
+    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
     from services.portal.core.workspace.editor import YearEditor
     from services.portal.core.workspace.facts import Fact, Fault
@@ -28,7 +29,8 @@ class Part(NamedTuple):
     Facts that are planned together, and the tables that show their cells. *name* is unique within the tab.
 
     *facts* come from a function of the cells alone. *tables* and *notes* are called once everything is
-    planned, and a tab's tables appear in the order of their *place*.
+    planned, and a tab's tables appear in the order of their *place*. *pages* show the signer's own cells
+    alone, by the name of the task; the first table's title is the page's.
     """
 
     name: str = ""
@@ -36,6 +38,7 @@ class Part(NamedTuple):
     tables: Callable[[], Iterable[Table]] = tuple
     notes: Callable[[], Iterable[Note]] = tuple
     place: int = 0
+    pages: Mapping[str, Callable[[], list[Table]]] = MappingProxyType({})
 
 
 class Tab(NamedTuple):
@@ -62,6 +65,11 @@ class PlannedYear(NamedTuple):
         parts = sorted((part for tab, part in self.parts if tab == slug), key=lambda one: one.place)
         tables = [table for part in parts for table in part.tables()]
         return [*tables, *_values_set_apart(self.year, slug, tables)]
+
+    def task_page(self, slug: str, name: str) -> list[Table]:
+        """Return the tables of one of the signer's own tasks, or none if the tab has no such task."""
+        pages = (part.pages for tab, part in self.parts if tab == slug)
+        return next((one[name]() for one in pages if name in one), [])
 
     def notes(self) -> list[Note]:
         return [*(note for _, part in self.parts for note in part.notes()), *self.planner.warnings]

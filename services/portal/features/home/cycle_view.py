@@ -8,7 +8,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.core.desk.display_names import DisplayNames, task_title
-from services.portal.core.desk.task_cells import find_cell
+from services.portal.core.desk.task_cells import find_cell, task_path
 from services.portal.core.desk.tasks import sort_by_urgency
 from services.portal.core.signing.batches import find_batches
 from services.portal.features.conference.conference import cycle_with_open_conference
@@ -277,8 +277,9 @@ class CycleView:
     def correction_path(self, cell: Cell) -> str:
         """Return where the user corrects a step that it has done: in its cell, or else on the corrections page."""
         task = task_for_step(self.tasks, self.request.code, cell)
-        place = task and find_cell(self.request.ledger, task.offer)
-        return place.path(self.cycle) if place else f"sua-sai?muc={cell.position}"
+        if task and find_cell(self.request.ledger, task.offer):
+            return task_path(self.request.ledger, task)
+        return f"sua-sai?muc={cell.position}"
 
     @cached_property
     def due_steps(self) -> list[PendingStep]:

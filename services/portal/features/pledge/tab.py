@@ -102,7 +102,7 @@ class _Pledge:
             placeholder=usual,
         )
         role = Cell(label=self.role.label, value=self.role.value or usual)
-        self._roles = {
+        self.roles = {
             unit: year.copy(
                 f"chuc-vu-ky/{unit}",
                 "line",
@@ -115,7 +115,7 @@ class _Pledge:
             for unit, cell in self.signatures.items()
         }
         # Only those who record for a unit expect its signature to follow, and are warned if it cannot.
-        for unit, cell in self._roles.items():
+        for unit, cell in self.roles.items():
             cell.is_moved &= not cell.lock or not year.lock(unit)
         sent = year.recorded.find(p.PledgeSent)
         self.sent = year.act(
@@ -146,7 +146,7 @@ class _Pledge:
                 message = Word("Hãy ghi nội dung giao ước trước.", "Enter the pledge's text first.")
                 yield Fault(cell, message)
         for unit, cell in signed.items():
-            role = self._roles[unit]
+            role = self.roles[unit]
             values = {"unit": unit, "version": version, "signer_role": role.value}
             yield Fact(
                 [cell, role],
@@ -171,6 +171,42 @@ def _parts(year: YearEditor) -> Iterator[Part]:
     yield from (Part(unit, row.facts()) for unit, row in registrations.items())
     pledge = _Pledge(year)
     yield Part("pledge", pledge.facts(), lambda: _tables(year, registrations, pledge))
+    if own := registrations.get(year.request.code):
+        yield Part(
+            pages={
+                "dang-ky": lambda: [_registration_page(year, own)],
+                "ky": lambda: [_signing_page(year, pledge)],
+            }
+        )
+
+
+def _registration_page(year: YearEditor, own: _Registration) -> Table:
+    t, (day, title, _) = year.t, _labels(year)
+    label = t("Đăng ký", "Register") if own.day.kind == "yes" else day
+    rows = [Row(title, [own.title]), Row(label, [own.day])]
+    return Table(t("Đăng ký thi đua", "Register for the year"), rows)
+
+
+def _signing_page(year: YearEditor, pledge: _Pledge) -> Table:
+    """Return the pledge to read, also for an officer who could edit it, and the signer's own signature."""
+    t, code, text = year.t, year.request.code, pledge.text
+    signature, targets = pledge.signatures[code], []
+    for target in pledges.targets_in_force(year.ledger.folds["pledges"], year.cycle):
+        if code in (target.of or [code]):
+            aim = year.formatter.format_pledge_target(
+                target.sense, str(target.value), target.measure
+            )
+            targets.append(Row(target.name_vi, [Cell(aim)]))
+    agrees = t("Đơn vị đồng ý ký giao ước này", "Our unit signs this pledge")
+    rows = [
+        *(Row(x.label, [Cell(x.text or x.placeholder, x.kind)]) for x in (text.theme, text.text)),
+        *targets,
+        Row(pledge.role.label, [pledge.roles[code]]),
+        Row(agrees if signature.kind == "yes" else _labels(year)[2], [signature]),
+    ]
+    links = [(t("Xem toàn văn", "Read it in full"), year.public_url("giao-uoc"))]
+    title = t("Ký giao ước thi đua", "Sign the pledge")
+    return Table(title, rows, links=links if pledge.version else [])
 
 
 def _tables(

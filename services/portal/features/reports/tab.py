@@ -138,6 +138,9 @@ def _report_parts(
     reports = {unit: _Report(year, unit, title, item) for unit in year.members}
     yield from (Part(report.day.key, report.facts()) for report in reports.values())
     yield Part(tables=lambda: [_report_table(year, title, deadline, reports)])
+    if own := reports.get(year.request.code):
+        [name] = item.values()
+        yield Part(pages={f"nop-{name}": lambda: [_report_page(year, title, deadline, own)]})
     return reports
 
 
@@ -155,8 +158,21 @@ def _report_table(
     headings = [
         [Heading(t("Đơn vị", "Unit")), Heading(received, fills=True), *map(Heading, labels)]
     ]
-    note = f"{t('Hạn', 'Due')}: {format_value('day', deadline.last_day)}" if deadline else ""
-    return Table(title, rows, headings, note)
+    return Table(title, rows, headings, _due(year, deadline))
+
+
+def _due(year: YearEditor, deadline: Deadline | None) -> str:
+    return f"{year.t('Hạn', 'Due')}: {format_value('day', deadline.last_day)}" if deadline else ""
+
+
+def _report_page(year: YearEditor, title: str, deadline: Deadline | None, own: _Report) -> Table:
+    t, (received, file, summary) = year.t, _labels(year)
+    rows = [
+        Row(file, [own.file]),
+        Row(summary, [own.summary], hint=t("Không bắt buộc nếu đã có tệp", "Optional with a file")),
+        Row(t("Nộp báo cáo này", "Submit it") if own.day.kind == "yes" else received, [own.day]),
+    ]
+    return Table(title, rows, note=_due(year, deadline))
 
 
 def _result_parts(year: YearEditor, reports: Mapping[str, _Report]) -> Iterator[Part]:
@@ -176,6 +192,22 @@ def _result_parts(year: YearEditor, reports: Mapping[str, _Report]) -> Iterator[
     yield from (Part(result.value.key, result.facts()) for result in results.values())
     if targets:
         yield Part(tables=lambda: [_result_table(year, targets, results)])
+    code = year.request.code
+    if own := [
+        _target_row(year, target, [results[code, target.target].value])
+        for target in targets
+        if (code, target.target) in results and code in (target.of or reports)
+    ]:
+        yield Part(pages={"ket-qua": lambda: [Table(_result_title(year), own)]})
+
+
+def _result_title(year: YearEditor) -> str:
+    return year.t("Kết quả thực hiện chỉ tiêu giao ước", "Results for the pledge's targets")
+
+
+def _target_row(year: YearEditor, target: p.Target, cells: Sequence[Cell]) -> Row:
+    hint = year.formatter.format_pledge_target(target.sense, str(target.value), target.measure)
+    return Row(target.name_vi, cells, hint=hint)
 
 
 def _result_table(
@@ -183,19 +215,18 @@ def _result_table(
 ) -> Table:
     t, formatter, units = year.t, year.formatter, year.members
     rows = [
-        Row(
-            target.name_vi,
+        _target_row(
+            year,
+            target,
             [
                 results[unit, target.target].value if unit in (target.of or units) else Cell("–")
                 for unit in units
             ],
-            hint=formatter.format_pledge_target(target.sense, str(target.value), target.measure),
         )
         for target in targets
     ]
     headings = [[Heading(t("Chỉ tiêu", "Target")), *(Heading(formatter.name(x)) for x in units)]]
-    title = t("Kết quả thực hiện chỉ tiêu giao ước", "Results for the pledge's targets")
-    return Table(title, rows, headings)
+    return Table(_result_title(year), rows, headings)
 
 
 TAB: Final = Tab("bao-cao", _parts)

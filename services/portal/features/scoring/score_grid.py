@@ -5,7 +5,7 @@ from __future__ import annotations
 from decimal import Decimal
 from functools import partial
 from itertools import takewhile
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.desk.task_cells import BONUS, MINUS
 from services.portal.core.workspace.cells import (
@@ -35,6 +35,9 @@ if TYPE_CHECKING:
 
     from services.portal.core.workspace.editor import YearEditor
     from thidua.contracts.rulebook import CriterionV3, ScoringTableV5
+
+EVERY_COLUMN: Final = "tat-ca"
+"""The choice of unit that shows the self-score columns even while they are empty."""
 
 
 class _Points(NamedTuple):
@@ -94,6 +97,8 @@ def score_grid(
     """Return the grid: two columns for each unit, or one unit's columns with its notes. A phone shows only the first unit."""
     t, name, everyone = year.t, year.formatter.name, _points_by_unit(year, columns)
     shown = [one for one in everyone if one.column.unit == year.unit] or everyone
+    if year.unit is None and _is_scored_by_cluster_alone(year, columns):
+        year.unit = AGREED
     # Without the units' own columns, a range of agreed scores can be pasted as it is.
     is_single, first = shown is not everyone, int(year.unit == AGREED)
 
@@ -213,6 +218,57 @@ def score_grid(
         else []
     )
     return Table(t("Điểm của các đơn vị", "Scores"), rows, headings, links=links, by_unit=True)
+
+
+def _is_scored_by_cluster_alone(year: YearEditor, columns: list[ScoreColumn]) -> bool:
+    """Return whether the signer enters the cluster's scores, and no unit has a self-score."""
+    own = (cell for column in columns for cell in column.own.values())
+    agreed = (cell for column in columns for cell in column.scores.cells.values())
+    return any(not cell.lock for cell in agreed) and not any(
+        cell.text or cell.error or cell.key in year.draft for cell in own
+    )
+
+
+def self_score_page(
+    year: YearEditor, table: ScoringTableV5, adjustments: list[AdjustmentRow], column: ScoreColumn
+) -> list[Table]:
+    """Return a unit's own points as a list of fields, with its notes and evidence folded below."""
+    t, [one] = year.t, _points_by_unit(year, [column])
+
+    def limit(maximum: Decimal | None) -> str:
+        return "" if maximum is None else f"{t('Tối đa', 'At most')} {_text(maximum)}. "
+
+    rows, names = [], {}
+    for line in table.criteria:
+        rows += [Row(line.section, [], "section")] if line.section else []
+        name = names[line.code] = f"{line.code}  {line.name_vi}"
+        hint = f"{limit(line.maximum)}{_hint(year, line, is_single=True)}"
+        if line.code not in table.lines:
+            rows.append(Row(name, [], "section"))
+        elif line.code in column.lines:
+            rows.append(Row(name, [_criterion_cells(table, line, one)[0]], hint=hint))
+    for item in (item for item in adjustments if item.name in column.own):
+        names[item.name] = item.label
+        most = table.bonus_cap if item.name == BONUS else item.maximum
+        rows.append(Row(item.label, [column.own[item.name]], hint=limit(most)))
+        if reason := column.notes.get(item.name):
+            rows.append(Row(t("Lý do", "Reason"), [reason], hint=item.label))
+    total = number_cell(_self_score(table, adjustments, one).total)
+    remarks = [
+        Row(name, [cell], hint=label)
+        for key, name in names.items()
+        for label, cell in (
+            (t("Thuyết minh", "Note"), column.sheet.notes.get(key)),
+            (t("Minh chứng", "Evidence"), column.evidence.get(key)),
+        )
+        if cell and (cell.text or not cell.lock)
+    ]
+    link = t("Nhập từ tệp", "Import a file"), year.desk_url(f"nhap/diem/{year.cycle}")
+    rows.append(Row(t("Tổng", "Total"), [total], "total"))
+    return [
+        Table(t("Tự chấm điểm", "Self-score"), rows, links=[link]),
+        Table(t("Thuyết minh, minh chứng", "Notes and evidence"), remarks, is_folded=True),
+    ]
 
 
 def _hint(year: YearEditor, line: CriterionV3, *, is_single: bool) -> str:

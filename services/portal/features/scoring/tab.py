@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from statistics import mode
 from typing import TYPE_CHECKING, Final
 
@@ -12,7 +13,7 @@ from services.portal.core.workspace.facts import Fact, Fault
 from services.portal.core.workspace.tabs import Link, Part, Tab
 from services.portal.features.scoring.ranking_effects import ranking_effects
 from services.portal.features.scoring.score_column import AdjustmentRow, ScoreColumn
-from services.portal.features.scoring.score_grid import score_grid
+from services.portal.features.scoring.score_grid import EVERY_COLUMN, score_grid, self_score_page
 from services.units import queries as units
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
@@ -66,6 +67,8 @@ def _parts(year: YearEditor) -> Iterator[Part]:
         ],
         notes=lambda: _notes(year, columns),
     )
+    for own in (column for column in columns if column.unit == year.request.code):
+        yield Part(pages={"tu-cham": partial(self_score_page, year, table, rows, own)})
 
 
 def _scored_on(year: YearEditor, closed_on: Cell) -> Cell:
@@ -178,7 +181,7 @@ def _sheet_dates(year: YearEditor, columns: list[ScoreColumn]) -> list[Table]:
         Row(year.formatter.name(column.unit), [column.sheet.received])
         for column in columns
         if column.sheet.is_filled and column.unit != year.request.code
-        if year.unit in {None, column.unit} or column.sheet.received.error
+        if year.unit in {None, EVERY_COLUMN, column.unit} or column.sheet.received.error
     ]
     headings = [[Heading(t("Đơn vị", "Unit")), Heading(t("Ngày nhận", "Received on"), fills=True)]]
     return [Table(t("Bảng tự chấm điểm", "Self-assessments"), rows, headings)] if rows else []

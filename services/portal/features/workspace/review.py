@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from hashlib import sha256
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from fastapi.responses import JSONResponse
 
@@ -100,6 +100,35 @@ def render_review(
         task={"source": request.source, "name": path},
         **context,
     )
+
+
+class ShortReview(NamedTuple):
+    """What a task's page says above its button. Without a *fingerprint*, the button leads to the full review."""
+
+    assumed: list[tuple[Cell, str]]
+    fingerprint: str
+
+
+def short_review(planned: PlannedYear, tables: list[Table]) -> ShortReview:
+    """Return the review of a task's page, which can sign only a draft that its *tables* show in full."""
+    year, planner, _ = planned
+    shown = {cell.key for table in tables for row in table.rows for cell in row.cells}
+    assumed = [(cell, text) for cell, text in planner.assumptions if cell.key not in shown]
+    if not planner.batch.events or _is_blocked(planned) or planner.questions or year.is_resuming:
+        return ShortReview(assumed, "")
+    review = _Review(planned)
+    needs_review = (
+        review.consequences
+        or review.effects
+        or review.warnings
+        or any(cell.key not in shown for cell in year.changes)
+        or any(
+            [*find_personal_data_in_text(cell.text)]
+            for cell in year.changes
+            if cell.kind in {"line", "text"}
+        )
+    )
+    return ShortReview(assumed, "" if needs_review else _fingerprint(planned, review))
 
 
 def events_to_sign(planned: PlannedYear) -> JSONResponse:

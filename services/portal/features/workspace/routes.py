@@ -16,6 +16,7 @@ from services.portal.core.desk.request_context import (
     DeskRequest,
     read_form,
 )
+from services.portal.core.desk.task_cells import TASK_PARAMETER, UNIT_PARAMETER
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.formatting import Formatter
@@ -33,12 +34,14 @@ from services.portal.features.scoring import tab as scores
 from services.portal.features.workspace import closing
 from services.portal.features.workspace.former_pages import former_pages
 from services.portal.features.workspace.marks import check_filed_papers, check_results
-from services.portal.features.workspace.review import events_to_sign, render_review
+from services.portal.features.workspace.review import events_to_sign, render_review, short_review
 from services.portal.features.workspace.typing_errors import is_ticked, plan_typing_error
 from services.reporting.filed_papers import outdated_results_and_papers
 from thidua.clock import WallClock, local_day
 
 if TYPE_CHECKING:
+    from collections.abc import Mapping
+
     from services.portal.core.forms.form_parsing import FormInput
     from services.portal.core.history_cache import ReadModelProvider
     from services.portal.core.ledger.ledger import LiveLedger
@@ -59,7 +62,6 @@ TABS: Final = (
 _OWN_PUBLIC_PAGE: Final = frozenset({"giao-uoc", "khen-thuong"})
 """The tabs whose public address has a page of its own, with downloads that programs rely on."""
 _MAX_DRAFT_BYTES: Final = 2_000_000
-_UNIT: Final = "don-vi"
 
 
 def _public_pages(site: Site, language: str) -> APIRouter:
@@ -78,7 +80,9 @@ def _public_pages(site: Site, language: str) -> APIRouter:
                     read,
                     Formatter(language, read, cycle),
                 )
-                year = YearEditor(reader, site.live, cycle, {}, request.query_params.get(_UNIT))
+                year = YearEditor(
+                    reader, site.live, cycle, {}, request.query_params.get(UNIT_PARAMETER)
+                )
                 # The judges' state is that of today, so an earlier position has no tables.
                 return {
                     "year": year,
@@ -112,10 +116,10 @@ class _YearPages(DeskPages):
     """The handlers for one language. The browser keeps the draft, and posts it with every request."""
 
     async def show_tab(self, request: Request, code: str, cycle: given.Cycle, tab: str) -> Response:
-        """Render a tab, with the posted draft applied."""
+        """Render a tab or one of its tasks, with the posted draft applied."""
         typed = await read_form(request, _MAX_DRAFT_BYTES)
         return await asyncio.to_thread(
-            self._render_tab, code, cycle, tab, posted_draft(typed), request.query_params.get(_UNIT)
+            self._render_tab, code, cycle, tab, posted_draft(typed), request.query_params
         )
 
     async def review(self, request: Request, code: str, cycle: given.Cycle) -> Response:
@@ -145,25 +149,31 @@ class _YearPages(DeskPages):
             return render_review(self, planned, tab, offers_typing_error=is_offered)
 
     def _render_tab(
-        self, code: str, cycle: str, tab: str, draft: Draft, unit: str | None
+        self, code: str, cycle: str, tab: str, draft: Draft, query: Mapping[str, str]
     ) -> Response:
+        task = query.get(TASK_PARAMETER, "")
+        unit = code if task else query.get(UNIT_PARAMETER)
         require_found(next((one for one in TABS if one.slug == tab), None), tab)
         with self.read_models.open_snapshot() as read:
             year = open_year(self.build_request_context(code, read), self.live, cycle, draft, unit)
             if unit is None and code in year.members and year.lock(OFFICER):
                 year.unit = code
             root, planned = f"{ROOT}/{code}/nam/{cycle}", plan_draft(year, tab)
+            page = planned.task_page(tab, task) if year.is_editable else []
+            if page and draft:
+                check_filed_papers(planned.planner)
             return self.render_page(
-                "year_tab.html",
-                f"{root}/{tab}",
+                "year_task.html" if page else "year_tab.html",
+                f"{root}/{tab}?{TASK_PARAMETER}={task}" if page else f"{root}/{tab}",
                 read,
                 year.request.ledger,
                 code=code,
                 cycle=cycle,
-                tabs_at=root,
+                tabs_at="" if page else root,
+                review=short_review(planned, page) if page else None,
                 tab=tab,
                 year=planned.year,
-                tables=planned.tables(tab),
+                tables=page or planned.tables(tab),
                 outdated=outdated_results_and_papers(read, cycle),
                 is_unfinished=year.is_resuming and bool(planned.planner.batch.events),
             )

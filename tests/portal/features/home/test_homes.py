@@ -101,8 +101,8 @@ async def test_without_a_mail_server_the_page_of_addresses_explains_why_it_is_em
 async def test_a_link_in_a_mail_leads_to_the_cell_or_else_to_the_year(tmp_path_factory):
     async with stopped_before(tmp_path_factory.mktemp("seed"), cbg_registers).visitor() as visitor:
         for name, target in (
-            ("registration", f"nam/{CYCLE}/giao-uoc#dang-ky/CBG/ngay"),
-            ("participation-registered", f"nam/{CYCLE}/giao-uoc#dang-ky/CBG/ngay"),
+            ("registration", f"nam/{CYCLE}/giao-uoc?viec=dang-ky"),
+            ("participation-registered", f"nam/{CYCLE}/giao-uoc?viec=dang-ky"),
             ("dossier-completed", f"dieu-hanh/{CYCLE}"),
         ):
             response = await visitor.get(f"{DESK}/CBG/den-viec/{CYCLE}/{name}")
@@ -145,11 +145,11 @@ async def test_a_unit_reaches_the_correction_of_its_score_and_the_units_that_it_
 
     year = stopped_before(tmp_path_factory.mktemp("seed"), checking)
     home = await seed_screen(tmp_path_factory, checking, f"{DESK}/{year.line.publisher}")
-    assert f"/nam/{CYCLE}/diem#tu-cham/{year.line.publisher}/" in home.links("Sửa Tự chấm điểm")[0]
+    assert f"/nam/{CYCLE}/diem?viec=tu-cham" in home.links("Sửa Tự chấm điểm")[0]
     position = home.links("Xem Tự chấm điểm")[0].rpartition("/")[2]
     address = f"{DESK}/{year.line.publisher}/sua-sai?muc={position}"
     choices = await seed_screen(tmp_path_factory, checking, address)
-    assert "/diem#tu-cham/" in choices.links("Sửa trong bảng")[0]
+    assert f"/diem?don-vi={year.line.publisher}#tu-cham/" in choices.links("Sửa trong bảng")[0]
     [correction] = choices.links("Đính chính")
     assert "bản số" not in (await seed_screen(tmp_path_factory, checking, correction)).text
     forms = home.links("Chấm chéo")

@@ -50,7 +50,20 @@ async def test_each_task_that_leads_to_a_tab_finds_its_cell(office):
             attribute = "data-slot" if code == "AA" else "name"
             assert tab.xpath(f"//*[@{attribute}=$key]", key=unquote(key)), (code, key)
             keys.add(key)
+        for address in {link for link in links if "?viec=" in link}:
+            page = html.fromstring((await office.client.get(address)).text)
+            names = page.xpath("//body[contains(@class, 'one-task')]//*[@data-recorded]/@name")
+            assert {name for name in names if code in name.split("/")} == set(names) != set()
+            keys.update(names)
     assert keys >= {"tu-cham/CC/1", "tu-cham/CC/thuong-nhap-thay", "bao-cao/yearly/CC/tep"}
+
+
+async def test_the_secretary_sees_self_score_columns_once_one_is_filled_or_on_request(office):
+    await office.sign(SET_UP)
+    column = 'name="tu-cham/BB/1"'
+    assert column not in await office.tab("diem")
+    assert column in await office.tab("diem?don-vi=tat-ca")
+    assert column in await office.tab("diem", {"tu-cham/CC/1": "50"})
 
 
 async def test_a_ranked_year_asks_for_no_registration(office):

@@ -309,3 +309,51 @@ def test_an_ended_sign_in_is_renewed_or_asks_for_the_key_and_keeps_the_draft(
         press(page, "Enter")
         expect(totals).to_contain_text("80")
         expect(cell(page, "cum-cham/AA/2")).to_be_focused()
+
+
+def exchange(page, event, plain="", markup=""):
+    """Send a clipboard event to the focused cell. Return whether the browser may go on, and the clipboard's markup."""
+    return page.evaluate(
+        """([name, plain, markup]) => {
+          const clipboardData = new DataTransfer();
+          clipboardData.setData("text/plain", plain);
+          clipboardData.setData("text/html", markup);
+          const event = new ClipboardEvent(name, { clipboardData, bubbles: true, cancelable: true });
+          return [document.activeElement.dispatchEvent(event), clipboardData.getData("text/html")];
+        }""",
+        [event, plain, markup],
+    )
+
+
+def test_a_paste_takes_its_shape_from_the_markup_and_its_values_from_the_text(page, desk):
+    start(page, desk, AGREED_ONLY, SET_UP)
+    rounded = "<table><tr><td><p>19</p><td><p><br></p><tr><td><p>####</p><td><p>34</p></table>"
+    cell(page, "cum-cham/AA/1").click()
+    exchange(page, "paste", "18,5\n\n35\n34\n", rounded)
+    settle(page)
+    assert 'sdval="18.5" sdnum="1033;" x:num="18.5"' in exchange(page, "copy")[1]
+
+    open_tab(page, desk, "diem?don-vi=BB")
+    cell(page, "ghi-chu/BB/1").click()
+    exchange(page, "paste", "Đủ hồ sơ\nĐúng hạn", "<table><td>Đủ hồ sơ<br>Đúng hạn</table>")
+
+    assert {key: text for key, text in draft_in(page).items() if key not in SET_UP} == {
+        "cum-cham/AA/1": "18,5",
+        "cum-cham/AA/2": "35",
+        "cum-cham/BB/2": "34",
+        "ghi-chu/BB/1": "Đủ hồ sơ\nĐúng hạn",
+    }
+
+
+def test_an_input_method_that_retypes_a_letter_loses_nothing(page, desk):
+    page.context.grant_permissions(["clipboard-read", "clipboard-write"])
+    start(page, desk, "quy-che", SET_UP)
+    cell(page, "quy-che/can-cu").click()
+    page.keyboard.type("Uy")
+    page.evaluate("navigator.clipboard.writeText('Ủy')")
+    press(page, "Backspace", "Backspace", "Shift+Insert")
+    page.keyboard.type(" ban")
+    cell(page, "lanh-dao/1").focus()
+    press(page, "Backspace")
+
+    assert draft_in(page) == SET_UP | {"quy-che/can-cu": "Ủy ban"}

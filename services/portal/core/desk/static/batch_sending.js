@@ -84,7 +84,8 @@ export class BatchSender {
     this.remaining = [...events];
     this.limit = MAX_EVENTS;
     this.awaitsReactions = false;
-    this.position = 0;
+    /** The log positions of the recorded events. */
+    this.positions = [];
   }
 
   /**
@@ -114,7 +115,7 @@ export class BatchSender {
     try {
       while (Date.now() < until) {
         const response = await fetch("/v1/timeline?most=1", { cache: "no-store" });
-        if (!response.ok || (await response.json()).position >= this.position) return;
+        if (!response.ok || (await response.json()).position >= Math.max(0, ...this.positions)) return;
         await pause(100);
       }
     } catch {
@@ -153,7 +154,7 @@ export class BatchSender {
       const event = run[index];
       if (isRecorded(result) || result.code === "DUPLICATE_ID") {
         this.remaining.splice(this.remaining.indexOf(event), 1);
-        this.position = Math.max(this.position, result.position ?? 0);
+        if (result.position) this.positions.push(result.position);
         this.awaitsReactions ||= event.sending?.remoteEffects === true;
       } else if (!CHAIN_CONFLICTS.includes(result.code)) {
         failure ??= Object.assign(new Refused(result), { event });

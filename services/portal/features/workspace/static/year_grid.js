@@ -1,7 +1,7 @@
 /** Spreadsheet behaviour for the tables of a year: moving, selecting a range, and copying, pasting, clearing and filling it. */
 
 import { controlIn, hasCaret, textOf } from "./year_cells.js";
-import { holdsCells, parseRange, writeRange } from "./year_clipboard.js";
+import { holdsCells, readRange, writeRange } from "./year_clipboard.js";
 
 const MOVES = { ArrowUp: [-1, 0], ArrowDown: [1, 0], Enter: [1, 0], ArrowLeft: [0, -1], ArrowRight: [0, 1] };
 const NEAREST = { block: "nearest", inline: "nearest" };
@@ -124,8 +124,8 @@ export class Grid {
       if (key.toLowerCase() !== "d") return;
       this.fillDown();
     } else if (key === "Delete" || key === "Backspace") {
-      // Input methods such as Unikey send Backspace to replace a letter, so in a single text it is always typing.
-      if (!this.isRange && (isInText(target) || (key === "Backspace" && hasCaret(target)))) return;
+      // Input methods such as Unikey send Backspace to replace a letter, so in a single text or list it is always typing.
+      if (!this.isRange && (isInText(target) || (key === "Backspace" && (hasCaret(target) || target.localName === "select")))) return;
       this.clear();
     } else if (key === "F2" && hasCaret(target)) {
       this.extend([0, 0]);
@@ -173,10 +173,12 @@ export class Grid {
   paste(event) {
     const [control, text] = [document.activeElement, event.clipboardData.getData("text/plain")];
     if (this.active === null || text === "") return;
+    // In their clipboard mode, input methods paste each accented syllable, also into a cell that they have just emptied.
+    const isWords = hasCaret(control) && this.active.classList.contains("line") && !/[\t\n]/.test(text) && !holdsCells(event.clipboardData);
     const isTyping = control.localName === "textarea" ? isInText(control) || !holdsCells(event.clipboardData) : isInText(control) && !/[\t\n]./s.test(text);
-    if (isTyping && !this.isRange) return;
+    if ((isTyping || isWords) && !this.isRange) return;
     event.preventDefault();
-    const [source, { body, top, left, height, width }] = [parseRange(text), this.box];
+    const [source, { body, top, left, height, width }] = [readRange(event.clipboardData), this.box];
     const size = (selected, copied) => (selected % copied === 0 ? selected : copied);
     const table = [...this.root.querySelectorAll("tbody")].indexOf(body);
     const [entries, skipped] = [[], []];

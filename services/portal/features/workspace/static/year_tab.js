@@ -21,7 +21,7 @@ const STEP_NAMES = {
   discard: t("bỏ thay đổi", "discarding"),
 };
 const [tables, bar, state, info, discard, toReview, undo, redo] = ["tables", "draft-bar", "draft-state", "cell-info", "discard", "to-review", "undo", "redo"].map((id) => document.getElementById(id));
-const draft = new YearDraft(tables.dataset);
+export const draft = new YearDraft(tables.dataset);
 const place = tables.dataset.tab + location.search;
 const grid = new Grid(tables, { read, write });
 let timer = 0;
@@ -152,7 +152,7 @@ async function refresh() {
     if (mine === turn) showFailure(error);
     return;
   }
-  if (mine !== turn) return;
+  if (mine !== turn || !tables.isConnected) return;
   const fresh = page.getElementById("tables");
   if (retractUnread(fresh)) await refresh();
   else if (show(fresh)) {
@@ -164,12 +164,14 @@ async function refresh() {
     report(pending);
     pending = { skipped: [], unread: [], wanted: [] };
     tables.removeAttribute("aria-busy");
+    tables.dispatchEvent(new CustomEvent("thidua-refreshed", { detail: page }));
   }
 }
 
 function refreshSoon(pause) {
   turn += 1;
   tables.setAttribute("aria-busy", "true");
+  tables.dispatchEvent(new Event("thidua-editing"));
   toReview.disabled = false;
   showSteps();
   clearTimeout(timer);
@@ -228,6 +230,7 @@ function pressShortcut(event) {
 
 async function upload(input) {
   tell(state, t("Đang gửi tệp…", "Sending the file…"));
+  tables.dispatchEvent(new Event("thidua-editing"));
   try {
     if (await draft.upload(input, { kind: "typing", place })) await refresh();
     else {
@@ -238,6 +241,7 @@ async function upload(input) {
     tell(state, sentences(error), true);
     linkRefusal(state, error);
   }
+  tables.dispatchEvent(new Event("thidua-uploaded"));
   input.value = "";
 }
 

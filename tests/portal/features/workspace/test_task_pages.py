@@ -1,0 +1,149 @@
+"""A member does each of its tasks on a phone, on one short page."""
+
+import json
+
+import pytest
+from playwright.sync_api import expect
+
+from services.portal.core.workspace.draft import Change, format_draft
+from services.tools.scenarios.format import read_scenario
+from tests.clock import LAST_YEAR
+from tests.conftest import THREE
+from tests.portal.features.workspace.office import ANSWERS, SET_UP, day, new_cluster
+from tests.portal.journeys.person import wait_for_outcome
+from tests.portal.journeys.played_desk import PlayedDesk, Seated
+from tests.portal.journeys.test_ballot_modes import first_ballot, opens
+from tests.portal.support.open_desk import AUTHORITY
+from tests.portal.support.sitting import open_key
+from tests.shared.browser.actions import follow
+from tests.shared.browser.axe import barriers
+from thidua.contracts import ballots as b
+
+pytestmark = pytest.mark.page
+
+YEAR = LAST_YEAR + 1
+CYCLE = f"{AUTHORITY}/K1/{YEAR}"
+PLEDGED = SET_UP | {
+    "quy-che/ngay": day("1/1", YEAR),
+    "han/yearly_report": day("31/12", YEAR),
+    "giao-uoc/noi-dung": "Cùng thi đua.",
+    "giao-uoc/chu-de": "Đoàn kết",
+    "chi-tieu/+000/name_vi": "Số buổi tập huấn",
+    "chi-tieu/+000/value": "4",
+    "chi-tieu/+000/measure": "buổi",
+    "chi-tieu/+000/sense": "at-least",
+    **{f"ky-giao-uoc/{unit}": day("1/1", YEAR) for unit in ("AA", "BB", "DD")},
+}
+
+
+@pytest.fixture
+def member(page, tmp_path):
+    """The office of the unit CC, whose key is unlocked on a phone in *page*."""
+    office = new_cluster(tmp_path)
+    with office.desk as desk:
+        draft = format_draft({key: Change(text) for key, text in (PLEDGED | ANSWERS).items()})
+        address = desk.url(f"/ban-lam-viec/{AUTHORITY}/nam/{CYCLE}/ky")
+        office.send(page.request.post(address, form={"nhap": draft}).json()["events"])
+        unit = office.unit("CC")
+        page.set_viewport_size({"width": 360, "height": 740})
+        page.goto(desk.url("/ban-lam-viec/CC"))
+        signer = unit.signer
+        open_key(page, desk.founding.root.verifying_key.spki, signer.key, signer.kid, signer.source)
+        yield unit
+
+
+def assert_fits_and_is_accessible(page):
+    """Assert that neither the page nor a part of it scrolls sideways."""
+    wide = "[...document.querySelectorAll('html, .table')].filter((one) => one.scrollWidth > one.clientWidth).length"
+    assert barriers(page) == []
+    assert page.evaluate(wide) == 0
+
+
+def open_task(page, member, name):
+    """Follow the link of a mail to a task."""
+    page.goto(member.desk.url(f"/ban-lam-viec/CC/den-viec/{CYCLE}/{name}"))
+    page.locator("body.one-task.ready").wait_for(state="attached")
+
+
+def sign(page, member):
+    """Press the one button, and return the page of the receipt."""
+    expect(page.locator("#sign")).to_be_visible()
+    assert_fits_and_is_accessible(page)
+    page.locator("#sign").click()
+    receipt = page.locator("#receipt li a").last
+    receipt.wait_for()
+    assert_fits_and_is_accessible(page)
+    assert page.evaluate("Object.keys(localStorage).filter((key) => key.includes('/nam/'))") == []
+    return page.request.get(member.desk.url(receipt.get_attribute("href"))).text()
+
+
+def test_a_report_takes_three_taps_from_the_desk(page, member):
+    stored = {"sha256": "ab" * 32, "bytes": 14, "name": "abababab.pdf"}
+    # The test's server has no file store.
+    uploading = f"export * from './uploading.js?real'; export const storeFile = async () => ({json.dumps(stored)});"
+    page.route(
+        "**/uploading.js", lambda x: x.fulfill(body=uploading, content_type="text/javascript")
+    )
+    page.reload()
+
+    page.get_by_role("link", name="Nộp báo cáo: Báo cáo năm").first.click()
+    page.locator("body.one-task.ready").wait_for(state="attached")
+    file = {"name": "bao-cao.pdf", "mimeType": "application/pdf", "buffer": b"%PDF-1.7\n%%EOF"}
+    page.locator("#tables [type=file]").set_input_files(file)
+
+    assert "abababab" in sign(page, member)
+
+
+def test_the_pledge_its_results_and_the_self_score_each_take_one_page(page, member):
+    open_task(page, member, "pledge-signed")
+    expect(page.locator("#tables")).to_contain_text("Cùng thi đua.")
+    page.get_by_role("checkbox").check()
+    expect(page.locator('[name="chuc-vu-ky/CC"]')).to_have_attribute("placeholder", "Giám đốc")
+    assert "Giám đốc" in sign(page, member)
+
+    open_task(page, member, "target-result-reported")
+    page.get_by_label("Số buổi tập huấn").fill("7,25")
+    assert "7,25" in sign(page, member)
+
+    open_task(page, member, "score-sheet-submitted")
+    page.locator('[name="tu-cham/CC/1"]').fill("57,5")
+    page.locator('[name="tu-cham/CC/2"]').fill("38")
+    expect(page.locator("tr.total")).to_contain_text("95,5")
+    assert "57,5" in sign(page, member)
+
+
+def test_a_draft_with_changes_elsewhere_is_signed_only_after_the_full_review(page, member):
+    open_task(page, member, "pledge-signed")
+    page.get_by_role("checkbox").check()
+    expect(page.locator("#sign")).to_be_visible()
+
+    page.goto(member.desk.url(f"/ban-lam-viec/CC/nam/{CYCLE}/bao-cao?viec=nop-yearly"))
+    page.locator("body.ready").wait_for(state="attached")
+    page.get_by_label("Tóm tắt").fill("Hoàn thành kế hoạch")
+    expect(page.locator("#draft-state")).to_contain_text("3 thay đổi")
+
+    expect(page.locator("#sign")).to_be_hidden()
+    page.locator("#to-review").click()
+    expect(page.locator(".changes")).to_have_count(2)
+    assert_fits_and_is_accessible(page)
+
+
+def test_a_vote_takes_one_form(new_page, tmp_path):
+    with PlayedDesk(tmp_path, read_scenario(THREE), first_ballot) as desk:
+        chair, voter = (Seated(desk, new_page(), unit) for unit in ("SOA", "SOB"))
+        chair.sit_down()
+        opens(chair, "roll-call")
+        voter.page.set_viewport_size({"width": 360, "height": 740})
+        voter.sit_down()
+
+        voter.click(voter.first)
+        for nominee in ("SOB", "SOC"):
+            voter.ticks(f"marks/{nominee}", "yes")
+        assert_fits_and_is_accessible(voter.page)
+        follow(voter.page.get_by_role("button", name="Kiểm tra và xem lại"))
+        assert_fits_and_is_accessible(voter.page)
+        voter.page.locator("#sign").click()
+        wait_for_outcome(voter.page)
+        assert_fits_and_is_accessible(voter.page)
+
+        assert len(desk.recorded_data(b.VoteCast)) == 1
