@@ -72,7 +72,7 @@ def test_64_units_and_100_criteria_are_pasted_handed_over_and_signed(new_page, t
         site.sit_down(clerk)
         open_tab(clerk, site, "quy-che")
         put_in_draft(clerk, year.SET_UP | {"quy-che/bang-diem": year.LARGE_TABLE})
-        open_tab(clerk, site, "diem")
+        open_tab(clerk, site, "diem?don-vi=tat-ca")
         points = [*year.large_grid(UNITS).values()]
         rows = ["\t\t".join(points[start : start + 64]) for start in range(0, len(points), 64)]
         # An empty line stands where the grid has a section's heading.

@@ -206,8 +206,7 @@ async def test_the_report_form_points_to_the_results_for_the_targets(tmp_path):
     page = (await office.client.get(home)).text
     link = re.findall(r'href="([^"]*/report-submitted[^"]*)"', page)[0]
     assert (
-        f'href="{home}/nam/{CYCLE}/bao-cao?viec=nop-'
-        in (await office.client.get(html.unescape(link))).text
+        f'href="{home}/nam/{CYCLE}/bao-cao#' in (await office.client.get(html.unescape(link))).text
     )
 
 

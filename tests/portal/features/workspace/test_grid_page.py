@@ -64,7 +64,7 @@ def desk(page, tmp_path):
         put_in_draft(page, SET_UP | {"quy-che/bang-diem": TABLE})
         page.reload()
         sign(page, "Quy chế số 1")
-        open_tab(page, desk, "diem")
+        open_tab(page, desk, "diem?don-vi=tat-ca")
         yield desk
 
 
