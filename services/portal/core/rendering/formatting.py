@@ -407,15 +407,16 @@ class Formatter:
         mark = "**" if record.own_unit else "*"
         return Markup('<abbr class="recorded" title="{}">{}</abbr>').format(label, mark)
 
-    def entry_link(self, position: int | None, label: str = "") -> Markup:
-        """Return a link to the details of the log entry at *position*, with a note if it was recorded from paper."""
+    def entry_link(self, position: int | None, value: str) -> Markup:
+        """Return *value* as a link to the log entry that states it, with a mark if that was recorded from paper."""
         if position is None:
-            return escape(NOTHING)
-        shown = label or self.t("chi\N{NO-BREAK SPACE}tiết", "details")
-        return self.link(f"/su-kien/{position}", shown) + self.recorded_from_paper_label(position)
+            return escape(value)
+        return self.link(f"/su-kien/{position}", value) + self.recorded_from_paper_label(position)
 
     def position_link(self, position: int | None) -> Markup:
         """Return a link to a log entry that is labelled with its position, for the verification pages."""
+        if position is None:
+            return escape(NOTHING)
         return self.entry_link(position, f"{self.t('mục', 'entry')}\N{NO-BREAK SPACE}{position}")
 
     def ballot_link(self, cycle: str, ballot: str) -> Markup:

@@ -1,4 +1,4 @@
-"""The public home page: the latest results, filtered by year and cluster."""
+"""The public home page: the story of each cluster's latest year, filtered by year and cluster."""
 
 from __future__ import annotations
 
@@ -13,15 +13,21 @@ from services.reporting.name_order import name_key
 from services.reporting.progress import STEPS
 from services.reporting.projections.awards.awards import read_awards
 from services.reporting.projections.log.timeline import timeline_entries
+from services.reporting.projections.officers.officers import read_officers
+from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.registry.units import clusters
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.voting.outdated import outdated_results
 from services.reporting.projections.year.board import read_progress_board
 from services.reporting.projections.year.cycles import all_cycles, cycles, find_cycle, milestones
+from thidua.contracts.base import next_year
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site
+    from services.reporting.progress import Board
     from services.reporting.projections.awards.awards import Award
+    from services.reporting.projections.officers.officers import Officers
+    from services.reporting.projections.pledge.pledge_queries import Pledge
     from services.reporting.projections.scoring.ranking import Ranking
     from services.reporting.projections.year.cycles import Cycle
     from services.reporting.snapshot import ReadSnapshot
@@ -42,6 +48,10 @@ class CycleResults(NamedTuple):
     ranking: Ranking | None
     awards: list[Award]
     is_outdated: bool
+    board: Board
+    pledges: list[Pledge]
+    """Those of this year and the next that are open or signed. A conference often signs the next one."""
+    next_officers: Officers
 
 
 def home_page(site: Site, language: str) -> APIRouter:
@@ -111,9 +121,14 @@ def _cluster_from_cycle(cycle: str) -> str:
 
 
 def _read_cycle_results(read: ReadSnapshot, cycle: Cycle) -> CycleResults:
+    following = next_year(cycle.cycle, cycle.year + 1)
+    pledges = (find_pledge(read, key) for key in (cycle.cycle, following))
     return CycleResults(
         cycle,
         find_ranking(read, cycle.cycle),
         read_awards(read, cycle.cycle).rows,
         bool(outdated_results(read, cycle.cycle)),
+        read_progress_board(read, cycle.cycle),
+        [pledge for pledge in pledges if pledge is not None and pledge.opened],
+        read_officers(read, following),
     )

@@ -19,7 +19,7 @@ YEAR = f"/nam/{CYCLE}"
 @pytest.mark.parametrize(
     ("path", "told"),
     [
-        (YEAR, "Cờ thi đua của Bộ Đã tặng Sở VHTTDL Lào Cai Sở VHTTDL Lai Châu"),
+        (YEAR, "Cờ thi đua của Bộ Đã tặng Sở VHTTDL Lào Cai, Sở VHTTDL Lai Châu"),
         (f"{YEAR}/xep-hang", "Xếp hạng năm 2020 Sở VHTTDL Lào Cai đứng đầu với 98,5 điểm"),
         (
             f"{YEAR}/bo-phieu",

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from datetime import date
 from types import SimpleNamespace
 
 import pytest
@@ -19,8 +20,9 @@ from services.portal.site import STATIC, add_site
 from services.reporting.settings import ArchiveReaderSettings
 from tests.portal.support.html import Page
 from tests.portal.support.sites import followed, site_on
-from tests.reporting.entries import CYCLE, MINISTRY
-from tests.reporting.year import year_2020
+from tests.reporting.entries import CYCLE, MINISTRY, NEXT, Entries, unit
+from tests.reporting.year import founding, spring, year_2020
+from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 
 YEAR = f"/nam/{CYCLE}"
@@ -48,6 +50,59 @@ async def test_the_home_page_shows_the_latest_results_and_no_late_reporters(clie
     assert "1 Sở VHTTDL Lào Cai 98,5" in text_of(main)
     assert "Cờ thi đua của Bộ Đã tặng Sở VHTTDL Lào Cai Sở VHTTDL Lai Châu" in text_of(main)
     assert not re.search("muộn|quá hạn|từ chối", text_of(main), re.IGNORECASE)
+
+
+async def test_the_home_page_names_next_years_officers_and_counts_reports_and_signatures(client):
+    [story] = (await main_of(client, "/")).find_class("story")
+
+    assert [text_of(part) for part in story] == [
+        "Báo cáo năm 7/7 đơn vị đã nộp",
+        (
+            "Điều hành năm 2021 Cụm trưởng: Sở VHTTDL Lào Cai, được bầu và được công nhận"
+            " Cụm phó: Sở VHTTDL Hà Giang, được bầu và được công nhận"
+        ),
+        "Giao ước thi đua 2020: 7/7 đơn vị đã ký 2021: 7/7 đơn vị đã ký",
+    ]
+
+
+async def test_the_home_page_names_only_those_who_reported_and_a_chair_without_a_vote(
+    tmp_path, visit
+):
+    log = Entries()
+    founding(log)
+    spring(log)
+    report = u.ReportSubmitted(unit="CBG", kind="yearly", summary="Hoàn thành")
+    log.publish_event(unit("CBG"), report, at="2020-10-20 08:00")
+    log.publish_event(MINISTRY, u.CycleOpened(), NEXT)
+    named = b.OfficerCarriedOver(
+        office="chair", unit="HGI", elected_on=date(2020, 10, 20), basis="QĐ 2"
+    )
+    log.publish_event(MINISTRY, named, NEXT)
+    with followed(log, tmp_path) as engine:
+        async with visit(site_on(engine)) as client:
+            [(reports, officers, _)] = (await main_of(client, "/?nam=2020")).find_class("story")
+
+    assert text_of(reports) == "Báo cáo năm 1/7 đơn vị đã nộp Sở VHTTDL Cao Bằng"
+    assert text_of(officers).endswith("Sở VHTTDL Hà Giang, do cơ quan chủ trì ghi nhận")
+
+
+async def test_a_value_links_to_its_entry_and_the_download_keeps_its_column(client):
+    path = "/cum/BVHTTDL/BGPB"
+    members = (await main_of(client, path)).xpath(".//table")[-1]
+    [link] = members.xpath("./tbody/tr[1]//a[starts-with(@href, '/su-kien/')]")
+    download = (await client.get(f"{path}?bang=thanh-vien.csv")).text.splitlines()
+
+    assert link.text == "01/04/2008"
+    assert "Bản ghi" not in text_of(members)
+    assert download[0].endswith(",Bản ghi")
+    assert {line.count(",") for line in download} == {3}
+
+
+async def test_the_progress_page_folds_its_history(client):
+    main = await main_of(client, YEAR)
+    [history] = main.xpath("./details[not(@open)]")
+
+    assert [text_of(heading) for heading in history.iter("h2")] == ["Các mốc của cụm", "Mới nhất"]
 
 
 async def test_the_home_page_filters_and_pages_the_clusters(tmp_path, visit, monkeypatch):
@@ -92,9 +147,10 @@ async def test_a_page_has_a_short_header_and_a_contact_and_no_log_positions(path
     [header], [footer] = page.find_class("masthead"), page.find_class("footer")
 
     assert "Bộ Văn hóa, Thể thao và Du lịch" in text_of(header)
-    assert len(header.xpath(".//a")) <= 5
+    assert len(header.xpath(".//nav//a")) <= 4
+    assert header.xpath(".//a[@hreflang='en']/@href") == [f"/en{path}"]
     assert "Liên hệ: Bộ phận thi đua, khen thưởng của Bộ Văn hóa" in text_of(footer)
-    assert not re.search(r"mục \d|[0-9a-f]{32}|JSON", text_of(page.find(".//main")))
+    assert not re.search(r"mục \d|chi tiết|[0-9a-f]{32}|JSON", text_of(page.find(".//main")))
 
 
 async def test_an_installation_shows_its_own_logo_and_contact(engine_2020, tmp_path, visit):

@@ -53,8 +53,8 @@ async def test_the_page_of_a_unit_shows_the_role_and_by_which_entry_the_name_was
         follow(engine, persons)
         after = (await reader.get("/don-vi/LCA")).text
         assert "Phó Giám đốc" in after
-        assert f'đã xóa (<a href="/su-kien/{at}">' in after
-        assert "erased (<a" in (await reader.get("/en/don-vi/LCA")).text
+        assert f'<a href="/su-kien/{at}">đã xóa</a>' in after
+        assert ">erased</a>" in (await reader.get("/en/don-vi/LCA")).text
         told = (await reader.get("/v1/units/LCA")).json()
         assert NAMES["LCA"] not in before + after + str(told)
 

@@ -72,8 +72,8 @@ async def test_a_protest_stays_on_the_desk_until_it_is_answered(
     tmp_path_factory: pytest.TempPathFactory,
 ) -> None:
     page = await desk_of("CBG", tmp_path_factory, chair_answers)
-    [waits] = re.findall("Đang chờ trả lời: ([^<]*)", " ".join(page.split()))
-    assert waits.startswith("kiến nghị tiêu chí I.4, đề nghị 11,0 điểm, 12/11/2020")
+    [waits] = re.findall("Đang chờ trả lời: (.*?)</p>", " ".join(page.split()))
+    assert re.match("kiến nghị tiêu chí I.4, đề nghị 11,0 điểm, <a [^>]+>12/11/2020</a>", waits)
 
 
 async def test_there_is_nothing_to_protest_against_once_scoring_is_closed(

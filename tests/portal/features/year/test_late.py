@@ -24,6 +24,6 @@ async def test_a_pledge_sent_after_its_extended_deadline_is_shown_as_late(tmp_pa
         async with visit(site_on(engine)) as client:
             board = Page.read((await client.get(f"/nam/{CYCLE}")).text).text
             pledge = Page.read((await client.get(f"/nam/{CYCLE}/giao-uoc")).text).text
-    assert "gửi giao ước: đến hết ngày 30/10/2020. Mưa lũ" in board
+    assert "gửi giao ước: đến hết ngày 30/10/2020. Mưa lũ" in board.replace(" .", ".")
     assert "02/11/2020 muộn" in board
     assert "Gửi muộn, số ngày: 3" in pledge
