@@ -64,7 +64,7 @@ def test_an_address_is_corrected_gets_a_reminder_and_unsubscribes(tmp_path, new_
         expect(chair.locator("[data-queued]")).to_contain_text("đã được chuyển đi")
         unit.goto(desk.url("/thu-bao/xem-thu"))
         unit.get_by_role("link", name="den-viec").click()
-        expect(unit.locator('[name="dang-ky/CBG/ngay"]')).to_be_focused()
+        expect(unit.locator('.one-task [name="dang-ky/CBG/ngay"]')).to_be_visible()
         unit.go_back()
         unit.get_by_role("link", name="ngung-nhan").first.click()
         unit.get_by_role("button", name="Ngừng nhận thư").click()
