@@ -134,7 +134,7 @@ async def test_the_same_details_give_the_same_file_as_the_site(
 ) -> None:
     typed = {"thu-truong/LCH": "Bà Zxq Thị A", "BGPB/to-trinh/ca-nam/so": "07"}
     given, words = tmp_path / "details.json", ("paper", CYCLE, "to-trinh", "--json", "--details")
-    given.write_text(json.dumps(typed), encoding="utf-8-sig")
+    given.write_text(json.dumps(typed | {"authority": "BVHTTDL", "year": "2020"}), encoding="utf-8-sig")
     result = run(sealed_year, tmp_path, *words, str(given), "--into", str(tmp_path / "to"))
     form = {f"ghi/{key}": text for key, text in typed.items()}
     served = await site.post(f"{PAPERS}/to-trinh/ca-nam.docx", data=form)
@@ -148,7 +148,7 @@ async def test_the_same_details_give_the_same_file_as_the_site(
     by_address = await site.get(f"{PAPERS}/to-trinh/ca-nam.docx", params=form)
     assert "Zxq" not in read_word(by_address.content).text
 
-    for wrong in ("[]", '{"BGPB/to-trinh/ca-nam/ngay": "31/2/2020"}'):
+    for wrong in ("[]", '{"year": "2019"}', '{"BGPB/to-trinh/ca-nam/ngay": "31/2/2020"}'):
         given.write_text(wrong, encoding="utf-8")
         refused = run(sealed_year, tmp_path, *words, str(given), "--into", str(tmp_path / "no"))
         assert (refused.exit_code, list(tmp_path.glob("no/*"))) == (2, [])

@@ -380,7 +380,7 @@ def paper(  # noqa: PLR0917 - one parameter for each option
             raise _UsageError(
                 "--evidence cần một thư mục, không kèm loại văn bản / requires a folder and cannot be combined with a kind"
             )
-        typed, archive = read_details(details), _open_archive(folder, policy)
+        typed, archive = read_details(details, cycle), _open_archive(folder, policy)
         into.mkdir(parents=True, exist_ok=True)
         position = archive.position(at)
         document: dict[str, Any] = {"schema_version": 1}

@@ -46,15 +46,30 @@ class DetailsFileError(RejectError):
         )
 
 
-def read_details(path: Path | None) -> Details:
-    """Return the details in a JSON file, or none without a *path*."""
+class OtherYearError(RejectError):
+    """The error raised for details that were saved for another year, whose numbers and dates would be wrong."""
+
+    def __init__(self, path: Path, saved_for: str) -> None:
+        super().__init__(
+            f"{path}: tệp lưu cho {saved_for}; hãy nạp nó ở thẻ Văn bản của năm cần lập rồi lưu lại / "
+            f"saved for {saved_for}; load it on the Documents tab of the wanted year, and save it again"
+        )
+
+
+def read_details(path: Path | None, cycle: str) -> Details:
+    """Return the details for *cycle* in a JSON file, or none without a *path*. The file need not state its year."""
     if path is None:
         return Details()
     try:
         # Notepad begins a file with a byte order mark.
-        return Details(TypeAdapter(dict[str, str]).validate_json(path.read_text("utf-8-sig")))
+        typed = TypeAdapter(dict[str, str]).validate_json(path.read_text("utf-8-sig"))
     except (OSError, UnicodeError, ValidationError):
         raise DetailsFileError(path) from None
+    authority, year = cycle.partition("/")[0], cycle.rpartition("/")[2]
+    saved_for = typed.pop("authority", authority), typed.pop("year", year)
+    if saved_for != (authority, year):
+        raise OtherYearError(path, " ".join(saved_for))
+    return Details(typed)
 
 
 def write_documents(

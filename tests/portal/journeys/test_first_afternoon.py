@@ -210,7 +210,8 @@ def enter_conference(user):
 def send_proposals(user, folder):
     user.click("Khen thưởng")
     user.click("Tải dự thảo tờ trình")
-    user.fill(user.main.get_by_label(f"Người ký: {office.UNITS[0]}"), "Bà Zxq Thị A")
+    signer = user.main.locator("#to-trinh").get_by_label(f"Người ký: {office.UNITS[0]}")
+    user.fill(signer, "Bà Zxq Thị A")
     # The browser keeps the name.
     user.page.reload()
     with user.page.expect_download() as download:

@@ -39,7 +39,7 @@ if TYPE_CHECKING:
     from services.reporting.snapshot import ReadSnapshot
 
 _UNIT_DOCUMENTS: Final = ("dang-ky", "tu-cham-diem", "bien-ban-kiem-tra", "bao-cao-thanh-tich", "bien-ban-hoi-dong")  # fmt: skip
-_CLUSTER_DOCUMENTS: Final = (
+CLUSTER_DOCUMENTS: Final = (
     "xep-hang",
     "bien-ban-kiem-phieu",
     "bien-ban-hoi-nghi",
@@ -120,7 +120,7 @@ def render_cluster_wide_drafts(
     details: Details | None = None,
 ) -> list[Draft]:
     """Generate the cluster-wide documents that every unit's dossier includes."""
-    return _render_drafts(read, boxes, cycle, footing, details, _CLUSTER_DOCUMENTS)
+    return _render_drafts(read, boxes, cycle, footing, details, CLUSTER_DOCUMENTS)
 
 
 def build_dossier(

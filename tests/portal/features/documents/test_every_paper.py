@@ -194,16 +194,19 @@ async def test_a_templates_papers_are_complete_before_and_after_a_correction(tem
     assert re.search(r"Các đề nghị chưa có quyết định: +Đơn vị \w\w: ", notice)
     assert "Số: 15/QĐ-X" in texts(papers["quyet-dinh", first].blocks)
 
-    # The tab has a field for everything that its files ask for.
+    # Each paper's form has a field for everything that its file asks for.
     page = (await office.client.get(TAB)).text
     kinds = {"ngay": TEXTS["day"], "tien-thuong": TEXTS["amount"]}
-    names = re.findall(r'name="(ghi/[^"]+)"', page)
-    assert len(names) == len(set(names))
-    form = {name: kinds.get(name.rpartition("/")[2], "Zxq") for name in names}
-    files = [html.unescape(url) for url in re.findall(r'formaction="([^"]+docx)"', page)]
+    forms = {
+        html.unescape(url): {
+            name: kinds.get(name.rpartition("/")[2], "Zxq")
+            for name in re.findall(r'name="(ghi/[^"]+)"', body)
+        }
+        for url, body in re.findall(r' action="([^"]+docx)"(.*?)</form>', page, re.DOTALL)
+    }
+    files = [*forms] if template == "khoi-thuoc-so" else [*forms][-1:]
     *_, certificates = read = [
-        (await office.client.post(url, data=form)).raise_for_status().content
-        for url in (files if template == "khoi-thuoc-so" else files[-1:])
+        (await office.client.post(url, data=forms[url])).raise_for_status().content for url in files
     ]
     assert [
         url for url, file in zip(files, read, strict=False) if "…" in read_word(file).text
