@@ -11,6 +11,7 @@ import pytest
 from services.tools.auditing.explaining import RESULTS, NoSuchResultError, explain
 from services.tools.auditing.facts import collect_cycle_events
 from services.tools.auditing.output import format_explanation
+from services.tools.language import Language
 from tests.audit.copies import Copy
 from tests.audit.played import played, sealed
 from tests.conftest import THREE
@@ -159,9 +160,18 @@ def test_an_unknown_name_is_answered_with_the_known_ones_and_does_not_accuse_the
     chain = explain(held, words)
     assert known in chain.conclusion.vi
     assert [finding.words for finding in chain.findings] == [chain.conclusion]
-    told = format_explanation(chain, held.checkpoint)
-    assert told.endswith("No such result: see the lines above.")
+    told = format_explanation(chain, held.checkpoint, Language.EN)
+    assert told.splitlines()[1] == "No such result."
     assert "✗" not in told
+
+
+def test_the_conclusion_comes_first_in_one_language_and_a_roll_call_shows_each_vote(held):
+    chain = explain(held, ["ballot", CYCLE, "chair"])
+    vi, en = (format_explanation(chain, held.checkpoint, language) for language in Language)
+    assert vi.startswith(f"KẾT LUẬN: {chain.conclusion.vi}\nĐÚNG")
+    assert en.startswith(f"CONCLUSION: {chain.conclusion.en}\nCONFIRMED")
+    assert ("CBG: tán thành LCA" in vi, "CBG: for LCA" in en) == (True, True)
+    assert ("entry" in vi, "mục" in en) == (False, False)
 
 
 def test_a_pledge_that_is_not_open_yet_does_not_accuse_the_log(held: HeldFolder) -> None:

@@ -16,6 +16,7 @@ from services.tools.auditing.explaining import explain
 from services.tools.auditing.facts import collect_cycle_events
 from services.tools.auditing.output import format_explanation
 from services.tools.auditing.scoring import explain_ranking
+from services.tools.language import Language
 from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.audit.played import PureDoor
@@ -126,7 +127,7 @@ def test_the_replaced_ranking_its_approval_and_the_change_are_listed(revised, wo
     assert change.signer == "BVHTTDL/root"
     assert "Lào Cai" in change.sentence.vi
     assert f"{change.signer} · {change.sentence.vi}" in format_explanation(
-        chain, revised.checkpoint
+        chain, revised.checkpoint, Language.VI
     )
 
 

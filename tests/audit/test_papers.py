@@ -134,7 +134,9 @@ async def test_the_same_details_give_the_same_file_as_the_site(
 ) -> None:
     typed = {"thu-truong/LCH": "Bà Zxq Thị A", "BGPB/to-trinh/ca-nam/so": "07"}
     given, words = tmp_path / "details.json", ("paper", CYCLE, "to-trinh", "--json", "--details")
-    given.write_text(json.dumps(typed | {"authority": "BVHTTDL", "year": "2020"}), encoding="utf-8-sig")
+    given.write_text(
+        json.dumps(typed | {"authority": "BVHTTDL", "year": "2020"}), encoding="utf-8-sig"
+    )
     result = run(sealed_year, tmp_path, *words, str(given), "--into", str(tmp_path / "to"))
     form = {f"ghi/{key}": text for key, text in typed.items()}
     served = await site.post(f"{PAPERS}/to-trinh/ca-nam.docx", data=form)

@@ -34,7 +34,7 @@ class Demo:
     printed: str
 
     def after(self, label):
-        return re.search(rf"{label}:\s+(.+)", self.printed)[1]
+        return re.search(rf"{label}:\s+(.+)", self.printed, re.IGNORECASE)[1]
 
     def feed(self, event_type):
         url = f"{self.after('open in a browser')}/v1/feed"

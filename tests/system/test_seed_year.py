@@ -9,8 +9,9 @@ import pytest
 from services.reporting.database import open_engine
 from services.reporting.outcome import read_cycle_outcome
 from services.reporting.projector import Projector
+from services.tools.language import Language
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.results import print_outcome
+from services.tools.scenarios.results import describe_outcome
 from services.tools.scenarios.sandbox import JUDGES
 from tests.audit.played import played
 from tests.conftest import SEED
@@ -87,16 +88,15 @@ def test_the_seed_year_ends_as_the_worked_example_says(outcome: dict[str, Any]) 
     ends_as_the_worked_example_says(outcome)
 
 
-def test_the_demo_tells_its_outcome_in_words(
-    outcome: dict[str, Any], capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setenv("COLUMNS", "240")
-    print_outcome({**outcome, "fingerprints_equal": True}, read_scenario(SEED))
-    told = capsys.readouterr().out
-    for word in ("Cụm trưởng / Chair", "biểu quyết công khai / roll call", "Đã tặng", "98,5"):
-        assert word in told
-    for code in ("roll-call", "decided", "98.5"):
-        assert code not in told
+def test_the_demo_tells_its_outcome_in_a_few_lines_of_one_language(outcome: dict[str, Any]) -> None:
+    vi, en = (
+        describe_outcome({**outcome, "fingerprints_equal": True}, read_scenario(SEED), language)
+        for language in Language
+    )
+    for words in ("Lào Cai 98,5", "Cờ thi đua của Bộ (đã tặng)", "Đứng đầu năm tới"):
+        assert (words in vi, words in en) == (True, False)
+    assert ("Lào Cai 98.5" in en, "chair" in en, "chair" in vi) == (True, True, False)
+    assert len(en.splitlines()) < 10
 
 
 @pytest.mark.system

@@ -20,6 +20,11 @@ if TYPE_CHECKING:
     from services.tools.auditing.facts import CycleEvents, RecordedEvent
 
 _OFFICES: Final = ("chair", "deputy")
+_MARKS: Final = {
+    "yes": ("tán thành", "for"),
+    "no": ("không tán thành", "against"),
+    "none": ("không có ý kiến về", "no opinion on"),
+}
 _BASE_LABELS: Final = {
     "members": ("tổng số thành viên", "all members"),
     "present": ("số thành viên tham gia", "members taking part"),
@@ -185,12 +190,24 @@ def _effective_votes(earlier: CycleEvents, chain: Explanation, ballot: str) -> d
             continue
         if isinstance(data, b.VoteCast | b.VoteCorrected):
             chain.add_event(event, f"phiếu của {unit}", f"vote of {unit}")
+            chain.add_figure(event, *_describe_marks(unit, data.marks))
             if isinstance(data, b.VoteCorrected) or unit not in votes or not first:
                 votes[unit] = data.marks
         elif isinstance(data, b.HandsRecorded):
             chain.add_event(event, f"biểu quyết giơ tay do {unit} ghi", f"hands recorded by {unit}")
             hands = data.votes()
+            for member, marks in hands.items():
+                chain.add_figure(event, *_describe_marks(member, marks))
     return hands | votes
+
+
+def _describe_marks(voter: str, marks: b.Marks) -> BilingualText:
+    """Say how a unit voted in an open ballot."""
+    vi, en = (
+        ", ".join(f"{_MARKS[mark][language]} {nominee}" for nominee, mark in marks.items()) or "–"
+        for language in (0, 1)
+    )
+    return BilingualText(f"{voter}: {vi}", f"{voter}: {en}")
 
 
 def _find_signed_paper_count(

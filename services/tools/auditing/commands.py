@@ -38,6 +38,7 @@ from services.tools.auditing.replaying import (
     replay_read_models,
     rows_by_primary_key,
 )
+from services.tools.language import Language, LanguageOption
 from services.tools.operations.redis_connection import open_full_log_reader
 from thidua.audit.comparing import compare
 from thidua.audit.log_position import BeyondError, MomentError, position_before, read_moment
@@ -250,6 +251,7 @@ def explain_result(
             help="File of countersigned receipts. Other receipts are checked only by thidua verify."
         ),
     ] = None,
+    language: LanguageOption = None,
 ) -> None:
     """
     Giải thích một kết quả từ các sự kiện đã ký. / Explain a result by listing the signed events it depends on.
@@ -264,7 +266,9 @@ def explain_result(
         archive = hold(copy, trusted)
         chain = explain(archive, result, archive.position(at), read_receipt_files(receipts or ()))
     document = {**chain.to_json_dict(), "checkpoint": archive.checkpoint.note}
-    _print_result(document, output.format_explanation(chain, archive.checkpoint), as_json=as_json)
+    language = language or Language.of_locale()
+    text = output.format_explanation(chain, archive.checkpoint, language)
+    _print_result(document, text, as_json=as_json)
     if chain.findings:
         raise typer.Exit(EXIT_FAILS)
     if chain.is_inconclusive:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.tools.auditing.balloting import explain_ballot
-from services.tools.auditing.chain import BilingualText, Explanation
+from services.tools.auditing.chain import BilingualText, Explanation, format_votes
 from services.tools.auditing.names import name_the_titles, name_the_units
 from services.tools.auditing.scoring import explain_standings
 from thidua.contracts import ballots as b
@@ -82,7 +82,7 @@ def _vote_shortfall_reason(
     if unit not in data.reached:
         return BilingualText(
             f"được {votes} phiếu tán thành, cần từ {data.needed} phiếu",
-            f"{votes} votes in favour, {data.needed} needed",
+            f"{format_votes(votes)} in favour, {data.needed} needed",
         )
     if data.next in ("revote", "second-round"):
         return BilingualText("phải biểu quyết lại", "a further round is ordered")

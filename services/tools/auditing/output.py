@@ -1,4 +1,4 @@
-"""Terminal output of the auditor commands, in Vietnamese followed by English."""
+"""Terminal output of the auditor commands, in Vietnamese followed by English. An explanation has one language."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.reporting.columns import canonical_json
 from services.reporting.projections import ALL
+from thidua.audit._caveats import Severity
 from thidua.clock import LOCAL, parse_instant
 from thidua.text import display_date
 
@@ -14,10 +15,12 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
     from pathlib import Path
 
-    from services.tools.auditing.chain import BilingualText, Explanation, Note
+    from services.tools.auditing.chain import Explanation, Note
     from services.tools.auditing.dossiers import GeneratedDossier
     from services.tools.auditing.exporting import ExportResult
     from services.tools.auditing.replaying import RowChange
+    from services.tools.language import Language
+    from thidua.audit._caveats import Caveat
     from thidua.audit.comparing import Compared
     from thidua.tlog.notes import Checkpoint
     from thidua.tlog.prints import Compared as Prints
@@ -130,63 +133,100 @@ def format_comparison(comparison: Compared, sentences: Sequence[str]) -> str:
     return "\n".join([*lines, "", comparison.first.note, comparison.second.note])
 
 
-def _format_note(chain: Explanation, note: Note) -> str:
+def format_explanation(chain: Explanation, checkpoint: Checkpoint, language: Language) -> str:
+    """Format the explanation of a result: the conclusion, whether it holds, any problems, and then the supporting entries."""
+    t = language.choose
+    lines = []
+    if chain.conclusion.vi:
+        lines.append(f"{t('KẾT LUẬN', 'CONCLUSION')}: {t(*chain.conclusion)}")
+    lines += _verdict_lines(chain, language)
+    lines += [
+        f"✗ {_format_place(finding.position, language)}{t(*finding.words)}"
+        for finding in chain.findings
+        if finding is not chain.not_found
+    ]
+    lines += [f"{t('CẦN XEM LẠI', 'OUTDATED')}: {t(*item.words)}" for item in chain.outdated]
+    lines += [_format_caveat(caveat, language) for caveat in chain.caveats]
+    lines += [_format_note(chain, note, language) for note in chain.notes]
+    lines += ["", f"{chain.result} · {t('mã xác nhận của sổ', 'checkpoint')} {checkpoint.short}"]
+    if chain.links:
+        lines.append(
+            t(
+                "Căn cứ là các mục dưới đây; --json cho bằng chứng mỗi mục có trong sổ.",
+                "It rests on the entries below; --json gives the proof that each is in the log.",
+            )
+        )
+    for position, link in sorted(chain.links.items()):
+        lines += [
+            f"{t('mục', 'entry')} {position} · {_format_arrival_time(link.rx)} · {link.signer}",
+            f"  {t(*link.sentence)}",
+            *(f"  {t('vì', 'why')}: {t(*text)}" for text in link.why),
+            *(f"  = {t(*text)}" for text in link.figures),
+        ]
+    return "\n".join(lines)
+
+
+def _verdict_lines(chain: Explanation, language: Language) -> list[str]:
+    t = language.choose
+    if any(finding is not chain.not_found for finding in chain.findings):
+        return [
+            t(
+                "CHUỖI KHÔNG ĐẦY ĐỦ HOẶC KHÔNG KHỚP:",
+                "NOT CONFIRMED: the chain is incomplete or inconsistent.",
+            )
+        ]
+    if chain.not_found is not None:
+        return [t("KHÔNG CÓ KẾT QUẢ NÀY.", "No such result.")]
+    if chain.is_inconclusive:
+        return [t("CHƯA THỂ KẾT LUẬN, xem bên dưới.", "NOT CONFIRMED: see the lines below.")]
+    lines = [
+        t(
+            "ĐÚNG: Chuỗi đầy đủ, mọi số tính lại đều khớp.",
+            "CONFIRMED: The chain is complete; every recomputed figure matches.",
+        )
+    ]
+    if chain.outdated:
+        lines.append(
+            t(
+                "Kết quả khớp với số liệu lúc công bố, nhưng nay cần xem lại.",
+                "The result matched the facts when it was published, but now needs review.",
+            )
+        )
+    if chain.caveats:
+        lines.append(
+            t(
+                "Các dòng có dấu ! dựa vào lời bên vận hành.",
+                "The lines marked ! rest on the operator's word.",
+            )
+        )
+    return lines
+
+
+def _format_place(position: int | None, language: Language) -> str:
+    return "" if position is None else f"{language.choose('mục', 'entry')} {position}: "
+
+
+def _format_caveat(caveat: Caveat, language: Language) -> str:
+    t = language.choose
+    sign = {Severity.WARNING: "!", Severity.INCONCLUSIVE: "?", Severity.FAILURE: "✗"}
+    line = f"{sign[caveat.severity]} {_format_place(caveat.position, language)}{t(caveat.vi, caveat.en)}"
+    if not caveat.affects:
+        return line
+    return f"{line}\n  {t('có thể ảnh hưởng đến', 'could affect')}: {'; '.join(caveat.affects)}"
+
+
+def _format_note(chain: Explanation, note: Note, language: Language) -> str:
+    t = language.choose
     label = {
-        "tie": "BẰNG NHAU / tie",
-        "version": "CÁC BẢN / version",
-        "change": "DIỄN BIẾN / history",
+        "tie": t("BẰNG NHAU", "TIE"),
+        "version": t("CÁC BẢN", "VERSION"),
+        "change": t("DIỄN BIẾN", "HISTORY"),
     }[note.kind]
-    line = f"{label} (mục / entry {note.position}): {_format_bilingual(note.words)}"
+    line = f"{label} ({t('mục', 'entry')} {note.position}): {t(*note.words)}"
     if note.kind != "change":
         return line
     link = chain.links[note.position]
-    return f"{line}\n  {_format_arrival_time(link.rx)} · {link.signer} · {_format_bilingual(link.sentence)}"
-
-
-def format_explanation(chain: Explanation, checkpoint: Checkpoint) -> str:
-    """Format the explanation of a result: each supporting log entry, then the conclusion and any problems found."""
-    lines = [f"{chain.result}", ""]
-    for _, link in sorted(chain.links.items()):
-        lines.append(
-            f"mục / entry {link.position} · {_format_arrival_time(link.rx)} · {link.signer}"
-        )
-        lines.append(f"  {_format_bilingual(link.sentence)}")
-        lines += [f"  vì / why: {_format_bilingual(text)}" for text in link.why]
-        lines += [f"  = {_format_bilingual(text)}" for text in link.figures]
-        lines.append(
-            f"  bằng chứng: {len(link.proof)} mã băm đến gốc / proof: {len(link.proof)} hashes to the root"
-        )
-    lines += ["", f"Mã xác nhận của sổ / checkpoint {checkpoint.short}"]
-    if chain.conclusion.vi:
-        lines.append(f"KẾT LUẬN / conclusion: {_format_bilingual(chain.conclusion)}")
-    lines += [_format_note(chain, note) for note in chain.notes]
-    lines += [f"CẦN XEM LẠI / outdated: {_format_bilingual(item.words)}" for item in chain.outdated]
-    lines += [caveat.format() for caveat in chain.caveats]
-    faults = [finding for finding in chain.findings if finding is not chain.not_found]
-    for finding in faults:
-        at = f"mục / entry {finding.position}: " if finding.position is not None else ""
-        lines.append(f"✗ {at}{_format_bilingual(finding.words)}")
-    if faults:
-        lines.append(
-            "CHUỖI KHÔNG ĐẦY ĐỦ HOẶC KHÔNG KHỚP. / The chain is incomplete or inconsistent."
-        )
-    elif chain.not_found is not None:
-        lines.append("KHÔNG CÓ KẾT QUẢ NÀY, xem ở trên. / No such result: see the lines above.")
-    elif chain.is_inconclusive:
-        lines.append("CHƯA THỂ KẾT LUẬN, xem ở trên. / No conclusion: see the lines above.")
-    else:
-        verdict = "Chuỗi đầy đủ, mọi số tính lại đều khớp. / The chain is complete; every recomputed figure matches."
-        lines.append(f"ĐÚNG: {verdict}")
-        if chain.outdated:
-            lines.append(
-                "Kết quả khớp với số liệu lúc công bố, nhưng nay cần xem lại. / "
-                "The result matched the facts when it was published, but now needs review."
-            )
-        if chain.caveats:
-            lines.append(
-                "Các dòng có dấu ! dựa vào lời bên vận hành. / The lines marked ! rest on the operator's word."
-            )
-    return "\n".join(lines)
+    return f"{line}\n  {_format_arrival_time(link.rx)} · {link.signer} · {t(*link.sentence)}"
 
 
 def format_export(exported: ExportResult, to: Path) -> str:
@@ -203,10 +243,6 @@ def _header_lines(position: int, checkpoint_id: str | None) -> list[str]:
         else "đọc từ Redis, chưa niêm: không có bằng chứng / from Redis, not sealed: nothing is proven"
     )
     return [f"Tính đến vị trí / as of position {position}", provenance]
-
-
-def _format_bilingual(words: BilingualText) -> str:
-    return words.vi if words.vi == words.en else f"{words.vi} / {words.en}"
 
 
 def _format_arrival_time(rx: str) -> str:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.tools.auditing.chain import BilingualText, Explanation
+from services.tools.auditing.chain import BilingualText, Explanation, format_votes
 from services.tools.auditing.scoring import explain_standings
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
@@ -90,7 +90,7 @@ def _note_tie(
     steps = [
         (
             f"{data.ballot}: {among} cùng {votes} phiếu",
-            f"{data.ballot}: {among} each have {votes} votes",
+            f"{data.ballot}: {among} each have {format_votes(votes)}",
         )
     ]
     is_open = facts.last_of_type(b.TieLeftOpen, lambda event: event.ballot == data.ballot)

@@ -14,6 +14,7 @@ from typing import Annotated, Any, Final
 
 import typer
 
+from services.tools.language import Language, LanguageOption
 from services.tools.scenarios.progress import Progress
 from thidua.errors import ThiduaError
 from thidua.service.garbage_collection import collect_seldom
@@ -44,6 +45,7 @@ def demo(
             help="Dừng trước ngày (2020-03-10) hoặc dòng này, để tự làm tiếp / stop before this day or line and continue manually.",
         ),
     ] = None,
+    language: LanguageOption = None,
 ) -> None:
     """
     Chạy thử một năm thi đua trên máy này. / Play a year on this machine, with each service as a process.
@@ -51,10 +53,8 @@ def demo(
     The site stays available at http://127.0.0.1:PORT until Ctrl-C, unless --once is given. Stopping
     deletes the demo's folder, with its log and keys.
     """
-    progress = Progress(sys.stderr)
-    progress.print_message(
-        "Chuẩn bị một năm thi đua trên máy này / preparing a year on this machine"
-    )
+    progress = Progress(sys.stderr, language=language or Language.of_locale())
+    progress.say("Chuẩn bị một năm thi đua trên máy này / preparing a year on this machine")
     # Treat SIGTERM like Ctrl-C, so that the child processes are stopped too.
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     folder = Path(tempfile.mkdtemp(prefix="thidua-demo-"))
@@ -71,12 +71,12 @@ def demo(
     except ThiduaError as error:
         progress.print_message(f"{error}\n{error.diagnostics()}")
         if any(folder.glob("*.log")):
-            progress.print_message(f"Nhật ký các tiến trình / process logs: {folder}")
+            progress.say(f"Nhật ký các tiến trình / process logs: {folder}")
         else:
             shutil.rmtree(folder, ignore_errors=True)
         raise typer.Exit(1) from None
     except KeyboardInterrupt:
-        progress.print_message("Đã dừng theo yêu cầu / stopped as asked")
+        progress.say("Đã dừng theo yêu cầu / stopped as asked")
         shutil.rmtree(folder, ignore_errors=True)
         raise typer.Exit(130) from None
     shutil.rmtree(folder, ignore_errors=True)
@@ -111,40 +111,42 @@ def _run(
     from services.tools.scenarios.results import (  # noqa: PLC0415 - see above
         describe_next_lines,
         describe_next_steps,
-        print_outcome,
+        describe_outcome,
     )
     from services.tools.scenarios.sandbox import sandbox  # noqa: PLC0415 - see above
     from services.tools.scenarios.secret_ballots import with_secret_ballots  # noqa: PLC0415 - see above
     from services.tools.servers.installer import ensure_server  # noqa: PLC0415 - see above
 
-    scenario = with_judge_version(read_scenario(path), progress.print_message)
+    scenario = with_judge_version(read_scenario(path), progress.say)
     if secret:
         scenario = with_secret_ballots(scenario)
     year, remaining = (
         (scenario, ()) if until is None else split_scenario_at_day_or_line(scenario, until)
     )
     FORK_SERVER.fork_from_this_process()
-    binary = ensure_server(progress.print_message)
+    binary = ensure_server(progress.say)
     server = PrivateRedis(folder / "valkey", binary, users=folder / "redis_users.acl")
     with sandbox(
-        year, folder, port=port, say=progress.print_message, settings=ENVIRONMENT, server=server
+        year, folder, port=port, say=progress.say, settings=ENVIRONMENT, server=server
     ) as box:
         box.system.watch(lambda: box.play(progress.report_lines_played))
-        progress.print_message(
-            "Kiểm tra lại sổ và số liệu / checking the log and the figures once more"
-        )
+        progress.say("Kiểm tra lại sổ và số liệu / checking the log and the figures once more")
         outcome = box.system.watch(lambda: box.outcome(scenario.first_cycle))
+        language, next_steps = progress.language, ""
         if as_json:
             typer.echo(json.dumps(outcome, ensure_ascii=False, indent=1))
-        elif until is None:
-            print_outcome(outcome, year)
-        if remaining:
-            progress.print_message(describe_next_lines(remaining))
         if port is not None:
             stream_url = create_subscriber(server)
-            progress.print_message("Soạn các thư báo trong năm / writing the year's mails")
+            progress.say("Soạn các thư báo trong năm / writing the year's mails")
             start_preview(box)
-            typer.echo(describe_next_steps(box, folder, outcome, stream_url), err=True)
+            next_steps = describe_next_steps(box, folder, outcome, stream_url, language)
+        # No progress message follows, so that the outcome and the next steps share the last screen.
+        if not as_json and until is None:
+            typer.echo(f"\n{describe_outcome(outcome, year, language)}")
+        if remaining:
+            typer.echo(describe_next_lines(remaining, language), err=True)
+        if next_steps:
+            typer.echo(next_steps, err=True)
             with suppress(KeyboardInterrupt):
                 box.system.watch(threading.Event().wait)
     return outcome

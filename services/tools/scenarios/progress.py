@@ -6,6 +6,8 @@ import time
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final, TextIO
 
+from services.tools.language import Language
+
 if TYPE_CHECKING:
     from collections.abc import Callable
 
@@ -19,6 +21,7 @@ class Progress:
 
     to: TextIO
     now: Callable[[], float] = time.monotonic
+    language: Language = Language.EN
     _started: float = field(init=False)
     _last_printed: float = field(init=False)
     _line_is_open: bool = False
@@ -31,9 +34,13 @@ class Progress:
         self._write("\n" if self._line_is_open else "", text, "\n")
         self._line_is_open = False
 
+    def say(self, message: str) -> None:
+        """Print the chosen language's half of a message that has both."""
+        self.print_message(self.language.half_of(message))
+
     def report_lines_played(self, done: int, total: int, _what: str = "") -> None:
         """Report how many of the scenario's lines have been played, out of the total."""
-        text = f"Đang phát dòng / playing line {done}/{total}"
+        text = f"{self.language.choose('Đang phát dòng', 'playing line')} {done}/{total}"
         if self.to.isatty():
             self._write("\r", text, "")
             self._line_is_open = True

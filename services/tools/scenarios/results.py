@@ -8,9 +8,6 @@ from pathlib import Path
 from shutil import which
 from typing import TYPE_CHECKING, Any, Final
 
-from rich.console import Console
-from rich.table import Table
-
 from services.archive.store import PUBLIC
 from services.notifications.pages import PREVIEW_PATH
 from services.tools.operations.init import CHECKPOINT_KEY
@@ -18,15 +15,18 @@ from services.tools.runtime.forking import SOURCE_ROOT
 from services.tools.scenarios.practice import EVENT, create_practice_folder, latest_cycle
 from thidua.client.identity import read_key
 from thidua.clock import LOCAL
+from thidua.contracts import wire_names
+from thidua.contracts.units import RegulationIssuedV4, UnitRegisteredV2
 from thidua.tlog._key_fingerprint import key_fingerprint
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy, write_policy
-from thidua.words.codes import in_both
+from thidua.words.codes import WORDS
 from thidua.words.events import event_name
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
+    from services.tools.language import Language
     from services.tools.scenarios.format import Line, Scenario
     from services.tools.scenarios.sandbox import Sandbox
 
@@ -34,56 +34,59 @@ SHOWN: Final = 5
 """The number of upcoming scenario lines to show."""
 
 
-def print_outcome(outcome: dict[str, Any], year: Scenario) -> None:
-    """Print the year's results as tables, in Vietnamese and English, using the scenario's codes for units and awards."""
-    console = Console()
-    console.print(f"[bold]{year.setup.title}[/bold]   (THỬ NGHIỆM / SANDBOX)")
-    console.print(
-        f"Đơn vị đứng đầu năm tới / next chair: [bold]{outcome['chair']}[/bold]   "
-        f"Cấp phó / deputies: [bold]{', '.join(outcome['deputies'])}[/bold]   "
-        f"Chữ ký giao ước / signatures: {outcome['signatures']}"
+def describe_outcome(outcome: dict[str, Any], year: Scenario, language: Language) -> str:
+    """Describe the year's results in a few lines, with the names that the scenario gives to units and titles."""
+    t = language.choose
+    names = _names_in(year)
+
+    def named(*codes: str | None) -> str:
+        return ", ".join(names.get(code, code) for code in codes if code) or "–"
+
+    ranking = "; ".join(
+        f"{row['rank']}. {named(row['unit'])} {t(row['total'].replace('.', ','), row['total'])}"
+        for row in outcome["ranking"]
     )
-    ranking = Table("Hạng", "Đơn vị", "Tổng điểm", title="Xếp hạng / ranking")
-    for row in outcome["ranking"]:
-        ranking.add_row(str(row["rank"]), row["unit"], row["total"].replace(".", ","))
-    console.print(ranking)
-    if "classes" in outcome:
-        classes = Table("Đơn vị", "Mức", title="Xếp loại / classes")
-        for row in outcome["classes"]:
-            classes.add_row(row["unit"], row["class"])
-        console.print(classes)
-    ballots = Table(
-        "Nội dung",
-        "Hình thức",
-        "Phát/thu/hợp lệ",
-        "Phiếu thuận",
-        "Cần",
-        "Đạt",
-        title="Bỏ phiếu / ballots",
-    )
-    for ballot in outcome["ballots"]:
-        votes = ", ".join(f"{unit} {n}" for unit, n in ballot["votes"].items())
-        figures = f"{ballot['issued']}/{ballot['returned']}/{ballot['valid']}"
-        passed = ", ".join(ballot["passed"])
-        ballots.add_row(
-            in_both("office", ballot["subject"]),
-            in_both("mode", ballot["mode"]),
-            figures,
-            votes,
-            str(ballot["threshold"]),
-            passed,
-        )
-    console.print(ballots)
-    awards = Table("Đơn vị", "Khen thưởng", "Trạng thái", title="Khen thưởng / awards")
+    lines = [
+        f"{year.setup.title} ({t('THỬ NGHIỆM', 'SANDBOX')})",
+        f"{t('Xếp hạng', 'Ranking')}: {ranking or '–'}",
+    ]
+    groups: dict[str, list[str]] = {}
+    for row in outcome.get("classes", ()):
+        groups.setdefault(f"{t('Xếp loại', 'Class')} {row['class']}", []).append(row["unit"])
     for award in outcome["awards"]:
-        awards.add_row(award["unit"], award["award"], in_both("award state", award["state"]))
-    console.print(awards)
-    console.print(f"Tiền thưởng / reward: {outcome['reward_total']:,} đồng".replace(",", "."))
-    equal = "khớp / equal" if outcome["fingerprints_equal"] else "KHÔNG KHỚP / NOT EQUAL"
-    console.print(
-        f"{outcome['entries']} mục / entries, {outcome['recorded']} ghi nhận / recorded, "
-        f"{outcome['refused']} từ chối / refused; dựng lại từ nhật ký / rebuilt from the log: {equal}"
-    )
+        word = WORDS["award state"].get(award["state"])
+        state = t(word.vi, word.en) if word else award["state"]
+        groups.setdefault(f"{named(award['award'])} ({state.lower()})", []).append(award["unit"])
+    lines += [f"{label}: {named(*units)}" for label, units in groups.items()]
+    chair, deputies = named(outcome["chair"]), named(*outcome["deputies"])
+    reward, signatures = f"{outcome['reward_total']:,}", outcome["signatures"]
+    entries, refused = outcome["entries"], outcome["refused"]
+    is_equal = outcome["fingerprints_equal"]
+    lines += [
+        t(
+            f"Đứng đầu năm tới: {chair}; cấp phó: {deputies}",
+            f"Next year's chair: {chair}; deputies: {deputies}",
+        ),
+        t(
+            f"Chữ ký giao ước: {signatures}. Tiền thưởng: {reward.replace(',', '.')} đồng.",
+            f"Signatures of the pledge: {signatures}. Rewards: {reward} đồng.",
+        ),
+        t(
+            f"Sổ có {entries} mục, {refused} bị từ chối. Số liệu dựng lại từ sổ: {'khớp' if is_equal else 'KHÔNG KHỚP'}.",
+            f"The log has {entries} entries, {refused} refused. Figures rebuilt from it: {'equal' if is_equal else 'NOT EQUAL'}.",
+        ),
+    ]
+    return "\n".join(lines)
+
+
+def _names_in(year: Scenario) -> dict[str, str]:
+    names = {}
+    for line in year.lines:
+        if line.type in wire_names(UnitRegisteredV2):
+            names[line.data["unit"]] = line.data.get("short_vi") or line.data["name_vi"]
+        elif line.type in wire_names(RegulationIssuedV4):
+            names |= {title["code"]: title["name_vi"] for title in line.data.get("titles", ())}
+    return names
 
 
 def write_trust_policy(box: Sandbox, folder: Path) -> Path:
@@ -102,18 +105,18 @@ def _trusted_keys(box: Sandbox, folder: Path) -> Policy:
     return Policy(signer.public, root_spki=box.founding.root.verifying_key.spki)
 
 
-def describe_next_lines(remaining: Sequence[Line]) -> str:
+def describe_next_lines(remaining: Sequence[Line], language: Language) -> str:
     """Describe the scenario's next lines for a user who continues manually."""
     rows = [
         f"  {line.time.astimezone(LOCAL):%d/%m/%Y %H:%M}  {line.publisher:<8} "
-        f"{event_name(line.type, 'vi')} / {event_name(line.type, 'en')}"
+        f"{event_name(line.type, language.value)}"
         for line in remaining[:SHOWN]
     ]
-    return "\n".join(["Kịch bản kể tiếp / next in the scenario:", *rows])
+    return "\n".join([language.choose("Kịch bản kể tiếp:", "Next in the scenario:"), *rows])
 
 
 def describe_next_steps(
-    box: Sandbox, folder: Path, outcome: dict[str, Any], stream_url: str
+    box: Sandbox, folder: Path, outcome: dict[str, Any], stream_url: str, language: Language
 ) -> str:
     """Return the addresses and sample commands for exploring the running demo."""
     # `make demo` runs the virtual environment's executable, which is not on PATH.
@@ -129,29 +132,41 @@ def describe_next_steps(
     for second in outcome["ranking"][1:2]:
         result = ("ranking", box.scenario.first_cycle, second["unit"])
         explain = _command(program, "explain", archive, *result, "--policy", policy)
-    return f"""
-Mở bằng trình duyệt / open in a browser:  {box.site}
-  Bàn làm việc / the desk:                {box.site}/ban-lam-viec
-  Khen cá nhân, sổ mẫu / staff titles:    {box.site}/ban-lam-viec/{authority}/ca-nhan
-  Bỏ phiếu kín / voting page:             {box.site}/bo-phieu
-  Thư báo trong năm / the year's mails:   {box.site}{PREVIEW_PATH}
-  Khóa của từng bên / everybody's keys:   {folder / "keys"}  (LCA.pem, {authority}.pem, …)
-Cho phần mềm / for programs:              {box.site}
-  Gửi thử một sự kiện / try one event:    {send}
-Tự kiểm / audit:  {_command(program, "verify", archive, "--policy", policy)}
-  Mã nhận dạng sổ / key fingerprint:      {fingerprint}
-  Vì sao xếp thứ hai / why second:        {explain}
-
-Chạy chương trình mẫu ở cửa sổ khác / run the examples in another terminal:
-  Nộp báo cáo / submit a report:
-    {submit}
-  Nhận sự kiện / subscribe to events:
-    REDIS_URL={stream_url} {_example("subscriber.py")}
-  Chép, kiểm tra và phát lại sổ / copy, verify and replay the log:
-    {_example("audit_log.py", box.site, fingerprint, folder / "audit")}
-Khi dừng, thư mục này bị xóa cùng sổ và khóa / stopping deletes this folder, with its log and keys:
-  {folder}
-Ctrl-C để dừng / to stop."""
+    t = language.choose
+    steps = {
+        t("Mở bằng trình duyệt", "Open in a browser"): box.site,
+        t("  Cho phần mềm", "  For programs"): box.site,
+        t("  Bàn làm việc", "  The desk"): f"{box.site}/ban-lam-viec",
+        t(
+            "  Khen thưởng cá nhân", "  Staff titles"
+        ): f"{box.site}/ban-lam-viec/{authority}/ca-nhan",
+        t("  Thư báo trong năm", "  The year's mails"): f"{box.site}{PREVIEW_PATH}",
+        t("  Khóa của từng bên", "  Everybody's keys"): f"{folder / 'keys'}",
+        t("  Mã nhận dạng sổ", "  Key fingerprint"): fingerprint,
+    }
+    commands = {
+        t("Vì sao xếp thứ hai", "Why second"): explain,
+        t("Gửi thử một sự kiện", "Try one event"): send,
+        t("Nộp báo cáo", "Submit a report"): submit,
+        t(
+            "Nhận sự kiện", "Subscribe to events"
+        ): f"REDIS_URL={stream_url} {_example('subscriber.py')}",
+        t("Chép, kiểm tra và phát lại sổ", "Copy, verify and replay the log"): _example(
+            "audit_log.py", box.site, fingerprint, folder / "audit"
+        ),
+    }
+    return "\n".join(
+        [
+            "",
+            *(f"{label + ':':<23}{value}" for label, value in steps.items()),
+            t("Chạy ở cửa sổ khác:", "In another terminal:"),
+            *(f"  {label}: {command}" for label, command in commands.items()),
+            t(
+                f"Ctrl-C để dừng; khi đó thư mục này bị xóa cùng sổ và khóa: {folder}",
+                f"Ctrl-C to stop; stopping deletes this folder, with its log and keys: {folder}",
+            ),
+        ]
+    )
 
 
 def _example(name: str, *arguments: str | Path) -> str:

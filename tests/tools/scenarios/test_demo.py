@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import subprocess
 import sys
 from io import StringIO
@@ -85,3 +86,16 @@ def test_a_year_is_stopped_before_a_line_of_its_file() -> None:
 def test_where_a_year_cannot_be_stopped_its_days_and_lines_are_named(until: str) -> None:
     with pytest.raises(InvalidUntilOptionError, match="2020-01-02"):
         split_scenario_at_day_or_line(YEAR, until)
+
+
+def test_the_manual_stops_the_demo_before_the_first_signature_and_the_last_vote() -> None:
+    page = (SEED.parents[3] / "docs" / "publishing.md").read_text(encoding="utf-8")
+    pledge, vote = (
+        split_scenario_at_day_or_line(YEAR, line) for line in re.findall(r"--until (\d+)", page)
+    )
+    assert (pledge[0].lines[-1].type, pledge[1][0].publisher) == (
+        "thidua.pledges.pledge-drafted.v1",
+        "LCA",
+    )
+    voters = [line.publisher for line in vote[0].lines if line.data.get("ballot") == "phieu-3"]
+    assert set(voters) == {"CBG", "DBN", "HGI", "LCA", "LCH", "LSN"}

@@ -12,6 +12,7 @@ from services.reporting.database import open_engine
 from services.reporting.projector import Projector
 from services.tools.auditing.explaining import explain
 from services.tools.auditing.output import format_explanation
+from services.tools.language import Language
 from tests.audit.played import played, sealed
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
@@ -124,7 +125,7 @@ def test_an_explanation_says_what_is_open_and_then_who_decided(
         assert after.findings == []
         assert "hội nghị quyết định" in {why.vi for why in after.links[decided_at].why}
         assert f"the decision at entry {decided_at} chose TNN" in after.conclusion.en
-        told = format_explanation(after, held.checkpoint)
+        told = format_explanation(after, held.checkpoint, Language.EN)
         for text in (
             "LCI and TNN both have 97.0 points",
             "co-2: LCI, TNN each have 3 votes; their ranks in ranking version 1: LCI 2, TNN 2",
