@@ -34,7 +34,7 @@ from services.tools.auditing.ties import ballot_conclusion, tied_for_the_last_pl
 from services.tools.auditing.versions import explain_versions
 from thidua.audit.registered_keys import keys_of
 from thidua.clock import format_instant
-from thidua.contracts.ballots import OutcomeDecided
+from thidua.contracts.ballots import BallotVoided, OutcomeDecided
 from thidua.errors import RejectError
 from thidua.log.entry import read_entry
 from thidua.signing import VerifyingKey, parse_jws
@@ -163,6 +163,8 @@ def _set_ballot_conclusion(facts: CycleEvents, chain: Explanation, ballot: str) 
         )
     elif outcome is not None:
         chain.conclusion = ballot_conclusion(facts, outcome.data)
+    elif void := facts.last_of_type(BallotVoided, lambda data: data.ballot == ballot):
+        chain.concluded_by = void.position
 
 
 def _annotate_entries(

@@ -97,5 +97,5 @@ def test_the_manual_stops_the_demo_before_the_first_signature_and_the_last_vote(
         "thidua.pledges.pledge-drafted.v1",
         "LCA",
     )
-    voters = [line.publisher for line in vote[0].lines if line.data.get("ballot") == "phieu-3"]
-    assert set(voters) == {"CBG", "DBN", "HGI", "LCA", "LCH", "LSN"}
+    voters = [line.publisher for line in vote[0].lines if ".vote-cast." in line.type]
+    assert voters == ["CBG", "DBN", "HGI", "LCA", "LCH", "LSN"]

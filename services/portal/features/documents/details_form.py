@@ -42,12 +42,15 @@ def details_form(
             build_document(read, boxes, kind, cycle, about, asked)
             documents[kind.code, about] = _in_order(asked.blanks.values())
             if kind.code in CLUSTER_DOCUMENTS:
-                in_dossiers |= {key: one for key, one in asked.blanks.items() if one.assumed}
+                in_dossiers |= {key: one for key, one in asked.blanks.items() if one.is_shared}
     award_certificates(facts, "")
     certificates = _in_order(facts.details.blanks.values())
     notices = facts.unknown_issuer_notices(award.award for award in facts.awards)
     return DetailsForm(
-        documents, certificates, [*in_dossiers.values()], [notice.text for notice in notices]
+        documents,
+        certificates,
+        _in_order(in_dossiers.values()),
+        [notice.text for notice in notices],
     )
 
 

@@ -35,10 +35,13 @@ def test_a_paper_asks_once_and_another_year_takes_only_lasting_details(page, tmp
         word = ranking.get_by_role("button", name="Tải bản Word")
         signer, number = '[name="ghi/thu-truong/LCH"]', ranking.get_by_label("Số văn bản")
         expect(page.locator("#papers input:visible")).to_have_count(0)
-        expect(ranking.locator("summary")).to_contain_text("Còn thiếu 3 ô")
+        expect(ranking.locator("summary")).to_contain_text("Còn thiếu 5 ô")
 
         word.click()
-        expect(number).to_be_focused()
+        needed = ranking.locator("[data-needed]")
+        expect(needed.first).to_be_focused()
+        for field in needed.all():
+            field.fill("Đã ghi")
         number.fill("07")
         ranking.get_by_label("Ngày ký").fill("20/11/2020")
         ranking.locator(signer).fill(SIGNER)
@@ -65,15 +68,15 @@ def test_a_paper_asks_once_and_another_year_takes_only_lasting_details(page, tmp
         for given, told in (
             ([], "Không đọc được"),
             (content | {"authority": "SYT"}, "cơ quan chủ trì khác"),
-            (content | {"year": "2019"}, "(1 ô)"),
+            (content | {"year": "2019"}, "(3 ô)"),
         ):
             other.write_text(json.dumps(given))
             load(page, other, told)
         word.click()
         expect(number).to_have_value("")
         expect(ranking.locator(signer)).to_have_value(SIGNER)
-        expect(ranking.locator("[data-carried]:visible")).to_have_count(1)
+        expect(ranking.locator("[data-carried]:visible")).to_have_count(3)
 
-        load(page, saved, "đã nạp từ tệp: 3")
+        load(page, saved, "đã nạp từ tệp: 5")
         expect(number).to_have_value("07")
         expect(ranking.locator("[data-carried]:visible")).to_have_count(0)
