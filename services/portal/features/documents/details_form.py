@@ -35,7 +35,8 @@ def details_form(
     """Return the forms for a year's documents and certificates. Of the documents about a member, it has those of *unit*."""
     facts = DocumentData(read, cycle, YEAR, Formatter("vi", read, cycle), boxes)
     others = set(current_and_former_members(facts)) - {unit}
-    documents, in_dossiers = {}, {}
+    documents: dict[tuple[str, str], list[Blank]] = {}
+    in_dossiers: dict[str, Blank] = {}
     for kind, subjects in listed_documents(read, boxes, cycle):
         for about in (subject for subject in subjects if subject not in others):
             asked = Details()
