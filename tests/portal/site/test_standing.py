@@ -73,7 +73,7 @@ async def test_the_board_marks_a_winner_whose_flag_was_taken_back(
 ) -> None:
     events = (MINISTRY, given("LCH")), (MINISTRY, REVOKED)
     [page] = await told(tmp_path, visit, *events, under=("",), after=(spring, autumn, conference))
-    assert "Sở VHTTDL Lai Châu Đã thu hồi" in page
+    assert "; Đã thu hồi Sở VHTTDL Lai Châu" in page
 
 
 @pytest.mark.parametrize("closed", [False, True])
