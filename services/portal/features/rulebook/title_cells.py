@@ -94,7 +94,7 @@ class TitleCells:
     def table(self, year: YearEditor) -> Table:
         t = year.t
         note = t(
-            f"Ghi chức danh người ký (Chủ tịch Ủy ban nhân dân tỉnh …, Giám đốc Sở …), “{THE_AUTHORITY}” hoặc “Cụm thi đua”. "
+            f"Ghi chức danh người ký (ví dụ: Chủ tịch Ủy ban nhân dân tỉnh …), “{THE_AUTHORITY}” hoặc “Cụm thi đua”. "
             "Quyết định, bằng khen và tờ trình lập theo ô này. Xóa trống tên để bỏ một danh hiệu.",
             f"Enter the signer's office in Vietnamese, “{THE_AUTHORITY}” for the authority or “Cụm thi đua” for the cluster. "
             "Decisions, certificates and submissions follow it. Empty a name to remove its title.",
