@@ -56,15 +56,25 @@ class Statements:
             for key, name in self.names.items()
             if later.names.get(key, name) != name
         ]
-        for place in self.texts | later.texts:
+        first, second = self._comparable_with(later), later._comparable_with(self)
+        for place in first | second:
             topic, row = (_spell(part, self.names | later.names) for part in place)
-            for old, new in _pairs(self.texts.get(place, []), later.texts.get(place, [])):
+            for old, new in _pairs(first.get(place, []), second.get(place, [])):
                 before, after = _changed_clauses(old, new)
                 before, after = _spell(before, self.names), _spell(after, later.names)
                 if before != after:
                     was, now = (_BLANK.sub("(chưa ghi)", x) or _NOTHING for x in (before, after))
                     found.append(Difference(topic, row, was, now, _fills_blank(before, after)))
         return [*{(x.row and x.place, x.before, x.after): x for x in found}.values()]
+
+    def _comparable_with(self, other: Statements) -> dict[tuple[str, str], list[str]]:
+        """Return the texts with the names spelled out that *other* does not keep apart, such as that of a former member."""
+        names = {key: key if key in other.names else name for key, name in self.names.items()}
+        found: dict[tuple[str, str], list[str]] = {}
+        for (topic, row), texts in self.texts.items():
+            place = _spell(topic, names), _spell(row, names)
+            found.setdefault(place, []).extend(_spell(text, names) for text in texts)
+        return found
 
     def amended(self, before: Statements, after: Statements) -> Statements:
         """Return these statements as if they had always included the change from *before* to *after*."""

@@ -2,6 +2,7 @@
 
 import pytest
 
+from services.portal.core.documents.statements import Statements
 from services.tools.auditing.explaining import explain
 from tests.audit.played import sealed
 from tests.portal.features.workspace.office import CYCLE, day, new_cluster, scores, text_of
@@ -61,6 +62,14 @@ async def test_a_score_that_the_submission_does_not_print_outdates_only_the_minu
 
     await office.sign(NAME | {"to-trinh/ngay": day("29/11")})
     assert (await changes(office))["cluster-report"] == ["Trường Hoa Sen"], "it is the same file"
+
+
+def test_a_name_that_only_one_version_keeps_apart_is_no_change():
+    key = "\0Tên đơn vị\0DD\0"
+    member = Statements({("Danh sách", key): [f"khen {key}"]}, {key: "Đơn vị DD"})
+    former = Statements({("Danh sách", "Đơn vị DD"): ["khen Đơn vị DD"]})
+
+    assert member.differences(former) == former.differences(member) == []
 
 
 async def test_a_typing_error_outdates_the_filed_papers_but_gives_no_note(office):
