@@ -337,32 +337,29 @@ class Adjustment:
 
     def __init__(self, year: YearEditor, unit: str, row: AdjustmentRow, scored_on: Cell) -> None:
         t, key = year.t, f"{unit}/{row.name}"
-        self.item, self._row = {"unit": unit, "adjustment": row.name}, row
+        self.item = {"unit": unit, "adjustment": row.name}
         given = year.recorded.find(u.PointsAdjusted, **self.item)
-        given = given if given and given.data.kind == row.kind else None
-        claim = year.recorded.find(s.BonusClaimed, **self.item) if row.kind == "bonus" else None
+        claim = year.recorded.find(s.BonusClaimed, **self.item)
         own_lock, lock = year.lock(unit, claim), year.lock(OFFICER, given)
         # An officer cannot change a penalty that another gave its unit, so that stays the other's act.
-        giver = given.event.onbehalfof if given and row.kind == "minus" else None
+        giver = given.event.onbehalfof if given and given.data.kind == "minus" else None
         self._by = giver if giver and year.actor(OFFICER) == unit else OFFICER
         labels = {what: _label(year, unit, row.label, what) for what in (OWN, AGREED)}
-        self.given = year.cell(
-            f"{AGREED}/{key}",
-            "number",
-            labels[AGREED],
-            given and given.data.points,
-            lock,
-            version=given,
-        )
-        self.claim, self.evidence = Cell(), None
-        if row.kind == "bonus":
-            points = claim and claim.data.points
-            self.claim = year.cell(
-                f"{OWN}/{key}", "number", labels[OWN], points, own_lock, version=claim
-            )
-            if year.unit == unit or f"{_EVIDENCE}/{key}" in year.draft:
-                files = claim.data.evidence if claim else ()
-                self.evidence = _Evidence(year, unit, row.name, row.label, files, claim)
+
+        def points_cell(side: str, old: Version | None, lock: str) -> Cell:
+            # If the item changes between bonus and minus, its points go unless they are entered again.
+            is_left = old and getattr(old.data, "kind", "bonus") != row.kind
+            declare = year.leftover if is_left else year.cell
+            points = old and old.data.points
+            return declare(f"{side}/{key}", "number", labels[side], points, lock, version=old)
+
+        self.given = points_cell(AGREED, given, lock)
+        self._kind = given.data.kind if given and self.given.key not in year.draft else row.kind
+        self.claim = points_cell(OWN, claim, own_lock) if claim or row.kind == "bonus" else Cell()
+        self.evidence = None
+        if row.kind == "bonus" and (year.unit == unit or f"{_EVIDENCE}/{key}" in year.draft):
+            files = claim.data.evidence if claim else ()
+            self.evidence = _Evidence(year, unit, row.name, row.label, files, claim)
         first, why = claim or given, t("lý do", "reason")
         self.note = year.cell(
             f"ghi-chu/{key}",
@@ -417,7 +414,7 @@ class Adjustment:
         if given.value or (given.value is not None and claim.value):
             at = [given, self._given_reason, self._given_on]
             values = {
-                "kind": self._row.kind,
+                "kind": self._kind,
                 "points": given.value,
                 "reason": self._given_reason.value,
             }
@@ -428,6 +425,7 @@ class Adjustment:
                 self.item | values,
                 given.version,
                 self._given_on.value,
+                edition=self._kind,
             )
         elif note.is_changed and note.value and not claim.value:
             yield Fault(

@@ -109,3 +109,21 @@ def test_imported_points_that_their_item_does_not_allow_are_a_question():
     assert (values["cum-cham/TC/muc-tru-1"], values["cum-cham/XD/tru-nhap-thay"]) == (4, 3)
     [question] = questions(account)
     assert "không có mức 3 điểm" in question
+
+
+@pytest.mark.parametrize(("typed", "total"), [("", "96.0"), ("2", "94.0")])
+async def test_an_item_that_becomes_a_minus_item_keeps_no_bonus_even_if_signing_is_interrupted(
+    tmp_path, typed, total
+):
+    office = new_cluster(tmp_path)
+    await office.sign(RANKED | ITEMS | {"tu-cham/CC/muc-giai": "2", "cum-cham/CC/muc-giai": "2"})
+    events, resumed = await office.plan(
+        {"muc-diem/muc-giai/loai": "minus", "cum-cham/CC/muc-giai": typed}
+    )
+    types = [event["type"] for event in events]
+    office.send(events[: next(n for n, x in enumerate(types, 1) if "rulebook-adopted" in x)])
+
+    await office.sign(resumed)
+
+    rows = (await office.api("ranking"))["rows"]
+    assert [row["total"] for row in rows if row["unit"] == "CC"] == [total]
