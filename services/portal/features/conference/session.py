@@ -97,6 +97,14 @@ class Session:
         )
         self._attended = self.find(year, b.AttendanceRecorded)
         self.attendance = self._attendance_cells(year, state.members)
+        # The judge reads the signer's own list against the members on the day of signing.
+        is_own = not self._attended and year.actor(self.by) == year.request.code
+        today = ballots.YearEndState(year.ledger.folds["ballots"], year.cycle, year.request.now)
+        self._joined_since = [
+            year.formatter.name(unit)
+            for unit in today.members
+            if is_own and unit not in state.members
+        ]
         old = self._proceedings = self.find(year, b.ProceedingsRecorded)
         self.texts = {
             name: year.cell(
@@ -244,6 +252,12 @@ class Session:
             yield Fault(self.reason, message)
         listed = {x: cell for x, cell in self.attendance.items() if cell.value or not cell.is_copy}
         if self._attended or any(cell.value for cell in listed.values()):
+            if names := ", ".join(self._joined_since):
+                message = Word(
+                    f"{names} tham gia sau ngày họp, mà nội dung đơn vị tự ký thì mang ngày hôm nay. Hãy nhờ cơ quan chủ trì nhập hội nghị này.",
+                    f"{names} joined after this date, and what you sign yourself bears today's. Ask the authority to enter this conference.",
+                )
+                yield Fault(self.day, message)
             lists = {
                 status: [x for x, cell in listed.items() if (cell.value or "absent") == status]
                 for status in ("present", "remote", "absent")

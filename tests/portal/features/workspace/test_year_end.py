@@ -12,6 +12,7 @@ from tests.portal.features.workspace.office import (
     RANKED,
     SET_UP,
     UNITS,
+    cluster_events,
     day,
     new_cluster,
     scores,
@@ -263,3 +264,12 @@ async def test_the_corrections_page_leads_the_authority_to_the_tables(office, cl
 
     [link] = html.fromstring(page.text).xpath("//p[@class='next']/a")
     assert (link.text, link.get("href")) == (expected, f"{desk}/nam/{CYCLE}/diem")
+
+
+async def test_a_chair_is_told_who_can_enter_a_conference_that_precedes_a_new_member(office):
+    office.send(cluster_events(("FF",))[1:2])
+    await office.sign({"thanh-vien/+/don-vi": "FF", "thanh-vien/+/tu": day("10/12")})
+
+    assert "Đơn vị FF tham gia sau ngày họp" in await office.unit("AA").obstacles(MET)
+    await office.sign(DECIDED)
+    assert ("CC", "co-bo") in await proposals(office)
