@@ -38,7 +38,7 @@ _RESOURCES = (
 )
 _HISTORY = re.compile(
     r"hash|.*position|.*_at|version|ranking|ranking_a.*|event|ballot|previous|history|change_reason"
-    r"|reopened|outdated.*|versions|times|first|by"
+    r"|reopened|outdated.*|versions|times|first|by|kid"
 )
 """The fields that say how a result came into the log, and rightly differ after a correction."""
 _NAMES = ("about", "round", "title", "award", "office", "unit", "rule", "target", "milestone")
@@ -295,7 +295,15 @@ def _is_saved(typed, cells, signed):
         if column in {"ma", "don-vi"}:
             return any(key.split("/")[1] == typed.text for key in rows)
         return any(_holds(cell, typed) for key, cell in rows.items() if key.endswith(f"/{column}"))
-    return _holds(cells[typed.key], typed) if typed.key in cells else not typed.text
+    table, _, rest = typed.key.partition("/")
+    row = rest.partition("/")[0]
+    if any(key.startswith(f"{table}/+") and cell.text == row for key, cell in signed.items()):
+        # The row was removed and added again, and the new row is read back.
+        return True
+    if typed.key not in cells:
+        title = signed.get(f"danh-hieu/{row}/ten")
+        return not typed.text or (title is not None and not title.text)
+    return _holds(cells[typed.key], typed)
 
 
 def _holds(cell, typed):

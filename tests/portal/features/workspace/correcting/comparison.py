@@ -21,12 +21,15 @@ from tests.portal.features.workspace.correcting.finished_year import (
     file,
 )
 from tests.portal.support.open_desk import AUTHORITY
+from thidua.deciding._recording import CLASSES_REDATED_SINCE
 from thidua.deciding.judge_versions import NEWEST
 
 _CLOSING, _APPROVAL, _SUBMISSION = "diem/ngay-chot", "hoi-nghi/thong-qua", "to-trinh/tep"
-_ROLE = "giao-uoc/chuc-vu"
+_RECORDERS_OWN = ("giao-uoc/chuc-vu", f"ket-qua/{RECORDER}/")
+"""What the authority enters for a recorder, whose own acts would bear today's date."""
 _IMPORTS = {"quy-che/bang-diem": ("tieu-chi/", "muc-diem/"), "giao-uoc/chi-tieu": ("chi-tieu/",)}
 _PAPERS = {"approval", "minutes", "cluster-report"}
+_CLOSED_AFTER_APPROVAL = re.compile(f"{_APPROVAL}: [^|]*bước “tổng hợp xếp hạng”")
 _BEFORE_THE_VOTES = ("ranking.rows", "eligibility", "rulebook", "scores", "cell ")
 """What must be right even if a vote is marked."""
 _AFTER_THE_VOTES = (
@@ -109,7 +112,9 @@ class Trial:
             if version < EDITABLE_SINCE
             else ()
         )
-        """What a new rulebook has by default, and one of judge version 3 could not have."""
+        """What a new year has, and one that was begun under an older judge version could not have."""
+        if version < CLASSES_REDATED_SINCE:
+            self.lacks += ("cell xep-loai/ngay",)
         if version < EDITABLE_SINCE:
             model = Cluster(folder / "model")
             model.enter(
@@ -146,7 +151,7 @@ class Trial:
             return ("refused", []) if "refused" in wanted else ("dead end", [got["refused"]])
         marks = got["marks"]
         if "refused" in wanted:
-            if not marks and _only_a_loser_is_ineligible(wanted["refused"], got["view"]):
+            if not marks and self._needs_its_history(wanted["refused"], got["view"]):
                 return "not comparable", []
             return (
                 ("marked", []) if marks else ("different", [f"from the start: {wanted['refused']}"])
@@ -165,6 +170,17 @@ class Trial:
             f"a mark on what is the same: {mark}" for mark in marks if _is_same(mark, got, wanted)
         ]
         return ("different", wrong) if wrong else ("marked", [])
+
+    def _needs_its_history(self, refusal, view):
+        """Return whether the corrected year is one that is possible, but cannot be entered in one go."""
+        clerk = self.year.clerk.code
+        return (
+            _only_a_loser_is_ineligible(refusal, view)
+            # The chair signed the attendance before it knew of the new member.
+            or (clerk == CHAIR and "tham gia sau ngày họp" in refusal)
+            # A recorder cannot correct the closing. It closes reopened scoring again, which may follow the conference.
+            or (clerk == RECORDER and bool(_CLOSED_AFTER_APPROVAL.search(refusal)))
+        )
 
     def _from_the_start(self, values):
         try:
@@ -256,7 +272,8 @@ class _Correction:
         for_authority |= {
             k: v
             for k, v in typed.items()
-            if (k not in before and k.startswith(rows)) or (k, year.clerk.code) == (_ROLE, RECORDER)
+            if (k not in before and k.startswith(rows))
+            or (year.clerk.code == RECORDER and k.startswith(_RECORDERS_OWN))
         }
         for_clerk = {k: v for k, v in typed.items() if k not in for_authority}
         for office, part in ((year.authority, for_authority), (year.clerk, for_clerk)):
@@ -310,6 +327,9 @@ class _Correction:
             return {_CLOSING: closing.recorded} | draft
         if _APPROVAL in cells and not cells[_APPROVAL].value and self.values.get(_APPROVAL) != "":
             return draft | {_APPROVAL: "yes"}
+        submission = cells.get(_SUBMISSION)
+        if submission and "Hãy tải dự thảo mới" in submission.error:
+            return draft | self.new_file(_SUBMISSION)
         if (
             cells.get(_SUBMISSION)
             and cells[_SUBMISSION].recorded
