@@ -5,12 +5,14 @@ from urllib.parse import unquote
 import pytest
 from lxml import html
 
+from tests.clock import LAST_YEAR
 from tests.portal.features.workspace.office import (
     CYCLE,
     RANKED,
     SET_UP,
     day,
     new_cluster,
+    scores,
     text_of,
 )
 from tests.portal.features.workspace.test_year_end import DECIDED, FILE, YEAR
@@ -56,6 +58,33 @@ async def test_each_task_that_leads_to_a_tab_finds_its_cell(office):
             assert {name for name in names if code in name.split("/")} == set(names) != set()
             keys.update(names)
     assert keys >= {"tu-cham/CC/1", "tu-cham/CC/thuong-nhap-thay", "bao-cao/yearly/CC/tep"}
+
+
+async def test_a_members_task_page_in_the_second_school_year_holds_only_that_year(office):
+    year = LAST_YEAR - 1
+    first = CYCLE.replace(str(LAST_YEAR), str(year))
+    dates = {
+        "quy-che/ngay": day("15/9", year),
+        "han/yearly_report": day("15/5"),
+        "diem/ngay-chot": day("20/5"),
+    }
+    school = RANKED | dates | {"to-chuc/loai-nam": "school"}
+    await office.sign(school | scores("tu-cham", CC=(41, 31)), first)
+    await office.sign({"quy-che/ngay": day("5/9")})
+    member = office.unit("CC")
+    link = f"/ban-lam-viec/CC/den-viec/{CYCLE}/score-sheet-submitted"
+
+    response = await member.client.get(link, follow_redirects=True)
+    page = html.fromstring(response.text)
+
+    assert str(response.url).endswith(f"/nam/{CYCLE}/diem?viec=tu-cham")
+    [title] = texts(page, "//p[contains(@class, 'year-title')]")
+    assert title.endswith(f"năm học {LAST_YEAR}–{LAST_YEAR + 1}")
+    assert page.xpath("//input[@name='tu-cham/CC/1']")[0].get("value", "") == ""
+    await member.sign(scores("tu-cham", CC=(57, 38)))
+    for cycle, points in ((first, "41"), (CYCLE, "57")):
+        values = await member.values("diem?viec=tu-cham", cycle=cycle)
+        assert values["tu-cham/CC/1"] == points
 
 
 async def test_the_secretary_sees_self_score_columns_once_one_is_filled_or_on_request(office):

@@ -3,6 +3,7 @@
 import re
 
 import pytest
+from lxml import html
 
 from services.portal.core.workspace.draft import Change
 from services.tools.scenarios.format import read_scenario
@@ -282,6 +283,20 @@ async def test_an_outdated_vote_is_marked_wherever_its_result_stands(office):
     await office.sign({"quy-che/tan-thanh": "2/3"})
     assert text_of(await office.tab("hoi-nghi")).count("✓ Đạt") == len(names)
     assert await marks() == [0] * 5
+
+
+async def test_the_first_page_marks_an_officer_whose_election_is_outdated(tmp_path):
+    office = new_cluster(tmp_path)
+    await office.sign(YEAR | DECIDED | {"phieu/chair/0/co/DD": "3"})
+
+    async def chair():
+        page = html.fromstring((await office.client.get(f"/?nam={LAST_YEAR}")).text)
+        [line] = page.xpath("//dl[contains(@class, 'story')]//dd[contains(., 'Cụm trưởng')]")
+        return text_of(line.text_content())
+
+    assert await chair() == "Cụm trưởng: Đơn vị DD, được bầu"
+    await office.sign({"quy-che/tan-thanh": "4/5"})
+    assert (await chair()).startswith("Cụm trưởng: Đơn vị DD, được bầu Cần xem lại: ")
 
 
 @pytest.mark.parametrize(
