@@ -1,83 +1,114 @@
 """
-Take the pictures of the guide and the README, from two clusters of invented departments of which the second is late.
+Take the pictures of the guide, the tour and the README from the example year.
 
 Usage: ``python -m tests.portal.readme_screenshots``
 """
 
 from __future__ import annotations
 
-import json
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from playwright.sync_api import sync_playwright
 
 from services.portal.features.help.guide_files import PICTURES
-from services.tools.scenarios.format import parse_scenario
+from services.tools.scenarios.format import read_scenario
 from tests.conftest import SEED
-from tests.portal.screenshots import DESK, is_event, open_page
-from tests.portal.support.open_desk import OpenDesk
+from tests.portal.journeys.played_desk import PlayedDesk, Seated
+from tests.portal.screenshots import CYCLE, DESK, is_event, open_page
+from tests.portal.support.open_desk import AUTHORITY
 from tests.portal.support.table_files import rows_of, xlsx
 
 if TYPE_CHECKING:
-    from services.tools.scenarios.format import Scenario
+    from playwright.sync_api import Page
 
-_YEAR: Final = f"{DESK}/BTC-MAU/nam/BTC-MAU/CUM-2/2024"
-SCREENS: Final = {
-    "scores": (f"{_YEAR}/diem", 1366, 860),
-    "rules": (f"{_YEAR}/quy-che", 1100, 760),
-    "conference": (f"{_YEAR}/hoi-nghi", 1100, 760),
-    "documents": (f"{_YEAR}/van-ban", 1100, 1000),
-    "chair": (f"{DESK}/SOE", 1366, 1040),
-    "ministry": (f"{DESK}/BTC-MAU", 1366, 770),
-    "ranking": ("/nam/BTC-MAU/CUM-2/2024/xep-hang", 1366, 905),
-    "phone": (f"{DESK}/SOH", 360, 740),
+
+class Picture(NamedTuple):
+    """A page as the holder of *signer*'s key sees it; *summary* is typed into a report."""
+
+    signer: str
+    path: str
+    width: int
+    height: int
+    summary: str = ""
+
+
+_YEAR: Final = f"{DESK}/LCH/nam/{CYCLE}"
+_TASK: Final = f"{DESK}/LCA/nam/{CYCLE}/bao-cao?viec=nop-yearly"
+PICTURES_BEFORE: Final = {
+    ("LCA", "report-submitted", "2020-10"): {
+        "phone": Picture("LCA", _TASK, 360, 740, "Hoàn thành kế hoạch năm 2020"),
+        "phone-en": Picture("LCA", f"/en{_TASK}", 360, 740, "The plan for 2020 was met"),
+    },
+    ("SLA", "report-submitted", "2020-11"): {
+        "chair": Picture("LCH", f"{DESK}/LCH", 1280, 950),
+        "chair-en": Picture("LCH", f"/en{DESK}/LCH", 1200, 830),
+    },
+    ("LCH", "scoring-closed", "2020-11"): {
+        "scores": Picture("LCH", f"{_YEAR}/diem", 1366, 760),
+        "scores-en": Picture("LCH", f"/en{_YEAR}/diem", 1366, 760),
+    },
+    (AUTHORITY, "dossier-appraised", "2021-01"): {
+        "rules": Picture("LCH", f"{_YEAR}/quy-che", 1100, 760),
+        "conference": Picture("LCH", f"{_YEAR}/hoi-nghi", 1100, 760),
+        "documents": Picture("LCH", f"{_YEAR}/van-ban", 1100, 760),
+        "documents-en": Picture("LCH", f"/en{_YEAR}/van-ban", 1100, 660),
+        "ministry": Picture(AUTHORITY, f"{DESK}/{AUTHORITY}", 1200, 720),
+        "ranking": Picture("LCH", f"/nam/{CYCLE}/xep-hang", 1200, 715),
+    },
+    (AUTHORITY, "officer-recognised", "2021-03"): {
+        "results-en": Picture("LCH", "/en/", 1200, 885),
+    },
 }
-"""Each picture's page, width and height."""
+"""The pictures to take before a publisher's event of a type in a month."""
 _IMPORTED: Final = (
-    "Cụm | Đơn vị\nCụm số 4 | Sở Tài chính tỉnh L\n^ | Sở Tài chính tỉnh M\n^ | Sở Tài chính tỉnh N"
+    "Cụm | Đơn vị\nCụm Tây Nguyên | Sở VHTTDL Kon Tum\n^ | Sở VHTTDL Gia Lai\n^ | Sở VHTTDL Đắk Lắk"
 )
-_SECOND_CLUSTER: Final = {
-    "CUM-2": "CUM-3", "số 2": "số 3", "SOA": "SOE", "SOB": "SOG", "SOC": "SOH", "SOD": "SOK",
-    "tỉnh A": "tỉnh E", "tỉnh B": "tỉnh G", "tỉnh C": "tỉnh H", "tỉnh D": "tỉnh K",
-}  # fmt: skip
-_SILENT_FROM: Final = {"SOH": "2024-11-01", "SOK": "2024-07-01"}
-_STALLED_FROM: Final = "2024-11-15"
 
 
-def two_cluster_year() -> Scenario:
-    """Return the year of ``cum-so`` with a second cluster, which stalls because two units stop reporting."""
-    header, *texts = SEED.with_name("cum-so.jsonl").read_text().splitlines()
-    setup = json.loads(header)
-    setup["setup"]["publishers"] |= dict.fromkeys(("SOE", "SOG", "SOH", "SOK"), "ES256")
-    lines = [json.dumps(setup)]
-    for text in texts:
-        copy = text
-        for first, second in _SECOND_CLUSTER.items():
-            copy = copy.replace(first, second)
-        line = json.loads(copy)
-        is_sent = line["time"] < _SILENT_FROM.get(line["publisher"], _STALLED_FROM)
-        lines += [text, copy] if copy != text and is_sent else [text]
-    return parse_scenario("\n".join(lines))
+def show(desk: PlayedDesk, page: Page, picture: Picture) -> None:
+    """Unlock the signer's key and open the picture's page."""
+    page.set_viewport_size({"width": picture.width, "height": picture.height})
+    if picture.signer == AUTHORITY:
+        desk.sit_down(page)
+    else:
+        Seated(desk, page, picture.signer).sits_at(f"{DESK}/{picture.signer}")
+    # An earlier picture's draft would show in this one.
+    page.evaluate("localStorage.clear()")
+    page.goto(desk.url(picture.path), wait_until="networkidle")
+    if picture.summary:
+        page.get_by_role("textbox").fill(picture.summary)
+        page.get_by_role("checkbox").check()
+        page.locator("#sign:enabled").wait_for()
+        page.evaluate("document.activeElement.blur(); scrollTo(0, 0)")
+
+
+def play_until(desk: PlayedDesk, publisher: str, word: str, month: str) -> None:
+    """Play the year up to a publisher's event of a type in a month."""
+    desk.play_on(
+        lambda line: (
+            is_event(word)(line) and (line.publisher, f"{line.time:%Y-%m}") == (publisher, month)
+        )
+    )
 
 
 def main() -> None:
-    """Play the year until the dossiers wait for their appraisal, and save the pictures."""
+    """Play the example year and save the pictures on the way."""
     with (
         TemporaryDirectory() as data,
-        OpenDesk(Path(data), is_event("dossier-appraised"), two_cluster_year()) as desk,
         sync_playwright() as playwright,
+        PlayedDesk(Path(data), read_scenario(SEED), is_event("report-submitted")) as desk,
     ):
         page = open_page(playwright)
-        for name, (path, width, height) in SCREENS.items():
-            page.set_viewport_size({"width": width, "height": height})
-            page.goto(desk.url(path), wait_until="networkidle")
-            page.screenshot(path=PICTURES / f"{name}.png")
+        for moment, pictures in PICTURES_BEFORE.items():
+            play_until(desk, *moment)
+            for name, picture in pictures.items():
+                show(desk, page, picture)
+                page.screenshot(path=PICTURES / f"{name}.png")
         sheet = Path(data) / "danh-sach-don-vi.xlsx"
         sheet.write_bytes(xlsx(rows_of(_IMPORTED)))
-        page.set_viewport_size({"width": 1100, "height": 1000})
-        page.goto(desk.url(f"{DESK}/BTC-MAU/nhap/don-vi"), wait_until="networkidle")
+        show(desk, page, Picture(AUTHORITY, f"{DESK}/{AUTHORITY}/nhap/don-vi", 1100, 820))
         page.locator("#tep").set_input_files(sheet)
         page.locator("#tiep").wait_for()
         page.wait_for_load_state("networkidle")
