@@ -199,6 +199,12 @@ class Seated:
         ).inner_text()
         self.click(back)
 
+    def votes(self) -> None:
+        """Sign the vote with its one button, then go back to the conference."""
+        self.click("Ký và nộp", leaves=False)
+        expect(self.page.locator("#receipt li a")).to_be_visible()
+        self.click("Về hội nghị")
+
     @property
     def first(self) -> str:
         """The text of the first suggested action, after reloading the page."""

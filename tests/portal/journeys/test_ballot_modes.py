@@ -68,7 +68,7 @@ def by_call(desk: PlayedDesk, people: dict[str, Seated]) -> None:
         people[unit].click(people[unit].first)
         for nominee in chosen:
             people[unit].ticks(f"marks/{nominee}", "yes")
-        people[unit].signs()
+        people[unit].votes()
     desk.comes(MORNING + timedelta(minutes=20))
 
 

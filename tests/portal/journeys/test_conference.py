@@ -84,7 +84,7 @@ def test_a_deputy_named_that_morning_leads_a_conference_that_decides_a_tie(
                 one.click("Biểu quyết")
                 one.ticks("marks/TNN", "yes")
                 one.ticks("marks/LCI", "yes")
-                one.signs()
+                one.votes()
             assert "Mọi đơn vị có mặt đã bỏ phiếu" in other.stage
             hour += timedelta(minutes=10)
             desk.decides(u.ClockAdvanced(to=hour), desk.authority, hour)

@@ -281,7 +281,7 @@ def score_itself_on_a_phone(unit, link):
     expect(unit.page.locator("#receipt")).to_be_visible()
     unit.page.reload()
     expect(total).to_contain_text("365")
-    expect(unit.page.locator("#to-review")).to_be_disabled()
+    expect(unit.page.locator("#sign")).to_be_disabled()
 
 
 def assert_log_verifies(served):

@@ -102,7 +102,7 @@ def vote(desk: PlayedDesk, deputy: Seated, other: Seated, until: datetime) -> No
         one.click("Biểu quyết: Bằng khen")
         for nominee in ("SOA", "SOC"):
             one.ticks(f"marks/{nominee}", "yes")
-        one.signs()
+        one.votes()
     desk.comes(until)
     deputy.looks()
 

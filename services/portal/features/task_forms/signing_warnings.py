@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.portal.core.forms.form_parsing import PENDING_FILE_PREFIX, files_awaiting_upload
 from thidua.clock import local_day, parse_instant
+from thidua.contracts.ballots import VoteCast
 from thidua.contracts.organisation import UNSAID
 from thidua.contracts.units import CycleOpened, PeriodReportedV2, ReportSubmittedV3
 
@@ -61,8 +62,8 @@ def signing_warnings(
     """
     Yield the warnings to show before a user signs an event that is valid but may be a mistake.
 
-    The cases are a conference held early, a score protest that gains no points, an incomplete report and
-    missing files.
+    The cases are a conference held early, a score protest that gains no points, a blank vote, an incomplete
+    report and missing files.
     """
     if convened := context.get("convened"):
         starts = convened["resumes"] or convened["starts"]
@@ -75,6 +76,8 @@ def signing_warnings(
             "Điểm đề nghị không cao hơn điểm hiện nay", "No more than the points now"
         )
         yield f"{message} ({formatter.points(score.points)})."
+    if event.type == VoteCast.TYPE and set(event.data["marks"].values()) <= {"none"}:
+        yield formatter.t("Đây là phiếu trắng.", "This is a blank vote.")
     if event.type.split(".")[2] in _REPORTS:
         for name, translations in _CONTENT.items():
             if not event.data.get(name):

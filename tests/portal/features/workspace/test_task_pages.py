@@ -10,7 +10,6 @@ from services.tools.scenarios.format import read_scenario
 from tests.clock import LAST_YEAR
 from tests.conftest import THREE
 from tests.portal.features.workspace.office import ANSWERS, SET_UP, day, new_cluster
-from tests.portal.journeys.person import wait_for_outcome
 from tests.portal.journeys.played_desk import PlayedDesk, Seated
 from tests.portal.journeys.test_ballot_modes import first_ballot, opens
 from tests.portal.support.open_desk import AUTHORITY
@@ -67,7 +66,7 @@ def open_task(page, member, name):
 
 def sign(page, member):
     """Press the one button, and return the page of the receipt."""
-    expect(page.locator("#sign")).to_be_visible()
+    expect(page.locator("#sign")).to_be_enabled()
     assert_fits_and_is_accessible(page)
     page.locator("#sign").click()
     receipt = page.locator("#receipt li a").last
@@ -115,7 +114,7 @@ def test_the_pledge_its_results_and_the_self_score_each_take_one_page(page, memb
 def test_a_draft_with_changes_elsewhere_is_signed_only_after_the_full_review(page, member):
     open_task(page, member, "pledge-signed")
     page.get_by_role("checkbox").check()
-    expect(page.locator("#sign")).to_be_visible()
+    expect(page.locator("#sign")).to_be_enabled()
 
     page.goto(member.desk.url(f"/ban-lam-viec/CC/nam/{CYCLE}/bao-cao?viec=nop-yearly"))
     page.locator("body.ready").wait_for(state="attached")
@@ -128,7 +127,7 @@ def test_a_draft_with_changes_elsewhere_is_signed_only_after_the_full_review(pag
     assert_fits_and_is_accessible(page)
 
 
-def test_a_vote_takes_one_form(new_page, tmp_path):
+def test_a_vote_takes_one_button_unless_it_is_blank(new_page, tmp_path):
     with PlayedDesk(tmp_path, read_scenario(THREE), first_ballot) as desk:
         chair, voter = (Seated(desk, new_page(), unit) for unit in ("SOA", "SOB"))
         chair.sit_down()
@@ -137,13 +136,16 @@ def test_a_vote_takes_one_form(new_page, tmp_path):
         voter.sit_down()
 
         voter.click(voter.first)
+        voter.click("Ký và nộp")
+        expect(voter.page.locator("#tried")).to_contain_text("Đây là phiếu trắng")
+        assert_fits_and_is_accessible(voter.page)
+        follow(voter.page.get_by_role("button", name="Sửa lại"))
+        assert desk.recorded_data(b.VoteCast) == []
+
         for nominee in ("SOB", "SOC"):
             voter.ticks(f"marks/{nominee}", "yes")
-        assert_fits_and_is_accessible(voter.page)
-        follow(voter.page.get_by_role("button", name="Kiểm tra và xem lại"))
-        assert_fits_and_is_accessible(voter.page)
-        voter.page.locator("#sign").click()
-        wait_for_outcome(voter.page)
-        assert_fits_and_is_accessible(voter.page)
+        sign(voter.page, voter)
 
-        assert len(desk.recorded_data(b.VoteCast)) == 1
+        [vote] = desk.recorded_data(b.VoteCast)
+        assert vote.marks == {"SOA": "none", "SOB": "yes", "SOC": "yes"}
+        assert "vote-cast" not in voter.page.evaluate("Object.keys(localStorage).join()")
