@@ -183,7 +183,7 @@ class Table:
     A table whose header repeats on every page; its column widths total the 160 mm between the margins.
 
     If *has_total* is true, the last row is set in bold. If *is_introduced* is true, the text above already says
-    what the table contains, so the caption is not printed.
+    what the table contains, so the caption is not printed. *row_height* is the least height of a row, in millimetres.
     """
 
     shape: ClassVar[str] = "table"
@@ -192,6 +192,7 @@ class Table:
     rows: tuple[tuple[str, ...], ...]
     has_total: bool = False
     is_introduced: bool = False
+    row_height: int = 0
 
 
 @dataclass(frozen=True, slots=True)

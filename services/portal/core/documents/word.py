@@ -180,7 +180,8 @@ class _WordWriter:
         _set_last_row_property(grid, "w:tblHeader")
         for number, row in enumerate(table.rows or [("…",) * len(widths)], 1):
             is_total = table.has_total and number == len(table.rows)
-            cells = grid.add_row().cells
+            added = grid.add_row()
+            cells, added.height = added.cells, Mm(table.row_height) or None
             _set_last_row_property(grid, "w:cantSplit")
             for cell, column, text in zip(cells, table.columns, row, strict=True):
                 _add_formatted_text(cell.paragraphs[0], text, size=12, bold=is_total)

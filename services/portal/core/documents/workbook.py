@@ -9,7 +9,7 @@ from __future__ import annotations
 import io
 import re
 from decimal import Decimal
-from itertools import accumulate, zip_longest
+from itertools import accumulate, pairwise, zip_longest
 from typing import TYPE_CHECKING, Any, Final
 
 import xlsxwriter
@@ -135,9 +135,9 @@ class _SheetWriter:
                 self._write_paragraphs((label, *texts))
             case a.Table():
                 self._write_table(block)
-            case a.Signatures(places, recipients):
-                self._write_signatures(places)
-                self._write_recipients(recipients)
+            case a.Signatures():
+                self._write_signatures(block)
+                self._write_recipients(block.recipients)
 
     def _write_recipients(self, recipients: Sequence[str]) -> None:
         if recipients:
@@ -180,36 +180,39 @@ class _SheetWriter:
             (a.MOTTO, {"bold": True, "underline": 1, **one_line}),
         ]
         split = self._column_at(_LETTERHEAD_WIDTHS[0])
-        self._write_side_by_side(left, right, split)
+        self._write_side_by_side((left, right), [split])
         about = [] if head.about is None else [(f"V/v {head.about}", plain)]
         self._write_side_by_side(
-            [(head.number, {}), *about], [(head.place, {"italic": True, **one_line})], split
+            ([(head.number, {}), *about], [(head.place, {"italic": True, **one_line})]), [split]
         )
         self._end_row(_GAP)
 
-    def _write_signatures(self, places: Sequence[a.Signature]) -> None:
-        middle = self._column_at(sum(self._widths) // 2)
-        for first in range(0, len(places), 2):
+    def _write_signatures(self, block: a.Signatures) -> None:
+        width = sum(self._widths)
+        splits = {self._column_at(width * n // block.per_row) for n in range(1, block.per_row)}
+        count = len(splits) + 1
+        for first in range(0, len(block.places), count):
             self._end_row(_GAP)
-            pair = [_signature_lines(item) for item in places[first : first + 2]]
+            row = block.places[first : first + count]
+            # Blank lines keep the names level when one signer has more roles.
+            roles = max(len(one.roles) for one in row)
+            fields = [_signature_lines(one, roles) for one in row]
             # A single signature goes on the right, where the responsible official signs.
-            left, right = pair if len(pair) > 1 else ([], *pair)
-            self._write_side_by_side(left, right, middle)
+            self._write_side_by_side([*[()] * (count - len(row)), *fields], sorted(splits))
         self._end_row(_GAP)
 
     def _write_side_by_side(
-        self,
-        left: Sequence[tuple[str, dict[str, Any]]],
-        right: Sequence[tuple[str, dict[str, Any]]],
-        split: int,
+        self, blocks: Sequence[Sequence[tuple[str, dict[str, Any]]]], splits: Sequence[int]
     ) -> None:
-        """Write two blocks of lines side by side, the right one starting at column *split*."""
-        last = len(self._widths) - 1
-        for pair in zip_longest(left, right):
+        """Write blocks of lines side by side. Each after the first starts at its column in *splits*."""
+        spans = list(pairwise((0, *splits, len(self._widths))))
+        for lines in zip_longest(*blocks):
             heights = [
-                self._write_merged_cells(xml_safe(item[0]), first, end, align="center", **item[1])
-                for item, first, end in zip(pair, (0, split), (split - 1, last), strict=True)
-                if item is not None
+                self._write_merged_cells(
+                    xml_safe(line[0]), first, end - 1, align="center", **line[1]
+                )
+                for line, (first, end) in zip(lines, spans, strict=True)
+                if line is not None
             ]
             self._end_row(max(heights))
 
@@ -241,7 +244,7 @@ class _SheetWriter:
                 _estimate_text_height(text, width, 12)
                 for text, width in zip(row, self._widths, strict=True)
             )
-            self._end_row(max(heights))
+            self._end_row(max(*heights, table.row_height * 72 / 25.4))
         self._end_row(_GAP)
 
     def _write_cell(self, index: int, text: str, *, figures: bool) -> None:
@@ -288,9 +291,10 @@ class _SheetWriter:
         return self._book.add_format({**usual, **cell_format})
 
 
-def _signature_lines(signature: a.Signature) -> list[tuple[str, dict[str, Any]]]:
+def _signature_lines(signature: a.Signature, role_lines: int) -> list[tuple[str, dict[str, Any]]]:
+    blanks = ("",) * (role_lines - len(signature.roles))
     return [
-        *((role.upper(), {"bold": True}) for role in signature.roles),
+        *((role.upper(), {"bold": True}) for role in (*signature.roles, *blanks)),
         (signature.instruction, {"font_size": 12, "italic": True}),
         *(
             (name, {"valign": "bottom", "height": _SIGNATURE_HEIGHT})

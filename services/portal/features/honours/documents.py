@@ -49,6 +49,7 @@ if TYPE_CHECKING:
 _COUNCIL: Final = "Hội đồng Thi đua - Khen thưởng"
 _CLASSES: Final = list(WORDS["staff appraisal"])
 _NUMBER: Final = a.Column("TT", 12, figures=True)
+_HEIGHT_TO_SIGN: Final = 11
 _RECIPIENTS: Final = {"individual": "cá nhân", "division": "tập thể"}
 _ROMAN: Final = [tens + ones for tens in ("", "X", "XX") for ones in ("", "I", "II", "III", "IV", "V", "VI", "VII", "VIII", "IX")][1:]  # fmt: skip
 
@@ -110,6 +111,12 @@ def _lacks_data(row: Row, title: Honour) -> bool:
 
 def _counted(title: Honour, rows: Sequence[Row]) -> str:
     return f"{_award(title)} cho {len(rows):02} {_RECIPIENTS[title.recipient]}"
+
+
+def _recipients(awards: Sequence[tuple[Honour, list[Row]]]) -> str:
+    """Return the words for the kinds of recipient that *awards* have, collectives first."""
+    kinds = {title.recipient for title, _ in awards} or _RECIPIENTS.keys()
+    return ", ".join(_RECIPIENTS[kind] for kind in ("division", "individual") if kind in kinds)
 
 
 class Papers:
@@ -471,18 +478,19 @@ class Papers:
         number = self._decision_number
         yield self._letterhead(number, sitting.details.day)
         yield a.DRAFT_NOTICE
-        yield a.Title(
-            "QUYẾT ĐỊNH", f"Về việc tặng danh hiệu thi đua và khen thưởng năm {self._year}"
-        )
+        who, is_single = _recipients(self._own), len(self._own) == 1
+        what = _award(self._own[0][0]) if is_single else "danh hiệu thi đua và khen thưởng"
+        yield a.Title("QUYẾT ĐỊNH", f"Về việc tặng {what} năm {self._year}")
         yield from self._correction_note()
         yield a.Heading(self._head.in_full.upper(), centred=True)
         yield a.LegalBases((*self._bases(), powers), f"{_COUNCIL} {self._office}")
         yield a.Heading("QUYẾT ĐỊNH:", centred=True)
-        yield a.Paragraph(
-            f"Tặng các danh hiệu thi đua, hình thức khen thưởng cho các tập thể, cá nhân đã có thành tích trong năm {self._year} (có danh sách kèm theo):",
-            "Điều 1.",
-        )
-        yield a.BulletList(tuple(f"Tặng {_counted(title, rows)}" for title, rows in self._own))
+        merit = f"đã có thành tích trong năm {self._year} (có danh sách kèm theo)"
+        if is_single:
+            yield a.Paragraph(f"Tặng {_counted(*self._own[0])} {merit}.", "Điều 1.")
+        else:
+            yield a.Paragraph(f"Khen thưởng các {who} {merit}:", "Điều 1.")
+            yield a.BulletList(tuple(f"Tặng {_counted(title, rows)}" for title, rows in self._own))
         yield a.Paragraph(
             f"Tiền thưởng tính theo mức lương cơ sở {self._money(sitting.salary)} đồng, chi từ quỹ thi đua, khen thưởng của cơ quan:",
             "Điều 2.",
@@ -502,17 +510,18 @@ class Papers:
         less = f", trừ số tiền đã chi theo Quyết định số {others} ({display_number(deducted)} đồng)"
         is_known = is_whole and sitting.salary
         total = amount_with_words(sitting.total) if is_known else f"{self._money(0)} đồng"
+        highest = f"{who.capitalize()} đạt nhiều danh hiệu thi đua được nhận tiền thưởng của danh hiệu cao nhất{less * bool(deducted)}. "
         yield a.Paragraph(
-            f"Tập thể, cá nhân đạt nhiều danh hiệu thi đua được nhận tiền thưởng của danh hiệu cao nhất{less * bool(deducted)}. Tổng số tiền thưởng là {total}."
+            f"{highest if deducted or not is_single else ''}Tổng số tiền thưởng là {total}."
         )
         yield a.Paragraph(
-            "Quyết định này có hiệu lực kể từ ngày ký. Người đứng đầu các bộ phận có liên quan và các tập thể, cá nhân có tên tại Điều 1 chịu trách nhiệm thi hành Quyết định này./.",
+            f"Quyết định này có hiệu lực kể từ ngày ký. Người đứng đầu các bộ phận có liên quan và các {who} có tên tại Điều 1 chịu trách nhiệm thi hành Quyết định này./.",
             "Điều 3.",
         )
         yield from self._head_signs(self._roles, "Như Điều 3")
         yield from self._annex(
             "Quyết định",
-            f"Tập thể, cá nhân được khen thưởng năm {self._year}",
+            f"{who.capitalize()} được khen thưởng năm {self._year}",
             self._own,
             (number, sitting.details.day),
             has_grounds=False,
@@ -553,7 +562,7 @@ class Papers:
         yield from self._head_signs(roles_for_body(self._office, self._roles), "Như trên")
         yield from self._annex(
             "Tờ trình",
-            f"Tập thể, cá nhân đề nghị khen thưởng năm {self._year}",
+            f"{_recipients(self._upward).capitalize()} đề nghị khen thưởng năm {self._year}",
             self._upward,
             issued,
             has_grounds=True,
@@ -578,12 +587,12 @@ class Papers:
             )
             for number, (key, row) in enumerate(paid, 1)
         ]
-        widths = {"Tập thể, cá nhân": 36, "Đơn vị": 30, "Danh hiệu, khen thưởng": 36}
+        widths = {"Tập thể, cá nhân": 38, "Đơn vị": 26, "Danh hiệu, khen thưởng": 28}
         columns = (
             _NUMBER,
             *map(a.Column, widths, widths.values()),
             a.Column("Số tiền (đồng)", 26, figures=True),
-            a.Column("Ký nhận", 20),
+            a.Column("Ký nhận", 30),
         )
         yield self._letterhead("", self._details.day("ngay", "Ngày lập"))
         yield a.DRAFT_NOTICE
@@ -594,6 +603,7 @@ class Papers:
             columns,
             (*lines, ("", "Tổng cộng", "", "", display_number(sitting.total), "")),
             has_total=True,
+            row_height=_HEIGHT_TO_SIGN,
             is_introduced=True,
         )
         yield a.Paragraph(f"Bằng chữ: {amount_in_words(sitting.total)}.")

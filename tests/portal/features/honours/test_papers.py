@@ -1,6 +1,10 @@
 """The signer, number and assumed values of staff papers."""
 
+import io
 import re
+
+from docx import Document
+from openpyxl import load_workbook
 
 from tests.portal.features.honours.example import DETAILS, YEAR, to_xlsx, words_of, workbook
 
@@ -34,7 +38,7 @@ async def test_an_assumed_value_fills_its_field_and_is_marked(clerk):
     await clerk.open(to_xlsx(ONE_PERSON), DETAILS | {"qd/office": "Sở Y tế"})
     marked = dict(
         re.findall(
-            r'Điền sẵn(?:</span>)+\s*<input name="ghi/([^"]+)"[^>]*value="([^"]+)"', clerk.page
+            r'Điền sẵn(?:(?!<input|</label)[\s\S])*<input name="ghi/([^"]+)"[^>]*value="([^"]+)"', clerk.page
         )
     )
     assert (marked["chuc-vu/SVH"], marked["ky-hieu/SVH"]) == ("Giám đốc", "SVH")
@@ -55,3 +59,19 @@ async def test_the_reprint_of_a_corrected_decision_says_so(clerk):
     assert "đính chính chưa được ký" in words_of(await clerk.download("quyet-dinh.docx"))
     await clerk.sign()
     assert "đã được đính chính ngày" in words_of(await clerk.download("quyet-dinh.docx"))
+
+
+async def test_a_decision_speaks_only_of_the_awards_and_recipients_that_it_has(clerk):
+    await clerk.open(to_xlsx(ONE_PERSON), DETAILS)
+    text = words_of(await clerk.download("quyet-dinh.docx"))
+    assert f"Về việc tặng danh hiệu “Lao động tiên tiến” năm {YEAR}" in text
+    assert "cho 01 cá nhân đã có thành tích" in text
+    assert not re.search("tập thể|nhiều danh hiệu", text, re.IGNORECASE)
+
+
+async def test_the_payment_list_has_room_to_sign_and_its_signers_in_one_row(clerk):
+    await clerk.open(to_xlsx(ONE_PERSON), DETAILS | {"qd/office": "Sở Y tế"})
+    _, table, _ = Document(io.BytesIO(await clerk.download("chi-thuong.docx"))).tables
+    assert table.rows[1].height.mm > 10
+    sheet = load_workbook(io.BytesIO(await clerk.download("chi-thuong.xlsx"))).active
+    assert ["NGƯỜI LẬP", "KẾ TOÁN", "GIÁM ĐỐC"] in [[*filter(None, row)] for row in sheet.values]
