@@ -172,6 +172,9 @@ class _WordWriter:
         above: Any = self._word.paragraphs[-1].style
         if above.name != "Heading 1" and not table.is_introduced:
             self._word.add_paragraph(xml_safe(table.caption), "Caption")
+        elif not self._word.paragraphs[-1].text:
+            # The table would touch the rule below a title.
+            self._add_spacer_paragraph()
         widths = [Mm(each.width) for each in table.columns]
         grid: Any = self._create_table(1, widths, "Table Grid")
         for cell, column in zip(grid.rows[0].cells, table.columns, strict=True):

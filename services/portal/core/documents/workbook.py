@@ -30,8 +30,8 @@ _MARGINS: Final = {"left": 1.18, "right": 0.79, "top": 0.79, "bottom": 0.79}
 """The page margins in inches: 30 and 20 mm, as the decree requires."""
 _PIXELS_PER_MM: Final = 96 / 25.4
 _GAP: Final = 12
-_MAX_PAGE_HEIGHT: Final = 257 * 72 / 25.4 * 1.25
-"""The content height in points that fits on one A4 page when printed at 80 %."""
+_MAX_PAGE_HEIGHT: Final = 257 * 72 / 25.4 / 0.7
+"""The content height in points that fits on one A4 page when printed at 70 %."""
 _SIGNATURE_HEIGHT: Final = 55
 """The row height in points for a handwritten signature."""
 _RED: Final = "#8B1A1A"

@@ -50,6 +50,7 @@ _COUNCIL: Final = "Hội đồng Thi đua - Khen thưởng"
 _CLASSES: Final = list(WORDS["staff appraisal"])
 _NUMBER: Final = a.Column("TT", 12, figures=True)
 _HEIGHT_TO_SIGN: Final = 11
+_DIVISION_KINDS: Final = ("ban", "phòng", "tổ", "trung tâm")
 _RECIPIENTS: Final = {"individual": "cá nhân", "division": "tập thể"}
 _ROMAN: Final = [tens + ones for tens in ("", "X", "XX") for ones in ("", "I", "II", "III", "IV", "V", "VI", "VII", "VIII", "IX")][1:]  # fmt: skip
 
@@ -63,13 +64,21 @@ def _addressed(record: Record) -> str:
     return f"{ {'male': 'Ông ', 'female': 'Bà '}.get(record.sex, '') }{record.name}"
 
 
-def _position(record: Record) -> str:
+def _division(name: str, kind: str) -> str:
+    """Return a division's name after the word for its *kind*, unless it has such a word: "Toán" becomes "Tổ Toán"."""
+    words = (kind.casefold(), *_DIVISION_KINDS)
+    is_whole = not (name and kind) or any(name.casefold().startswith(f"{x} ") for x in words)
+    return name if is_whole else f"{kind} {name}"
+
+
+def _position(record: Record, kind: str = "") -> str:
     """Return the post and the division, without repeating the words that they share, as in "Chánh Văn phòng"."""
-    post, division = record.post.split(), record.division.split()
+    name = _division(record.division, kind)
+    post, division = record.post.split(), name.split()
     for count in range(min(len(post), len(division)), 0, -1):
         if " ".join(post[-count:]).casefold() == " ".join(division[:count]).casefold():
             return " ".join(post + division[count:])
-    return ", ".join(filter(None, (record.post, record.division)))
+    return ", ".join(filter(None, (record.post, name)))
 
 
 def _achievement(check: Check, record: Record, sitting: Sitting, names: Mapping[str, str]) -> str:
@@ -242,13 +251,22 @@ class Papers:
         usual = self._texts["superior"] or self._sitting.letterhead.parent
         return self._line("cap-tren/", "Cấp trên nhận tờ trình", usual)
 
+    @property
+    def _division_kind(self) -> str:
+        """The word that the staff list has only in its heading, such as "Tổ"."""
+        return self._line("bo-phan/", "Từ ghi trước tên bộ phận, ví dụ Tổ", empty="")
+
+    def _recipient(self, record: Record) -> str:
+        is_division = record.recipient == "division"
+        return _division(record.name, self._division_kind) if is_division else _addressed(record)
+
     def _named(self, record: Record) -> str:
         """Return a person's name, with the birth date or the office's staff code if a colleague has the same name and position."""
         is_shared = self._namesakes[record.name, _position(record)] > 1
         detail = (
             f"sinh {record.birth}" if record.birth else record.code and f"mã cán bộ {record.code}"
         ) * is_shared
-        return _addressed(record) + f" ({detail})" * bool(detail)
+        return self._recipient(record) + f" ({detail})" * bool(detail)
 
     def _list(
         self, title: Honour, rows: Sequence[Row], *more: tuple[a.Column, Callable[[Row], str]]
@@ -256,12 +274,15 @@ class Papers:
         """Return a numbered table of recipients, with *more* columns."""
         room = 148 - sum(column.width for column, _ in more)
         cells: list[tuple[a.Column, Callable[[Row], str]]] = [
-            (a.Column("Tập thể", room), lambda row: row.record.name)
+            (a.Column("Tập thể", room), lambda row: self._recipient(row.record))
         ]
         if title.recipient == "individual":
             cells = [
                 (a.Column("Họ và tên", room // 2), lambda row: self._named(row.record)),
-                (a.Column("Chức vụ, đơn vị", room - room // 2), lambda row: _position(row.record)),
+                (
+                    a.Column("Chức vụ, đơn vị", room - room // 2),
+                    lambda row: _position(row.record, self._division_kind),
+                ),
             ]
         cells += more
         lines = tuple(
@@ -291,6 +312,11 @@ class Papers:
     @property
     def _decision_number(self) -> str:
         return complete_number(self._texts["number"] or a.SHORT_BLANK, f"QĐ-{self._symbol}")
+
+    @property
+    def _other_decisions(self) -> str:
+        others = self._sitting.decisions.others(self._sitting.part)
+        return ", ".join(each.decision.decision for each in others)
 
     def _letterhead(self, number: str, day: date | None) -> a.Letterhead:
         usual = self._texts["parent"] or self._sitting.letterhead.parent
@@ -503,11 +529,8 @@ class Papers:
             )
         )
         is_whole = all(title.multiple is not None for title, _ in self._own)
-        others = ", ".join(
-            each.decision.decision for each in sitting.decisions.others(sitting.part)
-        )
         deducted = sum(sitting.deductions.values())
-        less = f", trừ số tiền đã chi theo Quyết định số {others} ({display_number(deducted)} đồng)"
+        less = f", trừ số tiền đã chi theo Quyết định số {self._other_decisions} ({display_number(deducted)} đồng)"
         is_known = is_whole and sitting.salary
         total = amount_with_words(sitting.total) if is_known else f"{self._money(0)} đồng"
         highest = f"{who.capitalize()} đạt nhiều danh hiệu thi đua được nhận tiền thưởng của danh hiệu cao nhất{less * bool(deducted)}. "
@@ -578,9 +601,9 @@ class Papers:
             (
                 str(number),
                 self._named(row.record),
-                row.record.division,
+                _division(row.record.division, self._division_kind),
                 "; ".join(t.name_vi for t in paid_titles(sitting.rules, row.granted))
-                + f" (đã trừ {display_number(sitting.deductions[key])} đồng chi theo quyết định khác)"
+                + f" (đã trừ {display_number(sitting.deductions[key])} đồng chi theo Quyết định số {self._other_decisions})"
                 * bool(sitting.deductions[key]),
                 display_number(sitting.rewards[key]),
                 "",
@@ -636,8 +659,10 @@ class Papers:
                 issuer=signer.issuer,
                 award=title.name_vi,
                 is_title=title.kind == "title",
-                recipient=_addressed(record),
-                belongs_to=", ".join(filter(None, (_position(record), decision.name_vi))),
+                recipient=self._recipient(record),
+                belongs_to=", ".join(
+                    filter(None, (_position(record, self._division_kind), decision.name_vi))
+                ),
                 achievement=achievement,
                 decision_number=decision.decision,
                 decided_on=decision.decided_on,

@@ -38,7 +38,8 @@ async def test_an_assumed_value_fills_its_field_and_is_marked(clerk):
     await clerk.open(to_xlsx(ONE_PERSON), DETAILS | {"qd/office": "Sở Y tế"})
     marked = dict(
         re.findall(
-            r'Điền sẵn(?:(?!<input|</label)[\s\S])*<input name="ghi/([^"]+)"[^>]*value="([^"]+)"', clerk.page
+            r'Điền sẵn(?:(?!<input|</label)[\s\S])*<input name="ghi/([^"]+)"[^>]*value="([^"]+)"',
+            clerk.page,
         )
     )
     assert (marked["chuc-vu/SVH"], marked["ky-hieu/SVH"]) == ("Giám đốc", "SVH")
@@ -46,6 +47,7 @@ async def test_an_assumed_value_fills_its_field_and_is_marked(clerk):
 
 async def test_no_certificate_is_promised_for_titles_that_have_none(clerk):
     await clerk.open(to_xlsx(ONE_PERSON), DETAILS)
+    assert "sẽ không có bằng, giấy để in" in clerk.page
     assert "In giấy khen" not in (await clerk.post("ky")).text
     await clerk.sign()
     assert "không có bằng, giấy để in" in clerk.page
@@ -75,3 +77,13 @@ async def test_the_payment_list_has_room_to_sign_and_its_signers_in_one_row(cler
     assert table.rows[1].height.mm > 10
     sheet = load_workbook(io.BytesIO(await clerk.download("chi-thuong.xlsx"))).active
     assert ["NGƯỜI LẬP", "KẾ TOÁN", "GIÁM ĐỐC"] in [[*filter(None, row)] for row in sheet.values]
+
+
+async def test_the_typed_word_for_a_division_precedes_the_names_that_lack_one(clerk):
+    rows = [["Zxq Văn A", "Toán", "Tốt"], ["Zxq Văn B", "Ban Giám hiệu", "Tốt"]]
+    await clerk.open(to_xlsx({"DS": [["Họ và tên", "Phòng", f"Xếp loại {YEAR}"], *rows]}), DETAILS)
+    for paper in ("quyet-dinh.docx", "chi-thuong.docx"):
+        assert "Tổ Toán" not in words_of(await clerk.download(paper))
+        text = words_of(await clerk.download(paper, **{"ghi/bo-phan/SVH": "Tổ"}))
+        assert "Tổ Toán" in text
+        assert "Tổ Ban" not in text

@@ -6,7 +6,7 @@
 
 const PREFIX = "ghi/";
 // Heads of offices, places and symbols outlast a year. Numbers, dates, amounts, texts and those who serve at one meeting do not.
-const LASTING = /^(thu-truong|chu-quan|dia-danh|ky-hieu|chuc-nang|chuc-vu|cap-tren|cap-tang|ten-khen-thuong)\//;
+const LASTING = /^(thu-truong|chu-quan|dia-danh|ky-hieu|chuc-nang|chuc-vu|bo-phan|cap-tren|cap-tang|ten-khen-thuong)\//;
 const { authority, year, ...words } = document.getElementById("details").dataset;
 const placeOf = (number) => `thidua/details/${authority}/${number}`;
 const only = (details, isKept) => Object.fromEntries(Object.entries(details).filter(([key]) => isKept(key)));
