@@ -20,7 +20,11 @@ class About:
     name: str
     """The Vietnamese name, as in “Sự kiện “ký giao ước” bị từ chối”."""
     vi: str
-    """The sentence on the timeline. ``{who}`` is the publisher, and any other placeholder is a field."""
+    """
+    The sentence on the timeline. ``{who}`` is the publisher, and any other placeholder is a field.
+
+    The timeline stores the fields that either sentence names. Adding or dropping one changes its fingerprint in released archives.
+    """
     en: str
     remedy: Remedy | NoRemedy | None = None
     """How a mistake is put right. Only an event that a service generates has none."""

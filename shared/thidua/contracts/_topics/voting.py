@@ -481,7 +481,7 @@ class CountSigned(EventData):
         return About(
             name="ký biên bản kiểm phiếu",
             vi="{who} ký biên bản kiểm phiếu {ballot}, lần kiểm {count}",
-            en="{who} signed count {count} of {ballot}",
+            en="{who} signed count {count} of {ballot} as board member {member}",
             remedy=Remedy(
                 key=("ballot", "count", "member"),
                 withdrawn_by=_BOARD,
@@ -508,7 +508,7 @@ class CountDisputed(EventData):
         return About(
             name="không ký biên bản kiểm phiếu",
             vi="{who} không ký biên bản kiểm phiếu {ballot}, lần kiểm {count}: {reason}",
-            en="{who} disputed count {count} of {ballot}: {reason}",
+            en="{who} disputed count {count} of {ballot} as board member {member}: {reason}",
             remedy=Remedy(
                 key=("ballot", "count", "member"),
                 correctable=True,
