@@ -639,6 +639,9 @@ class DocumentData:
         chair = self.officers.chair
         signer = self.signer(self.cluster_name)
         unit = [self.unit_full_name(chair)] if chair else []
+        if chair and len(signer.roles) == 1:
+            # The unit's seal is used, so the block names the signer's position there, as it does a deputy's.
+            unit = [self.unit_signer(chair).issuer]
         roles = (self.apply_cluster_terms("TM. Cụm thi đua"), *signer.roles, *unit)
         return signature_block(Signature(roles, name=signer.name), recipients=recipients)
 
