@@ -187,8 +187,9 @@ def outdated_results(read: ReadSnapshot, cycle: str) -> list[OutdatedResult]:
     if len(versions) > 1:
         since = versions[-1]["position"]
         found.extend(_approval_of_rankings(versions, "ranking", since, until=since))
-    for annulment in sorted(read.rows(annulments, cycle=cycle), key=lambda row: row["position"]):
-        found.extend(_results_outdated_by_annulment(results, annulment))
+    annulled = sorted(read.rows(annulments, cycle=cycle), key=lambda row: row["position"])
+    for annulment in annulled:
+        found.extend(_results_outdated_by_annulment(results, annulment, annulled))
     latest = {(result.kind, result.name, result.unit): result for result in found}
     return sorted(latest.values(), key=lambda result: (result.position, result.unit or ""))
 
@@ -376,7 +377,7 @@ def _quotas(read: ReadSnapshot, cycle: str) -> dict[str, tuple[int, int]]:
 
 
 def _results_outdated_by_annulment(
-    results: _CycleResults, annulment: Row
+    results: _CycleResults, annulment: Row, annulled: list[Row]
 ) -> Iterator[OutdatedResult]:
     since, decided_at, about = annulment["position"], annulment["decided_at"], annulment["about"]
     proposed = {(row["unit"], row["title"]) for row in results.proposals}
@@ -386,7 +387,8 @@ def _results_outdated_by_annulment(
         row["about"] == about
         and (about not in get_args(b.Office) or row["for_year"] == annulment["for_year"])
         and (row["decided_at"] or 0) > since
-        for row in results.ballots
+        # A consent that was itself annulled has left no other trace.
+        for row in (*results.ballots, *annulled)
     )
     if not repeated:
         if annulment["kind"] == b.BallotOpened.word():

@@ -4,7 +4,7 @@ import pytest
 from lxml import html
 
 from tests.portal.features.workspace.office import day, new_cluster, scores, text_of
-from tests.portal.features.workspace.test_year_end import DECIDED, YEAR
+from tests.portal.features.workspace.test_year_end import DECIDED, MET, YEAR
 
 
 @pytest.fixture
@@ -50,3 +50,13 @@ async def test_adding_a_removed_title_again_clears_its_marks(office):
     )
 
     assert await office.api("outdated") == []
+
+
+async def test_annulling_a_consent_does_not_bring_back_the_marks_of_an_earlier_one(tmp_path):
+    office, key = new_cluster(tmp_path), "thong-nhat/bang-khen-bo"
+    await office.sign(YEAR | {"khong-bo-phieu/bang-khen-bo": "yes"})
+    await office.sign(MET | {f"{key}/AA": "yes", f"{key}/BB": "yes"})
+    await office.sign({f"{key}/AA": ""})
+    await office.sign({f"{key}/BB": ""})
+
+    assert [mark["unit"] for mark in await office.api("outdated")] == ["BB"]
