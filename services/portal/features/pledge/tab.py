@@ -93,15 +93,17 @@ class _Pledge:
         usual = year.registry.organised(year.frame.cluster, year.frame.year).head_vi
         roles = [old.data.signer_role for unit, old in signed.items() if not year.lock(unit, old)]
         is_open = any(not cell.lock for cell in self.signatures.values())
-        self.role = year.cell(
+        self.role = year.copy(
             "giao-uoc/chuc-vu",
             "line",
             t("Chức vụ người ký", "Office of those who sign"),
-            mode(roles) if roles and mode(roles) != usual else None,
+            mode(roles) if roles else None,
             "" if is_open else next((cell.lock for cell in self.signatures.values()), ""),
-            placeholder=usual,
+            Cell(
+                label=t("Chức danh thủ trưởng các đơn vị", "What a member's head is called"),
+                value=usual,
+            ),
         )
-        role = Cell(label=self.role.label, value=self.role.value or usual)
         self.roles = {
             unit: year.copy(
                 f"chuc-vu-ky/{unit}",
@@ -109,7 +111,7 @@ class _Pledge:
                 f"{year.formatter.name(unit)}: {self.role.label}",
                 cell.version and cell.version.data.signer_role,
                 year.lock(unit, cell.version),
-                role,
+                self.role,
                 version=cell.version,
             )
             for unit, cell in self.signatures.items()

@@ -69,6 +69,7 @@ RARE = {
     "authority": [
         [{"lanh-dao/0": "BB", "lanh-dao/1": "AA"}, {"cum-cham/BB/tru-nhap-thay": "2"}],
         [{"cum-cham/CC/1.1": "20"}, {"diem/ngay-chot": day("5/12")}],
+        [{"giao-uoc/chuc-vu": ""}, {"to-chuc/head_vi": "Chủ tịch"}],
     ],
     "chair": [
         [{"quy-che/can-cu": "Quyết định số 21/QĐ-UBND"}],
