@@ -303,7 +303,10 @@ def _is_saved(typed, cells, signed):
     if typed.key not in cells:
         title = signed.get(f"danh-hieu/{row}/ten")
         return not typed.text or (title is not None and not title.text)
-    return _holds(cells[typed.key], typed)
+    # A chair's date of the scores is stored only in the claims, so it is theirs if they have their own.
+    claims = (cell for key, cell in signed.items() if key.startswith("ngay-de-nghi/") and cell.text)
+    sources = (typed, *claims) if typed.key == "diem/ngay-cham" else (typed,)
+    return any(_holds(cells[typed.key], source) for source in sources)
 
 
 def _holds(cell, typed):
