@@ -148,7 +148,8 @@ class Trial:
         )
         wanted = on_a_copy(self.empty, lambda: self._from_the_start(got["values"]))
         if "refused" in got:
-            return ("refused", []) if "refused" in wanted else ("dead end", [got["refused"]])
+            is_right = "refused" in wanted or _elects_a_former_member(got["refused"], got["values"])
+            return ("refused", []) if is_right else ("dead end", [got["refused"]])
         marks = got["marks"]
         if "refused" in wanted:
             if not marks and self._needs_its_history(wanted["refused"], got["view"]):
@@ -189,6 +190,14 @@ class Trial:
             return {"refused": str(refused)}
         self.empty.read_back()
         return {"view": self.empty.view()}
+
+
+def _elects_a_former_member(refusal, values):
+    """Return whether an election is refused for a nominee that leaves. A new year has no cell for its votes."""
+    found = re.fullmatch(
+        r"phieu/(?:chair|deputy)/\S+: [^|]* (\w+)” không phải là thành viên[^|]*", refusal
+    )
+    return bool(found and values.get(f"thanh-vien/{found[1]}/den"))
 
 
 def _only_a_loser_is_ineligible(refusal, view):
