@@ -158,7 +158,8 @@ def test_an_achievement_report_has_the_units_targets(read: ReadSnapshot) -> None
 
 
 def test_the_chair_of_the_day_signs(read: ReadSnapshot) -> None:
-    assert "CỤM TRƯỞNG\nSỞ VĂN HÓA, THỂ THAO VÀ DU LỊCH LAI CHÂU" in document(read, "to-trinh").text
+    signer = "CỤM TRƯỞNG\nGIÁM ĐỐC SỞ VĂN HÓA, THỂ THAO VÀ DU LỊCH LAI CHÂU"
+    assert signer in document(read, "to-trinh").text
     assert "DU LỊCH CAO BẰNG\n(ký" in document(read, "bao-cao-tong-ket").text
 
 
