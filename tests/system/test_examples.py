@@ -22,6 +22,7 @@ from thidua.testing.waiting import wait_until
 pytestmark = pytest.mark.system
 
 README = (Path(__file__).parents[2] / "README.md").read_text(encoding="utf-8")
+LIBRARY = PAGE.with_name("library.md").read_text(encoding="utf-8")
 ENVIRONMENT = os.environ | {
     "PATH": f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
 }
@@ -184,6 +185,17 @@ def test_the_readme_leads_an_auditor_to_the_explanation_of_second_place(demo):
     assert [command, "audit/archive", *result, "audit/policy.txt"] == explain.split()[1:]
     assert (Path(archive) / "checkpoint").exists()
     assert Path(policy).read_text() == Path(copy, "policy.txt").read_text()
+
+
+def test_the_program_of_the_library_page_verifies_a_copy_and_reads_its_events(demo):
+    audit = demo.after("copy, verify and replay the log")
+    copy = Path(shlex.split(audit)[-1])
+    if not (copy / "policy.txt").exists():
+        run(audit)
+    [program] = re.findall(r"```python\n(.*?)```", LIBRARY, re.DOTALL)
+    printed = run(shlex.join(["python", "-c", program]), copy)
+    assert "V15 holds" in printed
+    assert printed.endswith(f"{len(demo.feed('chair-elected'))} chairs were elected\n")
 
 
 def test_the_publishing_steps_work_in_the_units_folder(demo):

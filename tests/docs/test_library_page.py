@@ -1,0 +1,25 @@
+"""The library's reference page names only what exists."""
+
+import inspect
+import pkgutil
+import re
+
+import pytest
+
+from tests.docs.test_pages import ROOT, spans
+
+PAGE = ROOT / "docs" / "library.md"
+NAMED = [
+    found for span in spans(PAGE) if (found := re.fullmatch(r"(thidua\.[\w.]+)(?:\((.*)\))?", span))
+]
+
+
+@pytest.mark.parametrize(
+    "named", [one for one in NAMED if one[1] != "thidua.toml"], ids=lambda one: one[1]
+)
+def test_each_name_exists_with_the_arguments_shown_in_their_order(named):
+    value = pkgutil.resolve_name(named[1])
+    shown = named[2].split(", ") if named[2] else []
+    assert "._" not in named[1]
+    if shown:
+        assert [name for name in inspect.signature(value).parameters if name in shown] == shown
