@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import re
-from dataclasses import dataclass, field
 from datetime import time
 from decimal import Decimal
 from types import MappingProxyType
@@ -57,46 +56,37 @@ EXPECTED: Final[Mapping[Kind, Word]] = {
 """What to tell a user whose text is not of the cell's kind."""
 
 
-@dataclass(slots=True)
-class Cell:
+class Cell(NamedTuple):
     """
-    One value of a year. A cell without a ``key`` only shows its ``text``.
+    One value of a year. A cell without a ``key`` only displays its ``text``.
 
-    ``recorded`` is the text of the value in the log, and ``text`` that with the draft applied. ``value`` is
-    the parsed ``text``; it is ``None`` for a blank, and the recorded value if the text is invalid. ``lock``
-    says who can change the value, if the signer cannot. ``version`` is the event that recorded it.
-
-    A blank copy has the value of the cell whose label is ``source``. ``was`` is then the text of its value in
-    the log. ``is_apart`` says that the two differ there, and ``is_moved`` that the draft changes the source.
+    A cell is immutable, so planning and layout cannot change it. The editor holds its error, if it has one.
     """
 
     text: str = ""
+    """The text with the draft applied."""
     kind: Kind = "line"
     key: str = ""
     label: str = ""
     recorded: str = ""
     value: Any = None
-    options: Mapping[str, str] = field(default_factory=lambda: NO_OPTIONS)
+    """The parsed text. It is ``None`` for a blank, and the recorded value if the text is invalid."""
+    options: Mapping[str, str] = NO_OPTIONS
     placeholder: str = ""
     note: str = ""
     url: str = ""
     lock: str = ""
-    error: str = ""
-    refusal: str = ""
-    """The code of the refusal that *error* explains, if any."""
+    version: Version | None = None
     is_changed: bool = False
-    is_conflict: bool = False
-    is_unread: bool = False
-    """Whether the draft's text is not of the cell's kind."""
     is_assumed: bool = False
     """Whether its value, or the placeholder that stands for a blank, is neither the user's nor the log's."""
     is_wide_only: bool = False
-    version: Version | None = None
     is_copy: bool = False
-    is_apart: bool = False
-    is_moved: bool = False
+    """Whether it takes the value of another cell, its source, while it is blank. The other fields are for copies."""
     source: str = ""
     was: str = ""
+    is_apart: bool = False
+    is_moved: bool = False
 
     def show(self, text: str) -> str:
         """Return a text of this cell as a reader sees it."""
@@ -105,6 +95,15 @@ class Cell:
         if self.kind == "file" and text:
             return "📎"
         return self.options.get(text, "" if self.kind == "data" else text)
+
+
+class ErrorMessage(NamedTuple):
+    """Why a cell's value cannot be signed."""
+
+    text: str
+    refusal_code: str = ""
+    is_conflict: bool = False
+    is_unparsable: bool = False
 
 
 class Heading(NamedTuple):
@@ -136,8 +135,8 @@ class Table(NamedTuple):
     headings: Sequence[Sequence[Heading]] = ()
     note: str = ""
     links: Sequence[tuple[str, str]] = ()
-    by_unit: bool = False
-    """Whether the user can choose to see one unit's columns alone."""
+    unit_choice: str | None = None
+    """The selected option, if the user can choose whose columns to see."""
     download: str = ""
     """The name of its download. A new table needs one, because the others are numbered in their order."""
     is_folded: bool = False

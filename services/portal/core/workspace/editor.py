@@ -16,6 +16,7 @@ from services.portal.core.workspace.cells import (
     NO_OPTIONS,
     YES,
     Cell,
+    ErrorMessage,
     Kind,
     format_value,
     parse_value,
@@ -36,12 +37,13 @@ from thidua.deciding.registry import (
 )
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Callable, Iterable, Mapping, Sequence
     from datetime import date
 
     from services.portal.core.desk.request_context import DeskRequest
     from services.portal.core.ledger.ledger import LiveLedger
     from services.portal.core.workspace.draft import Draft
+    from services.portal.core.workspace.facts import Fact, Fault
     from services.portal.core.workspace.recorded import Version
     from thidua.contracts import EventData
     from thidua.contracts.units import RegulationIssuedV4
@@ -75,7 +77,7 @@ class YearEditor:
     ) -> None:
         self.request, self.cycle, self.draft = request, cycle, draft
         self.live = live
-        self.unit = unit
+        self.unit: Final = unit
         """The unit that the user chose to see alone."""
         self.formatter = request.formatter.for_cycle(cycle)
         self.recorded = RecordedYear(request.ledger, live, request.read, cycle)
@@ -85,7 +87,10 @@ class YearEditor:
         """Whether the draft is planned as one, so that no vote is annulled."""
         self.tab = ""
         """The tab that is being built."""
-        self.cells: dict[str, Cell] = {}
+        self.is_declaring = True
+        self._cells: dict[str, Cell] = {}
+        self.cells: Final[Mapping[str, Cell]] = self._cells
+        self._errors: dict[str, ErrorMessage] = {}
         self.tab_of: dict[str, str] = {}
         self.refused: list[EventData] = []
         """The events that the judges refused."""
@@ -99,6 +104,19 @@ class YearEditor:
         self.unedited.recorded = self.recorded
         self.unedited.is_typing_error = self.is_typing_error
         return self.unedited
+
+    def compute_facts(self, facts: Callable[[], Iterable[Fact | Fault]]) -> list[Fact | Fault]:
+        """Call a part's *facts* while this editor has no attributes, so that they cannot reach the ledger or the draft."""
+        attributes, self.__dict__ = self.__dict__, {}
+        try:
+            return list(facts())
+        except AttributeError as error:
+            if error.obj is not self:
+                raise
+            message = "Facts cannot use the editor. Read the value where the cells are declared."
+            raise RuntimeError(message) from error
+        finally:
+            self.__dict__ = attributes
 
     @property
     def is_editing(self) -> bool:
@@ -231,13 +249,14 @@ class YearEditor:
         default: str = "",
         placeholder: str = "",
         is_required: bool = False,
+        is_assumed: bool = False,
     ) -> Cell:
         """
         Return the cell *key*, whose value in the log is *recorded*, with the draft's change if there is one.
 
         A *suggested* value, such as last year's, counts as a change unless the draft has another. *default* is
-        the text that is recorded for a blank. The review marks both as assumed. With *is_required*, a recorded
-        value cannot be emptied.
+        the text that is recorded for a blank. The review marks both as assumed, as it does a cell that
+        *is_assumed*. With *is_required*, a recorded value cannot be emptied.
         """
         # A dumped event holds its numbers as text.
         recorded = Decimal(recorded) if kind == "number" and recorded is not None else recorded
@@ -245,16 +264,30 @@ class YearEditor:
         cell = Cell(
             text, kind, key, label, text, recorded, options, placeholder, lock=lock, version=version
         )
-        self.cells[key], self.tab_of[key] = cell, self.tab
+        self._errors.pop(key, None)
         change = self.draft.get(key)
         if change is None and suggested is not None and not lock and self.is_editing:
-            change, cell.is_assumed = Change(format_value(kind, suggested)), True
-        if change is not None and change.typed != text:
-            self._apply(cell, change)
+            change, is_assumed = Change(format_value(kind, suggested)), True
+        cell = self._with_change(cell, change)
         if is_required and cell.is_changed and not self.require(cell):
-            cell.value, cell.is_changed = recorded, False
+            cell = cell._replace(value=recorded, is_changed=False)
         if default and not cell.text:
-            cell.is_assumed = version is None or cell.is_changed
+            is_assumed = version is None or cell.is_changed
+        return self.declare(cell._replace(is_assumed=True) if is_assumed else cell)
+
+    def declare(self, cell: Cell) -> Cell:
+        """Add a cell to the year, in place of any with the same key."""
+        if not self.is_declaring:
+            raise RuntimeError(f"Layout cannot declare the cell {cell.key}.")
+        self._cells[cell.key], self.tab_of[cell.key] = cell, self.tab
+        return cell
+
+    def question(self, key: str, kind: Kind, label: str) -> Cell:
+        """Return a cell that the review asks for. It is on no tab."""
+        cell = self._with_change(Cell(kind=kind, key=key, label=label), self.draft.get(key))
+        if kind == "line" and cell.value and len(cell.value) not in ANSWER_LENGTH:
+            self.fail([cell], self.t("Hãy ghi từ 5 đến 300 ký tự.", "Enter 5 to 300 characters."))
+            return cell._replace(value=None)
         return cell
 
     def copy(
@@ -268,12 +301,14 @@ class YearEditor:
         *,
         version: Version | None = None,
         options: Mapping[str, str] = NO_OPTIONS,
+        warns_if_locked: bool = True,
     ) -> Cell:
         """
         Return the cell of a value that is copied from *source* unless somebody set it apart.
 
         While the two agree, the cell is blank and its ``value`` follows the source. A tab need not show it:
-        one that is set apart appears in a table of its own.
+        one that is set apart appears in a table of its own. The review warns if the source changes and the
+        signer cannot change the copy, unless *warns_if_locked* is false.
         """
         own, wanted = _identity(kind, recorded), _identity(kind, source.value)
         self._sources[key] = wanted
@@ -281,16 +316,23 @@ class YearEditor:
         is_recorded = recorded is not None or version is not None
         apart = None if own == before else recorded
         cell = self.cell(key, kind, label, apart, lock, version=version, options=options)
-        cell.is_copy, cell.source, cell.was = True, source.label, format_value(kind, recorded)
-        cell.is_apart = is_recorded and own != before
-        if cell.value is not None:
-            return cell
-        follows = not is_recorded or wanted != before or key in self.draft
-        cell.is_moved = is_recorded and follows and own != wanted and not cell.is_changed
-        cell.value = source.value if follows and not (lock and is_recorded) else recorded
-        cell.placeholder = cell.show(format_value(kind, cell.value))
-        cell.is_assumed = not is_recorded
-        return cell
+        cell = cell._replace(
+            is_copy=True,
+            source=source.label,
+            was=format_value(kind, recorded),
+            is_apart=is_recorded and own != before,
+        )
+        if cell.value is None:
+            follows = not is_recorded or wanted != before or key in self.draft
+            differs = is_recorded and follows and own != wanted and not cell.is_changed
+            value = source.value if follows and not (lock and is_recorded) else recorded
+            cell = cell._replace(
+                value=value,
+                placeholder=cell.show(format_value(kind, value)),
+                is_assumed=not is_recorded,
+                is_moved=differs and (warns_if_locked or not lock),
+            )
+        return self.declare(cell)
 
     def leftover(
         self, key: str, kind: Kind, label: str, recorded: Any, lock: str, version: Version | None
@@ -313,33 +355,34 @@ class YearEditor:
         )
         return self.cell(key, "day", label, old.day, own, version=old)
 
-    def _apply(self, cell: Cell, change: Change) -> None:
+    def _with_change(self, cell: Cell, change: Change | None) -> Cell:
+        """Return a cell with the draft's *change*. One that cannot be made gives it only the text, and an error."""
+        if change is None or change.typed == cell.recorded:
+            return cell
         try:
             value = parse_value(cell.kind, change.typed, cell.options)
         except ValueError:
-            cell.text, cell.error = change.typed, self.t(*EXPECTED[cell.kind][:2])
-            cell.is_unread = True
-            return
-        cell.text = format_value(cell.kind, value)
+            expected = self.t(*EXPECTED[cell.kind][:2])
+            self._errors[cell.key] = ErrorMessage(expected, is_unparsable=True)
+            return cell._replace(text=change.typed)
+        text = format_value(cell.kind, value)
         is_same_file = (
             cell.kind == "file" and value and cell.value and value.sha256 == cell.value.sha256
         )
-        if cell.text == cell.recorded or is_same_file:
-            cell.text = cell.recorded
-            return
+        if text == cell.recorded or is_same_file:
+            return cell
         if cell.lock:
-            cell.error = cell.lock
+            self._errors[cell.key] = ErrorMessage(cell.lock)
         elif change.seen not in {None, cell.recorded}:
             now = cell.show(cell.recorded) or self.t("để trống", "blank")
-            cell.is_conflict, cell.error = (
-                True,
-                self.t(
-                    f"Người khác vừa sửa ô này thành: {now}.",
-                    f"Somebody else has changed this to: {now}.",
-                ),
+            message = self.t(
+                f"Người khác vừa sửa ô này thành: {now}.",
+                f"Somebody else has changed this to: {now}.",
             )
+            self._errors[cell.key] = ErrorMessage(message, is_conflict=True)
         else:
-            cell.value, cell.is_changed = value, True
+            return cell._replace(text=text, value=value, is_changed=True)
+        return cell._replace(text=text)
 
     def act(
         self,
@@ -373,11 +416,8 @@ class YearEditor:
             version=version,
             suggested=is_implied or None,
         )
-        cell.value, cell.note = (
-            (day or self.today) if cell.value else None,
-            format_value("day", day),
-        )
-        return cell
+        value = (day or self.today) if cell.value else None
+        return self.declare(cell._replace(value=value, note=format_value("day", day)))
 
     def build(self, at: Sequence[Cell], kind: type[BaseModel], values: object) -> Any:
         """Return the event data with these *values*, or ``None`` after showing why they are invalid."""
@@ -403,9 +443,11 @@ class YearEditor:
             *(cell for cell in shown if cell.is_moved),
             *(shown or self.changes or [*self.cells.values()]),
         )
-        if not cell.error:
-            cell.error, cell.refusal = message, refusal
+        self._errors.setdefault(cell.key, ErrorMessage(message, refusal))
         return False
+
+    def error_of(self, cell: Cell) -> ErrorMessage | None:
+        return self._errors.get(cell.key)
 
     def stays_unchanged(self, cell: Cell) -> str:
         """Return the warning about a locked value that the draft would otherwise change."""
@@ -414,8 +456,9 @@ class YearEditor:
     def require(self, *cells: Cell) -> bool:
         """Mark the blank ones among *cells* as missing, and return whether all have a value."""
         for cell in cells:
-            if cell.value is None:
-                cell.error = cell.error or self.t("Cần điền ô này.", "This has to be filled in.")
+            if cell.key and cell.value is None:
+                message = self.t("Cần điền ô này.", "This has to be filled in.")
+                self._errors.setdefault(cell.key, ErrorMessage(message))
         return all(cell.value is not None for cell in cells)
 
     def has_records(self, tab: str) -> bool:
@@ -433,7 +476,7 @@ class YearEditor:
 
     @property
     def errors(self) -> list[Cell]:
-        return [cell for cell in self.cells.values() if cell.error]
+        return [cell for key, cell in self.cells.items() if key in self._errors]
 
     @property
     def leftovers(self) -> dict[str, str]:

@@ -15,7 +15,7 @@ from pydantic_core import to_json
 from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.workspace.cells import YES, format_value
 from services.portal.core.workspace.draft import Change, Draft
-from services.portal.core.workspace.editor import ANSWER_LENGTH, AUTHORITY, OFFICER, UNFINISHED
+from services.portal.core.workspace.editor import AUTHORITY, OFFICER, UNFINISHED
 from services.portal.core.workspace.facts import Answer, Fact, Fault
 from thidua.contracts import Scope, service_of
 from thidua.contracts import ballots as b
@@ -341,13 +341,8 @@ class Planner:
 
     def _ask(self, key: str, kind: Kind, label: str) -> Any:
         """Make the review ask a question, and return its answer so far."""
-        year = self.year
         if key not in self.questions:
-            question = self.questions[key] = year.cell(key, kind, label, None, "")
-            del year.cells[key]
-            if kind == "line" and question.value and len(question.value) not in ANSWER_LENGTH:
-                question.value = None
-                question.error = year.t("Hãy ghi từ 5 đến 300 ký tự.", "Enter 5 to 300 characters.")
+            self.questions[key] = self.year.question(key, kind, label)
         return self.questions[key].value
 
     def _answer(self, answer: Answer) -> str:

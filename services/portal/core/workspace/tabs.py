@@ -13,6 +13,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.workspace.editor import YearEditor
     from services.portal.core.workspace.facts import Fact, Fault
+    from thidua.words.terms import Terms
 
 
 class Link(NamedTuple):
@@ -28,17 +29,20 @@ class Part(NamedTuple):
     """
     Facts that are planned together, and the tables that show their cells. *name* is unique within the tab.
 
-    *facts* come from a function of the cells alone. *tables* and *notes* are called once everything is
-    planned, and a tab's tables appear in the order of their *place*. *pages* show the signer's own cells
-    alone, by the name of the task; the first table's title is the page's.
+    *facts* is a function of cells and plain values; the editor is unavailable while it runs. *tables*, *notes*
+    and *pages* are the layout, which is called once everything is planned. A tab's tables appear in the order
+    of their *place*. *pages* show the signer's own cells alone, by the name of the task; the first table's
+    title is the page's.
     """
 
     name: str = ""
-    facts: Iterable[Fact | Fault] = ()
+    facts: Callable[[], Iterable[Fact | Fault]] = tuple
     tables: Callable[[], Iterable[Table]] = tuple
     notes: Callable[[], Iterable[Note]] = tuple
     place: int = 0
     pages: Mapping[str, Callable[[], list[Table]]] = MappingProxyType({})
+    terms: Terms | None = None
+    """The cluster's terms for the later parts and the page. The read models know them only once they are signed."""
 
 
 class Tab(NamedTuple):
@@ -88,12 +92,14 @@ def plan_year(
     is_set_up = year.frame.opened and year.regulation is not None
     if shown is not None and not year.draft and (is_set_up or not year.is_authority):
         return PlannedYear(year, planner, [*_parts(year, [x for x in tabs if x.slug == shown])])
+    unedited = year.start_editing()
     recorded = {
-        (slug, part.name): list(part.facts) for slug, part in _parts(year.start_editing(), tabs)
+        (slug, part.name): unedited.compute_facts(part.facts)
+        for slug, part in _parts(unedited, tabs)
     }
     parts = []
     for slug, part in _parts(year, tabs):
-        planner.plan(recorded.get((slug, part.name), []), list(part.facts))
+        planner.plan(recorded.get((slug, part.name), []), year.compute_facts(part.facts))
         parts.append((slug, part))
     planner.check_dates()
     return PlannedYear(year, planner, parts)
@@ -102,7 +108,11 @@ def plan_year(
 def _parts(year: YearEditor, tabs: Sequence[Tab]) -> Iterator[tuple[str, Part]]:
     for tab in tabs:
         year.tab = tab.slug
-        yield from ((tab.slug, part) for part in tab.parts(year))
+        for part in tab.parts(year):
+            if part.terms is not None:
+                year.formatter.terms = part.terms
+            yield tab.slug, part
+    year.is_declaring = False
 
 
 def _values_set_apart(year: YearEditor, slug: str, tables: Sequence[Table]) -> Iterator[Table]:
@@ -115,7 +125,9 @@ def _values_set_apart(year: YearEditor, slug: str, tables: Sequence[Table]) -> I
             hint=cell.source and f"{t('Để trống', 'If blank')}: {cell.source}",
         )
         for key, cell in year.cells.items()
-        if cell.is_copy and (cell.is_apart or key in year.draft or cell.error) and not cell.lock
+        if cell.is_copy
+        and (cell.is_apart or key in year.draft or year.error_of(cell))
+        and not cell.lock
         if year.tab_of[key] == slug and key not in placed
     ]
     if rows:

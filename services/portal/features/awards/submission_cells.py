@@ -191,8 +191,8 @@ class Dossier:
             submission.file if is_copied else Cell(),
         )
         label = f"{name}: {t('ngày gửi hồ sơ', 'dossier sent on')}"
-        self.day = year.date_of(f"{key}/ngay", label, unit, old, submission.day)
-        self.day.lock = self.day.lock or lock
+        day = year.date_of(f"{key}/ngay", label, unit, old, submission.day)
+        self.day = year.declare(day._replace(lock=day.lock or lock))
 
     def _recorded_file(self, kind: str) -> object:
         return stored_file(self._documents[kind].sha256 if kind in self._documents else None)

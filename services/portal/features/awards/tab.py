@@ -127,24 +127,24 @@ def _parts(year: YearEditor) -> Iterator[Part]:
         yield Part(tables=lambda: [Table(t("Đề nghị khen thưởng", "Proposals"), [], note=note)])
         return
     submission, conference = Submission(year, state), state.conference
-    cells = [submission.file, submission.day]
+    minutes_cells = []
     if conference is not None and conference.presiding is not None:
         # The unit that presided may have left the cluster since.
         then = _state(year, submission.day.value or state.opened_on(conference))
         minutes = Minutes(year, state, then.conference or conference, submission)
-        cells.append(minutes.file)
-        yield Part("minutes", minutes.facts())
+        minutes_cells.append(minutes.file)
+        yield Part("minutes", minutes.facts)
     yield Part(
-        "submission", submission.facts(), lambda: [_submission_table(year, submission, cells)]
+        "submission", submission.facts, lambda: [_submission_table(year, submission, minutes_cells)]
     )
     units = dict.fromkeys((*state.proposals, *state.units_with_dossier))
     dossiers = {unit: Dossier(year, state, unit, submission) for unit in units}
-    yield from (Part(f"dossier {unit}", dossier.facts()) for unit, dossier in dossiers.items())
+    yield from (Part(f"dossier {unit}", dossier.facts) for unit, dossier in dossiers.items())
     proposed = [(unit, title) for unit, titles in state.proposals.items() for title in titles]
     decided = ((old.data.unit, old.data.award) for old in year.recorded.all(b.AwardDecidedV2))
     awards = dict.fromkeys((*proposed, *(award for award in decided if award in state.awards)))
     decisions = {award: _Decision(year, state, *award) for award in awards}
-    yield from (Part(f"decision {award}", one.facts()) for award, one in decisions.items())
+    yield from (Part(f"decision {award}", one.facts) for award, one in decisions.items())
     yield Part(
         tables=lambda: [_dossier_table(year, dossiers), _decision_table(year, decisions)],
         notes=partial(_overtaken_proposals, year),
@@ -169,13 +169,14 @@ def _overtaken_proposals(year: YearEditor) -> Iterator[str]:
                 )
 
 
-def _submission_table(year: YearEditor, submission: Submission, cells: list[Cell]) -> Table:
-    t = year.t
+def _submission_table(year: YearEditor, submission: Submission, minutes: list[Cell]) -> Table:
+    t, file = year.t, submission.file
     if is_outdated(year, "cluster-report"):
-        submission.file.note = t(
+        warning = t(
             "Nội dung tờ trình đã thay đổi sau khi gửi. Đính kèm tờ trình mới tại đây và ký thì hết cảnh báo.",
             "What this submission states has changed. Attach the new submission here and sign to clear the warning.",
         )
+        file = file._replace(note=warning)
     is_drafted = _state(year.unedited).proposals
     link = (
         t("Tải dự thảo tờ trình (Word)", "Download the draft submission (Word)"),
@@ -189,7 +190,7 @@ def _submission_table(year: YearEditor, submission: Submission, cells: list[Cell
     )
     return fields(
         t("Tờ trình của Cụm", "The cluster's submission"),
-        *cells,
+        *(file, submission.day, *minutes),
         note="" if is_drafted or not _state(year).proposals else note,
         links=[link] if is_drafted else [],
     )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import TYPE_CHECKING, Final
 
 from services.ballots import queries as ballots
@@ -76,31 +77,29 @@ def _parts(year: YearEditor) -> Iterator[Part]:
     if year.frame.rulebook is None:
         return
     session = Session(year)
-    yield Part("convening", session.convening())
+    yield Part("convening", session.convening)
     if session.day.value is None:
         yield Part(tables=lambda: [_undated_table(year, session)])
         return
     ranking, votes = session.state(year).ranking, Votes(year, session)
     approval = ranking and _Approval(year, session, ranking.version)
     approved = approval.cell if approval else None
-    is_convened = not (session.day.error or session.place.error)
+    is_convened = not (year.error_of(session.day) or year.error_of(session.place))
     yield Part(
         "meeting",
-        session.meeting(approved) if is_convened or session.opened else (),
+        partial(session.meeting, approved) if is_convened or session.opened else tuple,
         lambda: [_general_table(year, session, approved), _attendance_table(year, session)],
         lambda: _notes(year, session, approved),
     )
-    yield Part("held votes", votes.held_facts(), notes=lambda: votes.warnings(year))
+    yield Part("held votes", votes.held_facts, notes=lambda: votes.warnings(year))
     if approval:
-        facts = approval.facts(has_title_votes=votes.has_title_votes)
+        facts = partial(approval.facts, has_title_votes=votes.has_title_votes)
         yield Part(f"approval {approval.ranking}", facts)
     yield from votes.parts(year)
     title = year.t("Thảo luận và kết luận", "Discussion and conclusions")
-    yield Part(
-        "proceedings", session.proceedings(), lambda: [fields(title, *session.texts.values())]
-    )
+    yield Part("proceedings", session.proceedings, lambda: [fields(title, *session.texts.values())])
     if not year.errors:
-        yield Part("closing", session.closing())
+        yield Part("closing", session.closing)
 
 
 def _minutes(year: YearEditor, session: Session) -> Link:

@@ -82,6 +82,7 @@ class Count:
         self._as_listed = year.formatter.sort_as_listed(self.marks)
         if old or self.is_filled:
             self._add_details(year)
+        self._is_invalid = any(map(year.error_of, self.cells))
 
     def _cell(
         self, year: YearEditor, name: str, kind: Kind, label: str, recorded: object, **options: Any
@@ -200,7 +201,7 @@ class Count:
         self, name: str, for_year: int | None, previous: str | None
     ) -> Iterator[Fact | Fault]:
         """Yield the round as the new ballot *name*, if it has counts. The votes that remain count as no opinion."""
-        if not self.is_filled or any(cell.error for cell in self.cells):
+        if not self.is_filled or self._is_invalid:
             return
         details = self.details
         yield from self._excess()
@@ -237,6 +238,23 @@ class Count:
             **values,
         )
         yield fact._replace(needs=[*needs, *self._needs_record])
+
+    def void_faults(self) -> Iterator[Fault]:
+        """Yield why a valid count gave no ballot."""
+        message = Word(
+            "Không đủ số đơn vị biểu quyết, nên cuộc bỏ phiếu không có giá trị.",
+            "Too few units voted, so this ballot would be void.",
+        )
+        yield Fault(self.details["issued"], message)
+
+    def unplanned_faults(self) -> Iterator[Fault]:
+        """Yield why an edited round that the rules no longer call for cannot keep its votes."""
+        message = Word(
+            "Không ghi lại được vòng này theo quy chế và bảng xếp hạng hiện nay; muốn bỏ, hãy xóa hết số phiếu.",
+            "The present rules and ranking allow no such round. To remove it, clear all its votes.",
+        )
+        if self.is_filled:
+            yield Fault(self.edited[0], message)
 
 
 class Tie:

@@ -19,13 +19,15 @@ from thidua.contracts import ballots as b
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
+    from collections.abc import Callable, Iterable, Iterator
 
     from services.ballots.queries import Ballot
     from services.portal.core.workspace.editor import YearEditor
     from services.portal.core.workspace.facts import Fact
     from services.portal.features.conference.session import Session
     from thidua.contracts.rulebook import Question
+
+    _Facts = Callable[[], Iterable[Fact | Fault]]
 
 _OFFICES: Final = get_args(b.Office)
 
@@ -88,9 +90,8 @@ class Votes:
         for held in (x for x in self._held if x.question.about not in _OFFICES):
             yield from self._question_parts(year, held)
         for consent in self._consents:
-            facts = self._after_approval(
-                year, consent.facts(session.state(year).unused_name("thong-nhat"))
-            )
+            name = session.state(year).unused_name("thong-nhat")
+            facts = self._after_approval(year, partial(consent.facts, name))
             yield Part(
                 f"consent {consent.about}", facts, partial(consent_tables, year, session, consent)
             )
@@ -115,7 +116,7 @@ class Votes:
                 key = f"phieu/{question.about}/{number}/chon/"
                 old = next((x for cell, x in annulled.items() if cell.startswith(key)), None)
                 tie = Tie(year, session, item.open_tie, number, old)
-                yield Part(f"{name} tie", tie.facts(), partial(tie_tables, year, tie))
+                yield Part(f"{name} tie", tie.facts, partial(tie_tables, year, tie))
                 item = session.state(year).agenda_item(question)
             vote = item.next_vote
             # A title's places that stay free are voted on again only from the conference screen.
@@ -126,7 +127,7 @@ class Votes:
             earlier = () if vote.previous or old is None else rounds[number].units
             count = Count(year, session, question, number, (*obstacles, *earlier), old)
             ballot_name = session.state(year).unused_name("phieu")
-            facts = count.facts(ballot_name, item.for_year, vote.previous)
+            facts = partial(count.facts, ballot_name, item.for_year, vote.previous)
             yield Part(
                 name,
                 facts if item.for_year else self._after_approval(year, facts),
@@ -135,48 +136,27 @@ class Votes:
             )
             if not any(one.name == ballot_name for one in _ballots(year, session, question)):
                 if count.is_filled and not year.errors:
-                    message = Word(
-                        "Không đủ số đơn vị biểu quyết, nên cuộc bỏ phiếu không có giá trị.",
-                        "Too few units voted, so this ballot would be void.",
-                    )
-                    yield Part(f"{name} void", [Fault(count.details["issued"], message)])
+                    yield Part(f"{name} void", count.void_faults)
                 return
             number += 1
         yield from self._unplanned(year, held, number)
 
-    def _after_approval(
-        self, year: YearEditor, facts: Iterable[Fact | Fault]
-    ) -> Iterator[Fact | Fault]:
-        """Yield the *facts* of a vote on a title, or why it has to wait for the ranking's approval."""
+    def _after_approval(self, year: YearEditor, facts: _Facts) -> _Facts:
+        """Return the *facts* of a vote on a title, or why it has to wait for the ranking's approval."""
         state = self._session.state(year)
         is_accepted = (
             not (state.ranking and state.conference)
             or state.conference.accepted == state.ranking.version
         )
-        message = Word(
-            "Hãy đánh dấu ô “Hội nghị đã thông qua bảng xếp hạng này” trước.",
-            "Tick “The conference approved this ranking” first.",
-        )
-        for fact in facts:
-            if is_accepted or isinstance(fact, Fault):
-                yield fact
-            else:
-                yield Fault(
-                    next((cell for cell in fact.at if cell.is_changed), fact.at[0]), message
-                )
+        return facts if is_accepted else partial(_awaiting_approval, facts)
 
     def _unplanned(self, year: YearEditor, held: _Held, number: int) -> Iterator[Part]:
         """Yield the edited round if it could not be entered again, so that its cells do not vanish with their votes."""
         rounds = [step for step, _ in held.steps if isinstance(step, Count)]
         for count in rounds[number : number + 1]:
             if count.is_changed:
-                message = Word(
-                    "Không ghi lại được vòng này theo quy chế và bảng xếp hạng hiện nay; muốn bỏ, hãy xóa hết số phiếu.",
-                    "The present rules and ranking allow no such round. To remove it, clear all its votes.",
-                )
-                faults = [Fault(count.edited[0], message)] if count.is_filled else []
                 tables = partial(count_tables, year, self._session, count, "", {})
-                yield Part(f"{held.question.about} unplanned", faults, tables)
+                yield Part(f"{held.question.about} unplanned", count.unplanned_faults, tables)
 
     def _is_open(self, year: YearEditor, question: Question) -> bool:
         """Return whether the rules call for a vote on *question*. One on a title needs a ranking."""
@@ -186,6 +166,18 @@ class Votes:
         is_ranked = state.ranking is not None or bool(state.proposals)
         is_title = question.about not in _OFFICES
         return not is_title or (is_ranked and question.about not in state.consensus_titles)
+
+
+def _awaiting_approval(facts: _Facts) -> Iterator[Fault]:
+    message = Word(
+        "Hãy đánh dấu ô “Hội nghị đã thông qua bảng xếp hạng này” trước.",
+        "Tick “The conference approved this ranking” first.",
+    )
+    for fact in facts():
+        if isinstance(fact, Fault):
+            yield fact
+        else:
+            yield Fault(next((cell for cell in fact.at if cell.is_changed), fact.at[0]), message)
 
 
 def _ballots(year: YearEditor, session: Session, question: Question) -> list[Ballot]:

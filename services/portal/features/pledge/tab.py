@@ -113,12 +113,11 @@ class _Pledge:
                 year.lock(unit, cell.version),
                 self.role,
                 version=cell.version,
+                # Only those who record for a unit expect its signature to follow.
+                warns_if_locked=not year.lock(unit),
             )
             for unit, cell in self.signatures.items()
         }
-        # Only those who record for a unit expect its signature to follow, and are warned if it cannot.
-        for unit, cell in self.roles.items():
-            cell.is_moved &= not cell.lock or not year.lock(unit)
         sent = year.recorded.find(p.PledgeSent)
         self.sent = year.act(
             "giao-uoc/ngay-gui",
@@ -170,9 +169,9 @@ def _parts(year: YearEditor) -> Iterator[Part]:
     if not year.frame.opened:
         return
     registrations = {unit: _Registration(year, unit) for unit in year.members}
-    yield from (Part(unit, row.facts()) for unit, row in registrations.items())
+    yield from (Part(unit, row.facts) for unit, row in registrations.items())
     pledge = _Pledge(year)
-    yield Part("pledge", pledge.facts(), lambda: _tables(year, registrations, pledge))
+    yield Part("pledge", pledge.facts, lambda: _tables(year, registrations, pledge))
     if own := registrations.get(year.request.code):
         yield Part(
             pages={

@@ -69,8 +69,8 @@ class PledgeText:
             value=recorded if self.lock else min(days, default=recorded),
         )
         label = t("Ngày lập bản giao ước", "Date of the pledge's text")
-        self._day = year.date_of("giao-uoc/ngay-lap", label, OFFICER, self._old, first)
-        self._day.lock = self._day.lock or self.lock
+        day = year.date_of("giao-uoc/ngay-lap", label, OFFICER, self._old, first)
+        self._day = year.declare(day._replace(lock=day.lock or self.lock))
         self._listed = self._imported(year) or (draft.targets if draft else ())
         used = {key.split("/")[1] for key in year.draft if key.startswith("chi-tieu/+")}
         spare = sorted(used | {f"+{index:03}" for index in range(len(used) + _SPARE_ROWS)})
@@ -93,7 +93,8 @@ class PledgeText:
         if draft is None:
             return ()
         count = len(draft.targets)
-        cell.options = {cell.text: year.t(f"{count} chỉ tiêu", f"{count} targets")}
+        summary = year.t(f"{count} chỉ tiêu", f"{count} targets")
+        self._cells[-1] = year.declare(cell._replace(options={cell.text: summary}))
         return tuple(draft.targets)
 
     def _target(

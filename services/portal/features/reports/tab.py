@@ -136,7 +136,7 @@ def _report_parts(
 ) -> Generator[Part, None, dict[str, _Report]]:
     """Yield the parts of one kind of report, and return each unit's."""
     reports = {unit: _Report(year, unit, title, item) for unit in year.members}
-    yield from (Part(report.day.key, report.facts()) for report in reports.values())
+    yield from (Part(report.day.key, report.facts) for report in reports.values())
     yield Part(tables=lambda: [_report_table(year, title, deadline, reports)])
     if own := reports.get(year.request.code):
         [name] = item.values()
@@ -148,13 +148,13 @@ def _report_table(
     year: YearEditor, title: str, deadline: Deadline | None, reports: Mapping[str, _Report]
 ) -> Table:
     t, (received, *labels) = year.t, _labels(year)
-    for day in (report.day for report in reports.values()):
+    rows = []
+    for unit, report in reports.items():
+        day = report.day
         if deadline and day.value and (late := deadline.days_late(day.value)):
-            day.note = t(f"muộn {late} ngày", f"{late} days late")
-    rows = [
-        Row(year.formatter.name(unit), report.cells, hint=year.departure(unit))
-        for unit, report in reports.items()
-    ]
+            day = day._replace(note=t(f"muộn {late} ngày", f"{late} days late"))
+        cells = [day, report.file, report.summary]
+        rows.append(Row(year.formatter.name(unit), cells, hint=year.departure(unit)))
     headings = [
         [Heading(t("Đơn vị", "Unit")), Heading(received, fills=True), *map(Heading, labels)]
     ]
@@ -189,7 +189,7 @@ def _result_parts(year: YearEditor, reports: Mapping[str, _Report]) -> Iterator[
         for (unit, target), name in names.items()
         if unit in reports
     }
-    yield from (Part(result.value.key, result.facts()) for result in results.values())
+    yield from (Part(result.value.key, result.facts) for result in results.values())
     if targets:
         yield Part(tables=lambda: [_result_table(year, targets, results)])
     code = year.request.code

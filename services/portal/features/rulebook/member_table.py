@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.workspace.cells import Cell, Heading, Row, Table, is_row_filled
@@ -35,7 +36,7 @@ class _NewMember(NamedTuple):
 def member_part(year: YearEditor) -> Part:
     members = _member_cells(year)
     new = _new_member_cells(year, members)
-    facts = _facts(year.frame.cluster, members, new)
+    facts = partial(_facts, year.frame.cluster, members, new)
     return Part("members", facts, lambda: [_table(year, members, new)])
 
 

@@ -185,7 +185,7 @@ class OrganisationCells:
             )
 
     def tables(self, year: YearEditor) -> list[Table]:
-        template = [self.template] if self.template.key else []
+        template = [self.template._replace(note=self.template.lock)] if self.template.key else []
         cells = [*template, *self._settings.values(), *self._consent.values()]
         return [fields(year.t("Cách tổ chức", "Organisation"), *cells)._replace(download="to-chuc")]
 
@@ -225,6 +225,4 @@ def _template_cell(year: YearEditor, *, is_offered: bool) -> Cell:
         "Mẫu chỉ gợi ý giá trị ban đầu. Cơ quan chủ trì sửa từng giá trị ở các ô của thẻ này.",
         "The template only suggested the first values. The authority changes each in its cell on this tab.",
     )
-    cell = year.cell(_TEMPLATE, "choice", label, None, used, options=names)
-    cell.note = used
-    return cell
+    return year.cell(_TEMPLATE, "choice", label, None, used, options=names)

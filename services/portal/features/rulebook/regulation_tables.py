@@ -133,8 +133,8 @@ def regulation_parts(year: YearEditor, basis: Basis, template: str | None) -> It
     if basis.regulation is None and year.lock(AUTHORITY):
         return
     cells = _RegulationCells(year, basis, template)
-    yield Part("regulation", cells.facts(), lambda: _tables(year, cells))
-    yield Part("quotas and extensions", cells.facts_of_this_cluster())
+    yield Part("regulation", cells.facts, lambda: _tables(year, cells))
+    yield Part("quotas and extensions", cells.facts_of_this_cluster)
 
 
 def _deadline_name(year: YearEditor, name: str) -> str:
@@ -156,8 +156,7 @@ def _extension_cell(year: YearEditor, name: str, due: Cell) -> Cell:
         due,
         version=year.recorded.find(u.DeadlineExtended, deadline=name),
     )
-    cell.placeholder = ""
-    return cell
+    return year.declare(cell._replace(placeholder=""))
 
 
 def _tables(year: YearEditor, cells: _RegulationCells) -> list[Table]:

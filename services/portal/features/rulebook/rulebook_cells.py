@@ -103,9 +103,8 @@ class RulebookCells:
 
     def _setting(self, year: YearEditor, key: str, *declared: Any, **options: Any) -> Cell:
         """Return the cell of a setting. A new rulebook assumes its value, which alone is no reason to record one."""
-        cell = self._cell(year, key, *declared, **options)
-        cell.is_assumed = self._old is None and key not in year.draft
-        return cell
+        is_assumed = self._old is None and key not in year.draft
+        return self._cell(year, key, *declared, is_assumed=is_assumed, **options)
 
     def _base_cell(self, year: YearEditor) -> Cell:
         bases = {question["base"] for question in self._rules["voting"]["questions"]}
@@ -136,9 +135,8 @@ class RulebookCells:
         if table is None:
             return {}
         count, total = len(table.lines), format_value("number", table.total)
-        cell.options = {
-            cell.text: t(f"{count} tiêu chí, {total} điểm", f"{count} criteria, {total} points")
-        }
+        summary = t(f"{count} tiêu chí, {total} điểm", f"{count} criteria, {total} points")
+        self._cells[-1] = year.declare(cell._replace(options={cell.text: summary}))
         return {
             "capped": (),
             "adjustment_items": (),

@@ -17,13 +17,23 @@ if TYPE_CHECKING:
 def rulebook_tables(year: YearEditor, rulebook: RulebookCells) -> Iterator[Table]:
     t, criteria = year.t, rulebook.criteria
     sums = criteria.sums()
-    for line, _, points in criteria.lines:
-        points.placeholder = format_value("number", sums.get(line["code"]))
+    totals = {
+        points.key: format_value("number", sums.get(line["code"]))
+        for line, _, points in criteria.lines
+    }
+
+    def with_sum(points: Cell) -> Cell:
+        return points._replace(placeholder=totals.get(points.key, ""))
+
     rows = [
-        Row(line["code"], cells, "section" if line["code"] in criteria.headings else "")
-        for line, *cells in criteria.rows
+        Row(
+            line["code"],
+            [name, with_sum(points)],
+            "section" if line["code"] in criteria.headings else "",
+        )
+        for line, name, points in criteria.rows
     ]
-    rows += [Row("", cells) for cells in criteria.spare]
+    rows += [Row("", [code, name, with_sum(points)]) for code, name, points in criteria.spare]
     total = Cell(format_value("number", sums.get("", 0)), "number")
     link = t("Nhập từ tệp", "Import a file"), year.desk_url(f"nhap/bang-diem/{year.cycle}")
     yield Table(

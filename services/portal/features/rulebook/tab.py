@@ -31,9 +31,8 @@ def _parts(year: YearEditor) -> Iterator[Part]:
     """Yield the parts in the order that the judges need, each with the place at which a reader expects it."""
     basis = Basis(year)
     organisation = OrganisationCells(year, basis)
-    yield Part("organisation", organisation.facts(), lambda: organisation.tables(year), place=1)
-    # The read models know the cluster's terms only once they are signed.
-    year.formatter.terms = organisation.terms(year)
+    yield Part("organisation", organisation.facts, lambda: organisation.tables(year), place=1)
+    yield Part(terms=organisation.terms(year))
     yield member_part(year)._replace(place=4)
     for part in regulation_parts(year, basis, organisation.template.value):
         yield part._replace(place=3)
@@ -42,20 +41,20 @@ def _parts(year: YearEditor) -> Iterator[Part]:
     general = [organisation.year_kind, basis.document, basis.day, *officers.cells]
     yield Part(
         "officers",
-        officers.facts() if year.frame.opened else (),
+        officers.facts if year.frame.opened else tuple,
         lambda: [fields(year.t("Thông tin chung", "General"), *general)],
     )
     rulebook = RulebookCells(year, basis)
     yield Part(
         "rulebook",
-        rulebook.facts() if year.frame.opened else (),
+        rulebook.facts if year.frame.opened else tuple,
         lambda: rulebook_tables(year, rulebook),
         place=2,
     )
     classes = ClassCells(year, basis, keeps_last_year=bool(rulebook.reuse and rulebook.reuse.value))
     yield Part(
         "classes",
-        classes.facts() if year.frame.opened else (),
+        classes.facts if year.frame.opened else tuple,
         lambda: classes.tables(year),
         place=2,
     )
@@ -66,13 +65,16 @@ def _opening(year: YearEditor, basis: Basis) -> Part:
     label = year.t("Mở năm thi đua", "Opening of the year")
     cited = basis.copy(year, "mo-nam", label, year.lock(AUTHORITY), old)
     is_ready = basis.is_starting and not year.errors
-    facts = [
-        Fact([basis.document], type(data), AUTHORITY, dict(data))
-        for data in (_statutory_values(year) if is_ready else ())
-    ]
-    if old or (is_ready and not year.frame.opened):
-        at = [cited] if old else [basis.document]
-        facts.append(Fact(at, u.CycleOpened, AUTHORITY, {"basis": cited.value}, old))
+    statutory = list(_statutory_values(year)) if is_ready else []
+    is_opened = old is not None or (is_ready and not year.frame.opened)
+
+    def facts() -> Iterator[Fact]:
+        for data in statutory:
+            yield Fact([basis.document], type(data), AUTHORITY, dict(data))
+        if is_opened:
+            at = [cited] if old else [basis.document]
+            yield Fact(at, u.CycleOpened, AUTHORITY, {"basis": cited.value}, old)
+
     return Part("opening", facts)
 
 

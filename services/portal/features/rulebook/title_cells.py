@@ -44,32 +44,35 @@ class TitleCells:
             # A suggested title that was removed has no issuer to suggest.
             body = title.get("authority_vi") if name.value or name.recorded else None
             issuer = cell(f"{key}/cap", "line", f"{old}: {issuer_label}", body)
-            self._rows.append(Row(f"{number}", [name, issuer]))
             if name.value:
                 names = {} if name.value == old else {"name_vi": name.value, "name_en": name.value}
                 self.titles.append(title | names | {"authority_vi": issuer.value})
-                _mark_unknown_issuer(year, self.titles[-1], issuer)
+                issuer = _with_issuer_hint(year, self.titles[-1], issuer)
+            self._rows.append(Row(f"{number}", [name, issuer]))
         for spare in spare_keys(year, "danh-hieu", lock):
             # Stored drafts hold the first new row under a key without a number.
             key = spare.replace("+0", "+")
             label = t("Danh hiệu mới", "New title")
             name = year.cell(f"{key}/ten", "line", f"{label}: {name_label}", None, lock)
             issuer = year.cell(f"{key}/cap", "line", f"{label}: {issuer_label}", None, lock)
-            self._rows.append(Row(t("Thêm", "Add"), [name, issuer]))
             if (name.value or issuer.value) and year.require(name, issuer):
-                self._add(year, name, issuer)
+                issuer = self._add(year, name, issuer)
+            self._rows.append(Row(t("Thêm", "Add"), [name, issuer]))
 
     @property
     def cells(self) -> list[Cell]:
         return [cell for row in self._rows for cell in row.cells]
 
-    def _add(self, year: YearEditor, name: Cell, issuer: Cell) -> None:
+    def _add(self, year: YearEditor, name: Cell, issuer: Cell) -> Cell:
+        """Add a new row's title, and return the cell of its issuer."""
         for title in self.titles:
             if is_same_name(title["name_vi"], name.value):
                 # An interrupted batch may have recorded the same row.
                 if title["authority_vi"] != issuer.value:
-                    name.error = year.t("Đã có danh hiệu này.", "This title is already listed.")
-                return
+                    year.fail(
+                        [name], year.t("Đã có danh hiệu này.", "This title is already listed.")
+                    )
+                return issuer
         stem = slug(name.value)[:_MAX_CODE_LENGTH] or "danh-hieu"
         taken = {"chair", "deputy", *(title["code"] for title in self.titles)}
         codes = (f"{stem}-{n}" if n > 1 else stem for n in range(1, len(taken) + 2))
@@ -89,7 +92,7 @@ class TitleCells:
             "authority_vi": issuer.value,
         }
         self.titles.append(title)
-        _mark_unknown_issuer(year, title, issuer)
+        return _with_issuer_hint(year, title, issuer)
 
     def table(self, year: YearEditor) -> Table:
         t = year.t
@@ -108,7 +111,7 @@ class TitleCells:
         )
 
 
-def _mark_unknown_issuer(year: YearEditor, title: dict[str, Any], cell: Cell) -> None:
+def _with_issuer_hint(year: YearEditor, title: dict[str, Any], cell: Cell) -> Cell:
     authority = year.frame.authority
     body = title_issuer(
         TitleV2.model_construct(**title),
@@ -117,6 +120,9 @@ def _mark_unknown_issuer(year: YearEditor, title: dict[str, Any], cell: Cell) ->
         find_office(year.request.read, authority).parent or "",
     )
     if SHORT_BLANK in (body or ""):
-        cell.note = year.t("Chưa rõ: hãy ghi đầy đủ.", "Not known: enter it in full.")
+        cell = cell._replace(
+            note=year.t("Chưa rõ: hãy ghi đầy đủ.", "Not known: enter it in full.")
+        )
     elif body is None:
-        cell.placeholder = THE_AUTHORITY
+        cell = cell._replace(placeholder=THE_AUTHORITY)
+    return year.declare(cell)

@@ -182,7 +182,7 @@ class Sheet:
         )
         # The judge accepts a changed sheet only with the points that its measured values give.
         if cell is not None and self._is_edited and not computed.is_changed:
-            computed.value = source.value
+            return year.declare(computed._replace(value=source.value))
         return computed
 
     @property
@@ -361,6 +361,9 @@ class Adjustment:
             files = claim.data.evidence if claim else ()
             self.evidence = _Evidence(year, unit, row.name, row.label, files, claim)
         first, why = claim or given, t("lý do", "reason")
+        # An item's name can be too short for a reason.
+        general = "Điểm thưởng" if row.kind == "bonus" else "Điểm trừ"
+        usual = row.label if len(row.label) >= ANSWER_LENGTH.start else general
         self.note = year.cell(
             f"ghi-chu/{key}",
             "line",
@@ -368,12 +371,8 @@ class Adjustment:
             first and first.data.reason,
             own_lock if claim else lock and (own_lock if self.claim.key else lock),
             version=first,
+            placeholder=usual if self.claim.value or self.given.value else "",
         )
-        # An item's name can be too short for a reason.
-        general = "Điểm thưởng" if row.kind == "bonus" else "Điểm trừ"
-        usual = row.label if len(row.label) >= ANSWER_LENGTH.start else general
-        if self.claim.value or self.given.value:
-            self.note.placeholder = usual
         self._reason = Cell(label=self.note.label, value=self.note.value or usual)
         self._given_reason = year.copy(
             f"ly-do-diem/{key}",

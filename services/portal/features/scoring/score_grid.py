@@ -60,7 +60,7 @@ def _points_by_unit(year: YearEditor, columns: list[ScoreColumn]) -> list[_Point
     standings = units.standings(year.ledger.folds["units"], year.cycle, now, refused)
     lines = {line.unit: line for line in standings.ranking.rows} if standings else {}
     scores = standings.scores if standings else {}
-    points = [
+    return [
         _Points(
             column,
             _own_points(column),
@@ -69,13 +69,6 @@ def _points_by_unit(year: YearEditor, columns: list[ScoreColumn]) -> list[_Point
         )
         for column in columns
     ]
-    for one in points:
-        column = one.column
-        for cells, computed in ((column.sheet.cells, one.own), (column.scores.cells, one.agreed)):
-            for code, cell in cells.items():
-                if is_measured(column.lines[code]) and code in computed:
-                    cell.note = f"= {_text(computed[code])} {year.t('điểm', 'points')}"
-    return points
 
 
 def _own_points(column: ScoreColumn) -> dict[str, Decimal]:
@@ -97,10 +90,9 @@ def score_grid(
     """Return the grid: two columns for each unit, or one unit's columns with its notes. A phone shows only the first unit."""
     t, name, everyone = year.t, year.formatter.name, _points_by_unit(year, columns)
     shown = [one for one in everyone if one.column.unit == year.unit] or everyone
-    if year.unit is None and _is_scored_by_cluster_alone(year, columns):
-        year.unit = AGREED
+    choice = unit_choice(year, columns)
     # Without the units' own columns, a range of agreed scores can be pasted as it is.
-    is_single, first = shown is not everyone, int(year.unit == AGREED)
+    is_single, first = shown is not everyone, int(choice == AGREED)
 
     end = 3 if is_single else 2
 
@@ -113,8 +105,7 @@ def score_grid(
     ) -> Row:
         cells = [number_cell(maximum)]
         for index, one in enumerate(shown):
-            own, agreed = pair(one)
-            own.is_wide_only = agreed.is_wide_only = index > 0
+            own, agreed = (cell._replace(is_wide_only=index > 0) for cell in pair(one))
             cells += [own, agreed, one.column.notes.get(key) or Cell()][first:end]
         return Row(heading, cells, **style)  # type: ignore[arg-type]  # the style is one of the literals
 
@@ -134,7 +125,10 @@ def score_grid(
                 )
             )
         style = "" if line.code in table.lines else "section"
-        pair, hint = partial(_criterion_cells, table, line), _hint(year, line, is_single=is_single)
+        pair, hint = (
+            partial(_criterion_cells, year, table, line),
+            _hint(year, line, is_single=is_single),
+        )
         rows.append(
             row(
                 f"{line.code}  {line.name_vi}",
@@ -217,16 +211,21 @@ def score_grid(
         if may_edit
         else []
     )
-    return Table(t("Điểm của các đơn vị", "Scores"), rows, headings, links=links, by_unit=True)
+    return Table(
+        t("Điểm của các đơn vị", "Scores"), rows, headings, links=links, unit_choice=choice
+    )
 
 
-def _is_scored_by_cluster_alone(year: YearEditor, columns: list[ScoreColumn]) -> bool:
-    """Return whether the signer enters the cluster's scores, and no unit has a self-score."""
+def unit_choice(year: YearEditor, columns: list[ScoreColumn]) -> str:
+    """Return whose columns to show. Whoever enters the cluster's scores sees those alone until a unit has a self-score."""
+    if year.unit is not None:
+        return year.unit
     own = (cell for column in columns for cell in column.own.values())
     agreed = (cell for column in columns for cell in column.scores.cells.values())
-    return any(not cell.lock for cell in agreed) and not any(
-        cell.text or cell.error or cell.key in year.draft for cell in own
+    is_agreed_only = any(not cell.lock for cell in agreed) and not any(
+        cell.text or year.error_of(cell) or cell.key in year.draft for cell in own
     )
+    return AGREED if is_agreed_only else EVERY_COLUMN
 
 
 def self_score_page(
@@ -246,7 +245,7 @@ def self_score_page(
         if line.code not in table.lines:
             rows.append(Row(name, [], "section"))
         elif line.code in column.lines:
-            rows.append(Row(name, [_criterion_cells(table, line, one)[0]], hint=hint))
+            rows.append(Row(name, [_criterion_cells(year, table, line, one)[0]], hint=hint))
     for item in (item for item in adjustments if item.name in column.own):
         names[item.name] = item.label
         most = table.bonus_cap if item.name == BONUS else item.maximum
@@ -280,15 +279,27 @@ def _hint(year: YearEditor, line: CriterionV3, *, is_single: bool) -> str:
     return f"{measured}{(is_single and line.guidance) or ''}"
 
 
-def _criterion_cells(table: ScoringTableV5, line: CriterionV3, one: _Points) -> tuple[Cell, Cell]:
+def _criterion_cells(
+    year: YearEditor, table: ScoringTableV5, line: CriterionV3, one: _Points
+) -> tuple[Cell, Cell]:
     """Return a unit's two cells in a criterion's row; those of a heading show the sum of its rows."""
     column, code = one.column, line.code
     if code in column.own:
-        return column.own[code], column.agreed[code]
+        own, agreed = column.own[code], column.agreed[code]
+        if not is_measured(line):
+            return own, agreed
+        return _with_points(year, own, one.own.get(code)), _with_points(
+            year, agreed, one.agreed.get(code)
+        )
     if code in table.lines and code not in column.lines:
         return Cell("–", "number"), Cell("–", "number")
     below = [key for key in table.lines if key == code or key.startswith(f"{code}.")]
     return _subtotals(table, code, below, one)
+
+
+def _with_points(year: YearEditor, measured: Cell, points: Decimal | None) -> Cell:
+    note = "" if points is None else f"= {_text(points)} {year.t('điểm', 'points')}"
+    return measured._replace(note=note)
 
 
 def _section_criteria(table: ScoringTableV5, first: CriterionV3) -> list[str]:

@@ -12,8 +12,13 @@ from services.portal.core.workspace.editor import AUTHORITY, OFFICER
 from services.portal.core.workspace.facts import Fact, Fault
 from services.portal.core.workspace.tabs import Link, Part, Tab
 from services.portal.features.scoring.ranking_effects import ranking_effects
-from services.portal.features.scoring.score_column import AdjustmentRow, ScoreColumn
-from services.portal.features.scoring.score_grid import EVERY_COLUMN, score_grid, self_score_page
+from services.portal.features.scoring.score_column import Adjustment, AdjustmentRow, ScoreColumn
+from services.portal.features.scoring.score_grid import (
+    EVERY_COLUMN,
+    score_grid,
+    self_score_page,
+    unit_choice,
+)
 from services.units import queries as units
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
@@ -51,12 +56,14 @@ def _parts(year: YearEditor) -> Iterator[Part]:
                 "Năm này đã qua: hãy ghi ngày chấm điểm hoặc ngày chốt điểm.",
                 "This year is over, so enter the date of the scores or of the closing.",
             )
-        yield Part("date", [Fault(scored_on, message)])
+        yield Part("date", lambda: [Fault(scored_on, message)])
     for column in columns:
-        yield Part(column.unit, column.facts())
-        yield Part(f"{column.unit} approvals", list(_approvals(year, column)))
+        yield Part(column.unit, column.facts)
+        yield Part(
+            f"{column.unit} approvals", partial(_approvals, _bonuses_to_approve(year, column))
+        )
     if not year.errors:
-        yield Part("closing", list(_closing(year, closed_on)))
+        yield Part("closing", partial(_closing, closed_on, is_stale=_is_ranking_stale(year)))
     dates = [closed_on, *([] if scored_on.lock or closed_on.kind == "yes" else [scored_on])]
     yield Part(
         tables=lambda: [
@@ -119,29 +126,38 @@ def _adjustment_rows(year: YearEditor, table: ScoringTableV5) -> list[Adjustment
     return sorted(rows.values(), key=lambda row: row.kind)
 
 
-def _approvals(year: YearEditor, column: ScoreColumn) -> Iterator[Fact]:
-    """Yield the approval of each bonus that the authority itself entered for the unit on whose behalf it is recorded."""
-    for name, adjustment in column.adjustments.items() if year.is_authority and year.draft else ():
-        given, state = adjustment.given, year.ledger.folds["units"]
-        if not given.value or not units.awaits_approval(state, year.cycle, column.unit, name):
-            continue
-        # A correction of its date or reason makes an approval lapse, although the points stay.
-        was_pending = units.awaits_approval(
-            year.request.ledger.folds["units"], year.cycle, column.unit, name
-        )
-        if given.key in year.draft or not was_pending:
-            values = adjustment.item | {"points": given.value}
-            yield Fact([given], s.BonusApproved, AUTHORITY, values, is_renewal=not was_pending)
+def _bonuses_to_approve(year: YearEditor, column: ScoreColumn) -> list[tuple[Adjustment, bool]]:
+    """Return each bonus that the authority itself entered and has to approve, with whether it awaited that before the draft."""
+    if not (year.is_authority and year.draft):
+        return []
+    before, after = year.request.ledger.folds["units"], year.ledger.folds["units"]
+    bonuses = []
+    for name, adjustment in column.adjustments.items():
+        if adjustment.given.value and units.awaits_approval(after, year.cycle, column.unit, name):
+            # A correction of its date or reason makes an approval lapse, although the points stay.
+            was_pending = units.awaits_approval(before, year.cycle, column.unit, name)
+            if adjustment.given.key in year.draft or not was_pending:
+                bonuses.append((adjustment, was_pending))
+    return bonuses
 
 
-def _closing(year: YearEditor, closed_on: Cell) -> Iterator[Fact]:
-    """Yield the closing. The authority enters it again if the draft changes what the ranking rests on."""
+def _approvals(bonuses: list[tuple[Adjustment, bool]]) -> Iterator[Fact]:
+    for bonus, was_pending in bonuses:
+        values = bonus.item | {"points": bonus.given.value}
+        yield Fact([bonus.given], s.BonusApproved, AUTHORITY, values, is_renewal=not was_pending)
+
+
+def _is_ranking_stale(year: YearEditor) -> bool:
+    """Return whether the authority has to close scoring again, because the draft changes what the ranking rests on."""
     is_affected = year.ledger is not year.request.ledger or year.is_resuming
-    is_stale = (
+    return (
         year.is_authority
         and is_affected
         and units.is_ranking_outdated(year.ledger.folds["units"], year.cycle, year.request.now)
     )
+
+
+def _closing(closed_on: Cell, *, is_stale: bool) -> Iterator[Fact]:
     if closed_on.value:
         old, day = closed_on.version, closed_on.value
         yield Fact([closed_on], u.ScoringClosed, OFFICER, {}, old, day, edition=is_stale)
@@ -168,7 +184,7 @@ def _evidence_table(
         Row(names[name], [cell])
         for column in columns
         for name, cell in column.evidence.items()
-        if year.request.code and (cell.text or cell.error or not cell.lock)
+        if year.request.code and (cell.text or year.error_of(cell) or not cell.lock)
         if column.unit == year.unit
     ]
     headings = [[Heading(t("Tiêu chí", "Criterion")), Heading(t("Tệp", "File"))]]
@@ -176,12 +192,12 @@ def _evidence_table(
 
 
 def _sheet_dates(year: YearEditor, columns: list[ScoreColumn]) -> list[Table]:
-    t = year.t
+    t, choice = year.t, unit_choice(year, columns)
     rows = [
         Row(year.formatter.name(column.unit), [column.sheet.received])
         for column in columns
         if column.sheet.is_filled and column.unit != year.request.code
-        if year.unit in {None, EVERY_COLUMN, column.unit} or column.sheet.received.error
+        if choice in {EVERY_COLUMN, column.unit} or year.error_of(column.sheet.received)
     ]
     headings = [[Heading(t("Đơn vị", "Unit")), Heading(t("Ngày nhận", "Received on"), fills=True)]]
     return [Table(t("Bảng tự chấm điểm", "Self-assessments"), rows, headings)] if rows else []

@@ -30,7 +30,7 @@ def _parts(year: YearEditor) -> Iterator[Part]:
     warnings = [warning] if old and cell.value and not year.frame.closed else []
     yield Part(
         "end",
-        [Fact([cell], u.CycleClosed, AUTHORITY, {}, old)] if cell.value else [],
+        lambda: [Fact([cell], u.CycleClosed, AUTHORITY, {}, old)] if cell.value else [],
         lambda: [fields(t("Kết thúc năm", "End of the year"), cell)],
         lambda: warnings,
         place=1,

@@ -140,7 +140,7 @@ def events_to_sign(planned: PlannedYear) -> JSONResponse:
     """
     planner = planned.planner
     is_ready = not _is_blocked(planned) and not any(
-        cell.value is None or cell.error for cell in planner.questions.values()
+        cell.value is None or planned.year.error_of(cell) for cell in planner.questions.values()
     )
     answer = {
         "fingerprint": _fingerprint(planned, _Review(planned)),

@@ -157,7 +157,7 @@ class _YearPages(DeskPages):
         with self.read_models.open_snapshot() as read:
             year = open_year(self.build_request_context(code, read), self.live, cycle, draft, unit)
             if unit is None and code in year.members and year.lock(OFFICER):
-                year.unit = code
+                year = YearEditor(year.request, self.live, cycle, draft, code)
             root, planned = f"{ROOT}/{code}/nam/{cycle}", plan_draft(year, tab)
             page = planned.task_page(tab, task) if year.is_editable else []
             if page and draft:

@@ -55,7 +55,7 @@ class RefusedError(Exception):
 
     def __init__(self, planned):
         self.year, self.planner, _ = planned
-        errors = (f"{cell.key}: {cell.error}" for cell in self.year.errors)
+        errors = (f"{cell.key}: {self.year.error_of(cell).text}" for cell in self.year.errors)
         super().__init__(" | ".join((*errors, *(f"{key}: no cell" for key in self.year.leftovers))))
 
 

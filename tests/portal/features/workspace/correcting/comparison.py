@@ -336,8 +336,8 @@ class _Correction:
             return {_CLOSING: closing.recorded} | draft
         if _APPROVAL in cells and not cells[_APPROVAL].value and self.values.get(_APPROVAL) != "":
             return draft | {_APPROVAL: "yes"}
-        submission = cells.get(_SUBMISSION)
-        if submission and "Hãy tải dự thảo mới" in submission.error:
+        error = _SUBMISSION in cells and refused.year.error_of(cells[_SUBMISSION])
+        if error and "Hãy tải dự thảo mới" in error.text:
             return draft | self.new_file(_SUBMISSION)
         if (
             cells.get(_SUBMISSION)

@@ -1,0 +1,34 @@
+"""A tab declares cells, states facts and lays out tables, and no step can do the work of another."""
+
+from __future__ import annotations
+
+import pytest
+
+from services.portal.core.workspace.cells import fields
+from services.portal.core.workspace.tabs import Part, Tab
+from services.portal.features.workspace import routes
+from tests.portal.features.workspace.office import SET_UP, new_cluster
+
+
+@pytest.fixture(scope="module")
+def office(tmp_path_factory):
+    return new_cluster(tmp_path_factory.mktemp("cluster"))
+
+
+@pytest.mark.parametrize("name", ["ledger", "request", "recorded", "draft", "members"])
+async def test_facts_cannot_use_the_editor(office, monkeypatch, name):
+    def parts(year):
+        yield Part("reading", lambda: [getattr(year, name)])
+
+    monkeypatch.setattr(routes, "TABS", [Tab("diem", parts)])
+    with pytest.raises(RuntimeError, match="Facts cannot use the editor"):
+        await office.tab("diem", SET_UP)
+
+
+async def test_layout_cannot_declare_a_cell(office, monkeypatch):
+    def parts(year):
+        yield Part(tables=lambda: [fields("Late", year.cell("late/cell", "line", "", None, ""))])
+
+    monkeypatch.setattr(routes, "TABS", [Tab("diem", parts)])
+    with pytest.raises(RuntimeError, match="Layout cannot declare the cell late/cell"):
+        await office.tab("diem")
