@@ -29,7 +29,7 @@ from services.units.app import create_app as units_app
 from thidua.clock import format_ms
 from thidua.contracts import CONTRACTS, SERVICES
 from thidua.contracts.envelope import Envelope
-from thidua.log import Names, write_recorded, write_refused, write_said
+from thidua.log import Names, write_recorded, write_refused, write_schema_refusal
 from thidua.refusals import Code, problem
 from thidua.service.app import ServiceSettings
 from thidua.service.stream_reader import FOLLOW
@@ -285,7 +285,7 @@ def _build_messages() -> Json:
     entries = (
         write_recorded(RX_MS, "pledges/1", raw),
         write_refused(RX_MS, "pledges/1", Code.DEADLINE_PASSED, _DEADLINE_FACTS, raw),
-        write_said(
+        write_schema_refusal(
             RX_MS, "pledges/1", Code.SCHEMA_INVALID, {"path": "/data/version"}, _EXAMPLE_ENVELOPE
         ),
     )

@@ -13,9 +13,9 @@ from services.tools.servers.installer import InstallError, ensure_server
 from tests.route_cache import analyse_each_parameter_once
 from tests.seeds import configure_hypothesis
 from tests.trust_store import load_authorities_on_demand
-from thidua.deciding import Facts, Judgement, Refused
+from thidua.deciding import Judgement, RefusalFacts, Refused
 from thidua.refusals import CATALOGUE, Code
-from thidua.refusals.fact_words import said
+from thidua.refusals.fact_words import translate_fact
 from thidua.service.garbage_collection import collect_seldom
 from thidua.testing.story import Story
 
@@ -146,7 +146,7 @@ def refusals_read_in_vietnamese(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(Story, "when", when)
 
 
-def untold(code: Code, facts: Facts) -> list[str]:
+def untold(code: Code, facts: RefusalFacts) -> list[str]:
     """Return the phrases in a refusal's displayed facts that the phrase table cannot translate."""
     detail = CATALOGUE[code].detail_vi
     return [
@@ -154,5 +154,5 @@ def untold(code: Code, facts: Facts) -> list[str]:
         for name, fact in facts.items()
         if f"{{{name}}}" in detail and f"“{{{name}}}”" not in detail
         for text in (fact if isinstance(fact, (list, tuple)) else [fact])
-        if isinstance(text, str) and PHRASE.search(text) and said(name, text) is None
+        if isinstance(text, str) and PHRASE.search(text) and translate_fact(name, text) is None
     ]

@@ -27,7 +27,7 @@ def configured_mode(environment: Mapping[str, str]) -> Mode | None:
 
 
 class AccessSettings(Settings):
-    """The settings that control read access. The portal, the gateway and the ballots service must share the same values."""
+    """The settings that control read access. The portal, the door and the ballots service must share the same values."""
 
     access: Mode = "public"
     """With ``members``, anonymous visitors see only decided results and checkpoints."""

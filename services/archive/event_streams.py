@@ -21,7 +21,7 @@ from redis.exceptions import ResponseError
 from services.archive.event_source import position_of
 from services.archive.subscribers import BUILT_IN_SUBSCRIBERS, subscribers_with_redis_user
 from thidua.log._replication import ReplicatedRedis
-from thidua.log.names import order
+from thidua.log.names import parse_stream_id
 from thidua.service._background import BackgroundTask
 
 if TYPE_CHECKING:
@@ -153,7 +153,7 @@ class StreamPublisher:
         If the stream holds events that the archive no longer has, it is emptied and gets a new epoch.
         """
         info = await self._client.xinfo_stream(stream)
-        epoch, position = order(info["last-generated-id"].decode())
+        epoch, position = parse_stream_id(info["last-generated-id"].decode())
         if info["length"]:
             archive = self._source.archive
             if position > (sealed := archive.position) and archive.has_peers:
@@ -175,7 +175,9 @@ class StreamPublisher:
             return
         first = "-"
         while entries := await self._client.xrange(stream, first, count=_BATCH_SIZE):
-            written = {order(name.decode())[1]: (name, fields) for name, fields in entries}
+            written = {
+                parse_stream_id(name.decode())[1]: (name, fields) for name, fields in entries
+            }
             after = str(min(written) - 1)
             batch = await asyncio.to_thread(self._source.read, after, limit=_BATCH_SIZE)
             outdated = [
@@ -190,7 +192,7 @@ class StreamPublisher:
                 await self._client.xdel(stream, *outdated)
             if not batch.more or not batch.events:
                 return
-            first = f"{order(entries[0][0].decode())[0]}-{batch.events[-1].position + 1}"
+            first = f"{parse_stream_id(entries[0][0].decode())[0]}-{batch.events[-1].position + 1}"
 
 
 def _contains_newly_withheld_text(written: bytes, current: bytes) -> bool:

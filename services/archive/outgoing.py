@@ -13,7 +13,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
 from thidua.contracts import wire_names
-from thidua.signing.jws import believe_jws
+from thidua.signing.jws import read_accepted_jws
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -95,7 +95,7 @@ def outgoing_event(
 
     The signature is never included, because it would reveal text that is withheld now or later.
     """
-    _, event_hash, payload = believe_jws(entry.jws or b"")
+    _, event_hash, payload = read_accepted_jws(entry.jws or b"")
     signed = json.loads(payload)
     event = mask.mask_payload(signed, entry.position) if mask else signed
     cluster = _cluster_id_for_event(signed)

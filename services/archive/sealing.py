@@ -17,7 +17,7 @@ from services.archive.store import ArchiveLockedError
 from thidua.errors import StopError, ThiduaError
 from thidua.service._background import LONG_PATIENCE_SECONDS, BackgroundTask
 from thidua.service.stream_reader import Follower
-from thidua.service.tracing import Followed, traced
+from thidua.service.tracing import ConsumerSpans, traced
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
@@ -55,7 +55,7 @@ class LogArchiver:
         history: Callable[[], Awaitable[str | None]] | None = None,
         metrics: ArchiveMetrics | None = None,
         *,
-        spans: Followed | None = None,
+        spans: ConsumerSpans | None = None,
         trimming: AutoTrimmer | None = None,
     ) -> None:
         self.archive = archive

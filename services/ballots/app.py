@@ -13,7 +13,7 @@ from services.ballots.domain import JUDGE
 from services.ballots.page.queries import find_running_ballots, find_setup, find_vote
 from services.ballots.page.site import page_routes, respond_without_loading_state
 from thidua.clock import WallClock
-from thidua.deciding.log_index import moment
+from thidua.deciding.log_index import datetime_from_ms
 from thidua.service.app import ServiceSettings, deciding_app
 
 if TYPE_CHECKING:
@@ -24,19 +24,19 @@ if TYPE_CHECKING:
 
     from services.ballots.domain.state import Cycle
     from services.ballots.page.site import ResponseRunner
-    from thidua.deciding.log_index import Knowledge
-    from thidua.service.loop import Judging
+    from thidua.deciding.log_index import ServiceState
+    from thidua.service.loop import DecisionLoop
 
 
 class BallotsSettings(ServiceSettings, AccessSettings):
-    """The settings common to all deciding services, plus the public URL of the door (ingestion gateway)."""
+    """The settings common to all deciding services, plus the public URL of the door."""
 
     door_url: Annotated[str, Field(pattern=r"^(https?://[A-Za-z0-9.:\[\]-]+)?$")] = ""
     """The URL at which browsers reach the door; empty if one proxy serves the door and the voting page at the same origin."""
 
 
 def build_voting_page_routes(
-    get_knowledge: Callable[[], Knowledge[Cycle]],
+    get_state: Callable[[], ServiceState[Cycle]],
     respond: ResponseRunner = respond_without_loading_state,
     *,
     origin: str,
@@ -47,28 +47,30 @@ def build_voting_page_routes(
     """Return the routes of the voting page, which read the service's current state."""
 
     def ballot_setup_json(subject: str, ballot: str) -> dict[str, Any] | None:
-        knowledge = get_knowledge()
-        setup = find_setup(knowledge.fold, moment(knowledge.clock_ms), subject, ballot)
+        state = get_state()
+        setup = find_setup(state.fold, datetime_from_ms(state.clock_ms), subject, ballot)
         if setup is None:
             return None
         return setup.to_json_dict(origin=origin, sandbox=sandbox, door_url=door_url)
 
     def vote_lookup_json(subject: str, ballot: str, tracker: str) -> dict[str, Any] | None:
-        knowledge = get_knowledge()
-        lookup = find_vote(knowledge.fold, knowledge.position, subject, ballot, tracker)
+        state = get_state()
+        lookup = find_vote(state.fold, state.position, subject, ballot, tracker)
         return None if lookup is None else lookup.to_json_dict()
 
     def running_ballots_json() -> list[dict[str, Any]]:
         return [
             running_ballot.to_json_dict()
-            for running_ballot in find_running_ballots(get_knowledge().fold)
+            for running_ballot in find_running_ballots(get_state().fold)
         ]
 
     async def build_key_directory() -> KeyDirectory:
-        knowledge = get_knowledge()
-        fold = knowledge.fold
-        authorities = dict.fromkeys((fold.founder, *fold.registry(fold.founder).authorities))
-        now = moment(knowledge.clock_ms) if sandbox else WallClock().now()
+        state = get_state()
+        fold = state.fold
+        authorities = dict.fromkeys(
+            (fold.root_authority, *fold.registry(fold.root_authority).authorities)
+        )
+        now = datetime_from_ms(state.clock_ms) if sandbox else WallClock().now()
         return KeyDirectory([fold.registry(code) for code in authorities], now)
 
     routes = page_routes(
@@ -85,10 +87,10 @@ def create_app(settings: BallotsSettings | None = None) -> AsgiFastStream:
     settings = settings or BallotsSettings.from_environment()
     door_url, origin, sandbox = settings.door_url, settings.origin, settings.is_sandbox
 
-    def build_page_routes(judging: Judging[Cycle]) -> list[tuple[str, ASGIApp]]:
+    def build_page_routes(judging: DecisionLoop[Cycle]) -> list[tuple[str, ASGIApp]]:
         return build_voting_page_routes(
-            lambda: judging.knowledge,
-            judging.answered,
+            lambda: judging.state,
+            judging.with_cycles_loaded,
             origin=origin,
             sandbox=sandbox,
             door_url=door_url,

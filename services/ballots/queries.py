@@ -26,7 +26,7 @@ from thidua.contracts.ballots import ConferenceOpened, Divergence
 from thidua.contracts.base import next_year
 from thidua.deciding._steps import step_key
 from thidua.deciding.frozen import replace
-from thidua.deciding.offers import NOTHING, free_name, said
+from thidua.deciding.offers import NOTHING, free_name, hypothetical_event
 from thidua.deciding.registry import acting_deputy, more_deputies
 
 if TYPE_CHECKING:
@@ -97,7 +97,7 @@ def commendation_titles(
     state: Folded[Cycle], subject: str, commendation: str, now: datetime
 ) -> frozenset[str]:
     """Return the codes of the award titles that can still be proposed or granted for an ad hoc *commendation*."""
-    context = build_event_context(said("", subject, now, NOTHING), state.view(), now)
+    context = build_event_context(hypothetical_event("", subject, now, NOTHING), state.view(), now)
     return available_titles(context, commendation)
 
 
@@ -105,7 +105,9 @@ class YearEndState:
     """A read-only view of a cluster's year-end conference and award proposals at one moment."""
 
     def __init__(self, state: Folded[Cycle], subject: str, at: datetime) -> None:
-        self._context = build_event_context(said("", subject, at, NOTHING), state.view(), at)
+        self._context = build_event_context(
+            hypothetical_event("", subject, at, NOTHING), state.view(), at
+        )
         self._cycle = self._context.cycle
         self._next = state.cycle(next_year(subject, self._cycle.frame.year + 1)).frame
 
@@ -129,7 +131,7 @@ class YearEndState:
         """The unit that acts as the cluster's chair, followed by the deputy units."""
         context = self._context
         registry, frame, day = context.registry, context.shared_cycle_state, context.day
-        deputy = acting_deputy(registry, frame, context.before, day, context.version)
+        deputy = acting_deputy(registry, frame, context.previous_year, day, context.version)
         units = (self.chair, deputy, *more_deputies(registry, frame, day, context.version))
         return tuple(dict.fromkeys(unit for unit in units if unit is not None))
 

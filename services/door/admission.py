@@ -14,12 +14,12 @@ from thidua.contracts import SERVICES, service_of, wire_names
 from thidua.contracts.envelope import Envelope
 from thidua.contracts.units import ClockAdvanced, KeyRevoked
 from thidua.deciding._sandbox_time import LAST_ARRIVAL_MS, too_early
-from thidua.deciding.log_index import own_kid
+from thidua.deciding.log_index import service_key_id
 from thidua.deciding.registry import Key
 from thidua.errors import MalformedError, RejectError, SignatureError
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 from thidua.signing import ParsedJws, VerifyingKey, parse_jws, parse_payload
 
 if TYPE_CHECKING:
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 
 class NotAdmittedError(RejectError):
     """
-    An event or request was rejected by the ingestion gateway.
+    An event or request was rejected by the door.
 
     The sender gets an error response, and nothing is written to the log.
     """
@@ -76,7 +76,7 @@ _LAST_TIME: Final = datetime(9999, 1, 1, tzinfo=UTC)
 """The bounds of a signed time. Beyond them, converting it to another time zone can overflow."""
 _REVOCATIONS: Final = wire_names(KeyRevoked)
 _CLOCK_ADVANCES: Final = wire_names(ClockAdvanced)
-_SERVICE_KIDS: Final = tuple(map(own_kid, SERVICES))
+_SERVICE_KIDS: Final = tuple(map(service_key_id, SERVICES))
 _PARSED_ENVELOPE_VALIDATOR: Final = _ParsedEnvelope.__pydantic_validator__
 """
 The validator for already parsed envelopes.
@@ -168,7 +168,7 @@ def _authorize_event(jws: ParsedJws, token: bytes, key: Key, origin: str) -> Aut
             "path": "/source",
         }
         raise NotAdmittedError(Code.SOURCE_WRONG, facts, event=jws.hash)
-    if not key.may_say(envelope.type):
+    if not key.may_sign(envelope.type):
         facts = {"kid": jws.kid, "given": envelope.type, "path": "/type"}
         code = Code.INVITATION_ONLY if key.use == "accept" else Code.KEY_PREPARES
         raise NotAdmittedError(code, facts, event=jws.hash)
@@ -202,8 +202,8 @@ def _check_revocable(data: object, event_hash: str) -> None:
     """Reject the revocation of a deciding service's first key, which judge versions 1 to 4 would record."""
     if isinstance(data, dict) and (kid := data.get("kid")) in _SERVICE_KIDS:
         facts: dict[str, object] = {
-            "state": Fact.IRREPLACEABLE_KEY(kid),
-            "needed": Fact.REPLACEABLE_KEY,
+            "state": Phrase.IRREPLACEABLE_KEY(kid),
+            "needed": Phrase.REPLACEABLE_KEY,
         }
         raise NotAdmittedError(Code.STATE_FORBIDS, facts, event=event_hash)
 
@@ -215,7 +215,7 @@ def _check_clock_advance(data: object, event_hash: str) -> None:
     except ValidationError:
         return
     if to.tzinfo is not None and to > from_ms(LAST_ARRIVAL_MS):
-        latest = Fact.MOMENT_OR_EARLIER(format_ms(LAST_ARRIVAL_MS))
+        latest = Phrase.MOMENT_OR_EARLIER(format_ms(LAST_ARRIVAL_MS))
         facts: dict[str, object] = {"given": to.isoformat(), "expected": latest}
         raise NotAdmittedError(Code.DATE_INVALID, facts, event=event_hash)
 

@@ -1,4 +1,4 @@
-"""The composition root of the door (ingestion gateway): builds the HTTP app and the stream readers for one log."""
+"""The composition root of the door: builds the HTTP app and the stream readers for one log."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ DESCRIPTION = (
 
 
 def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR0915 - wires the components in sequence
-    """Create the gateway's FastAPI app, reading the settings from the environment if none are given."""
+    """Create the door's FastAPI app, reading the settings from the environment if none are given."""
     settings = settings or DoorSettings.from_environment()
     names = Names(settings.partition)
     url = settings.redis_url.get_secret_value()
@@ -74,29 +74,29 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
     entries = Follower(
         broker,
         names.log,
-        door.reading.on_log_entries,
+        door.log_reader.on_log_entries,
         lambda: f"{door.receipts.position}-0",
         most=PAGE,
     )
     answers = Follower(
         broker,
         names.answers,
-        door.reading.on_service_responses,
-        lambda: door.reading.answered_to,
+        door.log_reader.on_service_responses,
+        lambda: door.log_reader.answered_to,
         most=PAGE,
     )
     draining = PublisherStreams(broker, client, names, door)
     door.metrics.tasks.add(
         BackgroundTask("publisher-streams", partial(draining.refresh, start=True), REFRESH_SECONDS),
-        BackgroundTask("receipt-index", door.reading.repair_pending_and_index, REFRESH_SECONDS),
+        BackgroundTask("receipt-index", door.log_reader.repair_pending_and_index, REFRESH_SECONDS),
         BackgroundTask("clock", event_log.look_at_clock, clock_watch.CHECK_SECONDS),
     )
 
     @asynccontextmanager
     async def lifespan(_app: FastAPI) -> AsyncIterator[None]:
         await wait_for_redis(client, until_writable=True)
-        await door.reading.load_initial_state(EntryIndex(client, names))
-        await door.reading.catch_up()
+        await door.log_reader.load_initial_state(EntryIndex(client, names))
+        await door.log_reader.catch_up()
         await draining.refresh(start=False)
         entries.rewind()
         await broker.start()
@@ -151,7 +151,7 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
 
     @app.get("/v1/door/openapi.json", include_in_schema=False)
     async def openapi_document() -> JSONResponse:
-        """Serve the gateway's OpenAPI document on the public site, where /v1/openapi.json describes the web pages."""
+        """Serve the door's OpenAPI document on the public site, where /v1/openapi.json describes the web pages."""
         return JSONResponse(app.openapi())
 
     async def readiness_errors() -> list[str]:
@@ -169,7 +169,7 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
         if is_up:
             with suppress(RedisError, OSError):
                 door.metrics.update_from_status(
-                    await door.reading.status(), last_ms=door.receipts.clock_ms
+                    await door.log_reader.status(), last_ms=door.receipts.clock_ms
                 )
         door.metrics.update_streams(len(draining.followers), len(draining.stream_errors()))
         positions = {"door": door.receipts.position}

@@ -1,5 +1,5 @@
 """
-The door (ingestion gateway): receives events over HTTP and from publishers' Redis streams and adds them to inboxes.
+The door: receives events over HTTP and from publishers' Redis streams and adds them to inboxes.
 
 It verifies signatures, sets the arrival time, routes each event to its service and responds; it applies no
 business rules. Its only key signs receipts and the events of the evidence store. An event is acknowledged
@@ -57,7 +57,7 @@ ANONYMOUS: Final = ClientCredentials()
 
 class Door:
     """
-    One replica of the ingestion gateway for one log. Any number of replicas may run.
+    One replica of the door for one log. Any number of replicas may run.
 
     The attribute ``most_waiting`` limits the number of events queued for each service (0 means no limit). The
     argument *key* is the private key that signs receipts. It is used only if it is registered in the log.
@@ -80,10 +80,10 @@ class Door:
         self.log = event_log
         self.origin = origin
         self.sandbox = sandbox
-        self.reading = LogReader(
+        self.log_reader = LogReader(
             event_log, origin=origin, sandbox=sandbox, key=key, has_commit_point=has_commit_point
         )
-        self.receipts = self.reading.receipts
+        self.receipts = self.log_reader.receipts
         self.rates = rates or RateLimiter()
         self.proofs = proofs or ClientAuthentication()
         self.most_waiting = most_waiting
@@ -98,7 +98,7 @@ class Door:
     async def current_key_directory(self) -> KeyDirectory:
         """Read to the end of the log and return the registered signing keys, so that a new key works at once."""
         with suppress(RedisError, OSError):
-            await self.reading.catch_up()
+            await self.log_reader.catch_up()
         return self.cached_key_directory()
 
     async def authenticate_tokens(
@@ -114,7 +114,7 @@ class Door:
                 results[index] = error
         kids = {jws.kid for jws in parsed_tokens.values()}
         if any(self.receipts.find_event_signing_key(kid) is None for kid in kids):
-            await self.reading.catch_up()
+            await self.log_reader.catch_up()
         keys = {kid: self.receipts.find_event_signing_key(kid) for kid in kids}
         directory = self.cached_key_directory()
         for index, event in authenticate_events(parsed_tokens, tokens, keys, self.origin).items():
@@ -263,7 +263,7 @@ class Door:
                 results[index] = self._reject_event(checked)
             else:
                 sent[index] = checked
-        logged = await self.reading.find_logged_events([event for event, _ in sent.values()])
+        logged = await self.log_reader.find_logged_events([event for event, _ in sent.values()])
         new_events = {
             event_index: item for event_index, item in sent.items() if item[0].hash not in logged
         }
@@ -285,14 +285,18 @@ class Door:
             # An event that is logged just after the timeout is no longer pending, but still gets a 202.
             arrivals = {name: self.receipts.pending_since(name) for name in awaited}
             await self.receipts.wait_for_outcomes(awaited, wait)
-            logged |= await self.reading.entries_by_hash(awaited)
+            logged |= await self.log_reader.entries_by_hash(awaited)
         for index, (event, _) in sent.items():
             entry = logged.get(event.hash)
-            response = self.reading.build_outcome_response(event.hash, entry)
+            response = self.log_reader.build_outcome_response(event.hash, entry)
             results[index] = with_validation_errors(
                 response or pending_response(event.hash, arrivals.get(event.hash)), event.jws
             )
-            if signed and entry and (token := self.reading.sign_entry_receipt(event.hash, entry)):
+            if (
+                signed
+                and entry
+                and (token := self.log_reader.sign_entry_receipt(event.hash, entry))
+            ):
                 results[index][1]["signed_receipt"] = token
         return _results_in_request_order(results)
 
@@ -323,7 +327,7 @@ class Door:
                 results[index] = error_response(checked)
             else:
                 sent[index] = checked
-        logged = await self.reading.find_logged_events([event for event, _ in sent.values()])
+        logged = await self.log_reader.find_logged_events([event for event, _ in sent.values()])
         new_events: list[tuple[int, AuthenticatedEvent, int]] = []
         for index, (event, rx_ms) in sent.items():
             entry = logged.get(event.hash)
@@ -360,7 +364,7 @@ class Door:
             return error_response(busy_error(event.hash))
         match result.trial["outcome"]:
             case "known":
-                await self.reading.catch_up()
+                await self.log_reader.catch_up()
                 return await self._current_event_outcome(event.hash)
             case "answered":
                 return error_response(
@@ -373,7 +377,7 @@ class Door:
                 )
 
     async def _current_event_outcome(self, event_hash: str) -> Answer:
-        return await self.reading.event_outcome(event_hash) or pending_response(event_hash)
+        return await self.log_reader.event_outcome(event_hash) or pending_response(event_hash)
 
 
 def _results_in_request_order(results: dict[int, T]) -> list[T]:

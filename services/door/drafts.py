@@ -93,7 +93,7 @@ class Draft(_DraftModel):
 
 
 class DraftStore:
-    """The Redis store for the drafts of all units and authorities of one log, shared by all gateway replicas."""
+    """The Redis store for the drafts of all units and authorities of one log, shared by all door replicas."""
 
     def __init__(self, client: Redis, names: Names) -> None:
         self._client: Any = client

@@ -1,7 +1,7 @@
 """
-An index of log positions by event hash and by publisher, kept in Redis so that gateway memory stays bounded.
+An index of log positions by event hash and by publisher, kept in Redis so that door memory stays bounded.
 
-The gateway replicas build it from the log; whichever reads an entry first indexes it. The index is not
+The door replicas build it from the log; whichever reads an entry first indexes it. The index is not
 authoritative: every result is checked against the log entry at that position.
 """
 
@@ -34,7 +34,7 @@ class IndexedEvent(NamedTuple):
 
 
 class EventIndex:
-    """The index of event positions in one log, read and written by all gateway replicas."""
+    """The index of event positions in one log, read and written by all door replicas."""
 
     def __init__(self, client: Redis, names: Names) -> None:
         self._client: Any = client

@@ -1,4 +1,4 @@
-"""Rate limits and optional client authentication, which the gateway applies in addition to verifying signatures."""
+"""Rate limits and optional client authentication, which the door applies in addition to verifying signatures."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ class RateLimiter:
     """
     A rate limiter for the average events and bytes per second of each publisher. 0 means no limit.
 
-    The limits apply to this gateway replica only and never affect a decision in the log.
+    The limits apply to this door replica only and never affect a decision in the log.
     """
 
     events: int = 0

@@ -1,4 +1,4 @@
-"""The gateway's log reader: follows the log, indexes event positions, and looks up the outcome of events."""
+"""The door's log reader: follows the log, indexes event positions, and looks up the outcome of events."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from thidua.client._receipt_files import sign_arrivals
 from thidua.client.receipts import DOOR, ReceiptClaims, hash_in, sign_receipt
 from thidua.clock import format_ms
 from thidua.contracts import SERVICES
-from thidua.deciding.log_index import own_source
+from thidua.deciding.log_index import service_source
 from thidua.log import read_entry
 from thidua.log._replication import ReplicatedRedis
 from thidua.refusals import Code
@@ -48,10 +48,10 @@ _SIGNING_ATTRIBUTES: Final = frozenset({"time", "seq", "prev", "seen", "tracepar
 
 class LogReader:
     """
-    A reader that follows the log for one gateway replica and answers queries about events and receipts.
+    A reader that follows the log for one door replica and answers queries about events and receipts.
 
     The argument *key* is the private key that signs receipts. It is used only if it is registered in the log.
-    If the log *has_commit_point* or replicas, Redis can fall behind and be refilled while the gateway runs.
+    If the log *has_commit_point* or replicas, Redis can fall behind and be refilled while the door runs.
     """
 
     def __init__(
@@ -77,7 +77,7 @@ class LogReader:
 
     async def load_initial_state(self, index: EntryIndex) -> None:
         """
-        Load the gateway's initial state through the Redis index, so that the whole log need not be replayed.
+        Load the door's initial state through the Redis index, so that the whole log need not be replayed.
 
         The state consists of the authorities' registries, the number of events signed with each key, and the
         latest entries.
@@ -224,7 +224,7 @@ class LogReader:
         """
         Return an event's signed receipt as a compact JWS, or ``None`` if the event is not in the log.
 
-        Raise :class:`NotAdmittedError` (``RECEIPT_UNSIGNED``) if this gateway's key is not registered in the
+        Raise :class:`NotAdmittedError` (``RECEIPT_UNSIGNED``) if this door's key is not registered in the
         log.
         """
         entry = (await self.entries_by_hash([event_hash])).get(event_hash)
@@ -236,7 +236,7 @@ class LogReader:
         return token
 
     def sign_entry_receipt(self, event_hash: str, entry: Entry) -> str | None:
-        """Sign the receipt for a log entry; return ``None`` if this gateway has no registered key."""
+        """Sign the receipt for a log entry; return ``None`` if this door has no registered key."""
         signer = self._registered_receipt_signer()
         claims = ReceiptClaims.of(self.origin, event_hash, entry)
         return None if signer is None else sign_receipt(claims, *signer)
@@ -259,13 +259,15 @@ class LogReader:
         return {**body, "arrival_receipts": tokens}
 
     def _registered_receipt_signer(self) -> tuple[SigningKey, str] | None:
-        """Return this gateway's key and its id, if the key is active in the log."""
+        """Return this door's key and its id, if the key is active in the log."""
         if self._key is None:
             return None
         # The search reads every key, so it is repeated only when its result no longer applies.
         registered = self.receipts.find_key(self._kid or "")
         if registered is None or registered.status != "active":
-            self._kid = self.receipts.find_key_id(own_source(DOOR), self._key.verifying_key.spki)
+            self._kid = self.receipts.find_key_id(
+                service_source(DOOR), self._key.verifying_key.spki
+            )
         return None if self._kid is None else (self._key, self._kid)
 
     async def list_publisher_receipts(

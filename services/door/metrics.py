@@ -1,4 +1,4 @@
-"""The gateway's Prometheus metrics: accepted and rejected events, inbox lengths, publisher streams and evidence."""
+"""The door's Prometheus metrics: accepted and rejected events, inbox lengths, publisher streams and evidence."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 
 class DoorMetrics(Metrics):
-    """The metrics of one gateway replica. None of them is labelled by publisher."""
+    """The metrics of one door replica. None of them is labelled by publisher."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -51,7 +51,7 @@ class DoorMetrics(Metrics):
         waiting.set_function(count_pending)
 
     def update_from_status(self, status: Mapping[str, Any], *, last_ms: int) -> None:
-        """Update the gauges for inbox lengths and the latest arrival time from the gateway's status."""
+        """Update the gauges for inbox lengths and the latest arrival time from the door's status."""
         for service, waiting in status["inboxes"].items():
             self._waiting.labels(service).set(waiting)
         self._last_arrival.set(last_ms / 1000)

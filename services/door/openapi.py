@@ -1,4 +1,4 @@
-"""Response models and examples for the gateway's OpenAPI document."""
+"""Response models and examples for the door's OpenAPI document."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 """
-The gateway's in-memory view of the log.
+The door's in-memory view of the log.
 
 It holds the registered signing keys, the number of events signed with each key, and the log positions of
 recent events.
@@ -17,11 +17,11 @@ from thidua.clock import to_ms
 from thidua.contracts import CONTRACTS, Scope
 from thidua.contracts.envelope import type_of
 from thidua.contracts.units import ClockCorrected
-from thidua.deciding.log_index import judged_by, moment, open_jws
+from thidua.deciding.log_index import datetime_from_ms, judged_by, open_jws
 from thidua.deciding.registry import Key, Registry
 from thidua.deciding.state import Registries
 from thidua.signing import parse_jws
-from thidua.signing.jws import believe_jws
+from thidua.signing.jws import read_accepted_jws
 from thidua.words.terms import CLUSTER
 
 if TYPE_CHECKING:
@@ -49,7 +49,7 @@ class UnloggedResponse:
 
 class RecentEventCache:
     """
-    The gateway's in-memory state: keys by id, positions of recent events, and requests waiting for an outcome.
+    The door's in-memory state: keys by id, positions of recent events, and requests waiting for an outcome.
 
     Its size does not grow with the log. Only registry events are fully parsed; for others it reads just the
     hash.
@@ -255,7 +255,7 @@ class RecentEventCache:
 
     def apply_registry_entry(self, entry: Entry) -> None:
         """Apply a recorded registry event to the in-memory registries."""
-        event = open_jws(parse_jws(entry.jws or b""), moment(entry.rx_ms)).event
+        event = open_jws(parse_jws(entry.jws or b""), datetime_from_ms(entry.rx_ms)).event
         self._registries.take(event)
         if entry.position == 1:
             self.founded_ms = entry.rx_ms
@@ -286,7 +286,7 @@ def _read_event(entry: Entry) -> tuple[str, str, bytes]:
     """Return an entry's event hash, key id and payload. The payload is empty if the log does not store it."""
     if entry.said is not None:
         return str(entry.said["hash"]), str(entry.said["kid"]), b""
-    kid, event_hash, payload = believe_jws(entry.jws or b"")
+    kid, event_hash, payload = read_accepted_jws(entry.jws or b"")
     return event_hash, kid, payload
 
 

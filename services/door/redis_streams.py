@@ -20,9 +20,9 @@ from services.door.responses import problem_details
 from services.door.traces import open_admission_spans
 from thidua.errors import RetryError
 from thidua.log import Drain, Receipt, UnloggedAnswer
-from thidua.log.names import order
+from thidua.log.names import parse_stream_id
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 from thidua.service.stream_reader import TRACEPARENT, Follower
 
 if TYPE_CHECKING:
@@ -109,7 +109,7 @@ class PublisherStreams:
         follower = self.followers.get(publisher) or self._create_follower(publisher)
         # The offset goes back if the stream was recreated or Redis failed over. A read that is waiting at
         # the old offset would skip the entries in between.
-        if follower.subscriber.running and order(offset) < order(known):
+        if follower.subscriber.running and parse_stream_id(offset) < parse_stream_id(known):
             await follower.subscriber.stop()
         if not follower.subscriber.running:
             self._offsets[publisher] = offset
@@ -131,7 +131,7 @@ class PublisherStreams:
 
     async def _ingest_entries(self, publisher: str, entries: list[RawEntry]) -> None:
         after = self._offsets[publisher]
-        fresh = [entry for entry in entries if order(entry[0]) > order(after)]
+        fresh = [entry for entry in entries if parse_stream_id(entry[0]) > parse_stream_id(after)]
         # Access may have been revoked since these entries were read.
         if not fresh or publisher not in self._door.receipts.publishers_with_redis_access():
             return
@@ -182,11 +182,11 @@ class PublisherStreams:
                     # Catch up once per batch at most, so that a stream full of unknown keys cannot cause a
                     # lookup for each.
                     may_catch_up = False
-                    await self._door.reading.catch_up()
+                    await self._door.log_reader.catch_up()
                 key = self._door.receipts.find_event_signing_key(jws.kid)
                 event = authenticate_event(jws, token, key, self._door.origin)
                 _check_stream_owner(publisher, event, "" if key is None else key.owner)
-                owner = Fact.UNIT_SOURCE(publisher)
+                owner = Phrase.UNIT_SOURCE(publisher)
                 if ended := self._door.dissolved_unit_error(
                     event, owner, self._door.cached_key_directory()
                 ):
@@ -196,7 +196,7 @@ class PublisherStreams:
                 self._door.metrics.count_rejected(error.code)
                 batch.answers.append(_rejection_response(publisher, error))
                 continue
-            entry = (await self._door.reading.find_logged_events([event])).get(event.hash)
+            entry = (await self._door.log_reader.find_logged_events([event])).get(event.hash)
             if entry is None:
                 batch.events.append((event, rx_ms))
                 batch.traces.append(fields.get(TRACEPARENT, b"").decode("ascii", "replace"))
@@ -228,7 +228,7 @@ class PublisherStreams:
 
 def _check_stream_owner(publisher: str, event: AuthenticatedEvent, owner: str) -> None:
     """Raise :class:`NotAdmittedError` unless the owner of the stream signed the event."""
-    expected = Fact.UNIT_SOURCE(publisher)
+    expected = Phrase.UNIT_SOURCE(publisher)
     if owner != expected:
         facts: dict[str, object] = {"kid": event.kid, "given": owner, "expected": expected}
         raise NotAdmittedError(Code.SOURCE_WRONG, facts, event=event.hash)

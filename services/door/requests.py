@@ -1,4 +1,4 @@
-"""Parsing of HTTP requests to the gateway: the body (with size and time limits), tokens, preferences and credentials."""
+"""Parsing of HTTP requests to the door: the body (with size and time limits), tokens, preferences and credentials."""
 
 from __future__ import annotations
 

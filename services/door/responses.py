@@ -1,4 +1,4 @@
-"""The gateway's responses to events: an HTTP status and a body, which is a receipt or problem details."""
+"""The door's responses to events: an HTTP status and a body, which is a receipt or problem details."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The gateway's HTTP routes. They parse requests, call the gateway and return errors as RFC 9457 problem details."""
+"""The door's HTTP routes. They parse requests, call the door and return errors as RFC 9457 problem details."""
 
 from __future__ import annotations
 
@@ -140,10 +140,10 @@ def publisher_routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: 
             if status == ACCEPTED:
                 headers["location"] = document["receipt"]
             return json_response(
-                status, door.reading.attach_arrival_receipts(document, results), headers
+                status, door.log_reader.attach_arrival_receipts(document, results), headers
             )
         bodies = [{"http_status": status, **document} for status, document in results]
-        document = door.reading.attach_arrival_receipts({"results": bodies}, results)
+        document = door.log_reader.attach_arrival_receipts({"results": bodies}, results)
         return json_response(200 if wait else ACCEPTED, document, headers)
 
     @router.get(
@@ -169,23 +169,25 @@ def publisher_routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: 
         if_none_match: IfNoneMatch = None,
     ) -> Response:
         """Return an event's outcome by its hash. `signed=true` returns a JWS that `thidua` can verify offline."""
-        await door.reading.catch_up()
-        if original and (receipt := await door.reading.original_receipt(event_hash)):
+        await door.log_reader.catch_up()
+        if original and (receipt := await door.log_reader.original_receipt(event_hash)):
             return json_response(200, receipt)
         if signed or JOSE in (accept or ""):
-            token = await door.reading.signed_receipt(event_hash)
+            token = await door.log_reader.signed_receipt(event_hash)
             if token is not None:
                 return _response_with_etag(token.encode(), JOSE, if_none_match, VARY)
-        result = await door.reading.event_outcome(event_hash)
+        result = await door.log_reader.event_outcome(event_hash)
         if result is None:
-            await door.reading.require_complete_log()
+            await door.log_reader.require_complete_log()
             return json_response(404, problem(Code.RECEIPT_UNKNOWN, {"given": event_hash[:64]}))
         status, document = result
         if status not in (200, REFUSED):
-            return json_response(status, door.reading.attach_arrival_receipts(document, [result]))
+            return json_response(
+                status, door.log_reader.attach_arrival_receipts(document, [result])
+            )
         if prefers_signed_receipts(prefer) and "position" in document:
             with suppress(NotAdmittedError):
-                document["signed_receipt"] = await door.reading.signed_receipt(event_hash)
+                document["signed_receipt"] = await door.log_reader.signed_receipt(event_hash)
         return _response_with_etag(_encode_json(document), "application/json", if_none_match, VARY)
 
     @router.get(
@@ -200,10 +202,10 @@ def publisher_routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: 
         if_none_match: IfNoneMatch = None,
     ) -> Response:
         """List the receipts for a publisher's recorded and refused events, in log order."""
-        await door.reading.catch_up()
+        await door.log_reader.catch_up()
         if code not in door.receipts.publishers():
             return json_response(404, problem(Code.NOT_FOUND, {"given": code}))
-        receipts, last = await door.reading.list_publisher_receipts(code, after, limit)
+        receipts, last = await door.log_reader.list_publisher_receipts(code, after, limit)
         path = f"/v1/publishers/{code}/receipts"
         next_url = None if last is None else f"{path}?after={last}&limit={limit}"
         links = [f'<{path}?after=0&limit={limit}>; rel="first"']
@@ -228,7 +230,7 @@ def publisher_routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: 
         service: Annotated[str | None, Query(pattern="^(units|ballots|pledges)$")] = None,
     ) -> dict[str, Any]:
         """Return the last `seq` and event hash of a key's chain with each service."""
-        return await door.reading.last_events_signed_by_key(kid, service)
+        return await door.log_reader.last_events_signed_by_key(kid, service)
 
     @router.get(
         "/v1/status",
@@ -238,7 +240,7 @@ def publisher_routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: 
     )
     async def status() -> dict[str, Any]:
         """Return the log's last position, the state of its write gate, and each consumer's progress."""
-        return await door.reading.status()
+        return await door.log_reader.status()
 
     @router.get(
         "/v1/event-types",

@@ -1,4 +1,4 @@
-"""The gateway's settings: the common service settings, request limits and client authentication."""
+"""The door's settings: the common service settings, request limits and client authentication."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from services.door.limits import ClientAuthentication
 
 
 class DoorSettings(EvidenceSettings, AccessSettings):
-    """The settings of one gateway replica, including the inherited settings for evidence files."""
+    """The settings of one door replica, including the inherited settings for evidence files."""
 
     max_batch: Annotated[int, Field(ge=1, le=1000)] = 100
     """Maximum number of events in one request."""

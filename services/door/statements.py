@@ -45,7 +45,7 @@ async def verify_signed_request(
         }
         raise NotAdmittedError(error.code, facts) from None
     if door.receipts.find_key(jws.kid) is None:
-        await door.reading.catch_up()
+        await door.log_reader.catch_up()
     key = door.receipts.find_key(jws.kid)
     if key is None:
         raise NotAdmittedError(Code.KEY_UNKNOWN, {"kid": jws.kid})

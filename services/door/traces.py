@@ -32,7 +32,7 @@ VOTE_TYPES: Final = wire_names(
     TrackerChecked,
 )
 """
-The vote event types, which always start a new trace at the gateway.
+The vote event types, which always start a new trace at the door.
 
 The sending system may know who the voter was, and continuing its trace would reveal that.
 """
@@ -42,7 +42,7 @@ ArrivingEvents = Sequence[tuple[AuthenticatedEvent, int]]
 
 class RequestTrace:
     """
-    The OpenTelemetry trace of one request to the gateway. Its spans are created once the request's events are known.
+    The OpenTelemetry trace of one request to the door. Its spans are created once the request's events are known.
 
     The argument *sent* is the request's ``traceparent`` header. If the header is valid, this trace continues
     the client's trace.

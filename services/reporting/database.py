@@ -126,18 +126,18 @@ def _begin_sqlite(connection: Connection) -> None:
 
 
 @contextmanager
-def write_transaction(engine: Engine, *, lasting: bool = True) -> Iterator[Connection]:
+def write_transaction(engine: Engine, *, durable: bool = True) -> Iterator[Connection]:
     """
     Open a write transaction that commits on exit.
 
-    If the argument *lasting* is false, a crash of the database server may lose the whole transaction. That is
+    Unless it is *durable*, a crash of the database server may lose the whole transaction. That is
     safe for data that can be rebuilt from the log.
     """
     with (
         engine.connect().execution_options(**{_BEGIN_IMMEDIATE_OPTION: True}) as connection,
         connection.begin(),
     ):
-        if engine.dialect.name == "postgresql" and not lasting:
+        if engine.dialect.name == "postgresql" and not durable:
             connection.execute(text("SET LOCAL synchronous_commit TO off"))
         yield connection
 

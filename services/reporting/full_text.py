@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 FULL_TEXT: Final = "full_text"
 """The ``Table.info`` key that marks a table with a full-text index."""
 
-Phrase: TypeAlias = tuple[str, ...]
+SearchPhrase: TypeAlias = tuple[str, ...]
 """Tokens of ASCII letters and digits that must be adjacent and in order."""
 
 
@@ -58,7 +58,7 @@ def index_new_rows(connection: Connection, table: Table, first_position: int) ->
 
 
 def build_match_condition(
-    connection: Connection, table: Table, terms: Sequence[Sequence[Phrase]]
+    connection: Connection, table: Table, terms: Sequence[Sequence[SearchPhrase]]
 ) -> ColumnElement[bool]:
     """
     Return the SQL condition that a row matches every term of a full-text search.
@@ -86,7 +86,7 @@ def build_match_condition(
     )
 
 
-def _quote_search_phrase(phrase: Phrase) -> str:
+def _quote_search_phrase(phrase: SearchPhrase) -> str:
     return f'"{" ".join(phrase)}"'
 
 

@@ -26,7 +26,7 @@ from thidua.service.stream_reader import (
     new_client,
     wait_for_redis,
 )
-from thidua.service.tracing import FASTAPI, Followed, Tracing, stop
+from thidua.service.tracing import FASTAPI, ConsumerSpans, Tracing, stop
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Callable, Sequence
@@ -60,9 +60,9 @@ class LogConnections:
         log = RedisLog(new_client(url), names)
         return cls(new_broker(url, who), log, names, Tracing.of(settings, who))
 
-    def tracer_for_step(self, step: str) -> Followed | None:
+    def tracer_for_step(self, step: str) -> ConsumerSpans | None:
         """Return the tracer for the processing step *step*, or ``None`` if no trace collector is configured."""
-        return None if self.tracing is None else Followed(self.tracing, self.log, step)
+        return None if self.tracing is None else ConsumerSpans(self.tracing, self.log, step)
 
 
 class LogConsumer(Protocol):

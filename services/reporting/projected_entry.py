@@ -10,10 +10,10 @@ from pydantic import BaseModel, ConfigDict, StringConstraints, ValidationError, 
 
 from thidua.clock import format_instant, local_day, parse_instant, start_of_local_day
 from thidua.contracts import CONTRACTS, upcast
-from thidua.contracts.envelope import Envelope, believe_envelope, type_of
+from thidua.contracts.envelope import Envelope, read_accepted_envelope, type_of
 from thidua.errors import RejectError
 from thidua.log import read_entry
-from thidua.signing.jws import believe_jws
+from thidua.signing.jws import read_accepted_jws
 
 if TYPE_CHECKING:
     from collections.abc import Container, Iterator, Mapping, Sequence
@@ -157,7 +157,7 @@ def to_projected_entry(entry: Entry, opened: Opened | None = None) -> ProjectedE
     Convert a log entry to the parsed form that the read models' event handlers use.
 
     A caller that has already parsed the event can pass it as the argument *opened*. The event is not verified
-    again. The ingestion gateway checked its signature and text, and auditors recheck them.
+    again. The door checked its signature and text, and auditors recheck them.
     """
     position, _, by, raw, jws, refused, summary = entry
     rx = raw[_ARRIVAL_TIME_SLICE].decode()
@@ -165,7 +165,7 @@ def to_projected_entry(entry: Entry, opened: Opened | None = None) -> ProjectedE
         return _entry_from_refusal_summary(entry, summary, rx)
     fields: _EventFields | Envelope
     if opened is None:
-        kid, event_hash, payload = believe_jws(jws or b"")
+        kid, event_hash, payload = read_accepted_jws(jws or b"")
         fields, time = _parse_payload(payload)
         data = upcast(fields.data)
     else:
@@ -277,5 +277,5 @@ def _parse_payload(payload: bytes) -> tuple[_EventFields | Envelope, str]:
             pass
         else:
             return fields, fields.time
-    envelope = believe_envelope(payload)
+    envelope = read_accepted_envelope(payload)
     return envelope, format_instant(envelope.time)

@@ -38,7 +38,7 @@ from services.reporting.rebuild import BATCH_SIZE, switch_generation
 from services.reporting.rows import BufferedRows
 from thidua.errors import LogCorruptError, RetryError, StopError
 from thidua.service.stream_reader import Follower
-from thidua.service.tracing import Followed, traced
+from thidua.service.tracing import ConsumerSpans, traced
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -180,7 +180,7 @@ class Projector:
         assert rows is not None  # noqa: S101 - set with the generation
         last = entries[-1][0]
         try:
-            with write_transaction(self.engine, lasting=False) as connection:
+            with write_transaction(self.engine, durable=False) as connection:
                 rows.use_connection(connection)
                 # Do this first, so that a second replica blocks here instead of on row locks.
                 advance_position(connection, generation, self._position, last)
@@ -263,7 +263,7 @@ def subscribe_projector(
     stream: str,
     projector: Projector,
     metrics: ProjectorMetrics | None = None,
-    spans: Followed | None = None,
+    spans: ConsumerSpans | None = None,
 ) -> Follower:
     """Return a subscriber that feeds log entries to *projector*, starting after the projector's position."""
     metrics = metrics or ProjectorMetrics()

@@ -227,7 +227,7 @@ def _write_page(
     page: Sequence[tuple[int, bytes]],
     left_out: dict[int, str],
 ) -> None:
-    with write_transaction(engine, lasting=False) as connection:
+    with write_transaction(engine, durable=False) as connection:
         rows.use_connection(connection)
         advance_position(connection, new, position, page[-1][0])
         plan.project_batch(read_batch(page, left_out), rows)

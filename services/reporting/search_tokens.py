@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from services.reporting.full_text import Phrase
+    from services.reporting.full_text import SearchPhrase
 
 # Fixed ranges, because the meaning of \w depends on the Unicode version of the Python that runs.
 _WORD: Final = re.compile("[a-z0-9\u00e0-\u00f6\u00f8-\u1fff\u3040-\ud7ff]+")
@@ -25,7 +25,7 @@ _RESERVED: Final = "qq"
 """The prefix of tokens that are not words. A word that starts with it is encoded, so the two never collide."""
 
 
-def tokenise(text: str) -> Phrase:
+def tokenise(text: str) -> SearchPhrase:
     """Return the words of *text* as ASCII tokens, without case or diacritics."""
     bare = _DIACRITICS.sub("", unicodedata.normalize("NFD", text.casefold()))
     # Old keyboard drivers type the Icelandic Ð for Đ.
@@ -55,7 +55,7 @@ def _joined_tokens(text: str) -> str:
     return " ".join(tokenise(text))
 
 
-def contains_phrase(tokens: Phrase, phrase: Phrase) -> bool:
+def contains_phrase(tokens: SearchPhrase, phrase: SearchPhrase) -> bool:
     """Return whether *phrase* occurs in *tokens*."""
     return f" {' '.join(phrase)} " in f" {' '.join(tokens)} "
 
@@ -68,8 +68,8 @@ class SearchQuery(NamedTuple):
     first.
     """
 
-    phrases: tuple[Phrase, ...]
-    whole: Phrase
+    phrases: tuple[SearchPhrase, ...]
+    whole: SearchPhrase
 
 
 def parse_query(text: str) -> SearchQuery | None:

@@ -126,7 +126,7 @@ class TemporaryReadModels:
     def _write_batch(self) -> None:
         rows = self._rows
         try:
-            with write_transaction(self._engine, lasting=False) as connection:
+            with write_transaction(self._engine, durable=False) as connection:
                 rows.use_connection(connection)
                 park_entries(rows, self._skipped)
                 projectable = [

@@ -15,7 +15,7 @@ from services.units.domain.scoring.score_checks import verified_scores
 from services.units.domain.scoring.standings import rank
 from thidua.contracts.units import RankingRechecked
 from thidua.deciding._points import Score, computed_points, points_of, sum_for_unit
-from thidua.deciding.offers import NOTHING, said
+from thidua.deciding.offers import NOTHING, hypothetical_event
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -183,4 +183,4 @@ def punctuality_point_changes(
 
 
 def _build_cycle_context(state: Folded[Cycle], subject: str, at: datetime) -> CycleContext:
-    return cycle_context(said("", subject, at, NOTHING), state.view(), at)
+    return cycle_context(hypothetical_event("", subject, at, NOTHING), state.view(), at)

@@ -1,3 +1,3 @@
 from thidua.deciding.batch import *
-from thidua.deciding.batch import DraftAnswer
-Answer = DraftAnswer
+from thidua.deciding.batch import UnloggedResponse
+Answer = UnloggedResponse

@@ -3,6 +3,9 @@ Import aliases for the module names of earlier releases, which resolve to the sa
 
 Each row of the table maps a whole module or, with a colon, a single name. ``make golden`` generates the
 matching type stubs in ``shared/thidua-stubs`` from the table.
+
+A name that was renamed within its module is an assignment at the end of that module, under the comment
+"Former names". For a renamed attribute, see :mod:`thidua._former_attributes`.
 """
 
 from __future__ import annotations
@@ -31,13 +34,16 @@ MOVED: Final = {
     "thidua.custody.generating": "thidua.custody.key_ceremony",
     "thidua.custody.keeping": "thidua.custody.secret_store",
     "thidua.custody.told": "thidua.custody.election_state",
+    "thidua.deciding.kept_out": "thidua.deciding.log_control",
+    "thidua.deciding.own_events": "thidua.deciding.derived_events",
     "thidua.drafting": "thidua.deciding.batch",
-    "thidua.drafting:Answer": "thidua.deciding.batch:DraftAnswer",
+    "thidua.drafting:Answer": "thidua.deciding.batch:UnloggedResponse",
     "thidua.embedded": "thidua.service.embedded_redis",
     "thidua.ending": "thidua.service.tasks",
     "thidua.event_names": "thidua.words.events",
     "thidua.evidence": "thidua.client.evidence",
     "thidua.evolving": "thidua.deciding.evolve",
+    "thidua.excel.telling": "thidua.excel.confirmation",
     "thidua.fact_phrases": "thidua.refusals.fact_phrases",
     "thidua.fact_steps": "thidua.refusals.fact_steps",
     "thidua.fact_words": "thidua.refusals.fact_words",

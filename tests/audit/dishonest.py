@@ -23,7 +23,7 @@ from thidua.client.receipts import DOOR_KID, ReceiptClaims, hash_in, sign_receip
 from thidua.clock import format_ms, to_ms
 from thidua.contracts import SERVICES
 from thidua.contracts.envelope import Seen
-from thidua.log.entry import read_entry, write_said
+from thidua.log.entry import read_entry, write_schema_refusal
 from thidua.signing import Algorithm, SigningKey, parse_jws
 from thidua.signing.base64url import encode_base64url
 from thidua.tlog.merkle import leaf_hash, root_of
@@ -129,7 +129,9 @@ class Operator(PureDoor):
         fields = {name: event[name] for name in ("seq", "prev", "id", "type", "subject")}
         summary = {"hash": signed.hash, "kid": signed.kid, **fields}
         by = f"{event['type'].split('.')[1]}/{JUDGES[0].version}"
-        self._append([write_said(to_ms(arrival), by, "TEXT_NOT_NFC", {"path": "/data"}, summary)])
+        self._append(
+            [write_schema_refusal(to_ms(arrival), by, "TEXT_NOT_NFC", {"path": "/data"}, summary)]
+        )
         self._issue_receipt(jws)
 
     def entry(self, jws: str) -> Entry:

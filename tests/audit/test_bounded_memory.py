@@ -46,7 +46,7 @@ def test_cycles_read_back_from_disk_give_the_same_decisions_and_states(
         for subject in expected.subjects():
             state = expected.cycle(subject)
             assert fold.cycle(subject) == state
-            assert fold.judge.over(state) or subject in fold.active()
+            assert fold.judge.is_finished(state) or subject in fold.active()
 
 
 @pytest.mark.parametrize(

@@ -35,7 +35,7 @@ from thidua.errors import LogTrimmedError
 from thidua.log import Names
 from thidua.log.entry_index import EntryIndex
 from thidua.log.redis_log import RedisLog
-from thidua.service.loop import Judging
+from thidua.service.loop import DecisionLoop
 from thidua.service.stream_reader import new_client
 from thidua.service.whole_log import SealedFolder, SealedSite, WholeLog
 from thidua.signing import Algorithm, SigningKey
@@ -377,16 +377,16 @@ def test_a_deciding_service_and_the_door_start_cold_on_a_trimmed_log(place: Plac
     async def act(client: Any) -> None:
         log = WholeLog(client, Names(), over_http(place))
         signer, index = Signer("units", ORIGIN, units), EntryIndex(client, Names())
-        judging = Judging(JUDGE, log, signer, sandbox=True, index=index)
+        judging = DecisionLoop(JUDGE, log, signer, sandbox=True, index=index)
         await judging.start()
         assert judging.position == ALL
-        assert judging.knowledge.chain(place.log.publisher.kid).head.seq == ALL
+        assert judging.state.chain(place.log.publisher.kid).head.seq == ALL
         door = Door(log, origin=ORIGIN, sandbox=True)
-        await door.reading.catch_up()
+        await door.log_reader.catch_up()
         assert door.receipts.position == ALL
         [first] = await log.read(0, 1)
         assert first.raw == place.log.entries[0], "receipts of trimmed entries are still told"
-        told, after = await door.reading.list_publisher_receipts(
+        told, after = await door.log_reader.list_publisher_receipts(
             place.log.founding.authority, SEALED - 200, 150
         )
         assert [one["position"] for one in told] == list(range(SEALED - 199, SEALED - 49))
@@ -437,7 +437,7 @@ def test_who_cannot_read_the_trimmed_part_does_not_start_half_blind(
     async def act(client: Any) -> None:
         log = WholeLog(client, Names(), sealed)
         signer = Signer("units", ORIGIN, place.log.founding.services["units"])
-        judging = Judging(JUDGE, log, signer, sandbox=True, index=EntryIndex(client, Names()))
+        judging = DecisionLoop(JUDGE, log, signer, sandbox=True, index=EntryIndex(client, Names()))
         with pytest.raises(LogTrimmedError, match=told):
             await judging.start()
 

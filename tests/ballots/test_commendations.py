@@ -158,7 +158,9 @@ def test_what_waits_when_the_year_is_closed_is_still_answered() -> None:
 def test_the_authority_owes_an_answer_within_the_working_days_of_a_decision() -> None:
     def owed(story: Story[Cycle]) -> list[tuple[type[EventData], Deadline | None]]:
         found = offers(JUDGE, story.fold.view(), story.cycle, MINISTRY, local(LATER))
-        mine = (one for one in found if one.owed and isinstance(one.data, c.CommendationDecided))
+        mine = (
+            one for one in found if one.is_required and isinstance(one.data, c.CommendationDecided)
+        )
         return [(type(one.data), one.due) for one in mine]
 
     story = proposed()

@@ -116,7 +116,7 @@ def beside_bare(on: Bench, alg: Algorithm, load: Sequence[Signed]) -> tuple[floa
 
     async def compared() -> list[tuple[float, float]]:
         door = Door(RedisLog(new_client(on.valkey.url), on.names), origin=ORIGIN, sandbox=True)
-        await door.reading.catch_up()
+        await door.log_reader.catch_up()
         samples = []
         for turn, calls in zip(turns, bare, strict=True):
             began = time.process_time()

@@ -30,7 +30,7 @@ from thidua.deciding.batch import InboxItem, Signer
 from thidua.deciding.genesis import Founding
 from thidua.log import Admission, Admitted, Names
 from thidua.log.redis_log import RedisLog
-from thidua.service.loop import BATCH, Judging, inbox_item
+from thidua.service.loop import BATCH, DecisionLoop, inbox_item
 from thidua.service.stream_reader import new_client
 from thidua.signing import Algorithm, SigningKey, possession_proof
 
@@ -205,7 +205,7 @@ class _Prelude:
         self.log = event_log
         founding = of.founding
         self.judging = {
-            judge.service: Judging(
+            judge.service: DecisionLoop(
                 judge,
                 event_log,
                 Signer(judge.service, founding.origin, founding.services[judge.service]),
@@ -221,7 +221,7 @@ class _Prelude:
         async with asyncio.timeout(600):
             for judging in self.judging.values():
                 await judging.start()
-            root.heads["units"] = self.judging["units"].knowledge.chain(founding.root_kid).head
+            root.heads["units"] = self.judging["units"].state.chain(founding.root_kid).head
             self.of.publishers[code] = root
             for shift in range(years):
                 for event in self.of.opening(2020 + shift):

@@ -25,7 +25,7 @@ from thidua.deciding.batch import Signer
 from thidua.log import Names
 from thidua.log.redis_log import RedisLog
 from thidua.service.embedded_redis import RedisServer
-from thidua.service.loop import BATCH, Judging
+from thidua.service.loop import BATCH, DecisionLoop
 from thidua.service.stream_reader import new_client
 
 if TYPE_CHECKING:
@@ -56,12 +56,12 @@ class Bench:
         finally:
             self.system.stop_services()
 
-    def judging(self, number: int) -> Judging[object]:
+    def judging(self, number: int) -> DecisionLoop[object]:
         """Return an in-process instance of one of the three deciding services."""
         judge = JUDGES[number]
         signer = Signer(judge.service, ORIGIN, self.cluster.founding.services[judge.service])
         log = RedisLog(new_client(self.valkey.url), self.names)
-        return Judging(judge, log, signer, sandbox=True)  # type: ignore[arg-type]
+        return DecisionLoop(judge, log, signer, sandbox=True)  # type: ignore[arg-type]
 
 
 @contextmanager
@@ -183,7 +183,7 @@ async def _admit(on: Bench, events: Iterator[Signed]) -> None:
         await client.aclose()
 
 
-async def _start(judging: Judging[object]) -> None:
+async def _start(judging: DecisionLoop[object]) -> None:
     await judging.start()
     await judging.log.client.aclose()  # type: ignore[attr-defined]
 

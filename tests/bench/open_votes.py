@@ -11,8 +11,8 @@ from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.audit.played import PureDoor
 from tests.tools.scenarios.many_units import year_of
 from thidua.contracts.ballots import VoteCast
-from thidua.deciding.batch import Drafting, InboxItem, Signer, read_item
-from thidua.deciding.log_index import Knowledge, recorded_event
+from thidua.deciding.batch import BatchDecider, InboxItem, Signer, read_item
+from thidua.deciding.log_index import ServiceState, recorded_event
 from thidua.log import read_entry
 
 if TYPE_CHECKING:
@@ -31,7 +31,7 @@ def open_votes_judged(report: Report, folder: Path) -> None:
         door: Any = PureDoor(founding)
         ScenarioPlayer(year, door, founding.root, founding.root_kid).play()
         signer = Signer(JUDGE.service, founding.origin, founding.services[JUDGE.service])
-        drafting, took = Drafting(Knowledge(JUDGE), signer), []
+        drafting, took = BatchDecider(ServiceState(JUDGE), signer), []
         for position, raw in enumerate(door.raw, 1):
             entry = read_entry(position, raw)
             if entry.is_recorded and isinstance(recorded_event(entry).data, VoteCast):
@@ -39,5 +39,5 @@ def open_votes_judged(report: Report, folder: Path) -> None:
                 draft = drafting.draft([read_item(InboxItem("1-0", entry.rx_ms, entry.jws))])
                 took.append((time.process_time() - began) * 1e6)
                 assert draft.entries[0].new.raw == raw
-            drafting.knowledge.take(entry)
+            drafting.state.take(entry)
         report.add(f"an open vote read and judged, {units} units", "µs", took)

@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from tests.bench.figures import Report
-    from thidua.voting.group import Chance
+    from thidua.voting.group import RandomSource
 
 GROUP: Final = BELENIOS_2048.with_tables(BELENIOS_2048.g)
 TOOL: Final = "belenios-tool"
@@ -167,7 +167,7 @@ class _PreparedElection:
 
 
 def _prepare_election(count: int, options: int) -> _PreparedElection:
-    draw: Chance = Random(7).randrange
+    draw: RandomSource = Random(7).randrange
     secrets, trustees = _trustees(draw)
     names = [f"Đơn vị {at}" for at in range(options)]
     election = draft_election(
@@ -200,7 +200,7 @@ def _prepare_election(count: int, options: int) -> _PreparedElection:
     return _PreparedElection(election, ballots, setup, cards[0], bytes(writer), proving, adding)
 
 
-def _trustees(draw: Chance) -> tuple[dict[int, int], Trustees]:
+def _trustees(draw: RandomSource) -> tuple[dict[int, int], Trustees]:
     """Generate keys for a two-of-three group of trustees."""
     parties = [draw_party(GROUP, 3, 2, at, draw) for at in (1, 2, 3)]
     certificates = [party.certificate(draw) for party in parties]

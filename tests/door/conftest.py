@@ -23,7 +23,7 @@ async def year(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[DoorSt
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
 async def house(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[DoorStack]:
-    """Yield a production-mode log with the gateway and the units service running."""
+    """Yield a production-mode log with the door and the units service running."""
     async with running_stack(
         tmp_path_factory.mktemp("real"), origin=REAL, judges=("units",)
     ) as house:

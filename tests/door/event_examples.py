@@ -1,4 +1,4 @@
-"""The generator of the gateway's example events from the contracts' golden files, run by ``make golden``."""
+"""The generator of the door's example events from the contracts' golden files, run by ``make golden``."""
 
 from __future__ import annotations
 

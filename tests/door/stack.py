@@ -1,4 +1,4 @@
-"""An in-process test stack: the gateway and deciding services on an embedded Valkey, plus publishers with keys."""
+"""An in-process test stack: the door and deciding services on an embedded Valkey, plus publishers with keys."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ ALGORITHMS: Final = {
 }
 APPS: Final = {"units": units_app, "ballots": ballots_app, "pledges": pledges_app}
 WAIT: Final = 30
-"""The number of seconds that test publishers wait for a decision, which is the gateway's maximum."""
+"""The number of seconds that test publishers wait for a decision, which is the door's maximum."""
 UNIT_REGISTERED: Final = "thidua.units.unit-registered.v1"
 KEY_REGISTERED: Final = "thidua.units.key-registered.v1"
 REPORT: Final = "thidua.units.report-submitted.v1"
@@ -62,7 +62,7 @@ REPORT: Final = "thidua.units.report-submitted.v1"
 
 @dataclass(slots=True)
 class DoorStack:
-    """A test stack: one log, an HTTP client for its gateway, and its publishers. ``now`` is the sandbox time."""
+    """A test stack: one log, an HTTP client for its door, and its publishers. ``now`` is the sandbox time."""
 
     server: RedisServer
     founding: Founding
@@ -75,7 +75,7 @@ class DoorStack:
 
     @property
     def log(self) -> RedisLog:
-        """Direct access to the log, bypassing the gateway."""
+        """Direct access to the log, bypassing the door."""
         return RedisLog(self.redis, NAMES)
 
     def sign(
@@ -142,7 +142,7 @@ class DoorStack:
         return None
 
     async def goes_on(self) -> None:
-        """Assert that the gateway still works: an event from another key is recorded and the readiness check passes."""
+        """Assert that the door still works: an event from another key is recorded and the readiness check passes."""
         response = await self.send(AUTHORITY, self.new_unit())
         assert (response.status_code, response.json()["outcome"]) == (200, "recorded"), (
             response.text
@@ -188,7 +188,7 @@ def payload_of(jws: str) -> dict[str, Any]:
 async def running_stack(
     folder: Path, *, origin: str, judges: tuple[str, ...] = (), **settings: Any
 ) -> AsyncIterator[DoorStack]:
-    """Start a new log on its own server, with a gateway that uses *settings* and the deciding services in *judges*."""
+    """Start a new log on its own server, with a door that uses *settings* and the deciding services in *judges*."""
     with own_redis() as server:
         founding = plan_new_log(
             folder,

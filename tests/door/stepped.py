@@ -26,7 +26,7 @@ from thidua.deciding.batch import Signer
 from thidua.log import Admission, Names
 from thidua.log.entry_index import EntryIndex
 from thidua.log.redis_log import RedisLog
-from thidua.service.loop import Judging, inbox_item
+from thidua.service.loop import DecisionLoop, inbox_item
 from thidua.service.stream_reader import new_broker, new_client
 from thidua.signing import EMPTY_HASH, Algorithm, SigningKey, parse_jws, sign
 from thidua.tlog.notes import NoteSigner
@@ -71,7 +71,7 @@ class SteppedLog:
         signer = NoteSigner(founding.origin, SigningKey.generate(Algorithm.EDDSA))
         self.archive = Archive(folder, signer, lambda: Authenticity(founding.origin))
         self.policy = Policy(signer.public, root_spki=founding.root.verifying_key.spki)
-        self.services: list[Judging[Any]] = []
+        self.services: list[DecisionLoop[Any]] = []
         self.kept: list[str] = []
         """The events that the door has queued and their arrival receipts, as a publisher keeps them."""
         self._signed = 0
@@ -79,7 +79,7 @@ class SteppedLog:
     async def restart_services(self) -> None:
         origin, sandbox = self.founding.origin, self.founding.is_sandbox
         self.services = [
-            Judging(
+            DecisionLoop(
                 judge,
                 self.log,
                 Signer(judge.service, origin, self.keys[judge.service]),
@@ -151,7 +151,7 @@ class SteppedLog:
         for _, fields in await self.redis.xrevrange(NAMES.answers, count=1):
             if fields[b"hash"].decode() == wanted:
                 return str(json.loads(fields[b"answer"])["code"])
-        entry = (await self.door.reading.entries_by_hash([wanted]))[wanted]
+        entry = (await self.door.log_reader.entries_by_hash([wanted]))[wanted]
         return "recorded" if entry.refused is None else str(entry.refused["code"])
 
     async def settle(self) -> None:
@@ -165,7 +165,7 @@ class SteppedLog:
                 if waiting := await self.redis.xrange(NAMES.inbox(service.judge.service)):
                     await service.consume([inbox_item(n.decode(), item) for n, item in waiting])
                     is_busy = True
-        await self.door.reading.catch_up()
+        await self.door.log_reader.catch_up()
 
     async def failed_checks(self, receipts: Path | None = None) -> list[str]:
         """
@@ -195,7 +195,7 @@ async def stepped_log(founding: Founding, url: str, folder: Path) -> AsyncIterat
     stepped.archive.start()
     try:
         await stepped.restart_services()
-        await stepped.door.reading.catch_up()
+        await stepped.door.log_reader.catch_up()
         yield stepped
     finally:
         stepped.archive.stop()

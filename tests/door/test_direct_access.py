@@ -190,7 +190,7 @@ async def test_a_unit_without_access_is_not_followed(direct: DoorStack) -> None:
     assert await direct.redis.xlen(NAMES.incoming("SOC")) == 1
 
 
-async def test_the_rest_of_a_batch_is_read_again_if_another_gateway_took_its_start(
+async def test_the_rest_of_a_batch_is_read_again_if_another_door_took_its_start(
     direct: DoorStack, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     await grant_direct_access(direct, "SOD")
@@ -205,7 +205,7 @@ async def test_the_rest_of_a_batch_is_read_again_if_another_gateway_took_its_sta
     monkeypatch.setattr(RedisLog, "admit", lose_race)
     jws = sign_appointment(direct, "SOD")
     async with direct.redis.pipeline(transaction=True) as batch:
-        batch.xadd(NAMES.incoming("SOD"), {"e": "taken by the other gateway"}, "1-0")
+        batch.xadd(NAMES.incoming("SOD"), {"e": "taken by the other door"}, "1-0")
         batch.xadd(NAMES.incoming("SOD"), {"e": jws}, "2-0")
         await batch.execute()
     await wait_until_recorded(direct, "SOD", jws)

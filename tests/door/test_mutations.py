@@ -32,7 +32,7 @@ from thidua.contracts.envelope import Envelope, EnvelopeError, FormError
 from thidua.deciding.batch import InboxItem, read_item
 from thidua.deciding.registry import Key
 from thidua.errors import MalformedError
-from thidua.log import read_entry, write_said
+from thidua.log import read_entry, write_schema_refusal
 from thidua.refusals import CATALOGUE, Stage
 from thidua.signing import EMPTY_HASH, TYP, Algorithm, ParsedJws, SigningKey
 from thidua.signing.base64url import encode_base64url
@@ -197,7 +197,9 @@ def at_the_border(raw: bytes) -> str:
                 "type": envelope.type,
                 "subject": envelope.subject,
             }
-            entry = read_entry(1, write_said(1_700_000_000_000, "units/1", code, facts, said))
+            entry = read_entry(
+                1, write_schema_refusal(1_700_000_000_000, "units/1", code, facts, said)
+            )
             assert entry.said == said
             return f"said {code}"
         case _:

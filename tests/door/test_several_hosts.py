@@ -1,4 +1,4 @@
-"""The gateway and the access commands with a Redis primary that a replica may replace."""
+"""The door and the access commands with a Redis primary that a replica may replace."""
 
 import pytest
 from redis.asyncio import Redis
@@ -25,7 +25,7 @@ NAMES = Names()
 
 @pytest.fixture(params=["replicas", "commit point"])
 async def reader(request, redis_url, tmp_path):
-    """A gateway's reader that has read a short log from a Redis that can fall behind."""
+    """A door's reader that has read a short log from a Redis that can fall behind."""
     is_single = request.param == "commit point"
     async with (Redis if is_single else ReplicatedRedis).from_url(redis_url) as client:
         for position, raw in enumerate(signed_log(tmp_path, 40).entries, 1):

@@ -106,7 +106,7 @@ def test_the_team_owes_its_result_and_the_visited_unit_what_was_recommended_unti
     def owed(story: Story[Cycle], source: str, at: str) -> list[Offer]:
         found = offers(JUDGE, story.fold.view(), story.cycle, source, local(at))
         kinds = p.InspectionRecorded | p.ShortcomingMended
-        return [one for one in found if one.owed and isinstance(one.data, kinds)]
+        return [one for one in found if one.is_required and isinstance(one.data, kinds)]
 
     assert owed(planned(), "/units/SLA", "2020-08-10 09:00") == []
     assert len(owed(planned(), "/units/SLA", "2020-08-11 09:00")) == 1

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from thidua.clock import format_instant, to_ms
 from thidua.contracts import service_of
-from thidua.log import write_recorded, write_refused, write_said
+from thidua.log import write_recorded, write_refused, write_schema_refusal
 from thidua.signing import EMPTY_HASH, event_hash
 from thidua.signing.base64url import encode_base64url
 from thidua.testing.story import local
@@ -92,7 +92,7 @@ class Entries:
             "type": kind,
             "subject": CYCLE,
         }
-        self._add(write_said(self._now_ms, self._judge_label(kind), code, facts, summary))
+        self._add(write_schema_refusal(self._now_ms, self._judge_label(kind), code, facts, summary))
         return self._advance_chain(kid, kind, jws)
 
     def broken(self) -> None:

@@ -17,7 +17,7 @@ from services.reporting.temporary_rebuilds import fingerprints_at_position, temp
 from tests.reporting.entries import Entries, unit
 from tests.reporting.year import founding
 from thidua.contracts import units as u
-from thidua.deciding.log_index import Opened, moment, open_jws
+from thidua.deciding.log_index import Opened, datetime_from_ms, open_jws
 from thidua.errors import MalformedError
 from thidua.log import Entry, read_entry
 from thidua.signing import parse_jws
@@ -34,7 +34,7 @@ def opened(entry: Entry) -> Opened | None:
     if entry.jws is None:
         return None
     try:
-        return open_jws(parse_jws(entry.jws), moment(entry.rx_ms))
+        return open_jws(parse_jws(entry.jws), datetime_from_ms(entry.rx_ms))
     except MalformedError:
         return None
 

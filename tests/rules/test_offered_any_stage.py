@@ -14,7 +14,7 @@ from tests.tools.scenarios.going_by import is_it
 from tests.units import year_2020 as year
 from thidua.contracts import Scope, service_of, upcast
 from thidua.contracts.units import CrossCheckPlanned
-from thidua.deciding.offers import Offer, offers, said
+from thidua.deciding.offers import Offer, hypothetical_event, offers
 
 if TYPE_CHECKING:
     from thidua.contracts import EventData
@@ -43,7 +43,7 @@ class Asked(Cluster):
             if getattr(data, "chair_absent", None):
                 # The acting chair is offered it without the reason that anybody else owes.
                 ways.append(ways[0].model_copy(update={"chair_absent": None}))
-            events = [said(source, subject, self.now, way) for way in ways]
+            events = [hypothetical_event(source, subject, self.now, way) for way in ways]
             assert any(is_it(offer, event) for offer in found for event in events), (source, data)
             self.held += 1
         return refused

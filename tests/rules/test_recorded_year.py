@@ -17,7 +17,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
-from thidua.deciding.log_index import Knowledge, recorded_event
+from thidua.deciding.log_index import ServiceState, recorded_event
 from thidua.log import read_entry
 
 
@@ -52,7 +52,7 @@ def test_a_year_entered_afterwards_with_one_key_has_the_same_results(kind, tmp_p
 def test_a_service_that_skips_other_services_events_still_knows_every_record(tmp_path_factory):
     folder = tmp_path_factory.getbasetemp()
     scenario = recorded_year(folder)
-    knowledge = Knowledge(next(judge for judge in JUDGES if judge.service == "units"))
+    knowledge = ServiceState(next(judge for judge in JUDGES if judge.service == "units"))
     for entry in played(scenario, folder)[1]:
         knowledge.take(read_entry(*entry))
     records = [line for line in read_scenario(scenario).lines if line.onbehalfof]

@@ -9,7 +9,7 @@ from typing import get_args
 import pytest
 
 from thidua.contracts import EventData, ballots, pledges, units
-from thidua.contracts.base import OwnEvent
+from thidua.contracts.base import DerivedEventData
 
 RULES = (Path(__file__).parents[2] / "docs" / "rules.md").read_text(encoding="utf-8")
 TYPES: dict[str, tuple[type[EventData], ...]] = {
@@ -34,4 +34,4 @@ def said(service: str) -> set[str]:
 @pytest.mark.parametrize("service", TYPES)
 def test_the_page_names_every_event_that_the_service_emits_itself(service: str) -> None:
     told = said(service)
-    assert names(service, OwnEvent) <= told <= names(service, EventData)
+    assert names(service, DerivedEventData) <= told <= names(service, EventData)

@@ -29,8 +29,8 @@ from thidua.deciding.registry import Key, Officer
 from thidua.errors import MalformedError
 from thidua.refusals import CATALOGUE, Code, problem
 from thidua.refusals.fact_phrases import GAP, PHRASES, Shape
-from thidua.refusals.fact_steps import BY_FACT, STEPS, Fact
-from thidua.refusals.fact_words import said
+from thidua.refusals.fact_steps import BY_FACT, STEPS, Phrase
+from thidua.refusals.fact_words import translate_fact
 from thidua.signing.strict_json import parse_payload
 
 KEPT = [
@@ -68,15 +68,15 @@ VOCABULARIES: dict[str, tuple[str, ...]] = {
 
 def test_what_stands_in_kept_logs_reads_as_it_did() -> None:
     assert len(KEPT) > 700
-    told = [(fact, text, *(said(fact, text) or ())) for fact, text, *_ in KEPT]
+    told = [(fact, text, *(translate_fact(fact, text) or ())) for fact, text, *_ in KEPT]
     assert told == [tuple(row) for row in KEPT]
 
 
 def test_a_phrase_is_written_and_read_by_the_same_row() -> None:
-    text = Fact.RANKING_VERSION_NOT_APPROVED(3)
+    text = Phrase.RANKING_VERSION_NOT_APPROVED(3)
 
     assert text == "ranking 3 not approved"
-    assert said("state", text) == ("bảng xếp hạng bản 3 chưa được thông qua", text)
+    assert translate_fact("state", text) == ("bảng xếp hạng bản 3 chưa được thông qua", text)
     assert json.dumps([Shape.NO_JSON, text]) == '["no JSON", "ranking 3 not approved"]'
 
 
@@ -90,12 +90,12 @@ def test_no_phrase_is_hidden_behind_a_wider_one() -> None:
         return GAP.sub(lambda gap: EXAMPLES.get(gap[1], "x"), template)
 
     def in_vietnamese(gap: re.Match[str]) -> str:
-        words = said(gap[1], filled(gap[0])) if gap[1] in INNER else None
+        words = translate_fact(gap[1], filled(gap[0])) if gap[1] in INNER else None
         return words.vi if words else filled(gap[0])
 
     for text, vi, *_ in (*PHRASES, *STEPS):
         if GAP.search(text):
-            words = said("", filled(text))
+            words = translate_fact("", filled(text))
             own = GAP.sub(in_vietnamese, vi).replace("{{", "{").replace("}}", "}")
             assert (text, words and words.vi) == (text, own)
 
@@ -105,7 +105,7 @@ def test_every_word_of_the_wire_that_a_fact_may_hold_is_known() -> None:
         (fact, word)
         for fact, words in VOCABULARIES.items()
         for word in words
-        if said(fact, word) is None
+        if translate_fact(fact, word) is None
     }
     assert unknown == set()
 
@@ -128,9 +128,9 @@ def faults(model: type[BaseModel]) -> Iterator[tuple[str, object]]:
 def test_what_pydantic_finds_in_a_message_is_said_in_vietnamese(model: type[BaseModel]) -> None:
     told = list(faults(model))
     assert len(told) > 20
-    assert {text for text, _ in told if said("expected", text) is None} == set()
+    assert {text for text, _ in told if translate_fact("expected", text) is None} == set()
     kinds = {type(found).__name__ for _, found in told}
-    assert {kind for kind in kinds if said("given", kind) is None} == set()
+    assert {kind for kind in kinds if translate_fact("given", kind) is None} == set()
 
 
 @pytest.mark.parametrize(
@@ -144,7 +144,7 @@ def test_what_is_wrong_with_json_is_said_in_vietnamese(raw: str) -> None:
     with pytest.raises(MalformedError) as caught:
         parse_payload(raw.encode())
 
-    words = said("given", caught.value.given)
+    words = translate_fact("given", caught.value.given)
     assert words is not None, caught.value.given
     assert "ở ký tự thứ" in words.vi
 
@@ -154,7 +154,7 @@ def test_what_is_wrong_with_a_moment_is_said_in_vietnamese(text: str) -> None:
     with pytest.raises(ValueError, match="a time") as caught:
         parse_rfc3339(text)
 
-    assert said("expected", str(caught.value)) is not None
+    assert translate_fact("expected", str(caught.value)) is not None
 
 
 @given(
@@ -164,7 +164,7 @@ def test_what_is_wrong_with_a_moment_is_said_in_vietnamese(text: str) -> None:
 def test_what_a_stranger_sent_in_quotation_marks_is_never_put_into_words(
     text: str, fact: str
 ) -> None:
-    assert text == "" or said(fact, ascii(text)) is None
+    assert text == "" or translate_fact(fact, ascii(text)) is None
 
 
 @given(
@@ -172,7 +172,7 @@ def test_what_a_stranger_sent_in_quotation_marks_is_never_put_into_words(
     st.text(alphabet="{}() no member LCH:<=7", min_size=1, max_size=190),
 )
 def test_no_text_makes_a_phrase_fail_or_take_long(row: tuple[str, ...], text: str) -> None:
-    words = said("given", GAP.sub(lambda _: text, row[0]))
+    words = translate_fact("given", GAP.sub(lambda _: text, row[0]))
 
     assert words is None or (words.vi and words.en)
 

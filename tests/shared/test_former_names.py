@@ -7,18 +7,24 @@ import pickle
 import re
 import subprocess
 import sys
+from dataclasses import replace
 from importlib import import_module
 from pathlib import Path
 
 import pytest
 
+from services.pledges.domain import JUDGE
 from tests.shared.stubs import STUBS, stubs
 from thidua.client.outbox_state import State
+from thidua.deciding import Judge
+from thidua.deciding.offers import NOTHING, Offer
+from thidua.deciding.state import Folded
 from thidua.former_names import MOVED
 
 NAMES: dict[str, dict[str, object]] = json.loads(
     (Path(__file__).parents[1] / "released/0.1.0/library.json").read_text(encoding="utf-8")
 )
+RELEASED_JUDGE = "(service, version, start, judge, evolve, due, alarm, believes, offers=, over=)"
 
 
 def today(module: str, name: str) -> object:
@@ -72,6 +78,45 @@ def test_the_project_itself_calls_its_modules_by_their_own_names() -> None:
             if root / "tests" / "released" not in path.parents:
                 used = imported.findall(path.read_text(encoding="utf-8"))
                 assert not MOVED.keys() & used, path.relative_to(root)
+
+
+def test_the_project_itself_imports_no_name_that_was_renamed_within_its_module() -> None:
+    root = Path(__file__).parents[2]
+    former = set()
+    for path in (root / "shared/thidua").rglob("*.py"):
+        aliases = path.read_text(encoding="utf-8").partition("\n# Former names")[2]
+        module = ".".join(path.relative_to(root / "shared").with_suffix("").parts)
+        names = re.findall(r"^(\w+) = ", aliases, re.MULTILINE)
+        former |= {(module.removesuffix(".__init__"), name) for name in names}
+    assert ("thidua.deciding", "Own") in former
+
+    imported = re.compile(r"^ *from (thidua[\w.]*) import (\([^)]*|.*)", re.MULTILINE)
+    for folder in ("services", "shared/thidua", "tests", "examples"):
+        for path in (root / folder).rglob("*.py"):
+            if root / "tests" / "released" not in path.parents:
+                used = {
+                    (module, name)
+                    for module, names in imported.findall(path.read_text(encoding="utf-8"))
+                    for name in re.findall(r"(?<!as )\b\w+", names)
+                }
+                assert not former & used, path.relative_to(root)
+
+
+def test_a_renamed_field_is_given_read_and_replaced_by_its_former_name() -> None:
+    task = Offer(NOTHING, "BVHTTDL", owed=True)
+    assert task == Offer(NOTHING, "BVHTTDL", frozenset(), None, True)
+    assert (task.is_required, task.owed) == (True, True)
+    assert replace(task, owed=False) == Offer(NOTHING, "BVHTTDL")
+
+    names = re.findall(r"\w+", RELEASED_JUDGE)
+    by_name = Judge(**{name: getattr(JUDGE, name) for name in names})
+    assert by_name == Judge(*(getattr(JUDGE, name) for name in names)) == JUDGE
+
+
+def test_a_renamed_attribute_is_read_and_set_by_its_former_name() -> None:
+    fold = Folded(JUDGE)
+    fold.founder = "BVHTTDL"
+    assert fold.root_authority == fold.founder == "BVHTTDL"
 
 
 def test_type_checkers_read_the_same_table() -> None:

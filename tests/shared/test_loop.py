@@ -27,17 +27,17 @@ from thidua.contracts.units import (
     KeyRevoked,
     ScoringClosed,
 )
-from thidua.deciding import Judge, Judgement, Own, Recorded, Refused, View
+from thidua.deciding import DerivedEvent, Judge, Judgement, Recorded, Refused, View
 from thidua.deciding.batch import InboxItem, Signer
+from thidua.deciding.derived_events import OwnIdUsedError
 from thidua.deciding.genesis import Founding, first_entries
 from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.log_index import ChainHead, Knowledge, id_key
-from thidua.deciding.own_events import OwnIdUsedError
+from thidua.deciding.log_index import ChainHead, ServiceState, id_key
 from thidua.errors import GateClosedError, LogCorruptError, LogShrunkError
 from thidua.log import AppendRequest, FirstEntries, read_entry, write_recorded
 from thidua.log.memory import MemoryLog
 from thidua.refusals import Code
-from thidua.service.loop import Judging
+from thidua.service.loop import DecisionLoop
 from thidua.signing import Algorithm, SigningKey, parse_jws, possession_proof, sign
 
 if TYPE_CHECKING:
@@ -96,18 +96,18 @@ def evolve(tally: Tally, event: Event) -> Tally:
     return replace(tally, signed=(*tally.signed, event.data.unit), last=event.hash)
 
 
-def due(view: View[Tally], subject: str, rx: datetime) -> tuple[Own, ...]:
+def due(view: View[Tally], subject: str, rx: datetime) -> tuple[DerivedEvent, ...]:
     tally = view.cycle(subject)
     late = rx >= DEADLINE and tally.signed and not tally.concluded
     return (concluded(tally.signed, tally.last),) if late else ()
 
 
-def alarm(view: View[Tally], subject: str) -> datetime | None:
+def next_deadline(view: View[Tally], subject: str) -> datetime | None:
     return None if view.cycle(subject).concluded else DEADLINE
 
 
-def concluded(signed: tuple[str, ...], cause: str = "") -> Own:
-    return Own(PledgeConcluded(version=1, signed=signed), YEAR, cause)
+def concluded(signed: tuple[str, ...], cause: str = "") -> DerivedEvent:
+    return DerivedEvent(PledgeConcluded(version=1, signed=signed), YEAR, cause)
 
 
 SIGNATURES = Judge(
@@ -117,7 +117,7 @@ SIGNATURES = Judge(
     judge,
     evolve,
     due,
-    alarm,
+    next_deadline,
     frozenset({PledgeSigned, PledgeConcluded}),
 )
 
@@ -140,7 +140,7 @@ class Desk:
 
     log: Interrupted
     speakers: dict[str, Publisher]
-    judging: Judging[Tally]
+    judging: DecisionLoop[Tally]
     root: ChainHead
     inbox: list[InboxItem] = field(default_factory=list)
 
@@ -228,9 +228,9 @@ async def a_desk(*, closed: bool = True, judges: int = NEWEST) -> Desk:
     return desk
 
 
-def a_judging(log: MemoryLog, judged: Judge[Tally] = SIGNATURES) -> Judging[Tally]:
+def a_judging(log: MemoryLog, judged: Judge[Tally] = SIGNATURES) -> DecisionLoop[Tally]:
     signer = Signer("pledges", ORIGIN, FOUNDING.services["pledges"])
-    return Judging(judged, log, signer, sandbox=False)
+    return DecisionLoop(judged, log, signer, sandbox=False)
 
 
 async def test_what_follows_from_an_event_stands_right_after_it_and_names_it_as_its_cause() -> None:
@@ -490,7 +490,7 @@ async def test_a_passed_deadline_wakes_the_service_once_with_the_deadlines_own_s
     await desk.judging.wake(to_ms(DEADLINE) + 9)
     [woken] = desk.log.inboxes["pledges"]
     assert (woken.kind, woken.content) == ("wake", YEAR.encode())
-    assert desk.judging.settled == desk.judging.position
+    assert desk.judging.deadlines_queued_through == desk.judging.position
 
 
 async def test_a_change_in_one_year_wakes_a_later_year_that_depends_on_it() -> None:
@@ -498,7 +498,7 @@ async def test_a_change_in_one_year_wakes_a_later_year_that_depends_on_it() -> N
 
     def due_in_later_year(view, subject, _rx):
         is_due = subject == later and view.cycle(YEAR) != Tally()
-        return (Own(PledgeConcluded.model_construct(), later),) if is_due else ()
+        return (DerivedEvent(PledgeConcluded.model_construct(), later),) if is_due else ()
 
     desk = await a_desk()
     desk.root_says(ScoringClosed(), later)
@@ -513,14 +513,14 @@ async def test_a_change_in_one_year_wakes_a_later_year_that_depends_on_it() -> N
 
 async def test_while_the_log_is_closed_nothing_is_woken_told_or_written() -> None:
     desk = await a_desk()
-    judging = a_judging(desk.log, replace(SIGNATURES, alarm=lambda *_: None))
+    judging = a_judging(desk.log, replace(SIGNATURES, next_deadline=lambda *_: None))
     await judging.start()
     desk.signs("LCA")
     await judging.consume(desk.inbox)
     desk.log.opened_for = None
     await judging.wake(to_ms(DEADLINE))
     assert desk.log.inboxes == {"pledges": []}
-    assert judging.settled == 0
+    assert judging.deadlines_queued_through == 0
     with pytest.raises(GateClosedError):
         await judging.consume([InboxItem("2-0", NOON, wake=YEAR)])
     assert judging.offset == "1-0"
@@ -560,7 +560,7 @@ async def test_a_conflict_repeats_the_decision_only_if_the_state_has_changed(eve
 
     assert desk.said == [(event.word(), None), ("pledge-signed", "LCA")]
     assert len(decided) == decisions
-    assert judging.knowledge.heads[YEAR] == judging.position == len(desk.log.entries)
+    assert judging.state.heads[YEAR] == judging.position == len(desk.log.entries)
 
 
 async def test_a_refusal_too_stands_only_on_all_that_was_read_for_it() -> None:
@@ -585,7 +585,7 @@ async def test_two_replicas_write_every_event_once_and_know_the_same() -> None:
 
     assert len(desk.said) == 4
     assert desk.judging.offset == other.offset == "3-0"
-    mine, theirs = desk.judging.knowledge, other.knowledge
+    mine, theirs = desk.judging.state, other.state
     assert (mine.position, mine.heads, mine.ids) == (theirs.position, theirs.heads, theirs.ids)
     assert {kid: chain.head for kid, chain in mine.chains.items()} == {
         kid: chain.head for kid, chain in theirs.chains.items()
@@ -599,7 +599,7 @@ async def test_a_restarted_service_knows_what_the_one_before_it_knew() -> None:
     again = a_judging(desk.log)
     await again.start()
 
-    before, after = desk.judging.knowledge, again.knowledge
+    before, after = desk.judging.state, again.state
     assert (again.position, again.offset) == (desk.judging.position, desk.judging.offset)
     assert after.fold.cycle(YEAR) == before.fold.cycle(YEAR)
     assert (after.heads, after.ids) == (before.heads, before.ids)
@@ -632,10 +632,10 @@ async def test_a_judge_that_owes_for_ever_is_a_fault_and_writes_nothing() -> Non
 
 async def test_an_entry_out_of_its_place_is_not_taken_in() -> None:
     desk = await a_desk()
-    knowledge = Knowledge(SIGNATURES)
+    state = ServiceState(SIGNATURES)
     with pytest.raises(LogCorruptError):
-        knowledge.take(read_entry(2, desk.log.entries[1]))
-    assert knowledge.position == 0
+        state.take(read_entry(2, desk.log.entries[1]))
+    assert state.position == 0
 
 
 async def test_an_activation_while_a_batch_is_judged_makes_the_new_version_judge_it() -> None:
@@ -657,7 +657,7 @@ async def test_an_activation_while_a_batch_is_judged_makes_the_new_version_judge
 
 
 async def test_a_judge_that_owes_what_was_recorded_stops_the_service_by_name() -> None:
-    def owes_each_moment(view: View[Tally], subject: str, rx: datetime) -> tuple[Own, ...]:
+    def owes_each_moment(view: View[Tally], subject: str, rx: datetime) -> tuple[DerivedEvent, ...]:
         told = view.cycle(subject).last
         return () if told == str(rx) else (concluded(("LCA",), "A" * 43),)
 

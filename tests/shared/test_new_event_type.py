@@ -12,7 +12,7 @@ import pytest
 
 from tests.shared.contracts.schemas import GOLDEN
 from thidua.contracts import CONTRACTS, SERVICES, EventData, event_of
-from thidua.contracts.base import OwnEvent
+from thidua.contracts.base import DerivedEventData
 from thidua.contracts.remedies import REMEDIES, NoRemedy
 from thidua.words.events import EVENTS, event_name
 
@@ -43,7 +43,9 @@ def test_every_event_type_is_judged(service: str) -> None:
 
 
 def test_every_event_type_that_people_publish_has_a_remedy_or_a_reason_for_having_none() -> None:
-    published = {kind for kind in map(event_of, CONTRACTS) if not issubclass(kind, OwnEvent)}
+    published = {
+        kind for kind in map(event_of, CONTRACTS) if not issubclass(kind, DerivedEventData)
+    }
     mismatched = published.symmetric_difference(REMEDIES)
     assert [f"{kind.__module__}: {kind.__name__}._about" for kind in mismatched] == []
 

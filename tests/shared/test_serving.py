@@ -13,7 +13,7 @@ from thidua.log import Admission, Admitted, Names
 from thidua.log.memory import MemoryLog
 from thidua.log.redis_log import RedisLog
 from thidua.service.app import Deciding
-from thidua.service.loop import Judging
+from thidua.service.loop import DecisionLoop
 from thidua.service.stream_reader import new_client
 from thidua.signing import Algorithm, SigningKey
 
@@ -34,7 +34,7 @@ class LosingReplies(MemoryLog):
 async def test_after_a_lost_reply_a_service_finds_out_that_its_append_was_written() -> None:
     log = LosingReplies(opened_for="memory-1")
     signer = Signer("units", ORIGIN, SigningKey.generate(Algorithm.EDDSA))
-    judging = Judging(JUDGE, log, signer, sandbox=True)
+    judging = DecisionLoop(JUDGE, log, signer, sandbox=True)
     deciding = Deciding(judging)
     await deciding.start()
     stale = Admission("units", "BVHTTDL/BGPB/2020", "wake", b"BVHTTDL/BGPB/2020", 0)

@@ -28,7 +28,7 @@ from thidua.log.memory import MemoryLog
 from thidua.service import tracing as tracing_module
 from thidua.service.embedded_redis import LOOPBACK, free_port
 from thidua.service.settings import Settings
-from thidua.service.tracing import Followed, Tracing, stop, traced, traceparent
+from thidua.service.tracing import ConsumerSpans, Tracing, stop, traced, traceparent
 from thidua.signing import parse_jws
 
 if TYPE_CHECKING:
@@ -234,7 +234,7 @@ class Away(MemoryLog):
 
 async def test_who_follows_the_log_goes_on_when_it_cannot_learn_of_the_traces(kept: Kept) -> None:
     done = []
-    async with traced(Followed(kept.tracing, Away(), "project"), [(1, b"")]):
+    async with traced(ConsumerSpans(kept.tracing, Away(), "project"), [(1, b"")]):
         done.append(1)
     async with traced(None, [(2, b"")]):
         done.append(2)
@@ -245,7 +245,7 @@ async def test_who_follows_the_log_goes_on_when_it_cannot_learn_of_the_traces(ke
 async def test_what_was_not_done_with_entries_leaves_no_span(kept: Kept) -> None:
     log = MemoryLog()
     log._traces[1] = 1, SENT
-    followed = Followed(kept.tracing, log, "project")
+    followed = ConsumerSpans(kept.tracing, log, "project")
     with pytest.raises(RuntimeError):
         async with followed.over([1]):
             raise RuntimeError

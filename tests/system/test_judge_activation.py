@@ -20,7 +20,7 @@ from thidua.contracts import CONTRACTS, SERVICES
 from thidua.contracts.ballots import EligibilityDetermined
 from thidua.contracts.units import CalendarPublishedV2, JudgeActivatedV2
 from thidua.deciding import Judge, Judgement, Refused, View
-from thidua.deciding.log_index import own_source, recorded_event
+from thidua.deciding.log_index import recorded_event, service_source
 from thidua.log.entry import read_entry
 
 if TYPE_CHECKING:
@@ -85,7 +85,7 @@ def played(scenario: Scenario, founding: Founding) -> list[Entry]:
 
 def said_by_services(entries: Iterable[Entry]) -> Counter[tuple[str, str]]:
     """What the services said themselves: types and subjects."""
-    own = {own_source(service) for service in SERVICES}
+    own = {service_source(service) for service in SERVICES}
     events = [recorded_event(entry) for entry in entries if entry.is_recorded]
     # By version 2 one determination of eligibility is several events, one for each title.
     told = {

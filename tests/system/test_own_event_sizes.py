@@ -22,10 +22,10 @@ from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
 from thidua.contracts.base import Share
 from thidua.contracts.rulebook import Question, Title
-from thidua.deciding import Own
+from thidua.deciding import DerivedEvent
 from thidua.deciding.batch import Signer
+from thidua.deciding.derived_events import MOST_DATA_BYTES, derived_payload, fits_an_entry
 from thidua.deciding.log_index import ChainHead
-from thidua.deciding.own_events import MOST_DATA_BYTES, fits_an_entry, own_payload
 from thidua.log.entry import MAX_ENTRY_BYTES, write_recorded
 from thidua.signing import Algorithm, SigningKey, sign
 from thidua.testing.story import Story
@@ -101,8 +101,8 @@ def entry_of(data: EventData) -> bytes:
     service = data.TYPE.split(".")[1]
     signer = Signer(service, "o" * 121, SigningKey.generate(Algorithm.EDDSA))
     after = ChainHead(2**53 - 1, "h" * 43)
-    own = Own(data, SUBJECT)
-    payload = own_payload(
+    own = DerivedEvent(data, SUBJECT)
+    payload = derived_payload(
         signer, own, cause="c" * 43, ordinal=9, rx_ms=1_600_000_000_000, after=after
     )
     jws = sign(payload, signer.key, signer.kid).encode()

@@ -191,4 +191,4 @@ def test_even_in_a_state_no_judge_would_have_allowed_there_is_a_judgement(
     assert_public(
         story.when("2020-11-07 08:00", source, data, correction=drawn.draw(any_correction()))
     )
-    told.judge.alarm(story.fold.view(), year.CYCLE)
+    told.judge.next_deadline(story.fold.view(), year.CYCLE)

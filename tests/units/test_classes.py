@@ -114,7 +114,11 @@ def test_the_chair_owes_a_class_to_whom_points_give_none_and_the_deputy_owes_the
         found: tuple[Offer, ...] = offers(
             JUDGE, story.fold.view(), story.cycle, source, local(LATE)
         )
-        return {one.data.unit for one in found if one.owed and isinstance(one.data, c.UnitClassed)}
+        return {
+            one.data.unit
+            for one in found
+            if one.is_required and isinstance(one.data, c.UnitClassed)
+        }
 
     story = ranked(none)
     assert owed(story, year.CHAIR) == {*year.UNITS} - {"LCH"}

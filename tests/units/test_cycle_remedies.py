@@ -282,11 +282,11 @@ def test_every_judge_sees_a_reopened_year(service) -> None:
     story = Story(judge, authority=year.AUTHORITY, cycle=year.CYCLE)
     story.given(AT, year.MINISTRY, u.CycleOpened())
     story.given(AT, year.MINISTRY, u.CycleClosed())
-    assert judge.over(story.state)
+    assert judge.is_finished(story.state)
 
     story.given(AT, year.MINISTRY, withdrawal(u.CycleClosed()))
 
-    assert not judge.over(story.state)
+    assert not judge.is_finished(story.state)
     assert u.CycleEventWithdrawn.TYPE.encode() in story.fold.wanted
 
 

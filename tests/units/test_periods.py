@@ -50,7 +50,7 @@ def test_a_periods_report_is_owed_until_its_day_and_until_it_is_there() -> None:
         view = story.fold.view()
         found = offers(story.judge, view, year.CYCLE, f"/units/{unit}", local(AT))
         (offer,) = (one for one in found if isinstance(one.data, u.PeriodReported))
-        assert offer.owed == owed
+        assert offer.is_required == owed
     assert Organisation().due(FIRST, 2020).date == date(2020, 4, 10)
 
 

@@ -36,7 +36,7 @@ from thidua.deciding import Judgement, Recorded, Refused
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
@@ -98,7 +98,7 @@ def validate_commendation_proposed_event(
         return title
     commendation = context.decisions.commendations.get(data.commendation)
     if commendation is not None and commendation.proposed.unit != data.unit:
-        return Refused(Code.OVERLAP, {"what": Fact.COMMENDATION})
+        return Refused(Code.OVERLAP, {"what": Phrase.COMMENDATION})
     if commendation is not None and commendation.was_granted:
         return Refused(Code.ALREADY_DONE, {"what": c.CommendationDecided.word()})
     return (
@@ -123,13 +123,13 @@ def validate_commendation_decided_event(
     if isinstance(commendation, Refused):
         return commendation
     if data.name_vi != commendation.proposed.name_vi:
-        facts = {"what": Fact.COMMENDATION, "given": data.name_vi}
+        facts = {"what": Phrase.COMMENDATION, "given": data.name_vi}
         return Refused(Code.REFERENCE_UNKNOWN, facts)
     title = find_title(context, data.award)
     if isinstance(title, Refused):
         return title
     if data.decided_on < commendation.status_date and not context.is_version_3:
-        expected = Fact.DAY_OR_LATER(commendation.status_date)
+        expected = Phrase.DAY_OR_LATER(commendation.status_date)
         return Refused(Code.DATE_INVALID, {"given": str(data.decided_on), "expected": expected})
     return (
         check_past_date(context, data.decided_on)
@@ -167,12 +167,12 @@ def validate_commendation_revoked_event(
         or commendation.proposed.unit != data.unit
         or not commendation.was_granted
     ):
-        facts = {"what": Fact.COMMENDATION, "given": data.commendation}
+        facts = {"what": Phrase.COMMENDATION, "given": data.commendation}
         return Refused(Code.REFERENCE_UNKNOWN, facts)
     if commendation.answer == "revoked":
         return Refused(Code.ALREADY_DONE, {"what": c.CommendationRevoked.word()})
     if data.decided_on < commendation.status_date:
-        expected = Fact.DAY_OR_LATER(commendation.status_date)
+        expected = Phrase.DAY_OR_LATER(commendation.status_date)
         return Refused(Code.DATE_INVALID, {"given": str(data.decided_on), "expected": expected})
     return check_past_date(context, data.decided_on) or Recorded()
 
@@ -215,7 +215,7 @@ def _find_ungranted_commendation(
     """Return the unit's proposed commendation, or a refusal if it is unknown or already granted."""
     commendation = context.decisions.commendations.get(data.commendation)
     if commendation is None or commendation.proposed.unit != data.unit:
-        facts = {"what": Fact.COMMENDATION, "given": data.commendation}
+        facts = {"what": Phrase.COMMENDATION, "given": data.commendation}
         return Refused(Code.REFERENCE_UNKNOWN, facts)
     if commendation.was_granted:
         return Refused(Code.ALREADY_DONE, {"what": c.CommendationDecided.word()})
@@ -325,8 +325,10 @@ def authority_actions(context: EventContext) -> Iterator[Offer]:
                 }
             )
             until = working_day_deadline(context, "decide_within", commendation.status_date)
-            owed = commendation.answer is None
-            yield Offer(decided, subject, DECISION_FIELDS | {"award"}, until, owed=owed)
+            is_required = commendation.answer is None
+            yield Offer(
+                decided, subject, DECISION_FIELDS | {"award"}, until, is_required=is_required
+            )
         revocation = {**about, "decision": TEXT, "decided_on": context.day, "reason": TEXT}
         revoked = c.CommendationRevoked.model_validate(revocation)
         yield Offer(revoked, subject, frozenset({"decision", "decided_on", "reason"}))

@@ -24,7 +24,7 @@ from thidua.deciding.offers import HASH, TEXT, Offer
 from thidua.deciding.registry import heirs
 from thidua.deciding.working_days import add_working_days, unpublished_year
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
@@ -93,7 +93,7 @@ def validate_dossier_submitted_event(data: b.DossierSubmitted, context: EventCon
         if (data.unit, title) not in context.cycle.proposed_unit_titles:
             return missing_prerequisites_refusal(data.unit, title, b.ProposalRecorded.word())
     if data.unit in context.decisions.dossiers:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.DOSSIER_OF(data.unit)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.DOSSIER_OF(data.unit)})
     return Recorded()
 
 
@@ -108,10 +108,10 @@ def validate_dossier_received_event(data: b.DossierReceived, context: EventConte
         return dossier
     if dossier.received_on is not None:
         return Refused(
-            Code.ALREADY_DONE, {"what": Fact.EVENT_NAMED(b.DossierReceived.word(), data.unit)}
+            Code.ALREADY_DONE, {"what": Phrase.EVENT_NAMED(b.DossierReceived.word(), data.unit)}
         )
     if data.postmark > data.received_on:
-        facts = {"given": str(data.postmark), "expected": Fact.DAY_OR_EARLIER(data.received_on)}
+        facts = {"given": str(data.postmark), "expected": Phrase.DAY_OR_EARLIER(data.received_on)}
         return Refused(Code.DATE_INVALID, facts)
     return (
         check_past_date(context, data.received_on)
@@ -131,7 +131,7 @@ def validate_dossier_returned_event(data: b.DossierReturned, context: EventConte
         return dossier
     if dossier.returned_on is not None:
         return Refused(
-            Code.ALREADY_DONE, {"what": Fact.EVENT_NAMED(b.DossierReturned.word(), data.unit)}
+            Code.ALREADY_DONE, {"what": Phrase.EVENT_NAMED(b.DossierReturned.word(), data.unit)}
         )
     if dossier.result is not None:
         return state_fault(b.DossierAppraised.word(), b.DossierReceived.word())
@@ -168,7 +168,7 @@ def validate_dossier_appraised_event(data: b.DossierAppraised, context: EventCon
         return dossier
     if dossier.result == data.result:
         return Refused(
-            Code.ALREADY_DONE, {"what": Fact.EVENT_NAMED(b.DossierAppraised.word(), data.unit)}
+            Code.ALREADY_DONE, {"what": Phrase.EVENT_NAMED(b.DossierAppraised.word(), data.unit)}
         )
     if data.reason is None and (data.result == "not-qualified" or dossier.result is not None):
         return Refused(Code.REASON_REQUIRED, {})
@@ -196,7 +196,7 @@ def dossier_completion_deadline(returned_on: date, context: EventContext) -> dat
 
 def _find_dossier(unit: str, context: EventContext) -> Dossier | Refused:
     dossier = context.decisions.dossiers.get(unit)
-    return state_fault(Fact.NO_DOSSIER, b.DossierSubmitted.word()) if dossier is None else dossier
+    return state_fault(Phrase.NO_DOSSIER, b.DossierSubmitted.word()) if dossier is None else dossier
 
 
 def _find_received_dossier(unit: str, context: EventContext) -> Dossier | Refused:
@@ -215,7 +215,7 @@ def _check_returned_dossier_completed(
     if limit is None or context.day <= limit:
         return state_fault(b.DossierReturned.word(), b.DossierCompleted.word())
     if year := _year_without_holiday_calendar(dossier.returned_on, limit, context):
-        return state_fault(b.DossierReturned.word(), Fact.CALENDAR_OF_YEAR(year))
+        return state_fault(b.DossierReturned.word(), Phrase.CALENDAR_OF_YEAR(year))
     return _late_completion_refusal(limit, context) if data.result == "qualified" else None
 
 
@@ -368,7 +368,7 @@ def member_actions(context: EventContext, unit: str) -> Iterator[Offer]:
         sent = b.DossierSubmitted(
             unit=proposed_unit, titles=tuple(proposed), documents=papers or _PLACEHOLDER_DOCUMENTS
         )
-        yield Offer(sent, subject, frozenset({"documents"}), until, owed=True)
+        yield Offer(sent, subject, frozenset({"documents"}), until, is_required=True)
         dossier = context.decisions.dossiers.get(proposed_unit)
         if dossier is not None and dossier.returned_on is not None:
             limit = dossier_completion_deadline(dossier.returned_on, context)
@@ -377,7 +377,7 @@ def member_actions(context: EventContext, unit: str) -> Iterator[Offer]:
             completed = b.DossierCompleted(
                 unit=proposed_unit, documents=missing or papers or _PLACEHOLDER_DOCUMENTS
             )
-            yield Offer(completed, subject, frozenset({"documents"}), last, owed=True)
+            yield Offer(completed, subject, frozenset({"documents"}), last, is_required=True)
 
 
 def authority_actions(context: EventContext) -> Iterator[Offer]:
@@ -385,7 +385,7 @@ def authority_actions(context: EventContext) -> Iterator[Offer]:
     subject, today = context.shared_cycle_state.subject, context.day
     for unit, dossier in context.decisions.dossiers.items():
         received = b.DossierReceived(unit=unit, postmark=dossier.sent_on, received_on=today)
-        yield Offer(received, subject, frozenset({"postmark", "received_on"}), owed=True)
+        yield Offer(received, subject, frozenset({"postmark", "received_on"}), is_required=True)
         required_papers = context.required_documents(dossier.titles)
         missing = tuple(
             paper.name_vi for paper in required_papers if paper.kind not in dossier.kinds
@@ -399,12 +399,14 @@ def authority_actions(context: EventContext) -> Iterator[Offer]:
             working_day_deadline(context, "return_within", dossier.received_on),
         )
         until = working_day_deadline(context, "appraise_within", dossier.received_on)
-        owed = dossier.result is None
+        is_required = dossier.result is None
         for result, reason in (("qualified", None), ("qualified", TEXT), ("not-qualified", TEXT)):
             appraised = b.DossierAppraised.model_validate(
                 {"unit": unit, "result": result, "reason": reason}
             )
-            yield Offer(appraised, subject, frozenset({"result", "reason"}), until, owed=owed)
+            yield Offer(
+                appraised, subject, frozenset({"result", "reason"}), until, is_required=is_required
+            )
 
 
 def working_day_deadline(context: EventContext, clock: str, since: date | None) -> Deadline | None:

@@ -35,7 +35,7 @@ from thidua.deciding.registry import (
     regulation_in_force,
 )
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.ballots.domain.conference.meeting import Conference
@@ -48,9 +48,9 @@ UnitTitle = tuple[str, str]
 DECISION_FIELDS: Final = frozenset({"decision", "decided_on"})
 _OFFICER_ROLES: Final = frozenset({Role.CHAIR, Role.DEPUTY, Role.PRESIDING, Role.AUTHORITY})
 _NOT_FOR: Final = {
-    "unit": Fact.NOT_FOR_A_UNIT,
-    "division": Fact.NOT_FOR_A_DIVISION,
-    "individual": Fact.NOT_FOR_AN_INDIVIDUAL,
+    "unit": Phrase.NOT_FOR_A_UNIT,
+    "division": Phrase.NOT_FOR_A_DIVISION,
+    "individual": Phrase.NOT_FOR_AN_INDIVIDUAL,
 }
 
 
@@ -60,7 +60,7 @@ class EventContext:
     The state needed to validate one event, as of the local date of its arrival.
 
     ``cycle`` is the state of the cluster's year, with the presiding units and counting boards of that date.
-    ``before`` is the previous year's basic state. ``acting`` is the unit that acts as chair, ``version`` the
+    ``acting`` is the unit that acts as chair, ``version`` the
     version of the decision rules, and ``roles`` the publisher's roles.
     """
 
@@ -68,7 +68,7 @@ class EventContext:
     day: date
     registry: Registry
     cycle: Cycle
-    before: Frame
+    previous_year: Frame
     acting: str | None
     version: int
     view: View[Cycle]
@@ -165,7 +165,7 @@ class EventContext:
         papers = requirements.papers if requirements is not None else ()
         return tuple(paper for paper in papers if not paper.titles or {*paper.titles} & {*titles})
 
-    def seat(
+    def office_holders(
         self, ballot: Ballot | b.BallotOpened | b.VoteRecorded | s.ElectionDrafted | None
     ) -> OfficeHoldersAndSeats:
         """Return the current holders and the seats of the office that *ballot* fills, if it fills one."""
@@ -349,7 +349,7 @@ def find_title(context: EventContext, code: str, *, state_level: bool = False) -
     """Return the year's title with the given code and level, or a refusal if there is none."""
     title = context.titles.get(code)
     if title is None or title.state_level is not state_level:
-        what = Fact.STATE_LEVEL_TITLE if state_level else Fact.TITLE
+        what = Phrase.STATE_LEVEL_TITLE if state_level else Phrase.TITLE
         return Refused(Code.REFERENCE_UNKNOWN, {"what": what, "given": code})
     return title
 
@@ -359,7 +359,7 @@ def check_past_date(context: EventContext, day: date) -> Refused | None:
     if day <= context.day:
         return stale_fault(day, context.shared_cycle_state.year, context.version)
     return Refused(
-        Code.DATE_INVALID, {"given": str(day), "expected": Fact.DAY_OR_EARLIER(context.day)}
+        Code.DATE_INVALID, {"given": str(day), "expected": Phrase.DAY_OR_EARLIER(context.day)}
     )
 
 
@@ -386,13 +386,13 @@ def check_recipient_kind(title: TitleV3, holder: Holder) -> Refused | None:
     """Refuse an award of *title* to a kind of recipient, individual or collective, that the regulation does not allow."""
     if title.may_be_held_by(holder):
         return None
-    return state_fault(_NOT_FOR[holder](title.code), Fact.TITLE_FOR_THE_RECIPIENT)
+    return state_fault(_NOT_FOR[holder](title.code), Phrase.TITLE_FOR_THE_RECIPIENT)
 
 
 def check_scoring_closed(cycle: Cycle) -> Refused | None:
     """Refuse an event that relies on the ranking while the authority has reopened scoring."""
     reopened = cycle.considered.reopened
-    return state_fault(Fact.SCORING_REOPENED, Fact.SCORING_CLOSED) if reopened else None
+    return state_fault(Phrase.SCORING_REOPENED, Phrase.SCORING_CLOSED) if reopened else None
 
 
 def check_membership(context: EventContext, unit: str, year: int | None = None) -> Refused | None:
@@ -421,7 +421,7 @@ def check_responsible_publisher(owners: set[str], context: EventContext) -> Refu
     """
     if context.event.unit in owners:
         return None
-    required = [Fact.UNIT_SOURCE(unit) for unit in sorted(owners)] or [Fact.COUNTING_BOARD]
+    required = [Phrase.UNIT_SOURCE(unit) for unit in sorted(owners)] or [Phrase.COUNTING_BOARD]
     return Refused(Code.ROLE_REQUIRED, {"required": required, "held": [context.event.source]})
 
 
@@ -433,7 +433,7 @@ def dependent_event_refusal(kind: type[EventData]) -> Refused:
     """
     remedy = REMEDIES[kind]
     by_authority = isinstance(remedy, Remedy) and remedy.withdrawn_by == (Role.AUTHORITY,)
-    needed = Fact.UNDONE_BY_THE_AUTHORITY if by_authority else Fact.UNDONE_BY_ITS_PUBLISHER
+    needed = Phrase.UNDONE_BY_THE_AUTHORITY if by_authority else Phrase.UNDONE_BY_ITS_PUBLISHER
     return state_fault(kind.word(), needed(kind.word()))
 
 

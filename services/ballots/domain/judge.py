@@ -34,19 +34,19 @@ from thidua.contracts import Event, EventData, Role
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts import secret_ballots as s
-from thidua.contracts.base import OwnEvent
+from thidua.contracts.base import DerivedEventData
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import (
+    DerivedEvent,
     Judge,
     Judgement,
-    Own,
     Recorded,
     Refused,
     View,
-    merged_fault,
-    naming_officers,
-    role_fault,
+    check_not_merged,
+    check_required_role,
     role_required,
+    with_officer_names,
 )
 from thidua.deciding._recording import with_on_behalf_recording
 from thidua.deciding.corrections import (
@@ -56,10 +56,10 @@ from thidua.deciding.corrections import (
 )
 from thidua.deciding.frozen import replace
 from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.offers import NOTHING, Offer, may_too, said
+from thidua.deciding.offers import NOTHING, Offer, as_optional, hypothetical_event
 from thidua.deciding.registry import Registry, heirs, roles_held
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 _ALLOWED_AFTER_CLOSE: Final = (
     b.AwardDecidedV2,
@@ -98,7 +98,12 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     if event.stated is not None and version >= VERSION_4:
         then = without_later_suspensions(context.cycle, context.registry, event.stated, version)
         context = replace(context, cycle=then)
-    cycle, registry, before, day = context.cycle, context.registry, context.before, context.day
+    cycle, registry, before, day = (
+        context.cycle,
+        context.registry,
+        context.previous_year,
+        context.day,
+    )
     roles = _publisher_roles(
         event, cycle, roles_held(event.source, registry, frame, before, day, version)
     )
@@ -107,7 +112,7 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     context = replace(context, roles=roles)
     judgement = _check_publisher(context) or _run_validation_rule(context)
     presiding = _presiding_unit(event, cycle)
-    return naming_officers(judgement, registry, frame, before, day, version, presiding)
+    return with_officer_names(judgement, registry, frame, before, day, version, presiding)
 
 
 def _target_event_data(event: Event) -> EventData | None:
@@ -121,7 +126,7 @@ def _target_event_data(event: Event) -> EventData | None:
 
 def _run_validation_rule(context: EventContext) -> Judgement:
     match data := context.event.data:
-        case OwnEvent():
+        case DerivedEventData():
             return role_required(data.ROLES, context.roles)
         case b.BallotEventWithdrawn():
             return _judge_withdrawal(data, context)
@@ -157,7 +162,7 @@ def _judge_withdrawal(data: b.BallotEventWithdrawn, context: EventContext) -> Ju
         or check_existing_awards_remain_valid(context, replace(context, cycle=after))
     )
     derived = (
-        Own(event, context.shared_cycle_state.subject)
+        DerivedEvent(event, context.shared_cycle_state.subject)
         for event in lifecycle.annulment_events(item, data, context.cycle)
     )
     return refusal or Recorded(tuple(derived))
@@ -190,7 +195,7 @@ def _check_publisher(context: EventContext) -> Refused | None:
     the dossier of an unrelated unit.
     """
     event, roles, registry = context.event, context.roles, context.registry
-    if refusal := merged_fault(event, registry, context.day) or role_fault(
+    if refusal := check_not_merged(event, registry, context.day) or check_required_role(
         event, roles, context.shared_cycle_state.year
     ):
         return refusal
@@ -204,7 +209,7 @@ def _check_publisher(context: EventContext) -> Refused | None:
     if context.version > 1 and _is_dossier_of_unit_or_predecessor(event, registry, context.day):
         return None
     return Refused(
-        Code.ROLE_REQUIRED, {"required": [Fact.UNIT_SOURCE(unit)], "held": [event.source]}
+        Code.ROLE_REQUIRED, {"required": [Phrase.UNIT_SOURCE(unit)], "held": [event.source]}
     )
 
 
@@ -245,7 +250,7 @@ def _publisher_roles(event: Event, cycle: Cycle, general_roles: frozenset[Role])
     return frozenset(roles)
 
 
-def due_derived_events(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...]:
+def due_derived_events(view: View[Cycle], subject: str, rx: datetime) -> tuple[DerivedEvent, ...]:
     """
     Return the events that the service must now generate itself.
 
@@ -276,7 +281,7 @@ def available_actions(
     """Return the actions that the unit or authority *source* might take in the cycle *subject*."""
     if "/" not in subject or not view.cycle(subject).frame.opened:
         return ()
-    context = build_event_context(said(source, subject, rx, NOTHING), view, rx)
+    context = build_event_context(hypothetical_event(source, subject, rx, NOTHING), view, rx)
     unit = context.event.unit
     if unit is None:
         return (offer for topic in TOPICS for offer in topic.authority_actions(context))
@@ -289,7 +294,7 @@ def available_actions(
     leads = meeting.conference_presided_by_unit(context) is not None or unit == context.acting
     return chain(
         (offer for topic in TOPICS for offer in topic.member_actions(context, unit)),
-        chair_offers if leads else may_too(chair_offers),
+        chair_offers if leads else as_optional(chair_offers),
         (offer for topic in TOPICS for offer in topic.officer_actions(context)),
     )
 
@@ -301,16 +306,16 @@ def is_year_closed(cycle: Cycle) -> bool:
 
 JUDGE: Final = with_on_behalf_recording(
     Judge(
-        "ballots",
-        NEWEST,
-        initial_cycle,
-        judge_event,
-        evolve_cycle_state,
-        due_derived_events,
-        next_timer_deadline,
-        STATE_EVENT_TYPES,
-        available_actions,
-        is_year_closed,
+        service="ballots",
+        version=NEWEST,
+        start=initial_cycle,
+        judge=judge_event,
+        evolve=evolve_cycle_state,
+        due=due_derived_events,
+        next_deadline=next_timer_deadline,
+        parsed_event_types=STATE_EVENT_TYPES,
+        offers=available_actions,
+        is_finished=is_year_closed,
     )
 )
 """The pure decision logic of the ballots service."""

@@ -28,7 +28,7 @@ from thidua.deciding.corrections import unknown_item_refusal
 from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import Officer, members_since, more_deputies
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 Events = b.OfficerCarriedOver | b.OfficerRecognised | b.RecognitionRefused
 _FORMER_MEMBERS_SINCE: Final = 5
@@ -83,7 +83,9 @@ def validate_incumbent_officer_registration(
     )
     joins = bool(seat.held) and seat.vacant_seats > 0 and data.unit not in seat.held
     if officer is not None and not joins and not _has_vacated_office(officer, context):
-        return Refused(Code.ALREADY_DONE, {"what": Fact.OFFICE_OF_UNIT(data.office, officer.unit)})
+        return Refused(
+            Code.ALREADY_DONE, {"what": Phrase.OFFICE_OF_UNIT(data.office, officer.unit)}
+        )
     has_served = context.version >= _FORMER_MEMBERS_SINCE and data.unit in members_since(
         context.registry, context.shared_cycle_state, data.elected_on
     )
@@ -103,9 +105,11 @@ def validate_officer_recognised_event(
     if isinstance(officer, Refused):
         return officer
     if officer.status == "recognised":
-        return Refused(Code.ALREADY_DONE, {"what": Fact.OFFICER_RECOGNISED(data.office, data.unit)})
+        return Refused(
+            Code.ALREADY_DONE, {"what": Phrase.OFFICER_RECOGNISED(data.office, data.unit)}
+        )
     if officer.status == "refused":
-        return state_fault(b.RecognitionRefused.word(), Fact.ELECTED)
+        return state_fault(b.RecognitionRefused.word(), Phrase.ELECTED)
     return (
         check_membership(context, data.unit)
         or _check_not_in_other_office(data.office, data.unit, context)
@@ -122,9 +126,9 @@ def validate_officer_recognition_refusal(
     if isinstance(officer, Refused):
         return officer
     if officer.status == "refused":
-        return Refused(Code.ALREADY_DONE, {"what": Fact.RECOGNITION_REFUSED_TO(data.office)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.RECOGNITION_REFUSED_TO(data.office)})
     if officer.status != "elected":
-        return state_fault(officer.status, Fact.ELECTED)
+        return state_fault(officer.status, Phrase.ELECTED)
     return check_past_date(context, data.decided_on) or Recorded()
 
 
@@ -153,9 +157,11 @@ def _find_officer(office: b.Office, unit: str, context: EventContext) -> Officer
         )
     if officer is None:
         elected = b.ChairElected if office == "chair" else b.DeputyElected
-        return state_fault(Fact.NO_OFFICER(office), elected.word())
+        return state_fault(Phrase.NO_OFFICER(office), elected.word())
     if officer.unit != unit:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.OFFICE_ELECTED(office), "given": unit})
+        return Refused(
+            Code.REFERENCE_UNKNOWN, {"what": Phrase.OFFICE_ELECTED(office), "given": unit}
+        )
     return officer
 
 
@@ -240,13 +246,15 @@ def authority_actions(context: EventContext) -> Iterator[Offer]:
             vacant = office == "chair" and context.acting is None
             vacant = vacant or (officer is None and not by_vote)
             input_fields = frozenset({"unit", "elected_on", "basis"})
-            yield Offer(carried, subject, input_fields, owed=vacant)
+            yield Offer(carried, subject, input_fields, is_required=vacant)
         others = [further[unit] for unit in deputies] if office == "deputy" else []
         for holder in (*([officer] if officer else []), *others):
             recognised = b.OfficerRecognised(
                 office=office, unit=holder.unit, decision=TEXT, decided_on=today
             )
-            yield Offer(recognised, subject, DECISION_FIELDS, owed=holder.status == "elected")
+            yield Offer(
+                recognised, subject, DECISION_FIELDS, is_required=holder.status == "elected"
+            )
             refused = b.RecognitionRefused(
                 office=office, unit=holder.unit, reason=TEXT, decided_on=today
             )

@@ -21,7 +21,7 @@ from thidua.deciding._steps import StepKey, Steps, removed_key, step_key, with_s
 from thidua.deciding._typing_errors import STATEMENT_LASTS
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.registry import Frame, Registry, members_since, regulation_in_force
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.ballots.domain.recheck.circumstances import ResultKey
@@ -82,7 +82,7 @@ def _decide(data: b.TypingErrorConfirmed, context: EventContext) -> Judgement:
     event, cycle, registry = context.event, context.cycle, context.registry
     statement = cycle.typing_errors.statement_of(event.source, event.rx)
     if statement is None:
-        return state_fault(Fact.NO_TYPING_ERROR, u.TypingErrorStated.word())
+        return state_fault(Phrase.NO_TYPING_ERROR, u.TypingErrorStated.word())
     filers = (Role.AUTHORITY, Role.CHAIR, Role.DEPUTY)
     may_file = context.roles & {*filers} or event.unit in cycle.frame.recording.recorders
     if data.filed_originals_right and not may_file:
@@ -103,7 +103,9 @@ def _decide(data: b.TypingErrorConfirmed, context: EventContext) -> Judgement:
         and _punctual(then, rules_then) == _punctual(cycle, registry)
         and all(row.eligible == is_eligible_by_facts(context, row.unit) for row in verdicts)
     )
-    return Recorded() if is_same else state_fault(Fact.OUTCOME_CHANGED, Fact.ORDINARY_CORRECTION)
+    return (
+        Recorded() if is_same else state_fault(Phrase.OUTCOME_CHANGED, Phrase.ORDINARY_CORRECTION)
+    )
 
 
 def _standings(cycle: Cycle) -> object:

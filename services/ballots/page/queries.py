@@ -151,7 +151,9 @@ def _question_labels(registry: Registry, subject: str, about: str) -> tuple[str,
 
 
 def _authority_name(fold: Folded[Cycle], registry: Registry) -> str:
-    return fold.registry(fold.founder).authorities.get(registry.authority, registry.authority)
+    return fold.registry(fold.root_authority).authorities.get(
+        registry.authority, registry.authority
+    )
 
 
 def _cluster_and_year(registry: Registry, subject: str) -> str:

@@ -65,7 +65,7 @@ def page_routes(
     """
     Return the voting page's routes.
 
-    *door_url* is the URL at which browsers reach the ingestion gateway, or empty for the page's own origin.
+    *door_url* is the URL at which browsers reach the door, or empty for the page's own origin.
     The files are read once and are identical for every voter, so that anybody can compare them.
     """
     headers = _security_headers(door_url)

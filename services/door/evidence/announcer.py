@@ -1,12 +1,12 @@
 """
 Publication of ``evidence-stored`` for each uploaded file, and of ``evidence-checked`` for its signatures.
 
-An event is signed with the gateway's key and is queued for the ``units`` service like any other. Its bytes
+An event is signed with the door's key and is queued for the ``units`` service like any other. Its bytes
 depend only on the file's usage record and on the previous event signed with that key. A retry after a crash
 therefore produces the same event, and the log records it once.
 
-The gateways of several hosts share the key but no lock. Each reads the key's last event, then reads the log,
-and only then decides what to publish. If another gateway publishes first, the event no longer follows the
+The doors of several hosts share the key but no lock. Each reads the key's last event, then reads the log,
+and only then decides what to publish. If another door publishes first, the event no longer follows the
 key's last one, so the judge drops it without a log entry and the decision is taken again.
 """
 
@@ -36,8 +36,8 @@ from thidua.contracts.units import (
     EvidenceStoredV2,
     SignatureCheck,
 )
-from thidua.deciding.log_index import ChainHead, own_source
-from thidua.deciding.own_events import derived_id
+from thidua.deciding.derived_events import derived_id
+from thidua.deciding.log_index import ChainHead, service_source
 from thidua.signing import header_of, parse_jws
 
 if TYPE_CHECKING:
@@ -53,7 +53,7 @@ if TYPE_CHECKING:
 
 log = structlog.get_logger(__name__)
 
-SOURCE: Final = own_source("door")
+SOURCE: Final = service_source("door")
 PAGE: Final = 1000
 WAIT_SECONDS: Final = 10.0
 UseKey = tuple[str, str, str]
@@ -180,7 +180,7 @@ class EvidenceEventPublisher:
             # The storage task reports this error. The file is announced once it can be read again.
             return False
         except FileNotFoundError:
-            # Another gateway has deleted the file, or is about to put it back.
+            # Another door has deleted the file, or is about to put it back.
             return True
         head = await self._catch_up_to_chain_head(kid)
         if not self._is_unannounced(use):
@@ -322,7 +322,7 @@ class EvidenceEventPublisher:
             self._sent = event_hash
         offset = await self._door.log.offset("units")
         await receipts.wait_for_outcomes([event_hash], WAIT_SECONDS)
-        is_logged = event_hash in await self._door.reading.find_positions([event_hash])
+        is_logged = event_hash in await self._door.log_reader.find_positions([event_hash])
         answered = is_logged or receipts.find_unlogged_response(event_hash) is not None
         # A failover may lose the queued event. Do not queue copies, though, while the judge is not working.
         if (
@@ -343,7 +343,7 @@ class EvidenceEventPublisher:
     async def read_new_entries(self) -> None:
         """Read new log entries, and note which evidence files they record, refuse, cite or delete."""
         async with self._reading:
-            await self._door.reading.catch_up()
+            await self._door.log_reader.catch_up()
             await self._read_log_pages()
 
     async def _read_log_pages(self) -> None:
@@ -403,7 +403,7 @@ class EvidenceEventPublisher:
 
 @contextmanager
 def _try_signing_lock(lock: Path) -> Iterator[bool]:
-    """Try to take this host's lock on the gateway's key, which avoids futile races, and yield whether it was acquired."""
+    """Try to take this host's lock on the door's key, which avoids futile races, and yield whether it was acquired."""
     descriptor = os.open(lock, os.O_RDWR | os.O_CREAT, 0o600)
     try:
         try:

@@ -12,7 +12,7 @@ from thidua.contracts.units import EvidenceDeleted
 from thidua.deciding.registry import Frame, cycle_date_range
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -49,7 +49,7 @@ class EvidenceAuthorizer:
         if owner != f"/{'authorities' if is_authority else 'units'}/{statement.unit}":
             facts: dict[str, object] = {
                 "given": owner,
-                "expected": Fact.UNIT_SOURCE(statement.unit),
+                "expected": Phrase.UNIT_SOURCE(statement.unit),
                 "path": "Authorization/unit",
             }
             raise NotAdmittedError(Code.SOURCE_WRONG, facts)

@@ -1,4 +1,4 @@
-"""Evidence storage in an S3-compatible bucket, which the gateways of several hosts may share."""
+"""Evidence storage in an S3-compatible bucket, which the doors of several hosts may share."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Lookup of stored files that takes into account what the gateways of other hosts have stored and deleted."""
+"""Lookup of stored files that takes into account what the doors of other hosts have stored and deleted."""
 
 from __future__ import annotations
 

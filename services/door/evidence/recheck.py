@@ -1,7 +1,7 @@
 """
-Files through which an operator asks the gateway to recheck the signatures in all stored PDFs, and gets the result.
+Files through which an operator asks the door to recheck the signatures in all stored PDFs, and gets the result.
 
-Both files are in the evidence folder, so the request needs no key and survives a restart of the gateway.
+Both files are in the evidence folder, so the request needs no key and survives a restart of the door.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ class PdfRecheckRequest:
         self._result = folder / "recheck.result"
 
     def submit(self) -> None:
-        """Ask the gateway to check every stored PDF."""
+        """Ask the door to check every stored PDF."""
         self._request.touch()
 
     def is_pending(self) -> bool:

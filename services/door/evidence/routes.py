@@ -178,7 +178,7 @@ def _upload_routes(
         if upload_id(statement.subject, statement.unit, statement.hash) != name:
             raise NotAdmittedError(Code.NOT_FOUND, {"given": name})
         if not uploads.is_in_spool(name):
-            # The upload may have been completed through another gateway.
+            # The upload may have been completed through another door.
             await lookup.usage_records(statement.hash, reload=not uploads.is_stored(name))
 
     @routes.head("/{name}", summary="Đã gửi đến đâu / upload offset")

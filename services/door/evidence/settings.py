@@ -1,4 +1,4 @@
-"""The gateway's settings for evidence files."""
+"""The door's settings for evidence files."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ class EvidenceStoreSettings(Settings):
 
 
 class EvidenceSettings(EvidenceStoreSettings):
-    """The settings for evidence files. Without a folder, the gateway accepts no files and needs no key."""
+    """The settings for evidence files. Without a folder, the door accepts no files and needs no key."""
 
     evidence_max_bytes: Annotated[int, Field(ge=1, le=2**40)] = 50 * 1024 * 1024
     """Maximum size of one file in bytes."""
@@ -112,7 +112,7 @@ class EvidenceSettings(EvidenceStoreSettings):
 
     @property
     def parsed_signing_key(self) -> SigningKey | None:
-        """The gateway's signing key, if one is configured. Raises :class:`SettingsError` if it is malformed."""
+        """The door's signing key, if one is configured. Raises :class:`SettingsError` if it is malformed."""
         if self.signing_key is None:
             return None
         try:

@@ -196,7 +196,7 @@ class StorageWorker:
         )
         with deletion_lock(self.spool.folder):
             store_upload(self.store, use, path)
-        # Another gateway may have stored the same upload first, and all must announce the same record. In
+        # Another door may have stored the same upload first, and all must announce the same record. In
         # this order, a concurrent request finds the file in at least one of the two places.
         self.reload(upload.sha256)
         self.spool.delete_upload(upload)

@@ -12,7 +12,7 @@ from services.door.evidence.store import upload_id
 from services.door.responses import busy_error
 from thidua.client.evidence import CHUNK
 from thidua.refusals import Code, problem
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator
@@ -133,7 +133,7 @@ class UploadHandler:
             return {"state": state, "position": position, "code": refused, "bytes": stored.size}
         rejection = self._spool.rejection_reason(name)
         if upload is None and rejection is not None:
-            return {"state": Fact.REFUSED, "problem": problem(rejection.code, rejection.facts)}
+            return {"state": Phrase.REFUSED, "problem": problem(rejection.code, rejection.facts)}
         upload = upload or self._require_upload(name)
         scanning = self._spool.completed_file_path(upload) is not None
         blocked_by = self._keeping.fault if scanning else None

@@ -11,7 +11,7 @@ from thidua.clock import local_day
 from thidua.deciding import Refused, View, state_fault
 from thidua.deciding.registry import Frame, Registry, members_in_cycle_year
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.pledges.domain.state import Cycle
@@ -62,7 +62,7 @@ def check_scoring_open(cycle: Cycle) -> Refused | None:
     """Return a refusal if scoring is closed, because a change could then alter the ranking or award eligibility."""
     if not cycle.scoring_closed:
         return None
-    return state_fault(Fact.RANKING_OF(cycle.frame.subject), Fact.SCORING_REOPENED_FIRST)
+    return state_fault(Phrase.RANKING_OF(cycle.frame.subject), Phrase.SCORING_REOPENED_FIRST)
 
 
 def check_date_not_in_future(day: date, rx: datetime) -> Refused | None:
@@ -70,7 +70,7 @@ def check_date_not_in_future(day: date, rx: datetime) -> Refused | None:
     today = local_day(rx)
     if day <= today:
         return None
-    return Refused(Code.DATE_INVALID, {"given": str(day), "expected": Fact.DAY_OR_EARLIER(today)})
+    return Refused(Code.DATE_INVALID, {"given": str(day), "expected": Phrase.DAY_OR_EARLIER(today)})
 
 
 def unknown_reference_refusal(what: str, given: str) -> Refused:

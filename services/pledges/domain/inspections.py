@@ -17,7 +17,7 @@ from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.pledges.domain.state import Cycle
@@ -65,7 +65,7 @@ def validate_inspection_planned_event(
         if unit not in members:
             return Refused(Code.NOT_MEMBER, {"unit": unit, "year": str(cycle.frame.year)})
     if data.lead not in data.members:
-        return unknown_reference_refusal(Fact.MEMBER_OF_TEAM(data.inspection), data.lead)
+        return unknown_reference_refusal(Phrase.MEMBER_OF_TEAM(data.inspection), data.lead)
     if self_inspecting := sorted(set(data.members).intersection(data.inspected)):
         return Refused(Code.TEAM_OVERLAP, {"unit": self_inspecting[0]})
     return Recorded()
@@ -82,23 +82,23 @@ def validate_inspection_recorded_event(
     """
     inspection = cycle.inspections.get(data.inspection)
     if inspection is None or data.unit not in inspection.plan.members:
-        return unknown_reference_refusal(Fact.INSPECTION_OF_TEAM, data.inspection)
+        return unknown_reference_refusal(Phrase.INSPECTION_OF_TEAM, data.inspection)
     if inspection.mended:
         return Refused(Code.ALREADY_DONE, {"what": p.ShortcomingMended.word()})
     if data.held_on > today:
-        expected = Fact.DAY_OR_EARLIER(today)
+        expected = Phrase.DAY_OR_EARLIER(today)
         return Refused(Code.DATE_INVALID, {"given": str(data.held_on), "expected": expected})
     if data.held_on < inspection.plan.starts:
-        expected = Fact.DAY_OR_LATER(inspection.plan.starts)
+        expected = Phrase.DAY_OR_LATER(inspection.plan.starts)
         return Refused(Code.DATE_INVALID, {"given": str(data.held_on), "expected": expected})
     names = [item.shortcoming for item in data.shortcomings]
     if len(set(names)) != len(names):
-        return Refused(Code.OVERLAP, {"what": Fact.SHORTCOMING})
+        return Refused(Code.OVERLAP, {"what": Phrase.SHORTCOMING})
     not_inspected = [
         item.of for item in data.shortcomings if item.of not in inspection.plan.inspected
     ]
     return (
-        unknown_reference_refusal(Fact.INSPECTED_UNIT, not_inspected[0])
+        unknown_reference_refusal(Phrase.INSPECTED_UNIT, not_inspected[0])
         if not_inspected
         else Recorded()
     )
@@ -115,7 +115,7 @@ def validate_shortcoming_fixed_event(data: p.ShortcomingMended, cycle: Cycle) ->
     if not any(
         (item.shortcoming, item.of) == (data.shortcoming, data.unit) for item in shortcomings
     ):
-        return unknown_reference_refusal(Fact.SHORTCOMING, data.shortcoming)
+        return unknown_reference_refusal(Phrase.SHORTCOMING, data.shortcoming)
     return Recorded()
 
 
@@ -183,9 +183,9 @@ def _check_no_dependent_events(item: EventData, context: Context) -> Refused | N
     cycle = context.cycle
     match item:
         case p.InspectionPlanned(inspection=name) if cycle.inspections[name].record is not None:
-            return state_fault(Fact.INSPECTION_HAS_RESULT, Fact.WITHDRAWN_FIRST)
+            return state_fault(Phrase.INSPECTION_HAS_RESULT, Phrase.WITHDRAWN_FIRST)
         case p.InspectionRecorded(inspection=name) if cycle.inspections[name].mended:
-            return state_fault(Fact.INSPECTION_HAS_FIX, Fact.WITHDRAWN_FIRST)
+            return state_fault(Phrase.INSPECTION_HAS_FIX, Phrase.WITHDRAWN_FIRST)
         case _:
             return None
 
@@ -204,7 +204,7 @@ def _member_actions(context: Context, unit: str) -> Iterator[Offer]:
             )
             input_fields = frozenset({"held_on", "result", "shortcomings", "document"})
             prefilled = recorded.model_copy(update={"unit": unit})
-            yield Offer(prefilled, subject, input_fields, owed=inspection.record is None)
+            yield Offer(prefilled, subject, input_fields, is_required=inspection.record is None)
         for shortcoming in inspection.record.shortcomings if inspection.record is not None else ():
             if shortcoming.of != unit:
                 continue
@@ -216,8 +216,10 @@ def _member_actions(context: Context, unit: str) -> Iterator[Offer]:
                 if shortcoming.until is None
                 else Deadline(date=shortcoming.until, kind="at-latest")
             )
-            owed = shortcoming.shortcoming not in inspection.mended
-            yield Offer(fix, subject, frozenset({"done", "evidence"}), until, owed=owed)
+            is_required = shortcoming.shortcoming not in inspection.mended
+            yield Offer(
+                fix, subject, frozenset({"done", "evidence"}), until, is_required=is_required
+            )
 
 
 def _chair_actions(context: Context) -> Iterator[Offer]:

@@ -28,9 +28,9 @@ from thidua.deciding import (
     Recorded,
     Refused,
     View,
-    merged_fault,
-    naming_officers,
-    role_fault,
+    check_not_merged,
+    check_required_role,
+    with_officer_names,
 )
 from thidua.deciding._recording import with_on_behalf_recording
 from thidua.deciding.corrections import (
@@ -39,10 +39,10 @@ from thidua.deciding.corrections import (
     unknown_item_refusal,
 )
 from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.offers import Offer, may_too
+from thidua.deciding.offers import Offer, as_optional
 from thidua.deciding.registry import acting_chair, roles_held
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 
 def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
@@ -57,7 +57,7 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     data = cast("p.PledgesEvent", event.data)
     if isinstance(data, p.MovementApproved):
         roles = roles_held(event.source, registry, None, None, local_day(rx))
-        return role_fault(event, roles, None) or movement.validate_campaign_approval(
+        return check_required_role(event, roles, None) or movement.validate_campaign_approval(
             data, event, registry, rx, view.version
         )
     cycle = cycle_with_targets(view, event.subject)
@@ -69,8 +69,8 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     before, day, version = view.cycle(cycle.frame.before).frame, local_day(rx), view.version
     roles = roles_held(event.source, registry, cycle.frame, before, day, version)
     judgement: Judgement | None = (
-        merged_fault(event, registry, day)
-        or role_fault(event, roles, cycle.frame.year)
+        check_not_merged(event, registry, day)
+        or check_required_role(event, roles, cycle.frame.year)
         or _check_publisher_acts_for_own_unit(event)
     )
     if isinstance(data, p.PledgeEventWithdrawn):
@@ -78,7 +78,7 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     else:
         rule = TOPIC_OF[type(data)].decide if event.correction is None else _validate_correction
         judgement = judgement or rule(data, Context(cycle, view, rx))
-    return naming_officers(judgement, registry, cycle.frame, before, day, version)
+    return with_officer_names(judgement, registry, cycle.frame, before, day, version)
 
 
 def _validate_correction(data: EventData, context: Context) -> Judgement:
@@ -119,7 +119,7 @@ def _check_publisher_acts_for_own_unit(event: Event) -> Refused | None:
     if unit is None or unit == event.unit:
         return None
     return Refused(
-        Code.ROLE_REQUIRED, {"required": [Fact.UNIT_SOURCE(unit)], "held": [event.source]}
+        Code.ROLE_REQUIRED, {"required": [Phrase.UNIT_SOURCE(unit)], "held": [event.source]}
     )
 
 
@@ -140,7 +140,7 @@ def available_actions(
     before = view.cycle(cycle.frame.before).frame
     chair = acting_chair(context.registry, cycle.frame, before, today, view.version)
     chair_offers = (offer for topic in TOPICS for offer in topic.chair_actions(context))
-    yield from chair_offers if unit == chair else may_too(chair_offers)
+    yield from chair_offers if unit == chair else as_optional(chair_offers)
     for topic in TOPICS:
         yield from topic.officer_actions(context)
 
@@ -152,16 +152,16 @@ def is_cycle_closed(cycle: Cycle) -> bool:
 
 JUDGE: Final = with_on_behalf_recording(
     Judge(
-        "pledges",
-        NEWEST,
-        initial_cycle,
-        judge_event,
-        evolve_cycle_state,
-        due_derived_events,
-        next_timer_deadline,
-        TRACKED_EVENTS,
-        available_actions,
-        is_cycle_closed,
+        service="pledges",
+        version=NEWEST,
+        start=initial_cycle,
+        judge=judge_event,
+        evolve=evolve_cycle_state,
+        due=due_derived_events,
+        next_deadline=next_timer_deadline,
+        parsed_event_types=TRACKED_EVENTS,
+        offers=available_actions,
+        is_finished=is_cycle_closed,
     )
 )
 """The pure decision logic of the pledges service."""

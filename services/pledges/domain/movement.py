@@ -23,7 +23,7 @@ from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.deciding.registry import Registry
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.pledges.domain.state import Cycle
@@ -51,7 +51,7 @@ def _decide(data: _Events, context: Context) -> Judgement:
     cycle = context.cycle
     match data:
         case p.MovementLaunched() if cycle.launched:
-            return Refused(Code.ALREADY_DONE, {"what": Fact.MOVEMENT})
+            return Refused(Code.ALREADY_DONE, {"what": Phrase.MOVEMENT})
         case p.MovementLaunched():
             return Recorded()
         case p.ExampleReported():
@@ -66,7 +66,7 @@ def validate_campaign_approval(
     if event.correction is not None and data.year not in registry.movements:
         return unknown_item_refusal(data)
     if event.correction is None and data.year in registry.movements:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.MOVEMENT_OF_YEAR(data.year)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.MOVEMENT_OF_YEAR(data.year)})
     return (
         check_date_not_in_future(data.decided_on, rx)
         or stale_fault(data.decided_on, data.year, version)
@@ -78,7 +78,7 @@ def validate_good_practice_report(data: p.ExampleReported, cycle: Cycle) -> Judg
     """Validate a report of a good example (a model practice); only the unit that first reported it may update it."""
     example = cycle.examples.get(data.example)
     if example is not None and example.unit != data.unit:
-        return Refused(Code.OVERLAP, {"what": Fact.GOOD_EXAMPLE})
+        return Refused(Code.OVERLAP, {"what": Phrase.GOOD_EXAMPLE})
     return Recorded()
 
 
@@ -92,9 +92,9 @@ def validate_good_practice_follow_up(
     """
     example = cycle.examples.get(data.example)
     if example is None:
-        return unknown_reference_refusal(Fact.GOOD_EXAMPLE, data.example)
+        return unknown_reference_refusal(Phrase.GOOD_EXAMPLE, data.example)
     if isinstance(data, p.ExampleAdopted) and data.unit == example.unit:
-        return state_fault(Fact.OWN_EXAMPLE, Fact.EXAMPLE_OF_ANOTHER)
+        return state_fault(Phrase.OWN_EXAMPLE, Phrase.EXAMPLE_OF_ANOTHER)
     return Recorded()
 
 
@@ -138,7 +138,7 @@ def _check_withdrawable(item: EventData, context: Context) -> Refused | None:
             return check_scoring_open(cycle)
         case p.ExampleReported(example=name):
             if adopters := sorted(unit for example, unit in cycle.adopted if example == name):
-                return state_fault(Fact.EXAMPLE_ADOPTED_BY(adopters[0]), Fact.WITHDRAWN_FIRST)
+                return state_fault(Phrase.EXAMPLE_ADOPTED_BY(adopters[0]), Phrase.WITHDRAWN_FIRST)
             return None
         case _:
             return None

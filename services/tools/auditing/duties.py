@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from thidua.clock import format_instant, from_ms, local_day
 from thidua.deciding.duties import everything, last_day, over_at, source_of
-from thidua.deciding.log_index import Knowledge
+from thidua.deciding.log_index import ServiceState
 from thidua.errors import RejectError
 from thidua.log.entry import read_entry
 from thidua.text import display_date, display_moment
@@ -77,13 +77,13 @@ def compute_task_list(
     time (the argument *now*), and a sandbox uses the arrival time of its latest event. A caller that replays
     only part of a log passes ``now=None`` to use the latest arrival time as well.
     """
-    judges = [Knowledge(point.load()) for point in entry_points(group="thidua.judges")]
+    judges = [ServiceState(point.load()) for point in entry_points(group="thidua.judges")]
     for position, raw in entries:
         entry = read_entry(position, raw)
         for item in judges:
             item.take(entry)
     folds = [item.fold for item in judges]
-    root = folds[0].registry(folds[0].founder)
+    root = folds[0].registry(folds[0].root_authority)
     at = requested_time or (now if now and not root.sandbox else from_ms(judges[0].clock_ms))
     source = source_of(folds[0], code)
     if source is None:
@@ -101,8 +101,12 @@ def _terms_for_subject(fold: Folded[Any], subject: str) -> Terms:
 def format_task_list(duties: TaskList) -> str:
     """Format the tasks and the available actions as two lists with one line per item."""
     lines = [f"{duties.source} · {display_moment(duties.at)}"]
-    for owed, title in ((True, "PHẢI LÀM / required"), (False, "CÓ THỂ LÀM / available")):
-        part = [_format_action(offer, duties) for offer in duties.offers if offer.owed is owed]
+    for is_required, title in ((True, "PHẢI LÀM / required"), (False, "CÓ THỂ LÀM / available")):
+        part = [
+            _format_action(offer, duties)
+            for offer in duties.offers
+            if offer.is_required is is_required
+        ]
         lines += ["", f"{title}: {len(part)}", *part]
     return "\n".join(lines)
 
@@ -136,7 +140,7 @@ def _action_to_json(offer: Offer) -> dict[str, Any]:
     return {
         "type": offer.data.TYPE,
         "subject": offer.subject,
-        "owed": offer.owed,
+        "owed": offer.is_required,
         "over": None if over is None else format_instant(over),
         "data": offer.data.model_dump(mode="json", include=known, exclude_none=True),
         "asked": [name for name in type(offer.data).model_fields if name in offer.asked],

@@ -100,7 +100,7 @@ class EvidenceBackupCopier:
             self._copied.add(name)
 
     def pause_deletions(self) -> AbstractContextManager[None]:
-        """Return a context manager that stops the ingestion gateway from deleting evidence files. Uploads continue."""
+        """Return a context manager that stops the door from deleting evidence files. Uploads continue."""
         # The door creates the spool folder when it starts.
         if self._folder is None or not (self._folder / SPOOL_FOLDER).is_dir():
             return nullcontext()

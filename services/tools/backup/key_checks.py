@@ -12,7 +12,7 @@ from services.tools.operations.restore_log import KeyMismatchError
 from services.units.domain import JUDGE as UNITS
 from thidua.client.receipts import DOOR
 from thidua.contracts import SERVICES
-from thidua.deciding.log_index import own_kid, own_source
+from thidua.deciding.log_index import service_key_id, service_source
 from thidua.signing import SigningKey
 from thidua.tlog.notes import NoteSigner
 
@@ -87,10 +87,10 @@ def check_keys(
     for service in SERVICES:
         path, known = (
             folder / f"{service}.pem",
-            restoration.rejudging.authentic.key(own_kid(service)),
+            restoration.rejudging.authentic.key(service_key_id(service)),
         )
         if path.exists() and known and public_key_in(path) != known.spki:
-            raise KeyMismatchError(path, own_kid(service))
+            raise KeyMismatchError(path, service_key_id(service))
     path = folder / CHECKPOINT_KEY
     if path.exists() and (
         public_key_in(path) is None
@@ -118,11 +118,13 @@ def _check_door_key(files: DoorKeyFiles, restoration: LogToRestore) -> bool:
 
     The backup and the copy of the keys may come from either side of a replacement.
     """
-    keys = [key for key in restoration.registered_keys().values() if key.owner == own_source(DOOR)]
+    keys = [
+        key for key in restoration.registered_keys().values() if key.owner == service_source(DOOR)
+    ]
     # A log created before the door published events of its own has no key registered for it.
     if not keys or not files.current.exists():
         return True
     spki = public_key_in(files.current)
     if spki is None or {key.spki for key in keys}.isdisjoint([spki, *files.former_keys()]):
-        raise DoorKeyMismatchError(files.current, own_kid(DOOR))
+        raise DoorKeyMismatchError(files.current, service_key_id(DOOR))
     return any((key.spki, key.status) == (spki, "active") for key in keys)

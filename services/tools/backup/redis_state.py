@@ -23,7 +23,7 @@ from pydantic import BaseModel, ConfigDict, Field, ValidationError
 from services.tools.backup.manifest import InvalidBackupError
 from thidua.contracts import SERVICES
 from thidua.errors import LogCorruptError
-from thidua.log.names import order
+from thidua.log.names import parse_stream_id
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -172,7 +172,7 @@ async def restore_pending_events(log: RedisLog, beyond: RedisSnapshot) -> None:
     names = log.names
     async with log.client.pipeline(transaction=True) as pipe:
         for service, waiting in beyond.waiting.items():
-            done, _ = order(await log.offset(service))
+            done, _ = parse_stream_id(await log.offset(service))
             for number, event in enumerate(waiting, done + 1):
                 fields: dict[Any, Any] = {"rx": str(event.rx_ms), "jws": event.jws}
                 pipe.xadd(names.inbox(service), fields, id=f"{number}-0")
@@ -194,8 +194,8 @@ def _contiguous_entries(page: list[Any], sealed: int) -> list[bytes]:
 
 
 def _entries_after(page: list[Any], offset: bytes | None) -> list[Any]:
-    done = order((offset or b"0-0").decode())
-    return [(name, fields) for name, fields in page if order(name.decode()) > done]
+    done = parse_stream_id((offset or b"0-0").decode())
+    return [(name, fields) for name, fields in page if parse_stream_id(name.decode()) > done]
 
 
 def _stream_entries(page: Iterable[Any]) -> list[StreamEntry]:

@@ -1,4 +1,4 @@
-"""Checks that the ingestion gateway is reachable through the public site and, if TLS is enabled, the TLS proxy."""
+"""Checks that the door is reachable through the public site and, if TLS is enabled, the TLS proxy."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def entry_point_urls(profiles: str) -> Mapping[str, str]:
 
 
 def probe_entry_point(name: str, url: str) -> EntryPointStatus:
-    """Check whether the ingestion gateway responds at a public URL, and when that URL's TLS certificate expires."""
+    """Check whether the door responds at a public URL, and when that URL's TLS certificate expires."""
     address, days = urlsplit(url), None
     connection = HTTPConnection(address.netloc, timeout=SECONDS)
     if address.scheme == "https":

@@ -120,7 +120,7 @@ class HealthSnapshot:
 
 @dataclass(frozen=True, slots=True)
 class EntryPointStatus:
-    """The result of probing a public URL: whether it reaches the gateway, and the days until its certificate expires."""
+    """The result of probing a public URL: whether it reaches the door, and the days until its certificate expires."""
 
     name: str
     leads: bool

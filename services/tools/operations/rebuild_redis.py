@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from thidua._temporary import TemporaryFileError
-from thidua.contracts.envelope import believe_envelope
+from thidua.contracts.envelope import read_accepted_envelope
 from thidua.deciding.genesis import BY as GENESIS
 from thidua.deciding.log_index import id_key, judged_by, recorded_event
 from thidua.deciding.state import touched
@@ -118,7 +118,7 @@ class RedisBookkeeping:
                 self.heads.update(dict.fromkeys(touched(event), entry.position))
                 self.history.add_id(id_key(event.source, event.id), entry.position)
             else:
-                subject = believe_envelope(parsed.payload).subject
+                subject = read_accepted_envelope(parsed.payload).subject
         self.chains[f"{service}/{kid}"] = authentic.head(service, kid).text()
         if self.sandbox:
             self.clock[subject] = max(self.clock.get(subject, 0), entry.rx_ms)

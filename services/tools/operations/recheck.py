@@ -1,4 +1,4 @@
-"""``thidua recheck``: the command that has the gateway validate the signatures of all stored PDFs again."""
+"""``thidua recheck``: the command that has the door validate the signatures of all stored PDFs again."""
 
 from __future__ import annotations
 

@@ -29,7 +29,7 @@ from services.tools.operations.provision import (
 from services.tools.operations.redis_connection import open_full_log_reader, run_with_redis
 from thidua.errors import RejectError, StopError
 from thidua.log import Names
-from thidua.log.names import order
+from thidua.log.names import parse_stream_id
 from thidua.service._sentinel_client import PrimaryPool
 
 PAGE: Final = 1000
@@ -269,7 +269,7 @@ class RedisAccessManager:
 
 
 def _log_position_from_stream_id(stream_id: bytes) -> int:
-    return order(stream_id.decode())[1]
+    return parse_stream_id(stream_id.decode())[1]
 
 
 app = typer.Typer(

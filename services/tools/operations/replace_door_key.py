@@ -32,7 +32,7 @@ from thidua.client.key_request import KeyRequest
 from thidua.client.receipts import DOOR, DOOR_KID
 from thidua.clock import parse_instant
 from thidua.contracts.units import KeyRevoked
-from thidua.deciding.log_index import own_source
+from thidua.deciding.log_index import service_source
 from thidua.errors import RejectError
 
 if TYPE_CHECKING:
@@ -43,7 +43,7 @@ if TYPE_CHECKING:
     from thidua.deciding.registry import Key
     from thidua.log.redis_log import RedisLog
 
-OWNER: Final = own_source(DOOR)
+OWNER: Final = service_source(DOOR)
 _REASON: Final = "Thay khóa của cổng tiếp nhận"
 _PAGE: Final = 1000
 _RESTART_UNDER_COMPOSE: Final = "make up && docker compose -f deploy/compose.yaml restart door"

@@ -27,8 +27,8 @@ from thidua.clock import from_ms
 from thidua.contracts import SERVICES
 from thidua.contracts.base import Reason
 from thidua.contracts.units import LogOpened, LogRestored
-from thidua.deciding.log_index import own_kid, recorded_event
-from thidua.deciding.own_events import derived_id
+from thidua.deciding.derived_events import derived_id
+from thidua.deciding.log_index import recorded_event, service_key_id
 from thidua.errors import StopError, ThiduaError
 from thidua.log import EntryError, read_entry, write_recorded
 from thidua.signing import SigningKey, sign
@@ -340,7 +340,7 @@ async def _compare_with_archive(log: RedisLog, restoration: LogToRestore) -> Red
 
 def _sign_derived_entry(derived: Missing, path: Path) -> bytes:
     key = SigningKey.from_pem(path.read_bytes())
-    jws = sign(derived.payload, key, own_kid(derived.service)).encode()
+    jws = sign(derived.payload, key, service_key_id(derived.service)).encode()
     return write_recorded(derived.rx_ms, f"{derived.service}/{derived.version}", jws)
 
 
@@ -356,7 +356,7 @@ async def _describe_mismatching_id(log: RedisLog, restoration: LogToRestore) -> 
 
 
 async def _redis_index_keys(log: RedisLog) -> list[bytes]:
-    """Return the Redis keys under which the gateway and the services index the positions of log entries."""
+    """Return the Redis keys under which the door and the services index the positions of log entries."""
     keys: list[bytes] = []
     names = log.names
     service_patterns = names.under("*"), names.links("*"), names.closed("*")

@@ -45,7 +45,7 @@ class UnexpectedResponseError(StopError):
 
 
 class CatchUpTimeoutError(StopError):
-    """The services did not catch up in time; the message gives the gateway's last status or the connection error."""
+    """The services did not catch up in time; the message gives the door's last status or the connection error."""
 
     remedy = (
         "Máy đang chậm, hoặc một tiến trình đã dừng: xem nhật ký của nó. / "
@@ -74,7 +74,7 @@ class ScenarioPlayer:
     The player generates a key for each unit, and registers the key as soon as the unit itself is registered.
     After each event it waits until every service has caught up and has handled any deadline that has passed,
     so that the simulated clock never skips one. *patience* is the timeout in seconds for an unreachable
-    gateway or for services that do not catch up.
+    door or for services that do not catch up.
     """
 
     scenario: Scenario

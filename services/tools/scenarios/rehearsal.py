@@ -14,10 +14,10 @@ from services.tools.scenarios.sandbox import JUDGES, plan_sandbox_log
 from thidua.client.door_client import Reply
 from thidua.clock import to_ms
 from thidua.contracts.registry import service_of
-from thidua.deciding.batch import Drafting, InboxItem, Signer, read_item
+from thidua.deciding.batch import BatchDecider, InboxItem, Signer, read_item
 from thidua.deciding.genesis import first_entries
 from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.log_index import ChainHead, Knowledge
+from thidua.deciding.log_index import ChainHead, ServiceState
 from thidua.errors import RejectError, ThiduaError
 from thidua.log.entry import read_entry
 from thidua.signing import parse_jws
@@ -77,9 +77,9 @@ class PureDoor:
 
     def __init__(self, founding: Founding, judges: tuple[Judge[Any], ...] = JUDGES) -> None:
         self.raw: list[bytes] = []
-        self._drafting = {
-            judge.service: Drafting(
-                Knowledge(judge),
+        self._deciders = {
+            judge.service: BatchDecider(
+                ServiceState(judge),
                 Signer(judge.service, founding.origin, founding.services[judge.service]),
             )
             for judge in judges
@@ -92,7 +92,7 @@ class PureDoor:
 
     def head(self, kid: str, service: str) -> ChainHead:
         """Return the head of a key's chain with a service."""
-        return self._drafting[service].knowledge.chain(kid).head
+        return self._deciders[service].state.chain(kid).head
 
     def send(self, jws: str, *, arrival: datetime) -> Reply:
         """Process every deadline that is due, then judge one event."""
@@ -100,15 +100,15 @@ class PureDoor:
         self._settle(rx_ms)
         parsed = parse_jws(jws)
         kind = json.loads(parsed.payload)["type"]
-        drafting = self._drafting.get(service_of(kind) or "")
-        if drafting is None:
+        decider = self._deciders.get(service_of(kind) or "")
+        if decider is None:
             raise NotJudgedError(kind)
-        draft = drafting.draft([read_item(InboxItem("1-0", rx_ms, jws.encode()))])
-        if draft.answers:
-            raise NotJudgedError(str(draft.answers))
-        receipt = next(entry.new for entry in draft.entries if entry.hash == parsed.hash).receipt
+        batch = decider.decide([read_item(InboxItem("1-0", rx_ms, jws.encode()))])
+        if batch.answers:
+            raise NotJudgedError(str(batch.answers))
+        receipt = next(entry.new for entry in batch.entries if entry.hash == parsed.hash).receipt
         assert receipt is not None  # noqa: S101 - a publisher's entry always has one
-        self._append([entry.new.raw for entry in draft.entries])
+        self._append([entry.new.raw for entry in batch.entries])
         self._wake_all(rx_ms)
         document = {"outcome": receipt.outcome, "position": 1, "code": receipt.code}
         return Reply(202, {key: value for key, value in document.items() if value is not None})
@@ -118,9 +118,9 @@ class PureDoor:
         while True:
             alarms = [
                 (to_ms(at), subject, service)
-                for service, drafting in self._drafting.items()
+                for service, decider in self._deciders.items()
                 for subject in self._subjects()
-                if (at := drafting.judge.alarm(drafting.knowledge.fold.view(), subject))
+                if (at := decider.judge.next_deadline(decider.state.fold.view(), subject))
             ]
             due = min((alarm for alarm in alarms if alarm[0] <= until), default=None)
             if due is None or not self._wake(due[2], due[1], due[0]):
@@ -130,23 +130,23 @@ class PureDoor:
     def _wake_all(self, rx_ms: int) -> None:
         while any(
             self._wake(service, subject, rx_ms)
-            for service in self._drafting
+            for service in self._deciders
             for subject in self._subjects()
         ):
             pass
 
     def _wake(self, service: str, subject: str, rx_ms: int) -> bool:
         item = read_item(InboxItem("1-0", rx_ms, wake=subject))
-        entries = [entry.new.raw for entry in self._drafting[service].draft([item]).entries]
+        entries = [entry.new.raw for entry in self._deciders[service].decide([item]).entries]
         self._append(entries)
         return bool(entries)
 
     def _subjects(self) -> list[str]:
-        return sorted(self._drafting["units"].knowledge.fold.subjects())
+        return sorted(self._deciders["units"].state.fold.subjects())
 
     def _append(self, raw: Sequence[bytes]) -> None:
         for data in raw:
             self.raw.append(data)
             entry = read_entry(len(self.raw), data)
-            for drafting in self._drafting.values():
-                drafting.knowledge.take(entry)
+            for decider in self._deciders.values():
+                decider.state.take(entry)

@@ -73,7 +73,7 @@ class Sandbox:
         return Publisher(founding.origin, source, founding.root_kid, founding.root)
 
     def play(self, on_progress: Callable[[int, int, str], None] = lambda *_: None) -> None:
-        """Submit all of the scenario's events through the ingestion gateway."""
+        """Submit all of the scenario's events through the door."""
         door = DoorClient(self.system.url("door"))
         try:
             self.create_player(door, on_progress).play()
@@ -83,7 +83,7 @@ class Sandbox:
     def create_player(
         self, door: DoorClient, on_progress: Callable[[int, int, str], None] = lambda *_: None
     ) -> ScenarioPlayer:
-        """Return a player that submits the scenario's events through the given client of the ingestion gateway."""
+        """Return a player that submits the scenario's events through the given client of the door."""
         player = ScenarioPlayer(
             self.scenario, door, self.founding.root, self.founding.root_kid, on_progress
         )
@@ -158,7 +158,7 @@ def sandbox(
     Run a complete local system with a new test log for a scenario, and stop it on exit.
 
     The log is stored in *server*, by default a new one without a password. If *port* is given (0 for any free
-    port), the web pages and the ingestion gateway are also served on that port as one site. The callback *say*
+    port), the web pages and the door are also served on that port as one site. The callback *say*
     receives progress messages, and *settings* are further environment variables for the processes.
     """
     say("Khởi động kho dữ liệu, lập sổ / starting the store, initialising the log")

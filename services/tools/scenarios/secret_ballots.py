@@ -32,7 +32,7 @@ from thidua.voting.tally import tally_in
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-    from thidua.voting.group import Chance
+    from thidua.voting.group import RandomSource
 
 _MINISTRY_SHARES: Final = ("vu-thi-dua", "van-phong")
 _MEMBER_SHARES: Final = ("khoa-1", "khoa-2", "khoa-3")
@@ -295,7 +295,7 @@ class SimulatedVotingClients:
 
     look: Callable[[str, str], dict[str, Any]]
     questions: dict[str, Question]
-    chance: Chance = field(default=secrets.randbelow, repr=False)
+    chance: RandomSource = field(default=secrets.randbelow, repr=False)
     _drafts: dict[str, s.ElectionDrafted] = field(default_factory=dict)
     custody: dict[str, SimulatedTrustees] = field(default_factory=dict, repr=False)
     _key_messages: dict[tuple[str, type[EventData], int], s.TrusteeEvent] = field(

@@ -21,7 +21,7 @@ from thidua.voting.credentials import (
 )
 from thidua.voting.drill import pass_drill
 from thidua.voting.election import Election
-from thidua.voting.group import BELENIOS_2048, Chance
+from thidua.voting.group import BELENIOS_2048, RandomSource
 from thidua.voting.key_generation import Party, draw_party
 from thidua.voting.proofs import Proof
 from thidua.voting.questions import Choice
@@ -37,7 +37,7 @@ class SimulatedTrustees:
     """The simulated trustees who jointly hold the decryption key of the election described by ``draft``."""
 
     draft: s.ElectionDrafted
-    chance: Chance = field(repr=False)
+    chance: RandomSource = field(repr=False)
     seats: tuple[rounds.Place, ...] = ()
     secrets: dict[int, int] = field(default_factory=dict, repr=False)
     trustees: Trustees | None = None
@@ -174,7 +174,7 @@ class Voters:
 
     name: str
     uuid: str
-    chance: Chance = field(repr=False)
+    chance: RandomSource = field(repr=False)
     credentials: dict[str, Credential] = field(default_factory=dict, repr=False)
     texts: list[str] = field(default_factory=list, repr=False)
     cast: dict[str, int] = field(default_factory=dict)

@@ -43,7 +43,7 @@ from thidua.client.personal_data import (
 from thidua.client.validation import checked_form
 from thidua.clock import WallClock, local_day
 from thidua.contracts.units import ErasureGround, PersonalDataErased
-from thidua.deciding.own_events import derived_id
+from thidua.deciding.derived_events import derived_id
 from thidua.errors import RejectError, RetryError
 from thidua.log import Names
 from thidua.signing import ParsedJws, VerifyingKey
@@ -154,8 +154,7 @@ def publish_erasure(erasure: Erasure, settings: Identity, *, wait: int) -> Item:
     """
     Publish the event that records an erasure through the outbox, and return its outbox item.
 
-    A retry after an interruption produces the same event. The event stays in the outbox while the door
-    (ingestion gateway) is unavailable.
+    A retry after an interruption produces the same event. The event stays in the outbox while the door is unavailable.
     """
     client = settings.client(wait=wait)
     seed = "\0".join((settings.need("origin"), PersonalDataErased.TYPE, erasure.ref))

@@ -25,7 +25,7 @@ from thidua.deciding._recording import CLASSES_REDATED_SINCE
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
@@ -70,7 +70,7 @@ def validate_performance_classes_adopted_event(
     )
     if current == data and not is_redated:
         return Refused(
-            Code.ALREADY_DONE, {"what": Fact.CLASSES_OF_YEAR(context.shared_cycle_state.year)}
+            Code.ALREADY_DONE, {"what": Phrase.CLASSES_OF_YEAR(context.shared_cycle_state.year)}
         )
     if _point_thresholds(current) != _point_thresholds(data) and (
         refusal := _check_thresholds_changeable(context)
@@ -90,12 +90,12 @@ def _check_thresholds_changeable(context: CycleContext) -> Refused | None:
     if not context.cycle.sheets:
         return None
     if not context.supports_corrections:
-        return state_fault(Fact.SCORE_SHEETS_STAND, Fact.NO_SCORE_SHEET)
+        return state_fault(Phrase.SCORE_SHEETS_STAND, Phrase.NO_SCORE_SHEET)
     if not _point_thresholds(context.cycle.classes):
         return None
     if (refusal := check_scoring_open(context)) or context.event.correction is not None:
         return refusal
-    return state_fault(Fact.SCORE_SHEETS_STAND, Fact.SAME_THRESHOLDS_OR_CORRECTION)
+    return state_fault(Phrase.SCORE_SHEETS_STAND, Phrase.SAME_THRESHOLDS_OR_CORRECTION)
 
 
 def check_classes_can_be_withdrawn(context: CycleContext) -> Refused | None:
@@ -108,7 +108,7 @@ def check_classes_can_be_withdrawn(context: CycleContext) -> Refused | None:
     if refusal := check_role_may_classify_units(context):
         return refusal
     if unit := min(context.cycle.classed, default=None):
-        return state_fault(Fact.CLASS_OF(unit), Fact.CLASS_WITHDRAWN_FIRST(unit))
+        return state_fault(Phrase.CLASS_OF(unit), Phrase.CLASS_WITHDRAWN_FIRST(unit))
     return check_scoring_open(context) if _point_thresholds(context.cycle.classes) else None
 
 
@@ -122,9 +122,9 @@ def validate_unit_classification(data: c.UnitClassed, context: CycleContext) -> 
     ):
         return refusal
     if data.unit_class not in _class_names(context.cycle.classes):
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CLASS, "given": data.unit_class})
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.CLASS, "given": data.unit_class})
     if context.cycle.classed.get(data.unit) == data.unit_class:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.CLASS_OF(data.unit)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.CLASS_OF(data.unit)})
     return Recorded()
 
 
@@ -154,8 +154,13 @@ def available_class_actions(context: CycleContext) -> Iterator[Offer]:
                 yield Offer(classed, subject, frozenset(c.UnitClassed.model_fields))
                 if decided is None and unit in totals and adopted.reached(totals[unit]) is None:
                     # The deputy classifies the chair's own unit.
-                    owed = publisher is None or (unit == chair) != (publisher == chair)
-                    yield Offer(classed, subject, frozenset({"unit_class", "reason"}), owed=owed)
+                    is_required = publisher is None or (unit == chair) != (publisher == chair)
+                    yield Offer(
+                        classed,
+                        subject,
+                        frozenset({"unit_class", "reason"}),
+                        is_required=is_required,
+                    )
                 break
 
 
@@ -174,12 +179,12 @@ def check_role_may_classify_units(context: CycleContext) -> Refused | None:
 def _find_classes_error(data: c.ClassesAdopted, context: CycleContext) -> str | None:
     names = _class_names(data)
     if twice := first_duplicate(names):
-        return Fact.CLASS_STANDS_TWICE(twice)
+        return Phrase.CLASS_STANDS_TWICE(twice)
     for (_, above), (name, below) in pairwise(_point_thresholds(data)):
         if below >= above:
-            return Fact.CLASS_TAKES_NO_LESS(name)
+            return Phrase.CLASS_TAKES_NO_LESS(name)
     if removed := sorted(set(context.cycle.classed.values()) - set(names)):
-        return Fact.CLASS_IN_USE(removed[0])
+        return Phrase.CLASS_IN_USE(removed[0])
     return None
 
 

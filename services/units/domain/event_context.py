@@ -9,7 +9,7 @@ from services.units.domain.scoring.entrants import FROM_FACTS_SINCE, scored_as_m
 from thidua.clock import LOCAL, local_day
 from thidua.contracts import Event, EventData, Role
 from thidua.contracts.withdrawal import Withdrawal
-from thidua.deciding import Refused, View, role_fault, state_fault
+from thidua.deciding import Refused, View, check_required_role, state_fault
 from thidua.deciding.offers import Offer
 from thidua.deciding.registry import (
     Frame,
@@ -20,7 +20,7 @@ from thidua.deciding.registry import (
     roles_held,
 )
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
@@ -65,7 +65,7 @@ class CycleContext(NamedTuple):
     event: Event
     registry: Registry
     cycle: Cycle
-    before: Frame
+    previous_year: Frame
     rx: datetime
     day: date
     version: int
@@ -98,7 +98,7 @@ class CycleContext(NamedTuple):
     def acting(self) -> str | None:
         """The code of the unit that acts as chair."""
         frame = self.shared_cycle_state
-        return acting_chair(self.registry, frame, self.before, self.day, self.version)
+        return acting_chair(self.registry, frame, self.previous_year, self.day, self.version)
 
     @property
     def allows_outside_scorers(self) -> bool:
@@ -154,7 +154,7 @@ def check_registry_publisher(context: RegistryContext) -> Refused | None:
         refusal := check_unit_exists(context.registry, context.event.unit, context.day)
     ):
         return refusal
-    return role_fault(
+    return check_required_role(
         context.event,
         roles_held(context.event.source, context.registry, None, None, context.day),
         None,
@@ -168,7 +168,7 @@ def check_root_authority(context: RegistryContext) -> Refused | None:
     roles = [str(Role.AUTHORITY)]
     return Refused(
         Code.ROLE_REQUIRED,
-        {"required": [Fact.AUTHORITY_NAMED(context.root.authority)], "held": roles},
+        {"required": [Phrase.AUTHORITY_NAMED(context.root.authority)], "held": roles},
     )
 
 
@@ -191,8 +191,8 @@ def check_scoring_open(context: CycleContext) -> Refused | None:
     """
     if not context.cycle.scoring_closed:
         return None
-    needed = Fact.SCORING_REOPENED_FIRST if context.supports_corrections else Fact.SCORING_OPEN
-    return state_fault(Fact.SCORING_CLOSED, needed)
+    needed = Phrase.SCORING_REOPENED_FIRST if context.supports_corrections else Phrase.SCORING_OPEN
+    return state_fault(Phrase.SCORING_CLOSED, needed)
 
 
 def check_publisher(context: CycleContext, data: EventData, *units: str) -> Refused | None:
@@ -214,7 +214,7 @@ def check_publisher(context: CycleContext, data: EventData, *units: str) -> Refu
     # For a member, skip the lookup of the acting chair and deputy.
     acts_as_member = Role.MEMBER in data.ROLES and publisher in context.members
     if not acts_as_member and (
-        refusal := role_fault(
+        refusal := check_required_role(
             context.event, publisher_roles(context), context.shared_cycle_state.year
         )
     ):
@@ -247,7 +247,7 @@ def publisher_roles(context: CycleContext) -> frozenset[Role]:
         context.event.source,
         context.registry,
         context.shared_cycle_state,
-        context.before,
+        context.previous_year,
         context.day,
         context.version,
     )
@@ -300,8 +300,8 @@ def first_duplicate(items: tuple[T, ...]) -> T | None:
 
 
 def build_action_with_editable_fields(
-    data: EventData, context: RegistryContext, *fixed_fields: str, owed: bool = False
+    data: EventData, context: RegistryContext, *fixed_fields: str, is_required: bool = False
 ) -> Offer:
     """Return an action in which the user fills in every field of *data* except *fixed_fields*."""
     input_fields = frozenset(type(data).model_fields) - set(fixed_fields)
-    return Offer(data, context.registry.authority, input_fields, owed=owed)
+    return Offer(data, context.registry.authority, input_fields, is_required=is_required)

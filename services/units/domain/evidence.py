@@ -20,13 +20,13 @@ from thidua.deciding import Judgement, Recorded, Refused, role_required
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import HASH, Offer
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
 
 
-EVIDENCE_STORE_SOURCE: Final = Fact.DOOR_SOURCE
+EVIDENCE_STORE_SOURCE: Final = Phrase.DOOR_SOURCE
 """The event source that publishes on behalf of the evidence store."""
 _Events = u.EvidenceStoredV2 | u.EvidenceChecked | u.EvidenceDeleted | u.PaperAttached
 MAX_DOCUMENT_OFFERS: Final = 100
@@ -113,7 +113,7 @@ def validate_signed_document_attached_event(
     if refusal := check_publisher(context, data) or check_may_attach_document(context, data.event):
         return refusal
     if (data.event, data.document) in context.cycle.signed:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.SIGNED_PAPER(data.document)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.SIGNED_PAPER(data.document)})
     return Recorded()
 
 
@@ -125,7 +125,9 @@ def check_may_attach_document(context: CycleContext, event: str) -> Refused | No
     """
     signable = context.cycle.events_with_document_to_sign()
     if event not in signable:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.EVENT_SIGNED_ON_PAPER, "given": event})
+        return Refused(
+            Code.REFERENCE_UNKNOWN, {"what": Phrase.EVENT_SIGNED_ON_PAPER, "given": event}
+        )
     publisher, roles = signable[event], publisher_roles(context)
     if publisher is None and not roles & {Role.CHAIR, Role.DEPUTY}:
         return role_required((Role.CHAIR, Role.DEPUTY), roles)
@@ -139,7 +141,7 @@ def validate_evidence_stored_event(data: u.EvidenceStoredV2, context: CycleConte
     """
     Validate the record of a stored evidence file, once per file, owner and cycle.
 
-    Only the evidence store at the door (ingestion gateway) publishes it, never the uploader. From judge
+    Only the evidence store at the door publishes it, never the uploader. From judge
     version 2, the cluster's authority may also own files, such as its decisions. From version 4, the year
     need not be open for that, because a file is stored before the batch that opens the year and cites it.
     """
@@ -160,7 +162,7 @@ def validate_evidence_stored_event(data: u.EvidenceStoredV2, context: CycleConte
             {"required": [EVIDENCE_STORE_SOURCE], "held": [context.event.source]},
         )
     if (data.unit, data.evidence.sha256) in context.cycle.evidence:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.EVIDENCE(data.evidence.sha256)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.EVIDENCE(data.evidence.sha256)})
     return check_evidence_criterion(context, data.evidence) or Recorded()
 
 
@@ -174,7 +176,7 @@ def validate_evidence_checked_event(data: u.EvidenceChecked, context: CycleConte
     if (data.unit, data.sha256) not in context.cycle.evidence:
         return Refused(
             Code.STATE_FORBIDS,
-            {"state": Fact.EVIDENCE(data.sha256), "needed": u.EvidenceStoredV2.word()},
+            {"state": Phrase.EVIDENCE(data.sha256), "needed": u.EvidenceStoredV2.word()},
         )
     return Recorded()
 

@@ -16,7 +16,7 @@ from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 _Events = u.HonourRulesSetV2 | u.HonoursDecidedV2
 
@@ -26,12 +26,12 @@ def _decide(data: _Events, context: RegistryContext) -> Judgement:
     if data.unit != registry.authority and data.unit not in registry.units:
         return Refused(Code.UNIT_UNKNOWN, {"given": data.unit, "date": str(context.day)})
     if context.event.unit not in {None, data.unit}:
-        may = [Fact.AUTHORITY_SOURCE(registry.authority), Fact.UNIT_SOURCE(data.unit)]
+        may = [Phrase.AUTHORITY_SOURCE(registry.authority), Phrase.UNIT_SOURCE(data.unit)]
         return Refused(Code.ROLE_REQUIRED, {"required": may, "held": [context.event.source]})
     if isinstance(data, u.HonoursDecidedV2):
         return _check_decision(data, context) or Recorded()
     if registry.honour_rules.get((data.unit, data.year)) == data:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.HONOUR_RULES(data.unit, data.year)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.HONOUR_RULES(data.unit, data.year)})
     fault = next(_faults_of_rules(data), None)
     return Recorded() if fault is None else Refused(Code.RULEBOOK_INVALID, {"fault": fault})
 
@@ -45,16 +45,16 @@ def _faults_of_rules(rules: u.HonourRulesSetV2) -> Iterator[str]:
         [quota.short for quota in rules.quotas],
     ):
         if twice := first_duplicate(tuple(names)):
-            yield Fact.TITLE_STANDS_TWICE(twice)
+            yield Phrase.TITLE_STANDS_TWICE(twice)
     for title in rules.titles:
         if (title.multiple or 0) < 0:
-            yield Fact.TITLE_MULTIPLE_BELOW_ZERO(title.short)
+            yield Phrase.TITLE_MULTIPLE_BELOW_ZERO(title.short)
         if all(condition.short != title.short for condition in rules.conditions):
-            yield Fact.HONOUR_WITHOUT_CONDITION(title.short)
+            yield Phrase.HONOUR_WITHOUT_CONDITION(title.short)
     rows: list[u.HonourConditionV2 | u.HonourQuota] = [*rules.conditions, *rules.quotas]
     for row in rows:
         if row.short not in titles:
-            yield Fact.HONOUR_NOT_LISTED(row.short)
+            yield Phrase.HONOUR_NOT_LISTED(row.short)
             continue
         lower, recipient = order[: order.index(row.short)], titles[row.short].recipient
         if isinstance(row, u.HonourQuota):
@@ -63,13 +63,13 @@ def _faults_of_rules(rules: u.HonourRulesSetV2) -> Iterator[str]:
         else:
             needed = (row.held or "?") if row.kind == "holds" else None
             if row.kind == "class" and row.minimum is None:
-                yield Fact.HONOUR_WITHOUT_CLASS(row.short)
+                yield Phrase.HONOUR_WITHOUT_CLASS(row.short)
             if row.members is not None:
                 if recipient != "division":
-                    yield Fact.HONOUR_WITHOUT_MEMBERS(row.short)
+                    yield Phrase.HONOUR_WITHOUT_MEMBERS(row.short)
                 recipient = "individual"
         if needed is not None and (needed not in lower or titles[needed].recipient != recipient):
-            yield Fact.HONOUR_NEEDS_LOWER(row.short, needed)
+            yield Phrase.HONOUR_NEEDS_LOWER(row.short, needed)
 
 
 def _check_decision(data: u.HonoursDecidedV2, context: RegistryContext) -> Refused | None:
@@ -78,11 +78,11 @@ def _check_decision(data: u.HonoursDecidedV2, context: RegistryContext) -> Refus
         return refusal
     if not first_day <= data.decided_on <= context.day:
         is_early = data.decided_on < first_day
-        expected = Fact.FROM_DAY(first_day) if is_early else Fact.UNTIL_DAY(context.day)
+        expected = Phrase.FROM_DAY(first_day) if is_early else Phrase.UNTIL_DAY(context.day)
         return Refused(Code.DATE_INVALID, {"given": str(data.decided_on), "expected": expected})
     rules = registry._honour_rules_of(data.unit, data.year)
     if rules is None or rules.digest != data.rules:
-        what = Fact.HONOUR_RULES(data.unit, data.year)
+        what = Phrase.HONOUR_RULES(data.unit, data.year)
         return Refused(Code.REFERENCE_UNKNOWN, {"what": what, "given": data.rules})
     # An office need not wait for its authority to record the salary.
     salary = registry.salary(data.decided_on) or data.salary
@@ -93,7 +93,7 @@ def _check_decision(data: u.HonoursDecidedV2, context: RegistryContext) -> Refus
     for count in data.counts:
         title = titles.pop((count.name_vi, count.recipient), None)
         if title is None:
-            return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.TITLE, "given": count.name_vi})
+            return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.TITLE, "given": count.name_vi})
         amount = rules.reward(title, salary)
         if count.paid > count.granted or (title.kind != "title" and count.paid < count.granted):
             amounts = {"expected": count.granted * amount, "given": count.paid * amount}
@@ -110,12 +110,12 @@ def _check_other_decisions(data: u.HonoursDecidedV2, context: RegistryContext) -
     registry, own = context.registry, (data.unit, data.year)
     others = [each for each in registry._honours_in_force() if (each.unit, each.year) == own]
     if any(each.part == data.part for each in others):
-        return Refused(Code.ALREADY_DONE, {"what": Fact.HONOURS(*own)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.HONOURS(*own)})
     for each in others:
         # An office's numbers start again in each calendar year.
         numbers = {(one.decision.casefold(), one.decided_on.year) for one in (each, data)}
         if each.root == data.root or len(numbers) == 1:
-            return Refused(Code.ALREADY_DONE, {"what": Fact.HONOURS_NUMBERED(each.decision)})
+            return Refused(Code.ALREADY_DONE, {"what": Phrase.HONOURS_NUMBERED(each.decision)})
     roots = [
         each.root
         for each, _ in registry.past_honours
@@ -123,7 +123,7 @@ def _check_other_decisions(data: u.HonoursDecidedV2, context: RegistryContext) -
     ]
     keeps_rows = context.event.correction is not None and roots[-1:] == [data.root]
     if not keeps_rows and set(data.others) != {each.root for each in others}:
-        return state_fault(Fact.OTHER_HONOURS_DIFFER(data.year), Fact.HONOURS_COMPARED)
+        return state_fault(Phrase.OTHER_HONOURS_DIFFER(data.year), Phrase.HONOURS_COMPARED)
     return None
 
 

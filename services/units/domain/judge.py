@@ -21,7 +21,7 @@ from services.units.domain.state import TOPIC_OF, TRACKED_EVENTS, Cycle, initial
 from thidua.contracts import Event
 from thidua.contracts import units as u
 from thidua.contracts.withdrawal import Withdrawal
-from thidua.deciding import Judge, Judgement, Recorded, Refused, View, naming_officers
+from thidua.deciding import Judge, Judgement, Recorded, Refused, View, with_officer_names
 from thidua.deciding._recording import with_on_behalf_recording
 from thidua.deciding.corrections import check_correction_allowed
 from thidua.deciding.judge_versions import NEWEST
@@ -57,11 +57,11 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     judgement = checked if isinstance(checked, Refused) else _validate_cycle_event(data, checked)
     if isinstance(judgement, Recorded):
         return judgement
-    return naming_officers(
+    return with_officer_names(
         judgement,
         year_context.registry,
         year_context.shared_cycle_state,
-        year_context.before,
+        year_context.previous_year,
         year_context.day,
         view.version,
     )
@@ -101,11 +101,6 @@ def _validate_cycle_event(data: u.UnitsCycleEvent, context: CycleContext) -> Jud
     return TOPIC_OF[type(data)].decide(data, context)
 
 
-def next_timer_deadline(_view: View[Cycle], _subject: str) -> datetime | None:
-    """Return ``None``: the units service has no time-triggered events."""
-    return None
-
-
 def is_cycle_closed(cycle: Cycle) -> bool:
     """Return whether the authority has closed the cycle."""
     return cycle.frame.closed
@@ -113,16 +108,15 @@ def is_cycle_closed(cycle: Cycle) -> bool:
 
 JUDGE: Final = with_on_behalf_recording(
     Judge(
-        "units",
-        NEWEST,
-        initial_cycle,
-        judge_event,
-        Cycle.after,
-        recheck.due_recheck,
-        next_timer_deadline,
-        TRACKED_EVENTS,
-        available_actions,
-        is_cycle_closed,
+        service="units",
+        version=NEWEST,
+        start=initial_cycle,
+        judge=judge_event,
+        evolve=Cycle.after,
+        due=recheck.due_recheck,
+        parsed_event_types=TRACKED_EVENTS,
+        offers=available_actions,
+        is_finished=is_cycle_closed,
     ),
     remedies.remove_upheld_record,
 )

@@ -21,7 +21,7 @@ from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding.arrivals import AHEAD_MS
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 _Events = (
     u.LogOpened
@@ -51,7 +51,7 @@ def _decide(data: _Events, context: RegistryContext) -> Judgement:
 
 def validate_log_opened_event(_data: u.LogOpened, context: RegistryContext) -> Judgement:
     """Refuse an event that opens the log again; only the log's first entry opens it."""
-    return Refused(Code.ALREADY_DONE, {"what": Fact.LOG_NAMED(context.root.origin)})
+    return Refused(Code.ALREADY_DONE, {"what": Phrase.LOG_NAMED(context.root.origin)})
 
 
 def validate_log_restored_event(_data: u.LogRestored, context: RegistryContext) -> Judgement:
@@ -66,11 +66,11 @@ def validate_rules_version_activated_event(
     if refusal := check_root_authority(context):
         return refusal
     if data.service not in SERVICES:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.SERVICE, "given": data.service})
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.SERVICE, "given": data.service})
     current = context.registry.judges.get(data.service, 0)
     if data.version <= current:
         return Refused(
-            Code.ALREADY_DONE, {"what": Fact.JUDGE_VERSION(f"{data.service}/{data.version}")}
+            Code.ALREADY_DONE, {"what": Phrase.JUDGE_VERSION(f"{data.service}/{data.version}")}
         )
     if data.version > current + 1:
         facts = {
@@ -84,12 +84,12 @@ def validate_rules_version_activated_event(
 def validate_clock_advanced_event(data: u.ClockAdvanced, context: RegistryContext) -> Judgement:
     """Validate a move of the log's clock: only in a sandbox, and never backwards."""
     if not context.root.sandbox:
-        return state_fault(Fact.REAL_LOG, Fact.SANDBOX)
+        return state_fault(Phrase.REAL_LOG, Phrase.SANDBOX)
     earliest = max(context.rx, context.registry.clock or context.rx)
     if data.to.tzinfo is None or data.to < earliest:
         facts = {
             "given": data.to.isoformat(),
-            "expected": Fact.FROM_MOMENT_WITH_ZONE(earliest.isoformat()),
+            "expected": Phrase.FROM_MOMENT_WITH_ZONE(earliest.isoformat()),
         }
         return Refused(Code.DATE_INVALID, facts)
     return Recorded()
@@ -105,12 +105,12 @@ def validate_clock_corrected_event(context: RegistryContext) -> Judgement:
     if refusal := check_root_authority(context):
         return refusal
     if context.root.sandbox:
-        return state_fault(Fact.SANDBOX, Fact.REAL_LOG)
+        return state_fault(Phrase.SANDBOX, Phrase.REAL_LOG)
     latest = context.rx - timedelta(milliseconds=AHEAD_MS)
     if context.event.time > latest:
         facts = {
             "given": context.event.time.isoformat(),
-            "expected": Fact.MOMENT_OR_EARLIER(latest.isoformat()),
+            "expected": Phrase.MOMENT_OR_EARLIER(latest.isoformat()),
         }
         return Refused(Code.DATE_INVALID, facts)
     return Recorded()
@@ -127,11 +127,11 @@ def validate_authority_established_event(
     if refusal := check_root_authority(context):
         return refusal
     if data.authority in context.registry.authorities:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.AUTHORITY_NAMED(data.authority)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.AUTHORITY_NAMED(data.authority)})
     if context.version >= SIGNER_CODES_UNIQUE_SINCE and any(
         data.authority in registry.units for registry in context.all
     ):
-        return Refused(Code.ALREADY_DONE, {"what": Fact.UNIT_NAMED(data.authority)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.UNIT_NAMED(data.authority)})
     return Recorded()
 
 

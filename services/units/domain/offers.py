@@ -37,7 +37,7 @@ from services.units.domain.takedowns import available_erasure_action
 from thidua.clock import local_day
 from thidua.contracts import units as u
 from thidua.deciding import View
-from thidua.deciding.offers import NOTHING, TEXT, Offer, may_too, said
+from thidua.deciding.offers import NOTHING, TEXT, Offer, as_optional, hypothetical_event
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
@@ -47,7 +47,7 @@ def available_actions(
     view: View[Cycle], subject: str, source: str, rx: datetime
 ) -> Iterator[Offer]:
     """Yield the actions that the unit or authority *source* might take in the cycle or registry *subject*."""
-    event = said(source, subject, rx, NOTHING)
+    event = hypothetical_event(source, subject, rx, NOTHING)
     if "/" not in subject:
         yield from available_registry_actions(registry_context(event, view, rx))
         return
@@ -68,7 +68,7 @@ def available_actions(
         for topic in TOPICS:
             yield from topic.member_actions(context, event.unit)
         chair_offers = (offer for topic in TOPICS for offer in topic.chair_actions(context))
-        yield from chair_offers if event.unit == context.acting else may_too(chair_offers)
+        yield from chair_offers if event.unit == context.acting else as_optional(chair_offers)
         for topic in TOPICS:
             yield from topic.officer_actions(context)
 
@@ -84,7 +84,7 @@ def available_actions_in_scope(
     """
     authority, _, rest = subject.partition("/")
     if not rest:
-        context = registry_context(said(source, subject, rx, NOTHING), view, rx)
+        context = registry_context(hypothetical_event(source, subject, rx, NOTHING), view, rx)
         yield from available_general_registry_actions(context)
         return
     yield from available_actions(view, subject, source, rx)

@@ -20,10 +20,10 @@ from thidua.contracts import Event
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.base import next_year
-from thidua.deciding import Own, View, role_required
+from thidua.deciding import DerivedEvent, View, role_required
 from thidua.deciding.evolve import evolve_registry
 from thidua.deciding.frozen import replace
-from thidua.deciding.offers import NOTHING, said
+from thidua.deciding.offers import NOTHING, hypothetical_event
 from thidua.deciding.registry import (
     Frame,
     Registry,
@@ -58,7 +58,7 @@ class State(SharedState):
     """The facts outside this cycle for which ``outdated_units`` was verified; empty in a copy."""
 
 
-def due_recheck(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...]:
+def due_recheck(view: View[Cycle], subject: str, rx: datetime) -> tuple[DerivedEvent, ...]:
     """Return the event that marks an open year's ranking as outdated or as current again, if one is due."""
     if view.version < u.RankingRechecked.SINCE or "/" not in subject:
         return ()
@@ -77,7 +77,9 @@ def due_recheck(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...
     return due
 
 
-def rechecks_of_closed_years(context: RegistryContext, follows: tuple[Own, ...]) -> Iterator[Own]:
+def rechecks_of_closed_years(
+    context: RegistryContext, follows: tuple[DerivedEvent, ...]
+) -> Iterator[DerivedEvent]:
     """
     Yield the marks that an accepted registry event and its derived events put on the rankings of closed years.
 
@@ -118,7 +120,7 @@ def rechecks_of_closed_years(context: RegistryContext, follows: tuple[Own, ...])
                 marks = [*_recheck(view, cycle, now)]
             if follows_results and not marks and _basis(before, cycle) != _basis(registry, cycle):
                 same = u.RankingRechecked(version=cycle.ranking.version, units=cycle.outdated_units)
-                marks = [Own(same, subject)]
+                marks = [DerivedEvent(same, subject)]
             yield from marks
 
 
@@ -179,18 +181,18 @@ class _ViewAfter:
 
 
 def _ranking_now(view: View[Cycle], subject: str, rx: datetime) -> u.RankingConsolidatedV3 | None:
-    return ranking_by_facts(cycle_context(said("", subject, rx, NOTHING), view, rx))
+    return ranking_by_facts(cycle_context(hypothetical_event("", subject, rx, NOTHING), view, rx))
 
 
 def _recheck(
     view: View[Cycle], cycle: Cycle, now: u.RankingConsolidatedV3 | None, cause: str = ""
-) -> Iterator[Own]:
+) -> Iterator[DerivedEvent]:
     if cycle.ranking is None or now is None:
         return
     units = _units_that_differ(cycle.ranking, now, lists_all=_lists_every_member(view, cycle))
     if units != cycle.outdated_units:
         rechecked = u.RankingRechecked(version=cycle.ranking.version, units=units)
-        yield Own(rechecked, cycle.frame.subject, cause)
+        yield DerivedEvent(rechecked, cycle.frame.subject, cause)
 
 
 def is_published_ranking(view: View[Cycle], cycle: Cycle, now: u.RankingConsolidatedV3) -> bool:

@@ -19,14 +19,21 @@ from thidua.contracts import Event, Role
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
 from thidua.contracts.remedies import REMEDIES, Remedy
-from thidua.deciding import Judgement, Recorded, Refused, role_fault, role_required, state_fault
+from thidua.deciding import (
+    Judgement,
+    Recorded,
+    Refused,
+    check_required_role,
+    role_required,
+    state_fault,
+)
 from thidua.deciding._recording import PUT_RIGHT_SINCE
 from thidua.deciding._recording_state import signer_code
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import acting_chair, members_since
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
@@ -80,7 +87,7 @@ def validate_recording_permission_granted_event(
     if refusal := check_cycle_open(context) or _check_publisher_role(context):
         return refusal
     if twice := first_duplicate(data.units):
-        return Refused(Code.OVERLAP, {"what": Fact.GRANT_FOR(data.recorder), "given": twice})
+        return Refused(Code.OVERLAP, {"what": Phrase.GRANT_FOR(data.recorder), "given": twice})
     members = _members_during_year(context)
     recorders = () if data.recorder == frame.authority else (data.recorder,)
     for unit in (*recorders, *data.units):
@@ -88,7 +95,7 @@ def validate_recording_permission_granted_event(
             facts = {"unit": unit, "cycle": frame.subject, "year": frame.year}
             return Refused(Code.NOT_MEMBER, facts)
     if set(data.units) <= set(frame.recording.units_granted_to(data.recorder)):
-        return Refused(Code.ALREADY_DONE, {"what": Fact.GRANT_FOR(data.recorder)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.GRANT_FOR(data.recorder)})
     return Recorded()
 
 
@@ -144,7 +151,7 @@ def validate_dispute_answered_event(data: r.DisputeAnswered, context: CycleConte
     if officer in {data.unit, record.recorder}:
         return role_required((Role.AUTHORITY,), publisher_roles(context))
     if record.state in {"recorded", "confirmed"}:
-        return state_fault(Fact.RECORD_NOT_DISPUTED, r.RecordDisputed.word())
+        return state_fault(Phrase.RECORD_NOT_DISPUTED, r.RecordDisputed.word())
     if record.state == data.outcome or (record.state != "disputed" and officer is not None):
         return Refused(Code.ALREADY_DONE, {"what": data.word()})
     current = {author.event for author in context.shared_cycle_state.recording.authors.values()}
@@ -152,7 +159,7 @@ def validate_dispute_answered_event(data: r.DisputeAnswered, context: CycleConte
         context.version < PUT_RIGHT_SINCE or record.is_rulebook
     )
     if data.outcome == "upheld" and must_be_replaced and data.record in current:
-        return state_fault(Fact.RECORD_IN_FORCE, Fact.RECORD_CORRECTED_FIRST)
+        return state_fault(Phrase.RECORD_IN_FORCE, Phrase.RECORD_CORRECTED_FIRST)
     if data.outcome == "upheld" and context.version >= PUT_RIGHT_SINCE:
         return check_cycle_open(context) or Recorded()
     return Recorded()
@@ -163,11 +170,13 @@ def check_no_open_dispute(cycle: Cycle) -> Refused | None:
     units = sorted({record.unit for record in cycle.records.values() if record.state == "disputed"})
     if not units:
         return None
-    return state_fault(Fact.OPEN_DISPUTES(", ".join(units)), Fact.ALL_PROTESTS_ANSWERED)
+    return state_fault(Phrase.OPEN_DISPUTES(", ".join(units)), Phrase.ALL_PROTESTS_ANSWERED)
 
 
 def _check_publisher_role(context: CycleContext) -> Refused | None:
-    return role_fault(context.event, publisher_roles(context), context.shared_cycle_state.year)
+    return check_required_role(
+        context.event, publisher_roles(context), context.shared_cycle_state.year
+    )
 
 
 def _check_publisher_is_unit(
@@ -182,7 +191,7 @@ def _check_publisher_is_unit(
         return check_unit_exists(context.registry, unit, context.day)
     if or_authority and Role.AUTHORITY in publisher_roles(context):
         return None
-    facts = {"required": [Fact.UNIT_SOURCE(unit)], "held": [context.event.source]}
+    facts = {"required": [Phrase.UNIT_SOURCE(unit)], "held": [context.event.source]}
     return Refused(Code.ROLE_REQUIRED, facts)
 
 
@@ -192,7 +201,7 @@ def _find_record(
     record = context.cycle.records.get(data.record)
     if record is not None and record.unit == data.unit:
         return record
-    facts = {"what": Fact.RECORD_FOR(data.unit), "given": data.record}
+    facts = {"what": Phrase.RECORD_FOR(data.unit), "given": data.record}
     return Refused(Code.REFERENCE_UNKNOWN, facts)
 
 
@@ -211,7 +220,9 @@ def available_recording_actions(context: CycleContext) -> Iterator[Offer]:
     frame, unit = context.shared_cycle_state, context.event.unit
     subject, recording = frame.subject, frame.recording
     if unit is None and (members := _members_during_year(context)):
-        chair = acting_chair(context.registry, frame, context.before, context.day, context.version)
+        chair = acting_chair(
+            context.registry, frame, context.previous_year, context.day, context.version
+        )
         for recorder in (frame.authority, chair or members[0], *members[:2]):
             grant = r.RecordingGranted(recorder=recorder, units=members[:64])
             yield Offer(grant, subject, frozenset(r.RecordingGranted.model_fields))
@@ -223,7 +234,7 @@ def available_recording_actions(context: CycleContext) -> Iterator[Offer]:
         for outcome in ("rejected", "upheld") if record.state != "recorded" else ():
             answer = r.DisputeAnswered(unit=record.unit, record=event, outcome=outcome, reason=TEXT)
             asked = frozenset({"outcome", "reason"})
-            yield Offer(answer, subject, asked, owed=record.state == "disputed")
+            yield Offer(answer, subject, asked, is_required=record.state == "disputed")
 
 
 def _evolve(cycle: Cycle, event: Event) -> Cycle:

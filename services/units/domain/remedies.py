@@ -19,7 +19,7 @@ from thidua.contracts import EventData, Role
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.remedies import identifying_fields, withdrawn_event_data
-from thidua.deciding import Judgement, Own, Recorded, Refused, View
+from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, View
 from thidua.deciding._steps import removed_key
 from thidua.deciding.corrections import check_publisher_may_withdraw, unknown_item_refusal
 
@@ -71,7 +71,7 @@ def judge_withdrawal(data: u.CycleEventWithdrawn, context: CycleContext) -> Judg
 
 def remove_upheld_record(
     withdrawal: EventData, view: View[Cycle], subject: str, _rx: datetime
-) -> tuple[Own, ...]:
+) -> tuple[DerivedEvent, ...]:
     """
     Return the events that withdraw a record whose dispute was upheld, whatever was entered after it.
 
@@ -82,4 +82,4 @@ def remove_upheld_record(
     if cycle.scoring_closed and removed is not None and removed[0] not in _NO_INPUT_OF_RANKING:
         reason = dict(withdrawal)["reason"]
         events.insert(0, u.CycleEventWithdrawn(event=u.ScoringClosed.word(), reason=reason))
-    return tuple(Own(data, subject) for data in events)
+    return tuple(DerivedEvent(data, subject) for data in events)

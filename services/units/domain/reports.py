@@ -28,7 +28,7 @@ from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import Frame, Registry, regulation_in_force
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
@@ -106,7 +106,7 @@ def validate_report_submitted_event(data: u.ReportSubmittedV3, context: CycleCon
     if refusal:
         return refusal
     if twice := first_duplicate(tuple(evidence.sha256 for evidence in data.evidence)):
-        return Refused(Code.OVERLAP, {"what": Fact.OTHER_EVIDENCE, "given": twice})
+        return Refused(Code.OVERLAP, {"what": Phrase.OTHER_EVIDENCE, "given": twice})
     for evidence in data.evidence:
         if refusal := check_evidence_criterion(context, evidence):
             return refusal
@@ -121,7 +121,7 @@ def validate_report_withdrawn_event(data: u.ReportWithdrawn, context: CycleConte
         return refusal
     if context.cycle.report_arrival_time(data.unit, data.kind, context.version) is None:
         return Refused(
-            Code.REFERENCE_UNKNOWN, {"what": Fact.REPORT_OF_KIND(data.kind), "given": data.unit}
+            Code.REFERENCE_UNKNOWN, {"what": Phrase.REPORT_OF_KIND(data.kind), "given": data.unit}
         )
     return Recorded()
 
@@ -170,9 +170,11 @@ def check_not_cross_checked(context: CycleContext, unit: str) -> Refused | None:
     if unit not in context.cycle.checking_teams:
         return None
     needed = (
-        Fact.CROSS_CHECK_WITHDRAWN_FIRST if context.supports_corrections else Fact.NOT_CROSS_CHECKED
+        Phrase.CROSS_CHECK_WITHDRAWN_FIRST
+        if context.supports_corrections
+        else Phrase.NOT_CROSS_CHECKED
     )
-    return state_fault(Fact.CROSS_CHECKED(unit), needed(unit))
+    return state_fault(Phrase.CROSS_CHECKED(unit), needed(unit))
 
 
 def _check_restated_date(data: u.ReportSubmittedV3, context: CycleContext) -> Refused | None:
@@ -203,9 +205,9 @@ def validate_periodic_report(data: u.PeriodReportedV2, context: CycleContext) ->
         context.shared_cycle_state.cluster, context.shared_cycle_state.year
     ).periods
     if data.period not in {period.code for period in periods}:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.REPORT_PERIOD, "given": data.period})
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.REPORT_PERIOD, "given": data.period})
     if twice := first_duplicate(tuple(evidence.sha256 for evidence in data.evidence)):
-        return Refused(Code.OVERLAP, {"what": Fact.OTHER_EVIDENCE, "given": twice})
+        return Refused(Code.OVERLAP, {"what": Phrase.OTHER_EVIDENCE, "given": twice})
     return Recorded()
 
 
@@ -286,7 +288,7 @@ def _available_report_actions(context: CycleContext, unit: str) -> Iterator[Offe
             context.shared_cycle_state.subject,
             frozenset({"summary", "figures", "evidence"}),
             deadline,
-            owed=has_cycle_year_started(context)
+            is_required=has_cycle_year_started(context)
             and not submitted
             and (kind == "yearly" or deadline is not None),
         )
@@ -309,7 +311,7 @@ def _available_period_report_actions(context: CycleContext, unit: str) -> Iterat
             context.shared_cycle_state.subject,
             frozenset({"summary", "figures", "evidence"}),
             organised.due(period, context.shared_cycle_state.year),
-            owed=has_cycle_year_started(context)
+            is_required=has_cycle_year_started(context)
             and (unit, period.code) not in context.cycle.periods,
         )
 

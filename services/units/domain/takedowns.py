@@ -15,7 +15,7 @@ from thidua.deciding import Judgement, Recorded, Refused, View
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
@@ -83,7 +83,7 @@ def validate_personal_data_erased_event(
             Code.ROLE_REQUIRED, {"required": list(allowed_sources), "held": [context.event.source]}
         )
     if data.cycle is not None and data.cycle.split("/", 1)[0] != context.registry.authority:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CYCLE, "given": data.cycle})
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.CYCLE, "given": data.cycle})
     erased = (data.unit, data.commitment)
     delegates = {(unit, committed) for (unit, _), committed in context.registry.delegates.items()}
     delegates |= context.registry.former_delegates
@@ -93,9 +93,11 @@ def validate_personal_data_erased_event(
         else view.cycle(data.cycle).personal_name_commitments(context.version)
     )
     if erased not in commitments:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.COMMITMENT, "given": data.commitment})
+        return Refused(
+            Code.REFERENCE_UNKNOWN, {"what": Phrase.COMMITMENT, "given": data.commitment}
+        )
     if erased in context.registry.erased:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.ERASURE_OF(data.commitment)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.ERASURE_OF(data.commitment)})
     return Recorded()
 
 

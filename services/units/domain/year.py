@@ -23,13 +23,20 @@ from thidua.contracts import Event, EventData
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Rule
-from thidua.deciding import Judgement, Recorded, Refused, role_fault, stale_fault, state_fault
+from thidua.deciding import (
+    Judgement,
+    Recorded,
+    Refused,
+    check_required_role,
+    stale_fault,
+    state_fault,
+)
 from thidua.deciding.deadlines import missed_deadline_refusal
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import members_in_cycle_year, regulation_in_force
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
@@ -96,15 +103,17 @@ def validate_cycle_opened_event(context: CycleContext) -> Judgement:
     """Validate the opening of a cycle: the authority opens it once, for an existing cluster."""
     if context.shared_cycle_state.opened and context.event.correction is None:
         return Refused(
-            Code.ALREADY_DONE, {"what": Fact.CYCLE_NAMED(context.shared_cycle_state.subject)}
+            Code.ALREADY_DONE, {"what": Phrase.CYCLE_NAMED(context.shared_cycle_state.subject)}
         )
     if context.shared_cycle_state.cluster not in context.registry.clusters:
         return Refused(
             Code.REFERENCE_UNKNOWN,
-            {"what": Fact.CLUSTER, "given": context.shared_cycle_state.cluster},
+            {"what": Phrase.CLUSTER, "given": context.shared_cycle_state.cluster},
         )
     return (
-        role_fault(context.event, publisher_roles(context), context.shared_cycle_state.year)
+        check_required_role(
+            context.event, publisher_roles(context), context.shared_cycle_state.year
+        )
         or Recorded()
     )
 
@@ -112,10 +121,14 @@ def validate_cycle_opened_event(context: CycleContext) -> Judgement:
 def validate_cycle_closed_event(context: CycleContext) -> Judgement:
     """Validate the closing of a cycle: the authority closes it once."""
     if context.shared_cycle_state.closed:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.END_OF(context.shared_cycle_state.subject)})
+        return Refused(
+            Code.ALREADY_DONE, {"what": Phrase.END_OF(context.shared_cycle_state.subject)}
+        )
     return (
         check_cycle_open(context)
-        or role_fault(context.event, publisher_roles(context), context.shared_cycle_state.year)
+        or check_required_role(
+            context.event, publisher_roles(context), context.shared_cycle_state.year
+        )
         or Recorded()
     )
 
@@ -134,11 +147,11 @@ def validate_participation_registered_event(
     if regulation is None:
         return Refused(
             Code.REFERENCE_UNKNOWN,
-            {"what": Fact.REGULATION, "given": str(context.shared_cycle_state.year)},
+            {"what": Phrase.REGULATION, "given": str(context.shared_cycle_state.year)},
         )
     original = context.cycle.participations.get(data.unit)
     if original is not None and context.event.correction is None:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.REGISTRATION_OF(data.unit)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.REGISTRATION_OF(data.unit)})
     # The share of women is a tie-break of the ranking.
     if (
         original
@@ -153,15 +166,15 @@ def validate_participation_registered_event(
     ):
         return refusal
     if twice := first_duplicate(tuple((aim.title, aim.who) for aim in data.aims)):
-        return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_AIM, "given": " ".join(twice)})
+        return Refused(Code.OVERLAP, {"what": Phrase.ANOTHER_AIM, "given": " ".join(twice)})
     titles = {title.code for title in regulation.titles}
     for aim in data.aims:
         # The province confers titles on divisions and individuals, so the regulation need not list them.
         if aim.who == "unit" and aim.title not in titles:
-            return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.TITLE, "given": aim.title})
+            return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.TITLE, "given": aim.title})
     if data.women_percent is not None and not 0 <= data.women_percent <= _FULL_PERCENT:
         facts = {
-            "criterion": Fact.WOMEN_PERCENT,
+            "criterion": Phrase.WOMEN_PERCENT,
             "min": "0",
             "max": "100",
             "given": format_points(data.women_percent),
@@ -177,7 +190,7 @@ def validate_rule_exemption_granted_event(
     if refusal := check_publisher(context, data, data.unit) or check_membership(context, data.unit):
         return refusal
     if (data.unit, data.rule) in context.cycle.exceptions:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.EXCEPTION_FOR(data.rule, data.unit)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.EXCEPTION_FOR(data.rule, data.unit)})
     return Recorded()
 
 
@@ -186,7 +199,7 @@ def validate_unit_suspended_event(data: u.UnitSuspended, context: CycleContext) 
     if refusal := check_publisher(context, data, data.unit) or check_membership(context, data.unit):
         return refusal
     if data.unit in context.cycle.suspended:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.SUSPENSION_OF(data.unit)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.SUSPENSION_OF(data.unit)})
     return Recorded()
 
 
@@ -195,7 +208,7 @@ def validate_suspension_lifted_event(data: u.SuspensionLifted, context: CycleCon
     if refusal := check_publisher(context, data):
         return refusal
     if data.unit not in context.cycle.suspended:
-        return state_fault(Fact.NOT_SUSPENDED(data.unit), Fact.SUSPENDED(data.unit))
+        return state_fault(Phrase.NOT_SUSPENDED(data.unit), Phrase.SUSPENDED(data.unit))
     return Recorded()
 
 
@@ -212,16 +225,17 @@ def validate_mid_year_review_held_event(
         return refusal
     if context.cycle.reviewed:
         return Refused(
-            Code.ALREADY_DONE, {"what": Fact.MID_YEAR_REVIEW(context.shared_cycle_state.year)}
+            Code.ALREADY_DONE, {"what": Phrase.MID_YEAR_REVIEW(context.shared_cycle_state.year)}
         )
     if data.held_on > context.day:
         return Refused(
-            Code.DATE_INVALID, {"given": str(data.held_on), "expected": Fact.UNTIL_DAY(context.day)}
+            Code.DATE_INVALID,
+            {"given": str(data.held_on), "expected": Phrase.UNTIL_DAY(context.day)},
         )
     if refusal := stale_fault(data.held_on, context.shared_cycle_state.year, context.version):
         return refusal
     if twice := first_duplicate(data.present):
-        return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_PRESENT_UNIT, "given": twice})
+        return Refused(Code.OVERLAP, {"what": Phrase.ANOTHER_PRESENT_UNIT, "given": twice})
     members = members_in_cycle_year(
         context.registry, context.shared_cycle_state, data.held_on, context.version
     )
@@ -264,13 +278,13 @@ def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | Non
                 or context.cycle.participations
                 or any(context.cycle.reports.values())
             )
-            return state_fault(Fact.YEAR_IN_USE, Fact.YEAR_UNUSED) if in_use else None
+            return state_fault(Phrase.YEAR_IN_USE, Phrase.YEAR_UNUSED) if in_use else None
         case u.ParticipationRegistered(unit=unit) | u.ExceptionGranted(unit=unit):
             rest = _undo(context.cycle, item) or context.cycle
             if unit not in context.cycle.sheets or rest.takes_part_in_scoring(unit):
                 return None
             return check_scoring_open(context) or state_fault(
-                Fact.SCORE_SHEETS_STAND, Fact.SHEETS_WITHDRAWN_FIRST(unit)
+                Phrase.SCORE_SHEETS_STAND, Phrase.SHEETS_WITHDRAWN_FIRST(unit)
             )
         case _:
             return None
@@ -305,7 +319,7 @@ def _available_registration_actions(context: CycleContext, unit: str) -> Iterato
         context.shared_cycle_state.subject,
         frozenset({"aims", "goals", "women_percent"}),
         None if regulation is None else regulation.deadlines.registration,
-        owed=True,
+        is_required=True,
     )
 
 

@@ -14,7 +14,7 @@ from thidua.deciding._recording import name_identity
 if TYPE_CHECKING:
     from collections.abc import Callable, Hashable, Mapping
 
-    from thidua._honours.frozen import Facts, FrozenSheet
+    from thidua._honours.frozen import DecidedRecord, FrozenSheet
     from thidua._honours.records import Record
     from thidua.contracts._topics.honours import Honour, HonourRulesSetV2, HonoursDecidedV2
 
@@ -63,7 +63,7 @@ class SignedSheet:
     sheet: FrozenSheet
 
     @cached_property
-    def rows(self) -> dict[int, Facts]:
+    def rows(self) -> dict[int, DecidedRecord]:
         """The facts of each row that is neither erased nor changed, by its number from 1."""
         rows = {}
         for number, row in enumerate(self.sheet.rows, 1):
@@ -72,7 +72,7 @@ class SignedSheet:
                     rows[number] = self._with_choices(row.facts())
         return rows
 
-    def _with_choices(self, facts: Facts) -> Facts:
+    def _with_choices(self, facts: DecidedRecord) -> DecidedRecord:
         """Mark each proposal as chosen, because release 0.4.0 proposed everybody who was eligible."""
         record = facts.record
         for title in self.rules.titles:
@@ -116,7 +116,7 @@ class SignedSheet:
             and not is_exempt(quota, row)
         )
 
-    def title_money(self, facts: Facts) -> tuple[int, int]:
+    def title_money(self, facts: DecidedRecord) -> tuple[int, int]:
         """Return the reward of a row's highest title, and how much of it this decision pays."""
         worth = title_reward(self.rules, facts.granted, self.decision.salary)
         return worth, worth - facts.deducted

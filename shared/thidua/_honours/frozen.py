@@ -30,7 +30,7 @@ _HASH: Final = re.compile(r"[A-Za-z0-9_-]{43}")
 
 
 @dataclass(frozen=True, slots=True, repr=False)
-class Facts:
+class DecidedRecord:
     """
     A record as it was decided. A division counts its *members*, so that an audit notices an erased one.
 
@@ -45,8 +45,8 @@ class Facts:
 
 
 @cache
-def _facts_type() -> TypeAdapter[Facts]:
-    return TypeAdapter(Facts)
+def _facts_type() -> TypeAdapter[DecidedRecord]:
+    return TypeAdapter(DecidedRecord)
 
 
 class FrozenRow(NamedTuple):
@@ -71,7 +71,7 @@ class FrozenRow(NamedTuple):
     def is_changed(self) -> bool:
         return not self.is_erased and self.computed_hash != self.hash
 
-    def facts(self) -> Facts:
+    def facts(self) -> DecidedRecord:
         """Parse the row's data; raise ``ValueError`` if it is malformed."""
         return _facts_type().validate_json(self.data)
 
@@ -102,7 +102,7 @@ class FrozenSheet:
         return [row[:-2] for row in self.rows] == [row[:-2] for row in other.rows]
 
 
-def freeze(name: str, rows: Iterable[Facts], seed: bytes) -> FrozenSheet:
+def freeze(name: str, rows: Iterable[DecidedRecord], seed: bytes) -> FrozenSheet:
     """Return the sheet of evaluated rows. The salts derive from the random *seed*, which must not be kept."""
     frozen = []
     for number, facts in enumerate(rows):

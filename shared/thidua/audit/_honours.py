@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
     from pathlib import Path
 
-    from thidua._honours.frozen import Facts, FrozenSheet
+    from thidua._honours.frozen import DecidedRecord, FrozenSheet
     from thidua._honours.records import Record
     from thidua.audit.findings import Findings
 
@@ -203,7 +203,7 @@ def _compare_with_others(
 
 
 def _evaluate_again(
-    rows: dict[int, Facts],
+    rows: dict[int, DecidedRecord],
     decision: u.HonoursDecidedV2,
     rules: u.HonourRulesSetV2,
     *,
@@ -250,7 +250,7 @@ def _evaluate_again(
             )
 
 
-def _with_stated_losses(facts: Facts, limited: Sequence[str]) -> Record:
+def _with_stated_losses(facts: DecidedRecord, limited: Sequence[str]) -> Record:
     """Take the sheet's word for who got no place in a quota, which cannot be computed without every row."""
     record = facts.record
     lost = {

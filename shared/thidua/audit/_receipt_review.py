@@ -26,8 +26,8 @@ from thidua.clock import format_ms, from_ms, parse_ms, to_ms
 from thidua.contracts import CONTRACTS, service_of
 from thidua.contracts.envelope import EnvelopeError, FormError, read_envelope
 from thidua.deciding import Refused
-from thidua.deciding.kept_out import OF_THE_LOG
-from thidua.deciding.log_index import judged_by, open_jws, own_source
+from thidua.deciding.log_control import LOG_CONTROL_EVENTS
+from thidua.deciding.log_index import judged_by, open_jws, service_source
 from thidua.deciding.state import CycleAtRestError
 from thidua.errors import RejectError
 from thidua.refusals import CATALOGUE, Stage
@@ -62,7 +62,7 @@ class _LoggedEventDetails(NamedTuple):
 @dataclass(slots=True)
 class _Arrival:
     """
-    An event that the gateway confirmed as queued, in an arrival receipt.
+    An event that the door confirmed as queued, in an arrival receipt.
 
     ``is_owed`` tells whether the log must contain the event. It is ``None`` until the event's service has
     logged a later arrival.
@@ -161,10 +161,10 @@ class ReceiptReview:
     def finish(self, restores: Sequence[Restore]) -> None:
         """Compare every receipt with the log."""
         for claims, jws in self._kept.receipts:
-            if self._is_signed_by_gateway(jws, claims.origin, claims.hash):
+            if self._is_signed_by_door(jws, claims.origin, claims.hash):
                 self._compare_receipt_with_log(claims, jws, restores)
         for arrival in self._arrivals:
-            if self._is_signed_by_gateway(arrival.jws, arrival.origin, arrival.hash):
+            if self._is_signed_by_door(arrival.jws, arrival.origin, arrival.hash):
                 self._compare_arrival_receipt_with_log(arrival, restores)
         for claims_of_publisher, _ in self._kept.countersignatures:
             logged = self._logged.get(claims_of_publisher.hash)
@@ -210,14 +210,14 @@ class ReceiptReview:
             and follows_previous
             and key is not None
             and key.status == "active"
-            and key.may_say(envelope.type)
+            and key.may_sign(envelope.type)
             and not key.has_expired(from_ms(arrival.rx_ms))
-            and not (contract is not None and contract.data in OF_THE_LOG)
+            and not (contract is not None and contract.data in LOG_CONTROL_EVENTS)
         )
 
-    def _is_signed_by_gateway(self, jws: ParsedJws, origin: str, name: str) -> bool:
+    def _is_signed_by_door(self, jws: ParsedJws, origin: str, name: str) -> bool:
         key = self._authentic.key(jws.kid)
-        is_door = key is not None and key.owner == own_source(DOOR)
+        is_door = key is not None and key.owner == service_source(DOOR)
         if origin == self._authentic.origin and is_door and _is_signed_by(jws, key):
             return True
         self._add_caveat(

@@ -156,14 +156,14 @@ class SpillingFold(Folded[S]):
         """Move the cycles that have stopped changing to the temporary file."""
         for subject, state in tuple(self._cycles.items()):
             sweeps = self._unchanged_sweeps.pop(subject, 0)
-            is_over = self.judge.over(state)
+            is_over = self.judge.is_finished(state)
             if sweeps < (1 if is_over else OPEN_CYCLE_SWEEPS):
                 self._unchanged_sweeps[subject] = sweeps + 1
                 continue
             view = self.view()
             self._finished.discard(subject)
             if is_over and not (
-                self.judge.alarm(view, subject) or self.judge.due(view, subject, now)
+                self.judge.next_deadline(view, subject) or self.judge.due(view, subject, now)
             ):
                 self._finished.add(subject)
             # A state that is nested too deeply for pickle stays in memory.

@@ -39,7 +39,7 @@ if TYPE_CHECKING:
     from thidua.audit.authentic import Authenticity
     from thidua.contracts import Event, EventData
     from thidua.contracts.base import Deadline
-    from thidua.deciding import Own
+    from thidua.deciding import DerivedEvent
     from thidua.deciding.state import Folded
     from thidua.log.entry import Entry
 
@@ -141,7 +141,7 @@ class TimingReview:
         elif kind is u.ClockCorrected and not self._sandbox:
             self._latest_ms, self._wrong_clock_ms = to_ms(event.time), entry.rx_ms
 
-    def _find_due_events(self, at_ms: int) -> Iterator[tuple[str, str, Own]]:
+    def _find_due_events(self, at_ms: int) -> Iterator[tuple[str, str, DerivedEvent]]:
         for service, fold in self._folds.items():
             for subject in fold.active():
                 if due := fold.judge.due(fold.view(), subject, from_ms(at_ms)):
@@ -149,7 +149,7 @@ class TimingReview:
 
     def _is_overdue_by_a_day(self, service: str, subject: str) -> bool:
         fold = self._folds[service]
-        alarm = fold.judge.alarm(fold.view(), subject)
+        alarm = fold.judge.next_deadline(fold.view(), subject)
         if alarm is not None and to_ms(alarm) < self._latest_ms - DAY_MS:
             return True
         # Without a timer, a service looks for due events only when something is recorded.

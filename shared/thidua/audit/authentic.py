@@ -19,9 +19,9 @@ from thidua.deciding.arrivals import Arrivals
 from thidua.deciding.log_index import (
     ChainHead,
     Opened,
+    datetime_from_ms,
     id_key,
     judged_by,
-    moment,
     open_jws,
     recorded_event,
 )
@@ -69,8 +69,7 @@ class Authenticity:
     A checker that reads log entries in order and tracks each signing key's validity and chain of events.
 
     *root_spki* is the log's root public key, obtained from an independent source; without it, the key in the
-    first entry is trusted. With *one_reading*, each payload must also be unambiguous JSON, as the ingestion
-    gateway requires.
+    first entry is trusted. With *one_reading*, each payload must also be unambiguous JSON, as the door requires.
     """
 
     def __init__(
@@ -244,7 +243,7 @@ class Authenticity:
 
     def _parse_event_for_this_log(self, entry: Entry, parsed: ParsedJws) -> Opened:
         try:
-            opened = open_jws(parsed, moment(entry.rx_ms))
+            opened = open_jws(parsed, datetime_from_ms(entry.rx_ms))
         except (EnvelopeError, FormError) as error:
             raise NotAuthenticError(entry.position, "form", str(error)) from None
         if opened.envelope.aud != self.origin:
@@ -285,7 +284,7 @@ class Authenticity:
             self.signatures += 1
 
     def _check_key_use(self, entry: Entry, key: Key, wire_type: str) -> None:
-        if not key.may_say(wire_type):
+        if not key.may_sign(wire_type):
             kind = (
                 "khóa của giấy mời / is an invitation's one-time key"
                 if key.use == "accept"
@@ -298,7 +297,7 @@ class Authenticity:
         if (
             key is None
             or key.status != "active"
-            or (key.expires and key.has_expired(moment(entry.rx_ms)))
+            or (key.expires and key.has_expired(datetime_from_ms(entry.rx_ms)))
         ):
             self._raise_not_authentic(
                 entry, "key", f"khóa không hiệu lực ở đây / {kid} is not an active key here"

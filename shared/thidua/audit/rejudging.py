@@ -18,11 +18,18 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from thidua.audit._differences import describe_differences
 from thidua.audit._spilling_fold import SWEEP_INTERVAL, SpillingFold
 from thidua.audit.authentic import Authenticity
-from thidua.deciding import Judge, Own, Recorded, Refused
+from thidua.deciding import DerivedEvent, Judge, Recorded, Refused
+from thidua.deciding.derived_events import derived_payload
 from thidua.deciding.genesis import BY as GENESIS
 from thidua.deciding.judge_versions import JudgeTooOldError
-from thidua.deciding.log_index import ChainHead, Opened, judged_by, moment, own_kid, own_source
-from thidua.deciding.own_events import own_payload
+from thidua.deciding.log_index import (
+    ChainHead,
+    Opened,
+    datetime_from_ms,
+    judged_by,
+    service_key_id,
+    service_source,
+)
 from thidua.deciding.state import Folded
 from thidua.errors import RejectError
 from thidua.log.entry import Entry, write_refused
@@ -80,7 +87,7 @@ class _PendingEvents:
 
     cause: str
     rx_ms: int
-    events: deque[tuple[int, Own]] = field(default_factory=deque)
+    events: deque[tuple[int, DerivedEvent]] = field(default_factory=deque)
 
 
 class Missing(NamedTuple):
@@ -152,7 +159,7 @@ class Rejudging:
             )
         if entry.position % SWEEP_INTERVAL == 0:
             for swept in self._folds.values():
-                swept.sweep(moment(entry.rx_ms))
+                swept.sweep(datetime_from_ms(entry.rx_ms))
         opened = self.authentic.take(entry, signatures=self._signatures)
         self.counts.signatures = self.authentic.signatures
         if opened is None:
@@ -168,7 +175,7 @@ class Rejudging:
         if version > fold.judge.version:
             raise JudgeTooOldError(service, fold.judge.version, version)
         self.counts.versions[version] = self.counts.versions.get(version, 0) + 1
-        if opened.event.source == own_source(service):
+        if opened.event.source == service_source(service):
             self._check_derived_event(entry, fold, opened, version)
         else:
             self._check_decision(entry, fold, opened, version)
@@ -207,7 +214,7 @@ class Rejudging:
         """
         for service, pending in self._pending.items():
             if pending.events:
-                head = self.authentic.head(service, own_kid(service))
+                head = self.authentic.head(service, service_key_id(service))
                 rx_ms = pending.rx_ms
                 if self.origin.startswith("sandbox/"):
                     # The event's subject has its own clock, which can be ahead of the cause's.
@@ -223,7 +230,9 @@ class Rejudging:
         ordinal, derived = pending.events[0]
         cause = derived.cause or pending.cause
         author = _DerivedEventAuthor(service, self.origin)
-        return own_payload(author, derived, cause=cause, ordinal=ordinal, rx_ms=rx_ms, after=after)
+        return derived_payload(
+            author, derived, cause=cause, ordinal=ordinal, rx_ms=rx_ms, after=after
+        )
 
     def _check_decision(
         self, entry: Entry, fold: Folded[Any], opened: Opened, version: int

@@ -25,7 +25,7 @@ const UNSIGNED = {
   title_vi: "Chưa gửi được: cổng tiếp nhận chưa trả lời",
   detail_vi: "Chưa ký gì. Nội dung vẫn còn trên trang này.",
   fix_vi: "Kiểm tra đường mạng rồi bấm lại sau ít phút.",
-  title_en: "Not sent: the door (gateway) is not responding",
+  title_en: "Not sent: the door is not responding",
   detail_en: "Nothing was signed. What you filled in is still on this page.",
   fix_en: "Check your connection and try again in a few minutes.",
 };

@@ -67,9 +67,7 @@ Source = Annotated[
     typer.Option(help="The publisher: /units/LCA or /authorities/BVHTTDL.", envvar="THIDUA_SOURCE"),
 ]
 Origin = Annotated[str | None, typer.Option(help="The log's name.", envvar="THIDUA_ORIGIN")]
-Url = Annotated[
-    str | None, typer.Option(help="URL of the door (ingestion gateway).", envvar="THIDUA_URL")
-]
+Url = Annotated[str | None, typer.Option(help="URL of the door.", envvar="THIDUA_URL")]
 OutboxFolder = Annotated[
     Path | None, typer.Option("--outbox", help="The outbox's folder.", envvar="THIDUA_OUTBOX")
 ]

@@ -50,7 +50,7 @@ from thidua.voting.group import BELENIOS_2048 as GROUP
 
 if TYPE_CHECKING:
     from thidua.client.publisher_client import PublisherClient
-    from thidua.custody.election_state import Told
+    from thidua.custody.election_state import ElectionEvents
     from thidua.voting.election import Election
 
 app = typer.Typer(help="Bỏ phiếu kín. / Vote in a secret ballot.", no_args_is_help=True)
@@ -216,7 +216,7 @@ def _read_marks(path: Path) -> dict[str, str]:
     return {name: str(mark) for name, mark in read_document(path).items()}
 
 
-def _prompt_marks(secret_ballot: Told, election: Election) -> dict[str, str]:
+def _prompt_marks(secret_ballot: ElectionEvents, election: Election) -> dict[str, str]:
     """Prompt for the voter's choice on each nominee, so that no choice ends up in the shell history."""
     draft = secret_ballot.draft
     if draft.form == "each":
@@ -242,7 +242,7 @@ def _confirm_cast() -> bool:
 
 
 def _next_vote_sequence_number(
-    client: PublisherClient, secret_ballot: Told, unit: str, tracker: str
+    client: PublisherClient, secret_ballot: ElectionEvents, unit: str, tracker: str
 ) -> int:
     """
     Return the sequence number for the unit's next vote on this ballot.

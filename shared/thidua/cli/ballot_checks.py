@@ -56,7 +56,7 @@ from thidua.voting.faults import BallotFaultError
 if TYPE_CHECKING:
     from thidua.audit.verified_archive import HeldFolder
     from thidua.client.receipts import ReceiptClaims
-    from thidua.custody.election_state import Told
+    from thidua.custody.election_state import ElectionEvents
     from thidua.voting.election import Election
     from thidua.voting.questions import Choice
 
@@ -241,7 +241,7 @@ def _tracker_from_receipt(
     """
     Verify a receipt file against the log and return the hash (tracker) of the vote that it names.
 
-    Raises SignatureError if the receipt was not signed by a key of the ingestion gateway. Raises
+    Raises SignatureError if the receipt was not signed by a key of the door. Raises
     BallotFaultError if the receipt is for another vote, or if the log has a different entry at its position.
     In the last case, the receipt is evidence against the log's operator.
     """
@@ -262,7 +262,9 @@ def _tracker_from_receipt(
     return claims.tracker
 
 
-def _check_challenge(secret_ballot: Told, election: Election, path: Path, *, as_json: bool) -> None:
+def _check_challenge(
+    secret_ballot: ElectionEvents, election: Election, path: Path, *, as_json: bool
+) -> None:
     text, choices, seed = _read_challenge(path, election)
     marks = marks_in(secret_ballot.draft, choices)
     check_challenge(election, text, choices, seed)

@@ -13,7 +13,7 @@ import typer
 
 from thidua.cli.answers import Exit, document_of, identity, line_of, note, outcome_of, show
 from thidua.client.outbox import State
-from thidua.custody.election_state import Told, told_of
+from thidua.custody.election_state import ElectionEvents, told_of
 from thidua.custody.key_store import passphrase_in_store
 from thidua.custody.sealing import STRONG, Cost
 from thidua.custody.verified_log import events_in, held_log
@@ -195,7 +195,7 @@ def ask_passphrase(settings: Identity, desk: Path, file: Path | None, *, new: bo
 
 
 @contextmanager
-def at_desk(settings: Identity, told: Told) -> Iterator[VoterDesk]:
+def at_desk(settings: Identity, told: ElectionEvents) -> Iterator[VoterDesk]:
     """Open and lock the voter's local workspace for one ballot."""
     desk = VoterDesk(settings.custody_folder / told.draft.uuid / "voter", secrets.token_bytes, COST)
     with desk.alone():
@@ -238,7 +238,7 @@ def finish(item: Item, lines: Iterable[str] = (), *, as_json: bool, **more: Any)
     raise typer.Exit(code)
 
 
-def election_words(told: Told, election: Election) -> list[str]:
+def election_words(told: ElectionEvents, election: Election) -> list[str]:
     """Return the summary lines that a user reads before confirming an election or voting in it."""
     draft, rule = told.draft, election.rule
     needed = f"{_COMPARISON_SIGNS[rule.threshold.op]} {rule.threshold.num}/{rule.threshold.den}"

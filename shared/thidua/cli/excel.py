@@ -16,7 +16,7 @@ from thidua.errors import RejectError
 from thidua.excel.evidence import beside
 from thidua.excel.faults import ExcelMissingError
 from thidua.excel.importing import OutboxSending, Sent, send_all
-from thidua.excel.rules import Kind, Named, Rules, Told, gather, read_events
+from thidua.excel.rules import Kind, Named, RawEvent, Rules, gather, read_events
 
 if TYPE_CHECKING:
     from thidua.excel.checking import Report
@@ -98,7 +98,7 @@ def _write_file(path: Path, content: bytes) -> None:
 
 
 def _gather_rules(
-    kind: Kind, events: list[Told], cycle: str | None, units: list[str] | None
+    kind: Kind, events: list[RawEvent], cycle: str | None, units: list[str] | None
 ) -> Rules:
     rules = gather(kind, events, cycle)
     if not units:
@@ -277,7 +277,7 @@ def _check_file(file: Path, find_rules: RulesOf | None, unit: str | None = None)
 
 def _load_events(
     file: Path, source: str, find_rules: RulesOf | None
-) -> tuple[list[Told], Report | None]:
+) -> tuple[list[RawEvent], Report | None]:
     if file.suffix.lower() in {".json", ".jsonl"}:
         return read_events(file), None
     unit = source.removeprefix("/units/") if source.startswith("/units/") else None

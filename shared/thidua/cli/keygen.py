@@ -13,7 +13,7 @@ from thidua.cli.keys import write_key
 from thidua.client.identity import of_form
 from thidua.client.key_request import KeyRequest
 from thidua.client.receipts import DOOR
-from thidua.deciding.log_index import own_source
+from thidua.deciding.log_index import service_source
 from thidua.signing import Algorithm, SigningKey, possession_proof
 
 
@@ -44,7 +44,7 @@ def keygen(
     """
     of_form("kid", kid)
     of_form("origin", origin)
-    is_for_door = owner == own_source(DOOR)
+    is_for_door = owner == service_source(DOOR)
     if is_for_door and alg not in (None, Algorithm.EDDSA):
         note(
             "Các chương trình mẫu chỉ kiểm được biên nhận của khóa EdDSA. / "

@@ -210,7 +210,7 @@ def _load_receipts(receipt: str, settings: Identity) -> KeptReceipts:
 
 
 def _check_inclusion(kept: KeptReceipts, archive: Path, policy: Path, *, as_json: bool) -> None:
-    """Verify the log's archive, which also authenticates the gateway's key, and report whether it agrees with the receipts."""
+    """Verify the log's archive, which also authenticates the door's key, and report whether it agrees with the receipts."""
     # Imported here, so that the other commands do not load the verifier.
     from thidua.audit._review import PublisherEvidence  # noqa: PLC0415 - slow to import
     from thidua.audit.checks import Verdict  # noqa: PLC0415 - slow to import

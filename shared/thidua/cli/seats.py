@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from thidua.client.identity import Identity
-    from thidua.custody.election_state import Told
+    from thidua.custody.election_state import ElectionEvents
     from thidua.voting.rounds import Place
 
 Office = Annotated[
@@ -46,8 +46,8 @@ class Seat:
 
     settings: Identity
     read: Read
-    told: Told
-    keys: Told
+    told: ElectionEvents
+    keys: ElectionEvents
     place: Place
     desk: TrusteeDesk
 
@@ -66,7 +66,7 @@ class Seat:
         return f"{what}:{self.told.draft.uuid}:{self.place.owner}"
 
 
-def _find_trustee_position(keys: Told, source: str, office: str | None) -> Place:
+def _find_trustee_position(keys: ElectionEvents, source: str, office: str | None) -> Place:
     holders = [holder for group in keys.draft.trustees for holder in group.holders]
     matches = [
         (place, holder.office)

@@ -46,7 +46,7 @@ class _TimedClaims(BaseModel):
 
 
 class ArrivalClaims(_TimedClaims):
-    """The ingestion gateway's statement that it queued these events, in this order, with the arrival time ``rx``."""
+    """The door's statement that it queued these events, in this order, with the arrival time ``rx``."""
 
     hashes: Annotated[tuple[EventHash, ...], Field(min_length=1, max_length=MAX_HASHES)]
 
@@ -61,7 +61,7 @@ C = TypeVar("C", bound=_TimedClaims)
 
 
 class ArrivalReceipt(NamedTuple):
-    """A parsed receipt in which the gateway confirms when events arrived. Its signature has not been verified."""
+    """A parsed receipt in which the door confirms when events arrived. Its signature has not been verified."""
 
     claims: ArrivalClaims
     jws: ParsedJws

@@ -1,4 +1,4 @@
-"""Event signing and the HTTP client for the door (ingestion gateway)."""
+"""Event signing and the HTTP client for the door."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ _CHECKPOINT_SECONDS = 2.0
 
 
 class DoorUnreachableError(RetryError):
-    """The ingestion gateway (the server that receives events) did not respond."""
+    """The door did not respond."""
 
     remedy = "Không nối được máy chủ; hãy gửi lại chính sự kiện này. / Send the same event again when the server answers."
 
@@ -50,7 +50,7 @@ class DoorUnreachableError(RetryError):
 
 
 class DoorBusyError(RetryError):
-    """The ingestion gateway is temporarily unavailable; ``seconds`` is the delay that it requests before a retry."""
+    """The door is temporarily unavailable; ``seconds`` is the delay that it requests before a retry."""
 
     remedy = "Máy chủ tạm thời chưa phục vụ được; hãy gửi lại chính sự kiện này. / Send the same event again later."
 
@@ -166,7 +166,7 @@ class Publisher:
 
 @dataclass(frozen=True, slots=True)
 class Reply:
-    """An HTTP response from the ingestion gateway: status code, JSON body and retry delay."""
+    """An HTTP response from the door: status code, JSON body and retry delay."""
 
     status: int
     document: dict[str, Any]
@@ -195,10 +195,10 @@ class Reply:
 
 class DoorClient:
     """
-    An HTTP client for the door (ingestion gateway).
+    An HTTP client for the door.
 
-    Methods raise ``DoorUnreachableError`` if the gateway does not respond and ``DoorBusyError`` if it is
-    temporarily unavailable. *proof* holds the client credentials, if the gateway's operator requires any.
+    Methods raise ``DoorUnreachableError`` if the door does not respond and ``DoorBusyError`` if it is
+    temporarily unavailable. *proof* holds the client credentials, if the door's operator requires any.
     If the attribute ``wants_signed_receipts`` is true, the reply to a logged event has the field ``signed_receipt``.
     """
 

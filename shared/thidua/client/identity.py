@@ -199,7 +199,7 @@ class Identity:
 
     @property
     def url(self) -> str:
-        """The URL of the ingestion gateway, which receives events. Raises ``SettingValueError`` if it is invalid."""
+        """The URL of the door, which receives events. Raises ``SettingValueError`` if it is invalid."""
         return of_form("url", self.values.get("url", DEFAULT_URL))
 
     @property
@@ -273,7 +273,7 @@ class Identity:
         return sign_session(self.need("origin"), self.need("kid"), self.key())
 
     def door(self) -> DoorClient:
-        """Create an HTTP client for the ingestion gateway; raise ``SettingValueError`` or :class:`ProofFileError` on failure."""
+        """Create an HTTP client for the door; raise ``SettingValueError`` or :class:`ProofFileError` on failure."""
         return DoorClient(self.url, proof=self.proof())
 
     def client(self, *, wait: int = 10) -> PublisherClient:

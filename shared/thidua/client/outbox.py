@@ -6,7 +6,7 @@ same key sent to the same service, so these events form a chain. The signature i
 anything is sent, so after any failure the same bytes are resent and get the same receipt. The chain's head is
 its last event that is in the log.
 
-If the ingestion gateway rejects an event permanently, the event is stuck: it blocks its chain until a user
+If the door rejects an event permanently, the event is stuck: it blocks its chain until a user
 drops it. Events signed after it cannot have reached the log, so they are then signed again.
 """
 

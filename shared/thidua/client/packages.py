@@ -3,7 +3,7 @@ Signed packages: an outbox's events in one file, for delivery when there is no n
 
 A package is a zip of ``manifest.json``, ``manifest.jws`` (the publisher's signature over the manifest's
 SHA-256) and one file such as ``events/000001.jws`` per event, in order. A courier cannot alter it: each event
-has its own signature, which the door (ingestion gateway) checks, and the manifest's signature covers the list
+has its own signature, which the door checks, and the manifest's signature covers the list
 of events.
 """
 

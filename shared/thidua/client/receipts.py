@@ -1,5 +1,5 @@
 """
-Signed receipts, with which the door (ingestion gateway) attests to a log entry, and their verification.
+Signed receipts, with which the door attests to a log entry, and their verification.
 
 A receipt is a compact JWS over ``{origin, hash, position, entry_hash, outcome, code, rx}``, signed with a key
 of the door. The receipt for an encrypted vote also includes its ``tracker``. ``check_receipt`` takes the key
@@ -20,13 +20,13 @@ from thidua.clock import format_ms
 from thidua.contracts.envelope import EnvelopeError, EventHash, FormError, type_of
 from thidua.contracts.secret_ballots import Digest, SecretVoteCast
 from thidua.deciding.evolve import evolve_registry
-from thidua.deciding.log_index import own_kid, own_source, recorded_event
+from thidua.deciding.log_index import recorded_event, service_key_id, service_source
 from thidua.deciding.registry import Registry
 from thidua.deciding.state import registry_of, touched
 from thidua.errors import MalformedError, SignatureError
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 from thidua.signing import Algorithm, VerifyingKey, parse_jws, parse_payload, sign
 from thidua.signing.base64url import encode_base64url
 from thidua.signing.jws import event_hash, payload_of
@@ -37,7 +37,7 @@ if TYPE_CHECKING:
 
 RECEIPT_TYP: Final = "thidua-receipt+jws"
 DOOR: Final = "door"
-DOOR_KID: Final = own_kid(DOOR)
+DOOR_KID: Final = service_key_id(DOOR)
 """The key id of the door's first signing key."""
 
 
@@ -115,7 +115,7 @@ def hash_in(entry: Entry) -> str:
 
 
 def sign_receipt(receipt: ReceiptClaims, key: SigningKey, kid: str = DOOR_KID) -> str:
-    """Sign *receipt* with the ingestion gateway's *key* and return the compact JWS."""
+    """Sign *receipt* with the door's *key* and return the compact JWS."""
     payload = json.dumps(receipt.document(), ensure_ascii=False, separators=(",", ":"))
     return sign(payload.encode(), key, kid, RECEIPT_TYP)
 
@@ -159,10 +159,10 @@ def check_receipt(
 
 def door_key(entries: Iterable[Entry], kid: str = DOOR_KID) -> VerifyingKey:
     """
-    Return the ingestion gateway's public key with the id *kid*, as registered in the log *entries*.
+    Return the door's public key with the id *kid*, as registered in the log *entries*.
 
     *entries* must start at the log's first entry. A rotated key stays valid for what it signed; a revoked key
-    does not. Raises SignatureError if the log has no such key for the gateway.
+    does not. Raises SignatureError if the log has no such key for the door.
     """
     registries: dict[str, Registry] = {}
     for entry in entries:
@@ -177,6 +177,6 @@ def door_key(entries: Iterable[Entry], kid: str = DOOR_KID) -> VerifyingKey:
             registries[subject] = evolve_registry(previous, event)
     for registry in registries.values():
         key = registry.keys.get(kid)
-        if key is not None and key.owner == own_source(DOOR) and key.status != "revoked":
+        if key is not None and key.owner == service_source(DOOR) and key.status != "revoked":
             return VerifyingKey.from_spki(key.spki, Algorithm(key.alg))
-    raise SignatureError(given=Fact.KEY_NAMED(kid), expected=Shape.REGISTERED_KEY_OF_THE_DOOR)
+    raise SignatureError(given=Phrase.KEY_NAMED(kid), expected=Shape.REGISTERED_KEY_OF_THE_DOOR)

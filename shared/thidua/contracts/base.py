@@ -364,7 +364,7 @@ class RegistryEvent(EventData):
     SCOPE: ClassVar[Scope] = Scope.REGISTRY
 
 
-class OwnEvent(EventData):
+class DerivedEventData(EventData):
     """Base class for derived events, which only a deciding service publishes; they are refused from anyone else."""
 
     ROLES: ClassVar[tuple[Role, ...]] = (Role.SERVICE,)
@@ -373,3 +373,7 @@ class OwnEvent(EventData):
 def next_year(subject: str, year: int) -> str:
     """Return the event subject that identifies the given *year* of the cluster to which *subject* belongs."""
     return f"{subject.rsplit('/', 1)[0]}/{year}"
+
+
+# Former names, which released programs import.
+OwnEvent = DerivedEventData

@@ -151,7 +151,7 @@ def read_envelope(payload: bytes) -> Envelope:
     return _validate_envelope_then_data(payload)
 
 
-def believe_envelope(payload: bytes) -> Envelope:
+def read_accepted_envelope(payload: bytes) -> Envelope:
     """
     Parse the payload of a recorded event, skipping the subject and Unicode checks that it has already passed.
 
@@ -195,7 +195,7 @@ def outline(payload: bytes, wanted: Container[bytes]) -> Outline | None:
     Return the source, id and subject of a recorded event whose data the caller does not need.
 
     The argument *wanted* lists the event types whose data is needed. Return ``None`` if the event must be
-    parsed in full with :func:`believe_envelope`. That includes every event entered on a unit's behalf,
+    parsed in full with :func:`read_accepted_envelope`. That includes every event entered on a unit's behalf,
     because the unit can dispute it.
     """
     kind = type_of(payload)
@@ -273,3 +273,7 @@ def as_event(envelope: Envelope, *, event_hash: str, kid: str, rx: datetime) -> 
         envelope.document,
         envelope.stated,
     )
+
+
+# Former names, which released programs import.
+believe_envelope = read_accepted_envelope

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple, TypeVar
 
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
-from thidua.deciding.log_index import own_source
+from thidua.deciding.log_index import service_source
 from thidua.errors import RejectError
 from thidua.refusals.fact_phrases import Shape
 from thidua.voting.faults import BallotFaultError
@@ -45,7 +45,7 @@ class NoSecretBallotError(RejectError):
 
 
 @dataclass(slots=True)
-class Told:
+class ElectionEvents:
     """The events of one secret ballot as recorded in the log, without cross-checks between them."""
 
     subject: str
@@ -158,8 +158,8 @@ class Told:
     ) -> T:
         """Return *value* after checking that its event came from the ballots service and is the first of its kind."""
         path = f"{self.draft.ballot}/{event.data.TYPE}"
-        if event.source != own_source("ballots"):
-            raise BallotFaultError(path, own_source("ballots"), event.source)
+        if event.source != service_source("ballots"):
+            raise BallotFaultError(path, service_source("ballots"), event.source)
         if previous is not None:
             raise BallotFaultError(path, Shape.SAID_ONCE, Shape.SAID_AGAIN)
         return value
@@ -170,10 +170,10 @@ class SecretBallots:
 
     def __init__(self, subject: str) -> None:
         self.subject = subject
-        self._ballots: dict[str, Told] = {}
+        self._ballots: dict[str, ElectionEvents] = {}
 
     def take(self, event: Event) -> None:
-        """Apply a recorded event, ignoring other subjects; raise BallotFaultError as :meth:`Told.take` does."""
+        """Apply a recorded event, ignoring other subjects; raise BallotFaultError as :meth:`ElectionEvents.take` does."""
         if event.subject != self.subject:
             return
         data = event.data
@@ -183,18 +183,18 @@ class SecretBallots:
                 raise BallotFaultError(
                     f"{data.ballot}/{data.TYPE}", Shape.SAID_ONCE, Shape.SAID_AGAIN
                 )
-            self._ballots[data.ballot] = Told(self.subject, data, event.hash)
+            self._ballots[data.ballot] = ElectionEvents(self.subject, data, event.hash)
         elif name in self._ballots:
             self._ballots[name].take(event)
 
-    def named(self, ballot: str) -> Told:
+    def named(self, ballot: str) -> ElectionEvents:
         """Return the secret ballot with the given name, or raise :class:`NoSecretBallotError`."""
         try:
             return self._ballots[ballot]
         except KeyError:
             raise NoSecretBallotError(self.subject, ballot) from None
 
-    def keys_for(self, told: Told) -> Told:
+    def keys_for(self, told: ElectionEvents) -> ElectionEvents:
         """
         Return the ballot for which the encryption keys of the given ballot were generated.
 
@@ -208,7 +208,7 @@ class SecretBallots:
             told = self.named(told.draft.keys_of)
         return told
 
-    def open_with(self, keys: Told) -> list[str]:
+    def open_with(self, keys: ElectionEvents) -> list[str]:
         """
         Return the names of the unfinished ballots that use the same encryption keys as the given ballot.
 
@@ -228,3 +228,7 @@ def told_of(subject: str, events: Iterable[Event]) -> SecretBallots:
     for event in events:
         ballots.take(event)
     return ballots
+
+
+# Former names, which released programs import.
+Told = ElectionEvents

@@ -15,9 +15,9 @@ from thidua.voting.sealing import SealedShare, open_share, seal_share
 
 if TYPE_CHECKING:
     from thidua.contracts.base import EventData
-    from thidua.custody.election_state import Told
+    from thidua.custody.election_state import ElectionEvents
     from thidua.custody.trustee import TrusteeDesk
-    from thidua.voting.group import Chance
+    from thidua.voting.group import RandomSource
     from thidua.voting.key_generation import Party
     from thidua.voting.proofs import Proof
     from thidua.voting.rounds import Place
@@ -54,7 +54,9 @@ class Step:
     waits: tuple[int, ...] = ()
 
 
-def next_step(keys: Told, place: Place, desk: TrusteeDesk, passphrase: str, chance: Chance) -> Step:
+def next_step(
+    keys: ElectionEvents, place: Place, desk: TrusteeDesk, passphrase: str, chance: RandomSource
+) -> Step:
     """
     Return the next step that a key holder (trustee) must take in generating an election's keys.
 
@@ -82,12 +84,12 @@ def next_step(keys: Told, place: Place, desk: TrusteeDesk, passphrase: str, chan
 
 
 def drilled(
-    told: Told,
+    told: ElectionEvents,
     trustees: Trustees,
     place: Place,
     desk: TrusteeDesk,
     passphrase: str,
-    chance: Chance,
+    chance: RandomSource,
 ) -> s.TrusteeDrillPassed:
     """
     Build the ``TrusteeDrillPassed`` event, which proves that the trustee's key share can decrypt a test value.
@@ -112,11 +114,11 @@ def drilled(
 
 @dataclass(frozen=True, slots=True)
 class _KeyGenerationMessageBuilder:
-    keys: Told
+    keys: ElectionEvents
     place: Place
     desk: TrusteeDesk
     passphrase: str
-    chance: Chance
+    chance: RandomSource
 
     @property
     def _common_fields(self) -> dict[str, Any]:

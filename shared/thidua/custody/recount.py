@@ -33,7 +33,7 @@ from thidua.voting.tally import EncryptedTally, add_up, last_of_each
 from thidua.voting.trustees import read_trustees
 
 if TYPE_CHECKING:
-    from thidua.custody.election_state import Told, Vote
+    from thidua.custody.election_state import ElectionEvents, Vote
     from thidua.voting.trustees import Trustees
 
 
@@ -65,7 +65,7 @@ class Counted:
     tally: EncryptedTally
 
 
-def check_keys(keys: Told) -> Trustees:
+def check_keys(keys: ElectionEvents) -> Trustees:
     """
     Verify the messages that the key holders (trustees) published while generating an election's keys.
 
@@ -90,7 +90,7 @@ def check_keys(keys: Told) -> Trustees:
     return read_trustees(GROUP, trustees.text)
 
 
-def check_fixed(told: Told, keys: Told) -> tuple[Election, Trustees]:
+def check_fixed(told: ElectionEvents, keys: ElectionEvents) -> tuple[Election, Trustees]:
     """
     Verify that an election's final parameters match the ballot's draft and the public keys of its key holders.
 
@@ -125,7 +125,7 @@ def check_fixed(told: Told, keys: Told) -> tuple[Election, Trustees]:
     return election, trustees
 
 
-def check_roll(told: Told, election: Election) -> dict[str, int]:
+def check_roll(told: ElectionEvents, election: Election) -> dict[str, int]:
     """
     Verify the voters' registered credentials and return them keyed by unit.
 
@@ -158,7 +158,7 @@ def check_roll(told: Told, election: Election) -> dict[str, int]:
     return roll
 
 
-def check_box(told: Told, election: Election, roll: dict[str, int]) -> dict[str, Ballot]:
+def check_box(told: ElectionEvents, election: Election, roll: dict[str, int]) -> dict[str, Ballot]:
     """
     Verify every cast vote and return each unit's counted vote.
 
@@ -192,7 +192,7 @@ def check_box(told: Told, election: Election, roll: dict[str, int]) -> dict[str,
     return dict(unit_ballots)
 
 
-def recount(told: Told, keys: Told) -> Counted:
+def recount(told: ElectionEvents, keys: ElectionEvents) -> Counted:
     """
     Recompute the encrypted tally from the cast votes and check that it equals the published tally.
 

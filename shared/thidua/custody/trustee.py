@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from thidua.voting.election import Election
-    from thidua.voting.group import Chance, Group
+    from thidua.voting.group import Group, RandomSource
     from thidua.voting.tally import EncryptedTally
 
 JOURNAL: Final = "trustee.jsonl"
@@ -90,7 +90,7 @@ class TrusteeDesk:
         uuid: str,
         seat: tuple[int, int, int],
         passphrase: str,
-        chance: Chance,
+        chance: RandomSource,
     ) -> None:
         """
         Generate and store the secrets and public messages of a key holder (trustee).
@@ -185,7 +185,7 @@ class TrusteeDesk:
             raise OtherElectionError(fingerprint, election.fingerprint)
 
     def decrypt(
-        self, election: Election, tally: EncryptedTally, passphrase: str, chance: Chance
+        self, election: Election, tally: EncryptedTally, passphrase: str, chance: RandomSource
     ) -> str:
         """
         Return this key holder's part of the decryption of an encrypted tally.

@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
     from thidua.voting.credentials import Credential
     from thidua.voting.election import Election
-    from thidua.voting.group import Chance, Group
+    from thidua.voting.group import Group, RandomSource
     from thidua.voting.questions import Choice
 
 JOURNAL: Final = "voter.jsonl"
@@ -182,7 +182,7 @@ class VoterDesk:
             yield
 
     def make(
-        self, group: Group, uuid: str, member: str, passphrase: str, chance: Chance
+        self, group: Group, uuid: str, member: str, passphrase: str, chance: RandomSource
     ) -> Mapping[str, str]:
         """
         Return the public credential, with its proof, that a voter registers for an election.
@@ -221,7 +221,7 @@ class VoterDesk:
         return open_credential(group, self.record.uuid, self.credential_text(passphrase))
 
     def prepare(
-        self, election: Election, choices: Sequence[Choice], passphrase: str, chance: Chance
+        self, election: Election, choices: Sequence[Choice], passphrase: str, chance: RandomSource
     ) -> str:
         """
         Encrypt the voter's choices as a vote that is ready to cast, and return its hash (tracker).

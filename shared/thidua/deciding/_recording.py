@@ -41,10 +41,10 @@ from thidua.deciding._steps import (
 )
 from thidua.deciding._upheld import Removal, derived_withdrawals, remove_as_authority
 from thidua.deciding.frozen import replace
-from thidua.deciding.judge import Own, Recorded, Refused, merged_fault, stale_fault
+from thidua.deciding.judge import DerivedEvent, Recorded, Refused, check_not_merged, stale_fault
 from thidua.deciding.registry import cycle_date_range
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -89,7 +89,8 @@ def with_on_behalf_recording(judge: Judge[S], remove: Removal | None = None) -> 
         judge=partial(_validate_with_on_behalf_rules, judge, remove),
         evolve=partial(_apply_event_with_on_behalf_state, judge),
         due=partial(_due_events, judge, remove),
-        believes=judge.believes | {r.DisputeAnswered, u.EvidenceStoredV2, u.EvidenceDeleted},
+        parsed_event_types=judge.parsed_event_types
+        | {r.DisputeAnswered, u.EvidenceStoredV2, u.EvidenceDeleted},
     )
 
 
@@ -219,14 +220,14 @@ def _check_paper_record_attributes(event: Event, view: View[Any], rx: datetime) 
     if not is_authority:
         if unit is None or not event.source.startswith("/units/") or signer == registry.authority:
             return Refused(Code.GRANT_REQUIRED, {"recorder": signer, "unit": unit or signer})
-        if refusal := merged_fault(event._replace(onbehalfof=None), registry, today):
+        if refusal := check_not_merged(event._replace(onbehalfof=None), registry, today):
             return refusal
         if signer not in registry.units or not registry.units[signer].exists(today):
             return Refused(Code.UNIT_UNKNOWN, {"given": signer, "date": str(today)})
     if event.stated is None or event.document is None:
         return Refused(Code.SOURCE_REQUIRED)
     if event.stated > today:
-        facts = {"given": str(event.stated), "expected": Fact.DAY_OR_EARLIER(today)}
+        facts = {"given": str(event.stated), "expected": Phrase.DAY_OR_EARLIER(today)}
         return Refused(Code.DATE_INVALID, facts)
     return None
 
@@ -311,9 +312,9 @@ def _check_stated_date(event: Event, view: View[Any], frame: Frame) -> Refused |
     first, _ = cycle_date_range(view.registry(event.subject), frame)
     expected = None
     if data.word() in ABOUT_THE_YEAR and event.day < first:
-        expected = Fact.DAY_OR_LATER(first)
+        expected = Phrase.DAY_OR_LATER(first)
     if (latest := latest_prerequisite(steps, data)) and event.day < latest[0]:
-        expected = Fact.DAY_OF_STEP_OR_LATER(*latest)
+        expected = Phrase.DAY_OF_STEP_OR_LATER(*latest)
     if expected is None:
         return None
     return Refused(Code.DATE_INVALID, {"given": str(event.day), "expected": expected})
@@ -330,7 +331,7 @@ def _apply_event_with_on_behalf_state(inner: Judge[Any], cycle: Any, event: Even
         updated = record_submission_authors(updated, event)
         if is_recordable(data) or isinstance(data, Withdrawal):
             updated = replace(updated, steps=with_step(recording.steps, event))
-    elif isinstance(data, u.RankingConsolidatedV3) and type(data) in inner.believes:
+    elif isinstance(data, u.RankingConsolidatedV3) and type(data) in inner.parsed_event_types:
         updated = replace(updated, steps=with_step(recording.steps, event))
     if updated is not recording:
         cycle = replace(cycle, frame=replace(cycle.frame, recording=updated))
@@ -339,7 +340,7 @@ def _apply_event_with_on_behalf_state(inner: Judge[Any], cycle: Any, event: Even
 
 def _due_events(
     inner: Judge[Any], remove: Removal, view: View[Any], subject: str, rx: datetime
-) -> tuple[Own, ...]:
+) -> tuple[DerivedEvent, ...]:
     is_cycle = "/" in subject and view.version >= PUT_RIGHT_SINCE
     upheld = view.cycle(subject).frame.recording.upheld if is_cycle else {}
     return inner.due(view, subject, rx) or (

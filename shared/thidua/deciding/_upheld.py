@@ -11,8 +11,8 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_type
 from thidua.deciding.frozen import replace
-from thidua.deciding.judge import Judge, Own, Refused, View
-from thidua.deciding.offers import said
+from thidua.deciding.judge import DerivedEvent, Judge, Refused, View
+from thidua.deciding.offers import hypothetical_event
 
 if TYPE_CHECKING:
     from thidua.contracts import EventData
@@ -25,7 +25,7 @@ _WITHDRAWALS: Final = {
     "pledges": p.PledgeEventWithdrawn,
 }
 
-Removal = Callable[["EventData", View[Any], str, datetime], tuple[Own, ...]]
+Removal = Callable[["EventData", View[Any], str, datetime], tuple[DerivedEvent, ...]]
 """A function that returns the events that carry out a withdrawal in a cycle, or none if it has to wait."""
 
 
@@ -42,11 +42,13 @@ def withdrawal_of(service: str, key: StepKey, reason: str) -> EventData | None:
 
 def remove_as_authority(
     judge: Judge[Any], data: EventData, view: View[Any], subject: str, rx: datetime
-) -> tuple[Own, ...]:
+) -> tuple[DerivedEvent, ...]:
     """Return the events of a withdrawal, or none until *judge* would accept it from the authority."""
     source = f"/authorities/{view.registry(subject).authority}"
-    judgement = judge.judge(said(source, subject, rx, data), view, rx)
-    return () if isinstance(judgement, Refused) else (Own(data, subject), *judgement.follows)
+    judgement = judge.judge(hypothetical_event(source, subject, rx, data), view, rx)
+    return (
+        () if isinstance(judgement, Refused) else (DerivedEvent(data, subject), *judgement.follows)
+    )
 
 
 def derived_withdrawals(
@@ -56,7 +58,7 @@ def derived_withdrawals(
     view: View[Any],
     subject: str,
     rx: datetime,
-) -> tuple[Own, ...]:
+) -> tuple[DerivedEvent, ...]:
     """Return the events that remove the first record in *upheld* that is still in force and can be removed now."""
     for key, step in view.cycle(subject).frame.recording.steps.items() if upheld else ():
         dispute = upheld.get(step.event)

@@ -10,17 +10,25 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar
 
+from thidua._former_attributes import former_attributes
 from thidua.clock import format_ms, to_ms
 from thidua.contracts import Event
 from thidua.contracts.envelope import Envelope, EnvelopeError, FormError, as_event, read_envelope
 from thidua.deciding._service_keys import ServiceKeyRevokedError, is_revoked
-from thidua.deciding.judge import Own, Refused
-from thidua.deciding.kept_out import OF_THE_LOG, kept_out
-from thidua.deciding.log_index import ChainHead, Knowledge, id_key, moment, open_jws, own_kid
-from thidua.deciding.own_events import OwnIdUsedError, Voice, derived_id, own_payload
+from thidua.deciding.derived_events import OwnIdUsedError, Voice, derived_id, derived_payload
+from thidua.deciding.judge import DerivedEvent, Refused
+from thidua.deciding.log_control import LOG_CONTROL_EVENTS, check_log_control_event
+from thidua.deciding.log_index import (
+    ChainHead,
+    ServiceState,
+    datetime_from_ms,
+    id_key,
+    open_jws,
+    service_key_id,
+)
 from thidua.deciding.state import Folded
 from thidua.log import NewEntry, Receipt
-from thidua.log.entry import read_entry, write_recorded, write_refused, write_said
+from thidua.log.entry import read_entry, write_recorded, write_refused, write_schema_refusal
 from thidua.refusals import CATALOGUE, Code, Stage
 from thidua.signing import parse_jws, sign
 
@@ -51,7 +59,7 @@ class InboxItem(NamedTuple):
     dry: bool = False
 
 
-class DraftEntry(NamedTuple):
+class BatchEntry(NamedTuple):
     """
     A log entry waiting to be appended; ``event`` is ``None`` if the event was refused.
 
@@ -65,7 +73,7 @@ class DraftEntry(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class DraftAnswer:
+class UnloggedResponse:
     """
     The response to an event that is not written to the log.
 
@@ -80,7 +88,7 @@ class DraftAnswer:
 
 
 @dataclass(slots=True)
-class Draft(Generic[S]):
+class DecidedBatch(Generic[S]):
     """
     The result of deciding on a batch of events, before it is appended to the log.
 
@@ -90,8 +98,8 @@ class Draft(Generic[S]):
 
     fold: Folded[S]
     noted: set[str] = field(default_factory=set)
-    entries: list[DraftEntry] = field(default_factory=list)
-    answers: list[DraftAnswer] = field(default_factory=list)
+    entries: list[BatchEntry] = field(default_factory=list)
+    answers: list[UnloggedResponse] = field(default_factory=list)
     links: dict[str, list[str]] = field(default_factory=dict)
     ids: set[str] = field(default_factory=set)
     unused_ids: list[str] = field(default_factory=list)
@@ -108,7 +116,7 @@ class Signer:
     @property
     def kid(self) -> str:
         """The id of the service's signing key."""
-        return own_kid(self.service)
+        return service_key_id(self.service)
 
 
 class ReadItem(NamedTuple):
@@ -134,59 +142,64 @@ def read_item(item: InboxItem) -> ReadItem:
         envelope = read_envelope(parsed.payload)
     except (EnvelopeError, FormError) as error:
         return ReadItem(item, parsed, error)
-    event = as_event(envelope, event_hash=parsed.hash, kid=parsed.kid, rx=moment(item.rx_ms))
+    event = as_event(
+        envelope, event_hash=parsed.hash, kid=parsed.kid, rx=datetime_from_ms(item.rx_ms)
+    )
     return ReadItem(item, parsed, envelope, event)
 
 
-class Drafting(Generic[S]):
-    """A batch processor that turns one service's inbox entries into draft log entries, using its index of the log."""
+@former_attributes(knowledge="state")
+class BatchDecider(Generic[S]):
+    """A batch processor that turns one service's inbox entries into log entries, using its state."""
 
-    def __init__(self, knowledge: Knowledge[S], signer: Signer) -> None:
-        self.knowledge = knowledge
+    def __init__(self, knowledge: ServiceState[S], signer: Signer) -> None:
+        self.state = knowledge
         self.signer = signer
-        self.judge = knowledge.fold.judge
+        self.judge = self.state.fold.judge
         self._earliest_ms: Callable[[str], int] = lambda _subject: 0
         """The earliest time that the log allows in a subject. In a sandbox it can be after an event's cause."""
 
-    def draft(self, items: Sequence[ReadItem]) -> Draft[S]:
+    def decide(self, items: Sequence[ReadItem]) -> DecidedBatch[S]:
         """Accept or refuse each inbox entry in *items*, in order, and return the resulting log entries and responses."""
-        draft: Draft[S] = Draft(self.knowledge.fold.branch())
+        batch: DecidedBatch[S] = DecidedBatch(self.state.fold.branch())
         for read in items:
             item = read.item
             if item.dry:
-                self._dry_run(draft, read)
+                self._dry_run(batch, read)
             elif item.jws is not None:
-                self._decide_on_event(draft, read)
+                self._decide_on_event(batch, read)
             elif item.wake is not None:
-                view = draft.fold.view(draft.noted)
-                self._record_due_derived_events(draft, view, item.wake, moment(item.rx_ms))
-        return draft
+                view = batch.fold.view(batch.noted)
+                self._record_due_derived_events(
+                    batch, view, item.wake, datetime_from_ms(item.rx_ms)
+                )
+        return batch
 
-    def _turn_away(self, read: ReadItem, refusal: Refused) -> Draft[S]:
-        """Return a draft that consumes one inbox entry without logging anything, and tells its sender why."""
-        draft: Draft[S] = Draft(self.knowledge.fold.branch())
+    def _turn_away(self, read: ReadItem, refusal: Refused) -> DecidedBatch[S]:
+        """Return a batch that consumes one inbox entry without logging anything, and tells its sender why."""
+        batch: DecidedBatch[S] = DecidedBatch(self.state.fold.branch())
         if (event := read.event) is not None:
-            answer = DraftAnswer(event.source, event.hash, refusal.code, dict(refusal.facts))
+            answer = UnloggedResponse(event.source, event.hash, refusal.code, dict(refusal.facts))
             if read.item.dry:
                 trial: dict[str, object] = {"outcome": "answered", "hash": event.hash}
                 run = dry_run(self.judge.service, read.item.id)
-                answer = DraftAnswer("", run, answer.code, answer.facts, trial)
-            draft.answers.append(answer)
-        return draft
+                answer = UnloggedResponse("", run, answer.code, answer.facts, trial)
+            batch.answers.append(answer)
+        return batch
 
-    def owed(self, subject: str, rx_ms: int) -> bool:
+    def has_due_events(self, subject: str, rx_ms: int) -> bool:
         """Return whether the service must generate any events for *subject* at the time *rx_ms*, such as at a deadline."""
-        return bool(self.judge.due(self.knowledge.fold.view(), subject, moment(rx_ms)))
+        return bool(self.judge.due(self.state.fold.view(), subject, datetime_from_ms(rx_ms)))
 
-    def _dry_run(self, draft: Draft[S], read: ReadItem) -> None:
+    def _dry_run(self, batch: DecidedBatch[S], read: ReadItem) -> None:
         """Decide on an event using a throwaway copy of the state (a dry run), and add the result to the batch's responses."""
         item, parsed = read.item, read.parsed
         if parsed is None:
             return
-        links = {kid: list(hashes) for kid, hashes in draft.links.items()}
-        trial: Draft[S] = Draft(draft.fold.branch(), links=links, ids=set(draft.ids))
+        links = {kid: list(hashes) for kid, hashes in batch.links.items()}
+        trial: DecidedBatch[S] = DecidedBatch(batch.fold.branch(), links=links, ids=set(batch.ids))
         self._decide_on_event(trial, read)
-        by = self._service_and_version_label(draft)
+        by = self._service_and_version_label(batch)
         result: dict[str, object] = {"hash": parsed.hash, "by": by, "rx": format_ms(item.rx_ms)}
         code, facts, outcome = None, {}, "known"
         for answer in trial.answers:
@@ -199,32 +212,34 @@ class Drafting(Generic[S]):
             if entry.said is not None:
                 result["type"] = entry.said["type"]
         run = dry_run(self.judge.service, item.id)
-        draft.answers.append(DraftAnswer("", run, code, facts, {"outcome": outcome, **result}))
+        batch.answers.append(UnloggedResponse("", run, code, facts, {"outcome": outcome, **result}))
 
-    def _decide_on_event(self, draft: Draft[S], read: ReadItem) -> None:
+    def _decide_on_event(self, batch: DecidedBatch[S], read: ReadItem) -> None:
         item, parsed, envelope, event = read
         jws = item.jws
         if parsed is None or jws is None:
             return
         if event is None or not isinstance(envelope, Envelope):
-            self._handle_invalid_event(draft, read, parsed, jws)
+            self._handle_invalid_event(batch, read, parsed, jws)
             return
-        if not self._check_key_and_chain(draft, envelope, event.kid, event.hash, item.rx_ms):
+        if not self._check_key_and_chain(batch, envelope, event.kid, event.hash, item.rx_ms):
             return
         # One view serves every call below, because derived events never change the judge version.
-        view = draft.fold.view(draft.noted)
+        view = batch.fold.view(batch.noted)
         if event.since > view.version:
             unknown = FormError(envelope, Code.TYPE_UNKNOWN, {"path": "/type"})
-            self._add_refused_entry_without_data(draft, item, unknown, event.kid, event.hash, jws)
+            self._add_refused_entry_without_data(batch, item, unknown, event.kid, event.hash, jws)
             return
-        if type(event.data) in OF_THE_LOG and (refusal := kept_out(event, self.knowledge.arrivals)):
-            response = DraftAnswer(event.source, event.hash, refusal.code, dict(refusal.facts))
-            draft.answers.append(response)
+        if type(event.data) in LOG_CONTROL_EVENTS and (
+            refusal := check_log_control_event(event, self.state.arrivals)
+        ):
+            response = UnloggedResponse(event.source, event.hash, refusal.code, dict(refusal.facts))
+            batch.answers.append(response)
             return
         used_id = id_key(event.source, event.id)
-        is_used = used_id in self.knowledge.ids or used_id in draft.ids
+        is_used = used_id in self.state.ids or used_id in batch.ids
         if not is_used:
-            self._record_due_derived_events(draft, view, event.subject, event.rx)
+            self._record_due_derived_events(batch, view, event.subject, event.rx)
         judgement = self.judge.judge(event, view, event.rx)
         # Values such as a plaintext vote in a secret ballot must never be stored. Version 1 stores them if
         # the event id was already used.
@@ -234,24 +249,24 @@ class Drafting(Generic[S]):
             and not (is_used and view.version == 1)
         ):
             error = FormError(envelope, judgement.code, dict(judgement.facts))
-            self._add_refused_entry_without_data(draft, item, error, event.kid, event.hash, None)
+            self._add_refused_entry_without_data(batch, item, error, event.kid, event.hash, None)
         elif is_used:
             self._add_refused_entry(
-                draft, item, event, jws, Refused(Code.DUPLICATE_ID, {"id": event.id})
+                batch, item, event, jws, Refused(Code.DUPLICATE_ID, {"id": event.id})
             )
         elif isinstance(judgement, Refused):
             # Only recent ids are in memory. If this one was used earlier, the refusal would be different.
-            draft.unused_ids.append(used_id)
-            self._add_refused_entry(draft, item, event, jws, judgement)
+            batch.unused_ids.append(used_id)
+            self._add_refused_entry(batch, item, event, jws, judgement)
         else:
             receipt = Receipt(_publisher_code(event.source), event.hash, "recorded")
-            raw = write_recorded(item.rx_ms, self._service_and_version_label(draft), jws)
-            self._add_recorded_entry(draft, raw, event, used_id, receipt)
+            raw = write_recorded(item.rx_ms, self._service_and_version_label(batch), jws)
+            self._add_recorded_entry(batch, raw, event, used_id, receipt)
             if judgement.follows:
-                self._record_derived_events(draft, judgement.follows, event.rx, event.hash)
+                self._record_derived_events(batch, judgement.follows, event.rx, event.hash)
 
     def _handle_invalid_event(
-        self, draft: Draft[S], read: ReadItem, parsed: ParsedJws, jws: bytes
+        self, batch: DecidedBatch[S], read: ReadItem, parsed: ParsedJws, jws: bytes
     ) -> None:
         """
         Handle an event that failed schema validation.
@@ -265,44 +280,46 @@ class Drafting(Generic[S]):
                 "expected": error.expected,
                 "given": error.given,
             }
-            draft.answers.append(DraftAnswer("", parsed.hash, Code.ENVELOPE_INVALID, facts))
+            batch.answers.append(UnloggedResponse("", parsed.hash, Code.ENVELOPE_INVALID, facts))
         elif isinstance(error, FormError) and self._check_key_and_chain(
-            draft, error.envelope, parsed.kid, parsed.hash, read.item.rx_ms
+            batch, error.envelope, parsed.kid, parsed.hash, read.item.rx_ms
         ):
             self._add_refused_entry_without_data(
-                draft, read.item, error, parsed.kid, parsed.hash, jws
+                batch, read.item, error, parsed.kid, parsed.hash, jws
             )
 
-    def _service_and_version_label(self, draft: Draft[S]) -> str:
+    def _service_and_version_label(self, batch: DecidedBatch[S]) -> str:
         """
         Return ``service/version``, which names the decision rules used for the next log entry.
 
         The append then fails if the registry that sets this version has changed in the meantime.
         """
-        fold = draft.fold
-        if fold.founder:
-            draft.noted.add(fold.founder)
+        fold = batch.fold
+        if fold.root_authority:
+            batch.noted.add(fold.root_authority)
         return f"{self.judge.service}/{fold.version()}"
 
     def _check_key_and_chain(
-        self, draft: Draft[S], envelope: Envelope, kid: str, event_hash: str, rx_ms: int
+        self, batch: DecidedBatch[S], envelope: Envelope, kid: str, event_hash: str, rx_ms: int
     ) -> bool:
         """
         Check that the event's signing key may sign it and that the event follows that key's previous event.
 
         Each key's events form a hash chain. If a check fails, an error response is added to the batch.
         """
-        registered = self.knowledge.key(kid, draft.fold)
+        registered = self.state.key(kid, batch.fold)
         source = envelope.source
         if registered is None:
-            draft.answers.append(DraftAnswer(source, event_hash, Code.KEY_UNKNOWN, {"kid": kid}))
+            batch.answers.append(
+                UnloggedResponse(source, event_hash, Code.KEY_UNKNOWN, {"kid": kid})
+            )
             return False
         subject, key = registered
-        draft.noted.add(subject)
-        seq, (last_seq, last_hash) = envelope.seq, self._chain_head(draft, kid)
+        batch.noted.add(subject)
+        seq, (last_seq, last_hash) = envelope.seq, self._chain_head(batch, kid)
         if seq <= last_seq:
-            if fork := self._find_conflicting_event(draft, kid, seq, event_hash):
-                draft.answers.append(DraftAnswer(source, event_hash, Code.CHAIN_FORK, fork))
+            if fork := self._find_conflicting_event(batch, kid, seq, event_hash):
+                batch.answers.append(UnloggedResponse(source, event_hash, Code.CHAIN_FORK, fork))
             return False
         if seq != last_seq + 1 or envelope.prev != last_hash:
             facts = {
@@ -311,24 +328,26 @@ class Drafting(Generic[S]):
                 "expected_prev": last_hash,
                 "given_seq": seq,
             }
-            draft.answers.append(DraftAnswer(source, event_hash, Code.CHAIN_EXPECTED, facts))
+            batch.answers.append(UnloggedResponse(source, event_hash, Code.CHAIN_EXPECTED, facts))
             return False
-        status = "expired" if key.expires and key.has_expired(moment(rx_ms)) else key.status
+        status = (
+            "expired" if key.expires and key.has_expired(datetime_from_ms(rx_ms)) else key.status
+        )
         if status != "active":
             code = Code.INVITATION_ENDED if key.use == "accept" else Code.KEY_EXPIRED
-            draft.answers.append(
-                DraftAnswer(source, event_hash, code, {"kid": kid, "status": status})
+            batch.answers.append(
+                UnloggedResponse(source, event_hash, code, {"kid": kid, "status": status})
             )
             return False
-        if not key.may_say(envelope.type):
+        if not key.may_sign(envelope.type):
             key_facts: dict[str, object] = {"kid": kid, "given": envelope.type}
             code = Code.INVITATION_ONLY if key.use == "accept" else Code.KEY_PREPARES
-            draft.answers.append(DraftAnswer(source, event_hash, code, key_facts))
+            batch.answers.append(UnloggedResponse(source, event_hash, code, key_facts))
             return False
         return True
 
     def _find_conflicting_event(
-        self, draft: Draft[S], kid: str, seq: int, event_hash: str
+        self, batch: DecidedBatch[S], kid: str, seq: int, event_hash: str
     ) -> dict[str, object] | None:
         """
         Return details of the conflict if the key has already signed a different event with sequence number *seq*.
@@ -336,31 +355,31 @@ class Drafting(Generic[S]):
         Return ``None`` if there is no conflict.
         """
         fork: dict[str, object] = {"kid": kid, "seq": seq}
-        drafted = seq - self.knowledge.chain(kid).head.seq
+        drafted = seq - self.state.chain(kid).head.seq
         if drafted > 0:
-            return None if draft.links[kid][drafted - 1] == event_hash else fork
-        recorded = self.knowledge.at(kid, seq)
+            return None if batch.links[kid][drafted - 1] == event_hash else fork
+        recorded = self.state.chain_link_at(kid, seq)
         if recorded.hash == event_hash:
             return None
         return {**fork, "recorded_position": recorded.position}
 
-    def _chain_head(self, draft: Draft[S], kid: str) -> tuple[int, str]:
-        links, chain = draft.links.get(kid), self.knowledge.chain(kid)
+    def _chain_head(self, batch: DecidedBatch[S], kid: str) -> tuple[int, str]:
+        links, chain = batch.links.get(kid), self.state.chain(kid)
         return (chain.seq + len(links), links[-1]) if links else chain.head
 
     def _add_refused_entry(
-        self, draft: Draft[S], item: InboxItem, event: Event, jws: bytes, refused: Refused
+        self, batch: DecidedBatch[S], item: InboxItem, event: Event, jws: bytes, refused: Refused
     ) -> None:
         raw = write_refused(
-            item.rx_ms, self._service_and_version_label(draft), refused.code, refused.facts, jws
+            item.rx_ms, self._service_and_version_label(batch), refused.code, refused.facts, jws
         )
         receipt = Receipt(_publisher_code(event.source), event.hash, "refused", refused.code)
         new = NewEntry(raw, receipt=receipt, chain=self._chain_name(event.kid))
-        self._add_entry(draft, DraftEntry(new, event.kid, event.hash))
+        self._add_entry(batch, BatchEntry(new, event.kid, event.hash))
 
     def _add_refused_entry_without_data(
         self,
-        draft: Draft[S],
+        batch: DecidedBatch[S],
         item: InboxItem,
         error: FormError,
         kid: str,
@@ -377,60 +396,75 @@ class Drafting(Generic[S]):
             "type": envelope.type,
             "subject": envelope.subject,
         }
-        raw = write_said(
-            item.rx_ms, self._service_and_version_label(draft), error.code, error.facts, metadata
+        raw = write_schema_refusal(
+            item.rx_ms, self._service_and_version_label(batch), error.code, error.facts, metadata
         )
         receipt = Receipt(_publisher_code(envelope.source), event_hash, "refused", error.code)
         new = NewEntry(raw, receipt=receipt, erasable=jws, chain=self._chain_name(kid))
-        self._add_entry(draft, DraftEntry(new, kid, event_hash))
+        self._add_entry(batch, BatchEntry(new, kid, event_hash))
 
     def _record_due_derived_events(
-        self, draft: Draft[S], view: View[S], subject: str, rx: datetime
+        self, batch: DecidedBatch[S], view: View[S], subject: str, rx: datetime
     ) -> None:
         for _ in range(DUE_ROUNDS):
             due_events = self.judge.due(view, subject, rx)
             if not due_events:
                 return
-            self._record_derived_events(draft, due_events, rx, "")
-        msg = f"{self._service_and_version_label(draft)} still owes events for {subject} after {DUE_ROUNDS} rounds"
+            self._record_derived_events(batch, due_events, rx, "")
+        msg = f"{self._service_and_version_label(batch)} still owes events for {subject} after {DUE_ROUNDS} rounds"
         raise RuntimeError(msg)
 
     def _record_derived_events(
-        self, draft: Draft[S], derived_events: Sequence[Own], rx: datetime, judged_hash: str
+        self,
+        batch: DecidedBatch[S],
+        derived_events: Sequence[DerivedEvent],
+        rx: datetime,
+        judged_hash: str,
     ) -> None:
-        if is_revoked(draft.fold.registry(draft.fold.founder).keys.get(self.signer.kid)):
+        if is_revoked(batch.fold.registry(batch.fold.root_authority).keys.get(self.signer.kid)):
             raise ServiceKeyRevokedError(self.signer.kid)
         for ordinal, derived in enumerate(derived_events):
             rx_ms = max(to_ms(rx), self._earliest_ms(derived.subject))
             cause = derived.cause or judged_hash
-            head = ChainHead(*self._chain_head(draft, self.signer.kid))
-            payload = own_payload(
+            head = ChainHead(*self._chain_head(batch, self.signer.kid))
+            payload = derived_payload(
                 self.signer, derived, cause=cause, ordinal=ordinal, rx_ms=rx_ms, after=head
             )
             jws = sign(payload, self.signer.key, self.signer.kid).encode()
-            event = open_jws(parse_jws(jws), moment(rx_ms)).event
+            event = open_jws(parse_jws(jws), datetime_from_ms(rx_ms)).event
             used_id = id_key(event.source, event.id)
-            if used_id in self.knowledge.ids or used_id in draft.ids:
+            if used_id in self.state.ids or used_id in batch.ids:
                 raise OwnIdUsedError(derived.data.TYPE, derived.subject, cause)
-            raw = write_recorded(rx_ms, self._service_and_version_label(draft), jws)
-            self._add_recorded_entry(draft, raw, event, used_id, None)
+            raw = write_recorded(rx_ms, self._service_and_version_label(batch), jws)
+            self._add_recorded_entry(batch, raw, event, used_id, None)
 
     def _add_recorded_entry(
-        self, draft: Draft[S], raw: bytes, event: Event, used_id: str, receipt: Receipt | None
+        self,
+        batch: DecidedBatch[S],
+        raw: bytes,
+        event: Event,
+        used_id: str,
+        receipt: Receipt | None,
     ) -> None:
-        subjects = draft.fold.apply(event)
-        draft.noted.update(subjects)
-        draft.ids.add(used_id)
+        subjects = batch.fold.apply(event)
+        batch.noted.update(subjects)
+        batch.ids.add(used_id)
         new = NewEntry(raw, subjects, used_id, receipt, None, self._chain_name(event.kid))
-        self._add_entry(draft, DraftEntry(new, event.kid, event.hash, event))
+        self._add_entry(batch, BatchEntry(new, event.kid, event.hash, event))
 
     def _chain_name(self, kid: str) -> str:
         """Return the name of the hash chain that links the events which the key *kid* has signed for this service."""
         return f"{self.judge.service}/{kid}"
 
-    def _add_entry(self, draft: Draft[S], entry: DraftEntry) -> None:
-        draft.entries.append(entry)
-        draft.links.setdefault(entry.kid, []).append(entry.hash)
+    def _add_entry(self, batch: DecidedBatch[S], entry: BatchEntry) -> None:
+        batch.entries.append(entry)
+        batch.links.setdefault(entry.kid, []).append(entry.hash)
+
+    # Former names.
+    draft = decide
+    owed = has_due_events
+    if TYPE_CHECKING:
+        knowledge: ServiceState[S]
 
 
 def _publisher_code(source: str) -> str:
@@ -444,6 +478,9 @@ def dry_run(service: str, inbox_id: str) -> str:
 
 __all__ = [
     "DUE_ROUNDS",
+    "BatchDecider",
+    "BatchEntry",
+    "DecidedBatch",
     "Draft",
     "DraftAnswer",
     "DraftEntry",
@@ -451,9 +488,19 @@ __all__ = [
     "InboxItem",
     "ReadItem",
     "Signer",
+    "UnloggedResponse",
     "Voice",
     "derived_id",
+    "derived_payload",
     "dry_run",
     "own_payload",
     "read_item",
 ]
+
+
+# Former names, which released programs import.
+own_payload = derived_payload
+Drafting = BatchDecider
+Draft = DecidedBatch
+DraftEntry = BatchEntry
+DraftAnswer = UnloggedResponse

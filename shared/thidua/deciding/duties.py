@@ -96,7 +96,7 @@ def last_day(due: Deadline | datetime | None) -> date | None:
 
 def _list_authorities(fold: Folded[Any]) -> tuple[str, ...]:
     """Return the log's authorities, starting with the one that initialised it; empty before genesis."""
-    founder = fold.founder
+    founder = fold.root_authority
     return tuple(dict.fromkeys((founder, *fold.registry(founder).authorities))) if founder else ()
 
 
@@ -118,4 +118,4 @@ def _clusters_of_source(registry: Registry, source: str) -> Collection[str] | No
 
 def _sort_key_by_urgency(offer: Offer) -> tuple[bool, float]:
     expiry = over_at(offer.due)
-    return not offer.owed, float("inf") if expiry is None else expiry.timestamp()
+    return not offer.is_required, float("inf") if expiry is None else expiry.timestamp()

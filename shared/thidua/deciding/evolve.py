@@ -1,7 +1,7 @@
 """
 Functions that apply recorded events to the state shared by all services: registries and each cycle's basic state.
 
-``BELIEVED`` lists the event types handled here; any other type leaves both unchanged.
+``HANDLED_EVENT_TYPES`` lists the event types handled here; any other type leaves both unchanged.
 """
 
 from __future__ import annotations
@@ -47,7 +47,7 @@ OF_FRAMES: Final[frozenset[type[EventData]]] = frozenset(
 OF_REGISTRIES: Final[frozenset[type[EventData]]] = frozenset(
     {*get_args(u.UnitsRegistryEvent), p.MovementApproved}
 )
-BELIEVED: Final = OF_FRAMES | OF_REGISTRIES
+HANDLED_EVENT_TYPES: Final = OF_FRAMES | OF_REGISTRIES
 _OFFICER_STATUS: Final = {
     b.OfficerCarriedOver: "carried-over",
     b.OfficerRecognised: "recognised",
@@ -370,3 +370,7 @@ def _add_honours(registry: Registry, data: u.HonoursDecidedV2) -> Registry:
         return replace(registry, honours={**registry.honours, (data.unit, data.year): data})
     further = {**registry.further_honours, (data.unit, data.year, data.part): data}
     return replace(registry, further_honours=further)
+
+
+# Former names, which released programs import.
+BELIEVED = HANDLED_EVENT_TYPES

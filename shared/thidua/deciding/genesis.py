@@ -23,9 +23,15 @@ from thidua.contracts.units import (
     KeyRegisteredV2,
     LogOpened,
 )
+from thidua.deciding.derived_events import derived_id
 from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.log_index import ChainHead, moment, open_jws, own_kid, own_source
-from thidua.deciding.own_events import derived_id
+from thidua.deciding.log_index import (
+    ChainHead,
+    datetime_from_ms,
+    open_jws,
+    service_key_id,
+    service_source,
+)
 from thidua.errors import RejectError
 from thidua.log.entry import write_recorded
 from thidua.signing import (
@@ -92,11 +98,11 @@ def founding_events(founding: Founding) -> list[EventData]:
     keys = [
         taken_by(
             KeyRegisteredV2(
-                kid=own_kid(service),
-                owner=own_source(service),
+                kid=service_key_id(service),
+                owner=service_source(service),
                 alg=key.verifying_key.alg.value,
                 spki=key.verifying_key.spki,
-                proof=possession_proof(key, founding.origin, own_kid(service)),
+                proof=possession_proof(key, founding.origin, service_key_id(service)),
             ),
             version=1,
         )
@@ -175,7 +181,7 @@ class FoundingRule:
 
     def _find_key_error(self, data: KeyRegisteredV2, origin: str) -> str | None:
         service = data.owner.removeprefix("/services/")
-        if data.owner != own_source(service) or data.kid != own_kid(service):
+        if data.owner != service_source(service) or data.kid != service_key_id(service):
             return "genesis entries may register only service keys"
         if service <= self._last_service:
             return "service keys must be unique and sorted by name"
@@ -224,7 +230,7 @@ def first_entries(founding: Founding) -> tuple[list[FirstEntry], ChainHead]:
         }
         raw = json.dumps(payload, ensure_ascii=False, separators=(",", ":")).encode()
         jws = sign(raw, founding.root, founding.root_kid).encode()
-        event = open_jws(parse_jws(jws), moment(founding.rx_ms)).event
+        event = open_jws(parse_jws(jws), datetime_from_ms(founding.rx_ms)).event
         entries.append(
             FirstEntry(
                 write_recorded(founding.rx_ms, BY, jws),

@@ -11,10 +11,11 @@ from dataclasses import dataclass, field
 from datetime import date, datetime
 from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar
 
+from thidua._former_attributes import former_attributes
 from thidua.contracts import Event, EventData, Role
 from thidua.deciding.registry import Frame, Registry, acting_chair, acting_deputy
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from thidua.deciding.offers import Offer
@@ -22,14 +23,14 @@ if TYPE_CHECKING:
 S_co = TypeVar("S_co", covariant=True)
 S = TypeVar("S")
 
-Facts = Mapping[str, object]
+RefusalFacts = Mapping[str, object]
 """The public details of a refusal, stored in the log: strings, integers and lists of them."""
 
 
 @dataclass(frozen=True)
-class Own:
+class DerivedEvent:
     """
-    An event that the service itself generates and adds to the log (a derived event).
+    An event that the service itself generates and adds to the log.
 
     ``cause`` is the hash of the event that triggered it; if it is empty, the trigger is the event being
     decided. The new event's id is computed from its cause, type and ordinal number, so this combination must
@@ -47,7 +48,7 @@ class Own:
 class Recorded:
     """The decision to accept an event; ``follows`` lists the events that the service generates as a consequence."""
 
-    follows: tuple[Own, ...] = ()
+    follows: tuple[DerivedEvent, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,27 +56,22 @@ class Refused:
     """The decision to reject an event, with an error code from the catalogue and public details."""
 
     code: Code
-    facts: Facts = field(default_factory=dict)
+    facts: RefusalFacts = field(default_factory=dict)
 
 
 Judgement = Recorded | Refused
 
 
 def state_fault(state: str, needed: str) -> Refused:
-    """
-    Return the refusal for an event that is not allowed in the current state.
-
-    The argument *state* describes the current state, and *needed* the state that the event requires.
-    """
+    """Return the refusal for an event that is not allowed in the current *state*, only in the *needed* one."""
     return Refused(Code.STATE_FORBIDS, {"state": state, "needed": needed})
 
 
-def role_fault(event: Event, held: frozenset[Role], year: int | None) -> Refused | None:
+def check_required_role(event: Event, held: frozenset[Role], year: int | None) -> Refused | None:
     """
-    Return a refusal if the publisher has none of the roles that *event* requires, else ``None``.
+    Return a refusal if the roles *held* by the publisher include none that *event* requires, else ``None``.
 
-    The argument *held* lists the publisher's roles. If the publisher is a unit that was not a member of the
-    cluster in *year*, the refusal reports that instead.
+    If the publisher is a unit that was not a member of the cluster in *year*, the refusal reports that instead.
     """
     required = event.data.ROLES
     if held.intersection(required):
@@ -91,7 +87,7 @@ def role_required(required: tuple[Role, ...], held: frozenset[Role]) -> Refused:
     return Refused(Code.ROLE_REQUIRED, facts)
 
 
-def naming_officers(
+def with_officer_names(
     judgement: Judgement,
     registry: Registry,
     frame: Frame,
@@ -103,8 +99,7 @@ def naming_officers(
     """
     Add to a "missing role" refusal the name of the unit that holds the required office.
 
-    This applies from version 2 of the decision rules. The argument *presiding* is the unit that presides over
-    the event's conference; if it is given, only that unit is named.
+    If the event's conference has a *presiding* unit, only that unit is named.
     """
     if version == 1 or not isinstance(judgement, Refused) or judgement.code != Code.ROLE_REQUIRED:
         return judgement
@@ -119,19 +114,21 @@ def naming_officers(
     role_labels: list[str] = []
     for role in roles:
         if role == Role.PRESIDING and has_presiding:
-            role_labels.append(Fact.PRESIDING_UNIT(presiding))
+            role_labels.append(Phrase.PRESIDING_UNIT(presiding))
         elif role == Role.CHAIR and not has_presiding:
             is_elected = chair in elected_chairs
-            acting = Fact.OFFICE_OF_UNIT(role, chair) if is_elected else Fact.ACTING_CHAIR(chair)
-            role_labels.append(Fact.VACANT_CHAIR if chair is None else acting)
+            acting = (
+                Phrase.OFFICE_OF_UNIT(role, chair) if is_elected else Phrase.ACTING_CHAIR(chair)
+            )
+            role_labels.append(Phrase.VACANT_CHAIR if chair is None else acting)
         elif role == Role.DEPUTY and not has_presiding and deputy not in {None, chair}:
-            role_labels.append(Fact.OFFICE_OF_UNIT(role, deputy))
+            role_labels.append(Phrase.OFFICE_OF_UNIT(role, deputy))
         elif role not in {Role.CHAIR, Role.DEPUTY, Role.SERVICE}:
             role_labels.append(role)
     return Refused(judgement.code, {**judgement.facts, "required": role_labels or roles})
 
 
-def merged_fault(event: Event, registry: Registry, day: date) -> Refused | None:
+def check_not_merged(event: Event, registry: Registry, day: date) -> Refused | None:
     """
     Return a refusal if the publishing unit has been merged into another by *day*, else ``None``.
 
@@ -154,7 +151,7 @@ def stale_fault(day: date, year: int, version: int) -> Refused | None:
     first = date(year - 1, 1, 1)
     if version == 1 or day >= first:
         return None
-    return Refused(Code.DATE_INVALID, {"given": str(day), "expected": Fact.DAY_OR_LATER(first)})
+    return Refused(Code.DATE_INVALID, {"given": str(day), "expected": Phrase.DAY_OR_LATER(first)})
 
 
 class View(Protocol[S_co]):
@@ -177,6 +174,10 @@ class View(Protocol[S_co]):
         """Return the service's state of a cycle, or the initial state if the cycle has no events."""
 
 
+def _no_deadline(_view: View[Any], _subject: str) -> None:
+    return None
+
+
 def _offer_no_actions(
     _view: View[Any], _subject: str, _source: str, _rx: datetime
 ) -> tuple[Offer, ...]:
@@ -187,6 +188,7 @@ def _never_treat_cycle_as_finished(_cycle: Any) -> bool:
     return False
 
 
+@former_attributes(alarm="next_deadline", believes="parsed_event_types", over="is_finished")
 @dataclass(frozen=True, slots=True)
 class Judge(Generic[S]):
     """
@@ -200,17 +202,17 @@ class Judge(Generic[S]):
     again. The state holds facts that are the same in all versions; the rules draw the conclusions.
 
     ``due(view, subject, rx)`` returns the derived events that are due at *rx*, such as closings at a
-    deadline, and ``()`` once they are recorded. ``alarm(view, subject)`` returns the next time at which an
-    event becomes due through time alone.
+    deadline, and ``()`` once they are recorded. ``next_deadline(view, subject)`` returns when an event
+    next becomes due through time alone.
 
-    ``believes`` lists the event types whose data ``evolve`` uses, besides those of
-    :mod:`thidua.deciding.evolve`. The data of other events is not parsed when the log is read.
+    ``parsed_event_types`` must include every type whose data ``evolve`` uses, besides those of
+    :mod:`thidua.deciding.evolve`. Other events are skipped when the log is read.
 
     ``offers(view, subject, source, rx)`` returns candidates for :func:`thidua.deciding.offers.offers`: events
     that *source* might publish under *subject*, possibly more than would be accepted.
 
-    ``over(state)`` returns whether a closed cycle can change only at its alarm, so that its state can be
-    evicted from memory.
+    ``is_finished(state)`` allows a cycle's state to be evicted from memory. Such a cycle must derive no event
+    before its next deadline.
     """
 
     service: str
@@ -218,8 +220,23 @@ class Judge(Generic[S]):
     start: Callable[[str], S]
     judge: Callable[[Event, View[S], datetime], Judgement]
     evolve: Callable[[S, Event], S]
-    due: Callable[[View[S], str, datetime], tuple[Own, ...]]
-    alarm: Callable[[View[S], str], datetime | None]
-    believes: frozenset[type[EventData]]
+    due: Callable[[View[S], str, datetime], tuple[DerivedEvent, ...]]
+    next_deadline: Callable[[View[S], str], datetime | None] = _no_deadline
+    parsed_event_types: frozenset[type[EventData]] = frozenset()
     offers: Callable[[View[S], str, str, datetime], Iterable[Offer]] = _offer_no_actions
-    over: Callable[[S], bool] = _never_treat_cycle_as_finished
+    is_finished: Callable[[S], bool] = _never_treat_cycle_as_finished
+
+    if TYPE_CHECKING:  # the former names
+        alarm: Callable[[View[S], str], datetime | None] = field(
+            default=next_deadline, kw_only=True
+        )
+        believes: frozenset[type[EventData]] = field(default=parsed_event_types, kw_only=True)
+        over: Callable[[S], bool] = field(default=is_finished, kw_only=True)
+
+
+# Former names, which released programs import.
+Facts = RefusalFacts
+Own = DerivedEvent
+merged_fault = check_not_merged
+role_fault = check_required_role
+naming_officers = with_officer_names

@@ -17,17 +17,17 @@ from thidua.clock import to_ms
 from thidua.contracts.envelope import (
     Envelope,
     as_event,
-    believe_envelope,
     outline,
+    read_accepted_envelope,
     read_envelope,
 )
 from thidua.contracts.units import ClockCorrected, InvitationAccepted
 from thidua.deciding.arrivals import Arrivals
 from thidua.deciding.state import Folded
 from thidua.errors import LogCorruptError
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 from thidua.signing import EMPTY_HASH, payload_of
-from thidua.signing.jws import believe_jws
+from thidua.signing.jws import read_accepted_jws
 
 if TYPE_CHECKING:
     from collections.abc import Container, Mapping, Sequence
@@ -95,7 +95,7 @@ def id_key(source: str, event_id: str) -> str:
 
 # Cached because the events of one request share an arrival time.
 @lru_cache(maxsize=16)
-def moment(rx_ms: int) -> datetime:
+def datetime_from_ms(rx_ms: int) -> datetime:
     """Convert an arrival time in milliseconds since the Unix epoch to a UTC datetime."""
     return datetime.fromtimestamp(rx_ms / 1000, UTC)
 
@@ -107,12 +107,12 @@ def judged_by(entry: Entry) -> str:
 
 
 @cache
-def own_source(service: str) -> str:
+def service_source(service: str) -> str:
     """Return the ``source`` field of the events that *service* generates itself."""
-    return Fact.SERVICE_SOURCE(service)
+    return Phrase.SERVICE_SOURCE(service)
 
 
-def own_kid(service: str) -> str:
+def service_key_id(service: str) -> str:
     """Return the id of a service's initial signing key."""
     return f"services/{service}"
 
@@ -126,7 +126,7 @@ class Opened(NamedTuple):
 
 def open_jws(parsed: ParsedJws, rx: datetime) -> Opened:
     """
-    Parse the event in a JWS whose signature the door (ingestion gateway) has already verified.
+    Parse the event in a JWS whose signature the door has already verified.
 
     Raise ``EnvelopeError`` or ``FormError`` as :func:`read_envelope` does.
     """
@@ -136,12 +136,12 @@ def open_jws(parsed: ParsedJws, rx: datetime) -> Opened:
 
 def recorded_event(entry: Entry) -> Event:
     """Return the event of a recorded log entry, without repeating the checks that it has already passed."""
-    kid, event_hash, payload = believe_jws(entry.jws or b"")
-    envelope = believe_envelope(payload)
-    return as_event(envelope, event_hash=event_hash, kid=kid, rx=moment(entry.rx_ms))
+    kid, event_hash, payload = read_accepted_jws(entry.jws or b"")
+    envelope = read_accepted_envelope(payload)
+    return as_event(envelope, event_hash=event_hash, kid=kid, rx=datetime_from_ms(entry.rx_ms))
 
 
-class Knowledge(Generic[S]):
+class ServiceState(Generic[S]):
     """
     The state and indexes that one service decides on, built from all log entries up to ``position``.
 
@@ -200,11 +200,11 @@ class Knowledge(Generic[S]):
         self.revision += mine
         if entry.said is not None:
             if mine:
-                self.link(entry.said["kid"], entry.said["hash"], entry.position)
+                self.extend_chain(entry.said["kid"], entry.said["hash"], entry.position)
         elif entry.refused is None:
             subjects = self._apply_recorded_entry(entry, mine=mine)
         elif mine:
-            self.link(*believe_jws(entry.jws or b"")[:2], entry.position)
+            self.extend_chain(*read_accepted_jws(entry.jws or b"")[:2], entry.position)
         self.position = entry.position
         self.clock_ms = max(self.clock_ms, entry.rx_ms)
         return subjects
@@ -222,17 +222,19 @@ class Knowledge(Generic[S]):
         if skipped is None:
             event = recorded_event(entry)
             if mine:
-                self.link(event.kid, event.hash, entry.position)
+                self.extend_chain(event.kid, event.hash, entry.position)
             subjects = self.fold.apply(event)
             self.revision += 1
-            self.note(event, subjects, entry.position, id_key(event.source, event.id))
+            self.index_event(event, subjects, entry.position, id_key(event.source, event.id))
             return subjects
         self.fold.pass_by(skipped.subject)
         self.heads[skipped.subject] = entry.position
         self.ids.add(id_key(skipped.source, skipped.id))
         return (skipped.subject,)
 
-    def note(self, event: Event, subjects: Sequence[str], position: int, used_id: str) -> None:
+    def index_event(
+        self, event: Event, subjects: Sequence[str], position: int, used_id: str
+    ) -> None:
         """
         Add a recorded event to the index.
 
@@ -278,7 +280,7 @@ class Knowledge(Generic[S]):
             chain = self.chains[kid] = Chain()
         return chain
 
-    def at(self, kid: str, seq: int) -> Link:
+    def chain_link_at(self, kid: str, seq: int) -> Link:
         """
         Return the hash and log position of a key's event with sequence number *seq*.
 
@@ -290,8 +292,20 @@ class Knowledge(Generic[S]):
             return self.recalled[kid, seq]
         return Link(chain.hashes[index], chain.positions[index])
 
-    def link(self, kid: str, event_hash: str, position: int) -> None:
+    def extend_chain(self, kid: str, event_hash: str, position: int) -> None:
         """Append the event at log *position* to the hash chain of key *kid*."""
         chain = self.chain(kid)
         chain.hashes.append(event_hash)
         chain.positions.append(position)
+
+    # Former names.
+    note = index_event
+    link = extend_chain
+    at = chain_link_at
+
+
+# Former names, which released programs import.
+own_kid = service_key_id
+own_source = service_source
+moment = datetime_from_ms
+Knowledge = ServiceState

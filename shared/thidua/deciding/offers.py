@@ -7,10 +7,11 @@ Pages, reminders and commands use this module to show a user what to do next.
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, Final
 
+from thidua._former_attributes import former_attributes
 from thidua.contracts import CONTRACTS, Event, EventData, taken_by, wire_names
 from thidua.deciding._recording_state import SUBMITTED_ONCE
 from thidua.deciding.judge import Recorded
@@ -38,6 +39,7 @@ Judges check these proofs last, so such a refusal means that the rest of the can
 """
 
 
+@former_attributes(owed="is_required")
 @dataclass(frozen=True, slots=True)
 class Offer:
     """
@@ -47,14 +49,16 @@ class Offer:
     they are prefilled from the log where possible, otherwise with an example. Changing any other field gives
     a different action or a refusal, except that names of new objects can be chosen freely. ``due`` is the
     task's deadline or the time at which the action ends for everyone, and ``None`` if there is no limit.
-    ``owed`` is true if the action is a task (required rather than optional).
     """
 
     data: EventData
     subject: str
     asked: frozenset[str] = frozenset()
     due: Deadline | datetime | None = None
-    owed: bool = False
+    is_required: bool = False
+
+    if TYPE_CHECKING:  # the former name
+        owed: bool = field(default=False, kw_only=True)
 
 
 def offers(
@@ -74,19 +78,25 @@ def offers(
         if identity in accepted or not _is_event_type_supported(candidate.data, view.version):
             continue
         data = taken_by(candidate.data, view.version)
-        event = said(source, candidate.subject, rx, candidate.data)._replace(type=data.TYPE)
+        event = hypothetical_event(source, candidate.subject, rx, candidate.data)._replace(
+            type=data.TYPE
+        )
         if _replaces_record(event, view):
             continue
         judgement = judge.judge(event, view, rx)
         if isinstance(judgement, Recorded) or (
             candidate.asked and judgement.code in _PROOF_REFUSALS
         ):
-            due = candidate.due if candidate.owed or isinstance(candidate.due, datetime) else None
+            due = (
+                candidate.due
+                if candidate.is_required or isinstance(candidate.due, datetime)
+                else None
+            )
             accepted[identity] = replace(candidate, data=data, due=due)
     return tuple(accepted.values())
 
 
-def said(source: str, subject: str, rx: datetime, data: EventData) -> Event:
+def hypothetical_event(source: str, subject: str, rx: datetime, data: EventData) -> Event:
     """
     Build a hypothetical event in which *source* publishes *data* at time *rx*, to test whether it would be accepted.
 
@@ -95,17 +105,13 @@ def said(source: str, subject: str, rx: datetime, data: EventData) -> Event:
     return Event("", "", source, subject, rx, rx, getattr(data, "kid", ""), data)
 
 
-def may_too(offers: Iterable[Offer]) -> Iterator[Offer]:
-    """
-    Return copies of the actions *offers* that are marked as optional.
-
-    This is for a publisher that is allowed, but not required, to perform another publisher's tasks.
-    """
-    return (replace(offer, owed=False) for offer in offers)
+def as_optional(offers: Iterable[Offer]) -> Iterator[Offer]:
+    """Return the *offers* for a publisher that may, but need not, perform another publisher's tasks."""
+    return (replace(offer, is_required=False) for offer in offers)
 
 
 def free_name(stem: str, taken: Container[str]) -> str:
-    """Return the first unused name of the form ``<stem>-<number>``; the argument *taken* holds the names in use."""
+    """Return the first name of the form ``<stem>-<number>`` that is not *taken*."""
     number = 1
     while (name := f"{stem}-{number}") in taken:
         number += 1
@@ -133,3 +139,8 @@ def _is_event_type_supported(data: EventData, version: int) -> bool:
     return version >= data.SINCE or any(
         version >= CONTRACTS[name].data.SINCE for name in wire_names(type(data))
     )
+
+
+# Former names, which released programs import.
+said = hypothetical_event
+may_too = as_optional

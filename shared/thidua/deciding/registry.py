@@ -113,7 +113,7 @@ class Key:
         """Return whether the key has expired. Only the one-time key of an invitation can expire."""
         return self.expires is not None and now >= self.expires
 
-    def may_say(self, wire_type: str) -> bool:
+    def may_sign(self, wire_type: str) -> bool:
         """
         Return whether the key may sign events of the type named *wire_type*.
 
@@ -121,6 +121,9 @@ class Key:
         invitation's one-time key (``accept``) only the event that accepts the invitation.
         """
         return self.use == "sign" or wire_type in _RESTRICTED_KEY_EVENT_TYPES[self.use]
+
+    # Former names.
+    may_say = may_sign
 
 
 @dataclass(frozen=True)

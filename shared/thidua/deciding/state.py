@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable, Container, Iterable, Mapping
 from functools import cache, lru_cache
 from types import MappingProxyType
-from typing import Any, Generic, TypeVar
+from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
+from thidua._former_attributes import former_attributes
 from thidua.contracts import CONTRACTS, Event, EventData, wire_names
 from thidua.contracts.units import ClockCorrected, InvitationIssued
-from thidua.deciding.evolve import BELIEVED, evolve_registry
+from thidua.deciding.evolve import HANDLED_EVENT_TYPES, evolve_registry
 from thidua.deciding.judge import Judge
 from thidua.deciding.judge_versions import version_in_force
 from thidua.deciding.registry import Key, Registry
@@ -39,8 +40,8 @@ def touching() -> set[type[EventData]]:
 @cache
 def wanted(judge: Judge[Any]) -> frozenset[bytes]:
     """Return the names of all event types that can change the state used by the decision rules *judge*."""
-    believed = judge.believes | BELIEVED | touching() | {ClockCorrected}
-    return frozenset(name.encode() for name in wire_names(*believed))
+    parsed = judge.parsed_event_types | HANDLED_EVENT_TYPES | touching() | {ClockCorrected}
+    return frozenset(name.encode() for name in wire_names(*parsed))
 
 
 class CycleAtRestError(LookupError):
@@ -51,6 +52,7 @@ class CycleAtRestError(LookupError):
         self.subject = subject
 
 
+@former_attributes(founder="root_authority")
 class Folded(Generic[S]):
     """
     One service's current state of every subject, computed from recorded events.
@@ -82,7 +84,7 @@ class Folded(Generic[S]):
         self._cycles: dict[str, S] = {}
         self._resting: dict[str, S | None] = {}
         self._version: int | None = None if parent is None else parent._version
-        self.founder: str = "" if parent is None else parent.founder
+        self.root_authority: str = "" if parent is None else parent.root_authority
         """The code of the authority that initialised the log; empty before the first entry."""
         self.wanted: frozenset[bytes] = wanted(judge) if parent is None else parent.wanted
         """Wire names of the event types that change this service's state."""
@@ -94,7 +96,11 @@ class Folded(Generic[S]):
     def copy(self) -> Folded[S]:
         """Return an independent copy of this state."""
         copied = Folded(self.judge, earlier=self._earlier)
-        copied._start, copied.wanted, copied.founder = self._start, self.wanted, self.founder
+        copied._start, copied.wanted, copied.root_authority = (
+            self._start,
+            self.wanted,
+            self.root_authority,
+        )
         copied._registries, copied._cycles = dict(self._registries), dict(self._cycles)
         copied._resting = dict(self._resting)
         return copied
@@ -106,7 +112,7 @@ class Folded(Generic[S]):
             self._version = None
         for subject, state in branch._cycles.items():
             self.hold(subject, state)
-        self.founder = branch.founder
+        self.root_authority = branch.root_authority
 
     def registry(self, authority: str) -> Registry:
         """Return the registry of *authority*, or an empty one if it has no events."""
@@ -136,11 +142,7 @@ class Folded(Generic[S]):
         return state
 
     def rest(self, subject: str, most: int) -> None:
-        """
-        Move a cluster's closed year (cycle) to a bounded cache.
-
-        The argument *most* is the maximum number of states that the cache keeps in memory.
-        """
+        """Move a closed cycle to a cache that keeps at *most* that many states in memory."""
         self._resting.pop(subject, None)
         self._resting[subject] = self._cycles.pop(subject, None)
         in_memory = [cached for cached, state in self._resting.items() if state is not None]
@@ -171,7 +173,7 @@ class Folded(Generic[S]):
                 registry = evolve_registry(self.registry(subject), event)
                 self._registries[subject], self._version = registry, None
                 if registry.origin:
-                    self.founder = subject
+                    self.root_authority = subject
         return subjects
 
     def pass_by(self, subject: str) -> None:
@@ -190,10 +192,10 @@ class Folded(Generic[S]):
 
         If the log is not initialised, as in simulations, this is the newest version.
         """
-        if not self.founder:
+        if not self.root_authority:
             return self.judge.version
         if self._version is None:
-            root = self.registry(self.founder)
+            root = self.registry(self.root_authority)
             self._version = version_in_force(root, self.judge.service, self.judge.version)
         return self._version
 
@@ -201,12 +203,11 @@ class Folded(Generic[S]):
         """
         Return a read-only view of the state that tracks which subjects are read.
 
-        Each subject read is added to the set passed as *noted*. The argument *version* overrides the version
-        of the decision rules in force.
+        Each subject read is added to *noted*. A given *version* overrides the judge version in force.
         """
         noted = set() if noted is None else noted
-        if self.founder:
-            noted.add(self.founder)
+        if self.root_authority:
+            noted.add(self.root_authority)
         return NotedView(self, noted, version)
 
     def subjects(self) -> Iterable[str]:
@@ -216,6 +217,10 @@ class Folded(Generic[S]):
     def active(self) -> Iterable[str]:
         """Return the subjects of the cycles that have not been moved to the cache of closed cycles."""
         return tuple(self._cycles)
+
+    # Former names.
+    if TYPE_CHECKING:
+        founder: str
 
 
 class NotedView(Generic[S]):
@@ -245,7 +250,7 @@ class NotedView(Generic[S]):
 
 
 class Registries(dict[str, Registry]):
-    """Registries by authority code, for components that need no other state: the ingestion gateway and the verifier."""
+    """Registries by authority code, for components that need no other state: the door and the verifier."""
 
     def __init__(self) -> None:
         super().__init__()

@@ -10,14 +10,14 @@ from pydantic import ValidationError
 
 from thidua.contracts import CONTRACTS, parse_oldest, upcast
 from thidua.excel.cells import is_blank
+from thidua.excel.confirmation import row_in_words
 from thidua.excel.evidence import NAMED, Files, nowhere
 from thidua.excel.faults import FAULTS_SHEET, Fault, SheetCode, WorkbookError, quoted
 from thidua.excel.forms import FORMS, GUIDE_SHEET
 from thidua.excel.headings import headings_of, unread
 from thidua.excel.reading import SheetReading
 from thidua.excel.records import Row, Wrong
-from thidua.excel.rules import Rules, Told
-from thidua.excel.telling import row_in_words
+from thidua.excel.rules import RawEvent, Rules
 from thidua.excel.workbook_rules import RulesOf, check_year, rules_of_book
 
 if TYPE_CHECKING:
@@ -35,7 +35,7 @@ _CONSEQUENTIAL_CODES: Final = {SheetCode.VALUE_MISSING, SheetCode.SCORES_INCOMPL
 class Draft:
     """An unsigned event built from one or more rows of a workbook."""
 
-    told: Told
+    told: RawEvent
     rows: tuple[int, ...]
     data: EventData
     sheet: str = ""
@@ -253,7 +253,7 @@ class _DraftBuilder:
                 fault = Fault(SheetCode.SCHEMA_INVALID, detail["msg"], where, self.sheet, first)
                 self.faults.append(fault)
             return None
-        event = Told(
+        event = RawEvent(
             type=data.TYPE,
             subject=self.rules.subject,
             data=data.model_dump(mode="json", exclude_defaults=True),

@@ -13,7 +13,7 @@ from thidua.excel.template import filled
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from thidua.excel.rules import Rules, Told
+    from thidua.excel.rules import RawEvent, Rules
 
 
 class NotExpressibleError(RejectError):
@@ -25,7 +25,7 @@ class NotExpressibleError(RejectError):
         super().__init__(f"Không ghi được vào biểu mẫu mà không mất nội dung: {why}")
 
 
-def exported(rules: Rules, events: Iterable[Told], unit: str | None = None) -> bytes:
+def exported(rules: Rules, events: Iterable[RawEvent], unit: str | None = None) -> bytes:
     """
     Return a spreadsheet form filled with the recorded events of a cluster's year, for one unit or for all units.
 

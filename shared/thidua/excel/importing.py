@@ -11,7 +11,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from thidua.client.publisher_client import PublisherClient
-    from thidua.excel.rules import Told
+    from thidua.excel.rules import RawEvent
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,10 +29,10 @@ class Sent:
 
 
 class Sending(Protocol):
-    """The interface for submitting an event to the door (ingestion gateway) and getting its outcome."""
+    """The interface for submitting an event to the door and getting its outcome."""
 
-    def send(self, told: Told) -> Sent:
-        """Sign and submit one event; do not raise if it is refused or the gateway is unavailable."""
+    def send(self, told: RawEvent) -> Sent:
+        """Sign and submit one event; do not raise if it is refused or the door is unavailable."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,7 +46,7 @@ class OutboxSending:
 
     client: PublisherClient
 
-    def send(self, told: Told) -> Sent:
+    def send(self, told: RawEvent) -> Sent:
         """Queue and submit the event, and return the state it reached."""
         item = self.client.publish(
             told.type, told.subject, told.data, event_id=event_id(told), again=True
@@ -54,14 +54,14 @@ class OutboxSending:
         return Sent(str(item.state), item.event_hash or "", item.answer or {})
 
 
-def event_id(told: Told) -> str:
+def event_id(told: RawEvent) -> str:
     """Return a deterministic event id derived from the event's type, subject and data."""
     content = json.dumps([told.type, told.subject, told.data], sort_keys=True, ensure_ascii=False)
     return f"excel-{hashlib.sha256(content.encode()).hexdigest()[:40]}"
 
 
 def send_all(
-    events: Sequence[Told], sending: Sending, told: Callable[[int, Sent], object] | None = None
+    events: Sequence[RawEvent], sending: Sending, told: Callable[[int, Sent], object] | None = None
 ) -> list[Sent]:
     """
     Submit events in order and stop at the first one that the server does not accept; earlier events stay in the log.

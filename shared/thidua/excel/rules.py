@@ -120,7 +120,7 @@ class Rules(Value):
     rounding: Rounding = "half-up"
 
 
-class Told(Value):
+class RawEvent(Value):
     """An unsigned event: its type, subject and data."""
 
     type: str
@@ -139,7 +139,7 @@ class Told(Value):
             return None
 
 
-def read_events(path: Path) -> list[Told]:
+def read_events(path: Path) -> list[RawEvent]:
     """
     Read the events in a file: a JSON object or array, JWS tokens, log entries, or one of these per line.
 
@@ -161,7 +161,7 @@ def read_events(path: Path) -> list[Told]:
     return parse_events(text, path)
 
 
-def parse_events(text: str, name: object = "-") -> list[Told]:
+def parse_events(text: str, name: object = "-") -> list[RawEvent]:
     """Parse the events in *text*, in any format that :func:`read_events` accepts."""
     try:
         document = json.loads(text)
@@ -176,7 +176,7 @@ def parse_events(text: str, name: object = "-") -> list[Told]:
     return [event for event in events if event is not None]
 
 
-def _event_from_line(line: str, number: int, name: object) -> Told | None:
+def _event_from_line(line: str, number: int, name: object) -> RawEvent | None:
     if not line.startswith("{"):
         return _event_from_jws(line, number, name)
     try:
@@ -185,7 +185,7 @@ def _event_from_line(line: str, number: int, name: object) -> Told | None:
         raise EventsFileError(name, number, str(error)) from None
 
 
-def _event_from_json(value: object, number: int, name: object) -> Told | None:
+def _event_from_json(value: object, number: int, name: object) -> RawEvent | None:
     if isinstance(value, str):
         return _event_from_jws(value, number, name)
     if not isinstance(value, dict):
@@ -202,7 +202,7 @@ def _event_from_json(value: object, number: int, name: object) -> Told | None:
     return _event_from_dict(value, number, name)
 
 
-def _event_from_jws(token: str, number: int, name: object) -> Told:
+def _event_from_jws(token: str, number: int, name: object) -> RawEvent:
     try:
         payload = json.loads(parse_jws(token).payload)
     except (ThiduaError, ValueError, RecursionError) as error:
@@ -212,14 +212,14 @@ def _event_from_jws(token: str, number: int, name: object) -> Told:
     return _event_from_dict(payload, number, name)
 
 
-def _event_from_dict(value: dict[str, Any], number: int, name: object) -> Told:
+def _event_from_dict(value: dict[str, Any], number: int, name: object) -> RawEvent:
     try:
-        return Told(type=value["type"], subject=value["subject"], data=value["data"])
+        return RawEvent(type=value["type"], subject=value["subject"], data=value["data"])
     except (KeyError, ValidationError):
         raise EventsFileError(name, number, "type, subject, data") from None
 
 
-def gather(kind: Kind, events: Iterable[Told], cycle: str | None = None) -> Rules:
+def gather(kind: Kind, events: Iterable[RawEvent], cycle: str | None = None) -> Rules:
     """
     Collect from *events* the rules that a spreadsheet form needs for one cycle (a cluster's year).
 
@@ -320,7 +320,7 @@ def rules_of(
     )
 
 
-def _find_single_cycle_in_events(events: tuple[Told, ...]) -> str:
+def _find_single_cycle_in_events(events: tuple[RawEvent, ...]) -> str:
     rule_types = wire_names(u.RulebookAdoptedV5, p.PledgeDraftedV3)
     subjects = sorted({event.subject for event in events if event.type in rule_types})
     if len(subjects) != 1 or subjects[0].count("/") != 2:  # noqa: PLR2004 - authority/cluster/year
@@ -379,3 +379,7 @@ def _member_units(events: list[tuple[str, EventData]], subject: str) -> tuple[Na
                 members[item.unit] = None
     named_units = ((code, *names.get(code, (code, ""))) for code in members)
     return tuple(Named(code=code, name=name, full=full) for code, name, full in named_units)
+
+
+# Former names, which released programs import.
+Told = RawEvent

@@ -6,7 +6,7 @@ from thidua.log.entry import (
     read_entry,
     write_recorded,
     write_refused,
-    write_said,
+    write_schema_refusal,
 )
 from thidua.log.event_log import (
     Admission,
@@ -64,4 +64,9 @@ __all__ = [
     "write_recorded",
     "write_refused",
     "write_said",
+    "write_schema_refusal",
 ]
+
+
+# Former names, which released programs import.
+write_said = write_schema_refusal

@@ -9,7 +9,7 @@
 --      n, n x (event hash, answer), n, n x (event hash, position, outcome, code): sent to the drained publisher
 -- Returns, per item, the inbox id or 'clock <ms>' if a sandbox subject already has a later arrival; then the clock time;
 -- then each service's name and the arrival time of its last item.
-local prefix, sandbox, expected, apart, publisher = ARGV[1], ARGV[2] == '1', ARGV[3], ARGV[4], ARGV[5]
+local prefix, sandbox, expected, max_skew_ms, publisher = ARGV[1], ARGV[2] == '1', ARGV[3], ARGV[4], ARGV[5]
 local run = string.match(redis.call('INFO', 'server'), 'run_id:(%w+)')
 if redis.call('GET', KEYS[1]) ~= run then return {'gate'} end
 if publisher ~= '' then
@@ -18,18 +18,18 @@ if publisher ~= '' then
 end
 local time = redis.call('TIME')
 local now = tonumber(time[1]) * 1000 + math.floor(tonumber(time[2]) / 1000)
-if not sandbox and expected ~= '' and math.abs(now - tonumber(expected)) > tonumber(apart) then
+if not sandbox and expected ~= '' and math.abs(now - tonumber(expected)) > tonumber(max_skew_ms) then
   return {'jumped', string.format('%.0f', now)}
 end
-local most, traces = tonumber(ARGV[8]), ARGV[9]
-if most > 0 then
+local max_inbox_length, traces = tonumber(ARGV[8]), ARGV[9]
+if max_inbox_length > 0 then
   local more = {}
   for service in string.gmatch(ARGV[10], '(%S+)[^\n]*\n') do more[service] = (more[service] or 0) + 1 end
   for service, count in pairs(more) do
     local last = tonumber(redis.call('HGET', KEYS[3], 'last:' .. service) or '0')
     local done = redis.call('HGET', KEYS[3], 'inbox:' .. service) or '0-0'
     local waiting = last - tonumber(string.match(done, '^(%d+)'))
-    if waiting + count > most then return {'full', service, waiting} end
+    if waiting + count > max_inbox_length then return {'full', service, waiting} end
   end
 end
 local ids, arrivals, ends = {}, {}, 0

@@ -77,7 +77,7 @@ local erasable_at = at + 3
 local answers_at = erasable_at + 1 + 2 * tonumber(ARGV[erasable_at])
 
 local heads, first, ends = {}, last + 1, 0
-local places, arrived, has_chains = {}, '', true
+local positions_by_key, arrived, has_chains = {}, '', true
 for id, publisher, hash, outcome, code, chain, subjects in
     string.gmatch(lines, '(%S+) (%S+) (%S+) (%S+) (%S+) (%S+)([^\n]*)\n') do
   last = last + 1
@@ -89,7 +89,7 @@ for id, publisher, hash, outcome, code, chain, subjects in
   local rx, key = string.sub(entry, 14, 37), prefix .. 'links:' .. chain
   if rx > arrived then arrived = rx end
   if chain == '-' then has_chains = false end
-  places[key] = (places[key] or '') .. place
+  positions_by_key[key] = (positions_by_key[key] or '') .. place
   if id ~= '-' then redis.call('HSET', prefix .. 'ids:' .. string.sub(id, 1, 3), string.sub(id, 4), position) end
   if publisher ~= '-' then
     redis.call('XADD', prefix .. 'receipts:' .. publisher, 'MAXLEN', '~', '1000', '*', 'hash', hash,
@@ -97,7 +97,7 @@ for id, publisher, hash, outcome, code, chain, subjects in
   end
   for subject in string.gmatch(subjects, '%S+') do
     key = prefix .. 'under:' .. subject
-    if heads[subject] ~= last then places[key] = (places[key] or '') .. place end
+    if heads[subject] ~= last then positions_by_key[key] = (positions_by_key[key] or '') .. place end
     heads[subject] = last
   end
 end
@@ -143,7 +143,7 @@ local indexed = redis.pcall('HMGET', prefix .. 'indexed', 'position', 'clock')
 if has_chains and last >= first and indexed[1] == tostring(first - 1) then
   if arrived < (indexed[2] or '') then arrived = indexed[2] end
   if type(redis.pcall('HSET', prefix .. 'indexed', 'position', last, 'clock', arrived)) == 'number' then
-    for key, packed in pairs(places) do redis.call('APPEND', key, packed) end
+    for key, packed in pairs(positions_by_key) do redis.call('APPEND', key, packed) end
   end
 end
 return {'ok', first, last}

@@ -95,7 +95,7 @@ def write_refused(rx_ms: int, by: str, code: str, facts: Mapping[str, object], j
     )
 
 
-def write_said(
+def write_schema_refusal(
     rx_ms: int, by: str, code: str, facts: Mapping[str, object], said: Mapping[str, object]
 ) -> bytes:
     """Serialise the log entry for an event that failed schema validation: hash, envelope and errors, but no data values."""
@@ -186,3 +186,7 @@ def _check_size(raw: bytes) -> bytes:
     if len(raw) > MAX_ENTRY_BYTES:
         raise ValueError(f"an entry of {len(raw)} bytes, at most {MAX_ENTRY_BYTES}")
     return raw
+
+
+# Former names, which released programs import.
+write_said = write_schema_refusal

@@ -118,7 +118,7 @@ class Names:
 
     @property
     def placed(self) -> str:
-        """The Redis key that records up to which log position the ingestion gateway has indexed events by hash."""
+        """The Redis key that records up to which log position the door has indexed events by hash."""
         return f"{self.prefix}placed"
 
     def places(self, shard: str) -> str:
@@ -163,7 +163,11 @@ class Names:
         return f"{self.prefix}draft:{owner}:{place}"
 
 
-def order(stream_id: str) -> tuple[int, int]:
+def parse_stream_id(stream_id: str) -> tuple[int, int]:
     """Parse a Redis stream id into a tuple that sorts in stream order."""
     ms, _, seq = stream_id.partition("-")
     return int(ms), int(seq)
+
+
+# Former names, which released programs import.
+order = parse_stream_id

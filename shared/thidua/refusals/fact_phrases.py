@@ -16,7 +16,7 @@ Row = tuple[str, str] | tuple[str, str, str]
 GAP: Final = re.compile(r"\{(\w+)\}")
 
 
-class Phrase(StrEnum):
+class PhraseEnum(StrEnum):
     """
     A phrase for the details of a refusal: the fixed text stored in the log, and its translations for display.
 
@@ -47,7 +47,7 @@ class Phrase(StrEnum):
 
 # fmt: off
 @unique
-class Shape(Phrase):
+class Shape(PhraseEnum):
     """Phrases that describe the format a value must have, or the format it actually had."""
 
     # Messages.
@@ -315,3 +315,7 @@ JSON_FAULTS: Final[tuple[Row, ...]] = (
 
 PHRASES: Final = (*(shape.row for shape in Shape), *MEMBERS, *JSON_FAULTS)
 """All phrases of this module; if two match a text, the first is used."""
+
+
+# Former names, which released programs import.
+Phrase = PhraseEnum

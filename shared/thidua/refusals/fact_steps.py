@@ -11,13 +11,13 @@ from __future__ import annotations
 from enum import unique
 from typing import Final
 
-from thidua.refusals.fact_phrases import Phrase
+from thidua.refusals.fact_phrases import PhraseEnum
 from thidua.words.codes import WORDS
 
 
 # fmt: off
 @unique
-class Fact(Phrase):
+class Phrase(PhraseEnum):
     """
     The phrases that the decision rules use to explain why an event was refused.
 
@@ -498,8 +498,8 @@ class Fact(Phrase):
 # fmt: on
 
 
-STEPS: Final = tuple(fact.row for fact in Fact)
-"""Every ``Fact`` phrase as a (text, Vietnamese, English) row."""
+STEPS: Final = tuple(fact.row for fact in Phrase)
+"""Every ``Phrase`` phrase as a (text, Vietnamese, English) row."""
 
 BY_FACT: Final[tuple[tuple[str, str, str] | tuple[str, str, str, str], ...]] = (
     *(("rule", code, word.inside("vi"), word.inside("en")) for code, word in WORDS["rule"].items()),
@@ -524,3 +524,7 @@ BY_FACT: Final[tuple[tuple[str, str, str] | tuple[str, str, str, str], ...]] = (
     ("fault", "counting-board-elected", "chưa bầu ban kiểm phiếu", "no counting board was elected"),
 )  # fmt: skip
 """Translations that apply to one fact only, as rows of fact name, text, Vietnamese and English."""
+
+
+# Former names, which released programs import.
+Fact = Phrase

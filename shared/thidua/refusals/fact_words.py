@@ -1,7 +1,7 @@
 """
 Translation of the details (facts) of a refusal into Vietnamese and readable English.
 
-The decision rules and the ingestion gateway state a fact as an English phrase or a protocol value. Logs and
+The decision rules and the door state a fact as an English phrase or a protocol value. Logs and
 HTTP error responses keep it unchanged. It is translated only for display, using the tables in
 :mod:`thidua.refusals.fact_phrases` (requirements on a message) and :mod:`thidua.refusals.fact_steps` (steps,
 roles and objects of a cycle).
@@ -19,7 +19,7 @@ from functools import cache
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from thidua.refusals.fact_phrases import GAP, PHRASES
-from thidua.refusals.fact_steps import BY_FACT, STEPS, Fact
+from thidua.refusals.fact_steps import BY_FACT, STEPS, Phrase
 from thidua.words.events import EVENT_NAMES, event_name
 from thidua.words.terms import CLUSTER
 
@@ -29,26 +29,24 @@ if TYPE_CHECKING:
     from thidua.words.terms import Terms
 
 
-class Said(NamedTuple):
+class Translation(NamedTuple):
     """One detail (fact) of a refusal, rendered in Vietnamese and in English."""
 
     vi: str
     en: str
 
 
-def said(
+def translate_fact(
     fact: str,
     text: str,
     called: Callable[[str], str] = str,
     terms: Terms = CLUSTER,
     figure: Callable[[str], str] = str,
-) -> Said | None:
+) -> Translation | None:
     """
-    Translate one detail of the reason why an event was refused; return ``None`` if it is not a known phrase.
+    Translate the *text* of the refusal's detail named *fact*; return ``None`` if it is not a known phrase.
 
-    The argument *fact* is the detail's name, and *text* is its value. The callback *called* returns the
-    display form of a name or date inside the phrase, and *figure* that of a quantity. The argument *terms*
-    holds the cluster's terminology.
+    *called* returns the display form of a name or date inside the phrase, and *figure* that of a quantity.
     """
     exact = _translate_exact(fact, text, terms)
     if exact is not None:
@@ -65,14 +63,14 @@ def said(
 
 def expectation(expected: str, given: str) -> str:
     """Return a bilingual "expected …, given …" message for terminal output."""
-    want = said("expected", expected) or Said(expected, expected)
-    have = said("given", given) or Said(given, given)
+    want = translate_fact("expected", expected) or Translation(expected, expected)
+    have = translate_fact("given", given) or Translation(given, given)
     return f"cần {want.vi}, nhận được {have.vi} / expected {want.en}, given {have.en}"
 
 
-def _translate_exact(fact: str, text: str, terms: Terms) -> Said | None:
+def _translate_exact(fact: str, text: str, terms: Terms) -> Translation | None:
     translation = _exact_phrases().get((fact, text)) or _exact_phrases().get(("", text))
-    return translation and Said(terms.say(translation.vi), translation.en)
+    return translation and Translation(terms.say(translation.vi), translation.en)
 
 
 _PLACEHOLDER_PATTERNS: Final = {
@@ -102,10 +100,10 @@ _QUANTITY_PLACEHOLDERS: Final = frozenset({"n", "m", "low", "high", "total", "mi
 _ABOUT_A_CYCLE: Final = frozenset(
     fact.value
     for fact in (
-        Fact.YEAR_OR_NEXT, Fact.YEAR_AND_NEXT, Fact.ORGANISATION_OF, Fact.DOSSIER_PAPERS_OF_YEAR, Fact.REGULATION_OF_YEAR,
-        Fact.END_OF_SCORING, Fact.MID_YEAR_REVIEW, Fact.CLASSES_OF_YEAR, Fact.OFFICE_OF_YEAR, Fact.BOTH_OFFICES,
-        Fact.MOVEMENT_OF_YEAR, Fact.LATER_YEAR_THAN, Fact.HAS_ORGANISATION, Fact.HAS_REGULATION, Fact.PLEDGE_CONTINUES_IN,
-        Fact.DEADLINE_OUTSIDE_YEAR,
+        Phrase.YEAR_OR_NEXT, Phrase.YEAR_AND_NEXT, Phrase.ORGANISATION_OF, Phrase.DOSSIER_PAPERS_OF_YEAR, Phrase.REGULATION_OF_YEAR,
+        Phrase.END_OF_SCORING, Phrase.MID_YEAR_REVIEW, Phrase.CLASSES_OF_YEAR, Phrase.OFFICE_OF_YEAR, Phrase.BOTH_OFFICES,
+        Phrase.MOVEMENT_OF_YEAR, Phrase.LATER_YEAR_THAN, Phrase.HAS_ORGANISATION, Phrase.HAS_REGULATION, Phrase.PLEDGE_CONTINUES_IN,
+        Phrase.DEADLINE_OUTSIDE_YEAR,
     )
 )  # fmt: skip
 """The phrases whose numbers are a cluster's years, which are shown by name."""
@@ -125,7 +123,7 @@ class _PhraseTemplate:
         called: Callable[[str], str],
         terms: Terms,
         figure: Callable[[str], str],
-    ) -> Said | None:
+    ) -> Translation | None:
         match = self.shape.fullmatch(text)
         if match is None:
             return None
@@ -136,13 +134,13 @@ class _PhraseTemplate:
                 inner = (
                     _translate_exact(gap, value, terms)
                     if gap in _WORD_PLACEHOLDERS
-                    else said(fact, value, called, terms, figure)
+                    else translate_fact(fact, value, called, terms, figure)
                 )
                 if inner is None:
                     return None
                 vi[gap], en[gap] = inner
             elif gap in _WORD_OR_NAME_PLACEHOLDERS:
-                vi[gap], en[gap] = _translate_exact(gap, value, terms) or Said(
+                vi[gap], en[gap] = _translate_exact(gap, value, terms) or Translation(
                     called(value), called(value)
                 )
             elif (
@@ -156,7 +154,7 @@ class _PhraseTemplate:
                 vi[gap] = en[gap] = figure(value)
             else:
                 vi[gap] = en[gap] = value if gap in _VERBATIM_PLACEHOLDERS else called(value)
-        return Said(terms.say(self.vi).format_map(vi), self.en.format_map(en))
+        return Translation(terms.say(self.vi).format_map(vi), self.en.format_map(en))
 
 
 def _compile_template(text: str) -> re.Pattern[str]:
@@ -192,7 +190,7 @@ def _templates_by_first_word() -> dict[str, tuple[_PhraseTemplate, ...]]:
 
 
 @cache
-def _exact_phrases() -> dict[tuple[str, str], Said]:
+def _exact_phrases() -> dict[tuple[str, str], Translation]:
     """
     Return a lookup table of the translatable phrases that have no placeholders.
 
@@ -200,15 +198,20 @@ def _exact_phrases() -> dict[tuple[str, str], Said]:
     The name is empty for a phrase that may appear in any detail.
     """
     events = {
-        ("", name.split(".")[2]): Said(name_vi, event_name(name, "en"))
+        ("", name.split(".")[2]): Translation(name_vi, event_name(name, "en"))
         for name, name_vi in EVENT_NAMES.items()
     }
     phrases = {
-        ("", text): Said(vi, en[0] if en else text)
+        ("", text): Translation(vi, en[0] if en else text)
         for text, vi, *en in (*PHRASES, *STEPS)
         if not GAP.search(text)
     }
     fact_specific = {
-        (fact, text): Said(vi, en[0] if en else text) for fact, text, vi, *en in BY_FACT
+        (fact, text): Translation(vi, en[0] if en else text) for fact, text, vi, *en in BY_FACT
     }
     return events | phrases | fact_specific
+
+
+# Former names, which released programs import.
+said = translate_fact
+Said = Translation

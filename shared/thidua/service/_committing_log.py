@@ -20,7 +20,7 @@ from redis.exceptions import RedisError
 
 from thidua.errors import StopError
 from thidua.log import AppendAnswer, Appended, AppendRequest, Behind, Fenced, GateClosed
-from thidua.log.names import order
+from thidua.log.names import parse_stream_id
 from thidua.log.redis_log import Script, _parse_append_reply
 from thidua.service._bucket import BucketUnavailableError
 from thidua.service._commit_point import Batch, CommitPoint, CommitPointError
@@ -103,7 +103,9 @@ class CommittingLog(WholeLog):
             return GateClosed(self.fault or "")
         if isinstance(answer, Appended):
             self._has_turn = False
-        if isinstance(answer, Fenced) and order(answer.have) < order(request.expected_offset):
+        if isinstance(answer, Fenced) and parse_stream_id(answer.have) < parse_stream_id(
+            request.expected_offset
+        ):
             return Fenced(await self.renumber_inbox(request.service, request.new_offset))
         return answer
 

@@ -9,7 +9,7 @@ from thidua.deciding.genesis import BY as GENESIS
 from thidua.deciding.log_index import id_key, judged_by
 from thidua.log import NewEntry, Receipt, read_entry
 from thidua.service.indexing import place_of
-from thidua.signing.jws import believe_jws
+from thidua.signing.jws import read_accepted_jws
 
 if TYPE_CHECKING:
     from thidua.log import Entry
@@ -45,7 +45,7 @@ def _read_envelope(entry: Entry) -> dict[str, Any]:
     if entry.said is not None:
         # The log has no source for an invalid event, but a key id starts with its owner's code.
         return {**entry.said, "source": entry.said["kid"].partition("/")[0]}
-    _, event_hash, payload = believe_jws(entry.jws or b"")
+    _, event_hash, payload = read_accepted_jws(entry.jws or b"")
     return {**json.loads(payload), "hash": event_hash}
 
 

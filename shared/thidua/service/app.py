@@ -21,7 +21,7 @@ from thidua.log.entry_index import EntryIndex
 from thidua.service._background import BackgroundTask
 from thidua.service._committing_log import CommittingLog, open_log
 from thidua.service.garbage_collection import collect_seldom
-from thidua.service.loop import PAGE, Judging, inbox_item
+from thidua.service.loop import PAGE, DecisionLoop, inbox_item
 from thidua.service.metrics import CONTENT_TYPE, DecidingMetrics
 from thidua.service.progress import Telling
 from thidua.service.settings import Settings
@@ -79,7 +79,7 @@ class Deciding:
     A lock ensures that these three sources change the service's state one at a time.
     """
 
-    def __init__(self, judging: Judging[Any]) -> None:
+    def __init__(self, judging: DecisionLoop[Any]) -> None:
         self.judging = judging
         self._lock = asyncio.Lock()
         self._clock = WallClock()
@@ -153,7 +153,7 @@ class Deciding:
 def deciding_app(
     judge: Judge[S],
     settings: ServiceSettings,
-    pages: Callable[[Judging[S]], Iterable[tuple[str, ASGIApp]]] | None = None,
+    pages: Callable[[DecisionLoop[S]], Iterable[tuple[str, ASGIApp]]] | None = None,
 ) -> AsgiFastStream:
     """
     Create the ASGI app of a service that accepts or refuses events. Nothing runs until the app's lifespan starts.
@@ -177,7 +177,7 @@ def deciding_app(
         gauge.set_function(lambda: committing.fault is None)
     signer = settings.signer(service)
     tracing = Tracing.of(settings, service)
-    judging = Judging(
+    judging = DecisionLoop(
         judge,
         event_log,
         signer,
@@ -187,7 +187,7 @@ def deciding_app(
         index=EntryIndex(client, names),
     )
     deciding = Deciding(judging)
-    progress = Telling(event_log, {service: lambda: judging.settled})
+    progress = Telling(event_log, {service: lambda: judging.deadlines_queued_through})
     metrics.tasks.add(
         deciding._timers,
         progress.task,

@@ -14,7 +14,7 @@ def collect_seldom() -> None:
 
     Modules and events create almost no reference cycles. With Python's default threshold of 700 allocations,
     collection took about 10% of the start-up time. It also took 10% of the run time of the deciding and
-    reporting services, and 5% of the ingestion gateway's. Call this before importing a process's modules and
+    reporting services, and 5% of the door's. Call this before importing a process's modules and
     again once it is ready.
     """
     gc.freeze()

@@ -23,22 +23,23 @@ from typing import TYPE_CHECKING, Generic, TypeVar
 
 import structlog
 
+from thidua._former_attributes import former_attributes
 from thidua.clock import to_ms
 from thidua.contracts import SERVICES
 from thidua.contracts.units import ClockCorrected
 from thidua.deciding._sandbox_time import LAST_ARRIVAL_MS
 from thidua.deciding._service_keys import ServiceKeyRevokedError
 from thidua.deciding.batch import (
-    Draft,
-    DraftAnswer,
-    Drafting,
+    BatchDecider,
+    DecidedBatch,
     InboxItem,
     ReadItem,
     Signer,
+    UnloggedResponse,
     read_item,
 )
 from thidua.deciding.judge import state_fault
-from thidua.deciding.log_index import Knowledge, moment
+from thidua.deciding.log_index import ServiceState, datetime_from_ms
 from thidua.errors import GateClosedError, LogShrunkError
 from thidua.log import (
     AppendAnswer,
@@ -54,15 +55,15 @@ from thidua.log import (
     UnloggedAnswer,
 )
 from thidua.log.entry import arrival_of, read_entry
-from thidua.log.names import order
+from thidua.log.names import parse_stream_id
 from thidua.log.redis_log import RedisLog
 from thidua.refusals import problem
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 from thidua.service._arrival_order import ArrivalOrder
 from thidua.service._committing_log import CommittingLog
 from thidua.service.metrics import DecidingMetrics
-from thidua.service.recall import Recall, _retry_if_archive_unreachable
-from thidua.service.tracing import Judged
+from thidua.service.recall import HistoryLoader, _retry_if_archive_unreachable
+from thidua.service.tracing import BatchSpans
 
 if TYPE_CHECKING:
     from thidua.deciding import Judge
@@ -80,13 +81,13 @@ CHUNK_BYTES = 256_000
 """The maximum bytes of events per batch. A secret vote is 45 kB and takes 0.1 s, so other tasks wait 0.5 s at most."""
 
 
-class Judging(Generic[S]):
+@former_attributes(knowledge="state", drafting="decider", settled="deadlines_queued_through")
+class DecisionLoop(Generic[S]):
     """
     The loop in which one service reads queued events, accepts or refuses them, and appends the results to the log.
 
     The attribute ``position`` is how far the service has read the log, and ``offset`` is how far it has
-    consumed its inbox. The attribute ``settled`` is the log position up to which all passed deadlines have
-    been queued for processing.
+    consumed its inbox. ``deadlines_queued_through`` is a log position.
 
     If an *index* is given, only unfinished cycles (cluster years) stay in memory, and others are loaded from
     the log on demand. Otherwise all cycles stay in memory.
@@ -108,23 +109,23 @@ class Judging(Generic[S]):
         self.sandbox = sandbox
         self.metrics = metrics or DecidingMetrics()
         self.tracing = tracing
-        self.knowledge: Knowledge[S] = Knowledge(judge)
-        self.drafting = Drafting(self.knowledge, signer)
-        self._recall = None
+        self.state: ServiceState[S] = ServiceState(judge)
+        self.decider = BatchDecider(self.state, signer)
+        self._history = None
         if index is not None and isinstance(event_log, RedisLog):
-            self._recall = Recall(self.knowledge, event_log, index)
+            self._history = HistoryLoader(self.state, event_log, index)
         self._is_committing = isinstance(event_log, CommittingLog)
         self._order: ArrivalOrder | None = None
         self.offset = "0-0"
-        self._dirty: set[str] = set()
-        self._alarms: dict[str, int] = {}
+        self._subjects_to_check: set[str] = set()
+        self._deadlines: dict[str, int] = {}
         self._woken: dict[str, int] = {}
-        self.settled = 0
+        self.deadlines_queued_through = 0
 
     @property
     def position(self) -> int:
         """The last log position that was read."""
-        return self.knowledge.position
+        return self.state.position
 
     async def start(self) -> None:
         """Load the state from the log (only the open cycles, if there is an index) and fetch the inbox offset."""
@@ -132,12 +133,14 @@ class Judging(Generic[S]):
         # These objects stay in memory; repeated garbage collection would take a quarter of the time.
         gc.disable()
         try:
-            if self._recall is not None:
-                open_subjects = await self._recall.begin()
+            if self._history is not None:
+                open_subjects = await self._history.begin()
                 if open_subjects is None:
-                    self._recall = None
+                    self._history = None
                 else:
-                    self._dirty.update(subject for subject in open_subjects if "/" in subject)
+                    self._subjects_to_check.update(
+                        subject for subject in open_subjects if "/" in subject
+                    )
             if self._is_committing:
                 await self._load_arrival_order()
             await self.catch_up()
@@ -157,28 +160,30 @@ class Judging(Generic[S]):
                 arrivals.take(entry)
         self._order = arrivals
         if self.sandbox:
-            self.drafting._earliest_ms = arrivals.earliest_ms
+            self.decider._earliest_ms = arrivals.earliest_ms
 
     async def ask_offset(self) -> None:
         """Fetch from Redis how far this service's inbox has been consumed, since another replica may have consumed more."""
         stored = await self.log.offset(self.judge.service)
         # The inbox reader waits after the old offset. With a commit point, a lost inbox is renumbered beyond it.
-        is_kept = isinstance(self.log, CommittingLog) and order(stored) < order(self.offset)
+        is_kept = isinstance(self.log, CommittingLog) and parse_stream_id(stored) < parse_stream_id(
+            self.offset
+        )
         self.offset = self.offset if is_kept else stored
 
     async def catch_up(self, until: int | None = None) -> None:
         """Read and apply entries up to position *until*, or to the end of the log by default."""
         while until is None or self.position < until:
-            most = PAGE if until is None else min(PAGE, until - self.position)
-            page = await self.log.read(self.position, most)
+            page_size = PAGE if until is None else min(PAGE, until - self.position)
+            page = await self.log.read(self.position, page_size)
             for entry in page:
                 self.take(entry)
-            if len(page) < most:
+            if len(page) < page_size:
                 return
 
     def take(self, entry: Entry) -> None:
         """Apply the next log entry to the state, whichever service wrote it."""
-        self._mark_subjects_for_timer_check(self.knowledge.take(entry))
+        self._mark_subjects_for_timer_check(self.state.take(entry))
         if self._order is not None:
             self._order.take(entry)
 
@@ -193,8 +198,8 @@ class Judging(Generic[S]):
         and ``LogShrunkError`` if it is shorter than what was already read.
         """
         size = BATCH
-        consumed = order(self.offset)
-        waiting = list(dropwhile(lambda item: order(item.id) <= consumed, items))
+        consumed = parse_stream_id(self.offset)
+        waiting = list(dropwhile(lambda item: parse_stream_id(item.id) <= consumed, items))
         ready: list[ReadItem] = []
         answer: AppendAnswer | None = None
         while waiting:
@@ -216,14 +221,16 @@ class Judging(Generic[S]):
                     size = min(BATCH, size * 2)
                 case Fenced(have=have):
                     self.offset = have
-                    skipped = sum(order(item.id) <= order(have) for item in waiting)
+                    skipped = sum(
+                        parse_stream_id(item.id) <= parse_stream_id(have) for item in waiting
+                    )
                     del waiting[:skipped], ready[:skipped]
                 case Behind() | ChainMoved() | IdUsed():
                     self.metrics.not_appended(answer)
                     size = max(1, len(chunk) // 2)
                     if isinstance(answer, IdUsed):
                         # The id belongs to an event that is older than the ids in memory.
-                        self.knowledge.ids.add(answer.id_key)
+                        self.state.ids.add(answer.id_key)
                 case GateClosed(reason=reason):
                     raise GateClosedError(reason)
                 case Shrunk(tail=tail):
@@ -244,10 +251,10 @@ class Judging(Generic[S]):
     ) -> tuple[list[ReadItem], AppendAnswer]:
         """Decide on the items in *chunk* and try to append the results. Return the decided items and the log's answer."""
         spans = self._create_batch_spans(chunk, traces)
-        chunk, draft = await self._decide(chunk)
-        entry_traces = {} if spans is None else spans.drafted(draft)
+        chunk, batch = await self._decide(chunk)
+        entry_traces = {} if spans is None else spans.drafted(batch)
         while True:
-            request = self._build_append_request(draft, chunk[-1].item.id, entry_traces)
+            request = self._build_append_request(batch, chunk[-1].item.id, entry_traces)
             with self.metrics.append.time():
                 answer = await self._append_batch(request, ready, waiting)
             if not isinstance(answer, Behind) or not await self._skip_unrelated_entries():
@@ -259,11 +266,11 @@ class Judging(Generic[S]):
             self.metrics.answered(
                 [
                     response.code
-                    for response in draft.answers
+                    for response in batch.answers
                     if response.code and response.trial is None
                 ]
             )
-            await self._apply_appended_batch(draft, answer.first)
+            await self._apply_appended_batch(batch, answer.first)
         return chunk, answer
 
     async def _skip_unrelated_entries(self) -> bool:
@@ -272,13 +279,13 @@ class Judging(Generic[S]):
 
         The services share a cycle's subject, so under load most conflicts are with events that the service ignores.
         """
-        position, revision = self.position, self.knowledge.revision
+        position, revision = self.position, self.state.revision
         await self.catch_up()
         # With a commit point, every entry affects the arrival times of the next ones.
-        is_unchanged = not self._is_committing and self.knowledge.revision == revision
+        is_unchanged = not self._is_committing and self.state.revision == revision
         return is_unchanged and self.position > position
 
-    async def _decide(self, chunk: list[ReadItem]) -> tuple[list[ReadItem], Draft[S]]:
+    async def _decide(self, chunk: list[ReadItem]) -> tuple[list[ReadItem], DecidedBatch[S]]:
         """
         Decide on the items in *chunk*, or only on the first if the archive would reject the result. Return them and the result.
 
@@ -290,33 +297,33 @@ class Judging(Generic[S]):
         arrivals = self._order
         if arrivals is not None:
             chunk = [arrivals.not_too_early(read) for read in chunk]
-        if self._recall is not None:
-            await self._recall.look_up(chunk)
+        if self._history is not None:
+            await self._history.look_up(chunk)
         try:
             with self.metrics.judge.time():
-                draft = await self.answered(partial(self.drafting.draft, chunk))
+                batch = await self.with_cycles_loaded(partial(self.decider.decide, chunk))
         except ServiceKeyRevokedError:
             if len(chunk) > 1:
                 return await self._decide(chunk[:1])
             log.error("service_key_revoked", service=self.judge.service)  # noqa: TRY400 - no bug to trace
-            state = Fact.KEY_WITH_STATUS(self.drafting.signer.kid, "revoked")
-            return chunk, self.drafting._turn_away(chunk[0], state_fault(state, Fact.ACTIVE))
-        if arrivals is None or len(chunk) == 1 or arrivals.allows(e.new.raw for e in draft.entries):
-            return chunk, draft
+            state = Phrase.KEY_WITH_STATUS(self.decider.signer.kid, "revoked")
+            return chunk, self.decider._turn_away(chunk[0], state_fault(state, Phrase.ACTIVE))
+        if arrivals is None or len(chunk) == 1 or arrivals.allows(e.new.raw for e in batch.entries):
+            return chunk, batch
         return await self._decide(chunk[:1])
 
     def _goes_back_in_time(self, chunk: Sequence[ReadItem]) -> bool:
         """Return whether an item arrived before an earlier item or entry. Until one does, no subject's order is at risk."""
-        latest = max(self.knowledge.clock_ms, self.knowledge.arrivals.least(self.judge.service))
+        latest = max(self.state.clock_ms, self.state.arrivals.least(self.judge.service))
         times = [latest, *(read.item.rx_ms for read in chunk)]
         return times != sorted(times)
 
     def _create_batch_spans(
         self, chunk: Sequence[ReadItem], traces: Mapping[str, str] | None
-    ) -> Judged | None:
+    ) -> BatchSpans | None:
         if self.tracing is None or not traces:
             return None
-        return Judged(self.tracing, self.judge.service, chunk, traces)
+        return BatchSpans(self.tracing, self.judge.service, chunk, traces)
 
     async def _append_batch(
         self, request: AppendRequest, ready: list[ReadItem], waiting: Sequence[InboxItem]
@@ -332,54 +339,64 @@ class Judging(Generic[S]):
             answer = await appending
         return answer
 
-    async def answered(self, question: Callable[[], T]) -> T:
+    async def with_cycles_loaded(self, question: Callable[[], T]) -> T:
         """
         Call a function that reads the service's state, and return its result.
 
         Any finished cycle (a cluster's year) that the function needs is loaded from the log.
         """
-        return question() if self._recall is None else await self._recall.answered(question)
+        return (
+            question()
+            if self._history is None
+            else await self._history.with_cycles_loaded(question)
+        )
 
     async def wake(self, now_ms: int) -> None:
         """
         Queue a timer wake-up in this service's inbox for every subject for which the service must now generate an event.
 
-        The argument *now_ms* is the current time; a sandbox (a test log) uses its simulated clock instead.
+        A sandbox uses its simulated clock instead of *now_ms*.
         The wake-up for a passed deadline is dated at the deadline. If the subject's latest event arrived
         after the deadline, the wake-up is dated at that arrival.
         """
         if self.sandbox:
             now_ms = self.clock_ms()
-        self._dirty.update(subject for subject, due_ms in self._alarms.items() if due_ms <= now_ms)
+        self._subjects_to_check.update(
+            subject for subject, due_ms in self._deadlines.items() if due_ms <= now_ms
+        )
         # A year's results also depend on earlier years, such as on who chaired the cluster then.
-        earliest = {s.rpartition("/")[0]: s for s in sorted(self._dirty, reverse=True)}
+        earliest = {s.rpartition("/")[0]: s for s in sorted(self._subjects_to_check, reverse=True)}
         if earliest:
-            active = self.knowledge.fold.active()
-            self._dirty.update(s for s in active if s > earliest.get(s.rpartition("/")[0], s))
+            active = self.state.fold.active()
+            self._subjects_to_check.update(
+                s for s in active if s > earliest.get(s.rpartition("/")[0], s)
+            )
         waiting: set[str] = set()
-        for subject in sorted(self._dirty):
-            await self.answered(partial(self._schedule_next_deadline, subject))
-            head = self.knowledge.heads.get(subject, 0)
-            if self._woken.get(subject) != head and await self.answered(
-                partial(self.drafting.owed, subject, now_ms)
+        for subject in sorted(self._subjects_to_check):
+            await self.with_cycles_loaded(partial(self._schedule_next_deadline, subject))
+            head = self.state.heads.get(subject, 0)
+            if self._woken.get(subject) != head and await self.with_cycles_loaded(
+                partial(self.decider.has_due_events, subject, now_ms)
             ):
-                alarm_ms = self._alarms.get(subject)
-                past = alarm_ms if alarm_ms is not None and alarm_ms <= now_ms else 0
+                deadline_ms = self._deadlines.get(subject)
+                past = deadline_ms if deadline_ms is not None and deadline_ms <= now_ms else 0
                 if await self.log.wake(self.judge.service, subject, past, sandbox=self.sandbox):
                     self._woken[subject] = head
                 else:
                     waiting.add(subject)
-        if self._recall is not None:
-            await self._recall.rest(self._dirty - waiting - self._alarms.keys())
-            self._recall.forget()
-        self._dirty = waiting
+        if self._history is not None:
+            await self._history.rest(self._subjects_to_check - waiting - self._deadlines.keys())
+            self._history.forget()
+        self._subjects_to_check = waiting
         if not waiting:
-            self.settled = self.position
+            self.deadlines_queued_through = self.position
 
     def repeat_wake_ups(self) -> None:
         """Make the next call of ``wake`` repeat the wake-ups that have had no effect, because a failover may have lost them."""
-        heads = self.knowledge.heads
-        self._dirty.update(s for s, head in self._woken.items() if head == heads.get(s, 0))
+        heads = self.state.heads
+        self._subjects_to_check.update(
+            s for s, head in self._woken.items() if head == heads.get(s, 0)
+        )
         self._woken.clear()
 
     def clock_ms(self) -> int:
@@ -388,105 +405,112 @@ class Judging(Generic[S]):
 
         This is the latest arrival time in the log, or the time to which an authority has advanced the clock.
         """
-        clock = self.knowledge.clock_ms
+        clock = self.state.clock_ms
         for authority in self._authority_subjects():
-            advanced = self.knowledge.fold.registry(authority).clock
+            advanced = self.state.fold.registry(authority).clock
             if advanced is not None:
                 # The door of an earlier release accepted any time.
                 clock = max(clock, min(to_ms(advanced), LAST_ARRIVAL_MS))
         return clock
 
     def _authority_subjects(self) -> set[str]:
-        return {subject for subject in self.knowledge.heads if "/" not in subject}
+        return {subject for subject in self.state.heads if "/" not in subject}
 
     def _mark_subjects_for_timer_check(self, subjects: Iterable[str]) -> None:
         for subject in subjects:
             if "/" in subject:
-                self._dirty.add(subject)
+                self._subjects_to_check.add(subject)
             else:
-                self._dirty.update(
-                    s for s in self.knowledge.fold.active() if s.startswith(f"{subject}/")
+                self._subjects_to_check.update(
+                    s for s in self.state.fold.active() if s.startswith(f"{subject}/")
                 )
 
     def _schedule_next_deadline(self, subject: str) -> None:
-        due = self.judge.alarm(self.knowledge.fold.view(), subject)
+        due = self.judge.next_deadline(self.state.fold.view(), subject)
         if due is None:
-            self._alarms.pop(subject, None)
+            self._deadlines.pop(subject, None)
         else:
-            self._alarms[subject] = to_ms(due)
+            self._deadlines[subject] = to_ms(due)
 
     def _build_append_request(
-        self, draft: Draft[S], new_offset: str, traces: dict[int, str]
+        self, batch: DecidedBatch[S], new_offset: str, traces: dict[int, str]
     ) -> AppendRequest:
         service = self.judge.service
         chains = {
             f"{service}/{kid}": (
-                self.knowledge.chain(kid).head.text(),
-                f"{self.knowledge.chain(kid).head.seq + len(links)} {links[-1]}",
+                self.state.chain(kid).head.text(),
+                f"{self.state.chain(kid).head.seq + len(links)} {links[-1]}",
             )
-            for kid, links in draft.links.items()
+            for kid, links in batch.links.items()
         }
         return AppendRequest(
             service=service,
             expected_offset=self.offset,
             new_offset=new_offset,
             followed=self.position,
-            heads={subject: self.knowledge.heads.get(subject, 0) for subject in draft.noted},
+            heads={subject: self.state.heads.get(subject, 0) for subject in batch.noted},
             chains=chains,
-            entries=[entry.new for entry in draft.entries],
+            entries=[entry.new for entry in batch.entries],
             answers=[
                 UnloggedAnswer(
                     answer.publisher.rpartition("/")[2],
                     answer.hash,
                     _serialise_unlogged_response(answer),
                 )
-                for answer in draft.answers
+                for answer in batch.answers
             ],
             traces=traces,
-            clock=self._clock_corrections(draft),
-            unused_ids=draft.unused_ids,
+            clock=self._clock_corrections(batch),
+            unused_ids=batch.unused_ids,
         )
 
-    def _clock_corrections(self, draft: Draft[S]) -> dict[str, int]:
+    def _clock_corrections(self, batch: DecidedBatch[S]) -> dict[str, int]:
         """
         Return, for each service, the time from which arrival times continue after the server's clock was corrected.
 
         The result is empty unless the batch contains a clock correction.
         """
         corrections = [
-            e.event for e in draft.entries if e.event and type(e.event.data) is ClockCorrected
+            e.event for e in batch.entries if e.event and type(e.event.data) is ClockCorrected
         ]
         if not corrections:
             return {}
         right_ms, wrong_ms = to_ms(corrections[-1].time), to_ms(corrections[-1].rx)
-        earliest = self.knowledge.arrivals.going_on(right_ms, wrong_ms, SERVICES)
+        earliest = self.state.arrivals.going_on(right_ms, wrong_ms, SERVICES)
         # A service may yet log an entry at the wrong time, as this batch does, and can then go back only to the right one.
         return {service: max(least, right_ms) for service, least in earliest.items()}
 
-    async def _apply_appended_batch(self, draft: Draft[S], first: int) -> None:
+    async def _apply_appended_batch(self, batch: DecidedBatch[S], first: int) -> None:
         """Apply an appended batch to the state, after reading any entries that other services wrote before it."""
-        knowledge = self.knowledge
-        if not draft.entries:
+        state = self.state
+        if not batch.entries:
             return
         if first > self.position + 1:
             await self.catch_up(first - 1)
             if first > self.position + 1:
                 # A failover has taken place since the append. The batch is read back once Redis has it again.
                 raise GateClosedError(f"Redis lacks the entries before position {first}")
-        knowledge.fold.adopt(draft.fold)
+        state.fold.adopt(batch.fold)
         changed: set[str] = set()
-        for position, (new, kid, event_hash, event) in enumerate(draft.entries, first):
+        for position, (new, kid, event_hash, event) in enumerate(batch.entries, first):
             rx_ms = arrival_of(new.raw)
-            knowledge.arrivals.take(self.judge.service, rx_ms)
-            knowledge.link(kid, event_hash, position)
+            state.arrivals.take(self.judge.service, rx_ms)
+            state.extend_chain(kid, event_hash, position)
             if self._order is not None:
                 self._order.take(read_entry(position, new.raw))
             if event is not None:
-                knowledge.note(event, new.subjects, position, new.id_key or "")
-                knowledge.clock_ms = max(knowledge.clock_ms, rx_ms)
+                state.index_event(event, new.subjects, position, new.id_key or "")
+                state.clock_ms = max(state.clock_ms, rx_ms)
                 changed.update(new.subjects)
         self._mark_subjects_for_timer_check(changed)
-        knowledge.position = first + len(draft.entries) - 1
+        state.position = first + len(batch.entries) - 1
+
+    # Former names.
+    answered = with_cycles_loaded
+    if TYPE_CHECKING:
+        knowledge: ServiceState[S]
+        drafting: BatchDecider[S]
+        settled: int
 
 
 def _batch_length(ready: Sequence[ReadItem], size: int) -> int:
@@ -510,7 +534,7 @@ def _parse_inbox_entries_ahead(
     ready += [read_item(item) for item in waiting[len(ready) : count]]
 
 
-def _serialise_unlogged_response(answer: DraftAnswer) -> str:
+def _serialise_unlogged_response(answer: UnloggedResponse) -> str:
     if answer.trial is None and answer.code is not None:
         return json.dumps(problem(answer.code, answer.facts, event=answer.hash), ensure_ascii=False)
     return json.dumps({"code": answer.code or "", "facts": answer.facts, "trial": answer.trial})
@@ -526,4 +550,21 @@ def inbox_item(stream_id: str, fields: dict[bytes, bytes]) -> InboxItem:
     return InboxItem(stream_id, rx_ms, fields.get(b"dry"), dry=True)
 
 
-__all__ = ["BATCH", "CHUNK_BYTES", "PAGE", "Judging", "inbox_item", "moment", "order"]
+__all__ = [
+    "BATCH",
+    "CHUNK_BYTES",
+    "PAGE",
+    "DecisionLoop",
+    "Judging",
+    "datetime_from_ms",
+    "inbox_item",
+    "moment",
+    "order",
+    "parse_stream_id",
+]
+
+
+# Former names, which released programs import.
+moment = datetime_from_ms
+Judging = DecisionLoop
+order = parse_stream_id

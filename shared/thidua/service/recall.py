@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final, Generic, TypeVar
 
 from thidua.contracts.envelope import Envelope, FormError
 from thidua.contracts.units import ClockCorrected
-from thidua.deciding.log_index import Knowledge, Link, id_key
+from thidua.deciding.log_index import Link, ServiceState, id_key
 from thidua.deciding.state import CycleAtRestError
 from thidua.errors import LogTrimmedError, RetryError
 from thidua.service.indexing import PAGE, complete, entries_under, read_all, standing
@@ -55,11 +55,11 @@ def _retry_if_archive_unreachable() -> Iterator[None]:
         raise NotRecalledError(str(error)) from None
 
 
-class Recall(Generic[S]):
+class HistoryLoader(Generic[S]):
     """The loader that reads finished cycles and old events from the log into a service's in-memory state."""
 
-    def __init__(self, knowledge: Knowledge[S], log: RedisLog, index: EntryIndex) -> None:
-        self._knowledge = knowledge
+    def __init__(self, knowledge: ServiceState[S], log: RedisLog, index: EntryIndex) -> None:
+        self._state = knowledge
         self._judge = knowledge.fold.judge
         self._log = log
         self._index = index
@@ -77,8 +77,8 @@ class Recall(Generic[S]):
         if snapshot is None:
             return None
         position, clock_ms, heads, chains = snapshot
-        knowledge = self._knowledge
-        knowledge.begin(position, clock_ms, heads, chains)
+        state = self._state
+        state.begin(position, clock_ms, heads, chains)
         self._forgot_at = position
         finished = await self._index.closed(self._judge_name)
         open_subjects = {
@@ -86,22 +86,22 @@ class Recall(Generic[S]):
         }
         for subject in heads:
             if subject in open_subjects:
-                knowledge.fold.pass_by(subject)
+                state.fold.pass_by(subject)
             else:
-                knowledge.fold.rest(subject, 0)
+                state.fold.rest(subject, 0)
         async for entry in entries_under(
             self._log, self._index, open_subjects, position, heads=heads
         ):
-            knowledge.refold(entry, open_subjects)
+            state.refold(entry, open_subjects)
         return open_subjects
 
-    async def answered(self, question: Callable[[], T]) -> T:
+    async def with_cycles_loaded(self, question: Callable[[], T]) -> T:
         """
         Call a function that reads the service's state, and return its result.
 
         Any finished cycle (a cluster's year) that the function needs is loaded from the log.
         """
-        fold, recalled = self._knowledge.fold, list[str]()
+        fold, recalled = self._state.fold, list[str]()
         try:
             while True:
                 try:
@@ -113,7 +113,7 @@ class Recall(Generic[S]):
         finally:
             # A cycle may have been reopened while it was evicted; it then stays in memory.
             for subject in recalled:
-                if subject in fold.active() and self._judge.over(fold.cycle(subject)):
+                if subject in fold.active() and self._judge.is_finished(fold.cycle(subject)):
                     fold.rest(subject, self._max_cycles_in_memory)
 
     async def look_up(self, items: Sequence[ReadItem]) -> None:
@@ -122,14 +122,14 @@ class Recall(Generic[S]):
 
         Only resent events, dry runs and clock corrections need such data.
         """
-        knowledge = self._knowledge
-        knowledge.recalled.clear()
+        state = self._state
+        state.recalled.clear()
         links, ids = list[tuple[str, int]](), list[str]()
         for item, parsed, read, event in items:
             envelope = read.envelope if isinstance(read, FormError) else read
             if parsed is None or not isinstance(envelope, Envelope):
                 continue
-            chain = knowledge.chains.get(parsed.kid)
+            chain = state.chains.get(parsed.kid)
             if chain is not None and envelope.seq <= chain.before.seq:
                 links.append((parsed.kid, envelope.seq))
             if item.dry:
@@ -141,7 +141,7 @@ class Recall(Generic[S]):
             with _retry_if_archive_unreachable():
                 await self._load_event_hashes_by_sequence(links)
         if ids:
-            knowledge.ids |= await self._log.used(ids)
+            state.ids |= await self._log.used(ids)
 
     async def rest(self, subjects: AbstractSet[str]) -> None:
         """
@@ -149,9 +149,11 @@ class Recall(Generic[S]):
 
         The caller must not pass a cycle that has a pending timer.
         """
-        fold, heads = self._knowledge.fold, self._knowledge.heads
+        fold, heads = self._state.fold, self._state.heads
         active = subjects & set(fold.active())
-        finished = {cycle: heads[cycle] for cycle in active if self._judge.over(fold.cycle(cycle))}
+        finished = {
+            cycle: heads[cycle] for cycle in active if self._judge.is_finished(fold.cycle(cycle))
+        }
         if finished:
             await self._index.close(self._judge_name, finished)
             for subject in finished:
@@ -159,31 +161,31 @@ class Recall(Generic[S]):
 
     def forget(self) -> None:
         """Drop the cached ids and hashes of older events from memory."""
-        if self._knowledge.position - self._forgot_at >= LATEST:
-            self._forgot_at = self._knowledge.position
-            self._knowledge.forget()
+        if self._state.position - self._forgot_at >= LATEST:
+            self._forgot_at = self._state.position
+            self._state.forget()
 
     @property
     def _max_cycles_in_memory(self) -> int:
-        return len(tuple(self._knowledge.fold.active())) + SPARE
+        return len(tuple(self._state.fold.active())) + SPARE
 
     async def _complete_index(self) -> None:
         """Index the whole log. Raise :class:`NotRecalledError` while a failover has left Redis behind this service."""
-        known, indexed = self._knowledge.position, await complete(self._log, self._index)
+        known, indexed = self._state.position, await complete(self._log, self._index)
         if indexed is not None and indexed < known:
             raise NotRecalledError(f"Redis ends at position {indexed}, before {known}")
 
     async def _replay_cycle(self, subject: str) -> None:
         """Rebuild the state of one cycle (a cluster's year) from the log, including entries that are added meanwhile."""
-        heads, folded, until = self._knowledge.heads, Knowledge(self._judge), -1
+        heads, folded, until = self._state.heads, ServiceState(self._judge), -1
         while until != heads[subject]:
-            folded, until = Knowledge(self._judge), heads[subject]
+            folded, until = ServiceState(self._judge), heads[subject]
             await self._complete_index()
             async for entry in entries_under(
                 self._log, self._index, (subject,), until, heads={subject: until}
             ):
                 folded.refold(entry, (subject,))
-        self._knowledge.fold.hold(subject, folded.fold.cycle(subject))
+        self._state.fold.hold(subject, folded.fold.cycle(subject))
 
     async def _load_event_hashes_by_sequence(self, links: Sequence[tuple[str, int]]) -> None:
         """Load the hash and position of the logged events with the given (key id, sequence number) pairs."""
@@ -196,16 +198,23 @@ class Recall(Generic[S]):
         for link, position in zip(links, positions, strict=True):
             summary, jws = entries[position].said, entries[position].jws
             event_hash = str(summary["hash"]) if summary is not None else parse_jws(jws or b"").hash
-            self._knowledge.recalled[link] = Link(event_hash, position)
+            self._state.recalled[link] = Link(event_hash, position)
 
     async def _load_arrival_times(self) -> None:
         """Rebuild all arrival times by reading the whole log. This is needed only for a clock correction, which is rare."""
         if not self._has_arrivals:
-            replayed = Knowledge(self._judge)
-            while replayed.position < self._knowledge.position:
+            replayed = ServiceState(self._judge)
+            while replayed.position < self._state.position:
                 await self._complete_index()
-                remaining = self._knowledge.position - replayed.position
+                remaining = self._state.position - replayed.position
                 for entry in await self._log.read(replayed.position, min(PAGE, remaining)):
                     replayed.take(entry)
                 replayed.forget()
-            self._knowledge.arrivals, self._has_arrivals = replayed.arrivals, True
+            self._state.arrivals, self._has_arrivals = replayed.arrivals, True
+
+    # Former names.
+    answered = with_cycles_loaded
+
+
+# Former names, which released programs import.
+Recall = HistoryLoader

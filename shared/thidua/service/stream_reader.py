@@ -26,7 +26,7 @@ from redis.exceptions import TimeoutError as RedisTimeoutError
 
 from thidua.errors import RetryError, StopError
 from thidua.log._replication import ReplicatedRedis
-from thidua.log.names import order
+from thidua.log.names import parse_stream_id
 from thidua.service._sentinel import SentinelUrl, is_sentinel_url
 from thidua.service._sentinel_client import SentinelBroker, new_sentinel_client
 from thidua.service.logs import in_trace
@@ -173,7 +173,9 @@ class Follower:
         Another replica may process the batch, and this reader may then receive nothing for a long time.
         Recovery is therefore detected from the stream position and not from the next successful batch.
         """
-        if self._last_error is None or order(self._position()) >= order(self._failed_up_to):
+        if self._last_error is None or parse_stream_id(self._position()) >= parse_stream_id(
+            self._failed_up_to
+        ):
             return None
         return self._last_error
 

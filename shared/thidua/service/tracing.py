@@ -1,5 +1,5 @@
 """
-OpenTelemetry tracing of each event from the ingestion gateway to the read models.
+OpenTelemetry tracing of each event from the door to the read models.
 
 The trace context travels outside the event: first in a field of its inbox entry, then in a ring buffer of
 recent log positions. It is never signed, judged, hashed or archived. A span records the event's id, type,
@@ -31,11 +31,11 @@ if TYPE_CHECKING:
     from opentelemetry.sdk.trace.export import SpanExporter
     from opentelemetry.sdk.trace.sampling import Sampler
 
-    from thidua.deciding.batch import Draft, ReadItem
+    from thidua.deciding.batch import DecidedBatch, ReadItem
     from thidua.log import AppendAnswer, EventLog
     from thidua.service.settings import Settings
 
-Facts = dict[str, str | int]
+SpanAttributes = dict[str, str | int]
 """The attributes of a span."""
 SERVICE: Final = "thidua.service"
 CODE: Final = "thidua.refusal_code"
@@ -61,7 +61,7 @@ class Tracing:
     The OpenTelemetry tracer of one process.
 
     *exporter* sends spans in the background, so nothing waits for the collector. *sampler* decides which
-    traces are recorded. Only the ingestion gateway has a sampler; the other services follow its decision.
+    traces are recorded. Only the door has a sampler; the other services follow its decision.
     """
 
     def __init__(
@@ -121,7 +121,7 @@ class Tracing:
         name: str,
         after: Span | str | None,
         at: int,
-        facts: Facts | None = None,
+        facts: SpanAttributes | None = None,
         kind: SpanKind = SpanKind.INTERNAL,
     ) -> Span:
         """
@@ -154,7 +154,7 @@ def traceparent(span: Span) -> str:
     return f"00-{context.trace_id:032x}-{context.span_id:016x}-{context.trace_flags:02x}"
 
 
-def about(event_id: str, kind: str, subject: str, service: str) -> Facts:
+def about(event_id: str, kind: str, subject: str, service: str) -> SpanAttributes:
     """Return the span attributes that identify an event, without its sender or content."""
     return {
         "cloudevents.event_id": event_id,
@@ -164,7 +164,7 @@ def about(event_id: str, kind: str, subject: str, service: str) -> Facts:
     }
 
 
-class Judged:
+class BatchSpans:
     """The tracing spans for one batch of events: for each traced event, one for the decision and one for the append."""
 
     def __init__(
@@ -179,7 +179,7 @@ class Judged:
         self._began = tracing.now()
         self._appending: dict[int, Span] = {}
 
-    def drafted(self, draft: Draft[Any]) -> dict[int, str]:
+    def drafted(self, draft: DecidedBatch[Any]) -> dict[int, str]:
         """
         Record the tracing spans for a batch's decisions and start those for its append.
 
@@ -220,7 +220,7 @@ class Judged:
 
     def _record_judge_span(self, event_hash: str, outcome: str, code: str | None, now: int) -> Span:
         read, parent = self._traced[event_hash]
-        attributes: Facts = {SERVICE: self._service}
+        attributes: SpanAttributes = {SERVICE: self._service}
         envelope = read.read.envelope if isinstance(read.read, FormError) else read.read
         if isinstance(envelope, Envelope):
             attributes = about(envelope.id, envelope.type, envelope.subject, self._service)
@@ -230,7 +230,7 @@ class Judged:
         return span
 
 
-class Followed:
+class ConsumerSpans:
     """
     A recorder of tracing spans for a log consumer, with one span for each traced entry that the consumer processes.
 
@@ -256,12 +256,12 @@ class Followed:
             yield
         now = self._tracing.now()
         for position, trace in traces.items():
-            attributes: Facts = {POSITION: position, BATCH: len(positions)}
+            attributes: SpanAttributes = {POSITION: position, BATCH: len(positions)}
             self._tracing.begin(self._done, trace, began, attributes, SpanKind.CONSUMER).end(now)
 
 
 def traced(
-    spans: Followed | None, batch: Sequence[tuple[int, bytes]]
+    spans: ConsumerSpans | None, batch: Sequence[tuple[int, bytes]]
 ) -> AbstractAsyncContextManager[None]:
     """Return a context manager that traces the processing of *batch*, or does nothing if *spans* is ``None``."""
     return nullcontext() if spans is None else spans.over([position for position, _ in batch])
@@ -271,3 +271,9 @@ def _parent_context(parent: Span | str | None) -> Context:
     if isinstance(parent, Span):
         return set_span_in_context(parent, Context())
     return _PROPAGATOR.extract({"traceparent": parent or ""}, Context())
+
+
+# Former names, which released programs import.
+Facts = SpanAttributes
+Judged = BatchSpans
+Followed = ConsumerSpans

@@ -38,6 +38,7 @@ __all__ = [
     "payload_of",
     "possession_message",
     "possession_proof",
+    "read_accepted_jws",
     "sign",
 ]
 
@@ -140,7 +141,7 @@ def parse_jws(token: bytes | str, typ: str = TYP) -> ParsedJws:
     )
 
 
-def believe_jws(token: bytes) -> tuple[str, str, bytes]:
+def read_accepted_jws(token: bytes) -> tuple[str, str, bytes]:
     """
     Return the key id, event hash and payload of a JWS that :func:`parse_jws` has already accepted.
 
@@ -257,3 +258,7 @@ def _safe_repr(value: object) -> str:
     """Return an untrusted value escaped and truncated for use in an error message."""
     shown = ascii(value)
     return shown if len(shown) <= _MAX_QUOTE else f"{shown[: _MAX_QUOTE - 1]}…"
+
+
+# Former names, which released programs import.
+believe_jws = read_accepted_jws

@@ -10,7 +10,7 @@ from functools import cache, wraps
 from typing import TYPE_CHECKING, Generic, ParamSpec, TypeVar
 
 from thidua.contracts import Event, EventData, upcast
-from thidua.deciding import Judge, Judgement, Own, Recorded
+from thidua.deciding import DerivedEvent, Judge, Judgement, Recorded
 from thidua.deciding.state import Folded
 
 if TYPE_CHECKING:
@@ -132,7 +132,7 @@ class Story(Generic[S]):
         due_subject = subject or self.cycle
         rx = local(at) if isinstance(at, str) else (at or self.events[-1].rx)
         recorded: list[EventData] = []
-        owed: tuple[Own, ...] = ()
+        owed: tuple[DerivedEvent, ...] = ()
         for _ in range(100):
             owed = self.judge.due(self.fold.view(), due_subject, rx)
             if not owed:
@@ -152,7 +152,7 @@ class Story(Generic[S]):
         """Return the data of all recorded events of one type, in order."""
         return [event.data for event in self.events if isinstance(event.data, kind)]
 
-    def _build_derived_event(self, derived: Own, rx: datetime, cause: str) -> Event:
+    def _build_derived_event(self, derived: DerivedEvent, rx: datetime, cause: str) -> Event:
         return self.event(
             rx, f"/services/{self.judge.service}", derived.data, derived.subject, cause
         )._replace(stated=derived.stated)

@@ -55,7 +55,7 @@ async def until(look: Callable[[], Awaitable[T] | T], what: What) -> T:
 
 def judged(door: DoorClient, jws: str, arrival: datetime | None = None) -> Reply:
     """
-    Resend an event until it is accepted or refused, and return the ingestion gateway's reply.
+    Resend an event until it is accepted or refused, and return the door's reply.
 
     Resending an event has no further effect.
     """

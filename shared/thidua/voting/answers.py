@@ -22,7 +22,7 @@ from thidua.voting.proofs import (
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from thidua.voting.group import Chance, Group
+    from thidua.voting.group import Group, RandomSource
     from thidua.voting.questions import Choice, Question
 
 
@@ -97,7 +97,7 @@ class Statements:
 
 
 def make_answer(
-    group: Group, key: int, question: Question, bound: str, choice: Choice, chance: Chance
+    group: Group, key: int, question: Question, bound: str, choice: Choice, chance: RandomSource
 ) -> Answer:
     """
     Encrypt *choice* with the public *key* and prove that it is a valid answer.

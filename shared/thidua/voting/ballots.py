@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
     from thidua.voting.credentials import Credential
     from thidua.voting.election import Election
-    from thidua.voting.group import Chance
+    from thidua.voting.group import RandomSource
     from thidua.voting.questions import Choice, Question
 
 MOST_BYTES: Final = 45_000
@@ -53,7 +53,7 @@ class Ballot:
 
 
 def make_ballot(
-    election: Election, credential: Credential, choices: Sequence[Choice], chance: Chance
+    election: Election, credential: Credential, choices: Sequence[Choice], chance: RandomSource
 ) -> Ballot:
     """
     Encrypt one choice per question, add the validity proofs and sign the vote.
@@ -65,7 +65,7 @@ def make_ballot(
 
 
 def make_answers(
-    election: Election, credential: int, choices: Sequence[Choice], chance: Chance
+    election: Election, credential: int, choices: Sequence[Choice], chance: RandomSource
 ) -> tuple[Answer, ...]:
     """
     Encrypt a vote's answers and add validity proofs that are bound to the voter's public *credential*.
@@ -82,7 +82,7 @@ def make_answers(
 
 
 def sign_ballot(
-    election: Election, credential: Credential, answers: tuple[Answer, ...], chance: Chance
+    election: Election, credential: Credential, answers: tuple[Answer, ...], chance: RandomSource
 ) -> Ballot:
     """
     Sign *answers* with the voter's credential and return the complete encrypted vote.

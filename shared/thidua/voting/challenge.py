@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
     from thidua.voting.credentials import Credential
     from thidua.voting.election import Election
-    from thidua.voting.group import Chance
+    from thidua.voting.group import RandomSource
     from thidua.voting.questions import Choice
 
 SEED_BYTES: Final = 32
@@ -42,7 +42,7 @@ class Prepared:
 
 
 def prepare_ballot(
-    election: Election, credential: Credential, choices: Sequence[Choice], chance: Chance
+    election: Election, credential: Credential, choices: Sequence[Choice], chance: RandomSource
 ) -> Prepared:
     """
     Encrypt a vote in such a way that the voter can later have it audited (challenged) instead of casting it.
@@ -69,7 +69,7 @@ def check_challenge(election: Election, text: str, choices: Sequence[Choice], se
         raise BallotFaultError("ballot/answers", Shape.CHOICES_THAT_WERE_SHOWN, Shape.OTHER_CHOICES)
 
 
-def seeded(seed: bytes) -> Chance:
+def seeded(seed: bytes) -> RandomSource:
     """Return a deterministic random number function based on SHA-256 of *seed* and a counter."""
     counter = 0
 

@@ -12,7 +12,7 @@ from thidua.voting.faults import BallotFaultError
 from thidua.voting.proofs import Proof, knowledge_holds, prove_knowledge
 
 if TYPE_CHECKING:
-    from thidua.voting.group import Chance, Group
+    from thidua.voting.group import Group, RandomSource
 
 BASE58: Final = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz"
 _DIGITS: Final = 14
@@ -29,12 +29,12 @@ class Credential:
     public: int
 
 
-def draw_base58(length: int, chance: Chance) -> str:
+def draw_base58(length: int, chance: RandomSource) -> str:
     """Return a random Base58 string of the given length, such as an election id or a key holder's secret seed."""
     return "".join(BASE58[chance(len(BASE58))] for _ in range(length))
 
 
-def draw_credential(chance: Chance) -> str:
+def draw_credential(chance: RandomSource) -> str:
     """Generate a secret credential in the printable form ``XXX-XXX-XXX-XXX-XXX``, with 82 random bits and a check digit."""
     digits = draw_base58(_DIGITS, chance)
     return _insert_dashes(digits + _check_digit(digits))
@@ -61,7 +61,7 @@ def open_credential(group: Group, uuid: str, text: str) -> Credential:
 
 
 def prove_registration(
-    group: Group, uuid: str, member: str, credential: Credential, chance: Chance
+    group: Group, uuid: str, member: str, credential: Credential, chance: RandomSource
 ) -> Proof:
     """
     Prove that the voter *member* knows the secret of the *credential* that it registers.

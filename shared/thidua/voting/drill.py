@@ -12,7 +12,7 @@ from thidua.voting.proofs import Proof, knowledge_holds, prove_knowledge, read_p
 from thidua.voting.trustees import Trustees
 
 if TYPE_CHECKING:
-    from thidua.voting.group import Chance, Group
+    from thidua.voting.group import Group, RandomSource
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,7 +33,9 @@ class Drill:
         return written({"factor": str(self.factor), "proof": self.proof.document()})
 
 
-def pass_drill(group: Group, uuid: str, trustees: Trustees, secret: int, chance: Chance) -> Drill:
+def pass_drill(
+    group: Group, uuid: str, trustees: Trustees, secret: int, chance: RandomSource
+) -> Drill:
     """Decrypt an election's test value with a key holder's private key, to prove that the key is still available."""
     element = _derive_test_value_to_decrypt(group, uuid, trustees)
     prefix = _proof_prefix(uuid, trustees, group.secret_power(group.g, secret))

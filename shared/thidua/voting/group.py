@@ -14,7 +14,7 @@ from thidua.voting.arithmetic import BEST, Arithmetic, Table
 from thidua.voting.canonical import decimal
 from thidua.voting.faults import BallotFaultError
 
-Chance: TypeAlias = Callable[[int], int]
+RandomSource: TypeAlias = Callable[[int], int]
 """A source of randomness: ``chance(n)`` is uniform in [0, n). Use ``secrets.randbelow`` outside tests."""
 
 _LINEAR_SEARCH_LIMIT: Final = 4096
@@ -131,3 +131,7 @@ def group_named(name: object, path: str) -> Group:
     if name != BELENIOS_2048.name:
         raise BallotFaultError(path, BELENIOS_2048.name, Shape.ANOTHER_GROUP)
     return BELENIOS_2048
+
+
+# Former names, which released programs import.
+Chance = RandomSource

@@ -24,7 +24,7 @@ from thidua.voting.trustees import (
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from thidua.voting.group import Chance, Group
+    from thidua.voting.group import Group, RandomSource
 
 _SEED_LENGTH: Final = 22
 
@@ -63,7 +63,7 @@ class Party:
             self.group.secret_power(self.group.g, coefficient) for coefficient in self.coefficients
         )
 
-    def certificate(self, chance: Chance) -> Signed:
+    def certificate(self, chance: RandomSource) -> Signed:
         """Return the trustee's self-signed certificate, with its two public keys and its position in the group."""
         group = self.group
         keys = (
@@ -73,12 +73,12 @@ class Party:
         shape = (self.size, self.threshold, self.index)
         return self._sign_as_trustee(written(certificate_document(group, keys, *shape)), chance)
 
-    def commitment(self, chance: Chance) -> Signed:
+    def commitment(self, chance: RandomSource) -> Signed:
         """Return the signed commitment to the trustee's polynomial, against which each share can be verified."""
         exponents = [str(coefficient) for coefficient in self.exponents()]
         return self._sign_as_trustee(written({"coefexps": exponents}), chance)
 
-    def approval(self, certificates: Sequence[Signed], chance: Chance) -> Proof:
+    def approval(self, certificates: Sequence[Signed], chance: RandomSource) -> Proof:
         """Sign the *certificates* of all group members, given in member order."""
         return self._sign_as_trustee(
             approval_message(certificates, self.exponents()), chance
@@ -111,17 +111,17 @@ class Party:
                 )
         return sum(shares) % group.q
 
-    def member_key(self, secret_key: int, chance: Chance) -> MemberKey:
+    def member_key(self, secret_key: int, chance: RandomSource) -> MemberKey:
         """Return the trustee's signed public key, with a proof that the trustee knows the matching *secret_key*."""
         key = public_key_of(self.group, secret_key, chance)
         return MemberKey(key, self._sign_as_trustee(str(key.public), chance).signature)
 
-    def _sign_as_trustee(self, message: str, chance: Chance) -> Signed:
+    def _sign_as_trustee(self, message: str, chance: RandomSource) -> Signed:
         signature = sign_message(self.group, self.signing_secret, message, chance)
         return Signed(message, signature)
 
 
-def draw_party(group: Group, size: int, threshold: int, index: int, chance: Chance) -> Party:
+def draw_party(group: Group, size: int, threshold: int, index: int, chance: RandomSource) -> Party:
     """Create a trustee with a random seed and polynomial; raise BallotFaultError for an invalid size, threshold or index."""
     if not (1 <= threshold <= size <= MOST_MEMBERS and 1 <= index <= size):
         raise BallotFaultError(

@@ -10,7 +10,7 @@ from thidua.voting.canonical import items, members
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from thidua.voting.group import Chance, Group
+    from thidua.voting.group import Group, RandomSource
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,7 +43,7 @@ def read_proofs(group: Group, value: object, path: str, count: int) -> tuple[Pro
 
 
 def prove_knowledge(
-    group: Group, prefix: str, bases: Sequence[int], secret: int, chance: Chance
+    group: Group, prefix: str, bases: Sequence[int], secret: int, chance: RandomSource
 ) -> Proof:
     """
     Prove knowledge of the exponent *secret* without revealing it (Belenios specification 4.5, 4.16).
@@ -109,7 +109,7 @@ def prove_one_of(
     key: int,
     prefix: str,
     branches: Sequence[tuple[Opening, int]],
-    chance: Chance,
+    chance: RandomSource,
 ) -> tuple[Proof, ...]:
     """
     Prove that at least one of several ciphertexts contains the number claimed for it, without revealing which one.

@@ -21,7 +21,7 @@ from thidua.refusals.fact_phrases import Shape
 from thidua.voting.faults import BallotFaultError
 
 if TYPE_CHECKING:
-    from thidua.voting.group import Chance, Group
+    from thidua.voting.group import Group, RandomSource
 
 _SHARE_BYTES: Final = 32
 _NONCE: Final = bytes(12)
@@ -42,7 +42,12 @@ class SealedShare:
 
 
 def seal_share(
-    group: Group, uuid: str, route: tuple[int, int], reading_key: int, share: int, chance: Chance
+    group: Group,
+    uuid: str,
+    route: tuple[int, int],
+    reading_key: int,
+    share: int,
+    chance: RandomSource,
 ) -> SealedShare:
     """
     Encrypt a key *share* for the trustee whose public encryption key is *reading_key*.

@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
     from thidua.voting.ballots import Ballot
     from thidua.voting.election import Election
-    from thidua.voting.group import Chance, Group
+    from thidua.voting.group import Group, RandomSource
     from thidua.voting.trustees import Trustees
 
 Result: TypeAlias = tuple[tuple[int, ...], ...]
@@ -129,7 +129,7 @@ def choices_in(text: str) -> tuple[tuple[Ciphertext, ...], ...]:
 
 
 def decrypt_partially(
-    election: Election, tally: EncryptedTally, secret: int, chance: Chance
+    election: Election, tally: EncryptedTally, secret: int, chance: RandomSource
 ) -> PartialDecryption:
     """
     Compute one key holder's contribution to decrypting a tally, using the holder's private key.

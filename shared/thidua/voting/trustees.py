@@ -21,7 +21,7 @@ from thidua.voting.proofs import Proof, knowledge_holds, prove_knowledge, read_p
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from thidua.voting.group import Chance, Group
+    from thidua.voting.group import Group, RandomSource
 
 MOST_MEMBERS: Final = 100
 
@@ -131,7 +131,7 @@ class Trustees:
         return group.product(parts)
 
 
-def public_key_of(group: Group, secret: int, chance: Chance) -> Single:
+def public_key_of(group: Group, secret: int, chance: RandomSource) -> Single:
     """Return the public key for *secret*, with a proof of knowledge of the secret."""
     public = group.secret_power(group.g, secret)
     proof = prove_knowledge(
@@ -158,7 +158,7 @@ def approval_message(certificates: Sequence[Signed], coefficients: Sequence[int]
     )
 
 
-def sign_message(group: Group, secret: int, message: str, chance: Chance) -> Proof:
+def sign_message(group: Group, secret: int, message: str, chance: RandomSource) -> Proof:
     """Sign *message* with a trustee's private signing key."""
     return prove_knowledge(group, _signature_prefix(message), [group.g], secret, chance)
 

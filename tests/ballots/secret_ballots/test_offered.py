@@ -31,7 +31,7 @@ SECRET = (s.ElectionDrafted, s.CredentialRegistered, s.SecretVoteCast, s.Tracker
 
 def words(held: Held, source: str, at: str) -> dict[str, bool]:
     """What is offered of the secret ballot, and whether it is owed."""
-    return {one.data.word(): one.owed for one in offered(held, source, at)}
+    return {one.data.word(): one.is_required for one in offered(held, source, at)}
 
 
 def test_a_member_registers_votes_and_confirms_in_this_order() -> None:
@@ -39,7 +39,11 @@ def test_a_member_registers_votes_and_confirms_in_this_order() -> None:
     assert words(prepared, "/units/LSN", DRAFTED) == {"credential-registered": True}
 
     [vote] = offered(opened, "/units/LSN", VOTED)
-    assert (vote.data.word(), vote.owed, vote.due) == ("secret-vote-cast", True, local(CLOSES))
+    assert (vote.data.word(), vote.is_required, vote.due) == (
+        "secret-vote-cast",
+        True,
+        local(CLOSES),
+    )
 
     opened.all_vote({"LSN": ["LCA"]})
     assert words(opened, "/units/LSN", VOTED) == {

@@ -89,7 +89,7 @@ def test_without_a_vote_the_authority_owes_the_new_year_its_officers() -> None:
         names = {
             one.data.office
             for one in found
-            if isinstance(one.data, b.OfficerCarriedOver) and one.owed
+            if isinstance(one.data, b.OfficerCarriedOver) and one.is_required
         }
         assert names == owed
 

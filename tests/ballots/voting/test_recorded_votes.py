@@ -17,7 +17,7 @@ from tests.ballots.voting.test_ties import equal_in_rank
 from tests.ballots.year_2020 import CHAIR, CYCLE, UNITS, accept, refusal
 from thidua.contracts import ballots as b
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 AT = "2020-11-21 09:30"
 FLAGS = {"LSN": 7, "LCA": 6, "LCH": 5, "SLA": 3}
@@ -45,7 +45,7 @@ def test_a_recorded_count_has_the_outcome_of_the_same_ballot_held_step_by_step()
     expected = conf.voted_on_paper(stepwise, AT, conf.ballot("co-bo", *FLAGS), FLAGS)
     assert conf.outcome(recorded, "co-bo") == expected
     assert conf.proposed(recorded) == ("LSN", "LCA", "LCH")
-    assert recorded.judge.alarm(recorded.fold.view(), CYCLE) is None
+    assert recorded.judge.next_deadline(recorded.fold.view(), CYCLE) is None
 
 
 def test_officers_are_elected_a_year_later_without_nominations():
@@ -58,20 +58,20 @@ def test_officers_are_elected_a_year_later_without_nominations():
 
 def test_hands_need_the_rulebooks_permission_and_paper_its_counting_record():
     hands = counted(method="hands", record=None)
-    assert refusal(without_board(), AT, hands, CHAIR).facts["state"] == Fact.NOT_BY_HANDS("co-bo")
+    assert refusal(without_board(), AT, hands, CHAIR).facts["state"] == Phrase.NOT_BY_HANDS("co-bo")
     uncited = refusal(allowed(), AT, counted(record=None), CHAIR)
-    assert uncited.facts["state"] == Fact.NO_COUNTING_RECORD
+    assert uncited.facts["state"] == Phrase.NO_COUNTING_RECORD
     accept(allowed(), AT, hands, CHAIR)
 
 
 @pytest.mark.parametrize(
     ("data", "rule"),
     [
-        (counted(voters=8), Fact.P1_ATTENDING),
-        (counted(returned=6), Fact.P2_RETURNED),
-        (counted({"LSN": 8}), Fact.P3_MARKS_OF_NOMINEE),
-        (counted(dict.fromkeys(FLAGS, 6)), Fact.P3_MARKS),
-        (counted({"LSN": 5}, method="hands", returned=6, valid=6), Fact.HANDS_ALL_VALID),
+        (counted(voters=8), Phrase.P1_ATTENDING),
+        (counted(returned=6), Phrase.P2_RETURNED),
+        (counted({"LSN": 8}), Phrase.P3_MARKS_OF_NOMINEE),
+        (counted(dict.fromkeys(FLAGS, 6)), Phrase.P3_MARKS),
+        (counted({"LSN": 5}, method="hands", returned=6, valid=6), Phrase.HANDS_ALL_VALID),
     ],
 )
 def test_impossible_figures_are_refused(data, rule):
@@ -80,7 +80,7 @@ def test_impossible_figures_are_refused(data, rule):
 
 def test_a_nominee_cannot_have_its_own_vote_where_the_rulebook_forbids_it():
     story = without_board(rulebook=conf.book(self_vote=False))
-    assert refusal(story, AT, counted({"LSN": 7}), CHAIR).facts["rule"] == Fact.P3_OWN_VOTE
+    assert refusal(story, AT, counted({"LSN": 7}), CHAIR).facts["rule"] == Phrase.P3_OWN_VOTE
     accept(story, AT, counted({"LSN": 6}), CHAIR)
 
 

@@ -26,7 +26,7 @@ sys.exit(1 if b"EICAR-STANDARD" in content else 0)
 
 
 def store_settings(folder: Path) -> dict[str, Any]:
-    """Return gateway settings for an evidence store in *folder*, with a stub scanner that can be made to stall."""
+    """Return door settings for an evidence store in *folder*, with a stub scanner that can be made to stall."""
     stub = folder / "stub.py"
     stub.write_text(STUB, encoding="utf-8")
     key = load_or_create_key(folder / "keys" / "door.pem", Algorithm.EDDSA)
@@ -41,13 +41,13 @@ def store_settings(folder: Path) -> dict[str, Any]:
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
 async def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Return the folder for the gateway's key, stub scanner and evidence store."""
+    """Return the folder for the door's key, stub scanner and evidence store."""
     return tmp_path_factory.mktemp("evidence")
 
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
 async def house(folder: Path) -> AsyncIterator[DoorStack]:
-    """Yield a sandbox in the middle of a year whose gateway accepts evidence files."""
+    """Yield a sandbox in the middle of a year whose door accepts evidence files."""
     judges = ("units", "ballots", "pledges")
     settings = store_settings(folder)
     async with running_stack(

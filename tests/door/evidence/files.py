@@ -1,4 +1,4 @@
-"""Small sample files of each type, including some that the gateway must reject."""
+"""Small sample files of each type, including some that the door must reject."""
 
 from __future__ import annotations
 

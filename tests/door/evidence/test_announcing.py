@@ -170,7 +170,7 @@ async def test_what_the_log_refuses_is_not_said_again_at_every_start(
 
 @asynccontextmanager
 async def door_on_host(house, host, commit_point_url):
-    """Run a gateway that shares the log, the key and the commit point with others, but has its own disk."""
+    """Run a door that shares the log, the key and the commit point with others, but has its own disk."""
     settings = DoorSettings(
         origin=house.founding.origin,
         redis_url=house.server.url,
@@ -194,13 +194,13 @@ async def upload(door, unit, content):
     return url
 
 
-async def test_gateways_on_two_hosts_announce_each_file_once_and_serve_each_others(
+async def test_doors_on_two_hosts_announce_each_file_once_and_serve_each_others(
     house, tmp_path, bucket, bucket_url
 ):
     contents = [pdf(4500 + number, "two hosts") for number in range(4)]
     hashes = [hashlib.sha256(content).hexdigest() for content in contents]
     CommitPoint(bucket, house.founding.origin).set_up()
-    orphan = kept(tmp_path, pdf(4510, "its gateway died"))
+    orphan = kept(tmp_path, pdf(4510, "its door died"))
     dead_host = FolderStore(tmp_path / "evidence")
     shared = BucketStore(bucket.address.subfolder("evidence"))
     copy_upload(*dead_host.usage_records(), dead_host, shared, tmp_path)

@@ -72,6 +72,6 @@ async def test_a_verdict_waits_for_a_full_disk_and_a_recheck_records_only_change
         ]
 
 
-def test_a_request_waits_for_a_stopped_gateway(tmp_path):
+def test_a_request_waits_for_a_stopped_door(tmp_path):
     result = CliRunner().invoke(COMMAND, ["--evidence", str(tmp_path), "--wait", "0"])
     assert (result.exit_code, (tmp_path / "recheck.request").exists()) == (7, True)

@@ -284,7 +284,7 @@ def test_v14_a_merged_unit_that_did_not_answer_is_not_waited_for() -> None:
     answer(story, [code for code in UNITS if code != "HGI"])
     merged(story, "HGI", date(2020, 3, 25))
     midnight = start_of_local_day(date(2020, 3, 25))
-    assert story.judge.alarm(story.fold.view(), year.CYCLE) == midnight
+    assert story.judge.next_deadline(story.fold.view(), year.CYCLE) == midnight
     assert story.due(at="2020-03-24 23:59") == []
 
     (conclusion,) = story.due(at="2020-03-25 00:00")
@@ -294,7 +294,7 @@ def test_v14_a_merged_unit_that_did_not_answer_is_not_waited_for() -> None:
     assert len(conclusion.signed) == 6
     opening = next(e for e in story.events if isinstance(e.data, p.PledgeOpened))
     assert story.events[-1].cause == opening.hash
-    assert story.judge.alarm(story.fold.view(), year.CYCLE) is None
+    assert story.judge.next_deadline(story.fold.view(), year.CYCLE) is None
 
 
 def test_v14_the_last_who_can_answers_for_those_who_are_gone() -> None:
@@ -317,10 +317,10 @@ def test_v14_a_signature_stands_when_its_unit_merges_afterwards() -> None:
 
 def test_while_someone_may_still_answer_no_moment_concludes_the_pledge() -> None:
     story = opened()
-    assert story.judge.alarm(story.fold.view(), year.CYCLE) is None
+    assert story.judge.next_deadline(story.fold.view(), year.CYCLE) is None
     answer(story, UNITS[:-2])
     left(story, UNITS[-1], date(2020, 6, 30))
-    assert story.judge.alarm(story.fold.view(), year.CYCLE) is None
+    assert story.judge.next_deadline(story.fold.view(), year.CYCLE) is None
     assert story.due(at="2020-12-31 08:00") == []
 
 
@@ -336,6 +336,6 @@ def test_a_unit_that_returns_may_still_sign() -> None:
     answer(story, UNITS[:-1])
     left(story, UNITS[-1], date(2020, 3, 22))
     story.given("2020-03-20 10:00", MINISTRY, joined(UNITS[-1], date(2020, 3, 23)))
-    assert story.judge.alarm(story.fold.view(), year.CYCLE) is None
+    assert story.judge.next_deadline(story.fold.view(), year.CYCLE) is None
     accept(story, "2020-03-24 08:00", f"/units/{UNITS[-1]}", signed(UNITS[-1]))
     assert len(conclusions(story)) == 1

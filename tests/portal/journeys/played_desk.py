@@ -60,7 +60,7 @@ class PlayedDesk(OpenDesk):
         ballots = self.door._drafting["ballots"]
         origin = self.founding.origin
         self._voting = dict(
-            build_voting_page_routes(lambda: ballots.knowledge, origin=origin, sandbox=True)
+            build_voting_page_routes(lambda: ballots.state, origin=origin, sandbox=True)
         )
 
     def __exit__(

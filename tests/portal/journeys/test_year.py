@@ -27,7 +27,7 @@ from tests.tools.scenarios.going_by import NAMES, is_it
 from thidua.client.door_client import DoorClient
 from thidua.contracts import CONTRACTS, SERVICES, Event, upcast
 from thidua.deciding.log_index import recorded_event
-from thidua.deciding.offers import said
+from thidua.deciding.offers import hypothetical_event
 from thidua.testing.waiting import wait_until
 
 if TYPE_CHECKING:
@@ -127,7 +127,7 @@ class Year:
         ledger = self.ledger.latest_snapshot()
         source, at = self._source(line), ledger.clock
         data = upcast(CONTRACTS[line.type].data.model_validate_json(json.dumps(line.data)))
-        event = said(source, line.subject, at, data)
+        event = hypothetical_event(source, line.subject, at, data)
         return next(
             (one for one in available_tasks(ledger, source, at) if is_it(one.offer, event)), None
         )

@@ -42,7 +42,7 @@ from thidua.audit.verified_archive import hold
 from thidua.contracts import units as u
 from thidua.deciding.judge_versions import NEWEST
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 from thidua.words._years import YEAR_KINDS
 
 DESK = f"/ban-lam-viec/{AUTHORITY}"
@@ -345,9 +345,9 @@ async def test_a_refusal_names_the_school_year_of_an_office(tmp_path):
     with office.desk._site.state.read_models.open_snapshot() as read:
         formatter = Formatter("vi", read)
         for fact in (
-            Fact.HONOURS("CC", 2026),
-            Fact.HONOUR_RULES("CC", 2026),
-            Fact.IMPORTED_AWARD("CC", 2025),
+            Phrase.HONOURS("CC", 2026),
+            Phrase.HONOUR_RULES("CC", 2026),
+            Phrase.IMPORTED_AWARD("CC", 2025),
         ):
             problem = {"code": Code.ALREADY_DONE, "facts": {"what": fact}}
             assert re.search(

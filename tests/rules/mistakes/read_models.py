@@ -37,7 +37,7 @@ def projected_outcome(log: Together, cycle: str) -> dict[str, Any]:
         engine = open_engine(f"sqlite:///{folder}/read.sqlite3")
         stack.callback(engine.dispose)
         create_bookkeeping_tables(engine)
-        with write_transaction(engine, lasting=False) as connection:
+        with write_transaction(engine, durable=False) as connection:
             rows = BufferedRows(
                 create_generation(connection, "live", plan.version).number, plan.tables
             )

@@ -25,7 +25,7 @@ from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding import Refused
 from thidua.deciding.registry import local_day
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from tests.rules.mistakes.mistakes import Mistake
@@ -37,20 +37,20 @@ REASON: Final = "Nhập nhầm"
 
 _BLOCKERS: Final[dict[str, type[EventData]]] = {
     **{kind.word(): kind for kind in REMEDIES},
-    Fact.SCORING_CLOSED: u.ScoringClosed,
-    Fact.RANKING_OF: u.ScoringClosed,
-    Fact.CROSS_CHECKED: u.CrossCheckRecordedV2,
-    Fact.POINTS_ACCEPTED_BY_TEAM: u.CrossCheckRecordedV2,
-    Fact.SCORE_SHEETS_STAND: u.ScoreSheetSubmittedV2,
-    Fact.ANSWER_TO_PROTEST_OF: u.ProtestResolvedV2,
-    Fact.BALLOT_OPEN: b.BallotOpened,
-    Fact.CONFERENCE_CLOSED: b.ConferenceClosed,
-    Fact.CONFERENCE_ADJOURNED: b.ConferenceAdjourned,
-    Fact.PLEDGE_IS_SENT: p.PledgeSent,
-    Fact.EXAMPLE_ADOPTED_BY: p.ExampleAdopted,
-    Fact.INSPECTION_HAS_RESULT: p.InspectionRecorded,
-    Fact.INSPECTION_HAS_FIX: p.ShortcomingMended,
-    Fact.HAS_MEMBERSHIP: u.MembershipStarted,
+    Phrase.SCORING_CLOSED: u.ScoringClosed,
+    Phrase.RANKING_OF: u.ScoringClosed,
+    Phrase.CROSS_CHECKED: u.CrossCheckRecordedV2,
+    Phrase.POINTS_ACCEPTED_BY_TEAM: u.CrossCheckRecordedV2,
+    Phrase.SCORE_SHEETS_STAND: u.ScoreSheetSubmittedV2,
+    Phrase.ANSWER_TO_PROTEST_OF: u.ProtestResolvedV2,
+    Phrase.BALLOT_OPEN: b.BallotOpened,
+    Phrase.CONFERENCE_CLOSED: b.ConferenceClosed,
+    Phrase.CONFERENCE_ADJOURNED: b.ConferenceAdjourned,
+    Phrase.PLEDGE_IS_SENT: p.PledgeSent,
+    Phrase.EXAMPLE_ADOPTED_BY: p.ExampleAdopted,
+    Phrase.INSPECTION_HAS_RESULT: p.InspectionRecorded,
+    Phrase.INSPECTION_HAS_FIX: p.ShortcomingMended,
+    Phrase.HAS_MEMBERSHIP: u.MembershipStarted,
 }
 """The event type that each ``state`` of a refusal names as the obstacle."""
 _DEADLINES: Final = {

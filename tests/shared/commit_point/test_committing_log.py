@@ -24,7 +24,7 @@ from thidua.service._bucket import BucketUnavailableError
 from thidua.service._commit_point import Batch, CommitPoint, CommitPointError
 from thidua.service._committing_log import CommittingLog
 from thidua.service.indexing import complete, entries_under
-from thidua.service.loop import Judging, inbox_item
+from thidua.service.loop import DecisionLoop, inbox_item
 from thidua.signing import parse_jws
 from thidua.testing.servers import own_redis
 
@@ -245,8 +245,8 @@ async def test_an_arrival_at_the_other_primary_is_raised_to_the_logs_latest(site
 async def test_an_event_that_is_decided_again_after_a_lost_reply_does_not_turn_time_back(
     site, sandbox
 ):
-    site.judging = Judging(
-        site.judging.judge, site.log, site.judging.drafting.signer, sandbox=sandbox
+    site.judging = DecisionLoop(
+        site.judging.judge, site.log, site.judging.decider.signer, sandbox=sandbox
     )
     await site.judging.start()
     first, second = site.desk.signs("LCA"), site.desk.signs("LCA")

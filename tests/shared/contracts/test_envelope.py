@@ -15,7 +15,7 @@ from thidua.contracts.envelope import (
     Envelope,
     EnvelopeError,
     FormError,
-    believe_envelope,
+    read_accepted_envelope,
     read_envelope,
     type_of,
 )
@@ -143,7 +143,7 @@ def test_the_type_that_counts_is_the_envelopes_own_and_not_one_inside_its_data()
 
 def test_what_was_read_once_is_believed_the_same() -> None:
     for path in GOLDEN.glob("thidua.*.json"):
-        assert believe_envelope(path.read_bytes()) == read_envelope(path.read_bytes())
+        assert read_accepted_envelope(path.read_bytes()) == read_envelope(path.read_bytes())
 
 
 @given(member=st.sampled_from([*GOOD, "more"]), value=ANYTHING)

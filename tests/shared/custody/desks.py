@@ -9,7 +9,7 @@ from tests.shared.voting.making import GROUP, Held, found
 from thidua.custody.sealing import Cost
 from thidua.custody.trustee import TrusteeDesk
 from thidua.custody.voter import VoterDesk
-from thidua.voting.group import Chance
+from thidua.voting.group import RandomSource
 from thidua.voting.key_generation import Party
 from thidua.voting.questions import approve
 from thidua.voting.trustees import Pedersen, Trustees
@@ -27,7 +27,7 @@ def draw(count: int) -> bytes:
     return Random(count).randbytes(count)
 
 
-def dying(after: int, seed: int = 1) -> Chance:
+def dying(after: int, seed: int = 1) -> RandomSource:
     """Return a random number function that simulates a crash after *after* calls."""
     left, random = after, Random(seed)
 
@@ -62,7 +62,7 @@ def seated(folder: Path, held: Held) -> TrusteeDesk:
     return desk
 
 
-def together(parties: list[Party], chance: Chance) -> tuple[list[int], Trustees]:
+def together(parties: list[Party], chance: RandomSource) -> tuple[list[int], Trustees]:
     """Run key generation among *parties* and return their secret keys and the trustees record."""
     certificates = [party.certificate(chance) for party in parties]
     exponents = [party.exponents() for party in parties]

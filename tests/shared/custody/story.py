@@ -16,11 +16,11 @@ from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.contracts.base import EventData, Share
 from thidua.contracts.rulebook import Question
-from thidua.custody.election_state import Told, told_of
+from thidua.custody.election_state import ElectionEvents, told_of
 from thidua.custody.key_ceremony import drilled, next_step
 from thidua.custody.recount import check_fixed
 from thidua.custody.trustee import TrusteeDesk
-from thidua.deciding.log_index import own_source
+from thidua.deciding.log_index import service_source
 from thidua.voting.archive import roll_text
 from thidua.voting.ballots import Ballot, make_ballot, read_ballot
 from thidua.voting.canonical import hex_hash
@@ -38,7 +38,7 @@ from thidua.voting.tally import add_up, last_of_each
 SUBJECT = "BVHTTDL/BGPB/2021"
 BALLOT = "co-thi-dua"
 UUID = "1" * 14
-SERVICE = own_source("ballots")
+SERVICE = service_source("ballots")
 UNITS = ("LCA", "HGI", "DBN")
 CHOICES = (((0, 1, 0), (0, 0, 1)), ((0, 1, 0), (1, 0, 0)), ((1, 0, 0), (0, 1, 0)))
 NOW = datetime(2021, 12, 1, tzinfo=UTC)
@@ -95,7 +95,7 @@ class Story:
         return event
 
     @property
-    def told(self) -> Told:
+    def told(self) -> ElectionEvents:
         return told_of(SUBJECT, self.events).named(BALLOT)
 
     def desk(self, owner: int) -> TrusteeDesk:
@@ -194,7 +194,9 @@ def closed() -> Story:
     return story
 
 
-def changed(kind: type[EventData], change: Callable[[Event], Event | None], at: int = 0) -> Told:
+def changed(
+    kind: type[EventData], change: Callable[[Event], Event | None], at: int = 0
+) -> ElectionEvents:
     """Return the ballot's state after changing or omitting the event number *at* of one *kind*."""
     story = closed()
     target = [event for event in story.events if isinstance(event.data, kind)][at]

@@ -21,7 +21,7 @@ from tests.shared.custody.story import (
 from tests.shared.voting.making import GROUP, chance
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
-from thidua.custody.election_state import NoSecretBallotError, Told, told_of
+from thidua.custody.election_state import ElectionEvents, NoSecretBallotError, told_of
 from thidua.custody.key_ceremony import OtherKeysError, next_step
 from thidua.custody.recount import NotYetError, VoidedError, check_fixed, recount
 from thidua.voting.canonical import parse, written
@@ -30,13 +30,13 @@ from thidua.voting.faults import BallotFaultError
 from thidua.voting.tally import add_up, last_of_each, open_tally, read_partial_decryption
 
 
-def fault(told: Told) -> str:
+def fault(told: ElectionEvents) -> str:
     with pytest.raises(BallotFaultError) as caught:
         recount(told, told)
     return caught.value.path
 
 
-def told_with(*more: tuple[str, object]) -> Told:
+def told_with(*more: tuple[str, object]) -> ElectionEvents:
     story = closed()
     longer = Story(story.folder, list(story.events), story.credentials)
     for source, data in more:
@@ -66,7 +66,7 @@ def test_the_clients_generate_keys_confirm_vote_and_open_the_sum_with_every_quor
         open_tally(counted.election, counted.trustees, counted.tally, {3: parts[3], 4: parts[4]})
 
 
-Change = Callable[[], Told]
+Change = Callable[[], ElectionEvents]
 ATTACKS: dict[str, tuple[Change, str]] = {
     "another sum": (
         lambda: changed(s.TallyEncrypted, with_data(tally=_other_sum())),

@@ -20,8 +20,8 @@ from thidua.excel.checking import check
 from thidua.excel.importing import Sent, send_all
 from thidua.excel.rules import (
     EventsFileError,
+    RawEvent,
     RulesMissingError,
-    Told,
     gather,
     parse_events,
     read_events,
@@ -109,7 +109,7 @@ def test_events_are_read_as_objects_jws_log_entries_and_lines() -> None:
     jws = publisher.sign(u.ReportSubmitted.TYPE, CYCLE, data)
     plain = {"type": u.ReportSubmitted.TYPE, "subject": CYCLE, "data": data}
     entry = {"v": 1, "rx": "2020-01-01T00:00:00.000Z", "by": "units/1", "jws": jws}
-    told = Told(**plain)
+    told = RawEvent(**plain)
     assert parse_events(json.dumps(plain)) == parse_events(jws) == [told]
     assert parse_events(json.dumps([plain, jws])) == [told, told]
     lines = "\n".join([json.dumps(plain), jws, json.dumps(entry), '{"setup": {}}'])
@@ -129,7 +129,7 @@ def test_events_are_read_as_objects_jws_log_entries_and_lines() -> None:
 def test_a_file_of_events_may_be_saved_as_windows_saves_text(tmp_path: Path, encoding: str) -> None:
     plain = {"type": u.ReportSubmitted.TYPE, "subject": CYCLE, "data": {"unit": "LCA"}}
     (tmp_path / "a.json").write_text(json.dumps(plain), encoding=encoding)
-    assert read_events(tmp_path / "a.json") == [Told(**plain)]
+    assert read_events(tmp_path / "a.json") == [RawEvent(**plain)]
 
 
 def test_what_was_read_is_said_before_anything_is_sent(tmp_path: Path) -> None:
@@ -148,7 +148,7 @@ def test_a_unit_that_left_the_cluster_is_not_on_the_form() -> None:
     told = parse_events(SCENARIO.read_text(encoding="utf-8"))
     authority = CYCLE.split("/", maxsplit=1)[0]
     ended = {"cluster": "BGPB", "unit": "LCA", "last_day": "2019-12-31", "basis": "QĐ 1"}
-    left = Told(type=u.MembershipEnded.TYPE, subject=authority, data=ended)
+    left = RawEvent(type=u.MembershipEnded.TYPE, subject=authority, data=ended)
     assert "LCA" in [one.code for one in gather("tu-cham", told, CYCLE).units]
     assert "LCA" not in [one.code for one in gather("tu-cham", [*told, left], CYCLE).units]
     assert template(gather("tu-cham", [*told, left], CYCLE))
@@ -160,11 +160,11 @@ class Scripted:
     def __init__(self, *outcomes: str) -> None:
         self.outcomes = list(outcomes)
 
-    def send(self, told: Told) -> Sent:
+    def send(self, told: RawEvent) -> Sent:
         return Sent(self.outcomes.pop(0), told.type, {})
 
 
 def test_sending_stops_at_the_first_event_that_is_not_recorded() -> None:
-    told = Told(type="t", subject="s", data={})
+    told = RawEvent(type="t", subject="s", data={})
     results = send_all([told] * 4, Scripted("recorded", "recorded", "refused", "recorded"))
     assert [one.outcome for one in results] == ["recorded", "recorded", "refused"]

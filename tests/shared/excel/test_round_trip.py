@@ -19,7 +19,7 @@ from thidua.contracts.base import Evidence
 from thidua.excel.checking import check
 from thidua.excel.exporting import NotExpressibleError, exported
 from thidua.excel.forms import FORMS
-from thidua.excel.rules import KINDS, Kind, Told
+from thidua.excel.rules import KINDS, Kind, RawEvent
 
 WORDS = [
     "Đẩy",
@@ -142,8 +142,8 @@ STRATEGIES: dict[Kind, st.SearchStrategy[Any]] = {
 }
 
 
-def told(data: EventData) -> Told:
-    return Told(type=data.TYPE, subject=CYCLE, data=data.model_dump(mode="json"))
+def told(data: EventData) -> RawEvent:
+    return RawEvent(type=data.TYPE, subject=CYCLE, data=data.model_dump(mode="json"))
 
 
 @pytest.mark.parametrize("kind", KINDS)

@@ -14,7 +14,7 @@ from thidua.log.entry import (
     read_entry,
     write_recorded,
     write_refused,
-    write_said,
+    write_schema_refusal,
 )
 
 RX = 1_584_669_600_123
@@ -23,7 +23,7 @@ JWS = b"eyJhbGciOiJFZERTQSJ9.e30.c2ln"
 SAID = {"hash": "h", "kid": "LCA/1", "seq": 1, "prev": "p", "id": "1", "type": "t", "subject": "s"}
 RECORDED = write_recorded(RX, BY, JWS)
 REFUSED = write_refused(RX, BY, "DEADLINE_PASSED", {"deadline": "trước 25/3"}, JWS)
-FORM = write_said(RX, BY, "SCHEMA_INVALID", {"path": "/data/unit"}, SAID)
+FORM = write_schema_refusal(RX, BY, "SCHEMA_INVALID", {"path": "/data/unit"}, SAID)
 
 
 def changed(raw: bytes, **members: object) -> bytes:

@@ -36,7 +36,7 @@ class CommandResult:
 
 @dataclass
 class Desk:
-    """A folder with settings and a key, and a fake door (ingestion gateway) that can be made unavailable."""
+    """A folder with settings and a key, and a fake door that can be made unavailable."""
 
     folder: Path
     run: Callable[..., CommandResult]

@@ -1,4 +1,4 @@
-"""An in-memory fake of the door (ingestion gateway) that enforces chain rules and can inject a fault on any call."""
+"""An in-memory fake of the door that enforces chain rules and can inject a fault on any call."""
 
 from __future__ import annotations
 

@@ -10,7 +10,7 @@ from thidua.voting.archive import ArchiveWriter, roll_text
 from thidua.voting.ballots import Ballot, make_ballot
 from thidua.voting.credentials import Credential, draw_base58, draw_credential, open_credential
 from thidua.voting.election import Election, draft_election
-from thidua.voting.group import BELENIOS_2048, Chance
+from thidua.voting.group import BELENIOS_2048, RandomSource
 from thidua.voting.key_generation import draw_party
 from thidua.voting.questions import approve, at_most, on_each
 from thidua.voting.rule import Rule
@@ -43,11 +43,11 @@ VOTES = (
 )
 
 
-def chance(seed: int = 7) -> Chance:
+def chance(seed: int = 7) -> RandomSource:
     return Random(seed).randrange
 
 
-def generate(size: int, threshold: int, draw: Chance) -> tuple[list[int], Pedersen]:
+def generate(size: int, threshold: int, draw: RandomSource) -> tuple[list[int], Pedersen]:
     """Run a group's whole key generation in one process, and return the secret keys and the group's record."""
     parties = [draw_party(GROUP, size, threshold, at, draw) for at in range(1, size + 1)]
     certificates = [party.certificate(draw) for party in parties]
@@ -66,7 +66,7 @@ def generate(size: int, threshold: int, draw: Chance) -> tuple[list[int], Peders
     )
 
 
-def appoint(shape, draw: Chance) -> tuple[dict[int, int], Trustees]:
+def appoint(shape, draw: RandomSource) -> tuple[dict[int, int], Trustees]:
     """
     Create trustees and return their secrets by trustee number and their record.
 
@@ -96,7 +96,7 @@ class Held:
     texts: list[str]
     credentials: list[Credential]
     writer: ArchiveWriter
-    draw: Chance
+    draw: RandomSource
     ballots: list[Ballot] = field(default_factory=list)
     decryptions: dict[int, PartialDecryption] = field(default_factory=dict)
     tally: EncryptedTally | None = None

@@ -75,7 +75,7 @@ class Dutiful:
     def owed_by(self, source: str) -> Iterator[Offer]:
         """Yield the current required tasks of *source*, except key registrations, whose proofs cannot be made here."""
         for offer in self.offered(source):
-            if offer.owed and not isinstance(offer.data, u.KeyRegistered):
+            if offer.is_required and not isinstance(offer.data, u.KeyRegistered):
                 yield offer
 
     def offered(self, source: str) -> Iterator[Offer]:

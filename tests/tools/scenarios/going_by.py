@@ -12,7 +12,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import service_of, upcast
 from thidua.contracts import units as u
 from thidua.deciding import Recorded
-from thidua.deciding.log_index import moment, open_jws
+from thidua.deciding.log_index import datetime_from_ms, open_jws
 from thidua.deciding.offers import Offer, offers
 from thidua.deciding.state import Folded
 from thidua.log import read_entry
@@ -48,7 +48,7 @@ class Year:
     def user_events(self) -> Iterator[tuple[Entry, Event]]:
         """Yield each entry signed by a user, with its event, before applying it to the states."""
         for entry in self.entries:
-            event = open_jws(parse_jws(entry.jws or b""), moment(entry.rx_ms)).event
+            event = open_jws(parse_jws(entry.jws or b""), datetime_from_ms(entry.rx_ms)).event
             service, _, _ = entry.by.partition("/")
             if service in self.folds and not event.source.startswith("/services/"):
                 yield entry, event
@@ -71,9 +71,9 @@ class Year:
         return [
             offer
             for one in self.folds.values()
-            for subject in (fold.founder, *fold.subjects())
+            for subject in (fold.root_authority, *fold.subjects())
             for offer in offers(one.judge, one.view(), subject, source, at)
-            if offer.owed
+            if offer.is_required
         ]
 
     def accepts(self, event: Event) -> bool:

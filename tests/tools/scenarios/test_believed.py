@@ -12,8 +12,8 @@ from services.tools.scenarios.demo import SEED
 from services.tools.scenarios.sandbox import JUDGES
 from tests.audit.played import played
 from thidua.contracts import CONTRACTS
-from thidua.deciding.evolve import BELIEVED, evolve_frame, evolve_registry
-from thidua.deciding.log_index import Knowledge, recorded_event
+from thidua.deciding.evolve import HANDLED_EVENT_TYPES, evolve_frame, evolve_registry
+from thidua.deciding.log_index import ServiceState, recorded_event
 from thidua.deciding.registry import Frame, Registry
 from thidua.log import read_entry
 
@@ -30,7 +30,7 @@ def test_a_judge_that_reads_only_what_it_believes_knows_the_same_as_one_that_rea
     judge: Judge[Any], scenario: Path, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
     _, log = played(scenario, tmp_path_factory.getbasetemp())
-    short, whole = Knowledge(judge), Knowledge(replace(judge, believes=ALL))
+    short, whole = ServiceState(judge), ServiceState(replace(judge, parsed_event_types=ALL))
     passed_by = 0
     for position, raw in log:
         entry = read_entry(position, raw)
@@ -66,10 +66,10 @@ def test_an_event_of_a_type_that_is_not_believed_leaves_every_state_as_it_is(
     registry, frame = Registry("BVHTTDL"), Frame("BVHTTDL/BGPB/2020")
     for event in events:
         kind = type(event.data)
-        if kind not in BELIEVED:
+        if kind not in HANDLED_EVENT_TYPES:
             assert evolve_registry(registry, event) is registry
             assert evolve_frame(frame, event) is frame
-        if kind not in BELIEVED | judge.believes:
+        if kind not in HANDLED_EVENT_TYPES | judge.parsed_event_types:
             assert all(judge.evolve(state, event) is state for state in states)
         registry = evolve_registry(registry, event)
         frame = evolve_frame(frame, event)

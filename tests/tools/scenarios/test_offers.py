@@ -59,9 +59,9 @@ def test_a_duty_that_is_done_is_owed_no_more(tmp_path_factory: pytest.TempPathFa
 
     for _, event in year.user_events():
         if before is not None:
-            still = [one for one in year.offered(before) if one.owed and is_it(one, before)]
+            still = [one for one in year.offered(before) if one.is_required and is_it(one, before)]
             assert still == [], before
-        owed = any(offer.owed and is_it(offer, event) for offer in year.offered(event))
+        owed = any(offer.is_required and is_it(offer, event) for offer in year.offered(event))
         before = event if owed else None
         done += owed
 

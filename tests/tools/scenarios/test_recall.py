@@ -27,7 +27,7 @@ from thidua.log.entry_index import EntryIndex
 from thidua.log.memory import MemoryLog
 from thidua.service import recall
 from thidua.service.embedded_redis import RedisServer
-from thidua.service.loop import InboxItem, Judging, inbox_item
+from thidua.service.loop import DecisionLoop, InboxItem, inbox_item
 from thidua.service.recall import NotRecalledError
 from thidua.service.stream_reader import new_client
 from thidua.service.whole_log import WholeLog
@@ -57,7 +57,7 @@ class Side:
     log: Any
     founding: Founding
     indexed: bool = False
-    judging: dict[str, Judging[Any]] = field(default_factory=dict)
+    judging: dict[str, DecisionLoop[Any]] = field(default_factory=dict)
 
     async def start(self, *services: str) -> None:
         """Begin these services anew, as after a kill."""
@@ -67,7 +67,7 @@ class Side:
                     judge.service, self.founding.origin, self.founding.services[judge.service]
                 )
                 index = EntryIndex(self.log.client, self.log.names) if self.indexed else None
-                begun = Judging(judge, self.log, signer, sandbox=True, index=index)
+                begun = DecisionLoop(judge, self.log, signer, sandbox=True, index=index)
                 await begun.start()
                 self.judging[judge.service] = begun
 
@@ -164,7 +164,7 @@ class Teller:
         """Go on from what really entered the log."""
         for publisher in self.publishers.values():
             for service, judging in self.whole.judging.items():
-                publisher.heads[service] = judging.knowledge.chain(publisher.kid).head
+                publisher.heads[service] = judging.state.chain(publisher.kid).head
 
     def _noise(self, rx: int) -> Admission:
         """An event from before again: signed anew under its id, as it was, or as a dry run; or one of any time of either story."""
@@ -282,7 +282,7 @@ async def test_a_service_that_reads_closed_years_again_says_what_one_says_that_k
             await part.start(chance.choice(JUDGES).service)
         assert await read.tail() == len(kept.entries)
         # Also a service that only follows what others record.
-        assert max(len(one.knowledge.ids) for one in part.judging.values()) < 2 * recall.LATEST
+        assert max(len(one.state.ids) for one in part.judging.values()) < 2 * recall.LATEST
 
     # An event under a closed year outdates the index's note that it is closed. A service then loads
     # that year at its next start and renews the note, so only the start after that leaves it out.
@@ -292,7 +292,7 @@ async def test_a_service_that_reads_closed_years_again_says_what_one_says_that_k
     # An event for a closed year waits until the archive answers.
     await client.xtrim(read.names.log, minid=f"{len(kept.entries)}-0", approximate=False)
     await part.start()
-    assert all(FIRST not in service.knowledge.fold.active() for service in part.judging.values())
+    assert all(FIRST not in service.state.fold.active() for service in part.judging.values())
     late = teller.say(founding.authority, u.CycleClosed.TYPE, FIRST, {}, to_ms(LATE))
     await whole.take([late])
     tiles.is_away, read._held = True, (-1, [])
@@ -306,8 +306,8 @@ async def test_a_service_that_reads_closed_years_again_says_what_one_says_that_k
     answers = [fields[b"answer"].decode() for _, fields in await client.xrange(read.names.answers)]
     assert answers == [one.answer for one in kept.answers]
     assert len({entry.by for entry in held if entry.is_recorded}) == len(JUDGES) + 1
-    marks = whole.judging["ballots"].knowledge.fold.cycle(FIRST).rechecks.found.values()
+    marks = whole.judging["ballots"].state.fold.cycle(FIRST).rechecks.found.values()
     assert {(one.kind, one.cause) for one in marks if one.cause} == {("award", "reward")}
     for judging in part.judging.values():
-        assert FIRST not in judging.knowledge.fold.active()
-        assert judging.knowledge.chain(founding.root_kid).before.seq
+        assert FIRST not in judging.state.fold.active()
+        assert judging.state.chain(founding.root_kid).before.seq

@@ -14,7 +14,7 @@ from thidua.contracts import SERVICES
 from thidua.contracts import units as u
 from thidua.deciding import Recorded
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 from thidua.signing import Algorithm, SigningKey, possession_proof
 
 if TYPE_CHECKING:
@@ -306,7 +306,7 @@ def test_a_deciding_services_key_is_not_revoked_from_judge_5(service: str, versi
     if (service == "door") or version == 4:
         assert judgement == Recorded()
     else:
-        assert_refused(judgement, Code.STATE_FORBIDS, state=Fact.IRREPLACEABLE_KEY(kid))
+        assert_refused(judgement, Code.STATE_FORBIDS, state=Phrase.IRREPLACEABLE_KEY(kid))
 
 
 def delegate(unit: str = "LCA", **changed: object) -> u.DelegateAppointed:

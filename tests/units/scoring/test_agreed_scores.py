@@ -68,8 +68,8 @@ def test_agreed_scores_need_no_registration_sheet_or_plan_and_include_the_chairs
     story = agreed_year()
     accept(story, AT, DEPUTY, agreed("CBG", "40", "100", "80"))
 
-    assert [offer.owed for offer in offered(story, CHAIR, u.CrossCheckPlanned)] == [False]
-    assert [offer.owed for offer in offered(story, UNIT, u.ScoreSheetSubmitted)] == [False]
+    assert [offer.is_required for offer in offered(story, CHAIR, u.CrossCheckPlanned)] == [False]
+    assert [offer.is_required for offer in offered(story, UNIT, u.ScoreSheetSubmitted)] == [False]
     assert {offer.data.unit for offer in offered(story, CHAIR, s.ScoresAgreed)} == {*year.UNITS} - {
         *UNITS,
         "CBG",
@@ -191,8 +191,8 @@ def test_a_regulation_lets_a_unit_outside_the_cluster_score_without_a_self_asses
     assert_refused(story.when(AT, CHAIR, plan(SLA="LCH", NGOAI="SLA")), Code.NOT_MEMBER)
     accept(story, AT, CHAIR, planned)
 
-    assert [offer.owed for offer in offered(story, outsider, u.CrossCheckRecorded)] == [True]
-    assert not any(offer.owed for offer in offered(story, CHAIR, u.CrossCheckPlanned))
+    assert [offer.is_required for offer in offered(story, outsider, u.CrossCheckRecorded)] == [True]
+    assert not any(offer.is_required for offer in offered(story, CHAIR, u.CrossCheckPlanned))
     assert_refused(story.when(AT, outsider, check("SLA", ("1", 35))), Code.SCORES_INCOMPLETE)
     findings = check("SLA", ("1", 35), ("3", 40, 100), ("4", 5, 10))
     revoked = scenarios.under(4, story.branch())
@@ -209,9 +209,9 @@ def test_a_claim_gives_no_points_and_closing_waits_for_its_answer(given, total):
     accept(story, AT, UNIT, claim(4))
     refused = story.when(AT, CHAIR, u.ScoringClosed())
     assert_refused(refused, Code.STATE_FORBIDS, state="unanswered bonus claim sang-kien of SLA")
-    assert [one.data.adjustment for one in offered(story, CHAIR, u.PointsAdjusted) if one.owed] == [
-        "sang-kien"
-    ]
+    assert [
+        one.data.adjustment for one in offered(story, CHAIR, u.PointsAdjusted) if one.is_required
+    ] == ["sang-kien"]
 
     accept(story, AT, CHAIR, bonus(given))
     correct(story, UNIT, claim(2))

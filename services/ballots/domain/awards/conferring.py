@@ -40,7 +40,7 @@ from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import HASH, TEXT, Offer
 from thidua.deciding.registry import heirs
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import AwardProcessState, Cycle
@@ -153,7 +153,7 @@ def validate_award_refusal(data: b.AwardRefused, context: EventContext) -> Judge
     if proposal in context.decisions.refused:
         return Refused(
             Code.ALREADY_DONE,
-            {"what": Fact.EVENT_OF_TITLE(b.AwardRefused.word(), data.title, data.unit)},
+            {"what": Phrase.EVENT_OF_TITLE(b.AwardRefused.word(), data.title, data.unit)},
         )
     return Recorded()
 
@@ -175,7 +175,7 @@ def validate_award_downgraded_event(data: b.AwardDowngraded, context: EventConte
     if (data.unit, data.to) in context.decisions.awards:
         return Refused(Code.ALREADY_DONE, {"what": f"{data.to} {data.unit}"})
     if lesser.multiple * lesser.factor >= title.multiple * title.factor:
-        return state_fault(data.award, Fact.LESSER_TITLE)
+        return state_fault(data.award, Phrase.LESSER_TITLE)
     kept = tuple(held for held in context.decisions.titles_held_by(data.unit) if held != data.award)
     return (
         check_exclusive_titles(context, data.unit, lesser, kept)
@@ -218,7 +218,7 @@ def check_prerequisites(
         return missing_prerequisites_refusal(unit, title, *missing) if missing else None
     dossier = context.decisions.dossiers.get(unit)
     if dossier is None or dossier.result != "qualified":
-        missing.append(Fact.DOSSIER_APPRAISED_QUALIFIED)
+        missing.append(Phrase.DOSSIER_APPRAISED_QUALIFIED)
     vote, regulation = context.decisions.council.get(award), context.regulation
     agreed = (
         vote is not None
@@ -230,7 +230,7 @@ def check_prerequisites(
     if missing:
         return missing_prerequisites_refusal(unit, title, *missing)
     if vote is not None and decided_on < vote.held_on:
-        facts = {"given": str(decided_on), "expected": Fact.DAY_OR_LATER(vote.held_on)}
+        facts = {"given": str(decided_on), "expected": Phrase.DAY_OR_LATER(vote.held_on)}
         return Refused(Code.DATE_INVALID, facts)
     return None
 
@@ -273,7 +273,7 @@ def check_not_suspended(context: EventContext, unit: str) -> Refused | None:
         or (unit, "not-suspended") in context.eligibility_facts.exceptions
     ):
         return None
-    facts = {"nominee": unit, "rule": "not-suspended", "fact": Fact.SUSPENDED(unit)}
+    facts = {"nominee": unit, "rule": "not-suspended", "fact": Phrase.SUSPENDED(unit)}
     return Refused(Code.NOT_ELIGIBLE, facts)
 
 
@@ -283,7 +283,7 @@ def check_reward_amount(
     """Refuse a reward amount that differs from the regulation's amount for *title* on the decision date."""
     salary, regulation = context.registry.salary(decided_on), context.regulation
     if salary is None or regulation is None:
-        facts = {"what": Fact.BASE_SALARY, "given": str(decided_on)}
+        facts = {"what": Phrase.BASE_SALARY, "given": str(decided_on)}
         return Refused(Code.REFERENCE_UNKNOWN, facts)
     expected = reward_amount(title, salary, regulation.reward_step)
     if amount == expected:
@@ -298,10 +298,10 @@ def _check_award_correction(
     awarded_on = context.decisions.awards.get(award)
     if awarded_on is None:
         return Refused(
-            Code.REFERENCE_UNKNOWN, {"what": Fact.AWARD, "given": f"{award[1]} {award[0]}"}
+            Code.REFERENCE_UNKNOWN, {"what": Phrase.AWARD, "given": f"{award[1]} {award[0]}"}
         )
     if decided_on < awarded_on:
-        facts = {"given": str(decided_on), "expected": Fact.DAY_OR_LATER(awarded_on)}
+        facts = {"given": str(decided_on), "expected": Phrase.DAY_OR_LATER(awarded_on)}
         return Refused(Code.DATE_INVALID, facts)
     return check_past_date(context, decided_on)
 
@@ -446,7 +446,7 @@ def _available_award_actions(context: EventContext, cycle: Cycle) -> Iterator[Of
         )
         until = working_day_deadline(context, "decide_within", voted_on)
         refused = (unit, code) in decisions.refused
-        yield Offer(decided, subject, DECISION_FIELDS, until, owed=not refused)
+        yield Offer(decided, subject, DECISION_FIELDS, until, is_required=not refused)
     for unit, code in sorted(cycle.proposed_unit_titles):
         title = context.titles.get(code)
         if title is not None and (money := current_reward_amount(context, title)) is not None:
@@ -502,7 +502,11 @@ def _available_notification_actions(context: EventContext) -> Iterator[Offer]:
         )
         input_fields = frozenset({"units", "notified_on"})
         yield Offer(
-            notified, context.shared_cycle_state.subject, input_fields, until, owed=bool(waiting)
+            notified,
+            context.shared_cycle_state.subject,
+            input_fields,
+            until,
+            is_required=bool(waiting),
         )
 
 

@@ -22,7 +22,7 @@ from thidua.deciding import Judgement, Recorded, Refused
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import AwardProcessState, Cycle
@@ -106,7 +106,7 @@ def validate_council_vote(data: b.CouncilVoted, context: EventContext) -> Judgem
     if council is None:
         return Refused(
             Code.REFERENCE_UNKNOWN,
-            {"what": Fact.REGULATION, "given": context.shared_cycle_state.year},
+            {"what": Phrase.REGULATION, "given": context.shared_cycle_state.year},
         )
     return (
         _check_vote_counts(data, council) or _check_dossiers_qualified(data, context) or Recorded()
@@ -129,7 +129,7 @@ def _check_vote_counts(data: b.CouncilVoted, council: Council) -> Refused | None
     unknown_units = sorted(set(data.chair_agrees) - set(data.votes))
     if unknown_units:
         return Refused(
-            Code.REFERENCE_UNKNOWN, {"what": Fact.UNIT_IN_COUNCIL_VOTE, "given": unknown_units[0]}
+            Code.REFERENCE_UNKNOWN, {"what": Phrase.UNIT_IN_COUNCIL_VOTE, "given": unknown_units[0]}
         )
     return None
 
@@ -143,7 +143,9 @@ def _check_dossiers_qualified(data: b.CouncilVoted, context: EventContext) -> Re
     for unit in sorted(data.votes):
         dossier = context.decisions.dossiers.get(unit)
         if dossier is None or dossier.result != "qualified":
-            return missing_prerequisites_refusal(unit, data.title, Fact.DOSSIER_APPRAISED_QUALIFIED)
+            return missing_prerequisites_refusal(
+                unit, data.title, Phrase.DOSSIER_APPRAISED_QUALIFIED
+            )
     return None
 
 
@@ -241,7 +243,9 @@ def vote_actions(context: EventContext) -> Iterator[Offer]:
         )
         waiting = {(unit, title) for unit in units} & proposed - decisions.council.keys()
         input_fields = frozenset({"held_on", "present", "votes", "chair_agrees"})
-        yield Offer(voted, context.shared_cycle_state.subject, input_fields, owed=bool(waiting))
+        yield Offer(
+            voted, context.shared_cycle_state.subject, input_fields, is_required=bool(waiting)
+        )
 
 
 QUOTAS: Final = Topic((b.QuotaSet,), decide, evolve, undo, authority_actions=quota_actions)

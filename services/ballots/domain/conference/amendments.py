@@ -13,11 +13,11 @@ from services.ballots.domain.voting.counting import check_count_totals
 from services.ballots.domain.voting.recorded_votes import check_voters, check_voting_method
 from thidua.contracts import Role
 from thidua.contracts import ballots as b
-from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
+from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
 from thidua.deciding._steps import step_key, steps_out_of_order, with_step
 from thidua.deciding.corrections import unknown_item_refusal
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.ballots.domain.event_context import EventContext
@@ -37,12 +37,12 @@ def judge_correction(item: Events, context: EventContext) -> Judgement:
     # Only the record of an opening can name another presiding unit.
     may_differ = event.onbehalfof is not None and isinstance(item, b.ConferenceOpened)
     if event.unit != conference.presiding and not may_differ:
-        facts = {"required": [Fact.PRESIDING], "held": sorted(context.roles)}
+        facts = {"required": [Phrase.PRESIDING], "held": sorted(context.roles)}
         return Refused(Code.ROLE_REQUIRED, facts)
     if isinstance(item, b.VoteRecorded):
         return _judge_count(item, context)
     if conference.resumed:
-        return state_fault(Fact.CONFERENCE_RESUMED, b.ConferenceAdjourned.word())
+        return state_fault(Phrase.CONFERENCE_RESUMED, b.ConferenceAdjourned.word())
     if Role.CHAIR not in context.roles and item.chair_absent is None:
         return Refused(Code.REASON_REQUIRED, {"path": "/data/chair_absent"})
     return _check_moved_acts(context) or Recorded()
@@ -58,10 +58,10 @@ def _judge_count(item: b.VoteRecorded, context: EventContext) -> Judgement:
         if _may_retype(item, recorded, context):
             return _judge_retyped_count(item, context)
         return state_fault(
-            b.VoteRecorded.word(), Fact.UNDONE_BY_THE_AUTHORITY(b.BallotOpened.word())
+            b.VoteRecorded.word(), Phrase.UNDONE_BY_THE_AUTHORITY(b.BallotOpened.word())
         )
     if item.method == "paper" and item.record is None and item.document is None:
-        return state_fault(Fact.NO_COUNTING_RECORD, Fact.COUNTING_RECORD)
+        return state_fault(Phrase.NO_COUNTING_RECORD, Phrase.COUNTING_RECORD)
     return Recorded()
 
 
@@ -88,8 +88,8 @@ def _judge_retyped_count(item: b.VoteRecorded, context: EventContext) -> Judgeme
         return refusal
     figures = retyped_count(item, context)
     if figures is None:
-        return state_fault(Fact.OUTCOME_CHANGED, Fact.ORDINARY_CORRECTION)
-    return Recorded(tuple(Own(data, cycle.frame.subject) for data in figures))
+        return state_fault(Phrase.OUTCOME_CHANGED, Phrase.ORDINARY_CORRECTION)
+    return Recorded(tuple(DerivedEvent(data, cycle.frame.subject) for data in figures))
 
 
 def _check_moved_acts(context: EventContext) -> Refused | None:
@@ -98,7 +98,7 @@ def _check_moved_acts(context: EventContext) -> Refused | None:
     after = with_step(before, context.event)
     for act, earlier in sorted(steps_out_of_order(after) - steps_out_of_order(before)):
         if after[act] != before[act]:
-            expected = Fact.DAY_OF_STEP_OR_LATER(after[earlier].day, earlier[0])
+            expected = Phrase.DAY_OF_STEP_OR_LATER(after[earlier].day, earlier[0])
             return Refused(
                 Code.DATE_INVALID, {"given": str(context.event.day), "expected": expected}
             )

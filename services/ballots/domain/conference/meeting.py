@@ -23,7 +23,7 @@ from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import HASH, TEXT, Offer, free_name
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
@@ -87,17 +87,19 @@ def decide(  # noqa: C901, PLR0911 - one return per rule
     conference = cycle.conferences.get(data.conference)
     if isinstance(data, b.ConferenceConvened):
         if conference is not None:
-            return Refused(Code.ALREADY_DONE, {"what": Fact.CONFERENCE_NAMED(data.conference)})
+            return Refused(Code.ALREADY_DONE, {"what": Phrase.CONFERENCE_NAMED(data.conference)})
         return Recorded()
     if conference is None:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CONFERENCE, "given": data.conference})
+        return Refused(
+            Code.REFERENCE_UNKNOWN, {"what": Phrase.CONFERENCE, "given": data.conference}
+        )
     if isinstance(data, b.ConferenceOpened):
         return _validate_conference_opening(data, context, conference)
     if isinstance(data, b.ConferenceTakenOver):
         return _validate_presiding_unit_change(data, context, conference)
     if context.event.unit != conference.presiding:
         return Refused(
-            Code.ROLE_REQUIRED, {"required": [Fact.PRESIDING], "held": sorted(context.roles)}
+            Code.ROLE_REQUIRED, {"required": [Phrase.PRESIDING], "held": sorted(context.roles)}
         )
     if isinstance(data, b.MinutesIssued):
         return _validate_minutes(data, cycle, conference)
@@ -158,7 +160,7 @@ def _validate_conference_opening(
 ) -> Judgement:
     """Validate the opening of a conference; a deputy must give the reason for the chair's absence."""
     if conference.state in ("open", "closed"):
-        return _wrong_state_refusal(conference, Fact.CONVENED)
+        return _wrong_state_refusal(conference, Phrase.CONVENED)
     if Role.CHAIR not in context.roles and data.chair_absent is None:
         return Refused(Code.REASON_REQUIRED, {"path": "/data/chair_absent"})
     return Recorded()
@@ -175,7 +177,7 @@ def _validate_presiding_unit_change(
     if conference.state not in ("open", "closed"):
         return _wrong_state_refusal(conference, "open")
     if context.event.unit == conference.presiding:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.PRESIDING_UNIT(conference.presiding)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.PRESIDING_UNIT(conference.presiding)})
     if Role.CHAIR not in context.roles and data.chair_absent is None:
         return Refused(Code.REASON_REQUIRED, {"path": "/data/chair_absent"})
     return Recorded()
@@ -185,7 +187,7 @@ def _validate_attendance(data: b.AttendanceRecorded, context: EventContext) -> J
     """Check that every member, and no other unit, is listed exactly once as present, remote or absent."""
     listed = (*data.present, *data.remote, *data.absent)
     if len(set(listed)) != len(listed):
-        return Refused(Code.OVERLAP, {"what": Fact.ATTENDANCE})
+        return Refused(Code.OVERLAP, {"what": Phrase.ATTENDANCE})
     members = context.members
     for unit in listed:
         if refusal := check_membership(context, unit):
@@ -203,13 +205,13 @@ def _validate_counting_board_election(
     size = rulebook.voting.board_size if rulebook is not None else 3
     members = data.members
     if len(members) != size or not size % 2:
-        return _invalid_counting_board_refusal(Fact.ODD_NUMBER(size), str(len(members)))
+        return _invalid_counting_board_refusal(Phrase.ODD_NUMBER(size), str(len(members)))
     if sum(member.head for member in members) != 1:
         return _invalid_counting_board_refusal(
-            Fact.ONE_HEAD, str(sum(member.head for member in members))
+            Phrase.ONE_HEAD, str(sum(member.head for member in members))
         )
     if len({member.member for member in members}) != len(members):
-        return Refused(Code.OVERLAP, {"what": Fact.BOARD_MEMBERS})
+        return Refused(Code.OVERLAP, {"what": Phrase.BOARD_MEMBERS})
     for member in members:
         if refusal := check_membership(context, member.unit):
             return refusal
@@ -217,12 +219,12 @@ def _validate_counting_board_election(
             about in OFFICES and nominee == member.unit
             for about, nominee, _ in context.decisions.nominations
         ):
-            return _invalid_counting_board_refusal(Fact.NO_NOMINEE_ON_THE_BOARD, member.unit)
+            return _invalid_counting_board_refusal(Phrase.NO_NOMINEE_ON_THE_BOARD, member.unit)
     if any(
         ballot.conference == conference.name and ballot.is_in_progress
         for ballot in cycle.ballots.values()
     ):
-        return state_fault(Fact.BALLOT_OPEN, b.BallotClosed.word())
+        return state_fault(Phrase.BALLOT_OPEN, b.BallotClosed.word())
     return Recorded()
 
 
@@ -241,7 +243,7 @@ def _validate_minutes(data: b.MinutesIssued, cycle: Cycle, conference: Conferenc
     if stated == actual:
         return Recorded()
     missing = sorted(
-        Fact.PROPOSED_BELOW(title, unit, other) for title, unit, other in actual ^ stated
+        Phrase.PROPOSED_BELOW(title, unit, other) for title, unit, other in actual ^ stated
     )
     return Refused(Code.MINUTES_INCOMPLETE, {"missing": missing})
 
@@ -249,12 +251,12 @@ def _validate_minutes(data: b.MinutesIssued, cycle: Cycle, conference: Conferenc
 def _check_no_running_ballot(cycle: Cycle, conference: Conference) -> Refused | None:
     for ballot in cycle.ballots.values():
         if ballot.conference == conference.name and ballot.is_in_progress:
-            return state_fault(Fact.BALLOT_NAMED_OPEN(ballot.name), b.BallotClosed.word())
+            return state_fault(Phrase.BALLOT_NAMED_OPEN(ballot.name), b.BallotClosed.word())
     return None
 
 
 def _wrong_state_refusal(conference: Conference, needed: str) -> Refused:
-    return state_fault(Fact[f"CONFERENCE_{conference.state.upper()}"], needed)
+    return state_fault(Phrase[f"CONFERENCE_{conference.state.upper()}"], needed)
 
 
 def _invalid_counting_board_refusal(expected: str, given: str) -> Refused:
@@ -330,7 +332,7 @@ def check_change(item: Events, context: EventContext) -> Refused | None:
 def check_withdrawable(item: Events, context: EventContext) -> Refused | None:
     conference = context.cycle.conferences[item.conference]
     if isinstance(item, b.ConferenceOpened) and conference.resumed:
-        return state_fault(Fact.CONFERENCE_RESUMED, b.ConferenceAdjourned.word())
+        return state_fault(Phrase.CONFERENCE_RESUMED, b.ConferenceAdjourned.word())
     blocking = _find_dependent_conference_event(item, conference, context.cycle)
     if blocking is s.ElectionDrafted:
         return state_fault(s.ElectionDrafted.word(), b.BallotVoided.word())
@@ -394,8 +396,10 @@ def chair_actions(context: EventContext) -> Iterator[Offer]:
     convened = b.ConferenceConvened(
         conference=free_name("hoi-nghi", cycle.conferences), starts=context.event.rx, place=TEXT
     )
-    owed = ranking is not None and not cycle.conferences
-    yield Offer(convened, subject, frozenset({"starts", "place", "agenda"}), until, owed=owed)
+    is_required = ranking is not None and not cycle.conferences
+    yield Offer(
+        convened, subject, frozenset({"starts", "place", "agenda"}), until, is_required=is_required
+    )
     for conference in cycle.conferences.values():
         yield from _available_open_or_take_over_actions(conference, context)
         if context.event.unit == conference.presiding:
@@ -427,7 +431,7 @@ def _available_open_or_take_over_actions(
     absent, input_fields = (None, ()) if is_chair else (TEXT, ("chair_absent",))
     name, subject = conference.name, context.shared_cycle_state.subject
     opened = b.ConferenceOpened(conference=name, chair_absent=absent)
-    yield Offer(opened, subject, frozenset(input_fields), conference.starts, owed=is_chair)
+    yield Offer(opened, subject, frozenset(input_fields), conference.starts, is_required=is_chair)
     takeover = b.ConferenceTakenOver(conference=name, chair_absent=absent)
     yield Offer(takeover, subject, frozenset(input_fields))
 
@@ -442,10 +446,10 @@ def _available_agenda_actions(conference: Conference, context: EventContext) -> 
     members = context.members
     attending = b.AttendanceRecorded(conference=name, present=members)
     lists = frozenset({"present", "remote", "absent"})
-    yield Offer(attending, subject, lists, owed=not conference.attending)
+    yield Offer(attending, subject, lists, is_required=not conference.attending)
     if ranking is not None and conference.accepted != ranking.version:
         accepted = b.ScoresAccepted(conference=name, ranking=ranking.version)
-        yield Offer(accepted, subject, owed=True)
+        yield Offer(accepted, subject, is_required=True)
     yield from _available_counting_board_actions(conference, context, members)
     adjourned = b.ConferenceAdjourned(conference=name, reason=TEXT)
     yield Offer(adjourned, subject, frozenset({"reason", "resumes"}))
@@ -478,9 +482,9 @@ def _available_minutes_and_closing_actions(
         for ballot in cycle.ballots.values()
     )
     minutes = b.MinutesIssued(conference=name, document=HASH, divergences=ranking_divergences)
-    yield Offer(minutes, subject, frozenset({"document"}), owed=decided and not minuted)
+    yield Offer(minutes, subject, frozenset({"document"}), is_required=decided and not minuted)
     # The minutes may be issued before or after the conference closes.
-    yield Offer(b.ConferenceClosed(conference=name), subject, owed=decided)
+    yield Offer(b.ConferenceClosed(conference=name), subject, is_required=decided)
 
 
 def _available_counting_board_actions(

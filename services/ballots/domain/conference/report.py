@@ -23,7 +23,7 @@ from thidua.deciding.deadlines import missed_deadline_refusal
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import HASH, Offer
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
@@ -66,19 +66,19 @@ def validate_ranking_approved_event(
         conference = cycle.conferences.get(data.conference)
         if conference is None:
             return Refused(
-                Code.REFERENCE_UNKNOWN, {"what": Fact.CONFERENCE, "given": data.conference}
+                Code.REFERENCE_UNKNOWN, {"what": Phrase.CONFERENCE, "given": data.conference}
             )
         if context.event.unit != conference.presiding:
             return Refused(
-                Code.ROLE_REQUIRED, {"required": [Fact.PRESIDING], "held": sorted(context.roles)}
+                Code.ROLE_REQUIRED, {"required": [Phrase.PRESIDING], "held": sorted(context.roles)}
             )
     elif not {Role.CHAIR, Role.DEPUTY} & context.roles:
         return Refused(
             Code.ROLE_REQUIRED,
-            {"required": [Fact.CHAIR, Fact.DEPUTY], "held": sorted(context.roles)},
+            {"required": [Phrase.CHAIR, Phrase.DEPUTY], "held": sorted(context.roles)},
         )
     if cycle.approved == data.ranking:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.RANKING_VERSION(data.ranking)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.RANKING_VERSION(data.ranking)})
     return check_current_ranking(data.ranking, cycle) or Recorded()
 
 
@@ -94,20 +94,20 @@ def validate_cluster_report_submitted_event(
         return refusal
     current = context.eligibility_facts.ranking_version
     if current is None or context.cycle.approved is None:
-        open_ranking = Fact.RANKING_VERSION_NOT_APPROVED
-        state = Fact.RANKING_NOT_APPROVED if current is None else open_ranking(current)
+        open_ranking = Phrase.RANKING_VERSION_NOT_APPROVED
+        state = Phrase.RANKING_NOT_APPROVED if current is None else open_ranking(current)
         return state_fault(state, b.RankingApproved.word())
     if data.ranking != current:
         facts = {"given": data.ranking, "expected": current}
         return Refused(Code.RANKING_OUTDATED, facts)
     if context.cycle.approved != current:
         return state_fault(
-            Fact.RANKING_VERSION_APPROVED(context.cycle.approved),
-            Fact.RANKING_VERSION_APPROVED(current),
+            Phrase.RANKING_VERSION_APPROVED(context.cycle.approved),
+            Phrase.RANKING_VERSION_APPROVED(current),
         )
     reported = context.cycle.reported
     if reported == data.ranking:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.CLUSTER_REPORT_OF_RANKING(current)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.CLUSTER_REPORT_OF_RANKING(current)})
     if reported is not None or context.event.correction is not None:
         return Recorded()
     return missed_deadline_refusal(context.regulation, "cluster_report", context.day) or Recorded()
@@ -145,11 +145,11 @@ def chair_actions(context: EventContext) -> Iterator[Offer]:
     approved = b.RankingApproved(
         conference=conference_presided_by_unit(context), ranking=ranking.version
     )
-    yield Offer(approved, subject, frozenset(), until, owed=True)
+    yield Offer(approved, subject, frozenset(), until, is_required=True)
     reported = b.ClusterReportSubmitted(ranking=ranking.version, document=HASH)
     # A new ranking need not change what the report states.
-    is_owed = context.cycle.reported is None
-    yield Offer(reported, subject, frozenset({"document"}), until, owed=is_owed)
+    is_required = context.cycle.reported is None
+    yield Offer(reported, subject, frozenset({"document"}), until, is_required=is_required)
 
 
 TOPIC: Final = Topic(

@@ -21,7 +21,7 @@ from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.rulebook import Rule
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.frozen import omit, replace
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 ELIGIBILITY_EVENT_TYPES: Final[frozenset[type[EventData]]] = frozenset(
     {
@@ -45,7 +45,7 @@ VERSION_4: Final = 4
 """The judge version that introduced remedies, members of the year and repeated ballots on a title."""
 OFFICES: Final = get_args(b.Office)
 """The elected offices; every other ballot is about a title."""
-NOT_RANKED: Final = Fact.NOT_RANKED
+NOT_RANKED: Final = Phrase.NOT_RANKED
 """The finding reported for a unit that is missing from the ranking."""
 
 

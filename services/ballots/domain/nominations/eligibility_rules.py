@@ -24,9 +24,9 @@ from thidua.contracts import EventData, taken_by
 from thidua.contracts import ballots as b
 from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Requirements, Rule
-from thidua.deciding import Own, View
+from thidua.deciding import DerivedEvent, View
+from thidua.deciding.derived_events import fits_an_entry
 from thidua.deciding.frozen import replace
-from thidua.deciding.own_events import fits_an_entry
 from thidua.deciding.registry import (
     Frame,
     Registry,
@@ -35,7 +35,7 @@ from thidua.deciding.registry import (
     members_since,
     regulation_in_force,
 )
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.ballots.domain.event_context import EventContext
@@ -52,7 +52,7 @@ _MAX_FINDINGS_BYTES: Final = 40_000
 _FindingsByUnit = Mapping[str, tuple[b.Finding, ...]]
 
 
-def pending_eligibility_events(view: View[Cycle], subject: str) -> tuple[Own, ...]:
+def pending_eligibility_events(view: View[Cycle], subject: str) -> tuple[DerivedEvent, ...]:
     """
     Return the events that record a new eligibility result for a cycle, if one must be recorded now.
 
@@ -77,7 +77,7 @@ def pending_eligibility_events(view: View[Cycle], subject: str) -> tuple[Own, ..
     )
     if not due_events:
         considered.verified_inputs[:] = inputs
-    return tuple(Own(data, subject, considered.last_change_hash) for data in due_events)
+    return tuple(DerivedEvent(data, subject, considered.last_change_hash) for data in due_events)
 
 
 def is_eligible_by_facts(context: EventContext, unit: str) -> bool:
@@ -266,7 +266,7 @@ def _apply_granted_exemption(
 def _evaluate_registration_rule(considered: EligibilityFacts, unit: str, version: int) -> b.Finding:
     registered = considered.registered.get(unit)
     if registered is None:
-        return _build_failed_finding("registration", Fact.NOT_REGISTERED)
+        return _build_failed_finding("registration", Phrase.NOT_REGISTERED)
     return _build_passed_finding(
         "registration", f"đăng ký ngày {_format_date(registered.dated(version))}", registered.event
     )
@@ -275,12 +275,12 @@ def _evaluate_registration_rule(considered: EligibilityFacts, unit: str, version
 def _evaluate_pledge_rule(considered: EligibilityFacts, unit: str, version: int) -> b.Finding:
     signature, pledge = considered.signatures.get(unit), considered.pledge
     if pledge is not None and unit in pledge.declined:
-        return _build_failed_finding("pledge", Fact.DECLINED_PLEDGE, pledge.event)
+        return _build_failed_finding("pledge", Phrase.DECLINED_PLEDGE, pledge.event)
     if signature is None:
-        return _build_failed_finding("pledge", Fact.PLEDGE_NOT_SIGNED)
+        return _build_failed_finding("pledge", Phrase.PLEDGE_NOT_SIGNED)
     # Under judge version 1, one member that did not answer the pledge made all its signers ineligible.
     if version == 1 and (pledge is None or unit not in pledge.signed):
-        return _build_failed_finding("pledge", Fact.PLEDGE_STILL_OPEN, signature.event)
+        return _build_failed_finding("pledge", Phrase.PLEDGE_STILL_OPEN, signature.event)
     if signature.reason:
         return _build_passed_finding(
             "pledge", f"đã ký giao ước {signature.reason}", signature.event
@@ -303,7 +303,9 @@ def _evaluate_suspension_rule(
     suspended, lifted = considered.suspended.get(unit), considered.lifted.get(unit)
     if suspended is not None and strict:
         return _build_failed_finding(
-            "not-suspended", Fact.SUSPENDED_FOR(_truncate_reason(suspended.reason)), suspended.event
+            "not-suspended",
+            Phrase.SUSPENDED_FOR(_truncate_reason(suspended.reason)),
+            suspended.event,
         )
     if suspended is not None:
         fact = f"tạm dừng nhưng vẫn được xét theo quy chế: {_truncate_reason(suspended.reason)}"
@@ -322,7 +324,7 @@ def _evaluate_minimum_score_rule(
     if ranking is None or unit not in ranking.totals:
         return _build_failed_finding("minimum-total", NOT_RANKED)
     total = ranking.totals[unit]
-    fact = Fact.TOTAL_BELOW_MINIMUM(_format_decimal(total), _format_decimal(minimum))
+    fact = Phrase.TOTAL_BELOW_MINIMUM(_format_decimal(total), _format_decimal(minimum))
     return b.Finding(rule="minimum-total", holds=total >= minimum, fact=fact, event=ranking.event)
 
 
@@ -337,7 +339,7 @@ def _evaluate_minimum_age_rule(
     whole_months = (
         (last.year - since.year) * 12 + last.month + 1 - since.month - (1 if since.day > 1 else 0)
     )
-    fact = Fact.TOO_FEW_MONTHS(max(whole_months, 0), minimum)
+    fact = Phrase.TOO_FEW_MONTHS(max(whole_months, 0), minimum)
     return b.Finding(rule="minimum-months", holds=whole_months >= minimum, fact=fact)
 
 

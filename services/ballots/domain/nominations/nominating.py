@@ -26,7 +26,7 @@ from thidua.deciding import Judgement, Recorded, Refused
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
@@ -63,7 +63,7 @@ def validate_nomination_submitted_event(
         return refusal
     if nomination_key(data, context.shared_cycle_state.year) in context.decisions.nominations:
         return Refused(
-            Code.ALREADY_DONE, {"what": Fact.NOMINATION_FOR_OFFICE(data.about, data.nominee)}
+            Code.ALREADY_DONE, {"what": Phrase.NOMINATION_FOR_OFFICE(data.about, data.nominee)}
         )
     refusal = (
         _check_office_nomination(data, context)
@@ -91,7 +91,7 @@ def validate_national_title_proposal(
     if refusal := check_membership(context, data.unit):
         return refusal
     if (data.unit, data.title) in context.decisions.state_titles:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.STATE_TITLE(data.title, data.unit)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.STATE_TITLE(data.title, data.unit)})
     return (
         check_exclusive_titles(
             context, data.unit, title, context.decisions.titles_held_by(data.unit)
@@ -131,10 +131,10 @@ def _check_office_nomination(data: b.NominationSubmitted, context: EventContext)
     if data.for_year not in {year, year + 1}:
         given = "" if data.for_year is None else str(data.for_year)
         return Refused(
-            Code.DATE_INVALID, {"given": given, "expected": Fact.YEAR_OR_NEXT(year, year + 1)}
+            Code.DATE_INVALID, {"given": given, "expected": Phrase.YEAR_OR_NEXT(year, year + 1)}
         )
     if data.nominee in context.cycle.counting_board_units:
-        facts = {"needed": Fact.NOMINEES_OFF_THE_BOARD, "given": data.nominee}
+        facts = {"needed": Phrase.NOMINEES_OFF_THE_BOARD, "given": data.nominee}
         return Refused(Code.BOARD_INVALID, facts)
     return None
 
@@ -248,7 +248,7 @@ def _available_nomination_actions(context: EventContext, unit: str) -> Iterator[
                 first = not any(
                     (office, candidate, frame.year) in nominations for candidate in members
                 )
-                yield Offer(nominated, subject, input_fields, owed=presides and first)
+                yield Offer(nominated, subject, input_fields, is_required=presides and first)
 
 
 def authority_actions(context: EventContext) -> Iterator[Offer]:

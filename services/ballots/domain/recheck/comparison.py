@@ -18,15 +18,15 @@ from services.ballots.domain.recheck.circumstances import ResultKey
 from services.ballots.domain.recheck.recount import Recount, recount_agreement, recount_vote
 from services.ballots.domain.topic import Topic
 from thidua.contracts import ballots as b
-from thidua.deciding import Own, View, role_required
-from thidua.deciding.offers import NOTHING, said
+from thidua.deciding import DerivedEvent, View, role_required
+from thidua.deciding.offers import NOTHING, hypothetical_event
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
     from thidua.contracts._topics.voting import RecheckCause
 
 
-def due_rechecks(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...]:
+def due_rechecks(view: View[Cycle], subject: str, rx: datetime) -> tuple[DerivedEvent, ...]:
     """
     Return the events that mark a result as outdated or as current again, or that restate its figures.
 
@@ -54,7 +54,7 @@ def due_rechecks(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ..
     due += [_current(key) for key, one in rechecks.found.items() if one.cause and key not in now]
     if not due:
         rechecks.verified_inputs[:] = inputs
-    return tuple(Own(data, subject, rechecks.cause) for data in due)
+    return tuple(DerivedEvent(data, subject, rechecks.cause) for data in due)
 
 
 def published_results(cycle: Cycle) -> dict[ResultKey, b.ResultRechecked]:
@@ -85,7 +85,7 @@ def results_by_facts(
 
     A result that differs has a cause and keeps its published figures.
     """
-    context = build_event_context(said("", subject, rx, NOTHING), view, rx)
+    context = build_event_context(hypothetical_event("", subject, rx, NOTHING), view, rx)
     recounts, results = _recounts(context), published_results(context.cycle)
     lapsed = _proposals_without_basis(context, recounts)
     for key, published in results.items():

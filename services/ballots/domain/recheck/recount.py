@@ -218,17 +218,19 @@ def _is_valid(facts: _Facts, original: _Facts, count: b.VoteRecorded | None, cas
     ballot = facts.ballot
     voters, earlier = _voters(facts), _voters(original)
     named = {*ballot.votes, *(ballot.issued or ())}
-    if not facts.is_permitted or cast + len(ballot.written) < ballot.quorum:
+    if not facts.is_permitted or cast + len(ballot.written_opinions) < ballot.quorum:
         return False
-    if (earlier - voters) & named or ballot.written.keys() & (original.ballot.roll - ballot.roll):
+    if (earlier - voters) & named or ballot.written_opinions.keys() & (
+        original.ballot.roll - ballot.roll
+    ):
         return False
     # A unit may have voted and then left, so only a loss of voters counts against the vote.
     if len(voters) < min(len(earlier), ballot.quorum) or len(voters | named) < cast:
         return False
-    if ballot.written and not ballot.rules.written_opinions:
+    if ballot.written_opinions and not ballot.rules.written_opinions:
         return False
     if original.ballot.rules.self_vote and not ballot.rules.self_vote:
-        answers = {**ballot.written, **ballot.votes}
+        answers = {**ballot.written_opinions, **ballot.votes}
         if any(marks.get(unit) == "yes" for unit, marks in answers.items()):
             return False
     return count is None or not (

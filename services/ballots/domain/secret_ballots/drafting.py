@@ -35,10 +35,10 @@ from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Question
-from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
+from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
 from thidua.deciding.offers import Offer, free_name
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 from thidua.voting import setup
 from thidua.voting.ballots import MOST_BYTES, largest_ballot
 from thidua.voting.canonical import hex_hash
@@ -58,7 +58,9 @@ _PLACEHOLDER_UUID: Final = "1" * 14
 
 
 def decide(data: s.ElectionDrafted, context: EventContext) -> Judgement:
-    return validate_election_drafted_event(data, context, context.cycle, context.seat(data))
+    return validate_election_drafted_event(
+        data, context, context.cycle, context.office_holders(data)
+    )
 
 
 def validate_election_drafted_event(
@@ -71,13 +73,13 @@ def validate_election_drafted_event(
     that the cluster may vote on the question happens later, when the ballot is opened.
     """
     if data.ballot in cycle.elections or data.ballot in cycle.ballots:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.BALLOT_NAMED(data.ballot)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.BALLOT_NAMED(data.ballot)})
     rulebook = cycle.frame.rulebook
     if rulebook is None:
-        return state_fault(Fact.NO_RULEBOOK, u.RulebookAdoptedV5.word())
+        return state_fault(Phrase.NO_RULEBOOK, u.RulebookAdoptedV5.word())
     question = next((q for q in rulebook.voting.questions if q.about == data.about), None)
     if question is None:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.QUESTION, "given": data.about})
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.QUESTION, "given": data.about})
     refusal = (
         check_publisher_presides(data.conference, context, cycle)
         or _check_nominees(data, context, cycle)
@@ -108,13 +110,13 @@ def check_publisher_presides(
         if context.event.unit == conference.presiding:
             return None
         return Refused(
-            Code.ROLE_REQUIRED, {"required": [Fact.PRESIDING], "held": sorted(context.roles)}
+            Code.ROLE_REQUIRED, {"required": [Phrase.PRESIDING], "held": sorted(context.roles)}
         )
     if name is not None and conference is None:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CONFERENCE, "given": name})
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.CONFERENCE, "given": name})
     if {Role.CHAIR, Role.DEPUTY} & context.roles:
         return None
-    facts = {"required": [Fact.CHAIR, Fact.DEPUTY], "held": sorted(context.roles)}
+    facts = {"required": [Phrase.CHAIR, Phrase.DEPUTY], "held": sorted(context.roles)}
     return Refused(Code.ROLE_REQUIRED, facts)
 
 
@@ -145,7 +147,7 @@ def finalise_election_parameters(
     keys, draft = election.keys, election.draft
     rulebook = cycle.frame.rulebook
     if rulebook is None:
-        return state_fault(Fact.NO_RULEBOOK, u.RulebookAdoptedV5.word())
+        return state_fault(Phrase.NO_RULEBOOK, u.RulebookAdoptedV5.word())
     question = next(q for q in rulebook.voting.questions if q.about == draft.about)
     try:
         trustees = verified_trustees(keys)
@@ -175,12 +177,12 @@ def finalise_election_parameters(
         election=text.text,
         trustees=hex_hash(trustees.text),
     )
-    return Recorded((Own(fixed, cycle.frame.subject),))
+    return Recorded((DerivedEvent(fixed, cycle.frame.subject),))
 
 
 def _check_nominees(data: s.ElectionDrafted, context: EventContext, cycle: Cycle) -> Refused | None:
     if len(set(data.nominees)) != len(data.nominees):
-        return Refused(Code.OVERLAP, {"what": Fact.NOMINEES})
+        return Refused(Code.OVERLAP, {"what": Phrase.NOMINEES})
     if refusal := check_nominees_are_members(data, context, cycle):
         return refusal
     if data.about in OFFICES:
@@ -208,7 +210,7 @@ def _check_ballot_layout(
         build_opening_event_from_draft(data), context, cycle, question, seat
     )
     if free_places < 1:
-        return state_fault(Fact.PLACES_LEFT(free_places), b.QuotaSet.word())
+        return state_fault(Phrase.PLACES_LEFT(free_places), b.QuotaSet.word())
     questions = setup.questions_of(data.form, question, data.nominees, free_places)
     if largest_ballot(questions) <= MOST_BYTES:
         return None
@@ -229,18 +231,18 @@ def _check_trustees(data: s.ElectionDrafted, context: EventContext, cycle: Cycle
         spare = len(group.holders) - group.threshold
         if spare < (2 if len(group.holders) >= _LARGE_GROUP_SIZE else 1):
             shape = f"{group.threshold}/{len(group.holders)}"
-            return _invalid_trustees_refusal(Fact.HOLDERS_TO_SPARE, shape)
+            return _invalid_trustees_refusal(Phrase.HOLDERS_TO_SPARE, shape)
         for holder in group.holders:
             if (holder.source, holder.office) in seen:
                 return Refused(
-                    Code.OVERLAP, {"what": Fact.OWNER_AND_OFFICE(holder.source, holder.office)}
+                    Code.OVERLAP, {"what": Phrase.OWNER_AND_OFFICE(holder.source, holder.office)}
                 )
             seen.add((holder.source, holder.office))
             if holder.source == f"/authorities/{context.registry.authority}":
                 continue
             code = holder.source.rsplit("/", 1)[-1]
             if not holder.source.startswith("/units/"):
-                return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.TRUSTEE, "given": code})
+                return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.TRUSTEE, "given": code})
             if refusal := check_membership(context, code):
                 return refusal
     for source in {source for source, _ in seen}:
@@ -248,7 +250,7 @@ def _check_trustees(data: s.ElectionDrafted, context: EventContext, cycle: Cycle
             sum(holder.source == source for holder in group.holders) >= group.threshold
             for group in data.trustees
         ):
-            return _invalid_trustees_refusal(Fact.NO_ORGANISATION_ALONE, source)
+            return _invalid_trustees_refusal(Phrase.NO_ORGANISATION_ALONE, source)
     return _check_nominee_trustees(data) or _check_reused_keys(data, cycle)
 
 
@@ -260,7 +262,7 @@ def _check_nominee_trustees(data: s.ElectionDrafted) -> Refused | None:
     for group, nominees in zip(data.trustees, nominee_counts, strict=True):
         if nominees >= group.threshold and 0 not in nominee_counts:
             shape = f"{nominees} / {group.threshold}"
-            return _invalid_trustees_refusal(Fact.NOMINEES_BELOW_THRESHOLD, shape)
+            return _invalid_trustees_refusal(Phrase.NOMINEES_BELOW_THRESHOLD, shape)
     return None
 
 
@@ -269,13 +271,15 @@ def _check_reused_keys(data: s.ElectionDrafted, cycle: Cycle) -> Refused | None:
         return None
     earlier = cycle.elections.get(data.keys_of)
     if earlier is None:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.SECRET_BALLOT, "given": data.keys_of})
+        return Refused(
+            Code.REFERENCE_UNKNOWN, {"what": Phrase.SECRET_BALLOT, "given": data.keys_of}
+        )
     if not earlier.keys.is_complete or earlier.keys.destroyed:
         return state_fault(
-            Fact.KEYS_INCOMPLETE_OR_DESTROYED(data.keys_of), s.TrusteeCommitted.word()
+            Phrase.KEYS_INCOMPLETE_OR_DESTROYED(data.keys_of), s.TrusteeCommitted.word()
         )
     if earlier.keys.seats != places(data.trustees) or earlier.draft.trustees != data.trustees:
-        return Refused(Code.OVERLAP, {"what": Fact.TRUSTEES_KEYS_OF(data.keys_of)})
+        return Refused(Code.OVERLAP, {"what": Phrase.TRUSTEES_KEYS_OF(data.keys_of)})
     return None
 
 
@@ -284,7 +288,7 @@ def _check_uuid_and_voter_roll(
 ) -> Refused | None:
     """Check that the election's UUID is new and the voter roll has the minimum size that keeps votes secret."""
     if any(election.draft.uuid == data.uuid for election in cycle.elections.values()):
-        return Refused(Code.ALREADY_DONE, {"what": Fact.ELECTION_UUID(data.uuid)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.ELECTION_UUID(data.uuid)})
     roll = len(voter_roll(context, cycle))
     if roll < data.min_ballots:
         return Refused(Code.NO_QUORUM, {"present": roll, "needed": data.min_ballots})
@@ -335,7 +339,7 @@ def chair_actions(context: EventContext) -> Iterator[Offer]:
     for name, election in cycle.elections.items():
         if name not in cycle.ballots and election.fixed is not None:
             opened = build_opening_event_from_draft(election.draft, context.event.rx + _DAY)
-            yield Offer(opened, subject, frozenset({"closes"}), owed=True)
+            yield Offer(opened, subject, frozenset({"closes"}), is_required=True)
     rulebook = context.shared_cycle_state.rulebook
     members = context.members
     if rulebook is None or len(members) < _MEMBER_TRUSTEE_COUNT:

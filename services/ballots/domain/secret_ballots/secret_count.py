@@ -13,7 +13,7 @@ from services.ballots.domain.voting.outcome import build_ballot_outcome_events, 
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
-from thidua.deciding import Own
+from thidua.deciding import DerivedEvent
 from thidua.voting.setup import answers_of
 from thidua.voting.tally import (
     EncryptedTally,
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 
 def close_secret_ballot(
     ballot: Ballot, election: Election, cycle: Cycle, reason: Literal["deadline", "all-voted"]
-) -> tuple[Own, ...]:
+) -> tuple[DerivedEvent, ...]:
     """
     Return the derived events that close a secret ballot and publish the encrypted sum of its counted votes.
 
@@ -47,7 +47,7 @@ def close_secret_ballot(
         counted = [choices_in(votes[-1].vote) for votes in election.votes.values()]
         tally = add_choices(parsed_election, counted)
         events.append(s.TallyEncrypted(ballot=ballot.name, counted=tally.counted, tally=tally.text))
-    return tuple(Own(data, cycle.frame.subject) for data in events)
+    return tuple(DerivedEvent(data, cycle.frame.subject) for data in events)
 
 
 def decryption_deadline(ballot: Ballot, election: Election) -> datetime | None:
@@ -61,7 +61,9 @@ def decryption_deadline(ballot: Ballot, election: Election) -> datetime | None:
     return ballot.closed_at + timedelta(hours=election.draft.decrypt_hours)
 
 
-def void_undecrypted_ballot(ballot: Ballot, election: Election, cycle: Cycle) -> tuple[Own, ...]:
+def void_undecrypted_ballot(
+    ballot: Ballot, election: Election, cycle: Cycle
+) -> tuple[DerivedEvent, ...]:
     """
     Return the event that voids a secret ballot whose trustees missed the decryption deadline.
 
@@ -69,7 +71,9 @@ def void_undecrypted_ballot(ballot: Ballot, election: Election, cycle: Cycle) ->
     """
     hours = election.draft.decrypt_hours
     void_reason = f"Không đủ người giữ khóa kiểm phiếu trong {hours} giờ sau khi kết thúc"
-    return (Own(b.BallotVoided(ballot=ballot.name, reason=void_reason), cycle.frame.subject),)
+    return (
+        DerivedEvent(b.BallotVoided(ballot=ballot.name, reason=void_reason), cycle.frame.subject),
+    )
 
 
 def has_enough_decryptions(election: Election) -> bool:
@@ -85,10 +89,10 @@ def decrypt_result(
     fixed: s.ElectionFixed,
     tally: EncryptedTally,
     cycle: Cycle,
-    seat: OfficeHoldersAndSeats,
+    holders: OfficeHoldersAndSeats,
     *,
     version: int,
-) -> tuple[Own, ...]:
+) -> tuple[DerivedEvent, ...]:
     """
     Decrypt the tally and return the derived events for the result and the ballot's outcome.
 
@@ -117,7 +121,7 @@ def decrypt_result(
         s.ResultPublished(ballot=ballot.name, counted=tally.counted, result=result),
         published,
         *build_ballot_outcome_events(
-            ballot, cycle, seat, published, tally.counted, version=version
+            ballot, cycle, holders, published, tally.counted, version=version
         ),
     ]
-    return tuple(Own(data, cycle.frame.subject) for data in events)
+    return tuple(DerivedEvent(data, cycle.frame.subject) for data in events)

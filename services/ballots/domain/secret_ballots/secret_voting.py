@@ -21,11 +21,11 @@ from services.ballots.domain.voting.ballot import Ballot
 from thidua.contracts import Event
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
-from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
+from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
 from thidua.deciding.offers import Offer
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 from thidua.voting.archive import roll_text
 from thidua.voting.canonical import hex_hash, short_hash
 from thidua.voting.credentials import check_registration
@@ -65,7 +65,7 @@ def validate_credential_registered_event(
     if election is None:
         return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})
     if election.is_voided:
-        return Refused(Code.BALLOT_CLOSED, {"ballot": data.ballot, "closed": Fact.VOID})
+        return Refused(Code.BALLOT_CLOSED, {"ballot": data.ballot, "closed": Phrase.VOID})
     if election.opened is not None:
         return state_fault(s.ElectionOpened.word(), s.ElectionDrafted.word())
     unit = context.event.unit or ""
@@ -105,10 +105,10 @@ def open_election(
         return opened
     election = cycle.elections.get(data.ballot)
     if election is None or election.is_voided:
-        return state_fault(Fact.NO_DRAFT_OF(data.ballot), s.ElectionDrafted.word())
+        return state_fault(Phrase.NO_DRAFT_OF(data.ballot), s.ElectionDrafted.word())
     fixed = election.fixed
     if fixed is None:
-        return state_fault(Fact.KEYS_INCOMPLETE, s.TrusteeKeyConfirmed.word())
+        return state_fault(Phrase.KEYS_INCOMPLETE, s.TrusteeKeyConfirmed.word())
     drafted = build_opening_event_from_draft(election.draft, data.closes)
     for name in type(data).model_fields:
         if getattr(drafted, name) != getattr(data, name):
@@ -119,10 +119,10 @@ def open_election(
     ]
     if waiting:
         return state_fault(
-            Fact.TRUSTEES_WITHOUT_DRILL(", ".join(waiting)), s.TrusteeDrillPassed.word()
+            Phrase.TRUSTEES_WITHOUT_DRILL(", ".join(waiting)), s.TrusteeDrillPassed.word()
         )
     if election.keys.destroyed:
-        return state_fault(Fact.KEY_SHARE_DESTROYED, s.ElectionDrafted.word())
+        return state_fault(Phrase.KEY_SHARE_DESTROYED, s.ElectionDrafted.word())
     if refusal := _check_unchanged_since_draft(fixed, frozen):
         return refusal
     credentials = _credentials_of_eligible_voters(election, frozenset(frozen.roll))
@@ -137,7 +137,7 @@ def open_election(
         timestamp=int(context.event.rx.timestamp()),
     )
     subject = context.shared_cycle_state.subject
-    return Recorded((Own(frozen, subject), Own(election_opened, subject)))
+    return Recorded((DerivedEvent(frozen, subject), DerivedEvent(election_opened, subject)))
 
 
 def validate_secret_vote_cast_event(
@@ -157,7 +157,7 @@ def validate_secret_vote_cast_event(
         closed = when.isoformat() if when is not None else ""
         return Refused(Code.BALLOT_CLOSED, {"ballot": ballot.name, "closed": closed})
     if election is None or election.fixed is None:
-        return Refused(Code.MODE_WRONG, {"mode": ballot.mode, "needed": Fact.SECRET})
+        return Refused(Code.MODE_WRONG, {"mode": ballot.mode, "needed": Phrase.SECRET})
     unit = context.event.unit or ""
     credential = election.credentials.get(unit)
     if unit not in ballot.roll or credential is None:
@@ -194,11 +194,11 @@ def validate_voter_confirmation_of_vote(
         return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})
     own_votes = election.votes.get(context.event.unit or "", ())
     if all(vote.tracker != data.tracker for vote in own_votes):
-        facts = {"what": Fact.VOTE_OF_UNIT, "given": data.tracker}
+        facts = {"what": Phrase.VOTE_OF_UNIT, "given": data.tracker}
         return Refused(Code.REFERENCE_UNKNOWN, facts)
     if data.tracker in election.checked:
         return Refused(
-            Code.ALREADY_DONE, {"what": Fact.EVENT_NAMED(s.TrackerChecked.word(), data.tracker)}
+            Code.ALREADY_DONE, {"what": Phrase.EVENT_NAMED(s.TrackerChecked.word(), data.tracker)}
         )
     return Recorded()
 
@@ -228,7 +228,7 @@ def _check_unchanged_since_draft(fixed: s.ElectionFixed, frozen: b.RollFrozen) -
     for name, (drafted, now) in drafted_and_current.items():
         if drafted != now:
             return state_fault(
-                Fact[f"{name.upper()}_CHANGED_SINCE_THE_DRAFT"], s.ElectionDrafted.word()
+                Phrase[f"{name.upper()}_CHANGED_SINCE_THE_DRAFT"], s.ElectionDrafted.word()
             )
     return None
 
@@ -288,14 +288,16 @@ def _available_secret_ballot_actions(
     if ballot is None:
         registered = s.CredentialRegistered(ballot=name, credential="1", proof=_PLACEHOLDER_PROOF)
         input_fields = frozenset({"credential", "proof"})
-        yield Offer(registered, subject, input_fields, owed=unit not in election.credentials)
+        yield Offer(registered, subject, input_fields, is_required=unit not in election.credentials)
         return
     votes = election.votes.get(unit, ())
     if ballot.state == "open":
         new = s.SecretVoteCast(
             ballot=name, vote="{}", tracker=_PLACEHOLDER_DIGEST, sequence=len(votes) + 1
         )
-        yield Offer(new, subject, frozenset({"vote", "tracker"}), ballot.closes, owed=not votes)
+        yield Offer(
+            new, subject, frozenset({"vote", "tracker"}), ballot.closes, is_required=not votes
+        )
     for vote in votes[-1:]:
         yield Offer(s.TrackerChecked(ballot=name, tracker=vote.tracker), subject)
 

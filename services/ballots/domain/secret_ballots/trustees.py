@@ -31,7 +31,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 from thidua.voting.canonical import written
 from thidua.voting.drill import read_drill
 from thidua.voting.faults import BallotFaultError
@@ -59,15 +59,15 @@ def decide(data: s.TrusteeEvent, context: EventContext) -> Judgement:
     election = cycle.elections.get(data.ballot)
     if election is None:
         return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})
-    seat = context.seat(election.draft)
+    seat = context.office_holders(election.draft)
     place = election.find_trustee_position(data.owner)
     if place is None or place.source != context.event.source:
-        holder = Fact.TRUSTEE_NUMBER(data.owner) if place is None else place.source
+        holder = Phrase.TRUSTEE_NUMBER(data.owner) if place is None else place.source
         return Refused(Code.ROLE_REQUIRED, {"required": [holder], "held": [context.event.source]})
     if isinstance(data, s.KeyShareDestroyed):
         return _validate_key_share_destruction(data, context, cycle, election)
     if election.is_voided:
-        return Refused(Code.BALLOT_CLOSED, {"ballot": data.ballot, "closed": Fact.VOID})
+        return Refused(Code.BALLOT_CLOSED, {"ballot": data.ballot, "closed": Phrase.VOID})
     try:
         match data:
             case s.TrusteeDrillPassed():
@@ -96,7 +96,7 @@ def _validate_key_generation(
     """
     keys = election.keys
     if election.draft.keys_of is not None:
-        return state_fault(Fact.KEYS_OF(election.draft.keys_of), s.ElectionDrafted.word())
+        return state_fault(Phrase.KEYS_OF(election.draft.keys_of), s.ElectionDrafted.word())
     submitted, previous_round, needed = {
         s.TrusteeCommitted: (keys.committed.keys(), None, ""),
         s.TrusteePublished: (
@@ -148,7 +148,7 @@ def _validate_test_decryption(data: s.TrusteeDrillPassed, election: Election) ->
     """
     fixed = election.fixed
     if fixed is None:
-        return state_fault(Fact.KEYS_INCOMPLETE, s.ElectionFixed.word())
+        return state_fault(Phrase.KEYS_INCOMPLETE, s.ElectionFixed.word())
     if data.owner in election.drilled:
         return _duplicate_submission_refusal(data)
     if data.fingerprint != fixed.fingerprint:
@@ -175,9 +175,9 @@ def _validate_partial_decryption(
     """
     fixed, encrypted = election.fixed, election.tally
     if fixed is None or encrypted is None:
-        return state_fault(Fact.BALLOT_NOT_CLOSED, s.TallyEncrypted.word())
+        return state_fault(Phrase.BALLOT_NOT_CLOSED, s.TallyEncrypted.word())
     if election.result is not None:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.RESULT_OF(data.ballot)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.RESULT_OF(data.ballot)})
     if data.owner in election.decrypted:
         return _duplicate_submission_refusal(data)
     tally = tally_in(encrypted.tally, encrypted.counted)
@@ -199,13 +199,13 @@ def _validate_key_share_destruction(
     if data.owner in keys.destroyed:
         return _duplicate_submission_refusal(data)
     if data.owner not in keys.confirmed:
-        return state_fault(Fact.NO_KEY, s.TrusteeKeyConfirmed.word())
+        return state_fault(Phrase.NO_KEY, s.TrusteeKeyConfirmed.word())
     for name, other in cycle.elections.items():
         if other.keys.uuid != keys.uuid:
             continue
         since = _complaint_period_start(name, other, cycle)
         if since is None:
-            return state_fault(Fact.BALLOT_NOT_MINUTED(name), b.MinutesIssued.word())
+            return state_fault(Phrase.BALLOT_NOT_MINUTED(name), b.MinutesIssued.word())
         ends = since + timedelta(days=other.draft.complaint_days)
         if context.event.rx < ends:
             facts = {"earliest": str(local_day(ends)), "received": str(context.day)}
@@ -230,7 +230,7 @@ def _complaint_period_start(name: str, election: Election, cycle: Cycle) -> date
 
 
 def _duplicate_submission_refusal(data: s.TrusteeEvent) -> Refused:
-    return Refused(Code.ALREADY_DONE, {"what": Fact.EVENT_OF_TRUSTEE(data.word(), data.owner)})
+    return Refused(Code.ALREADY_DONE, {"what": Phrase.EVENT_OF_TRUSTEE(data.word(), data.owner)})
 
 
 def evolve(cycle: Cycle, event: Event) -> Cycle:

@@ -20,7 +20,7 @@ from services.ballots.domain.voting.places import (
 from thidua.contracts import ballots as b
 from thidua.deciding import Refused
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.ballots.domain.event_context import EventContext, OfficeHoldersAndSeats
@@ -50,14 +50,14 @@ class AgendaItem:
     """
     The voting state of one award title or office. Officers are elected for the following year (``for_year``).
 
-    ``ballots`` includes the void ones, and ``holders`` lists the units that already hold the office. At most
+    ``ballots`` includes the void ones, and ``sitting`` lists the units that already hold the office. At most
     one of ``next_vote`` and ``open_tie`` is set.
     """
 
     question: Question
     for_year: int | None
     ballots: tuple[Ballot, ...]
-    holders: tuple[str, ...] = ()
+    sitting: tuple[str, ...] = ()
     next_vote: NextVote | None = None
     open_tie: Ballot | None = None
 
@@ -66,31 +66,31 @@ def agenda_item(context: EventContext, question: Question, next_year: Frame) -> 
     """Return the voting state of one award title or office; the officers of *next_year* determine which offices are vacant."""
     about, cycle = question.about, context.cycle
     for_year = next_year.year if about in OFFICES else None
-    seat = office_occupancy(about, next_year, context.registry, context.day, context.version)
-    holders = seat.held if for_year else ()
+    holders = office_occupancy(about, next_year, context.registry, context.day, context.version)
+    sitting = holders.held if for_year else ()
     ballots = tuple(
         item for item in cycle.ballots.values() if item.ballot_topic_key == (about, for_year)
     )
     held = [ballot for ballot in ballots if ballot.state != "voided"]
     last = held[-1] if held else None
-    if any(ballot.is_in_progress for ballot in held) or (for_year and seat.vacant_seats <= 0):
-        return AgendaItem(question, for_year, ballots, holders)
+    if any(ballot.is_in_progress for ballot in held) or (for_year and holders.vacant_seats <= 0):
+        return AgendaItem(question, for_year, ballots, sitting)
     if last and last.tied_nominees and last.tied and last.tied.left_to:
-        return AgendaItem(question, for_year, ballots, holders, open_tie=last)
+        return AgendaItem(question, for_year, ballots, sitting, open_tie=last)
     if last and last.ordered and (among := next_round_nominees(last, context)):
         candidates = tuple(map(Candidate, among))
         further = NextVote(candidates, last.ordered.places, last.ordered.round, last.name)
-        return AgendaItem(question, for_year, ballots, holders, further)
+        return AgendaItem(question, for_year, ballots, sitting, further)
     candidates = (
-        _office_candidates(context, seat, for_year)
+        _office_candidates(context, holders, for_year)
         if for_year
         else candidates_for_award_title(context, about)
     )
     nominees = tuple(candidate.unit for candidate in candidates if candidate.obstacle is None)
     opened = b.BallotOpened.model_construct(ballot="", mode="paper", about=about, nominees=nominees)
-    places = number_of_winners_allowed(opened, context, cycle, question, seat)
+    places = number_of_winners_allowed(opened, context, cycle, question, holders)
     first = NextVote(candidates, places) if places or not held else None
-    return AgendaItem(question, for_year, ballots, holders, first)
+    return AgendaItem(question, for_year, ballots, sitting, first)
 
 
 def candidates_for_award_title(context: EventContext, title: str) -> tuple[Candidate, ...]:
@@ -112,16 +112,18 @@ def candidates_for_award_title(context: EventContext, title: str) -> tuple[Candi
 
 
 def _office_candidates(
-    context: EventContext, seat: OfficeHoldersAndSeats, year: int
+    context: EventContext, holders: OfficeHoldersAndSeats, year: int
 ) -> tuple[Candidate, ...]:
     def ineligibility_refusal(unit: str) -> Refused | None:
-        if unit in seat.barred:
-            return Refused(Code.OVERLAP, {"what": Fact.BOTH_OFFICES(unit, year)})
+        if unit in holders.barred:
+            return Refused(Code.OVERLAP, {"what": Phrase.BOTH_OFFICES(unit, year)})
         if unit in context.cycle.counting_board_units:
-            return Refused(Code.BOARD_INVALID, {"fault": Fact.NOMINEE_ON_THE_BOARD, "given": unit})
+            return Refused(
+                Code.BOARD_INVALID, {"fault": Phrase.NOMINEE_ON_THE_BOARD, "given": unit}
+            )
         return None
 
     members = sorted(context.members_in_year(year), key=current_ranks(context.cycle).__getitem__)
     return tuple(
-        Candidate(unit, ineligibility_refusal(unit)) for unit in members if unit not in seat.held
+        Candidate(unit, ineligibility_refusal(unit)) for unit in members if unit not in holders.held
     )

@@ -14,7 +14,7 @@ from thidua.contracts.rulebook import Question, VotingRules
 from thidua.deciding import Refused
 from thidua.deciding.frozen import replace
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
@@ -28,7 +28,7 @@ class Ballot:
     - ``opened_by`` is the opening event's hash, and ``by`` the unit that opened the ballot.
     - ``previous`` is the ballot that ordered this round.
     - ``tie`` marks a re-vote among units that had all reached the threshold.
-    - ``votes`` and ``written`` hold each unit's counted vote or written opinion. A secret vote is stored
+    - ``votes`` and ``written_opinions`` hold each unit's counted vote or written opinion. A secret vote is stored
       without marks.
     - ``by_hand`` lists the units whose vote the secretary recorded from a show of hands.
     - ``counts`` holds the current paper counts. The numbers in ``replaced`` are never reused, so that an old
@@ -58,7 +58,7 @@ class Ballot:
     state: Literal["open", "closed", "voided"] = "open"
     closed_at: datetime | None = None
     votes: Mapping[str, b.Marks] = field(default_factory=dict)
-    written: Mapping[str, b.Marks] = field(default_factory=dict)
+    written_opinions: Mapping[str, b.Marks] = field(default_factory=dict)
     issued: frozenset[str] | None = None
     box: Literal["none", "sealed", "opened"] = "none"
     counts: Mapping[int, b.CountRecorded] = field(default_factory=dict)
@@ -172,7 +172,7 @@ def find_ballot_presided_by_publisher(
     if context.event.unit == cycle.conferences[ballot.conference].presiding:
         return ballot
     return Refused(
-        Code.ROLE_REQUIRED, {"required": [Fact.PRESIDING], "held": sorted(context.roles)}
+        Code.ROLE_REQUIRED, {"required": [Phrase.PRESIDING], "held": sorted(context.roles)}
     )
 
 

@@ -20,9 +20,9 @@ from services.ballots.domain.voting.places import (
 )
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import TitleV3
-from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
+from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
@@ -37,7 +37,9 @@ def validate_award_consensus(data: b.TitleAgreed, context: EventContext, cycle: 
     """
     conference = cycle.conferences.get(data.conference)
     if conference is None:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CONFERENCE, "given": data.conference})
+        return Refused(
+            Code.REFERENCE_UNKNOWN, {"what": Phrase.CONFERENCE, "given": data.conference}
+        )
     title = find_title(context, data.title)
     if isinstance(title, Refused):
         return title
@@ -48,7 +50,7 @@ def validate_award_consensus(data: b.TitleAgreed, context: EventContext, cycle: 
     if refusal is not None:
         return refusal
     proposals = consensus_proposals(data, cycle, len(conference.attending & roll))
-    return Recorded(tuple(Own(recorded, cycle.frame.subject) for recorded in proposals))
+    return Recorded(tuple(DerivedEvent(recorded, cycle.frame.subject) for recorded in proposals))
 
 
 def consensus_proposals(
@@ -87,14 +89,14 @@ def _check_consensus_allowed(
     """
     if conference.state != "open":
         return state_fault(
-            Fact[f"CONFERENCE_{conference.state.upper()}"], b.ConferenceOpened.word()
+            Phrase[f"CONFERENCE_{conference.state.upper()}"], b.ConferenceOpened.word()
         )
     if context.event.unit != conference.presiding:
         return Refused(
-            Code.ROLE_REQUIRED, {"required": [Fact.PRESIDING], "held": sorted(context.roles)}
+            Code.ROLE_REQUIRED, {"required": [Phrase.PRESIDING], "held": sorted(context.roles)}
         )
     if data.title not in context.cluster_organisation.by_consent:
-        return state_fault(Fact.TITLE_NOT_BY_CONSENT(data.title), b.BallotOpened.word())
+        return state_fault(Phrase.TITLE_NOT_BY_CONSENT(data.title), b.BallotOpened.word())
     used_names = {
         *cycle.ballots,
         *cycle.elections,
@@ -102,7 +104,7 @@ def _check_consensus_allowed(
         *(proposal.ballot for proposal in cycle.proposals),
     }
     if data.ballot in used_names:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.BALLOT_NAMED(data.ballot)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.BALLOT_NAMED(data.ballot)})
     rulebook = cycle.frame.rulebook
     present = len(conference.attending & roll)
     if rulebook is not None and present < rulebook.voting.quorum.needed(len(roll)):
@@ -121,7 +123,7 @@ def _check_consensus_nominees(
     title that excludes this one.
     """
     if len(set(data.units)) != len(data.units):
-        return Refused(Code.OVERLAP, {"what": Fact.NOMINEES})
+        return Refused(Code.OVERLAP, {"what": Phrase.NOMINEES})
     for unit in data.units:
         refusal = (
             check_candidate(context, unit, data.title)

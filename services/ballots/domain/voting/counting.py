@@ -21,7 +21,7 @@ from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
@@ -40,18 +40,18 @@ def decide(data: Events, context: EventContext) -> Judgement:
     """
     cycle = context.cycle
     ballot = cycle.ballots.get(data.ballot)
-    seat = context.seat(ballot)
+    holders = context.office_holders(ballot)
     if ballot is None:
         return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})
     if ballot.state != "open":
         when = ballot.closed_at.isoformat() if ballot.closed_at is not None else ""
         return Refused(Code.BALLOT_CLOSED, {"ballot": ballot.name, "closed": when})
     if ballot.mode != "paper":
-        return Refused(Code.MODE_WRONG, {"mode": ballot.mode, "needed": Fact.PAPER})
+        return Refused(Code.MODE_WRONG, {"mode": ballot.mode, "needed": Phrase.PAPER})
     conference = cycle.conferences[ballot.conference or ""]
     event = context.event
     if event.unit not in {member.unit for member in conference.board}:
-        return Refused(Code.ROLE_REQUIRED, {"required": [Fact.COUNTING_BOARD], "held": []})
+        return Refused(Code.ROLE_REQUIRED, {"required": [Phrase.COUNTING_BOARD], "held": []})
     match data:
         case b.SlipsIssued():
             return _validate_ballot_papers_issued_event(data, ballot, conference)
@@ -68,7 +68,7 @@ def decide(data: Events, context: EventContext) -> Judgement:
         case b.CountRecorded():
             return _validate_paper_ballot_count(data, event, ballot, conference)
         case b.CountSigned():
-            return _validate_count_signature(data, context, ballot, cycle, seat)
+            return _validate_count_signature(data, context, ballot, cycle, holders)
         case b.CountDisputed():
             return (
                 _check_board_member_and_count_exist(data, event, ballot, conference) or Recorded()
@@ -85,39 +85,43 @@ def _validate_ballot_papers_issued_event(
     plus the unused ones (rule P1 in ``docs/rules.md``).
     """
     if ballot.issued is not None:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.SLIPS_OF(ballot.name)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.SLIPS_OF(ballot.name)})
     if len(set(data.issued_to)) != len(data.issued_to):
-        return Refused(Code.OVERLAP, {"what": Fact.UNITS_WITH_SLIPS})
+        return Refused(Code.OVERLAP, {"what": Phrase.UNITS_WITH_SLIPS})
     for unit in data.issued_to:
-        if unit not in ballot.roll or unit not in conference.attending or unit in ballot.written:
+        if (
+            unit not in ballot.roll
+            or unit not in conference.attending
+            or unit in ballot.written_opinions
+        ):
             return Refused(Code.NOT_ON_ROLL, {"unit": unit})
     if data.prepared != len(data.issued_to) + data.unused:
         return inconsistent_counts_refusal(
-            Fact.P1_PREPARED, len(data.issued_to) + data.unused, data.prepared
+            Phrase.P1_PREPARED, len(data.issued_to) + data.unused, data.prepared
         )
     return Recorded()
 
 
 def _validate_box_sealed_or_opened_event(ballot: Ballot, *, ready: bool, needed: str) -> Judgement:
-    return Recorded() if ready else state_fault(Fact[f"BOX_{ballot.box.upper()}"], needed)
+    return Recorded() if ready else state_fault(Phrase[f"BOX_{ballot.box.upper()}"], needed)
 
 
 def _validate_paper_ballot_count(
     data: b.CountRecorded, event: Event, ballot: Ballot, conference: Conference
 ) -> Judgement:
     if ballot.box != "opened":
-        return state_fault(Fact[f"BOX_{ballot.box.upper()}"], b.BoxOpened.word())
+        return state_fault(Phrase[f"BOX_{ballot.box.upper()}"], b.BoxOpened.word())
     members = {member.member: member.unit for member in conference.board}
     unknown = [counter for counter in data.counters if counter not in members]
     if unknown:
-        return Refused(Code.BOARD_INVALID, {"fault": Fact.NOT_ON_THE_BOARD, "given": unknown[0]})
+        return Refused(Code.BOARD_INVALID, {"fault": Phrase.NOT_ON_THE_BOARD, "given": unknown[0]})
     if event.unit not in {members[counter] for counter in data.counters}:
         return Refused(Code.ROLE_REQUIRED, {"required": list(data.counters), "held": []})
     if data.count in ballot.counts or data.count in ballot.replaced:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.COUNT_OF(data.count, ballot.name)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.COUNT_OF(data.count, ballot.name)})
     if data.replaces is not None and data.replaces not in ballot.counts:
         return Refused(
-            Code.REFERENCE_UNKNOWN, {"what": Fact.COUNT_OF_VOTES, "given": data.replaces}
+            Code.REFERENCE_UNKNOWN, {"what": Phrase.COUNT_OF_VOTES, "given": data.replaces}
         )
     return check_count_totals(data, ballot, len(ballot.issued or ())) or Recorded()
 
@@ -131,23 +135,23 @@ def check_count_totals(data: BallotCount, ballot: Ballot, issued: int) -> Refuse
     """
     invalid = sum(data.invalid.values())
     if data.issued != issued:
-        return inconsistent_counts_refusal(Fact.P1_ISSUED, issued, data.issued)
+        return inconsistent_counts_refusal(Phrase.P1_ISSUED, issued, data.issued)
     if data.returned > data.issued:
-        return inconsistent_counts_refusal(Fact.P1_RETURNED, data.issued, data.returned)
+        return inconsistent_counts_refusal(Phrase.P1_RETURNED, data.issued, data.returned)
     if data.returned != data.valid + invalid:
-        return inconsistent_counts_refusal(Fact.P2_RETURNED, data.valid + invalid, data.returned)
+        return inconsistent_counts_refusal(Phrase.P2_RETURNED, data.valid + invalid, data.returned)
     if data.marks.keys() != set(ballot.nominees):
         given = ", ".join(sorted(data.marks))
         return Refused(Code.NOT_A_NOMINEE, {"given": given, "expected": ", ".join(ballot.nominees)})
     for answers in data.marks.values():
         answer_count = answers.yes + answers.no + answers.none
         if ballot.question.form == "agree" and answer_count != data.valid:
-            return inconsistent_counts_refusal(Fact.P3_ANSWERS, data.valid, answer_count)
+            return inconsistent_counts_refusal(Phrase.P3_ANSWERS, data.valid, answer_count)
         if answer_count > data.valid:
-            return inconsistent_counts_refusal(Fact.P3_MARKS_OF_NOMINEE, data.valid, answer_count)
+            return inconsistent_counts_refusal(Phrase.P3_MARKS_OF_NOMINEE, data.valid, answer_count)
     chosen = sum(answers.yes for answers in data.marks.values())
     if ballot.question.form == "choose" and chosen > data.valid * ballot.places:
-        return inconsistent_counts_refusal(Fact.P3_MARKS, data.valid * ballot.places, chosen)
+        return inconsistent_counts_refusal(Phrase.P3_MARKS, data.valid * ballot.places, chosen)
     return None
 
 
@@ -163,7 +167,7 @@ def _check_board_member_and_count_exist(
     if units.get(data.member) != event.unit:
         return Refused(Code.ROLE_REQUIRED, {"required": [data.member], "held": []})
     if data.count not in ballot.counts:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.COUNT_OF_VOTES, "given": data.count})
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.COUNT_OF_VOTES, "given": data.count})
     return None
 
 
@@ -172,7 +176,7 @@ def _validate_count_signature(
     context: EventContext,
     ballot: Ballot,
     cycle: Cycle,
-    seat: OfficeHoldersAndSeats,
+    holders: OfficeHoldersAndSeats,
 ) -> Judgement:
     """
     Validate a counting board member's signature on a count of paper ballots.
@@ -185,7 +189,7 @@ def _validate_count_signature(
         return refusal
     signed = ballot.signed.get(data.count, frozenset())
     if data.member in signed:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.SIGNATURE_OF(data.member)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.SIGNATURE_OF(data.member)})
     count = ballot.counts[data.count]
     others = [other for number, other in ballot.counts.items() if number != data.count]
     if not any(
@@ -200,7 +204,9 @@ def _validate_count_signature(
     if 2 * len(signed) <= len(conference.board) or not heads <= signed:
         return Recorded()
     after = replace(ballot, signed={**ballot.signed, data.count: signed})
-    return Recorded(conclude_ballot(after, cycle, seat, "counted", count, version=context.version))
+    return Recorded(
+        conclude_ballot(after, cycle, holders, "counted", count, version=context.version)
+    )
 
 
 def extract_count_figures(count: b.CountRecorded) -> tuple[object, ...]:
@@ -331,18 +337,22 @@ def _available_board_member_actions(
     ballot: Ballot, conference: Conference, board_members: tuple[str, ...], subject: str
 ) -> Iterator[Offer]:
     name = ballot.name
-    recipients = tuple(sorted((ballot.roll & conference.attending) - ballot.written.keys()))
+    recipients = tuple(
+        sorted((ballot.roll & conference.attending) - ballot.written_opinions.keys())
+    )
     slips = b.SlipsIssued(ballot=name, prepared=len(recipients), issued_to=recipients, unused=0)
-    yield Offer(slips, subject, frozenset({"prepared", "issued_to", "unused"}), owed=True)
-    yield Offer(b.BoxSealed(ballot=name), subject, owed=True)
-    yield Offer(b.BoxOpened(ballot=name), subject, owed=True)
+    yield Offer(slips, subject, frozenset({"prepared", "issued_to", "unused"}), is_required=True)
+    yield Offer(b.BoxSealed(ballot=name), subject, is_required=True)
+    yield Offer(b.BoxOpened(ballot=name), subject, is_required=True)
     agreed = _confirmed_counts(ballot)
-    yield _available_next_count_action(ballot, board_members[0], subject, owed=not agreed)
+    yield _available_next_count_action(ballot, board_members[0], subject, is_required=not agreed)
     signed = {member for signatures in ballot.signed.values() for member in signatures}
     for number in ballot.counts:
         for member in board_members:
             signature = b.CountSigned(ballot=name, count=number, member=member)
-            yield Offer(signature, subject, owed=agreed[:1] == [number] and member not in signed)
+            yield Offer(
+                signature, subject, is_required=agreed[:1] == [number] and member not in signed
+            )
             disputed = b.CountDisputed(ballot=name, count=number, member=member, reason=TEXT)
             yield Offer(disputed, subject, frozenset({"reason"}))
 
@@ -366,7 +376,7 @@ def _confirmed_counts(ballot: Ballot) -> list[int]:
 
 
 def _available_next_count_action(
-    ballot: Ballot, counter: str, subject: str, *, owed: bool
+    ballot: Ballot, counter: str, subject: str, *, is_required: bool
 ) -> Offer:
     """
     Return the action that records another count of the paper ballots, with all figures preset to zero.
@@ -384,7 +394,9 @@ def _available_next_count_action(
         marks={unit: b.Answers(yes=0) for unit in ballot.nominees},
     )
     input_fields = frozenset({"counters", "returned", "valid", "invalid", "marks", "replaces"})
-    return Offer(recorded, subject, input_fields, owed=owed and counter not in counted)
+    return Offer(
+        recorded, subject, input_fields, is_required=is_required and counter not in counted
+    )
 
 
 TOPIC: Final = Topic(

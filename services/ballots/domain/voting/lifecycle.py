@@ -39,11 +39,11 @@ from services.ballots.domain.voting.ties import validate_tie_break_decision
 from thidua.clock import local_day
 from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
-from thidua.deciding import Judgement, Own, Recorded, Refused, View, state_fault
+from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, View, state_fault
 from thidua.deciding.frozen import replace
 from thidua.deciding.registry import heirs
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
@@ -64,15 +64,17 @@ def decide(data: Events, context: EventContext) -> Judgement:
     cycle = context.cycle
     match data:
         case b.BallotOpened():
-            opened = validate_ballot_opened_event(data, context, cycle, context.seat(data))
+            opened = validate_ballot_opened_event(
+                data, context, cycle, context.office_holders(data)
+            )
             return open_election(data, opened, context, cycle) if data.mode == "secret" else opened
         case b.BallotExtended():
             return validate_ballot_extended_event(data, context, cycle)
         case b.BallotVoided():
             return validate_ballot_voided_event(data, context, cycle)
         case b.TieDecided():
-            seat = context.seat(cycle.ballots.get(data.ballot))
-            return validate_tie_break_decision(data, context, cycle, seat)
+            holders = context.office_holders(cycle.ballots.get(data.ballot))
+            return validate_tie_break_decision(data, context, cycle, holders)
         case b.TitleAgreed():
             return validate_award_consensus(data, context, cycle)
 
@@ -89,13 +91,13 @@ def validate_ballot_extended_event(
     if isinstance(ballot, Refused):
         return ballot
     if ballot.mode == "paper" or ballot.closes is None:
-        return Refused(Code.MODE_WRONG, {"mode": ballot.mode, "needed": Fact.ROLL_CALL_SECRET})
+        return Refused(Code.MODE_WRONG, {"mode": ballot.mode, "needed": Phrase.ROLL_CALL_SECRET})
     if ballot.extensions >= ballot.rules.extensions:
         return Refused(
-            Code.ALREADY_DONE, {"what": Fact.EXTENSIONS_OF(ballot.extensions, ballot.name)}
+            Code.ALREADY_DONE, {"what": Phrase.EXTENSIONS_OF(ballot.extensions, ballot.name)}
         )
     if count_participants(ballot) >= ballot.quorum:
-        return state_fault(Fact.QUORUM_REACHED, Fact.QUORUM_NOT_REACHED)
+        return state_fault(Phrase.QUORUM_REACHED, Phrase.QUORUM_NOT_REACHED)
     if data.closes <= ballot.closes:
         return _invalid_date_refusal("/data/closes", data.closes, f"> {ballot.closes.isoformat()}")
     return Recorded()
@@ -114,7 +116,9 @@ def validate_ballot_voided_event(
     election = cycle.elections.get(data.ballot)
     if election is not None:
         if election.is_voided or election.result is not None:
-            return Refused(Code.BALLOT_CLOSED, {"ballot": data.ballot, "closed": Fact.VOID_COUNTED})
+            return Refused(
+                Code.BALLOT_CLOSED, {"ballot": data.ballot, "closed": Phrase.VOID_COUNTED}
+            )
         opened = cycle.ballots.get(data.ballot)
         return (
             check_publisher_presides(election.draft.conference, context, cycle)
@@ -149,8 +153,10 @@ def _check_publisher_may_void_ballot(
     else:
         too_late = count_participants(ballot) >= ballot.quorum
     if too_late and context.is_version_3:
-        return state_fault(Fact.QUORUM_REACHED, Fact.UNDONE_BY_THE_AUTHORITY(b.BallotOpened.word()))
-    return state_fault(Fact.QUORUM_REACHED, Fact.QUORUM_NOT_REACHED) if too_late else None
+        return state_fault(
+            Phrase.QUORUM_REACHED, Phrase.UNDONE_BY_THE_AUTHORITY(b.BallotOpened.word())
+        )
+    return state_fault(Phrase.QUORUM_REACHED, Phrase.QUORUM_NOT_REACHED) if too_late else None
 
 
 def _invalid_date_refusal(path: str, given: datetime | None, expected: str) -> Refused:
@@ -166,11 +172,13 @@ def ballot_expiry_time(ballot: Ballot, cycle: Cycle) -> datetime | None:
     return None if election is None else decryption_deadline(ballot, election)
 
 
-def expire_ballot(ballot: Ballot, cycle: Cycle, view: View[Cycle], rx: datetime) -> tuple[Own, ...]:
+def expire_ballot(
+    ballot: Ballot, cycle: Cycle, view: View[Cycle], rx: datetime
+) -> tuple[DerivedEvent, ...]:
     """Return the derived events that close or void *ballot* when its time runs out."""
     if ballot.mode != "secret":
-        seat = current_office_holders(view, cycle.frame.subject, ballot, local_day(rx))
-        return conclude_ballot(ballot, cycle, seat, "deadline", version=view.version)
+        holders = current_office_holders(view, cycle.frame.subject, ballot, local_day(rx))
+        return conclude_ballot(ballot, cycle, holders, "deadline", version=view.version)
     election = cycle.elections[ballot.name]
     if ballot.state == "open":
         return close_secret_ballot(ballot, election, cycle, "deadline")

@@ -32,9 +32,9 @@ from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Question, Title
-from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
+from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
@@ -44,31 +44,31 @@ def validate_ballot_opened_event(
     data: b.BallotOpened,
     context: EventContext,
     cycle: Cycle,
-    seat: OfficeHoldersAndSeats,
+    holders: OfficeHoldersAndSeats,
     *,
     is_counted: bool = False,
 ) -> Judgement:
     """
     Validate the opening of a ballot, and generate the event that fixes its voters, quorum and number of winners.
 
-    The generated event is ``roll-frozen``. If the ballot elects an officer, the argument *seat* describes who
+    The generated event is ``roll-frozen``. If the ballot elects an officer, *holders* says who
     holds that office now. If *is_counted* is true, the vote has already been held and counted, so it needs no
     closing time and no counting board.
     """
     if data.ballot in cycle.ballots or (context.is_version_3 and data.ballot in cycle.consents):
-        return Refused(Code.ALREADY_DONE, {"what": Fact.BALLOT_NAMED(data.ballot)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.BALLOT_NAMED(data.ballot)})
     rulebook = cycle.frame.rulebook
     if rulebook is None:
-        return state_fault(Fact.NO_RULEBOOK, u.RulebookAdoptedV5.word())
+        return state_fault(Phrase.NO_RULEBOOK, u.RulebookAdoptedV5.word())
     question = next((q for q in rulebook.voting.questions if q.about == data.about), None)
     if question is None:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.QUESTION, "given": data.about})
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.QUESTION, "given": data.about})
     conference = cycle.conferences.get(data.conference or "")
     refusal = (
         _check_mode_and_publisher(data, context, conference)
         or (None if is_counted else _check_votes_can_be_counted(data, context, conference))
-        or _check_voting_round(data, context, cycle, seat)
-        or _check_nominees(data, context, cycle, seat, conference)
+        or _check_voting_round(data, context, cycle, holders)
+        or _check_nominees(data, context, cycle, holders, conference)
         or _check_award_still_available(data, context, question)
     )
     if refusal is not None:
@@ -86,10 +86,10 @@ def validate_ballot_opened_event(
         rulebook=rulebook.version,
         roll=tuple(sorted(roll)),
         quorum=quorum,
-        places=number_of_winners_allowed(data, context, cycle, question, seat),
+        places=number_of_winners_allowed(data, context, cycle, question, holders),
         round=ordered.round if ordered is not None else 1,
     )
-    return Recorded((Own(frozen, context.shared_cycle_state.subject),))
+    return Recorded((DerivedEvent(frozen, context.shared_cycle_state.subject),))
 
 
 def voter_roll(context: EventContext, cycle: Cycle) -> frozenset[str]:
@@ -107,21 +107,23 @@ def _check_mode_and_publisher(
     """Check that the publisher may open the ballot and that its mode and conference are consistent."""
     if data.conference is None:
         if data.mode == "paper":
-            return Refused(Code.MODE_WRONG, {"mode": Fact.PAPER, "needed": Fact.CONFERENCE})
+            return Refused(Code.MODE_WRONG, {"mode": Phrase.PAPER, "needed": Phrase.CONFERENCE})
         if not {Role.CHAIR, Role.DEPUTY} & context.roles:
             return Refused(
                 Code.ROLE_REQUIRED,
-                {"required": [Fact.CHAIR, Fact.DEPUTY], "held": sorted(context.roles)},
+                {"required": [Phrase.CHAIR, Phrase.DEPUTY], "held": sorted(context.roles)},
             )
     elif conference is None:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CONFERENCE, "given": data.conference})
+        return Refused(
+            Code.REFERENCE_UNKNOWN, {"what": Phrase.CONFERENCE, "given": data.conference}
+        )
     elif conference.state != "open":
         return state_fault(
-            Fact[f"CONFERENCE_{conference.state.upper()}"], b.ConferenceOpened.word()
+            Phrase[f"CONFERENCE_{conference.state.upper()}"], b.ConferenceOpened.word()
         )
     elif context.event.unit != conference.presiding:
         return Refused(
-            Code.ROLE_REQUIRED, {"required": [Fact.PRESIDING], "held": sorted(context.roles)}
+            Code.ROLE_REQUIRED, {"required": [Phrase.PRESIDING], "held": sorted(context.roles)}
         )
     return None
 
@@ -137,12 +139,12 @@ def _check_votes_can_be_counted(
             "/data/closes", data.closes, f"> {context.event.rx.isoformat()}"
         )
     if len(set(data.nominees)) != len(data.nominees):
-        return Refused(Code.OVERLAP, {"what": Fact.NOMINEES})
+        return Refused(Code.OVERLAP, {"what": Phrase.NOMINEES})
     return None
 
 
 def _check_voting_round(
-    data: b.BallotOpened, context: EventContext, cycle: Cycle, seat: OfficeHoldersAndSeats
+    data: b.BallotOpened, context: EventContext, cycle: Cycle, holders: OfficeHoldersAndSeats
 ) -> Refused | None:
     """
     Check that no other ballot on the question is in progress.
@@ -157,7 +159,7 @@ def _check_voting_round(
     ]
     followed = {ballot.previous for ballot in same_question}
     if any(ballot.is_in_progress for ballot in same_question):
-        return state_fault(Fact.BEING_VOTED_ON(data.about), b.BallotClosed.word())
+        return state_fault(Phrase.BEING_VOTED_ON(data.about), b.BallotClosed.word())
     if data.previous is not None:
         previous = cycle.ballots.get(data.previous)
         if (
@@ -166,10 +168,10 @@ def _check_voting_round(
             or previous.ballot_topic_key != question_key
         ):
             return Refused(
-                Code.REFERENCE_UNKNOWN, {"what": Fact.REVOTE_ORDERED, "given": data.previous}
+                Code.REFERENCE_UNKNOWN, {"what": Phrase.REVOTE_ORDERED, "given": data.previous}
             )
         if data.previous in followed:
-            return Refused(Code.ALREADY_DONE, {"what": Fact.ROUND(previous.ordered.round)})
+            return Refused(Code.ALREADY_DONE, {"what": Phrase.ROUND(previous.ordered.round)})
         among = next_round_nominees(previous, context)
         if set(data.nominees) != set(among):
             given = ", ".join(sorted(data.nominees))
@@ -179,29 +181,29 @@ def _check_voting_round(
         next_round_nominees(ballot, context) and ballot.name not in followed
         for ballot in same_question
     ):
-        return state_fault(Fact.FURTHER_ROUND_IS_ORDERED, Fact.PREVIOUS_BALLOT)
+        return state_fault(Phrase.FURTHER_ROUND_IS_ORDERED, Phrase.PREVIOUS_BALLOT)
     if data.about in OFFICES:
-        return _check_office_vacant(data, context, seat)
+        return _check_office_vacant(data, context, holders)
     if not context.is_version_3 and any(ballot.outcome is not None for ballot in same_question):
-        return Refused(Code.ALREADY_DONE, {"what": Fact.BALLOT_ON(data.about)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.BALLOT_ON(data.about)})
     return None
 
 
 def _check_office_vacant(
-    data: b.BallotOpened, context: EventContext, seat: OfficeHoldersAndSeats
+    data: b.BallotOpened, context: EventContext, holders: OfficeHoldersAndSeats
 ) -> Refused | None:
     if data.for_year not in {context.shared_cycle_state.year, context.shared_cycle_state.year + 1}:
         return _invalid_year_refusal(
             data,
-            Fact.YEAR_AND_NEXT(
+            Phrase.YEAR_AND_NEXT(
                 context.shared_cycle_state.year, context.shared_cycle_state.year + 1
             ),
         )
-    holder = seat.blocking_holder()
+    holder = holders.blocking_holder()
     if holder is None:
         return None
     return Refused(
-        Code.ALREADY_DONE, {"what": Fact.OFFICE_OF_YEAR(data.about, data.for_year, holder)}
+        Code.ALREADY_DONE, {"what": Phrase.OFFICE_OF_YEAR(data.about, data.for_year, holder)}
     )
 
 
@@ -209,13 +211,13 @@ def _check_nominees(
     data: b.BallotOpened,
     context: EventContext,
     cycle: Cycle,
-    seat: OfficeHoldersAndSeats,
+    holders: OfficeHoldersAndSeats,
     conference: Conference | None,
 ) -> Refused | None:
     if refusal := check_nominees_are_members(data, context, cycle):
         return refusal
     if data.about in OFFICES:
-        return _check_office_nominees(data, cycle, seat)
+        return _check_office_nominees(data, cycle, holders)
     title = find_title(context, data.about)
     if isinstance(title, Refused):
         return title
@@ -295,17 +297,17 @@ def check_no_exclusive_title(nominee: str, title: Title, context: EventContext) 
 
 
 def _check_office_nominees(
-    data: b.BallotOpened, cycle: Cycle, seat: OfficeHoldersAndSeats
+    data: b.BallotOpened, cycle: Cycle, holders: OfficeHoldersAndSeats
 ) -> Refused | None:
     for nominee in data.nominees:
         if nominee in cycle.counting_board_units:
             return Refused(
-                Code.BOARD_INVALID, {"fault": Fact.NOMINEE_ON_THE_BOARD, "given": nominee}
+                Code.BOARD_INVALID, {"fault": Phrase.NOMINEE_ON_THE_BOARD, "given": nominee}
             )
-        if nominee in seat.barred:
-            return Refused(Code.OVERLAP, {"what": Fact.BOTH_OFFICES(nominee, data.for_year)})
-        if nominee in seat.held:
-            what = Fact.OFFICE_OF_YEAR(data.about, data.for_year, nominee)
+        if nominee in holders.barred:
+            return Refused(Code.OVERLAP, {"what": Phrase.BOTH_OFFICES(nominee, data.for_year)})
+        if nominee in holders.held:
+            what = Phrase.OFFICE_OF_YEAR(data.about, data.for_year, nominee)
             return Refused(Code.ALREADY_DONE, {"what": what})
     return None
 
@@ -315,7 +317,7 @@ def number_of_winners_allowed(
     context: EventContext,
     cycle: Cycle,
     question: Question,
-    seat: OfficeHoldersAndSeats,
+    holders: OfficeHoldersAndSeats,
 ) -> int:
     """
     Return the number of winners that a ballot can have.
@@ -341,7 +343,7 @@ def number_of_winners_allowed(
     if ordered is not None:
         return ordered.places
     if data.about in OFFICES:
-        return max(1, min(question.places or 1, seat.vacant_seats))
+        return max(1, min(question.places or 1, holders.vacant_seats))
     title = context.titles[data.about]
     limits = [
         len(data.nominees),

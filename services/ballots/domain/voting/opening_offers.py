@@ -50,7 +50,7 @@ def chair_actions(context: EventContext) -> Iterator[Offer]:
                 ballot=ballot.name, conference=conference, chosen=chosen, reason=TEXT
             )
             input_fields = frozenset({"chosen", "reason"})
-            yield Offer(decided, context.shared_cycle_state.subject, input_fields, owed=True)
+            yield Offer(decided, context.shared_cycle_state.subject, input_fields, is_required=True)
         if ballot.name not in followed and (among := next_round_nominees(ballot, context)):
             yield _available_roll_call_action(
                 context, cycle, conference, ballot.about, among, ballot.for_year, ballot
@@ -67,22 +67,22 @@ def chair_actions(context: EventContext) -> Iterator[Offer]:
                 agreed = context.is_version_3 and any(
                     x.title == question.about for x in cycle.proposals
                 )
-                yield replace(opened, owed=opened.owed and not held and not agreed)
+                yield replace(opened, is_required=opened.is_required and not held and not agreed)
             continue
         for frame in context.election_years:
-            seat = office_occupancy(
+            holders = office_occupancy(
                 question.about, frame, context.registry, context.day, context.version
             )
             nominees = _office_nominees(
-                question.about, frame.year, seat.barred | {*seat.held}, context
+                question.about, frame.year, holders.barred | {*holders.held}, context
             )
-            if seat.blocking_holder() is None and nominees:
+            if holders.blocking_holder() is None and nominees:
                 opened = _available_roll_call_action(
                     context, cycle, conference, question.about, nominees, frame.year
                 )
                 # Opening an election is not required until a unit has been nominated.
                 named = any((question.about, unit, frame.year) in nominations for unit in nominees)
-                yield replace(opened, owed=opened.owed and named)
+                yield replace(opened, is_required=opened.is_required and named)
     yield from _available_consensus_actions(context, cycle, conference)
 
 
@@ -107,7 +107,7 @@ def _available_consensus_actions(
             agreed = b.TitleAgreed(conference=conference, ballot=name, title=title, units=eligible)
             first = all(item != title for _, item in proposed)
             yield Offer(
-                agreed, context.shared_cycle_state.subject, frozenset({"units"}), owed=first
+                agreed, context.shared_cycle_state.subject, frozenset({"units"}), is_required=first
             )
 
 
@@ -136,8 +136,10 @@ def _available_roll_call_action(
         previous=None if previous is None else previous.name,
     )
     input_fields = {"mode", "closes"} if previous is not None else {"mode", "closes", "nominees"}
-    owed = conference is not None or previous is not None
-    return Offer(opened, context.shared_cycle_state.subject, frozenset(input_fields), owed=owed)
+    is_required = conference is not None or previous is not None
+    return Offer(
+        opened, context.shared_cycle_state.subject, frozenset(input_fields), is_required=is_required
+    )
 
 
 def _title_nominees(title: str, context: EventContext) -> tuple[str, ...]:

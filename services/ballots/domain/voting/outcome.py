@@ -19,7 +19,7 @@ from services.ballots.domain.officers import elect_officers
 from services.ballots.domain.voting.ballot import Ballot
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
-from thidua.deciding import Own
+from thidua.deciding import DerivedEvent
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
@@ -124,17 +124,17 @@ def _select_winners(
 def conclude_ballot(
     ballot: Ballot,
     cycle: Cycle,
-    seat: OfficeHoldersAndSeats,
+    holders: OfficeHoldersAndSeats,
     reason: Literal["deadline", "all-voted", "counted"],
     count: BallotCount | None = None,
     *,
     version: int,
-) -> tuple[Own, ...]:
+) -> tuple[DerivedEvent, ...]:
     """
     Return the events that end *ballot*: they close it, publish its vote counts, and apply or void its outcome.
 
-    If people counted the votes, the argument *count* holds their confirmed figures. For an election, the
-    argument *seat* describes who holds the office now. A nominee that has meanwhile taken the other office
+    If people counted the votes, the argument *count* holds their confirmed figures. For an election,
+    *holders* says who holds the office now. A nominee that has meanwhile taken the other office
     drops out, and a filled office is not filled again.
     """
     subject = cycle.frame.subject
@@ -144,16 +144,16 @@ def conclude_ballot(
         b.BallotClosed(ballot=ballot.name, reason=reason),
         tally,
         *build_ballot_outcome_events(
-            ballot, cycle, seat, tally, participant_count, version=version
+            ballot, cycle, holders, tally, participant_count, version=version
         ),
     ]
-    return tuple(Own(data, subject) for data in events)
+    return tuple(DerivedEvent(data, subject) for data in events)
 
 
 def build_ballot_outcome_events(
     ballot: Ballot,
     cycle: Cycle,
-    seat: OfficeHoldersAndSeats,
+    holders: OfficeHoldersAndSeats,
     tally: b.TallyPublished,
     participant_count: int,
     *,
@@ -167,11 +167,11 @@ def build_ballot_outcome_events(
     if participant_count < ballot.quorum:
         no_quorum_reason = f"Không đủ túc số khi kết thúc: {participant_count} đơn vị tham gia, cần {ballot.quorum}"
         return [b.BallotVoided(ballot=ballot.name, reason=no_quorum_reason)]
-    if (holder := seat.blocking_holder(ballot.places)) is not None:
+    if (holder := holders.blocking_holder(ballot.places)) is not None:
         filled_reason = f"Chức danh đã có đơn vị đảm nhiệm: {holder}"
         return [b.BallotVoided(ballot=ballot.name, reason=filled_reason)]
     return build_events_for_outcome(
-        ballot, cycle, tally, participant_count, seat.barred | {*seat.held}, version
+        ballot, cycle, tally, participant_count, holders.barred | {*holders.held}, version
     )
 
 
@@ -302,8 +302,8 @@ def build_events_for_winners(
 
 def build_tally(ballot: Ballot, cycle: Cycle, count: BallotCount | None) -> b.TallyPublished:
     """Build the ballot's tally; written opinions are included in the totals and also counted separately."""
-    written = len(ballot.written)
-    opinions = tuple(ballot.written.values())
+    written = len(ballot.written_opinions)
+    opinions = tuple(ballot.written_opinions.values())
     if count is None:
         votes = (*ballot.votes.values(), *opinions)
         return b.TallyPublished(
@@ -348,12 +348,12 @@ def count_units_able_to_vote(ballot: Ballot, cycle: Cycle) -> int:
     """
     conference = cycle.conferences.get(ballot.conference or "")
     attending = ballot.roll if conference is None else ballot.roll & conference.attending
-    voted = ballot.votes.keys() | ballot.written.keys() | (ballot.issued or frozenset())
+    voted = ballot.votes.keys() | ballot.written_opinions.keys() | (ballot.issued or frozenset())
     return len(attending | voted)
 
 
 def count_participants(ballot: Ballot, count: BallotCount | None = None) -> int:
     """Count a ballot's participants: votes cast or paper slips issued, plus written opinions."""
     if count is None:
-        return len(ballot.votes.keys() | ballot.written.keys())
-    return count.issued + len(ballot.written)
+        return len(ballot.votes.keys() | ballot.written_opinions.keys())
+    return count.issued + len(ballot.written_opinions)

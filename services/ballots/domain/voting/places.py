@@ -10,7 +10,7 @@ from thidua.contracts import ballots as b
 from thidua.deciding import Refused, state_fault
 from thidua.deciding.registry import heirs
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 
 def next_round_nominees(ballot: Ballot | None, context: EventContext) -> tuple[str, ...]:
@@ -95,7 +95,7 @@ def check_nominee_not_already_voted_on(
     """
     cycle = context.cycle
     if (unit, title) in cycle.proposed_unit_titles:
-        what = Fact.EVENT_OF_TITLE(b.ProposalRecorded.word(), title, unit)
+        what = Phrase.EVENT_OF_TITLE(b.ProposalRecorded.word(), title, unit)
         return Refused(Code.ALREADY_DONE, {"what": what})
     facts = (context.eligibility_facts.ranking_version, context.decisions.revisions.get(title, 0))
     if context.is_version_3 and any(
@@ -105,5 +105,5 @@ def check_nominee_not_already_voted_on(
         and (ballot.ranking, ballot.revision) == facts
         for ballot in cycle.ballots.values()
     ):
-        return state_fault(Fact.VOTED_ON_THE_SAME_FACTS(unit, title), Fact.NEW_FACTS)
+        return state_fault(Phrase.VOTED_ON_THE_SAME_FACTS(unit, title), Phrase.NEW_FACTS)
     return None

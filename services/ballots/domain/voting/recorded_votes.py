@@ -12,10 +12,10 @@ from services.ballots.domain.voting.counting import check_count_totals, inconsis
 from services.ballots.domain.voting.opening import validate_ballot_opened_event
 from services.ballots.domain.voting.outcome import conclude_ballot
 from thidua.contracts import ballots as b
-from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
+from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
 from thidua.deciding.frozen import replace
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
@@ -31,9 +31,9 @@ def decide(data: b.VoteRecorded, context: EventContext) -> Judgement:
     The ballot passes the same rules as one that is held step by step, and leaves the same events in the log.
     It is therefore displayed, audited and annulled like any other.
     """
-    cycle, seat = context.cycle, context.seat(data)
+    cycle, holders = context.cycle, context.office_holders(data)
     if data.ballot in cycle.elections:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.BALLOT_NAMED(data.ballot)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.BALLOT_NAMED(data.ballot)})
     opened = b.BallotOpened(
         ballot=data.ballot,
         conference=data.conference,
@@ -43,10 +43,10 @@ def decide(data: b.VoteRecorded, context: EventContext) -> Judgement:
         for_year=data.for_year,
         previous=data.previous,
     )
-    judgement = validate_ballot_opened_event(opened, context, cycle, seat, is_counted=True)
+    judgement = validate_ballot_opened_event(opened, context, cycle, holders, is_counted=True)
     if isinstance(judgement, Refused):
         return judgement
-    opening = (Own(opened, cycle.frame.subject), *judgement.follows)
+    opening = (DerivedEvent(opened, cycle.frame.subject), *judgement.follows)
     for derived in opening:
         cycle = lifecycle.evolve(cycle, context.event._replace(data=derived.data))
     ballot = cycle.ballots[data.ballot]
@@ -58,29 +58,29 @@ def decide(data: b.VoteRecorded, context: EventContext) -> Judgement:
     )
     if refusal is not None:
         return refusal
-    closing = conclude_ballot(ballot, cycle, seat, "counted", data, version=context.version)
+    closing = conclude_ballot(ballot, cycle, holders, "counted", data, version=context.version)
     return Recorded((*opening, *closing))
 
 
 def check_voting_method(data: b.VoteRecorded, ballot: Ballot, cycle: Cycle) -> Refused | None:
     if data.method == "paper":
         is_cited = data.record is not None or data.document is not None
-        return None if is_cited else state_fault(Fact.NO_COUNTING_RECORD, Fact.COUNTING_RECORD)
+        return None if is_cited else state_fault(Phrase.NO_COUNTING_RECORD, Phrase.COUNTING_RECORD)
     if data.about not in cycle.frame.rulebooks[ballot.rulebook].by_hands:
-        return state_fault(Fact.NOT_BY_HANDS(data.about), Fact.PAPER)
+        return state_fault(Phrase.NOT_BY_HANDS(data.about), Phrase.PAPER)
     if data.valid != data.issued:
-        return inconsistent_counts_refusal(Fact.HANDS_ALL_VALID, data.issued, data.valid)
+        return inconsistent_counts_refusal(Phrase.HANDS_ALL_VALID, data.issued, data.valid)
     return None
 
 
 def check_voters(data: b.VoteRecorded, ballot: Ballot, voters: frozenset[str]) -> Refused | None:
     """Refuse more votes than the attending *voters* could have cast."""
     if data.issued > len(voters):
-        return inconsistent_counts_refusal(Fact.P1_ATTENDING, len(voters), data.issued)
+        return inconsistent_counts_refusal(Phrase.P1_ATTENDING, len(voters), data.issued)
     if not ballot.rules.self_vote:
         for nominee, answers in data.marks.items():
             if answers.yes > (others := len(voters - {nominee})):
-                return inconsistent_counts_refusal(Fact.P3_OWN_VOTE, others, answers.yes)
+                return inconsistent_counts_refusal(Phrase.P3_OWN_VOTE, others, answers.yes)
     return None
 
 

@@ -26,11 +26,11 @@ from services.ballots.domain.voting.ballot import (
 from services.ballots.domain.voting.outcome import conclude_ballot
 from thidua.contracts import Event, Role
 from thidua.contracts import ballots as b
-from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
+from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import HASH, TEXT, Offer
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
@@ -44,17 +44,17 @@ def decide(data: Events, context: EventContext) -> Judgement:
     cycle = context.cycle
     if isinstance(data, b.HandsRecorded):
         return validate_show_of_hands(data, context, cycle)
-    seat = context.seat(cycle.ballots.get(data.ballot))
+    holders = context.office_holders(cycle.ballots.get(data.ballot))
     if isinstance(data, b.WrittenOpinionReceived):
-        return validate_absentee_written_vote(data, context, cycle, seat)
-    return validate_vote_cast_event(data, context, cycle, seat)
+        return validate_absentee_written_vote(data, context, cycle, holders)
+    return validate_vote_cast_event(data, context, cycle, holders)
 
 
 def validate_vote_cast_event(
     data: b.VoteCast | b.VoteCorrected,
     context: EventContext,
     cycle: Cycle,
-    seat: OfficeHoldersAndSeats,
+    holders: OfficeHoldersAndSeats,
 ) -> Judgement:
     """
     Validate a roll-call vote by an attending member on the voter roll.
@@ -76,17 +76,22 @@ def validate_vote_cast_event(
         return refusal
     if isinstance(data, b.VoteCorrected):
         if unit not in ballot.votes:
-            return state_fault(Fact.NO_VOTE_TO_CORRECT, b.VoteCast.word())
-    elif unit in ballot.written or (unit in ballot.votes and ballot.question.repeat == "first"):
+            return state_fault(Phrase.NO_VOTE_TO_CORRECT, b.VoteCast.word())
+    elif unit in ballot.written_opinions or (
+        unit in ballot.votes and ballot.question.repeat == "first"
+    ):
         return Refused(Code.ALREADY_COUNTED, {"unit": unit})
     if ballot.question.repeat == "first" and isinstance(data, b.VoteCast):
         after = replace(ballot, votes={**ballot.votes, unit: data.marks})
-        return Recorded(_close_if_all_voted(after, cycle, seat, context.version))
+        return Recorded(_close_if_all_voted(after, cycle, holders, context.version))
     return Recorded()
 
 
 def validate_absentee_written_vote(
-    data: b.WrittenOpinionReceived, context: EventContext, cycle: Cycle, seat: OfficeHoldersAndSeats
+    data: b.WrittenOpinionReceived,
+    context: EventContext,
+    cycle: Cycle,
+    holders: OfficeHoldersAndSeats,
 ) -> Judgement:
     """Validate an absent member's written opinion; a late opinion is recorded but not counted."""
     if data.ballot in cycle.elections:
@@ -98,14 +103,14 @@ def validate_absentee_written_vote(
     if not officers & context.roles and context.event.unit != data.member:
         return Refused(
             Code.ROLE_REQUIRED,
-            {"required": [Fact.PRESIDING, data.member], "held": sorted(context.roles)},
+            {"required": [Phrase.PRESIDING, data.member], "held": sorted(context.roles)},
         )
     if data.member not in ballot.roll:
         return Refused(Code.NOT_ON_ROLL, {"unit": data.member})
     conference = cycle.conferences.get(ballot.conference or "")
     if conference is not None and data.member in conference.attending:
-        return state_fault(Fact.UNIT_ATTENDS(data.member), Fact.ABSENT)
-    if data.member in {*ballot.written, *ballot.votes, *(ballot.issued or ())}:
+        return state_fault(Phrase.UNIT_ATTENDS(data.member), Phrase.ABSENT)
+    if data.member in {*ballot.written_opinions, *ballot.votes, *(ballot.issued or ())}:
         return Refused(Code.ALREADY_COUNTED, {"unit": data.member})
     if refusal := check_vote_choices(data.marks, data.member, ballot):
         return refusal
@@ -114,8 +119,10 @@ def validate_absentee_written_vote(
         and ballot.mode == "roll-call"
         and ballot.question.repeat == "first"
     ):
-        after = replace(ballot, written={**ballot.written, data.member: data.marks})
-        return Recorded(_close_if_all_voted(after, cycle, seat, context.version))
+        after = replace(
+            ballot, written_opinions={**ballot.written_opinions, data.member: data.marks}
+        )
+        return Recorded(_close_if_all_voted(after, cycle, holders, context.version))
     return Recorded()
 
 
@@ -131,7 +138,7 @@ def is_written_opinion_counted(ballot: Ballot) -> bool:
 def check_roll_call_open(ballot: Ballot, context: EventContext) -> Refused | None:
     """Refuse a roll-call vote if the ballot uses another mode or its closing time has passed."""
     if ballot.mode != "roll-call":
-        return Refused(Code.MODE_WRONG, {"mode": ballot.mode, "needed": Fact.ROLL_CALL})
+        return Refused(Code.MODE_WRONG, {"mode": ballot.mode, "needed": Phrase.ROLL_CALL})
     if ballot.closes is not None and context.event.rx >= ballot.closes:
         return ballot_closed_refusal(ballot, ballot.closes)
     return None
@@ -156,8 +163,8 @@ def check_vote_choices(marks: b.Marks, voter: str, ballot: Ballot) -> Refused | 
 
 
 def _close_if_all_voted(
-    ballot: Ballot, cycle: Cycle, seat: OfficeHoldersAndSeats, version: int
-) -> tuple[Own, ...]:
+    ballot: Ballot, cycle: Cycle, holders: OfficeHoldersAndSeats, version: int
+) -> tuple[DerivedEvent, ...]:
     """
     Return the events that close a ballot early because everyone has voted and votes cannot be changed.
 
@@ -166,9 +173,9 @@ def _close_if_all_voted(
     """
     conference = cycle.conferences.get(ballot.conference or "")
     expected = ballot.roll if conference is None else ballot.roll & conference.attending
-    if ballot.by_hand or not expected <= ballot.votes.keys() | ballot.written.keys():
+    if ballot.by_hand or not expected <= ballot.votes.keys() | ballot.written_opinions.keys():
         return ()
-    return conclude_ballot(ballot, cycle, seat, "all-voted", version=version)
+    return conclude_ballot(ballot, cycle, holders, "all-voted", version=version)
 
 
 def validate_show_of_hands(data: b.HandsRecorded, context: EventContext, cycle: Cycle) -> Judgement:
@@ -186,9 +193,9 @@ def validate_show_of_hands(data: b.HandsRecorded, context: EventContext, cycle: 
     if refusal := check_roll_call_open(ballot, context):
         return refusal
     if ballot.conference is None:
-        return state_fault(Fact.NO_HANDS_IN_WRITING, b.VoteCast.word())
+        return state_fault(Phrase.NO_HANDS_IN_WRITING, b.VoteCast.word())
     if ballot.about not in cycle.frame.rulebooks[ballot.rulebook].by_hands:
-        return state_fault(Fact.NOT_BY_HANDS(ballot.about), b.VoteCast.word())
+        return state_fault(Phrase.NOT_BY_HANDS(ballot.about), b.VoteCast.word())
     if ballot.by_hand and data.reason is None:
         return Refused(Code.REASON_REQUIRED, {"path": "/data/reason"})
     return _check_voters(data, ballot, cycle) or _check_raised_hands(data, ballot) or Recorded()
@@ -202,14 +209,14 @@ def show_of_hands_voters(ballot: Ballot, cycle: Cycle) -> frozenset[str]:
     already recorded, even if they have since left.
     """
     there = ballot.roll & cycle.conferences[ballot.conference or ""].attending
-    return there.difference(ballot.votes, ballot.written) | ballot.by_hand
+    return there.difference(ballot.votes, ballot.written_opinions) | ballot.by_hand
 
 
 def _check_voters(data: b.HandsRecorded, ballot: Ballot, cycle: Cycle) -> Refused | None:
     allowed_voters = show_of_hands_voters(ballot, cycle)
     for unit in data.voters:
         if unit not in allowed_voters:
-            answered = unit in ballot.votes or unit in ballot.written
+            answered = unit in ballot.votes or unit in ballot.written_opinions
             return Refused(Code.ALREADY_COUNTED if answered else Code.NOT_ON_ROLL, {"unit": unit})
     return _check_no_duplicates(data.voters)
 
@@ -220,7 +227,9 @@ def _check_raised_hands(data: b.HandsRecorded, ballot: Ballot) -> Refused | None
             return Refused(Code.NOT_A_NOMINEE, {"given": nominee})
         hands = (*data.yes.get(nominee, ()), *data.no.get(nominee, ()))
         if others := set(hands).difference(data.voters):
-            return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.HAND_VOTER, "given": min(others)})
+            return Refused(
+                Code.REFERENCE_UNKNOWN, {"what": Phrase.HAND_VOTER, "given": min(others)}
+            )
         if refusal := _check_no_duplicates(hands):
             return refusal
     for voter, marks in data.votes().items():
@@ -231,7 +240,7 @@ def _check_raised_hands(data: b.HandsRecorded, ballot: Ballot) -> Refused | None
 
 def _check_no_duplicates(units: tuple[str, ...]) -> Refused | None:
     duplicates = [unit for unit, times in Counter(units).items() if times > 1]
-    return Refused(Code.OVERLAP, {"what": Fact.HANDS_OF(duplicates[0])}) if duplicates else None
+    return Refused(Code.OVERLAP, {"what": Phrase.HANDS_OF(duplicates[0])}) if duplicates else None
 
 
 def evolve(cycle: Cycle, event: Event) -> Cycle:
@@ -253,7 +262,7 @@ def _apply_vote(ballot: Ballot, data: Events, publisher: str) -> Ballot:
             ballot = replace(ballot, opinion_senders={**ballot.opinion_senders, member: publisher})
             if not is_written_opinion_counted(ballot):
                 return ballot
-            return replace(ballot, written={**ballot.written, member: marks})
+            return replace(ballot, written_opinions={**ballot.written_opinions, member: marks})
 
 
 def undo(cycle: Cycle, item: Events) -> Cycle | None:
@@ -264,8 +273,11 @@ def undo(cycle: Cycle, item: Events) -> Cycle | None:
         or item.member not in ballot.opinion_senders
     ):
         return None
-    written, senders = omit(ballot.written, item.member), omit(ballot.opinion_senders, item.member)
-    return cycle.with_ballot(replace(ballot, written=written, opinion_senders=senders))
+    written, senders = (
+        omit(ballot.written_opinions, item.member),
+        omit(ballot.opinion_senders, item.member),
+    )
+    return cycle.with_ballot(replace(ballot, written_opinions=written, opinion_senders=senders))
 
 
 def check_change(item: b.WrittenOpinionReceived, context: EventContext) -> Refused | None:
@@ -273,7 +285,7 @@ def check_change(item: b.WrittenOpinionReceived, context: EventContext) -> Refus
     is_relayed = context.is_officer and ballot.opinion_senders[item.member] != item.member
     if not is_relayed and (refusal := check_responsible_publisher({item.member}, context)):
         return refusal
-    is_final = item.member in ballot.written and not is_written_opinion_counted(ballot)
+    is_final = item.member in ballot.written_opinions and not is_written_opinion_counted(ballot)
     return final_ballot_refusal(ballot) if is_final else None
 
 
@@ -292,7 +304,9 @@ def _available_roll_call_actions(ballot: Ballot, subject: str, unit: str) -> Ite
     current_vote = ballot.votes.get(unit)
     marks = _build_blank_vote(ballot) | (current_vote or {})
     vote = b.VoteCast(ballot=ballot.name, marks=marks)
-    yield Offer(vote, subject, frozenset({"marks"}), ballot.closes, owed=current_vote is None)
+    yield Offer(
+        vote, subject, frozenset({"marks"}), ballot.closes, is_required=current_vote is None
+    )
     corrected = b.VoteCorrected(ballot=ballot.name, marks=marks, reason=TEXT)
     yield Offer(corrected, subject, frozenset({"marks", "reason"}), ballot.closes)
 
@@ -336,7 +350,7 @@ def _available_written_opinion_actions(
     """
     conference = cycle.conferences.get(ballot.conference or "")
     attending = frozenset() if conference is None else conference.attending
-    absent = sorted(ballot.roll - attending - ballot.written.keys() - ballot.votes.keys())
+    absent = sorted(ballot.roll - attending - ballot.written_opinions.keys() - ballot.votes.keys())
     for member in absent:
         opinion = b.WrittenOpinionReceived(
             ballot=ballot.name, member=member, document=HASH, marks=_build_blank_vote(ballot)

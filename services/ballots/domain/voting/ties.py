@@ -25,17 +25,17 @@ from services.ballots.domain.voting.places import (
 )
 from thidua.contracts import Role
 from thidua.contracts import ballots as b
-from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
+from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
 from thidua.deciding.registry import heirs, more_deputies
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
 
 
 def validate_tie_break_decision(
-    data: b.TieDecided, context: EventContext, cycle: Cycle, seat: OfficeHoldersAndSeats
+    data: b.TieDecided, context: EventContext, cycle: Cycle, holders: OfficeHoldersAndSeats
 ) -> Judgement:
     """
     Validate the decision that breaks a tie, and generate the events that elect or propose the chosen units.
@@ -44,14 +44,14 @@ def validate_tie_break_decision(
     """
     ballot = cycle.ballots.get(data.ballot)
     if ballot is None or ballot.tied is None or ballot.outcome is None:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.TIE_LEFT_OPEN, "given": data.ballot})
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.TIE_LEFT_OPEN, "given": data.ballot})
     if ballot.settled is not None or _is_ballot_superseded(ballot, context):
-        return Refused(Code.ALREADY_DONE, {"what": Fact.TIE_OF(ballot.name)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.TIE_OF(ballot.name)})
     refusal = (
         _check_publisher_may_resolve_tie(data, ballot.tied, context, cycle)
         or _check_quorum(data, ballot, context)
         or _check_chosen_units(data, ballot, ballot.tied, context)
-        or _check_office_available(data, ballot, seat)
+        or _check_office_available(data, ballot, holders)
         or _check_title_eligibility(data, ballot, context)
     )
     if refusal is not None:
@@ -59,7 +59,7 @@ def validate_tie_break_decision(
     events = build_events_for_winners(
         ballot, cycle, list(enumerate(data.chosen, 1)), ballot.outcome.votes
     )
-    return Recorded(tuple(Own(derived, cycle.frame.subject) for derived in events))
+    return Recorded(tuple(DerivedEvent(derived, cycle.frame.subject) for derived in events))
 
 
 def _is_ballot_superseded(ballot: Ballot, context: EventContext) -> bool:
@@ -86,12 +86,12 @@ def _check_publisher_may_resolve_tie(
     data: b.TieDecided, tied: b.TieLeftOpen, context: EventContext, cycle: Cycle
 ) -> Refused | None:
     if tied.left_to is None:
-        return state_fault(Fact.NOBODY_DECIDES_A_TIE, Fact.CONFERENCE_AS_TIE_STEP)
+        return state_fault(Phrase.NOBODY_DECIDES_A_TIE, Phrase.CONFERENCE_AS_TIE_STEP)
     if data.conference is None:
         if not {Role.CHAIR, Role.DEPUTY} & context.roles:
-            return _wrong_role_refusal(context, Fact.CHAIR, Fact.DEPUTY)
+            return _wrong_role_refusal(context, Phrase.CHAIR, Phrase.DEPUTY)
         if tied.left_to == "lots":
-            return state_fault(Fact.LOTS_ARE_DRAWN, Fact.DECISION_OF_THE_CONFERENCE)
+            return state_fault(Phrase.LOTS_ARE_DRAWN, Phrase.DECISION_OF_THE_CONFERENCE)
         officers = [officer for officer in (cycle.frame.chair, cycle.frame.deputy) if officer]
         deputies = more_deputies(context.registry, cycle.frame, context.day, context.version)
         leading = (*(officer.unit for officer in officers), *deputies, context.acting)
@@ -99,19 +99,21 @@ def _check_publisher_may_resolve_tie(
         if tied_officer is None:
             return None
         return state_fault(
-            Fact.AMONG_THE_EQUAL_UNITS(tied_officer), Fact.DECISION_OF_THE_CONFERENCE
+            Phrase.AMONG_THE_EQUAL_UNITS(tied_officer), Phrase.DECISION_OF_THE_CONFERENCE
         )
     conference = cycle.conferences.get(data.conference)
     if conference is None:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CONFERENCE, "given": data.conference})
+        return Refused(
+            Code.REFERENCE_UNKNOWN, {"what": Phrase.CONFERENCE, "given": data.conference}
+        )
     if conference.state != "open":
         return state_fault(
-            Fact[f"CONFERENCE_{conference.state.upper()}"], b.ConferenceOpened.word()
+            Phrase[f"CONFERENCE_{conference.state.upper()}"], b.ConferenceOpened.word()
         )
     return (
         None
         if context.event.unit == conference.presiding
-        else _wrong_role_refusal(context, Fact.PRESIDING)
+        else _wrong_role_refusal(context, Phrase.PRESIDING)
     )
 
 
@@ -148,7 +150,7 @@ def _check_chosen_units(
     may still win a title, which its successor receives, but not an office.
     """
     if len(set(data.chosen)) != len(data.chosen):
-        return Refused(Code.OVERLAP, {"what": Fact.CHOSEN})
+        return Refused(Code.OVERLAP, {"what": Phrase.CHOSEN})
     for unit in data.chosen:
         if unit not in tied.among:
             expected = ", ".join(tied.among)
@@ -165,15 +167,15 @@ def _check_chosen_units(
 
 
 def _check_office_available(
-    data: b.TieDecided, ballot: Ballot, seat: OfficeHoldersAndSeats
+    data: b.TieDecided, ballot: Ballot, holders: OfficeHoldersAndSeats
 ) -> Refused | None:
     """Check that the office is still vacant and that no chosen unit has since taken the other office."""
-    if (holder := seat.blocking_holder(len(data.chosen))) is not None:
-        what = Fact.OFFICE_OF_YEAR(ballot.about, ballot.for_year, holder)
+    if (holder := holders.blocking_holder(len(data.chosen))) is not None:
+        what = Phrase.OFFICE_OF_YEAR(ballot.about, ballot.for_year, holder)
         return Refused(Code.ALREADY_DONE, {"what": what})
-    both = next((unit for unit in data.chosen if unit in seat.barred), None)
+    both = next((unit for unit in data.chosen if unit in holders.barred), None)
     if both is not None:
-        return Refused(Code.OVERLAP, {"what": Fact.BOTH_OFFICES(both, ballot.for_year)})
+        return Refused(Code.OVERLAP, {"what": Phrase.BOTH_OFFICES(both, ballot.for_year)})
     return None
 
 

@@ -98,7 +98,7 @@ export const OTHER_RECEIPT = [
 ];
 export const UNANSWERED = [
   "Cổng tiếp nhận chưa trả lời. Hãy bấm lại: trang gửi đúng phiếu đó, không thành hai phiếu.",
-  "The door (gateway) did not respond. Press again: the same vote is resent and does not count twice.",
+  "The door did not respond. Press again: the same vote is resent and does not count twice.",
 ];
 
 /** Messages for the status of a vote that was found, and what the voter should do next. */

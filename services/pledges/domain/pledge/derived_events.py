@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 from services.pledges.domain.context import pledge_members
 from thidua.clock import local_day, start_of_local_day
 from thidua.contracts import pledges as p
-from thidua.deciding import Own, View
+from thidua.deciding import DerivedEvent, View
 from thidua.deciding.registry import Frame, Registry, acting_chair
 
 if TYPE_CHECKING:
@@ -20,7 +20,7 @@ REVISED_RULES: Final = 3
 DISCONTINUED_SINCE: Final = p.PledgeDiscontinued.SINCE
 
 
-def due_derived_events(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...]:
+def due_derived_events(view: View[Cycle], subject: str, rx: datetime) -> tuple[DerivedEvent, ...]:
     """
     Return the derived events that are due: continuing, opening or concluding the pledge.
 
@@ -36,7 +36,7 @@ def due_derived_events(view: View[Cycle], subject: str, rx: datetime) -> tuple[O
         source = view.cycle(cycle.frame.before).draft
         if source is not None and source.data.version > cycle.opened.version:
             lapsed = p.PledgeDiscontinued(version=cycle.opened.version)
-            return (Own(lapsed, subject, cycle.opened_by),)
+            return (DerivedEvent(lapsed, subject, cycle.opened_by),)
     if cycle.opened is None:
         before = view.cycle(cycle.frame.before)
         return _multi_year_continuation_events(
@@ -49,7 +49,7 @@ def due_derived_events(view: View[Cycle], subject: str, rx: datetime) -> tuple[O
     ):
         return ()
     return (
-        Own(
+        DerivedEvent(
             build_pledge_concluded_event(cycle.opened, cycle.signed, cycle.declined),
             subject,
             cycle.opened_by,
@@ -82,7 +82,7 @@ def next_timer_deadline(view: View[Cycle], subject: str) -> datetime | None:
 
 def _multi_year_continuation_events(
     cycle: Cycle, before: Cycle, registry: Registry, day: date, version: int
-) -> tuple[Own, ...]:
+) -> tuple[DerivedEvent, ...]:
     """
     Return the event that carries last year's multi-year pledge into this year, if its term covers this year.
 
@@ -102,12 +102,12 @@ def _multi_year_continuation_events(
         members=members,
         signed=tuple(unit for unit in members if unit in before.signed),
     )
-    return (Own(continued, frame.subject, before.opened_by),)
+    return (DerivedEvent(continued, frame.subject, before.opened_by),)
 
 
 def _pledge_opening_events(
     cycle: Cycle, before: Frame, registry: Registry, day: date, version: int
-) -> tuple[Own, ...]:
+) -> tuple[DerivedEvent, ...]:
     frame, draft, officer = cycle.frame, cycle.draft, cycle.frame.chair
     if draft is None or officer is None or officer.status == "refused":
         return ()
@@ -121,7 +121,7 @@ def _pledge_opening_events(
     opened = p.PledgeOpened(
         version=draft.data.version, draft=draft.event, chair=chair, members=members
     )
-    return (Own(opened, frame.subject, draft.event, draft.stated),)
+    return (DerivedEvent(opened, frame.subject, draft.event, draft.stated),)
 
 
 def units_yet_to_sign_or_decline(

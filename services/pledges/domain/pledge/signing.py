@@ -19,14 +19,22 @@ from services.pledges.domain.topic import Topic
 from thidua.clock import local_day
 from thidua.contracts import Event, EventData
 from thidua.contracts import pledges as p
-from thidua.contracts.base import Deadline, OwnEvent, next_year
-from thidua.deciding import Judgement, Own, Recorded, Refused, View, role_required, state_fault
+from thidua.contracts.base import Deadline, DerivedEventData, next_year
+from thidua.deciding import (
+    DerivedEvent,
+    Judgement,
+    Recorded,
+    Refused,
+    View,
+    role_required,
+    state_fault,
+)
 from thidua.deciding.deadlines import missed_deadline_refusal
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import Frame, Registry, regulation_in_force
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.pledges.domain.state import Cycle
@@ -112,7 +120,7 @@ def _decide(data: _Events, context: Context) -> Judgement:
             return Recorded()
         case p.PledgeSent():
             return validate_pledge_submission(data, cycle, context.registry, rx, view.version)
-        case OwnEvent():
+        case DerivedEventData():
             return role_required(data.ROLES, frozenset())
 
 
@@ -125,17 +133,17 @@ def validate_pledge_draft(
         return refusal
     current = cycle.pledge_version
     if data.version != current + 1:
-        return state_fault(Fact.DRAFT_VERSION(current), Fact.PLEDGE_VERSION(current + 1))
+        return state_fault(Phrase.DRAFT_VERSION(current), Phrase.PLEDGE_VERSION(current + 1))
     names = [target.target for target in data.targets]
     if len(set(names)) != len(names):
-        return Refused(Code.OVERLAP, {"what": Fact.TARGETS})
+        return Refused(Code.OVERLAP, {"what": Phrase.TARGETS})
     members = pledge_members(registry, cycle.frame, local_day(rx), version)
     for target in data.targets:
         for unit in target.of:
             if unit not in members:
                 return Refused(Code.NOT_MEMBER, {"unit": unit, "year": str(cycle.frame.year)})
     if data.until is not None and data.until <= cycle.frame.year:
-        expected = Fact.LATER_YEAR_THAN(cycle.frame.year)
+        expected = Phrase.LATER_YEAR_THAN(cycle.frame.year)
         return Refused(Code.DATE_INVALID, {"given": str(data.until), "expected": expected})
     return Recorded()
 
@@ -147,13 +155,15 @@ def _check_pledge_replaceable(cycle: Cycle, view: View[Cycle]) -> Refused | None
     The authority, the next year or a ranking may depend on the pledge.
     """
     if view.version < REVISED_RULES:
-        return state_fault(Fact.PLEDGE_OPENED, Fact.DRAFT)
+        return state_fault(Phrase.PLEDGE_OPENED, Phrase.DRAFT)
     following = view.cycle(next_year(cycle.frame.subject, cycle.frame.year + 1))
     is_in_use = following.frame.opened or view.version < DISCONTINUED_SINCE
     if isinstance(following.opened, p.PledgeContinued) and is_in_use:
-        return state_fault(Fact.PLEDGE_CONTINUES_IN(following.frame.year), Fact.DRAFT_IN_LATER_YEAR)
+        return state_fault(
+            Phrase.PLEDGE_CONTINUES_IN(following.frame.year), Phrase.DRAFT_IN_LATER_YEAR
+        )
     if cycle.sent and isinstance(cycle.opened, p.PledgeOpened):
-        return state_fault(Fact.PLEDGE_IS_SENT, Fact.WITHDRAWN_FIRST)
+        return state_fault(Phrase.PLEDGE_IS_SENT, Phrase.WITHDRAWN_FIRST)
     return check_scoring_open(cycle)
 
 
@@ -175,7 +185,7 @@ def validate_pledge_signature_or_decline(
     if opened is None or (cycle.concluded and is_roll_final):
         return Refused(
             Code.PLEDGE_NOT_OPEN,
-            {"state": Fact.PLEDGE_CONCLUDED if opened is not None else Fact.PLEDGE_NOT_OPENED},
+            {"state": Phrase.PLEDGE_CONCLUDED if opened is not None else Phrase.PLEDGE_NOT_OPENED},
         )
     if data.version != opened.version:
         return Refused(
@@ -193,7 +203,7 @@ def validate_pledge_signature_or_decline(
     signed = (*cycle.signed, data.unit) if signs else cycle.signed
     declined = cycle.declined if signs else (*cycle.declined, data.unit)
     return Recorded(
-        (Own(build_pledge_concluded_event(opened, signed, declined), cycle.frame.subject),)
+        (DerivedEvent(build_pledge_concluded_event(opened, signed, declined), cycle.frame.subject),)
     )
 
 
@@ -210,7 +220,7 @@ def validate_pledge_submission(
     tomorrow = local_day(rx) + timedelta(days=1)
     waits = version == 1 or (deadline is not None and not deadline.days_late(tomorrow))
     if cycle.opened is None or not (cycle.concluded or (cycle.signed and not waits)):
-        return state_fault(Fact.PLEDGE_NOT_CONCLUDED, p.PledgeConcluded.word())
+        return state_fault(Phrase.PLEDGE_NOT_CONCLUDED, p.PledgeConcluded.word())
     if cycle.sent:
         return Refused(Code.ALREADY_DONE, {"what": p.PledgeSent.word()})
     if data.version != cycle.opened.version:
@@ -245,7 +255,7 @@ def check_pledge_in_force(
     deadline = _original_deadline(cycle, registry) if version >= REVISED_RULES else None
     if cycle.opened is not None and deadline is not None and deadline.days_late(local_day(rx)):
         return None
-    return state_fault(Fact.PLEDGE_NOT_CONCLUDED, p.PledgeConcluded.word())
+    return state_fault(Phrase.PLEDGE_NOT_CONCLUDED, p.PledgeConcluded.word())
 
 
 def _evolve(cycle: Cycle, event: Event) -> Cycle:
@@ -325,7 +335,7 @@ def _chair_actions(context: Context) -> Iterator[Offer]:
     yield _available_draft_action(cycle, before, context.members, until)
     if cycle.opened is not None:
         sent = p.PledgeSent(version=cycle.opened.version)
-        yield Offer(sent, cycle.frame.subject, frozenset({"document"}), until, owed=True)
+        yield Offer(sent, cycle.frame.subject, frozenset({"document"}), until, is_required=True)
 
 
 def _deadline(context: Context) -> Deadline | None:
@@ -345,7 +355,7 @@ def _available_sign_or_decline_actions(
         return
     subject, version = cycle.frame.subject, cycle.opened.version
     signed = p.PledgeSigned(unit=unit, version=version, signer_role=TEXT)
-    yield Offer(signed, subject, frozenset({"signer_role", "signer"}), until, owed=True)
+    yield Offer(signed, subject, frozenset({"signer_role", "signer"}), until, is_required=True)
     declined = p.PledgeDeclined(unit=unit, version=version, reason=TEXT)
     yield Offer(declined, subject, frozenset({"reason"}), until)
 
@@ -377,7 +387,9 @@ def _available_draft_action(
         if cycle.draft is None:
             changed["until"] = None
         draft = base.data.model_copy(update=changed)
-    return Offer(draft, cycle.frame.subject, input_fields, until, owed=cycle.pledge_version == 0)
+    return Offer(
+        draft, cycle.frame.subject, input_fields, until, is_required=cycle.pledge_version == 0
+    )
 
 
 TOPIC: Final = Topic(

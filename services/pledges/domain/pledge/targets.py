@@ -25,7 +25,7 @@ from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import Registry
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.pledges.domain.state import Cycle
@@ -95,7 +95,7 @@ def validate_target_revision(
     members = pledge_members(registry, cycle.frame, local_day(rx), version)
     missing = sorted(set(cycle.signed).intersection(members) - set(data.noticed))
     if missing:
-        return state_fault(Fact.MEMBERS_WITHOUT_NOTICE, ", ".join(missing))
+        return state_fault(Phrase.MEMBERS_WITHOUT_NOTICE, ", ".join(missing))
     return Recorded()
 
 
@@ -113,7 +113,7 @@ def validate_target_result(
     if target is None or (target.of and data.unit not in target.of):
         return Refused(Code.TARGET_UNKNOWN, {"target": data.target})
     if data.unit not in cycle.signed:
-        return state_fault(Fact.UNIT_HAS_NOT_SIGNED(data.unit), p.PledgeSigned.word())
+        return state_fault(Phrase.UNIT_HAS_NOT_SIGNED(data.unit), p.PledgeSigned.word())
     return (
         check_date_not_in_future(data.as_of, rx)
         or _check_result_date(data, cycle, version)
@@ -130,7 +130,7 @@ def _check_result_date(
     if version == 1 or data.as_of >= earliest:
         return None
     return Refused(
-        Code.DATE_INVALID, {"given": str(data.as_of), "expected": Fact.DAY_OR_LATER(earliest)}
+        Code.DATE_INVALID, {"given": str(data.as_of), "expected": Phrase.DAY_OR_LATER(earliest)}
     )
 
 

@@ -80,7 +80,7 @@ def _initial_event_input(ledger: Ledger, task: Task) -> FormInput:
             shapes, {**data, "documents": [*asked, _OTHER_DOCUMENT] if asked else _PAPERS}
         )
     if (
-        not (task.offer.owed or task.event_name in _BLANK_EVENTS)
+        not (task.offer.is_required or task.event_name in _BLANK_EVENTS)
         or task.event_name in _PREFILLED_EVENTS
         or _revises_cross_check_plan(ledger, task)
     ):

@@ -97,7 +97,9 @@ class Task:
 
     def is_urgent(self, now: datetime) -> bool:
         """Return whether the task is required and its deadline is near or past."""
-        return self.offer.owed and self.until is not None and self.until - URGENT_WITHIN <= now
+        return (
+            self.offer.is_required and self.until is not None and self.until - URGENT_WITHIN <= now
+        )
 
 
 def publisher_source_uri(ledger: Ledger, code: str) -> str | None:
@@ -154,7 +156,11 @@ def sort_by_urgency(unordered: Iterable[Task]) -> tuple[Task, ...]:
     """Return the tasks with the required ones first, each group starting with those that are due and ordered by deadline."""
 
     def urgency_key(task: Task) -> tuple[bool, bool, float]:
-        return not task.offer.owed, not task.is_due, task.until.timestamp() if task.until else inf
+        return (
+            not task.offer.is_required,
+            not task.is_due,
+            task.until.timestamp() if task.until else inf,
+        )
 
     return tuple(sorted(unordered, key=urgency_key))
 

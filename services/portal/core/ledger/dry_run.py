@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Final
 
 from thidua.contracts import Event, service_of, upcast
 from thidua.deciding import Refused
-from thidua.deciding.log_index import own_source
+from thidua.deciding.log_index import service_source
 from thidua.deciding.state import touched
 from thidua.signing.base64url import encode_base64url
 
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.ledger.ledger import Ledger
     from thidua.contracts import EventData
-    from thidua.deciding import Own
+    from thidua.deciding import DerivedEvent
 
 MAX_DERIVED_EVENTS: Final = 2000
 """The limit on derived events per dry run. No real cycle reaches it, so exceeding it indicates a loop in a judge."""
@@ -137,10 +137,12 @@ def _apply_due_events(
     return applied
 
 
-def _derived_events(service: str, owned: tuple[Own, ...], at: datetime, cause: str) -> list[Event]:
+def _derived_events(
+    service: str, owned: tuple[DerivedEvent, ...], at: datetime, cause: str
+) -> list[Event]:
     return [
         _unsigned_event(
-            own_source(service), own.subject, own.data, at, f"{own.cause or cause} {place}"
+            service_source(service), own.subject, own.data, at, f"{own.cause or cause} {place}"
         )._replace(stated=own.stated)
         for place, own in enumerate(owned)
     ]

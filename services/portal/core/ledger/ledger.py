@@ -70,7 +70,7 @@ class Ledger:
     @property
     def root_authority(self) -> str:
         """The authority that initialised the log."""
-        return next(iter(self.folds.values())).founder
+        return next(iter(self.folds.values())).root_authority
 
     @property
     def is_sandbox(self) -> bool:

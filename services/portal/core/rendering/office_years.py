@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.reporting.projections.registry.imported_awards import imported_awards
 from services.reporting.projections.registry.year_kinds import imported_award_year, staff_year
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 from thidua.words._years import joint_name
 
 if TYPE_CHECKING:
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 _PATTERNS: Final = {
     phrase: re.compile(phrase(r"(\S+)", "([0-9]{4})"))
-    for phrase in (Fact.HONOUR_RULES, Fact.HONOURS, Fact.IMPORTED_AWARD)
+    for phrase in (Phrase.HONOUR_RULES, Phrase.HONOURS, Phrase.IMPORTED_AWARD)
 }
 
 
@@ -28,7 +28,7 @@ def name_office_year(
     for phrase, pattern in _PATTERNS.items():
         if found := pattern.fullmatch(str(fact)):
             unit, year = found[1], int(found[2])
-            if phrase is Fact.IMPORTED_AWARD:
+            if phrase is Phrase.IMPORTED_AWARD:
                 awards = read.rows(imported_awards, unit=unit, year=year)
                 kinds = {imported_award_year(read, award).kind for award in awards}
             else:

@@ -20,7 +20,7 @@ from thidua.contracts import in_oldest, service_of
 from thidua.contracts.envelope import FormError, as_event, read_envelope
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding import Refused
-from thidua.deciding.log_index import own_source
+from thidua.deciding.log_index import service_source
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.signing import MAX_TOKEN_BYTES
@@ -175,7 +175,7 @@ class EventBatchPlan:
         self.ledger = result.ledger
         self.derived += result.follows
         self.simulated += event, *result.follows
-        local = (own_source(service), event.subject)
+        local = (service_source(service), event.subject)
         return any((derived.source, derived.subject) != local for derived in result.follows)
 
     def _recorded_events(self, subject: str, wire_type: str) -> Mapping[str, _EarlierEvent]:

@@ -28,9 +28,9 @@ from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding._steps import step_key, steps_out_of_order
 from thidua.deciding._upheld import withdrawal_of
 from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.offers import said
+from thidua.deciding.offers import hypothetical_event
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact as Phrase
+from thidua.refusals.fact_steps import Phrase
 from thidua.words.events import event_name
 
 if TYPE_CHECKING:
@@ -369,7 +369,9 @@ class Planner:
         file: Evidence | None = self._ask(SOURCE_FILE, "file", label)
         if file is None:
             stored = u.EvidenceStoredV2(unit=year.request.code, evidence=_UNCHOSEN_FILE)
-            batch.ledger = batch.ledger.with_events_applied([said("", subject, batch.at, stored)])
+            batch.ledger = batch.ledger.with_events_applied(
+                [hypothetical_event("", subject, batch.at, stored)]
+            )
         return (file or _UNCHOSEN_FILE).sha256
 
     def _grant(self, at: Sequence[Cell], unit: str, subject: str) -> bool:

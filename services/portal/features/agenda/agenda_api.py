@@ -100,7 +100,7 @@ def agenda_api(site: Site) -> APIRouter:
 
 
 def _describe_task(request: DeskRequest, task: Task) -> UnitTask:
-    is_required = task.offer.owed
+    is_required = task.offer.is_required
     return UnitTask(
         id=task.name,
         event=task.event_name,

@@ -321,7 +321,7 @@ def next_required_task(
     matters = (item.about for item in view.matters)
     order = ("opening", "attendance", "scores", *matters, "consent", "pledge", "closing")
     for step in (open_now, *order):
-        owed = [item for item in tasks_by_step.get(step, ()) if item.offer.owed]
+        owed = [item for item in tasks_by_step.get(step, ()) if item.offer.is_required]
         if owed:
             return owed[0]
     return None

@@ -12,7 +12,7 @@ from thidua.contracts import units as u
 from thidua.contracts.recording import DisputeAnswered
 from thidua.contracts.remedies import Bilingual
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.portal.core.desk.request_context import DeskRequest
@@ -37,12 +37,12 @@ def find_blocking_entry(
     if refused is None:
         return None
     needed, unit = refused.facts.get("needed"), getattr(offer.data, "unit", "")
-    if isinstance(offer.data, DisputeAnswered) and needed == Fact.RECORD_CORRECTED_FIRST:
+    if isinstance(offer.data, DisputeAnswered) and needed == Phrase.RECORD_CORRECTED_FIRST:
         record = find_timeline_entry(request.read, event=offer.data.record)
         return None if record is None else _link(request, _CORRECT_RECORD, record.position)
-    if unit and needed == Fact.CROSS_CHECK_WITHDRAWN_FIRST(unit):
+    if unit and needed == Phrase.CROSS_CHECK_WITHDRAWN_FIRST(unit):
         item, label = f"{u.CrossCheckRecordedV3.word()} unit={unit}", _WITHDRAW_CROSS_CHECK
-    elif refused.code is Code.CYCLE_CLOSED or needed == Fact.SCORING_REOPENED_FIRST:
+    elif refused.code is Code.CYCLE_CLOSED or needed == Phrase.SCORING_REOPENED_FIRST:
         item = (u.CycleClosed if refused.code is Code.CYCLE_CLOSED else u.ScoringClosed).word()
         label = FINAL_RESULTS[item]
     else:

@@ -27,7 +27,7 @@ from thidua.contracts.remedies import (
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -124,7 +124,7 @@ class CorrectionOption:
         if self.refused.code is Code.CYCLE_CLOSED:
             return "year"
         return (
-            "scoring" if self.refused.facts.get("needed") == Fact.SCORING_REOPENED_FIRST else None
+            "scoring" if self.refused.facts.get("needed") == Phrase.SCORING_REOPENED_FIRST else None
         )
 
 

@@ -12,7 +12,7 @@ from services.portal.core.rendering.navigation import EVENT_CATALOGUE
 from services.portal.features.help.guide_files import render_description
 from thidua.contracts import service_of, wire_names
 from thidua.contracts._declared import BY_WORD
-from thidua.contracts.base import OwnEvent, Role
+from thidua.contracts.base import DerivedEventData, Role
 from thidua.contracts.remedies import REMEDIES, Bilingual, NoRemedy, Remedy
 from thidua.words.events import event_name
 from thidua.words.fields import field_words
@@ -67,7 +67,7 @@ class EventType:
     @property
     def is_derived(self) -> bool:
         """Whether the deciding service publishes the event itself."""
-        return issubclass(self.data, OwnEvent)
+        return issubclass(self.data, DerivedEventData)
 
     @property
     def earlier_versions(self) -> list[str]:

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
     from markdown_it.token import Token
 
-    from services.reporting.full_text import Phrase
+    from services.reporting.full_text import SearchPhrase
     from services.reporting.search_tokens import SearchQuery
 
 FOLDER: Final = Path(__file__).with_name("guide")
@@ -49,7 +49,7 @@ class Section(NamedTuple):
     anchor: str
     title: str
     text: str
-    words: Phrase
+    words: SearchPhrase
 
 
 class GuidePage(NamedTuple):

@@ -222,7 +222,9 @@ class CycleView:
         for task in available:
             step = _STEP_OF_EVENT.get(task.event_name)
             if step in self._idle_steps or type(task.offer.data) in idle:
-                listed.append(replace(task, offer=replace(task.offer, owed=False), is_due=False))
+                listed.append(
+                    replace(task, offer=replace(task.offer, is_required=False), is_due=False)
+                )
             else:
                 is_near = task.until is not None and task.until - REMINDER_PERIOD <= now
                 listed.append(replace(task, is_due=task.is_due or is_near))
@@ -231,14 +233,16 @@ class CycleView:
     @property
     def required_tasks(self) -> list[Task]:
         """The tasks that the user has to do."""
-        return [task for task in self.tasks if task.offer.owed]
+        return [task for task in self.tasks if task.offer.is_required]
 
     @property
     def optional_tasks(self) -> list[Task]:
         """The actions that the user may take but need not. Protests against scores are left out; they are shown beside the points."""
         contested = {score.task.name for score in self.contestable_scores}
         contested |= {item["task"].name for item in self.point_adjustments if item["task"]}
-        return [task for task in self.tasks if not task.offer.owed and task.name not in contested]
+        return [
+            task for task in self.tasks if not task.offer.is_required and task.name not in contested
+        ]
 
     @property
     def optional_tasks_by_tab(self) -> dict[str, list[Task]]:

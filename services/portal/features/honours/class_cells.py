@@ -9,7 +9,7 @@ from services.portal.core.tables.cells import CellError
 from services.portal.core.tables.values import parse_periods
 from services.portal.features.honours import columns
 from services.portal.features.honours import spellings as words
-from services.portal.features.honours.facts import Fact, is_ticked
+from services.portal.features.honours.source_cells import SourceCell, is_ticked
 from thidua.excel._layout import normalise_words
 from thidua.words.codes import Word
 
@@ -60,7 +60,7 @@ class ClassReader:
         self._years = years
         self._legends = {table: _legend(table) for table in tables}
 
-    def read(self, fact: Fact) -> None:
+    def read(self, fact: SourceCell) -> None:
         """Add the classes in a cell to its record."""
         text = fact.cell.single_line_text
         headed = words.CLASSES.get(normalise_words(fact.column.heading))
@@ -75,7 +75,7 @@ class ClassReader:
         else:
             self._add(fact, self._meaning(fact, text))
 
-    def _dated(self, fact: Fact, headed: str | None) -> list[tuple[str, list[int]]]:
+    def _dated(self, fact: SourceCell, headed: str | None) -> list[tuple[str, list[int]]]:
         """Return the names in a cell with their years, or nothing if its years may be about something else."""
         if fact.year or not parse_periods(fact.cell.text).value:
             return []
@@ -90,7 +90,7 @@ class ClassReader:
         is_known = all(not name or self._known(fact, name) for name, _ in items)
         return items if is_dated and (is_known or (items[1:] and not headed)) else []
 
-    def _known(self, fact: Fact, text: str) -> str | None:
+    def _known(self, fact: SourceCell, text: str) -> str | None:
         if text in {"-", "–", "—", words.UNKNOWN}:
             return text if text == words.UNKNOWN else "none"
         legend = self._legends[fact.row.table]
@@ -100,11 +100,11 @@ class ClassReader:
             text = text[: party.start()]
         return legend.get(_sign(text)) or words.meaning_of(text, _SPELLINGS)
 
-    def _meaning(self, fact: Fact, text: str) -> str:
+    def _meaning(self, fact: SourceCell, text: str) -> str:
         known = self._known(fact, text)
         return fact.decode(text, columns.CLASS.label, words.CLASS_NAMES, known, words.UNKNOWN)
 
-    def _add(self, fact: Fact, value: Any, stated: int | None = None) -> None:
+    def _add(self, fact: SourceCell, value: Any, stated: int | None = None) -> None:
         if not value:
             return
         year, label = stated or fact.likely_year, words.CLASS_NAMES[value]

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Final
 from services.portal.core.tables.values import parse_references, unknown_words
 from services.portal.features.honours import columns
 from services.portal.features.honours import spellings as words
-from services.portal.features.honours.facts import (
-    Fact,
+from services.portal.features.honours.source_cells import (
+    SourceCell,
     ask_year,
     parse_years,
     years_of_row,
@@ -91,7 +91,7 @@ def _is_plain(text: str) -> bool:
     )
 
 
-def read_discipline(fact: Fact) -> None:
+def read_discipline(fact: SourceCell) -> None:
     """Add the years of the sanction in a cell to its record."""
     record, text = fact.record, fact.cell.single_line_text
     stated, rest = parse_years(text, fact.year_kind)
@@ -109,7 +109,7 @@ def read_discipline(fact: Fact) -> None:
             fact.account.show(fact.cell, describe_sanction(year, answer, fact.year_kind))
 
 
-def _severity_of_cell(fact: Fact) -> str:
+def _severity_of_cell(fact: SourceCell) -> str:
     """Return the severity in a cell. For a mark or a date, it is in an undated cell beside it."""
     if (own := severity_in(fact.cell.single_line_text)) != "yes":
         return own
@@ -123,7 +123,7 @@ def _severity_of_cell(fact: Fact) -> str:
     return severity_in(" ".join((fact.cell.single_line_text, *beside)))
 
 
-def _years_of_sanction(fact: Fact, stated: list[int]) -> list[int]:
+def _years_of_sanction(fact: SourceCell, stated: list[int]) -> list[int]:
     """Return the years that the cell, its column or its row gives, and ask where they disagree or give none."""
     row, table, text = fact.row, fact.row.table, fact.cell.single_line_text
     if fact.year or stated:
@@ -157,7 +157,7 @@ def _years_of_sanction(fact: Fact, stated: list[int]) -> list[int]:
     return [year] if year else []
 
 
-def read_time(fact: Fact) -> None:
+def read_time(fact: SourceCell) -> None:
     """Offer to leave out somebody who did not work all the year. The rules have no such condition, so the guess changes nothing."""
     text, heading = fact.cell.single_line_text, fact.column.whole
     if fact.column.key == columns.WORKED.key:

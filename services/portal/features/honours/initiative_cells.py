@@ -16,12 +16,12 @@ from services.portal.core.tables.values import (
 )
 from services.portal.features.honours import columns
 from services.portal.features.honours import spellings as words
-from services.portal.features.honours.facts import (
-    Fact,
+from services.portal.features.honours.layout import MAX_PAST
+from services.portal.features.honours.source_cells import (
+    SourceCell,
     ask_year,
     years_of_row,
 )
-from services.portal.features.honours.layout import MAX_PAST
 from services.portal.features.honours.title_cells import levels_of_awards
 from services.portal.features.honours.year_cells import spell_out_years
 from thidua.excel._layout import normalise_words
@@ -113,7 +113,7 @@ def _parse_named(text: str, *, is_name: bool) -> _Stated:
     return stated
 
 
-def read_initiatives(fact: Fact) -> None:
+def read_initiatives(fact: SourceCell) -> None:
     """Add the initiatives in a cell to its record."""
     row = fact.row
     if words.lists_nothing(fact.cell.text) or _is_unrecognised(fact.cell.single_line_text):
@@ -144,7 +144,7 @@ def _is_unrecognised(text: str) -> bool:
     return bool(words.DOUBT.search(rest)) and not unknown_words(rest, _NOT_YET)
 
 
-def _level_of(fact: Fact, item: _Stated, result: str) -> Any:
+def _level_of(fact: SourceCell, item: _Stated, result: str) -> Any:
     """Return the level at which an item counts. One that states none has its result's, its heading's or the office's."""
     written, reach = item.written, item.reach
     if reach != _NONE and (given := words.parse_reach(result).value):
@@ -159,7 +159,7 @@ def _level_of(fact: Fact, item: _Stated, result: str) -> Any:
     return fact.decode(written, _LEVEL, _LEVELS, known, guess)
 
 
-def _years(fact: Fact, item: _Stated, text: str) -> tuple[int, ...]:
+def _years(fact: SourceCell, item: _Stated, text: str) -> tuple[int, ...]:
     """Return the years of an item, and ask if its name or its decision suggests another than the table's."""
     recent = range(fact.decided_year - MAX_PAST + 1, fact.decided_year + 1)
     if stated := tuple(year for year in item.years if year in recent or not item.unknown):
@@ -191,7 +191,7 @@ def _count_only(text: str) -> int | None:
     return None if stated.unknown else stated.number
 
 
-def _add(fact: Fact, item: _Stated, text: str, result: str) -> None:
+def _add(fact: SourceCell, item: _Stated, text: str, result: str) -> None:
     history, count = fact.record.initiatives, 1 if item.number is None else item.number
     if count > 1 and len(item.years) > 1:
         # One number does not say how many initiatives each of several years had.
@@ -209,7 +209,7 @@ def _add(fact: Fact, item: _Stated, text: str, result: str) -> None:
         fact.account.show(fact.cell, Word(vi, en))
 
 
-def read_reach(fact: Fact) -> None:
+def read_reach(fact: SourceCell) -> None:
     """Count an initiative of which the row gives only the level."""
     if not (fact.row.cells(columns.INITIATIVES, inherit=True) or levels_of_awards(fact.row)):
         reach = _level_of(fact, _of_level(fact.cell.single_line_text), "")

@@ -25,7 +25,6 @@ from services.portal.features.honours import spellings as words
 from services.portal.features.honours.class_cells import ClassReader
 from services.portal.features.honours.conduct_cells import read_discipline, read_time
 from services.portal.features.honours.ditto_cells import settled_cells
-from services.portal.features.honours.facts import Fact, is_ticked
 from services.portal.features.honours.initiative_cells import (
     is_recognised,
     read_initiatives,
@@ -39,6 +38,7 @@ from services.portal.features.honours.layout import (
 from services.portal.features.honours.record_edits import apply_edits
 from services.portal.features.honours.remarks import Remark, settle_remark
 from services.portal.features.honours.roster import Roster, parse_birth, source_row
+from services.portal.features.honours.source_cells import SourceCell, is_ticked
 from services.portal.features.honours.table_contents import describe_contents
 from services.portal.features.honours.title_cells import TitleReader
 from services.portal.features.honours.title_names import TitleNames
@@ -113,7 +113,7 @@ class Reading:
         self._account, self._year, self._year_kind = account, year, year_kind
         years = YearReader(tables, year_kind)
         self.remarks: list[Remark] = []
-        self._times: list[Fact] = []
+        self._times: list[SourceCell] = []
         self._titles = TitleReader(rules, years)
         self.voters: set[int] = set()
         """The totals that the votes are written out of, such as the 9 in 8/9."""
@@ -122,7 +122,7 @@ class Reading:
         self._gaps: set[tuple[int, str, int]] = set()
         self._read: dict[tuple[object, ...], dict[int, set[object]]] = {}
         """For a record and a cell, the years for which it was read and what stood beside it."""
-        self._readers: Mapping[str, Callable[[Fact], None]] = {
+        self._readers: Mapping[str, Callable[[SourceCell], None]] = {
             columns.SEX.key: self._read_sex,
             columns.POST.key: self._read_post,
             columns.SINCE.key: self._read_service,
@@ -177,7 +177,9 @@ class Reading:
                 row.ignore(_REJECTED)
                 continue
             for column, cell in settled_cells(row, own).items():
-                fact = Fact(record, cell, column, row, column.year or row_year, layout, self._year)
+                fact = SourceCell(
+                    record, cell, column, row, column.year or row_year, layout, self._year
+                )
                 if (cell.text or column is women) and self._counts(fact):
                     account.use(cell)
                     try:
@@ -188,7 +190,7 @@ class Reading:
                 self._note_coverage(fact)
         return list(members.values())
 
-    def _counts(self, fact: Fact) -> bool:
+    def _counts(self, fact: SourceCell) -> bool:
         """Return whether to read a cell. One that is merged, or copied by a split, counts once for each person and year."""
         cell, row = fact.cell, fact.row
         if not cell.grid.sources and (cell.row, cell.column) not in row.table.merged_starts:
@@ -235,7 +237,7 @@ class Reading:
             return False
         return not is_recognised(self._account, row.take(columns.RESULT, inherit=True))
 
-    def _note_coverage(self, fact: Fact) -> None:
+    def _note_coverage(self, fact: SourceCell) -> None:
         key, record = fact.column.key, fact.record
         if key == columns.REACH.key and columns.TITLES.key not in fact.row.table.columns:
             key = columns.INITIATIVES.key
@@ -271,7 +273,7 @@ class Reading:
                 if recipient == record.recipient and year in record.classes and not is_gap:
                     history.setdefault(year, [])
 
-    def _read_sex(self, fact: Fact) -> None:
+    def _read_sex(self, fact: SourceCell) -> None:
         text, heading = fact.cell.single_line_text, fact.column.heading
         known = words.meaning_of(text, words.SEXES)
         if known is None and (headed := words.SEXES.get(normalise_words(heading))):
@@ -285,21 +287,21 @@ class Reading:
         sex: Any = fact.decode(text, columns.SEX.label, words.SEX_NAMES, known, words.UNKNOWN)
         fact.record.sex = sex.replace(words.UNKNOWN, "") or fact.record.sex
 
-    def _read_remark(self, fact: Fact) -> None:
+    def _read_remark(self, fact: SourceCell) -> None:
         # No remark is kept in the workbook, because it may give a reason for leave.
         self._account.marks[fact.cell.position] = REMARK
         self.remarks.append(
             Remark(fact.record, fact.cell, fact.cell.single_line_text, fact.likely_year)
         )
 
-    def _read_time(self, fact: Fact) -> None:
+    def _read_time(self, fact: SourceCell) -> None:
         if self._is_of_this_year(fact):
             self._times.append(fact)
 
-    def _read_post(self, fact: Fact) -> None:
+    def _read_post(self, fact: SourceCell) -> None:
         fact.record.post = fact.record.post or fact.cell.parse_name()
 
-    def _read_service(self, fact: Fact) -> None:
+    def _read_service(self, fact: SourceCell) -> None:
         text = fact.cell.single_line_text
         if words.mark_in(text) == "no" and text != "0":
             return
@@ -329,16 +331,16 @@ class Reading:
         )
         fact.record.since = since
 
-    def _read_hold(self, fact: Fact) -> None:
+    def _read_hold(self, fact: SourceCell) -> None:
         if self._is_of_this_year(fact):
             fact.record.on_hold |= is_ticked(self._account, fact.cell, columns.HOLD.label, "")
 
-    def _is_of_this_year(self, fact: Fact) -> bool:
+    def _is_of_this_year(self, fact: SourceCell) -> bool:
         if fact.likely_year != self._year:
             self._account.marks[fact.cell.position] = _OTHER_YEAR
         return fact.likely_year == self._year
 
-    def _read_entry(self, fact: Fact) -> None:
+    def _read_entry(self, fact: SourceCell) -> None:
         short = self._titles.title_of_entry(fact) if self._is_of_this_year(fact) else ""
         if not short or not fact.cell.text.strip("-–—"):
             return

@@ -14,7 +14,7 @@ from services.portal.features.honours.conduct_cells import (
     describe_sanction,
     severity_in,
 )
-from services.portal.features.honours.facts import parse_years
+from services.portal.features.honours.source_cells import parse_years
 from thidua.excel._layout import normalise_words
 from thidua.words.codes import Word
 

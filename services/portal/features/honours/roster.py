@@ -13,9 +13,9 @@ from services.portal.core.tables.tables import LEAVE_OUT, is_guide
 from services.portal.core.tables.unit_names import ShortForms
 from services.portal.core.tables.values import Parsed, parse_date, parse_periods, unknown_words
 from services.portal.features.honours import columns
-from services.portal.features.honours.facts import is_ticked, some_of
 from services.portal.features.honours.layout import has_persons
 from services.portal.features.honours.row_roles import item_rows
+from services.portal.features.honours.source_cells import is_ticked, some_of
 from services.portal.features.honours.spellings import lists_nothing
 from services.portal.features.honours.workbook import names_line
 from thidua._honours.records import Record

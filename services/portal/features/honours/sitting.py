@@ -50,7 +50,7 @@ from services.reporting.projections.registry.letterheads import Letterhead, lett
 from services.reporting.projections.registry.year_kinds import staff_year
 from thidua._honours.eligibility import Verdict
 from thidua._honours.evaluation import count_awards, evaluate, paid_titles, title_reward
-from thidua._honours.frozen import Facts, freeze, read_frozen
+from thidua._honours.frozen import DecidedRecord, freeze, read_frozen
 from thidua._honours.records import Entry
 from thidua.clock import local_day
 from thidua.contracts import units as u
@@ -511,11 +511,11 @@ class Sitting:
             )
 
     @cached_property
-    def _facts(self) -> dict[str, Facts]:
+    def _facts(self) -> dict[str, DecidedRecord]:
         """The rows to freeze. A certificate keeps the number that it once had, and a new one gets an unused number."""
         members = Counter(row.record.division for row in self.rows.values())
         facts = {
-            key: Facts(
+            key: DecidedRecord(
                 row.record,
                 tuple(row.granted),
                 members[row.record.name] if row.record.recipient == "division" else 0,
@@ -652,7 +652,7 @@ class Sitting:
         )
 
 
-def _grounds(rows: Mapping[str, Facts]) -> dict[str, object]:
+def _grounds(rows: Mapping[str, DecidedRecord]) -> dict[str, object]:
     """Return each recipient's awards and what they rest on, without what belongs to other titles and decisions."""
     return {
         key: (

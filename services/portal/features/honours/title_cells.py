@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Final
 from services.portal.core.tables.answers import column_property_key
 from services.portal.features.honours import columns
 from services.portal.features.honours import spellings as words
-from services.portal.features.honours.facts import (
-    Fact,
+from services.portal.features.honours.source_cells import (
+    SourceCell,
     ask_year,
     years_of_row,
 )
@@ -58,7 +58,7 @@ class TitleReader:
         }
         self._of_entries: dict[str, str] = {}
 
-    def read(self, fact: Fact) -> None:
+    def read(self, fact: SourceCell) -> None:
         """Add the titles and proposals in a cell to its record."""
         record = fact.record
 
@@ -85,7 +85,7 @@ class TitleReader:
             for text, spans in self._years.dated_names(fact, part, now, find, is_yearly):
                 self._add(fact, text, spans)
 
-    def _add(self, fact: Fact, text: str, spans: Sequence[Period]) -> None:
+    def _add(self, fact: SourceCell, text: str, spans: Sequence[Period]) -> None:
         record = fact.record
         name, is_proposed = _PROPOSAL.subn("", text)
         name = name.strip()
@@ -101,7 +101,7 @@ class TitleReader:
         )
         self._record(fact, given, spans, short, is_proposed=bool(is_proposed))
 
-    def _decode(self, fact: Fact, text: str, known: str | None) -> str:
+    def _decode(self, fact: SourceCell, text: str, known: str | None) -> str:
         """Return the title that a text means. The guess for an unknown one is at most an award that is only kept."""
         recipient, heading = fact.record.recipient, fact.column.heading
         is_award = not known and any(map(str.isalpha, text)) and not words.DOUBT.search(text)
@@ -112,7 +112,7 @@ class TitleReader:
         return fact.decode(text, _KINDS[recipient], self._options[recipient], known, guess)
 
     def _record(
-        self, fact: Fact, name: str, spans: Sequence[Period], short: str, *, is_proposed: bool
+        self, fact: SourceCell, name: str, spans: Sequence[Period], short: str, *, is_proposed: bool
     ) -> None:
         record = fact.record
         if short == _NOT_AWARDED:
@@ -134,7 +134,7 @@ class TitleReader:
             if label != fact.cell.text or year != fact.year:
                 fact.account.show(fact.cell, " ".join(filter(None, shown)))
 
-    def _with_issuer(self, fact: Fact, name: str) -> tuple[Honour | None, str]:
+    def _with_issuer(self, fact: SourceCell, name: str) -> tuple[Honour | None, str]:
         """Return the title that a name means beside the row's level or authority, and the name with that."""
         recipient, row = fact.record.recipient, fact.row
         title = self._names.find(recipient, name)
@@ -155,7 +155,7 @@ class TitleReader:
         return found, f"{name} – {issuer}"
 
     def _years_of_award(
-        self, fact: Fact, title: Honour | None, spans: Sequence[Period]
+        self, fact: SourceCell, title: Honour | None, spans: Sequence[Period]
     ) -> list[int]:
         if spans:
             # A range is a title in each year, unless the award is for several years together.
@@ -181,14 +181,14 @@ class TitleReader:
         year = ask_year(fact, problem, likely, column)
         return [year] if year else []
 
-    def title_of_entry(self, fact: Fact) -> str:
+    def title_of_entry(self, fact: SourceCell) -> str:
         """Return the title that a column of votes or choices is about: the one in its heading, or the user's answer."""
         key = column_property_key(fact.cell.grid, fact.column.number, fact.record.recipient)
         if key not in self._of_entries:
             self._of_entries[key] = self._choose_title_of_entry(fact, key).replace(OTHER, "")
         return self._of_entries[key]
 
-    def _choose_title_of_entry(self, fact: Fact, key: str) -> str:
+    def _choose_title_of_entry(self, fact: SourceCell, key: str) -> str:
         recipient, column = fact.record.recipient, fact.column
         heading, spelt = f" {words.normalise_title(column.whole)} ", self._names.spelt
         named = [name for kind, name in spelt if kind == recipient and f" {name} " in heading]

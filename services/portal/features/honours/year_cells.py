@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from services.portal.core.tables.tables import Table
-    from services.portal.features.honours.facts import Fact
+    from services.portal.features.honours.source_cells import SourceCell
 
 _SCHOOL: Final = re.compile(
     r"năm học|giáo viên|hiệu trưởng|(?<!môi )(?<!thị )\btrường\b", re.IGNORECASE
@@ -73,7 +73,7 @@ class YearReader:
 
     def dated_names(
         self,
-        fact: Fact,
+        fact: SourceCell,
         part: str,
         now: int,
         is_known: Callable[[str], object],
@@ -130,7 +130,7 @@ class YearReader:
         rows = (row for table in self._tables for row in table.grid.rows)
         return False if periods and not any(_SCHOOL.search(" ".join(row)) for row in rows) else None
 
-    def _is_school_year(self, fact: Fact) -> bool:
+    def _is_school_year(self, fact: SourceCell) -> bool:
         """Return whether two years joined by a dash are one school year; ask once if the workbook does not show."""
         if self._has_school_years is None:
             problem = fact.cell.problem(

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final
 from services.portal.core.tables.cells import Problem
 from thidua._honours.decisions import SignedSheet, match_records
 from thidua._honours.evaluation import evaluate
-from thidua._honours.frozen import Facts
+from thidua._honours.frozen import DecidedRecord
 from thidua.contracts import units as u
 from thidua.words.codes import Word
 
@@ -112,7 +112,7 @@ class YearDecisions:
                     keys[row] = key
                     used.add(key)
 
-    def awards(self, signed: SignedSheet) -> dict[str, Facts]:
+    def awards(self, signed: SignedSheet) -> dict[str, DecidedRecord]:
         """Return the rows in which a decision gave or proposed something, by the key of the record in the list."""
         keys = self._keys[signed.sheet.root]
         found = {key: signed.rows[row] for row, key in keys.items() if signed.rows[row].granted}
@@ -121,7 +121,7 @@ class YearDecisions:
             for key in self._records.keys() - keys.values():
                 record = self._records[key]
                 if held := [s for s in record.titles.get(self._year, ()) if s in signed.unseen]:
-                    found[key] = Facts(record, tuple(held))
+                    found[key] = DecidedRecord(record, tuple(held))
         return found
 
     def others(self, part: int) -> list[SignedSheet]:

@@ -31,7 +31,8 @@ def late_penalties(
     return tuple(
         (line, mark.points)
         for later_task in after
-        if isinstance(later_task.offer.data, u.ScoreSheetSubmittedV3) and later_task.offer.owed
+        if isinstance(later_task.offer.data, u.ScoreSheetSubmittedV3)
+        and later_task.offer.is_required
         for mark in later_task.offer.data.marks
         if (line := lines[mark.criterion]).ladder is not None
         and line.ladder.report == data.kind

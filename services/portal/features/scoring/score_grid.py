@@ -28,7 +28,7 @@ from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import parents
 from thidua.deciding._points import is_measured, points_of
-from thidua.deciding.offers import said
+from thidua.deciding.offers import hypothetical_event
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -53,7 +53,7 @@ def _points_by_unit(year: YearEditor, columns: list[ScoreColumn]) -> list[_Point
     now = year.request.now
     # The valid points of refused scores still count in the provisional totals.
     refused = (
-        said(year.request.source, year.cycle, now, data)
+        hypothetical_event(year.request.source, year.cycle, now, data)
         for data in year.refused
         if isinstance(data, s.ScoresAgreed)
     )

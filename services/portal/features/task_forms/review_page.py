@@ -121,7 +121,7 @@ def render_review(
         earlier_tasks = desk_request.tasks(at, task.scope)
         later_tasks = available_tasks(tried.ledger, desk_request.source, at, task.scope)
     acted_at = start_of_local_day(date.fromisoformat(event.stated)) if event.stated else at
-    required = [item for item in later_tasks if item.offer.owed]
+    required = [item for item in later_tasks if item.offer.is_required]
     new_tasks = newly_available_tasks(earlier_tasks, required)
     envelope = event.envelope()
     if desk_request.ledger.is_sandbox:

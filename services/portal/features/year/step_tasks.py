@@ -53,7 +53,7 @@ def with_due_steps_required(cycle_tasks: Iterable[Task], row: BoardRow) -> list[
         if cell.due and cell.state in OUTSTANDING
     ]
     return [
-        replace(task, offer=replace(task.offer, owed=True), is_due=True)
+        replace(task, offer=replace(task.offer, is_required=True), is_due=True)
         if any(task is other for other in due)
         else task
         for task in listed

@@ -50,7 +50,7 @@ def unfinished_work(desk_request: DeskRequest, task: Task) -> dict[str, list[str
         titles = [
             task_title(item, names)
             for item in of_year
-            if item.offer.owed and item.event_name != task.event_name
+            if item.offer.is_required and item.event_name != task.event_name
         ]
         titles += (
             word("step", cell.step)

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
     from sqlalchemy import ColumnElement, Table
 
-    from services.reporting.full_text import Phrase
+    from services.reporting.full_text import SearchPhrase
     from services.reporting.projections.log.timeline import TimelineEntry
     from services.reporting.rows import Row
     from services.reporting.search_tokens import SearchQuery
@@ -130,7 +130,7 @@ def withheld_positions_in_index(read: ReadSnapshot, *conditions: ColumnElement[b
     return positions
 
 
-def _with_event_types(phrase: Phrase) -> list[Phrase]:
+def _with_event_types(phrase: SearchPhrase) -> list[SearchPhrase]:
     """Return the search alternatives for *phrase*: the phrase itself, and the index tokens of event types whose names contain it."""
     named = (
         (token,) for token, name in _event_type_names().items() if contains_phrase(name, phrase)
@@ -139,7 +139,7 @@ def _with_event_types(phrase: Phrase) -> list[Phrase]:
 
 
 @cache
-def _event_type_names() -> dict[str, Phrase]:
+def _event_type_names() -> dict[str, SearchPhrase]:
     return {
         event_type_token(kind): tokenise(f"{event_name(kind, 'vi')} {event_name(kind, 'en')}")
         for kind in EVENTS

@@ -12,7 +12,7 @@ from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding.registry import Registry
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 _Events = u.InvitationIssued | u.InvitationAccepted | u.InvitationRevoked
 
@@ -79,19 +79,21 @@ def validate_invitation_accepted_event(
     """
     invitation = context.registry.invitations.get(data.invitation)
     if invitation is None:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.INVITATION, "given": data.invitation})
+        return Refused(
+            Code.REFERENCE_UNKNOWN, {"what": Phrase.INVITATION, "given": data.invitation}
+        )
     event, key = context.event, invitation.key
     if (event.kid, event.source) != (key.kid, key.owner):
-        facts = {"required": [Fact.SIGNATURE_OF(key.kid)], "held": [event.kid]}
+        facts = {"required": [Phrase.SIGNATURE_OF(key.kid)], "held": [event.kid]}
         return Refused(Code.ROLE_REQUIRED, facts)
     if key.status != "active" or key.has_expired(context.rx):
-        return state_fault(Fact.INVITATION_ENDED(key.kid), Fact.OPEN_INVITATION)
+        return state_fault(Phrase.INVITATION_ENDED(key.kid), Phrase.OPEN_INVITATION)
     if data.use != invitation.use:
         return Refused(
             Code.KEY_INVALID, {"kid": data.kid, "given": data.use, "expected": invitation.use}
         )
     if not data.pending and needs_confirmation(key.owner, context.all):
-        return state_fault(Fact.HAS_ACTIVE_KEY(key.owner.rpartition("/")[2]), Fact.PENDING_KEY)
+        return state_fault(Phrase.HAS_ACTIVE_KEY(key.owner.rpartition("/")[2]), Phrase.PENDING_KEY)
     return (
         check_key_prefix(data.kid, key.owner)
         or check_new_key(context, data.kid, data.alg, data.spki, data.proof)
@@ -105,19 +107,21 @@ def validate_invitation_revoked_event(
     """Validate the revocation of an invitation: it must be unused, or the key registered with it must still await confirmation."""
     invitation = context.registry.invitations.get(data.invitation)
     if invitation is None:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.INVITATION, "given": data.invitation})
+        return Refused(
+            Code.REFERENCE_UNKNOWN, {"what": Phrase.INVITATION, "given": data.invitation}
+        )
     if refusal := _check_inviter(invitation.key.owner, context):
         return refusal
     is_pending = (
         invitation.requested is not None and invitation.requested not in context.registry.keys
     )
     if invitation.key.status != "active" and not is_pending:
-        return state_fault(Fact.INVITATION_ENDED(data.invitation), Fact.OPEN_INVITATION)
+        return state_fault(Phrase.INVITATION_ENDED(data.invitation), Phrase.OPEN_INVITATION)
     return Recorded()
 
 
 def _check_inviter(owner: str, context: RegistryContext) -> Refused | None:
-    authority = Fact.AUTHORITY_SOURCE(context.registry.authority)
+    authority = Phrase.AUTHORITY_SOURCE(context.registry.authority)
     if context.event.source in {authority, owner}:
         return None
     facts = {"required": [authority, owner], "held": [context.event.source]}

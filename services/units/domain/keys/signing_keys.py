@@ -15,12 +15,12 @@ from services.units.domain.topic import Topic
 from thidua.contracts import SERVICES, Role
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, role_required, state_fault
-from thidua.deciding.log_index import own_kid
+from thidua.deciding.log_index import service_key_id
 from thidua.deciding.offers import HASH, TEXT, Offer, free_name
 from thidua.deciding.registry import roles_held
 from thidua.errors import MalformedError, SignatureError
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 from thidua.signing import check_possession
 from thidua.signing.keys import VerifyingKey
 
@@ -77,14 +77,14 @@ def validate_key_rotated_event(data: u.KeyRotated, context: RegistryContext) -> 
     """Validate a key rotation: the event must be signed with the active key that is being replaced."""
     key = context.registry.keys.get(data.kid)
     if key is None:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.KEY, "given": data.kid})
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.KEY, "given": data.kid})
     if context.event.kid != data.kid or context.event.source != key.owner:
         return Refused(
             Code.ROLE_REQUIRED,
-            {"required": [Fact.SIGNATURE_OF(data.kid)], "held": [context.event.kid]},
+            {"required": [Phrase.SIGNATURE_OF(data.kid)], "held": [context.event.kid]},
         )
     if key.status != "active":
-        return state_fault(Fact.KEY_WITH_STATUS(data.kid, key.status), Fact.ACTIVE)
+        return state_fault(Phrase.KEY_WITH_STATUS(data.kid, key.status), Phrase.ACTIVE)
     return check_new_key(context, data.new_kid, data.alg, data.spki, data.proof) or Recorded()
 
 
@@ -92,17 +92,17 @@ def validate_key_revoked_event(data: u.KeyRevoked, context: RegistryContext) -> 
     """Validate a key revocation by the owner or the authority; an authority must keep one active signing key."""
     key = context.registry.keys.get(data.kid)
     if key is None:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.KEY, "given": data.kid})
-    authority = Fact.AUTHORITY_SOURCE(context.registry.authority)
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.KEY, "given": data.kid})
+    authority = Phrase.AUTHORITY_SOURCE(context.registry.authority)
     if context.event.source not in {authority, key.owner}:
         return Refused(
             Code.ROLE_REQUIRED, {"required": [authority, key.owner], "held": [context.event.source]}
         )
     if key.status != "active":
-        return Refused(Code.ALREADY_DONE, {"what": Fact.KEY_WITH_STATUS(data.kid, key.status)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.KEY_WITH_STATUS(data.kid, key.status)})
     # Such a service always signs with its first key, and auditors reject whatever a revoked key signs.
-    if context.version >= _SERVICE_KEYS_KEPT_SINCE and data.kid in map(own_kid, SERVICES):
-        return state_fault(Fact.IRREPLACEABLE_KEY(data.kid), Fact.REPLACEABLE_KEY)
+    if context.version >= _SERVICE_KEYS_KEPT_SINCE and data.kid in map(service_key_id, SERVICES):
+        return state_fault(Phrase.IRREPLACEABLE_KEY(data.kid), Phrase.REPLACEABLE_KEY)
     signing_key_owners = [
         other_key.owner
         for registry in context.all
@@ -112,8 +112,8 @@ def validate_key_revoked_event(data: u.KeyRevoked, context: RegistryContext) -> 
     is_of_authority = key.owner.startswith("/authorities/") and key.use == "sign"
     if is_of_authority and signing_key_owners.count(key.owner) == 1:
         facts = {
-            "state": Fact.LAST_KEY_OF(data.kid, key.owner),
-            "needed": Fact.ANOTHER_ACTIVE_KEY,
+            "state": Phrase.LAST_KEY_OF(data.kid, key.owner),
+            "needed": Phrase.ANOTHER_ACTIVE_KEY,
         }
         return Refused(Code.STATE_FORBIDS, facts)
     return Recorded()
@@ -124,9 +124,9 @@ def validate_read_token_issued_event(
 ) -> Judgement:
     """Validate the issue of a read-only access token: no authority may have issued it before, and it must not have expired."""
     if any(data.digest in registry.read_tokens for registry in context.all):
-        return Refused(Code.ALREADY_DONE, {"what": Fact.READ_TOKEN})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.READ_TOKEN})
     if data.valid_to is not None and data.valid_to < context.day:
-        facts = {"given": str(data.valid_to), "expected": Fact.FROM_DAY(context.day)}
+        facts = {"given": str(data.valid_to), "expected": Phrase.FROM_DAY(context.day)}
         return Refused(Code.DATE_INVALID, facts)
     return Recorded()
 
@@ -137,9 +137,9 @@ def validate_read_token_revoked_event(
     """Validate the revocation of a read token by the authority that issued it."""
     token = context.registry.read_tokens.get(data.digest)
     if token is None:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.READ_TOKEN, "given": data.digest})
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.READ_TOKEN, "given": data.digest})
     if token.is_revoked:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.READ_TOKEN_REVOCATION})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.READ_TOKEN_REVOCATION})
     return Recorded()
 
 
@@ -150,14 +150,14 @@ def validate_delegate_appointed_event(
     if context.event.unit != data.unit:
         return Refused(
             Code.ROLE_REQUIRED,
-            {"required": [Fact.UNIT_SOURCE(data.unit)], "held": [context.event.source]},
+            {"required": [Phrase.UNIT_SOURCE(data.unit)], "held": [context.event.source]},
         )
     if (data.unit, data.delegate) in context.registry.delegates:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.DELEGATE_OF(data.delegate, data.unit)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.DELEGATE_OF(data.delegate, data.unit)})
     if data.valid_to is not None and data.valid_to < data.valid_from:
         return Refused(
             Code.DATE_INVALID,
-            {"given": str(data.valid_to), "expected": Fact.FROM_DAY(data.valid_from)},
+            {"given": str(data.valid_to), "expected": Phrase.FROM_DAY(data.valid_from)},
         )
     return Recorded()
 
@@ -167,7 +167,7 @@ def validate_access_granted_event(data: u.AccessGranted, context: RegistryContex
     if refusal := check_unit_exists(context.registry, data.unit, context.day):
         return refusal
     if data.unit in context.registry.direct:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.REDIS_ACCESS_OF(data.unit)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.REDIS_ACCESS_OF(data.unit)})
     return Recorded()
 
 
@@ -178,7 +178,7 @@ def validate_access_revoked_event(data: u.AccessRevoked, context: RegistryContex
     The access must have been granted. It can be revoked even if the unit no longer exists.
     """
     if data.unit not in context.registry.direct:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.REDIS_ACCESS, "given": data.unit})
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.REDIS_ACCESS, "given": data.unit})
     return Recorded()
 
 
@@ -208,7 +208,7 @@ def check_key_owner(owner: str, context: RegistryContext) -> Refused | None:
         unknown_service = (
             None
             if code in _SERVICES_WITH_KEYS
-            else Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.SERVICE, "given": code})
+            else Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.SERVICE, "given": code})
         )
         return check_root_authority(context) or unknown_service
     if kind == "authorities":
@@ -218,7 +218,7 @@ def check_key_owner(owner: str, context: RegistryContext) -> Refused | None:
         unknown = (
             None
             if established
-            else Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.AUTHORITY, "given": code})
+            else Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.AUTHORITY, "given": code})
         )
         return check_root_authority(context) or unknown
     unit = context.registry.units.get(code)
@@ -279,7 +279,7 @@ def available_first_key_actions(context: RegistryContext) -> Iterator[Offer]:
     for unit in registry.directly_registered_units.values():
         if unit.ended is None and f"/units/{unit.code}" not in active:
             yield build_action_with_editable_fields(
-                key_registration(unit.code, registry.keys), context, "owner", owed=True
+                key_registration(unit.code, registry.keys), context, "owner", is_required=True
             )
 
 

@@ -19,7 +19,7 @@ from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.deciding.registry import Registry
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 MAX_MEMBERS: Final = 64
 """Maximum members per cluster: the ranking of all members, with its details, must fit in one log entry."""
@@ -42,7 +42,7 @@ def _decide(data: _Events, context: RegistryContext) -> Judgement:
 def validate_cluster_formed_event(data: u.ClusterFormed, context: RegistryContext) -> Judgement:
     """Validate a new cluster: its code must be unique under its authority."""
     if data.cluster in context.registry.clusters:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.CLUSTER_NAMED(data.cluster)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.CLUSTER_NAMED(data.cluster)})
     return Recorded()
 
 
@@ -51,9 +51,9 @@ def validate_cluster_organisation_settings(
 ) -> Judgement:
     """Validate a cluster's organisational settings for a year; a later event for the same year replaces them."""
     if data.cluster not in context.registry.clusters:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CLUSTER, "given": data.cluster})
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.CLUSTER, "given": data.cluster})
     if context.registry.organisations.get((data.cluster, data.year)) == data.organisation:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.ORGANISATION_OF(data.cluster, data.year)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.ORGANISATION_OF(data.cluster, data.year)})
     return Recorded()
 
 
@@ -62,7 +62,7 @@ def validate_membership_started_event(
 ) -> Judgement:
     """Validate a new membership: the unit must exist on the start date and not already belong to the cluster."""
     if data.cluster not in context.registry.clusters:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CLUSTER, "given": data.cluster})
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.CLUSTER, "given": data.cluster})
     if refusal := check_unit_exists(
         context.registry, data.unit, data.valid_from
     ) or check_unit_changeable(context.registry, data.unit, data.valid_from):
@@ -74,9 +74,11 @@ def validate_membership_started_event(
         and (membership.last_day is None or membership.last_day >= data.valid_from)
     ]
     if any(membership.unit == data.unit for membership in overlapping):
-        return Refused(Code.OVERLAP, {"what": Fact.MEMBERSHIP_IN(data.cluster), "given": data.unit})
+        return Refused(
+            Code.OVERLAP, {"what": Phrase.MEMBERSHIP_IN(data.cluster), "given": data.unit}
+        )
     if len({membership.unit for membership in overlapping}) >= MAX_MEMBERS:
-        return state_fault(Fact.MEMBER_COUNT(MAX_MEMBERS), Fact.FEWER_MEMBERS_THAN(MAX_MEMBERS))
+        return state_fault(Phrase.MEMBER_COUNT(MAX_MEMBERS), Phrase.FEWER_MEMBERS_THAN(MAX_MEMBERS))
     return Recorded()
 
 
@@ -91,12 +93,12 @@ def validate_membership_ended_event(data: u.MembershipEnded, context: RegistryCo
     if not open_ended:
         return Refused(
             Code.REFERENCE_UNKNOWN,
-            {"what": Fact.LASTING_MEMBERSHIP_IN(data.cluster), "given": data.unit},
+            {"what": Phrase.LASTING_MEMBERSHIP_IN(data.cluster), "given": data.unit},
         )
     start = open_ended[0].valid_from
     if data.last_day < start:
         return Refused(
-            Code.DATE_INVALID, {"given": str(data.last_day), "expected": Fact.FROM_DAY(start)}
+            Code.DATE_INVALID, {"given": str(data.last_day), "expected": Phrase.FROM_DAY(start)}
         )
     return Recorded()
 
@@ -151,7 +153,7 @@ def available_actions_for_cluster(registry: Registry, cluster: str, day: date) -
     yield Offer(organised, registry.authority, input_fields)
     for year in (day.year, day.year + 1):
         subject = f"{registry.authority}/{cluster}/{year}"
-        yield Offer(u.CycleOpened(), subject, frozenset({"basis"}), owed=year == day.year)
+        yield Offer(u.CycleOpened(), subject, frozenset({"basis"}), is_required=year == day.year)
 
 
 TOPIC: Final = Topic(get_args(_Events), decide=_decide)

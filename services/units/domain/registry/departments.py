@@ -20,7 +20,7 @@ from thidua.deciding import Judgement, Recorded, Refused
 from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.deciding.registry import Registry
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 _Events = (
     u.UnitRegisteredV2
@@ -61,9 +61,9 @@ def validate_unit_registered_event(data: u.UnitRegisteredV2, context: RegistryCo
         data.unit in registry.units and data.unit not in registry.referenced
         for registry in context.all
     ):
-        return Refused(Code.ALREADY_DONE, {"what": Fact.UNIT_NAMED(data.unit)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.UNIT_NAMED(data.unit)})
     if context.version >= SIGNER_CODES_UNIQUE_SINCE and data.unit in context.root.authorities:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.AUTHORITY_NAMED(data.unit)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.AUTHORITY_NAMED(data.unit)})
     return Recorded()
 
 
@@ -76,7 +76,7 @@ def validate_unit_renamed_event(data: u.UnitRenamedV2, context: RegistryContext)
     if any(
         (name.name_vi, name.short_vi, name.name_en, name.valid_from) == new_name for name in names
     ):
-        return Refused(Code.ALREADY_DONE, {"what": Fact.NAME_FROM(data.unit, data.valid_from)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.NAME_FROM(data.unit, data.valid_from)})
     return Recorded()
 
 
@@ -100,10 +100,10 @@ def validate_award_imported_event(data: u.AwardImportedV2, context: RegistryCont
         return Refused(Code.UNIT_UNKNOWN, {"given": data.unit, "date": str(context.day)})
     latest = max(date(data.year, 1, 1), data.decided_on or date.min)
     if latest > context.day:
-        facts = {"given": str(latest), "expected": Fact.UNTIL_DAY(context.day)}
+        facts = {"given": str(latest), "expected": Phrase.UNTIL_DAY(context.day)}
         return Refused(Code.DATE_INVALID, facts)
     if (data.unit, data.year, data.reference) in context.registry.imported_awards:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.IMPORTED_AWARD(data.unit, data.year)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.IMPORTED_AWARD(data.unit, data.year)})
     return Recorded()
 
 
@@ -141,7 +141,7 @@ def check_unit_changeable(registry: Registry, unit: str, day: date) -> Refused |
     if day < record.valid_from:
         return Refused(
             Code.DATE_INVALID,
-            {"given": str(day), "expected": Fact.FROM_DAY_UNIT_BEGINS(record.valid_from, unit)},
+            {"given": str(day), "expected": Phrase.FROM_DAY_UNIT_BEGINS(record.valid_from, unit)},
         )
     return None
 
@@ -158,7 +158,7 @@ def _check_restructuring(
         (*ending, *successors) if parent is None or parent in ending else (parent, *successors)
     )
     if twice := first_duplicate(involved):
-        return Refused(Code.OVERLAP, {"what": Fact.OTHER_UNITS_OF_THIS_CHANGE, "given": twice})
+        return Refused(Code.OVERLAP, {"what": Phrase.OTHER_UNITS_OF_THIS_CHANGE, "given": twice})
     for unit in involved:
         if refusal := check_unit_changeable(registry, unit, day):
             return refusal
@@ -167,7 +167,7 @@ def _check_restructuring(
         if day <= start:
             return Refused(
                 Code.DATE_INVALID,
-                {"given": str(day), "expected": Fact.AFTER_DAY_UNIT_BEGINS(start, unit)},
+                {"given": str(day), "expected": Phrase.AFTER_DAY_UNIT_BEGINS(start, unit)},
             )
     return None
 

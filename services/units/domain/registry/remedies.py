@@ -27,7 +27,7 @@ from thidua.deciding.registry_items import (
     units_in_restructuring,
 )
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
@@ -53,10 +53,10 @@ def judge_withdrawal(
     if after is None:
         return unknown_item_refusal(item)
     if isinstance(item, u.UnitRenamedV2) and item.valid_from == after.units[item.unit].valid_from:
-        return state_fault(Fact.RENAMED_ON_FIRST_DAY, Fact.CORRECTION_INSTEAD)
+        return state_fault(Phrase.RENAMED_ON_FIRST_DAY, Phrase.CORRECTION_INSTEAD)
     dependant = next(_describe_dependants(item, after, context, view), None)
     if dependant is not None:
-        return state_fault(dependant, Fact.UNDONE_BY_AUTHORITY)
+        return state_fault(dependant, Phrase.UNDONE_BY_AUTHORITY)
     return check_published_rankings_unaffected(item, context, view) or Recorded()
 
 
@@ -117,7 +117,7 @@ def check_published_rankings_unaffected(
     frame = next(ranked, None)
     if frame is None:
         return None
-    return state_fault(Fact.RANKING_OF(frame.subject), Fact.SCORING_REOPENED_FIRST)
+    return state_fault(Phrase.RANKING_OF(frame.subject), Phrase.SCORING_REOPENED_FIRST)
 
 
 def _check_agreed_scores_stay_allowed(
@@ -133,7 +133,7 @@ def _check_agreed_scores_stay_allowed(
             cycle = context.view.cycle(frame.subject)
             if any(map(cycle.has_agreed_scores, cycle.checks)):
                 return state_fault(
-                    Fact.HAS_AGREED_SCORES(frame.subject), Fact.AGREED_SCORES_WITHDRAWN_FIRST
+                    Phrase.HAS_AGREED_SCORES(frame.subject), Phrase.AGREED_SCORES_WITHDRAWN_FIRST
                 )
     return None
 
@@ -211,27 +211,31 @@ def _describe_dependants(
         case u.UnitRegisteredV2(unit=code):
             yield from _describe_records_depending_on_unit(code, context.registry)
             yield from (
-                Fact.HAS_SECOND_AUTHORITY(code, other.authority)
+                Phrase.HAS_SECOND_AUTHORITY(code, other.authority)
                 for other in context.all
                 if code in other.referenced
             )
         case u.ClusterFormed(cluster=code):
             yield from (
-                Fact.HAS_MEMBERSHIP(m.unit, code) for m in after.memberships if m.cluster == code
+                Phrase.HAS_MEMBERSHIP(m.unit, code) for m in after.memberships if m.cluster == code
             )
             yield from (
-                Fact.HAS_ORGANISATION(code, year) for of, year in after.organisations if of == code
+                Phrase.HAS_ORGANISATION(code, year)
+                for of, year in after.organisations
+                if of == code
             )
             groups = after.group_regulations.values()
             yield from (
-                Fact.HAS_REGULATION(code, rules.year) for rules in groups if code in rules.clusters
+                Phrase.HAS_REGULATION(code, rules.year)
+                for rules in groups
+                if code in rules.clusters
             )
             subjects = (
                 _empty_cycle_state(after, code, year).subject
                 for year in _possible_cycle_years(context)
             )
             yield from (
-                Fact.CYCLE_IS_OPENED(name) for name in subjects if view.cycle(name).frame.opened
+                Phrase.CYCLE_IS_OPENED(name) for name in subjects if view.cycle(name).frame.opened
             )
         case u.RegulationIssuedV4(year=year):
             for cluster in sorted(after.clusters):
@@ -239,40 +243,42 @@ def _describe_dependants(
                 if regulation_in_force(after, frame) is None:
                     cycle = view.cycle(frame.subject)
                     if cycle.participations or cycle.frame.rulebook is not None:
-                        yield Fact.CYCLE_NEEDS_REGULATION(frame.subject)
+                        yield Phrase.CYCLE_NEEDS_REGULATION(frame.subject)
         case _:
             return
 
 
 def _describe_records_depending_on_unit(code: str, registry: Registry) -> Iterator[str]:
     yield from (
-        Fact.HAS_MEMBERSHIP(code, m.cluster) for m in registry.memberships if m.unit == code
+        Phrase.HAS_MEMBERSHIP(code, m.cluster) for m in registry.memberships if m.unit == code
     )
     if any(code in units_in_restructuring(change) for change in registry.restructurings):
-        yield Fact.HAS_RESTRUCTURING(code)
+        yield Phrase.HAS_RESTRUCTURING(code)
     keys = registry.keys.values()
     if any((key.owner, key.status) == (f"/units/{code}", "active") for key in keys):
-        yield Fact.HAS_ACTIVE_KEY(code)
+        yield Phrase.HAS_ACTIVE_KEY(code)
     one_time_keys = (invitation.key for invitation in registry.invitations.values())
     if any((key.owner, key.status) == (f"/units/{code}", "active") for key in one_time_keys):
-        yield Fact.HAS_OPEN_INVITATION(code)
+        yield Phrase.HAS_OPEN_INVITATION(code)
     if any(unit == code for unit, _ in registry.delegates):
-        yield Fact.HAS_DELEGATE(code)
+        yield Phrase.HAS_DELEGATE(code)
     yield from (
-        Fact.IMPORTED_AWARD(code, year)
+        Phrase.IMPORTED_AWARD(code, year)
         for unit, year, _ in sorted(registry.imported_awards)
         if unit == code
     )
     yield from (
-        Fact.HONOURS(code, each.year) for each in registry._honours_in_force() if each.unit == code
+        Phrase.HONOURS(code, each.year)
+        for each in registry._honours_in_force()
+        if each.unit == code
     )
     yield from (
-        Fact.HONOUR_RULES(code, year)
+        Phrase.HONOUR_RULES(code, year)
         for unit, year in sorted(registry.honour_rules)
         if unit == code
     )
     if code in registry.direct:
-        yield Fact.HAS_REDIS_ACCESS(code)
+        yield Phrase.HAS_REDIS_ACCESS(code)
 
 
 def _check_start_date(data: EventData, registry: Registry) -> Refused | None:
@@ -295,7 +301,7 @@ def _check_start_date(data: EventData, registry: Registry) -> Refused | None:
             return None
     if not days or data.valid_from <= min(days):
         return None
-    facts = {"given": str(data.valid_from), "expected": Fact.UNTIL_DAY(min(days))}
+    facts = {"given": str(data.valid_from), "expected": Phrase.UNTIL_DAY(min(days))}
     return Refused(Code.DATE_INVALID, facts)
 
 

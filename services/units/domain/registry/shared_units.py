@@ -19,12 +19,12 @@ from services.units.domain.topic import Topic
 from thidua.contracts import EventData
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
-from thidua.deciding import Judgement, Own, Recorded, Refused, role_required, state_fault
+from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, role_required, state_fault
 from thidua.deciding.evolve import evolve_registry
 from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import Unit
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 _Events = u.UnitShared | u.UnitReferenced | u.UnitReferenceEnded
 
@@ -46,15 +46,15 @@ def validate_unit_shared_with_authority_event(
     Only the unit itself or its own authority may give it.
     """
     registry, source = context.registry, context.event.source
-    allowed = [Fact.AUTHORITY_SOURCE(registry.authority), Fact.UNIT_SOURCE(data.unit)]
+    allowed = [Phrase.AUTHORITY_SOURCE(registry.authority), Phrase.UNIT_SOURCE(data.unit)]
     if source not in allowed:
         return Refused(Code.ROLE_REQUIRED, {"required": allowed, "held": [source]})
     if data.unit not in registry.units:
         return Refused(Code.UNIT_UNKNOWN, {"given": data.unit, "date": str(context.day)})
     if data.authority not in context.root.authorities:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.AUTHORITY, "given": data.authority})
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.AUTHORITY, "given": data.authority})
     if data.authority == registry.authority or (data.unit, data.authority) in registry.shared:
-        what = Fact.HAS_SECOND_AUTHORITY(data.unit, data.authority)
+        what = Phrase.HAS_SECOND_AUTHORITY(data.unit, data.authority)
         return Refused(Code.ALREADY_DONE, {"what": what})
     return Recorded()
 
@@ -77,16 +77,16 @@ def check_other_authorities_units(context: RegistryContext) -> Refused | None:
         return None
     home = registry.referenced[unit]
     if not isinstance(item, u.MembershipStarted | u.MembershipEnded):
-        facts = {"required": [Fact.AUTHORITY_SOURCE(home)], "held": [context.event.source]}
+        facts = {"required": [Phrase.AUTHORITY_SOURCE(home)], "held": [context.event.source]}
         return Refused(Code.ROLE_REQUIRED, facts)
     removes_membership = item is not data and isinstance(item, u.MembershipStarted)
     has_consent = any((unit, registry.authority) in other.shared for other in context.all)
     if has_consent or removes_membership:
         return None
-    return state_fault(Fact.NO_CONSENT_OF(unit), Fact.CONSENT)
+    return state_fault(Phrase.NO_CONSENT_OF(unit), Phrase.CONSENT)
 
 
-def shared_unit_update_events(context: RegistryContext) -> Iterator[Own]:
+def shared_unit_update_events(context: RegistryContext) -> Iterator[DerivedEvent]:
     """Yield the derived events that bring other authorities' registries up to date with an accepted registry event."""
     before, home = context.registry, context.registry.authority
     holders = [other for other in context.all if home in other.referenced.values()]
@@ -102,9 +102,9 @@ def shared_unit_update_events(context: RegistryContext) -> Iterator[Own]:
         != _build_unit_reference(other.units[code], home)
     }
     for code, second in sorted(changed | (after.shared - before.shared)):
-        yield Own(_build_unit_reference(after.units[code], home), second)
+        yield DerivedEvent(_build_unit_reference(after.units[code], home), second)
     for code, second in sorted(before.shared - after.shared):
-        yield Own(u.UnitReferenceEnded(unit=code, last_day=context.day), second)
+        yield DerivedEvent(u.UnitReferenceEnded(unit=code, last_day=context.day), second)
 
 
 def _build_unit_reference(unit: Unit, authority: str) -> u.UnitReferenced:

@@ -40,7 +40,7 @@ from thidua.deciding._points import COMPUTED_SINCE
 from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import regulation_in_force
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
@@ -90,15 +90,17 @@ def validate_rulebook_adopted_event(data: u.RulebookAdoptedV5, context: CycleCon
         context.shared_cycle_state.rulebook.version if context.shared_cycle_state.rulebook else 0
     )
     if data.version <= current and context.event.correction is None:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.RULEBOOK_VERSION(data.version)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.RULEBOOK_VERSION(data.version)})
     if data.version > current + 1:
-        return state_fault(Fact.RULEBOOK_VERSION(current), Fact.RULEBOOK_VERSION(data.version - 1))
+        return state_fault(
+            Phrase.RULEBOOK_VERSION(current), Phrase.RULEBOOK_VERSION(data.version - 1)
+        )
     if context.cycle.sheets and not context.supports_corrections:
-        return state_fault(Fact.SCORE_SHEETS_STAND, Fact.NO_SCORE_SHEET)
+        return state_fault(Phrase.SCORE_SHEETS_STAND, Phrase.NO_SCORE_SHEET)
     if data.adopted_on > context.day:
         return Refused(
             Code.DATE_INVALID,
-            {"given": str(data.adopted_on), "expected": Fact.UNTIL_DAY(context.day)},
+            {"given": str(data.adopted_on), "expected": Phrase.UNTIL_DAY(context.day)},
         )
     if refusal := stale_fault(
         data.adopted_on, context.shared_cycle_state.year, context.version
@@ -136,9 +138,9 @@ def _check_existing_scores_remain_valid(
     if (refusal := check_scoring_open(context)) or same_table:
         return refusal
     if context.event.correction is None:
-        return state_fault(Fact.SCORE_SHEETS_STAND, Fact.SAME_TABLE_OR_CORRECTION)
+        return state_fault(Phrase.SCORE_SHEETS_STAND, Phrase.SAME_TABLE_OR_CORRECTION)
     if current.scoring.own_bonus_approval and not data.scoring.own_bonus_approval:
-        return state_fault(Fact.SCORE_SHEETS_STAND, Fact.APPROVAL_KEPT)
+        return state_fault(Phrase.SCORE_SHEETS_STAND, Phrase.APPROVAL_KEPT)
     if context.version >= COMPUTED_SINCE:
         return None
     if misfits := [
@@ -146,7 +148,9 @@ def _check_existing_scores_remain_valid(
         for unit in sorted(cycle.sheets)
         if not _scores_match_scoring_table(context, data.scoring, unit)
     ]:
-        return state_fault(Fact.SCORE_SHEETS_STAND, Fact.SHEETS_WITHDRAWN_FIRST(", ".join(misfits)))
+        return state_fault(
+            Phrase.SCORE_SHEETS_STAND, Phrase.SHEETS_WITHDRAWN_FIRST(", ".join(misfits))
+        )
     return None
 
 
@@ -198,36 +202,36 @@ def _find_table_error(table: ScoringTableV5, version: int) -> str | None:
     """Return a description of the first error in the scoring table, or ``None``; sums are checked separately."""
     version = min(version, max(MAX_GROUPS))
     if table.step <= ZERO:
-        return Fact.STEP_OUT_OF_RANGE
+        return Phrase.STEP_OUT_OF_RANGE
     if table.total > _MAX_POINTS[version] or table.total <= ZERO:
-        return Fact.TOTAL_OUT_OF_RANGE(_MAX_POINTS[version])
+        return Phrase.TOTAL_OUT_OF_RANGE(_MAX_POINTS[version])
     if table.bonus_cap is not None and table.bonus_cap < ZERO:
-        return Fact.BONUS_CAP_BELOW_ZERO
+        return Phrase.BONUS_CAP_BELOW_ZERO
     if twice := first_duplicate(tuple(criterion.code for criterion in table.criteria)):
-        return Fact.CRITERION_STANDS_TWICE(twice)
+        return Phrase.CRITERION_STANDS_TWICE(twice)
     scored = table.lines
     for criterion in table.criteria:
         if criterion.group not in (criterion.code, *parents(criterion.code)):
-            return Fact.CRITERION_IN_OTHER_GROUP(criterion.code, criterion.group)
+            return Phrase.CRITERION_IN_OTHER_GROUP(criterion.code, criterion.group)
         if error := _find_criterion_error(
             criterion, table.step, heading=criterion.code not in scored
         ):
-            return Fact.CRITERION_FAULT(criterion.code, error)
+            return Phrase.CRITERION_FAULT(criterion.code, error)
     if len({criterion.group for criterion in scored.values()}) > MAX_GROUPS[version]:
-        return Fact.TOO_MANY_GROUPS(MAX_GROUPS[version])
+        return Phrase.TOO_MANY_GROUPS(MAX_GROUPS[version])
     return None
 
 
 def _find_criterion_error(criterion: CriterionV3, step: Decimal, *, heading: bool) -> str | None:
     fixed = (criterion.ladder is not None) + bool(criterion.bands)
     if criterion.maximum < ZERO or criterion.maximum % step:
-        return Fact.MAXIMUM_OFF_STEP(criterion.maximum, step)
+        return Phrase.MAXIMUM_OFF_STEP(criterion.maximum, step)
     if heading and (fixed or criterion.evidence or criterion.target is not None):
-        return Fact.HEADING_WITH_POINTS
+        return Phrase.HEADING_WITH_POINTS
     if fixed > 1:
-        return Fact.LADDER_AND_BANDS_AT_ONCE
+        return Phrase.LADDER_AND_BANDS_AT_ONCE
     if criterion.target is not None and (fixed or criterion.target <= ZERO):
-        return Fact.TARGET_WITH_LADDER_OR_BANDS if fixed else Fact.TARGET_NOT_POSITIVE
+        return Phrase.TARGET_WITH_LADDER_OR_BANDS if fixed else Phrase.TARGET_NOT_POSITIVE
     possible_points = [band.points for band in criterion.bands]
     if criterion.ladder is not None:
         possible_points += [
@@ -236,7 +240,7 @@ def _find_criterion_error(criterion: CriterionV3, step: Decimal, *, heading: boo
         ]
     for points in possible_points:
         if not ZERO <= points <= criterion.maximum or points % step:
-            return Fact.POINTS_OFF_STEP(points, step)
+            return Phrase.POINTS_OFF_STEP(points, step)
     return (
         _find_lateness_scale_error(criterion.ladder)
         if criterion.ladder is not None
@@ -247,12 +251,12 @@ def _find_criterion_error(criterion: CriterionV3, step: Decimal, *, heading: boo
 def _find_cap_or_bonus_error(table: ScoringTableV5) -> str | None:
     headings = {criterion.code for criterion in table.criteria} - table.lines.keys()
     if stray := [code for code in table.capped if code not in headings]:
-        return Fact.CRITERION_FAULT(stray[0], Fact.CAP_WITHOUT_ROWS)
+        return Phrase.CRITERION_FAULT(stray[0], Phrase.CAP_WITHOUT_ROWS)
     if twice := first_duplicate(tuple(item.code for item in table.bonus_items)):
-        return Fact.BONUS_ITEM_STANDS_TWICE(twice)
+        return Phrase.BONUS_ITEM_STANDS_TWICE(twice)
     for item in table.bonus_items:
         if item.points <= ZERO or item.points % table.step:
-            return Fact.BONUS_ITEM_OFF_STEP(item.code)
+            return Phrase.BONUS_ITEM_OFF_STEP(item.code)
     return None
 
 
@@ -260,13 +264,13 @@ def _find_item_error(table: ScoringTableV5) -> str | None:
     codes = {item.code for item in table.bonus_items}
     for item in table.adjustment_items:
         if item.code in codes:
-            return Fact.ITEM_STANDS_TWICE(item.code)
+            return Phrase.ITEM_STANDS_TWICE(item.code)
         codes.add(item.code)
         figures = [one for one in (item.points, item.maximum) if one is not None]
         if any(one <= ZERO or one % table.step for one in figures):
-            return Fact.ITEM_OFF_STEP(item.name_vi)
+            return Phrase.ITEM_OFF_STEP(item.name_vi)
         if figures != sorted(figures):
-            return Fact.ITEM_ABOVE_MAXIMUM(item.name_vi)
+            return Phrase.ITEM_ABOVE_MAXIMUM(item.name_vi)
     return None
 
 
@@ -274,19 +278,19 @@ def _find_exemption_error(table: ScoringTableV5, context: CycleContext) -> str |
     for criterion in table.criteria:
         for unit in criterion.exempt:
             if unit not in context.registry.units:
-                return Fact.CRITERION_FAULT(criterion.code, Fact.EXEMPT_UNIT_UNKNOWN(unit))
+                return Phrase.CRITERION_FAULT(criterion.code, Phrase.EXEMPT_UNIT_UNKNOWN(unit))
             if not table.maximum_points_for_unit(unit):
-                return Fact.NO_CRITERION_APPLIES(unit)
+                return Phrase.NO_CRITERION_APPLIES(unit)
     return None
 
 
 def _find_lateness_scale_error(ladder: Ladder) -> str | None:
     days = [rung.days for rung in ladder.steps]
     if any(later <= earlier for earlier, later in pairwise(days)):
-        return Fact.LADDER_ITS_DAYS_DO_NOT_RISE
+        return Phrase.LADDER_ITS_DAYS_DO_NOT_RISE
     points = [*(rung.points for rung in ladder.steps), ladder.beyond]
     if any(later > earlier for earlier, later in pairwise(points)):
-        return Fact.LADDER_LATER_GIVES_MORE
+        return Phrase.LADDER_LATER_GIVES_MORE
     return None
 
 
@@ -301,58 +305,58 @@ def _find_score_bands_error(bands: tuple[Band, ...]) -> str | None:
         if band.low > band.high or (
             band.low == band.high and not (band.low_belongs and band.high_belongs)
         ):
-            return Fact.BAND_IS_EMPTY(band.low, band.high)
+            return Phrase.BAND_IS_EMPTY(band.low, band.high)
     for below, above in pairwise(ordered):
         meeting = below.high_belongs + above.low_belongs
         if above.low > below.high or (above.low == below.high and not meeting):
-            return Fact.GAP_BETWEEN(below.high, above.low)
+            return Phrase.GAP_BETWEEN(below.high, above.low)
         if above.low < below.high or meeting > 1:
-            return Fact.OVERLAP_BETWEEN(above.low, below.high)
+            return Phrase.OVERLAP_BETWEEN(above.low, below.high)
     if ordered and (
         ordered[0].low > ZERO or (ordered[0].low == ZERO and not ordered[0].low_belongs)
     ):
-        return Fact.GAP_BETWEEN(0, ordered[0].low)
+        return Phrase.GAP_BETWEEN(0, ordered[0].low)
     if ordered and (
         ordered[-1].high < _FULL_PERCENT
         or (ordered[-1].high == _FULL_PERCENT and not ordered[-1].high_belongs)
     ):
-        return Fact.GAP_BETWEEN(ordered[-1].high, 100)
+        return Phrase.GAP_BETWEEN(ordered[-1].high, 100)
     return None
 
 
 def _find_tie_break_error(ties: tuple[TieRule, ...], table: ScoringTableV5) -> str | None:
     """Return a description of the first error in the tie-break rules, or ``None``."""
     if twice := first_duplicate(tuple((rule.by, rule.group) for rule in ties)):
-        return Fact.TIE_STEP_STANDS_TWICE(twice[0])
+        return Phrase.TIE_STEP_STANDS_TWICE(twice[0])
     groups = {criterion.group for criterion in table.lines.values()}
     for place, rule in enumerate(ties, start=1):
         step: str = rule.by
         if step == "criterion" and rule.group not in table.lines:
-            return Fact.TIE_STEP_LINE_UNKNOWN(rule.group or "–")
+            return Phrase.TIE_STEP_LINE_UNKNOWN(rule.group or "–")
         if step == "lots" and place < len(ties):
-            return Fact.TIE_STEP_LOTS_NOT_LAST
+            return Phrase.TIE_STEP_LOTS_NOT_LAST
         if step == "criterion":
             continue
         if (rule.by == "group") != (rule.group is not None):
-            return Fact.TIE_STEP_WITH_STRAY_GROUP(rule.by)
+            return Phrase.TIE_STEP_WITH_STRAY_GROUP(rule.by)
         if rule.group is not None and rule.group not in groups:
-            return Fact.TIE_STEP_GROUP_UNKNOWN(rule.group)
+            return Phrase.TIE_STEP_GROUP_UNKNOWN(rule.group)
         if rule.by == "conference" and place < len(ties):
-            return Fact.TIE_STEP_CONFERENCE_NOT_LAST
+            return Phrase.TIE_STEP_CONFERENCE_NOT_LAST
     return None
 
 
 def _find_voting_error(data: u.RulebookAdoptedV5, context: CycleContext) -> str | None:
     voting = data.voting
     if not _is_threshold_reachable(voting.quorum):
-        return Fact.QUORUM_OUT_OF_RANGE
+        return Phrase.QUORUM_OUT_OF_RANGE
     if twice := first_duplicate(tuple(question.about for question in voting.questions)):
-        return Fact.QUESTION_STANDS_TWICE(twice)
+        return Phrase.QUESTION_STANDS_TWICE(twice)
     regulation = regulation_in_force(context.registry, context.shared_cycle_state)
     titles = {} if regulation is None else {title.code: title for title in regulation.titles}
     for question in voting.questions:
         if error := _find_question_error(question):
-            return Fact.QUESTION_FAULT(question.about, error)
+            return Phrase.QUESTION_FAULT(question.about, error)
         if question.about in {"chair", "deputy"}:
             # Judge version 1 accepted more places, but still elected only one unit.
             organised = context.registry.organised(
@@ -360,24 +364,24 @@ def _find_voting_error(data: u.RulebookAdoptedV5, context: CycleContext) -> str 
             )
             max_places = organised.deputies if question.about == "deputy" else 1
             if context.version > 1 and (question.places or 1) > max_places:
-                return Fact.QUESTION_FAULT(question.about, Fact.OFFICE_WITH_FURTHER_PLACES)
+                return Phrase.QUESTION_FAULT(question.about, Phrase.OFFICE_WITH_FURTHER_PLACES)
             continue
         title = titles.get(question.about)
         if title is None:
-            return Fact.QUESTION_FAULT(question.about, Fact.TITLE_NOT_IN_REGULATION)
+            return Phrase.QUESTION_FAULT(question.about, Phrase.TITLE_NOT_IN_REGULATION)
         if title.state_level:
-            return Fact.QUESTION_FAULT(question.about, Fact.STATE_TITLE_NOT_BALLOTED)
+            return Phrase.QUESTION_FAULT(question.about, Phrase.STATE_TITLE_NOT_BALLOTED)
     if without_question := set(data.by_hands) - {question.about for question in voting.questions}:
-        return Fact.QUESTION_FAULT(min(without_question), Fact.HANDS_WITHOUT_QUESTION)
+        return Phrase.QUESTION_FAULT(min(without_question), Phrase.HANDS_WITHOUT_QUESTION)
     minimum = data.requirements.minimum_total
-    return Fact.MINIMUM_TOTAL_BELOW_ZERO if minimum is not None and minimum < ZERO else None
+    return Phrase.MINIMUM_TOTAL_BELOW_ZERO if minimum is not None and minimum < ZERO else None
 
 
 def _find_question_error(question: Question) -> str | None:
     if not _is_threshold_reachable(question.threshold):
-        return Fact.THRESHOLD_OUT_OF_RANGE
+        return Phrase.THRESHOLD_OUT_OF_RANGE
     if question.form == "choose" and question.places is None:
-        return Fact.CHOICES_MISSING
+        return Phrase.CHOICES_MISSING
     return None
 
 
@@ -394,7 +398,7 @@ def _find_deadline_error(table: ScoringTableV5, context: CycleContext) -> str | 
             ladder is not None
             and report_deadline(context.registry, context.shared_cycle_state, ladder.report) is None
         ):
-            return Fact.CRITERION_FAULT(code, Fact.NO_DEADLINE_FOR_REPORT(ladder.report))
+            return Phrase.CRITERION_FAULT(code, Phrase.NO_DEADLINE_FOR_REPORT(ladder.report))
     return None
 
 
@@ -415,7 +419,7 @@ def _available_rulebook_actions(context: CycleContext) -> Iterator[Offer]:
     version = 1 if current is None else current.version + 1
     new_fields = {"version": version, "adopted_on": context.day}
     input_fields = frozenset(u.RulebookAdoptedV5.model_fields) - {"version"}
-    for base in (current, context.before.rulebook):
+    for base in (current, context.previous_year.rulebook):
         if base is not None:
             adopted = base.model_copy(update=new_fields)
             yield Offer(
@@ -423,11 +427,15 @@ def _available_rulebook_actions(context: CycleContext) -> Iterator[Offer]:
                 context.shared_cycle_state.subject,
                 input_fields,
                 until,
-                owed=current is None,
+                is_required=current is None,
             )
     minimal = u.RulebookAdoptedV5.model_validate({**_MINIMAL_RULEBOOK, **new_fields})
     yield Offer(
-        minimal, context.shared_cycle_state.subject, input_fields, until, owed=current is None
+        minimal,
+        context.shared_cycle_state.subject,
+        input_fields,
+        until,
+        is_required=current is None,
     )
 
 

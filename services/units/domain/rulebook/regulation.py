@@ -23,7 +23,7 @@ from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import Frame, Registry, regulation_in_force
 from thidua.deciding.working_days import is_weekend
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
@@ -68,33 +68,33 @@ def validate_calendar_published_event(
     registry = context.registry
     current = registry.calendars.get(data.year), registry.worked.get(data.year)
     if current == (frozenset(data.holidays), frozenset(data.worked)):
-        return Refused(Code.ALREADY_DONE, {"what": Fact.CALENDAR_OF_YEAR(data.year)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.CALENDAR_OF_YEAR(data.year)})
     for day in data.holidays:
         if day.year != data.year:
             return Refused(
-                Code.DATE_INVALID, {"given": str(day), "expected": Fact.DAY_OF_YEAR(data.year)}
+                Code.DATE_INVALID, {"given": str(day), "expected": Phrase.DAY_OF_YEAR(data.year)}
             )
     if twice := first_duplicate(data.holidays):
-        return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_HOLIDAY, "given": str(twice)})
+        return Refused(Code.OVERLAP, {"what": Phrase.ANOTHER_HOLIDAY, "given": str(twice)})
     return _check_working_weekends(data) or Recorded()
 
 
 def _check_working_weekends(data: u.CalendarPublishedV2) -> Refused | None:
     for day in data.worked:
         if not is_weekend(day) or abs(day.year - data.year) > 1:
-            expected = Fact.WEEKEND_DAY_AROUND_YEAR(data.year)
+            expected = Phrase.WEEKEND_DAY_AROUND_YEAR(data.year)
             return Refused(Code.DATE_INVALID, {"given": str(day), "expected": expected})
     if twice := first_duplicate(data.worked):
-        return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_WORKED_DAY, "given": str(twice)})
+        return Refused(Code.OVERLAP, {"what": Phrase.ANOTHER_WORKED_DAY, "given": str(twice)})
     if both := sorted(set(data.worked) & set(data.holidays)):
-        return Refused(Code.OVERLAP, {"what": Fact.HOLIDAY, "given": str(both[0])})
+        return Refused(Code.OVERLAP, {"what": Phrase.HOLIDAY, "given": str(both[0])})
     return None
 
 
 def validate_base_salary_change(data: u.BaseSalarySet, context: RegistryContext) -> Judgement:
     """Validate the base salary from a given date; a different amount for the same date is a correction."""
     if (data.valid_from, data.amount) in context.registry.salaries:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.BASE_SALARY_FROM(data.valid_from)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.BASE_SALARY_FROM(data.valid_from)})
     return Recorded()
 
 
@@ -113,7 +113,7 @@ def validate_regulation_issued_event(
         else registry.group_regulations.get((data.year, data.group))
     )
     if before == data:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.REGULATION_OF_YEAR(data.year)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.REGULATION_OF_YEAR(data.year)})
     if error := _find_regulation_error(data) or _find_deadline_error(data, context):
         return Refused(Code.RULEBOOK_INVALID, {"fault": error})
     if context.version >= _GROUPS_SINCE:
@@ -125,11 +125,11 @@ def validate_regulation_issued_event(
         and before is not None
         and ranking_inputs(before) == ranking_inputs(data)
     )
-    needed = Fact.NO_RANKING_OF_THE_YEAR if context.version == 1 else Fact.RANKED_RULES_KEPT
+    needed = Phrase.NO_RANKING_OF_THE_YEAR if context.version == 1 else Phrase.RANKED_RULES_KEPT
     for cluster in () if ranking_unaffected else sorted(context.registry.clusters):
         subject = f"{context.registry.authority}/{cluster}/{data.year}"
         if view.cycle(subject).ranking is not None:
-            return state_fault(Fact.RANKING_OF(subject), needed)
+            return state_fault(Phrase.RANKING_OF(subject), needed)
     return Recorded()
 
 
@@ -146,16 +146,16 @@ def validate_deadline_extended_event(data: u.DeadlineExtended, context: CycleCon
     regulation = regulation_in_force(context.registry, Frame(frame.subject))
     deadline = None if regulation is None else getattr(regulation.deadlines, data.deadline)
     if deadline is None:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.DEADLINE, "given": data.deadline})
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.DEADLINE, "given": data.deadline})
     if data.last_day == frame.extensions.get(data.deadline, deadline.last_day):
         return Refused(Code.ALREADY_DONE, {"what": data.word()})
     latest = date(frame.year + 2, 12, 31)
     if not deadline.last_day <= data.last_day <= latest:
         is_early = data.last_day < deadline.last_day
-        expected = Fact.FROM_DAY(deadline.last_day) if is_early else Fact.UNTIL_DAY(latest)
+        expected = Phrase.FROM_DAY(deadline.last_day) if is_early else Phrase.UNTIL_DAY(latest)
         return Refused(Code.DATE_INVALID, {"given": str(data.last_day), "expected": expected})
     if context.cycle.scoring_closed and data.deadline in {"half_year_report", "yearly_report"}:
-        return state_fault(Fact.SCORING_CLOSED, Fact.SCORING_OPEN)
+        return state_fault(Phrase.SCORING_CLOSED, Phrase.SCORING_OPEN)
     return Recorded()
 
 
@@ -169,13 +169,13 @@ def validate_dossier_requirements_change(
     list to send back incomplete dossiers; submitting one is not refused.
     """
     if context.registry.papers.get(data.year) == data:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.DOSSIER_PAPERS_OF_YEAR(data.year)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.DOSSIER_PAPERS_OF_YEAR(data.year)})
     if twice := first_duplicate(tuple(paper.kind for paper in data.papers)):
-        return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_PAPER, "given": twice})
+        return Refused(Code.OVERLAP, {"what": Phrase.ANOTHER_PAPER, "given": twice})
     known = {title.code for title in context.registry.titles(data.year)}
     for paper in data.papers:
         if unknown := sorted(set(paper.titles) - known):
-            return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.TITLE, "given": unknown[0]})
+            return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.TITLE, "given": unknown[0]})
     return Recorded()
 
 
@@ -191,18 +191,18 @@ def ranking_inputs(data: u.RegulationIssuedV4) -> tuple[object, ...]:
 def _find_regulation_error(data: u.RegulationIssuedV4) -> str | None:
     codes = tuple(title.code for title in data.titles)
     if twice := first_duplicate(codes):
-        return Fact.TITLE_STANDS_TWICE(twice)
+        return Phrase.TITLE_STANDS_TWICE(twice)
     for title in data.titles:
         if unknown := sorted(set(title.excludes) - set(codes)):
-            return Fact.TITLE_EXCLUDES_UNKNOWN(title.code, unknown[0])
+            return Phrase.TITLE_EXCLUDES_UNKNOWN(title.code, unknown[0])
         if title.multiple < 0:
-            return Fact.TITLE_MULTIPLE_BELOW_ZERO(title.code)
+            return Phrase.TITLE_MULTIPLE_BELOW_ZERO(title.code)
     for name in ("quorum", "threshold"):
         share = getattr(data.council, name)
         if share.needed(data.council.members) > data.council.members:
-            return Fact[f"COUNCIL_{name.upper()}_TOO_HIGH"]
+            return Phrase[f"COUNCIL_{name.upper()}_TOO_HIGH"]
     if bool(data.clusters) == (data.group is None):
-        return Fact.GROUP_NEEDS_CLUSTERS
+        return Phrase.GROUP_NEEDS_CLUSTERS
     return None
 
 
@@ -213,7 +213,7 @@ def _check_cluster_group(data: u.RegulationIssuedV4, registry: Registry) -> Refu
     The regulation is refused if a cluster is unknown or already has a group regulation for the year.
     """
     if unknown := [cluster for cluster in data.clusters if cluster not in registry.clusters]:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CLUSTER, "given": unknown[0]})
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.CLUSTER, "given": unknown[0]})
     grouped = (
         cluster
         for other in registry.group_regulations.values()
@@ -221,7 +221,7 @@ def _check_cluster_group(data: u.RegulationIssuedV4, registry: Registry) -> Refu
         for cluster in other.clusters
     )
     if twice := first_duplicate((*data.clusters, *grouped)):
-        return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_GROUP, "given": twice})
+        return Refused(Code.OVERLAP, {"what": Phrase.ANOTHER_GROUP, "given": twice})
     return None
 
 
@@ -237,13 +237,13 @@ def _find_deadline_error(data: u.RegulationIssuedV4, context: RegistryContext) -
         if deadline is None:
             continue
         if not data.year - 1 <= deadline.date.year <= last_year:
-            return Fact.DEADLINE_OUTSIDE_YEAR(name, deadline.date, data.year)
+            return Phrase.DEADLINE_OUTSIDE_YEAR(name, deadline.date, data.year)
         if deadline.counts == "sent" and name in {
             "registration",
             "half_year_report",
             "yearly_report",
         }:
-            return Fact.DEADLINE_WITHOUT_ATTESTATION(name)
+            return Phrase.DEADLINE_WITHOUT_ATTESTATION(name)
     return None
 
 
@@ -259,11 +259,13 @@ def available_yearly_rule_actions(context: RegistryContext) -> Iterator[Offer]:
         calendar = u.CalendarPublishedV2(year=year, holidays=holidays)
         current = year == today.year
         yield build_action_with_editable_fields(
-            calendar, context, "year", owed=current and year not in registry.calendars
+            calendar, context, "year", is_required=current and year not in registry.calendars
         )
         for regulation in _regulation_drafts(context, year):
             missing = current and _lacks_regulation(registry, year)
-            yield build_action_with_editable_fields(regulation, context, "year", owed=missing)
+            yield build_action_with_editable_fields(
+                regulation, context, "year", is_required=missing
+            )
         for group in registry.group_regulations.values():
             if group.year == year:
                 yield build_action_with_editable_fields(
@@ -274,7 +276,7 @@ def available_yearly_rule_actions(context: RegistryContext) -> Iterator[Offer]:
         if year >= today.year - 1:
             yield from _available_dossier_requirement_actions(context, year)
     salary = u.BaseSalarySet(amount=1, valid_from=today, basis=TEXT)
-    yield build_action_with_editable_fields(salary, context, owed=not registry.salaries)
+    yield build_action_with_editable_fields(salary, context, is_required=not registry.salaries)
 
 
 def _lacks_regulation(registry: Registry, year: int) -> bool:

@@ -24,7 +24,7 @@ from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
@@ -86,7 +86,7 @@ def validate_points_adjusted_event(data: u.PointsAdjusted, context: CycleContext
         return refusal
     rulebook = context.shared_cycle_state.rulebook
     if rulebook is None:
-        return state_fault(Fact.NO_RULEBOOK, Fact.RULEBOOK)
+        return state_fault(Phrase.NO_RULEBOOK, Phrase.RULEBOOK)
     if earlier := context.cycle.adjustments.get((data.unit, data.adjustment)):
         repeated = Adjustment(data.kind, data.points, data.reason, data.evidence, earlier.by)
         # The correction of a record may change only its date.
@@ -97,7 +97,7 @@ def validate_points_adjusted_event(data: u.PointsAdjusted, context: CycleContext
         )
         if not context.supports_corrections or (repeated == earlier and not is_redated):
             return Refused(
-                Code.ALREADY_DONE, {"what": Fact.ADJUSTMENT_OF(data.adjustment, data.unit)}
+                Code.ALREADY_DONE, {"what": Phrase.ADJUSTMENT_OF(data.adjustment, data.unit)}
             )
         keeps_answers = is_correction_in_place(context) and data.kind == earlier.kind
         if refusal := (
@@ -107,7 +107,7 @@ def validate_points_adjusted_event(data: u.PointsAdjusted, context: CycleContext
     table, is_claimed = rulebook.scoring, (data.unit, data.adjustment) in context.cycle.claims
     is_item = any(item.code == data.adjustment for item in table.bonus_items)
     if data.kind == "minus" and (is_claimed or is_item):
-        return Refused(Code.OVERLAP, {"what": Fact.BONUS, "given": data.adjustment})
+        return Refused(Code.OVERLAP, {"what": Phrase.BONUS, "given": data.adjustment})
     rest = _undo(context.cycle, data) or context.cycle
     others = rest.adjusted_points(data.unit, data.kind, context.version)
     least = ZERO if is_claimed else table.step
@@ -124,7 +124,7 @@ def check_item(table: ScoringTableV5, kind: str, name: str, points: Decimal) -> 
     if item is None:
         return _check_fixed_bonus(table, name, points)
     if item.kind != kind:
-        what = Fact.BONUS if item.kind == "bonus" else Fact.MINUS
+        what = Phrase.BONUS if item.kind == "bonus" else Phrase.MINUS
         return Refused(Code.OVERLAP, {"what": what, "given": name})
     if item.allows(points):
         return None
@@ -149,7 +149,7 @@ def _check_not_settled(context: CycleContext, unit: str, name: str) -> Refused |
     for (owner, ground, protest), score in context.cycle.changes.items():
         if (owner, ground, score.criterion) == (unit, "adjustment", name):
             return state_fault(
-                Fact.ANSWER_TO_PROTEST_OF(protest, unit), Fact.ANSWER_WITHDRAWN_FIRST(protest)
+                Phrase.ANSWER_TO_PROTEST_OF(protest, unit), Phrase.ANSWER_WITHDRAWN_FIRST(protest)
             )
     return None
 

@@ -23,7 +23,7 @@ from thidua.deciding._points import Score, is_measured
 from thidua.deciding.offers import Offer
 from thidua.deciding.registry import regulation_in_force
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
@@ -45,9 +45,9 @@ def validate_agreed_scores(data: s.ScoresAgreed, context: CycleContext) -> Judge
         return refusal
     rulebook = context.shared_cycle_state.rulebook
     if rulebook is None:
-        return state_fault(Fact.NO_RULEBOOK, Fact.RULEBOOK)
+        return state_fault(Phrase.NO_RULEBOOK, Phrase.RULEBOOK)
     if context.cycle.has_agreed_scores(data.unit):
-        return Refused(Code.ALREADY_DONE, {"what": Fact.AGREED_SCORES_OF(data.unit)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.AGREED_SCORES_OF(data.unit)})
     return _check_lines(data, context, rulebook.scoring) or Recorded()
 
 
@@ -57,9 +57,9 @@ def _check_regulation_allows(data: s.ScoresAgreed, context: CycleContext) -> Ref
         return None
     regulation = regulation_in_force(context.registry, context.shared_cycle_state)
     if regulation is None or not regulation.agreed_scores:
-        return state_fault(Fact.CROSS_CHECK_REQUIRED, Fact.AGREED_SCORES_ALLOWED)
+        return state_fault(Phrase.CROSS_CHECK_REQUIRED, Phrase.AGREED_SCORES_ALLOWED)
     if any(line.scorer for line in data.scores) and not regulation.outside_scorers:
-        return state_fault(Fact.ONLY_MEMBERS_SCORE, Fact.OUTSIDE_SCORERS_ALLOWED)
+        return state_fault(Phrase.ONLY_MEMBERS_SCORE, Phrase.OUTSIDE_SCORERS_ALLOWED)
     return None
 
 
@@ -67,7 +67,7 @@ def _check_lines(
     data: s.ScoresAgreed, context: CycleContext, table: ScoringTableV5
 ) -> Refused | None:
     if twice := first_duplicate(tuple(line.criterion for line in data.scores)):
-        return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_MARK, "given": twice})
+        return Refused(Code.OVERLAP, {"what": Phrase.ANOTHER_MARK, "given": twice})
     lines, scores = table.criteria_for_unit(data.unit), _scores(data)
     if not scores and (missing := [code for code, line in lines.items() if not line.ladder]):
         return Refused(Code.SCORES_INCOMPLETE, {"missing": missing})

@@ -16,7 +16,7 @@ from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
@@ -30,10 +30,10 @@ def validate_bonus_claim(data: s.BonusClaimed, context: CycleContext) -> Judgeme
         return refusal
     rulebook = context.shared_cycle_state.rulebook
     if rulebook is None:
-        return state_fault(Fact.NO_RULEBOOK, Fact.RULEBOOK)
+        return state_fault(Phrase.NO_RULEBOOK, Phrase.RULEBOOK)
     given = context.cycle.adjustments.get((data.unit, data.adjustment))
     if given is not None and given.kind == "minus":
-        return Refused(Code.OVERLAP, {"what": Fact.MINUS, "given": data.adjustment})
+        return Refused(Code.OVERLAP, {"what": Phrase.MINUS, "given": data.adjustment})
     table = rulebook.scoring
     return (
         check_adjusted_points("bonus", data.points, table.step, least=table.step)
@@ -84,7 +84,7 @@ def _available_answer_actions(context: CycleContext) -> Iterator[Offer]:
             {"unit": unit, "adjustment": name, "kind": "bonus", "points": "0", "reason": TEXT}
         )
         asked = frozenset({"points", "reason", "evidence"})
-        yield Offer(answer, context.shared_cycle_state.subject, asked, owed=True)
+        yield Offer(answer, context.shared_cycle_state.subject, asked, is_required=True)
 
 
 TOPIC: Final = Topic(

@@ -39,7 +39,7 @@ from thidua.deciding._points import COMPUTED_SINCE, Score, find_score_band, is_m
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
@@ -114,13 +114,13 @@ def validate_cross_check_planned_event(
     if refusal := check_publisher(context, data):
         return refusal
     if context.shared_cycle_state.rulebook is None:
-        return state_fault(Fact.NO_RULEBOOK, Fact.RULEBOOK)
+        return state_fault(Phrase.NO_RULEBOOK, Phrase.RULEBOOK)
     if data.ends < data.starts:
         return Refused(
-            Code.DATE_INVALID, {"given": str(data.ends), "expected": Fact.FROM_DAY(data.starts)}
+            Code.DATE_INVALID, {"given": str(data.ends), "expected": Phrase.FROM_DAY(data.starts)}
         )
     if twice := first_duplicate(tuple(team.team for team in data.teams)):
-        return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_TEAM, "given": twice})
+        return Refused(Code.OVERLAP, {"what": Phrase.ANOTHER_TEAM, "given": twice})
     for team in data.teams:
         if refusal := _check_team(team, context):
             return refusal
@@ -136,7 +136,7 @@ def _check_plan_covers_all_units(
     checked_by = {unit: team.team for team in data.teams for unit in team.checks}
     for unit, team in sorted(context.cycle.checking_teams.items()):
         if unit in context.members and checked_by.get(unit) != team:
-            return Refused(Code.ALREADY_DONE, {"what": Fact.CROSS_CHECK_BY(unit, team)})
+            return Refused(Code.ALREADY_DONE, {"what": Phrase.CROSS_CHECK_BY(unit, team)})
     missing = [
         unit
         for unit in context.scored_members
@@ -154,7 +154,7 @@ def _check_team(team: u.Team, context: CycleContext) -> Refused | None:
             return refusal
     if team.lead not in team.members:
         return Refused(
-            Code.REFERENCE_UNKNOWN, {"what": Fact.MEMBER_OF_TEAM(team.team), "given": team.lead}
+            Code.REFERENCE_UNKNOWN, {"what": Phrase.MEMBER_OF_TEAM(team.team), "given": team.lead}
         )
     for unit in team.checks:
         if unit in team.members:
@@ -181,7 +181,7 @@ def validate_cross_check_recorded_event(
     if refusal := _check_team_is_assigned_to_unit(data, context):
         return refusal
     if data.unit in context.cycle.checking_teams:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.CROSS_CHECK_OF(data.unit)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.CROSS_CHECK_OF(data.unit)})
     return _check_findings(data, context) or Recorded()
 
 
@@ -192,14 +192,14 @@ def _check_team_is_assigned_to_unit(
     teams = () if plan is None else plan.teams
     team = next((team for team in teams if team.team == data.team), None)
     if plan is None or team is None:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.TEAM, "given": data.team})
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.TEAM, "given": data.team})
     if context.event.unit not in team.members:
         return role_required((Role.TEAM,), frozenset({Role.MEMBER}))
     if data.unit in team.members:
         return Refused(Code.SELF_SCORING, {"unit": data.unit})
     if data.unit not in team.checks:
         return Refused(
-            Code.REFERENCE_UNKNOWN, {"what": Fact.UNIT_CHECKED_BY(data.team), "given": data.unit}
+            Code.REFERENCE_UNKNOWN, {"what": Phrase.UNIT_CHECKED_BY(data.team), "given": data.unit}
         )
     if context.day < plan.starts:
         facts = {
@@ -216,10 +216,10 @@ def _check_findings(data: u.CrossCheckRecordedV3, context: CycleContext) -> Refu
     if sheet is None and context.allows_outside_scorers:
         sheet = {}
     if rulebook is None or sheet is None:
-        needed = Fact.SCORE_SHEET_OF(data.unit)
-        return state_fault(Fact.NO_SCORE_SHEET_OF(data.unit), needed)
+        needed = Phrase.SCORE_SHEET_OF(data.unit)
+        return state_fault(Phrase.NO_SCORE_SHEET_OF(data.unit), needed)
     if twice := first_duplicate(tuple(finding.criterion for finding in data.findings)):
-        return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_FINDING, "given": twice})
+        return Refused(Code.OVERLAP, {"what": Phrase.ANOTHER_FINDING, "given": twice})
     table = rulebook.scoring.criteria_for_unit(data.unit)
     points: dict[str, Decimal] = {code: mark.points for code, mark in sheet.items()}
     values: dict[str, Decimal | None] = {code: mark.value for code, mark in sheet.items()}
@@ -337,7 +337,7 @@ def _available_cross_check_plan_actions(context: CycleContext) -> Iterator[Offer
         subject, is_stuck = context.shared_cycle_state.subject, is_plan_stuck(plan, context)
         if not is_stuck:
             yield Offer(plan, subject, input_fields)
-        yield Offer(revised_plan(plan, context), subject, input_fields, owed=is_stuck)
+        yield Offer(revised_plan(plan, context), subject, input_fields, is_required=is_stuck)
     half = len(members) // 2
     first, second = members[:half], members[half:]
     teams = tuple(
@@ -348,8 +348,10 @@ def _available_cross_check_plan_actions(context: CycleContext) -> Iterator[Offer
     )
     if teams:
         planned = u.CrossCheckPlanned(teams=teams, starts=context.day, ends=context.day)
-        owed = plan is None and not any(map(context.cycle.has_agreed_scores, members))
-        yield Offer(planned, context.shared_cycle_state.subject, input_fields, owed=owed)
+        is_required = plan is None and not any(map(context.cycle.has_agreed_scores, members))
+        yield Offer(
+            planned, context.shared_cycle_state.subject, input_fields, is_required=is_required
+        )
 
 
 def _available_cross_check_actions(context: CycleContext, unit: str) -> Iterator[Offer]:
@@ -364,7 +366,7 @@ def _available_cross_check_actions(context: CycleContext, unit: str) -> Iterator
                 context.shared_cycle_state.subject,
                 frozenset({"findings"}),
                 Deadline(date=plan.ends, kind="at-latest"),
-                owed=not context.cycle.has_agreed_scores(checked),
+                is_required=not context.cycle.has_agreed_scores(checked),
             )
 
 

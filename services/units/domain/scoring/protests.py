@@ -29,7 +29,7 @@ from thidua.deciding._points import COMPUTED_SINCE, Score, is_measured
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
@@ -80,7 +80,7 @@ def validate_score_protest(data: u.ScoreProtestedV3, context: CycleContext) -> J
         return refusal
     rulebook = context.shared_cycle_state.rulebook
     if data.unit not in context.cycle.checks or rulebook is None:
-        return state_fault(Fact.NOT_CROSS_CHECKED(data.unit), Fact.CROSS_CHECKED(data.unit))
+        return state_fault(Phrase.NOT_CROSS_CHECKED(data.unit), Phrase.CROSS_CHECKED(data.unit))
     return (
         _check_protest_identifier_unused(
             context, data.unit, data.protest, Protest(criterion=data.criterion)
@@ -124,7 +124,7 @@ def _check_protest_identifier_unused(
     if earlier is None:
         return None
     if context.event.correction is None:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.PROTEST_NAMED(name, unit)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.PROTEST_NAMED(name, unit)})
     is_moved = (earlier.criterion, earlier.adjustment) != (protest.criterion, protest.adjustment)
     return check_protest_unanswered(context, unit, name) if is_moved else None
 
@@ -137,9 +137,9 @@ def _check_no_duplicate_protest(
     for (unit, name), other in context.cycle.protests.items():
         if (unit, other) == (data.unit, protest) and name != data.protest:
             what = (
-                Fact.PROTEST_NAMED(name, unit)
+                Phrase.PROTEST_NAMED(name, unit)
                 if protest.criterion is None
-                else Fact.OPEN_PROTEST_ON(name, protest.criterion)
+                else Phrase.OPEN_PROTEST_ON(name, protest.criterion)
             )
             return Refused(Code.ALREADY_DONE, {"what": what})
     return None
@@ -153,7 +153,7 @@ def _check_adjustment_points(
         context.shared_cycle_state.rulebook,
     )
     if adjustment is None or rulebook is None:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.ADJUSTMENT, "given": name})
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.ADJUSTMENT, "given": name})
     rest = replace(context.cycle, adjustments=omit(context.cycle.adjustments, (unit, name)))
     others = rest.adjusted_points(unit, adjustment.kind, context.version)
     return check_adjusted_points(
@@ -169,7 +169,7 @@ def check_protest_unanswered(context: CycleContext, unit: str, name: str) -> Ref
     """
     if context.cycle.protests[unit, name].open:
         return None
-    return state_fault(Fact.ANSWER_TO_PROTEST_OF(name, unit), Fact.ANSWER_WITHDRAWN_FIRST(name))
+    return state_fault(Phrase.ANSWER_TO_PROTEST_OF(name, unit), Phrase.ANSWER_WITHDRAWN_FIRST(name))
 
 
 def validate_protest_resolved_event(data: u.ProtestResolvedV2, context: CycleContext) -> Judgement:
@@ -187,17 +187,17 @@ def validate_protest_resolved_event(data: u.ProtestResolvedV2, context: CycleCon
     protest = context.cycle.protests.get((data.unit, data.protest))
     if protest is None:
         return Refused(
-            Code.REFERENCE_UNKNOWN, {"what": Fact.PROTEST_OF(data.unit), "given": data.protest}
+            Code.REFERENCE_UNKNOWN, {"what": Phrase.PROTEST_OF(data.unit), "given": data.protest}
         )
     if not protest.open:
         return Refused(
-            Code.ALREADY_DONE, {"what": Fact.ANSWER_TO_PROTEST_OF(data.protest, data.unit)}
+            Code.ALREADY_DONE, {"what": Phrase.ANSWER_TO_PROTEST_OF(data.protest, data.unit)}
         )
     if data.outcome == "rejected":
         return (
             Recorded()
             if data.points is None and data.value is None
-            else state_fault(Fact.REJECTED, Fact.UPHELD_TO_SET_POINTS)
+            else state_fault(Phrase.REJECTED, Phrase.UPHELD_TO_SET_POINTS)
         )
     rulebook, code = context.shared_cycle_state.rulebook, protest.criterion or ""
     if data.points is None or rulebook is None:
@@ -329,8 +329,10 @@ def _available_protest_resolution_actions(context: CycleContext) -> Iterator[Off
             input_fields = frozenset({"outcome", "points", "reason"})
             if protest.criterion in measured:
                 input_fields |= {"value"}
-            owed = (unit == context.acting) != (context.event.unit == context.acting)
-            yield Offer(rejected, context.shared_cycle_state.subject, input_fields, owed=owed)
+            is_required = (unit == context.acting) != (context.event.unit == context.acting)
+            yield Offer(
+                rejected, context.shared_cycle_state.subject, input_fields, is_required=is_required
+            )
 
 
 TOPIC: Final = Topic(

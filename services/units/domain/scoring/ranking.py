@@ -35,14 +35,14 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.rulebook import ScoringTableV5
-from thidua.deciding import Judgement, Own, Recorded, Refused, role_required, state_fault
+from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, role_required, state_fault
 from thidua.deciding._points import COMPUTED_SINCE, Score, is_measured
+from thidua.deciding.derived_events import fits_an_entry
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
-from thidua.deciding.own_events import fits_an_entry
 from thidua.deciding.registry import regulation_in_force
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
@@ -84,10 +84,10 @@ def validate_scoring_closed_event(data: u.ScoringClosed, context: CycleContext) 
         return refusal
     rulebook = context.shared_cycle_state.rulebook
     if rulebook is None:
-        return state_fault(Fact.NO_RULEBOOK, Fact.RULEBOOK)
+        return state_fault(Phrase.NO_RULEBOOK, Phrase.RULEBOOK)
     if context.cycle.scoring_closed:
         return Refused(
-            Code.ALREADY_DONE, {"what": Fact.END_OF_SCORING(context.shared_cycle_state.year)}
+            Code.ALREADY_DONE, {"what": Phrase.END_OF_SCORING(context.shared_cycle_state.year)}
         )
     entrants, missing = entrants_at_closing(context)
     considered = entrants.ranked
@@ -99,7 +99,9 @@ def validate_scoring_closed_event(data: u.ScoringClosed, context: CycleContext) 
         if protest.open and unit in considered
     )
     if open_protests:
-        return state_fault(Fact.OPEN_PROTESTS(", ".join(open_protests)), Fact.ALL_PROTESTS_ANSWERED)
+        return state_fault(
+            Phrase.OPEN_PROTESTS(", ".join(open_protests)), Phrase.ALL_PROTESTS_ANSWERED
+        )
     if context.supports_corrections and (
         refusal := check_no_open_dispute(context.cycle)
         or _check_points_final(context, rulebook.scoring, considered)
@@ -129,10 +131,12 @@ def _check_points_final(
     cycle = context.cycle
     for unit, name in cycle.unanswered_claims():
         if unit in units:
-            return state_fault(Fact.CLAIM_UNANSWERED(name, unit), Fact.CLAIM_ANSWERED_FIRST)
+            return state_fault(Phrase.CLAIM_UNANSWERED(name, unit), Phrase.CLAIM_ANSWERED_FIRST)
     for unit, name in cycle.unapproved_bonuses():
         if unit in units:
-            return state_fault(Fact.BONUS_AWAITS_APPROVAL(name, unit), Fact.BONUS_APPROVED_FIRST)
+            return state_fault(
+                Phrase.BONUS_AWAITS_APPROVAL(name, unit), Phrase.BONUS_APPROVED_FIRST
+            )
     if context.version >= COMPUTED_SINCE:
         return next(
             filter(None, (_check_unit_fits_table(context, table, unit) for unit in units)), None
@@ -156,7 +160,7 @@ def _check_unit_fits_table(
     ]
     if misfits:
         return state_fault(
-            Fact.POINTS_DO_NOT_FIT(unit, ", ".join(misfits)), Fact.SCORES_CORRECTED_FIRST
+            Phrase.POINTS_DO_NOT_FIT(unit, ", ".join(misfits)), Phrase.SCORES_CORRECTED_FIRST
         )
     # A penalty was never compared with a fixed bonus item of the same name.
     fixed = {item.code for item in table.bonus_items}
@@ -180,13 +184,13 @@ def validate_score_corrected_event(data: u.ScoreCorrectedV4, context: CycleConte
         return refusal
     ranking, rulebook = context.cycle.ranking, context.shared_cycle_state.rulebook
     if ranking is None or rulebook is None:
-        return state_fault(Fact.NO_RANKING, Fact.RANKING)
+        return state_fault(Phrase.NO_RANKING, Phrase.RANKING)
     if context.supports_corrections and (refusal := check_scoring_open(context)):
         return refusal
     is_ranked = context.supports_corrections or any(row.unit == data.unit for row in ranking.rows)
     if not is_ranked or data.unit not in context.cycle.checks:
         return Refused(
-            Code.REFERENCE_UNKNOWN, {"what": Fact.UNIT_IN_THE_RANKING, "given": data.unit}
+            Code.REFERENCE_UNKNOWN, {"what": Phrase.UNIT_IN_THE_RANKING, "given": data.unit}
         )
     if refusal := check_points_set_by_decision(
         context, rulebook.scoring, data.unit, _score(data), data.points
@@ -224,8 +228,8 @@ def record_and_recompute_ranking(context: CycleContext) -> Judgement:
 def _record_with_ranking(ranking: u.RankingConsolidatedV3, context: CycleContext) -> Judgement:
     # From judge version 4, former members are listed too, so the limit on members does not bound a ranking.
     if context.version >= FROM_FACTS_SINCE and not is_publishable(ranking):
-        return state_fault(Fact.RANKING_TOO_LARGE(MAX_MEMBERS), Fact.FEWER_MEMBERS)
-    return Recorded(follows=(Own(in_oldest(ranking), context.shared_cycle_state.subject),))
+        return state_fault(Phrase.RANKING_TOO_LARGE(MAX_MEMBERS), Phrase.FEWER_MEMBERS)
+    return Recorded(follows=(DerivedEvent(in_oldest(ranking), context.shared_cycle_state.subject),))
 
 
 def is_publishable(ranking: u.RankingConsolidatedV3) -> bool:
@@ -293,7 +297,7 @@ def _chair_actions(context: CycleContext) -> Iterator[Offer]:
     # Scoring must close before the cluster reports, so it has the same deadline.
     report = None if regulation is None else regulation.deadlines.cluster_report
     subject = context.shared_cycle_state.subject
-    yield Offer(u.ScoringClosed(), subject, frozenset({"note"}), report, owed=True)
+    yield Offer(u.ScoringClosed(), subject, frozenset({"note"}), report, is_required=True)
     yield from _available_correction_actions(context)
 
 

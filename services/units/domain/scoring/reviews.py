@@ -30,7 +30,7 @@ from thidua.deciding._points import Score
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
@@ -63,7 +63,7 @@ def validate_bonus_approved_event(data: s.BonusApproved, context: CycleContext) 
         return refusal
     bonus = context.cycle.unapproved_bonuses().get((data.unit, data.adjustment))
     if bonus is None or bonus.points != data.points:
-        what = Fact.UNAPPROVED_BONUS(format_points(data.points))
+        what = Phrase.UNAPPROVED_BONUS(format_points(data.points))
         return Refused(Code.REFERENCE_UNKNOWN, {"what": what, "given": data.adjustment})
     return Recorded()
 
@@ -76,10 +76,10 @@ def validate_score_reviewed_event(data: s.ScoreReviewedV2, context: CycleContext
         return refusal
     rulebook = context.shared_cycle_state.rulebook
     if rulebook is None or data.unit not in context.cycle.checks:
-        return state_fault(Fact.NOT_CROSS_CHECKED(data.unit), Fact.CROSS_CHECKED(data.unit))
+        return state_fault(Phrase.NOT_CROSS_CHECKED(data.unit), Phrase.CROSS_CHECKED(data.unit))
     score = _score(data)
     if context.cycle.changes.get((data.unit, "review", data.criterion)) == score:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.REVIEW_OF(data.criterion, data.unit)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.REVIEW_OF(data.criterion, data.unit)})
     return check_points_set_by_decision(
         context, rulebook.scoring, data.unit, score, data.points
     ) or record_and_recompute_ranking(context)
@@ -101,9 +101,9 @@ def validate_points_deducted_event(data: s.PointsDeducted, context: CycleContext
     ):
         return refusal
     if context.shared_cycle_state.rulebook is None:
-        return state_fault(Fact.NO_RULEBOOK, Fact.RULEBOOK)
+        return state_fault(Phrase.NO_RULEBOOK, Phrase.RULEBOOK)
     if (data.unit, data.deduction) in context.cycle.deductions:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.DEDUCTION_OF(data.deduction, data.unit)})
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.DEDUCTION_OF(data.deduction, data.unit)})
     step, others = (
         context.shared_cycle_state.rulebook.scoring.step,
         context.cycle.adjusted_points(data.unit, "minus", context.version),
@@ -120,7 +120,7 @@ def _check_scored_unit(context: CycleContext, unit: str) -> Refused | None:
         return check_membership(context, unit) or check_participation(context, unit)
     if any(row.unit == unit for row in ranking.rows):
         return None
-    return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.UNIT_IN_THE_RANKING, "given": unit})
+    return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.UNIT_IN_THE_RANKING, "given": unit})
 
 
 def available_approval_actions(context: CycleContext) -> Iterator[Offer]:
@@ -135,7 +135,7 @@ def available_approval_actions(context: CycleContext) -> Iterator[Offer]:
             approved,
             context.shared_cycle_state.subject,
             frozenset(),
-            owed=context.event.unit is not None,
+            is_required=context.event.unit is not None,
         )
 
 

@@ -23,7 +23,7 @@ from thidua.deciding import Refused, state_fault
 from thidua.deciding._points import COMPUTED_SINCE, Score, find_score_band, is_measured, points_of
 from thidua.deciding.registry import regulation_in_force
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 
 def verified_scores(context: CycleContext, unit: str) -> dict[str, Score]:
@@ -85,14 +85,14 @@ def check_criterion_points(
 def unscored_criterion_refusal(table: ScoringTableV5, unit: str, code: str) -> Refused:
     """Return the refusal for points on a criterion that is not in the table or does not apply to *unit*."""
     if code in table.lines:
-        return state_fault(Fact.CRITERION_EXEMPT(unit, code), Fact.CRITERION_LEFT_OUT)
+        return state_fault(Phrase.CRITERION_EXEMPT(unit, code), Phrase.CRITERION_LEFT_OUT)
     return Refused(Code.CRITERION_UNKNOWN, {"criterion": code})
 
 
 def check_not_reviewed(context: CycleContext, unit: str, code: str) -> Refused | None:
     """Refuse to contest or change points that the authority has set."""
     if (unit, "review", code) in context.cycle.changes and not is_correction_in_place(context):
-        return state_fault(Fact.REVIEW_OF(code, unit), Fact.REVIEW_WITHDRAWN_FIRST)
+        return state_fault(Phrase.REVIEW_OF(code, unit), Phrase.REVIEW_WITHDRAWN_FIRST)
     return None
 
 
@@ -172,7 +172,7 @@ def check_measured_points(
     if not is_measured(criterion):
         return None
     if value is None:
-        return Refused(Code.SCORES_INCOMPLETE, {"missing": [Fact.MEASURED_VALUE(criterion.code)]})
+        return Refused(Code.SCORES_INCOMPLETE, {"missing": [Phrase.MEASURED_VALUE(criterion.code)]})
     if criterion.target is not None:
         expected = proportional_points(
             criterion.maximum, criterion.target, value, table.step, table.rounding
@@ -212,5 +212,5 @@ def check_no_open_protest(context: CycleContext, unit: str, *, adjustment: str) 
     """
     for (owner, name), protest in context.cycle.protests.items():
         if protest.open and (owner, protest.adjustment) == (unit, adjustment):
-            return state_fault(Fact.OPEN_PROTESTS(f"{unit} {name}"), Fact.ALL_PROTESTS_ANSWERED)
+            return state_fault(Phrase.OPEN_PROTESTS(f"{unit} {name}"), Phrase.ALL_PROTESTS_ANSWERED)
     return None

@@ -38,7 +38,7 @@ from thidua.deciding._points import COMPUTED_SINCE, points_of, scores_in_force
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
@@ -68,7 +68,7 @@ def validate_score_sheet_submitted_event(
     rulebook = context.shared_cycle_state.rulebook
     if rulebook is None or not _uses_current_scoring_table(context, data.rulebook):
         return Refused(
-            Code.REFERENCE_UNKNOWN, {"what": Fact.RULEBOOK_IN_FORCE, "given": str(data.rulebook)}
+            Code.REFERENCE_UNKNOWN, {"what": Phrase.RULEBOOK_IN_FORCE, "given": str(data.rulebook)}
         )
     return (
         check_self_assessed_points(rulebook.scoring, data.unit, data.marks)
@@ -100,7 +100,7 @@ def _check_no_own_raise(
     raised = next((code for code in after if after[code] > before.get(code, ZERO)), None)
     if raised is None:
         return None
-    return state_fault(Fact.POINTS_ACCEPTED_BY_TEAM(raised), Fact.PROTEST_OR_FINDING)
+    return state_fault(Phrase.POINTS_ACCEPTED_BY_TEAM(raised), Phrase.PROTEST_OR_FINDING)
 
 
 def _uses_current_scoring_table(context: CycleContext, version: int) -> bool:
@@ -130,7 +130,7 @@ def check_self_assessed_points(
     """
     marked = tuple([mark.criterion for mark in marks])
     if twice := first_duplicate(marked):
-        return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_MARK, "given": twice})
+        return Refused(Code.OVERLAP, {"what": Phrase.ANOTHER_MARK, "given": twice})
     table = scoring.criteria_for_unit(unit)
     for code, mark in zip(marked, marks, strict=True):
         criterion = table.get(code)
@@ -211,7 +211,7 @@ def _available_score_sheet_actions(context: CycleContext, unit: str) -> Iterator
         context.shared_cycle_state.subject,
         frozenset({"marks"}),
         report_deadline(context.registry, context.shared_cycle_state, "yearly"),
-        owed=has_cycle_year_started(context)
+        is_required=has_cycle_year_started(context)
         and current_sheet is None
         and unit not in context.cycle.checks,
     )

@@ -19,7 +19,7 @@ class EvidenceStored(EventData):
     """
     The evidence store holds a file for *unit* (a member or the authority); a file counts as present only after this event.
 
-    Only the store publishes it, with the key of the door (ingestion gateway), once the file is complete and
+    Only the store publishes it, with the key of the door, once the file is complete and
     has passed its checks. ``name`` gives only the file type; the original file name is kept outside the log,
     where it can be erased.
     """

@@ -273,7 +273,7 @@ class AccessGranted(RegistryEvent):
     """
     A unit's system may publish directly to Redis, on the unit's own stream ``in:<unit>``.
 
-    The operator enables the access with ``thidua access grant``; the door (ingestion gateway) reads the
+    The operator enables the access with ``thidua access grant``; the door reads the
     stream from this entry on.
     """
 
@@ -293,7 +293,7 @@ class AccessGranted(RegistryEvent):
 
 
 class AccessRevoked(RegistryEvent):
-    """A unit's direct Redis stream is no longer read; the unit can still publish through the door (ingestion gateway)."""
+    """A unit's direct Redis stream is no longer read; the unit can still publish through the door."""
 
     TYPE: ClassVar[str] = "thidua.units.access-revoked.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)

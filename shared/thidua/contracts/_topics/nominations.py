@@ -9,10 +9,10 @@ from thidua.contracts._remedy import OFFICERS, UNTIL_YEAR_CLOSED, Bilingual, Rem
 from thidua.contracts._topics.conference import Version
 from thidua.contracts.base import (
     Code,
+    DerivedEventData,
     EventData,
     LegalBasis,
     Name,
-    OwnEvent,
     Reason,
     Role,
     Slug,
@@ -69,7 +69,7 @@ class Eligibility(Value):
     findings: tuple[Finding, ...]
 
 
-class EligibilityDetermined(OwnEvent):
+class EligibilityDetermined(DerivedEventData):
     """The eligibility of each unit for each title, derived from the ranking, registrations, pledge and suspensions."""
 
     TYPE: ClassVar[str] = "thidua.ballots.eligibility-determined.v1"

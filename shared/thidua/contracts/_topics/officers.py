@@ -10,9 +10,9 @@ from thidua.contracts._remedy import ALWAYS, AUTHORITY, UNTIL_YEAR_CLOSED, Bilin
 from thidua.contracts.base import (
     Code,
     Count,
+    DerivedEventData,
     EventData,
     LegalBasis,
-    OwnEvent,
     Reason,
     Role,
     Slug,
@@ -57,7 +57,7 @@ class OfficerCarriedOver(EventData):
         )
 
 
-class Elected(OwnEvent):
+class Elected(DerivedEventData):
     """Base class for the election of an officer for *for_year*; the event also changes that year's cycle."""
 
     unit: Code
@@ -99,7 +99,7 @@ class DeputyElected(Elected):
         )
 
 
-class OfficerElectionAnnulled(OwnEvent):
+class OfficerElectionAnnulled(DerivedEventData):
     """
     An officer loses the office because the authority annulled the ballot or tie decision that elected it.
 

@@ -19,10 +19,10 @@ from thidua.contracts._remedy import (
 from thidua.contracts.base import (
     Code,
     Commitment,
+    DerivedEventData,
     EventData,
     Figure,
     Name,
-    OwnEvent,
     Points,
     Reason,
     Role,
@@ -129,7 +129,7 @@ class PledgeDraftedV3(PledgeDraftedV2):
         )
 
 
-class PledgeOpened(OwnEvent):
+class PledgeOpened(DerivedEventData):
     """
     The service opens a pledge draft for signing once the year has a chair.
 
@@ -151,7 +151,7 @@ class PledgeOpened(OwnEvent):
         )
 
 
-class PledgeContinued(OwnEvent):
+class PledgeContinued(DerivedEventData):
     """
     A pledge that covers several years continues into this year.
 
@@ -177,7 +177,7 @@ class PledgeContinued(OwnEvent):
         )
 
 
-class PledgeDiscontinued(OwnEvent):
+class PledgeDiscontinued(DerivedEventData):
     """The pledge that had continued into this year was redrafted in an earlier year, so its signatures lapse here too."""
 
     TYPE: ClassVar[str] = "thidua.pledges.pledge-discontinued.v1"
@@ -252,7 +252,7 @@ class PledgeDeclined(EventData):
         )
 
 
-class PledgeConcluded(OwnEvent):
+class PledgeConcluded(DerivedEventData):
     """The service concludes the pledge because every member has signed or declined."""
 
     TYPE: ClassVar[str] = "thidua.pledges.pledge-concluded.v1"

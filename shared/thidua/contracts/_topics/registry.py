@@ -18,9 +18,9 @@ from thidua.contracts._remedy import (
 from thidua.contracts.base import (
     Code,
     Commitment,
+    DerivedEventData,
     LegalBasis,
     Name,
-    OwnEvent,
     RegistryEvent,
     Role,
     Slug,
@@ -535,7 +535,7 @@ class DatedName(Value):
     valid_from: date
 
 
-class UnitReferenced(RegistryEvent, OwnEvent):
+class UnitReferenced(RegistryEvent, DerivedEventData):
     """
     A second authority's registry receives the current details of a unit of another *authority*.
 
@@ -564,7 +564,7 @@ class UnitReferenced(RegistryEvent, OwnEvent):
         )
 
 
-class UnitReferenceEnded(RegistryEvent, OwnEvent):
+class UnitReferenceEnded(RegistryEvent, DerivedEventData):
     """The consent for another authority's unit was withdrawn, so none of its memberships here lasts beyond *last_day*."""
 
     TYPE: ClassVar[str] = "thidua.units.unit-reference-ended.v1"

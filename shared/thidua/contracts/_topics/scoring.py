@@ -15,11 +15,11 @@ from thidua.contracts.base import (
     CriterionCode,
     CriterionLabel,
     CriterionNumber,
+    DerivedEventData,
     EventData,
     Figure,
     LegalBasis,
     Name,
-    OwnEvent,
     Points,
     Reason,
     Role,
@@ -539,7 +539,7 @@ class Standing(Value):
     ) = None
 
 
-class RankingConsolidated(OwnEvent):
+class RankingConsolidated(DerivedEventData):
     """The ranking, computed by the units service; each score correction produces a new version."""
 
     TYPE: ClassVar[str] = "thidua.units.ranking-consolidated.v1"
@@ -588,7 +588,7 @@ class RankingConsolidatedV3(RankingConsolidatedV2):
         )
 
 
-class RankingRechecked(OwnEvent):
+class RankingRechecked(DerivedEventData):
     """
     The units service found that the facts now give the listed units other points or ranks than the published ranking.
 

@@ -19,8 +19,8 @@ from thidua.contracts._topics.voting import BallotVoided
 from thidua.contracts.base import (
     Code,
     Count,
+    DerivedEventData,
     EventData,
-    OwnEvent,
     Reason,
     Role,
     Sha256,
@@ -233,7 +233,7 @@ class TrusteeKeyConfirmed(EventData):
         )
 
 
-class ElectionFixed(OwnEvent):
+class ElectionFixed(DerivedEventData):
     """
     The final election definition and its fingerprint, published when key generation is complete.
 
@@ -311,7 +311,7 @@ class CredentialRegistered(EventData):
         )
 
 
-class ElectionOpened(OwnEvent):
+class ElectionOpened(DerivedEventData):
     """
     A secret ballot opens for voting.
 
@@ -385,7 +385,7 @@ class TrackerChecked(EventData):
         )
 
 
-class TallyEncrypted(OwnEvent):
+class TallyEncrypted(DerivedEventData):
     """The encrypted sum of the counted votes, which is the only ciphertext that the trustees decrypt."""
 
     TYPE: ClassVar[str] = "thidua.ballots.tally-encrypted.v1"
@@ -422,7 +422,7 @@ class PartiallyDecrypted(EventData):
         )
 
 
-class ResultPublished(OwnEvent):
+class ResultPublished(DerivedEventData):
     """The decrypted result: for each question, one count per answer, starting with "no opinion" where it is allowed."""
 
     TYPE: ClassVar[str] = "thidua.ballots.result-published.v1"

@@ -19,10 +19,10 @@ from thidua.contracts._topics.conference import Version
 from thidua.contracts.base import (
     Code,
     Count,
+    DerivedEventData,
     EventData,
     Moment,
     Name,
-    OwnEvent,
     Reason,
     Role,
     Sha256,
@@ -111,7 +111,7 @@ class BallotOpened(EventData):
         )
 
 
-class RollFrozen(OwnEvent):
+class RollFrozen(DerivedEventData):
     """The voter roll, quorum and number of places of a ballot, fixed when the ballot opens."""
 
     TYPE: ClassVar[str] = "thidua.ballots.roll-frozen.v1"
@@ -571,7 +571,7 @@ class VoteRecorded(EventData):
         )
 
 
-class BallotClosed(OwnEvent):
+class BallotClosed(DerivedEventData):
     """A ballot closes because its deadline passed, everyone voted or the count was signed; no later vote counts."""
 
     TYPE: ClassVar[str] = "thidua.ballots.ballot-closed.v1"
@@ -587,7 +587,7 @@ class BallotClosed(OwnEvent):
         )
 
 
-class TallyPublished(OwnEvent):
+class TallyPublished(DerivedEventData):
     """The tally of a closed ballot; ``written`` opinions are included in ``returned`` and ``valid``."""
 
     TYPE: ClassVar[str] = "thidua.ballots.tally-published.v1"
@@ -609,7 +609,7 @@ class TallyPublished(OwnEvent):
         )
 
 
-class RevoteOrdered(OwnEvent):
+class RevoteOrdered(DerivedEventData):
     """A ballot needs another round, with the nominees, the number of places and the reason."""
 
     TYPE: ClassVar[str] = "thidua.ballots.revote-ordered.v1"
@@ -628,7 +628,7 @@ class RevoteOrdered(OwnEvent):
         )
 
 
-class OutcomeDecided(OwnEvent):
+class OutcomeDecided(DerivedEventData):
     """
     The outcome of a ballot under the rules that were frozen when it opened.
 
@@ -665,7 +665,7 @@ class OutcomeDecided(OwnEvent):
         )
 
 
-class TieLeftOpen(OwnEvent):
+class TieLeftOpen(DerivedEventData):
     """
     A ballot ends in a tie: more units have equal votes and equal rank than there are places to fill.
 
@@ -752,7 +752,7 @@ class TitleAgreed(EventData):
         )
 
 
-class ProposalRecorded(OwnEvent):
+class ProposalRecorded(DerivedEventData):
     """
     The cluster proposes a unit for a title; it becomes an award only through the authority's decision.
 
@@ -790,7 +790,7 @@ class BallotFigures(Value):
     outcome: OutcomeDecided
 
 
-class ResultRechecked(OwnEvent):
+class ResultRechecked(DerivedEventData):
     """
     The ballots service compared a vote, a proposal or an award with the one that the facts now give.
 

@@ -10,7 +10,7 @@ from pydantic import BaseModel
 from services.portal.core.rendering.formatting import Formatter
 from thidua.refusals import CATALOGUE, Code
 from thidua.refusals.fact_phrases import GAP
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 from thidua.words import fields
 from thidua.words.codes import WORDS
 
@@ -61,7 +61,7 @@ def test_no_refusal_of_the_catalogue_shows_a_code(language):
 def test_no_phrase_shows_a_code_or_a_decimal_point():
     phrases = [
         phrase
-        for phrase in Fact
+        for phrase in Phrase
         if (gaps := set(GAP.findall(phrase))) and gaps <= QUANTITIES | NAMES | {"unit"}
     ]
     assert len(phrases) > 50
@@ -88,7 +88,7 @@ def test_no_rule_shows_an_amount_with_a_decimal_point():
         (Code.CRITERION_OUT_OF_RANGE, {"criterion": "1.10", "min": "0", "max": "50.0", "given": "50.50"}, "tiêu chí 1.10 phải từ 0 đến 50; nhận được 50,5."),
         (Code.REWARD_MISMATCH, {"expected": 1400000, "given": 0}, "là 1.400.000 đồng; nhận được 0 đồng"),
         (Code.QUOTA_EXCEEDED, {"title": "bang-khen-tinh", "max": 2, "given": 3}, "“Bằng khen”: tối đa 2"),
-        (Code.RULEBOOK_INVALID, {"fault": Fact.HAS_ORGANISATION("K1", 2025)}, "từ năm 2025"),
+        (Code.RULEBOOK_INVALID, {"fault": Phrase.HAS_ORGANISATION("K1", 2025)}, "từ năm 2025"),
     ],
 )  # fmt: skip
 def test_amounts_are_written_in_vietnamese_but_criteria_and_years_stay(code, facts, shown):

@@ -11,7 +11,7 @@ from services.portal.features.conference.conference import members_without_keys
 from tests.portal.support.html import Page
 from tests.portal.support.stopped import stopped_before
 from thidua.contracts.units import KeyRevoked
-from thidua.deciding.offers import said
+from thidua.deciding.offers import hypothetical_event
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Callable
@@ -128,7 +128,9 @@ def test_members_without_a_signing_key_are_named_before_they_are_to_vote(
     ledger, members = year.ledger, ("LCA", "LCH")
     assert members_without_keys(ledger, "BVHTTDL", members) == []
     revocations = [
-        said("/units/LCA", "BVHTTDL", ledger.clock, KeyRevoked(kid=kid, reason="Mất máy tính"))
+        hypothetical_event(
+            "/units/LCA", "BVHTTDL", ledger.clock, KeyRevoked(kid=kid, reason="Mất máy tính")
+        )
         for kid, key in ledger.registry("BVHTTDL").keys.items()
         if key.owner == "/units/LCA"
     ]

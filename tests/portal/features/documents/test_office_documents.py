@@ -27,7 +27,7 @@ from tests.portal.support.open_desk import AUTHORITY
 from tests.portal.support.word_files import read_word
 from thidua.client.door_client import Publisher
 from thidua.contracts import units as u
-from thidua.deciding.log_index import own_kid, own_source
+from thidua.deciding.log_index import service_key_id, service_source
 from thidua.law.in_force import salary
 from thidua.text import display_number
 
@@ -73,7 +73,7 @@ async def enter_year(folder):
     assert "tệp văn bản gốc" in await office.obstacles(RULES | RANKED)
     founding = office.desk.founding
     door = Publisher(
-        founding.origin, own_source("door"), own_kid("door"), founding.services["door"]
+        founding.origin, service_source("door"), service_key_id("door"), founding.services["door"]
     )
     stored = u.EvidenceStoredV2(unit=AUTHORITY, evidence=SCAN)
     publish(Office(office.desk, door), stored, subject=CYCLE)

@@ -30,7 +30,7 @@ from thidua.contracts import units as u
 from thidua.contracts.base import EvidenceV3
 from thidua.contracts.scoring import ScoresAgreed
 from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.log_index import own_kid, own_source
+from thidua.deciding.log_index import service_key_id, service_source
 
 _RESOURCES = (
     *("ranking", "awards", "officers", "conferences", "ballots", "eligibility"),
@@ -216,7 +216,10 @@ class Cluster:
         if self.clerk is not self.authority:
             founding = self.authority.desk.founding
             door = Publisher(
-                founding.origin, own_source("door"), own_kid("door"), founding.services["door"]
+                founding.origin,
+                service_source("door"),
+                service_key_id("door"),
+                founding.services["door"],
             )
             for text in (
                 _SOURCE_FILE,

@@ -29,7 +29,7 @@ _YEAR_LIST: Final = re.compile(
 )
 
 
-class Fact(NamedTuple):
+class SourceCell(NamedTuple):
     """A cell with what surrounds it. ``year`` is ``None`` if neither the column nor the row has one."""
 
     record: Record
@@ -103,7 +103,11 @@ def some_of(names: Iterable[str]) -> str:
 
 
 def ask_year(
-    fact: Fact, problem: Problem, likely: Sequence[int], cause: object, guess: int | None = None
+    fact: SourceCell,
+    problem: Problem,
+    likely: Sequence[int],
+    cause: object,
+    guess: int | None = None,
 ) -> int | None:
     """Return the year that the user chose, once for all cells with the same *cause* and *likely* years."""
     options, key = (

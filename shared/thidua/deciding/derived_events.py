@@ -12,12 +12,12 @@ import uuid
 from typing import TYPE_CHECKING, Final, Protocol
 
 from thidua.clock import format_ms
-from thidua.deciding.log_index import own_source
+from thidua.deciding.log_index import service_source
 from thidua.errors import StopError
 
 if TYPE_CHECKING:
     from thidua.contracts import EventData
-    from thidua.deciding.judge import Own
+    from thidua.deciding.judge import DerivedEvent
     from thidua.deciding.log_index import ChainHead
 
 
@@ -60,8 +60,8 @@ class Voice(Protocol):
         """The log's unique identifier (origin)."""
 
 
-def own_payload(
-    voice: Voice, own: Own, *, cause: str, ordinal: int, rx_ms: int, after: ChainHead
+def derived_payload(
+    voice: Voice, own: DerivedEvent, *, cause: str, ordinal: int, rx_ms: int, after: ChainHead
 ) -> bytes:
     """
     Return the deterministic JSON payload of a service-generated event.
@@ -73,7 +73,7 @@ def own_payload(
     payload = {
         "specversion": "1.0",
         "id": str(derived_id(seed)),
-        "source": own_source(voice.service),
+        "source": service_source(voice.service),
         "type": kind,
         "subject": own.subject,
         "time": format_ms(rx_ms),
@@ -94,3 +94,7 @@ def derived_id(seed: str) -> uuid.UUID:
     digest[6] = (digest[6] & 0x0F) | 0x80
     digest[8] = (digest[8] & 0x3F) | 0x80
     return uuid.UUID(bytes=bytes(digest))
+
+
+# Former names, which released programs import.
+own_payload = derived_payload

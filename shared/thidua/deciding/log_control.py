@@ -10,17 +10,17 @@ from thidua.deciding.arrivals import AHEAD_MS
 from thidua.deciding.judge import Refused
 from thidua.deciding.judge_versions import NEWEST
 from thidua.refusals import Code
-from thidua.refusals.fact_steps import Fact
+from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from thidua.contracts import Event
     from thidua.deciding.arrivals import Arrivals
 
-OF_THE_LOG: Final = frozenset({JudgeActivatedV2, ClockCorrected})
+LOG_CONTROL_EVENTS: Final = frozenset({JudgeActivatedV2, ClockCorrected})
 """The event types that may be rejected without a log entry: those that change how the log itself operates."""
 
 
-def kept_out(event: Event, arrivals: Arrivals) -> Refused | None:
+def check_log_control_event(event: Event, arrivals: Arrivals) -> Refused | None:
     """
     Return a refusal if *event* would be harmful or have no effect and so must not enter the log; otherwise ``None``.
 
@@ -29,7 +29,7 @@ def kept_out(event: Event, arrivals: Arrivals) -> Refused | None:
     data = event.data
     if isinstance(data, JudgeActivatedV2) and data.version > NEWEST:
         # Recording it would stop every service until a release that supports the version is installed.
-        facts = {"what": Fact.JUDGE, "given": f"{data.service}/{data.version}"}
+        facts = {"what": Phrase.JUDGE, "given": f"{data.service}/{data.version}"}
         return Refused(Code.REFERENCE_UNKNOWN, facts)
     if not isinstance(data, ClockCorrected):
         return None
@@ -38,6 +38,11 @@ def kept_out(event: Event, arrivals: Arrivals) -> Refused | None:
         return None
     facts = {
         "given": format_ms(right_ms),
-        "expected": Fact.MOMENT_OR_LATER(format_ms(arrivals.last["units"])),
+        "expected": Phrase.MOMENT_OR_LATER(format_ms(arrivals.last["units"])),
     }
     return Refused(Code.DATE_INVALID, facts)
+
+
+# Former names, which released programs import.
+OF_THE_LOG = LOG_CONTROL_EVENTS
+kept_out = check_log_control_event

@@ -1,0 +1,1 @@
+from thidua.deciding.log_control import *

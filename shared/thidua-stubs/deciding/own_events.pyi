@@ -1,0 +1,1 @@
+from thidua.deciding.derived_events import *

@@ -1,0 +1,1 @@
+from thidua.excel.confirmation import *
