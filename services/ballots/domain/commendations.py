@@ -33,6 +33,7 @@ from thidua.contracts import Event, Role
 from thidua.contracts import commendations as c
 from thidua.contracts.rulebook import Holder, Title
 from thidua.deciding import Judgement, Recorded, Refused
+from thidua.deciding._rule_versions import COMMENDATION_KEEPS_TRUE_DATE_SINCE
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.refusals import Code
@@ -128,7 +129,10 @@ def validate_commendation_decided_event(
     title = find_title(context, data.award)
     if isinstance(title, Refused):
         return title
-    if data.decided_on < commendation.status_date and not context.is_version_3:
+    if (
+        data.decided_on < commendation.status_date
+        and context.version < COMMENDATION_KEEPS_TRUE_DATE_SINCE
+    ):
         expected = Phrase.DAY_OR_LATER(commendation.status_date)
         return Refused(Code.DATE_INVALID, {"given": str(data.decided_on), "expected": expected})
     return (

@@ -18,6 +18,7 @@ from thidua.contracts import Event
 from thidua.contracts import ballots as b
 from thidua.contracts.base import Deadline
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding._rule_versions import WORKING_DAYS_NEED_CALENDAR_SINCE
 from thidua.deciding.deadlines import missed_deadline_refusal
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import HASH, TEXT, Offer
@@ -229,7 +230,7 @@ def _year_without_holiday_calendar(
     missing.
     """
     # Judge version 1 treated every weekday of a year without a calendar as a working day.
-    if context.version == 1:
+    if context.version < WORKING_DAYS_NEED_CALENDAR_SINCE:
         return None
     return unpublished_year(returned_on, limit, context.registry.calendars)
 

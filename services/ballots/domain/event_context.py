@@ -7,12 +7,7 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from typing import TYPE_CHECKING, Final
 
-from services.ballots.domain.nominations.eligibility import (
-    OFFICES,
-    VERSION_3,
-    VERSION_4,
-    EligibilityFacts,
-)
+from services.ballots.domain.nominations.eligibility import OFFICES, EligibilityFacts
 from thidua.contracts import Event, EventData, Role
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
@@ -22,6 +17,14 @@ from thidua.contracts.organisation import Organisation
 from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.contracts.rulebook import Holder, TitleV3
 from thidua.deciding import Refused, View, stale_fault, state_fault
+from thidua.deciding._rule_versions import (
+    CHAIR_SUCCESSION_SINCE,
+    COMMENDATIONS_USE_QUOTA_SINCE,
+    MEMBERS_OF_THE_CYCLE_YEAR_SINCE,
+    QUOTA_COUNTS_ONLY_UNITS_SINCE,
+    RANKED_FORMER_MEMBERS_CONTEND_SINCE,
+    REFUSED_PROPOSAL_FREES_PLACE_SINCE,
+)
 from thidua.deciding.frozen import replace
 from thidua.deciding.registry import (
     Frame,
@@ -108,11 +111,6 @@ class EventContext:
         return {title.code: title for title in regulation.titles} if regulation is not None else {}
 
     @property
-    def is_version_3(self) -> bool:
-        """Whether version 3 or later of the decision rules is in force."""
-        return self.version >= VERSION_3
-
-    @property
     def election_years(self) -> tuple[Frame, Frame]:
         """The years for which officers may be elected: this one and the next."""
         frame = self.shared_cycle_state
@@ -152,7 +150,11 @@ class EventContext:
         """
         proposals = [(proposal.unit, proposal.title) for proposal in self.cycle.proposals]
         released = self.decisions.refused | self.decisions.ended.keys()
-        return [pair for pair in proposals if not (self.is_version_3 and pair in released)]
+        return [
+            pair
+            for pair in proposals
+            if not (self.version >= REFUSED_PROPOSAL_FREES_PLACE_SINCE and pair in released)
+        ]
 
     def units_competing_for_title(self, title: str) -> frozenset[str]:
         """Return the units that are currently proposed for *title* or are still competing for it in a ballot."""
@@ -200,7 +202,11 @@ class EventContext:
 
         This is zero before version 3 of the decision rules.
         """
-        granted = self.decisions.commendations.values() if self.is_version_3 else ()
+        granted = (
+            self.decisions.commendations.values()
+            if self.version >= COMMENDATIONS_USE_QUOTA_SINCE
+            else ()
+        )
         return sum(
             (item.answer, item.award) == ("decided", title)
             and self.uses_quota(title, item.proposed.who)
@@ -214,7 +220,9 @@ class EventContext:
         From version 4, the quota of a title that units can receive counts only units.
         """
         is_for_units = title in self.titles and self.titles[title].may_be_held_by("unit")
-        return self.is_version_3 and (who == "unit" or not is_for_units or self.version < VERSION_4)
+        return self.version >= COMMENDATIONS_USE_QUOTA_SINCE and (
+            who == "unit" or not is_for_units or self.version < QUOTA_COUNTS_ONLY_UNITS_SINCE
+        )
 
     @property
     def contenders(self) -> tuple[str, ...]:
@@ -223,7 +231,7 @@ class EventContext:
             self.registry, self.shared_cycle_state, self.day, self.version
         )
         ranking = self.eligibility_facts.ranking
-        if ranking is None or self.version < VERSION_4:
+        if ranking is None or self.version < RANKED_FORMER_MEMBERS_CONTEND_SINCE:
             return members
         return tuple(sorted({*members, *ranking.order}))
 
@@ -237,7 +245,7 @@ def build_event_context(event: Event, view: View[Cycle], rx: datetime) -> EventC
     cycle, registry, day = view.cycle(event.subject), view.registry(event.subject), local_day(rx)
     before = view.cycle(cycle.frame.before).frame
     acting = acting_chair(registry, cycle.frame, before, day, view.version)
-    if view.version > 1:
+    if view.version >= CHAIR_SUCCESSION_SINCE:
         cycle = _with_current_officers(day, cycle, registry, acting, view.version)
     return EventContext(event, day, registry, cycle, before, acting, view.version, view)
 
@@ -373,7 +381,7 @@ def check_candidate(
     unit that stands for chair or deputy must be a member in the year in which it would serve. A unit that
     merged after the year ended may still stand for a title, which its successor receives.
     """
-    if not context.is_version_3:
+    if context.version < MEMBERS_OF_THE_CYCLE_YEAR_SINCE:
         return check_membership(context, unit)
     if about in OFFICES:
         return check_membership(context, unit, for_year)

@@ -15,7 +15,6 @@ from services.ballots.domain import officers
 from services.ballots.domain.awards.award_basis import check_existing_awards_remain_valid
 from services.ballots.domain.conference import amendments, meeting
 from services.ballots.domain.event_context import EventContext, build_event_context
-from services.ballots.domain.nominations.eligibility import VERSION_4
 from services.ballots.domain.nominations.eligibility_rules import (
     pending_eligibility_events,
     without_later_suspensions,
@@ -49,6 +48,10 @@ from thidua.deciding import (
     with_officer_names,
 )
 from thidua.deciding._recording import with_on_behalf_recording
+from thidua.deciding._rule_versions import (
+    FORMER_MEMBER_OR_SUCCESSOR_SENDS_DOSSIER_SINCE,
+    LATER_SUSPENSIONS_DISREGARDED_SINCE,
+)
 from thidua.deciding.corrections import (
     check_correction_allowed,
     check_publisher_may_withdraw,
@@ -95,7 +98,7 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
         facts = {"given": event.subject, "date": str(frame.closed_on)}
         return Refused(Code.CYCLE_CLOSED, facts)
     context, version = build_event_context(event, view, rx), view.version
-    if event.stated is not None and version >= VERSION_4:
+    if event.stated is not None and version >= LATER_SUSPENSIONS_DISREGARDED_SINCE:
         then = without_later_suspensions(context.cycle, context.registry, event.stated, version)
         context = replace(context, cycle=then)
     cycle, registry, before, day = (
@@ -107,7 +110,10 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     roles = _publisher_roles(
         event, cycle, roles_held(event.source, registry, frame, before, day, version)
     )
-    if version > 1 and _is_dossier_of_unit_or_predecessor(event, registry, day):
+    if (
+        version >= FORMER_MEMBER_OR_SUCCESSOR_SENDS_DOSSIER_SINCE
+        and _is_dossier_of_unit_or_predecessor(event, registry, day)
+    ):
         roles |= {Role.MEMBER}
     context = replace(context, roles=roles)
     judgement = _check_publisher(context) or _run_validation_rule(context)
@@ -206,7 +212,10 @@ def _check_publisher(context: EventContext) -> Refused | None:
         or unit == event.unit
     ):
         return None
-    if context.version > 1 and _is_dossier_of_unit_or_predecessor(event, registry, context.day):
+    if (
+        context.version >= FORMER_MEMBER_OR_SUCCESSOR_SENDS_DOSSIER_SINCE
+        and _is_dossier_of_unit_or_predecessor(event, registry, context.day)
+    ):
         return None
     return Refused(
         Code.ROLE_REQUIRED, {"required": [Phrase.UNIT_SOURCE(unit)], "held": [event.source]}

@@ -24,6 +24,10 @@ from services.ballots.domain.voting.ballot import Ballot
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding._rule_versions import (
+    FORMER_MEMBER_ENTERED_AS_OFFICER_SINCE,
+    VACATED_OFFICE_REFILLED_SINCE,
+)
 from thidua.deciding.corrections import unknown_item_refusal
 from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import Officer, members_since, more_deputies
@@ -31,7 +35,6 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 
 Events = b.OfficerCarriedOver | b.OfficerRecognised | b.RecognitionRefused
-_FORMER_MEMBERS_SINCE: Final = 5
 _OFFICER_STATUS: Final = {
     b.OfficerCarriedOver: "carried-over",
     b.OfficerRecognised: "recognised",
@@ -86,8 +89,8 @@ def validate_incumbent_officer_registration(
         return Refused(
             Code.ALREADY_DONE, {"what": Phrase.OFFICE_OF_UNIT(data.office, officer.unit)}
         )
-    has_served = context.version >= _FORMER_MEMBERS_SINCE and data.unit in members_since(
-        context.registry, context.shared_cycle_state, data.elected_on
+    has_served = context.version >= FORMER_MEMBER_ENTERED_AS_OFFICER_SINCE and (
+        data.unit in members_since(context.registry, context.shared_cycle_state, data.elected_on)
     )
     return (
         (None if has_served else check_membership(context, data.unit))
@@ -139,7 +142,7 @@ def _office_holder(office: b.Office, context: EventContext) -> Officer | None:
 
 
 def _has_vacated_office(officer: Officer, context: EventContext) -> bool:
-    if context.version == 1:
+    if context.version < VACATED_OFFICE_REFILLED_SINCE:
         return False
     if officer.status == "refused":
         return context.acting is None

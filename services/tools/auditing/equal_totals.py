@@ -10,6 +10,7 @@ from services.tools.auditing.points import ZERO, current_reports
 from thidua.clock import format_instant, to_ms
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
+from thidua.deciding._rule_versions import REPORTS_OF_ONE_DAY_EQUAL_SINCE
 from thidua.deciding.evolve import evolve_frame
 from thidua.deciding.registry import Frame
 from thidua.deciding.state import touched
@@ -138,7 +139,7 @@ def _report_date(earlier: CycleEvents, unit: str, judge: int) -> _Figure:
     if (current := current_reports(earlier, unit).get("yearly")) is None:
         return missing
     day, report = current
-    if judge > 1:
+    if judge >= REPORTS_OF_ONE_DAY_EQUAL_SINCE:
         return _Figure(day.toordinal(), BilingualText(f"{day:%d/%m/%Y}", f"{day}"), (report,))
     # Judge version 1 compares milliseconds, and a withdrawal does not restore the report before.
     withdrawn = earlier.last_of_type(

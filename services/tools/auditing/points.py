@@ -10,14 +10,8 @@ from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.rulebook import Deadlines
-from thidua.deciding._points import (
-    COMPUTED_SINCE,
-    Reporting,
-    Score,
-    computed_points,
-    points_of,
-    scores_in_force,
-)
+from thidua.deciding._points import Reporting, Score, computed_points, points_of, scores_in_force
+from thidua.deciding._rule_versions import CORRECTION_KEEPS_PLACE_SINCE, POINTS_COMPUTED_SINCE
 from thidua.deciding.registry import Frame, Registry, regulation_in_force
 
 if TYPE_CHECKING:
@@ -76,7 +70,7 @@ def explain_points(
     entered.sort(key=lambda pair: pair[0].precedence)
     reporting = (
         _explain_punctuality(earlier, chain, table, unit)
-        if judge >= COMPUTED_SINCE
+        if judge >= POINTS_COMPUTED_SINCE
         else _NO_REPORTS
     )
     _explain_measured_points(chain, table, unit, entered)
@@ -143,7 +137,9 @@ def _is_protest_withdrawn(earlier: CycleEvents, answer: RecordedEvent[u.ProtestR
 def _place(earlier: CycleEvents, decision: RecordedEvent[Any], judge: int) -> int:
     """Return the position by which a decision is ordered. From judge version 4, a correction has that of its original."""
     position = decision.position
-    for original, remedy in reversed(earlier.replacements) if judge >= COMPUTED_SINCE else ():
+    for original, remedy in (
+        reversed(earlier.replacements) if judge >= CORRECTION_KEEPS_PLACE_SINCE else ()
+    ):
         if remedy.position == position:
             position = original.position
     return position

@@ -21,7 +21,7 @@ from services.units.domain.topic import SharedState, Topic
 from thidua.contracts import Event, EventData, Role
 from thidua.contracts import classes as c
 from thidua.deciding import Judgement, Recorded, Refused, role_required, state_fault
-from thidua.deciding._recording import CLASSES_REDATED_SINCE
+from thidua.deciding._rule_versions import CLASSES_REDATED_SINCE
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code

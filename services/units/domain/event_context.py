@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from datetime import date, datetime
-from typing import TYPE_CHECKING, Final, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, NamedTuple, TypeVar
 
-from services.units.domain.scoring.entrants import FROM_FACTS_SINCE, scored_as_members
+from services.units.domain.scoring.entrants import scored_as_members
 from thidua.clock import LOCAL, local_day
 from thidua.contracts import Event, EventData, Role
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding import Refused, View, check_required_role, state_fault
+from thidua.deciding._rule_versions import CLOSING_DAY_IRRELEVANT_SINCE
 from thidua.deciding.offers import Offer
 from thidua.deciding.registry import (
     Frame,
@@ -27,8 +28,6 @@ if TYPE_CHECKING:
 
 
 T = TypeVar("T")
-SIGNER_CODES_UNIQUE_SINCE: Final = 4
-"""The first judge version in which a unit and an authority cannot share a code."""
 
 
 class RegistryContext(NamedTuple):
@@ -90,7 +89,9 @@ class CycleContext(NamedTuple):
         """
         frame = self.shared_cycle_state
         members = members_in_cycle_year(self.registry, frame, self.day, self.version)
-        if self.version < FROM_FACTS_SINCE or self.cycle.scored_on.keys() <= set(members):
+        if self.version < CLOSING_DAY_IRRELEVANT_SINCE or self.cycle.scored_on.keys() <= set(
+            members
+        ):
             return members
         return tuple(sorted(scored_as_members(self.registry, self.cycle).union(members)))
 

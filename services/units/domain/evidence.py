@@ -17,6 +17,10 @@ from thidua.contracts import Event, EventData, Role
 from thidua.contracts import units as u
 from thidua.contracts.base import Evidence
 from thidua.deciding import Judgement, Recorded, Refused, role_required
+from thidua.deciding._rule_versions import (
+    AUTHORITY_FILES_FOR_UNOPENED_YEAR_SINCE,
+    AUTHORITY_OWNS_FILES_SINCE,
+)
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import HASH, Offer
 from thidua.refusals import Code
@@ -146,9 +150,9 @@ def validate_evidence_stored_event(data: u.EvidenceStoredV2, context: CycleConte
     need not be open for that, because a file is stored before the batch that opens the year and cites it.
     """
     frame = context.shared_cycle_state
-    if context.version > 1 and data.unit == frame.authority:
+    if context.version >= AUTHORITY_OWNS_FILES_SINCE and data.unit == frame.authority:
         is_any_year = (
-            context.version >= u.RecordingOfficeNamed.SINCE
+            context.version >= AUTHORITY_FILES_FOR_UNOPENED_YEAR_SINCE
             and frame.cluster in context.registry.clusters
         )
         refusal = None if is_any_year else check_publisher(context, data)

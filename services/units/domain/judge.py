@@ -20,9 +20,9 @@ from services.units.domain.registry import shared_units
 from services.units.domain.state import TOPIC_OF, TRACKED_EVENTS, Cycle, initial_cycle
 from thidua.contracts import Event
 from thidua.contracts import units as u
-from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding import Judge, Judgement, Recorded, Refused, View, with_officer_names
 from thidua.deciding._recording import with_on_behalf_recording
+from thidua.deciding._rule_versions import AMENDMENT_KEEPS_PUBLISHED_RANKINGS_SINCE
 from thidua.deciding.corrections import check_correction_allowed
 from thidua.deciding.judge_versions import NEWEST
 
@@ -80,7 +80,11 @@ def _validate_registry_change(
         return registry_remedies.judge_correction(data, context, view, rule)
     judgement = _validate_registry_event(data, context, view)
     is_amendment = type(data) in {u.RegulationIssuedV4, u.ClusterOrganised}
-    if is_amendment and isinstance(judgement, Recorded) and context.version >= Withdrawal.SINCE:
+    if (
+        is_amendment
+        and isinstance(judgement, Recorded)
+        and context.version >= AMENDMENT_KEEPS_PUBLISHED_RANKINGS_SINCE
+    ):
         return (
             registry_remedies.check_published_rankings_unaffected(data, context, view) or judgement
         )

@@ -10,15 +10,12 @@ from __future__ import annotations
 from datetime import timedelta
 from typing import Final, get_args
 
-from services.units.domain.event_context import (
-    SIGNER_CODES_UNIQUE_SINCE,
-    RegistryContext,
-    check_root_authority,
-)
+from services.units.domain.event_context import RegistryContext, check_root_authority
 from services.units.domain.topic import Topic
 from thidua.contracts import SERVICES
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding._rule_versions import SIGNER_CODES_UNIQUE_SINCE
 from thidua.deciding.arrivals import AHEAD_MS
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase

@@ -13,7 +13,6 @@ from typing import TYPE_CHECKING, Final
 
 from services.units.domain.event_context import RegistryContext, cycle_context
 from services.units.domain.registry.remedies import clusters_with_changed_membership
-from services.units.domain.scoring.entrants import FROM_FACTS_SINCE, RECOUNTED_SINCE
 from services.units.domain.scoring.standings import depends_on_earlier_years, ranking_by_facts
 from services.units.domain.topic import SharedState, Topic
 from thidua.contracts import Event
@@ -21,6 +20,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.base import next_year
 from thidua.deciding import DerivedEvent, View, role_required
+from thidua.deciding._rule_versions import RANKING_LISTS_EVERY_MEMBER_SINCE, RESULTS_RECOUNTED_SINCE
 from thidua.deciding.evolve import evolve_registry
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import NOTHING, hypothetical_event
@@ -101,7 +101,7 @@ def rechecks_of_closed_years(
     after = _ViewAfter(view, changed, view.version)
     for authority, registry in changed.items():
         years = sorted({*registry.regulations, *(year for year, _ in registry.group_regulations)})
-        before, follows_results = view.registry(authority), view.version >= RECOUNTED_SINCE
+        before, follows_results = view.registry(authority), view.version >= RESULTS_RECOUNTED_SINCE
         regrouped = clusters_with_changed_membership(before, registry)
         amended = _amended_years(before, registry) if follows_results else set()
         # All years are read before any is compared, because loading one from the log restarts the decision.
@@ -156,7 +156,7 @@ def _basis(registry: Registry, cycle: Cycle) -> tuple[object, ...]:
         [
             (
                 registry.members(frame.cluster, day),
-                active_members(registry, frame, day, RECOUNTED_SINCE),
+                active_members(registry, frame, day, RESULTS_RECOUNTED_SINCE),
                 members_since(registry, frame, day),
                 cycle.candidates.intersection(members_since(registry, term, day)),
             )
@@ -214,7 +214,7 @@ def _lists_every_member(view: View[Cycle], cycle: Cycle) -> bool:
     return cycle.ranked_at is not None and all(
         at <= cycle.ranked_at
         for (service, version), at in root.activated.items()
-        if service == "units" and version == FROM_FACTS_SINCE
+        if service == "units" and version == RANKING_LISTS_EVERY_MEMBER_SINCE
     )
 
 

@@ -27,8 +27,8 @@ from thidua.deciding import (
     role_required,
     state_fault,
 )
-from thidua.deciding._recording import PUT_RIGHT_SINCE
 from thidua.deciding._recording_state import signer_code
+from thidua.deciding._rule_versions import UPHELD_DISPUTE_WITHDRAWS_RECORD_SINCE
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import acting_chair, members_since
@@ -156,11 +156,11 @@ def validate_dispute_answered_event(data: r.DisputeAnswered, context: CycleConte
         return Refused(Code.ALREADY_DONE, {"what": data.word()})
     current = {author.event for author in context.shared_cycle_state.recording.authors.values()}
     must_be_replaced = record.is_changeable and (
-        context.version < PUT_RIGHT_SINCE or record.is_rulebook
+        context.version < UPHELD_DISPUTE_WITHDRAWS_RECORD_SINCE or record.is_rulebook
     )
     if data.outcome == "upheld" and must_be_replaced and data.record in current:
         return state_fault(Phrase.RECORD_IN_FORCE, Phrase.RECORD_CORRECTED_FIRST)
-    if data.outcome == "upheld" and context.version >= PUT_RIGHT_SINCE:
+    if data.outcome == "upheld" and context.version >= UPHELD_DISPUTE_WITHDRAWS_RECORD_SINCE:
         return check_cycle_open(context) or Recorded()
     return Recorded()
 
@@ -266,7 +266,7 @@ def note_record(cycle: Cycle, event: Event) -> Cycle:
     is_changeable = (
         isinstance(remedy, Remedy)
         and remedy.correctable
-        and remedy.correctable_since <= PUT_RIGHT_SINCE
+        and remedy.correctable_since <= UPHELD_DISPUTE_WITHDRAWS_RECORD_SINCE
     )
     record = RecordOnBehalfOfUnit(
         event.onbehalfof,

@@ -22,7 +22,11 @@ from thidua.contracts import units as u
 from thidua.contracts.base import Deadline
 from thidua.contracts.rulebook import Deadlines, Ladder
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding._points import COMPUTED_SINCE, Reporting, deadline_of_report, points_for_delay
+from thidua.deciding._points import Reporting, deadline_of_report, points_for_delay
+from thidua.deciding._rule_versions import (
+    REPORTS_CHANGED_AFTER_CROSS_CHECK_SINCE,
+    WITHDRAWAL_RESTORES_REPORT_SINCE,
+)
 from thidua.deciding.corrections import unknown_item_refusal
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
@@ -67,7 +71,7 @@ class State(SharedState):
         *version* is the version of the decision rules; in version 1, a withdrawal does not restore the
         previous report.
         """
-        if version == 1 and (unit, kind) in self.withdrawn:
+        if version < WITHDRAWAL_RESTORES_REPORT_SINCE and (unit, kind) in self.withdrawn:
             # In judge version 1, a withdrawal did not restore the earlier report.
             return None
         report = self.reports.get((unit, kind))
@@ -155,7 +159,7 @@ def check_reports_open(context: CycleContext, unit: str) -> Refused | None:
     By then, the unit's points may depend on the report's date. From judge version 4, they follow that date
     until scoring is closed, so the cross-check does not matter.
     """
-    if context.version >= COMPUTED_SINCE:
+    if context.version >= REPORTS_CHANGED_AFTER_CROSS_CHECK_SINCE:
         return check_scoring_open(context)
     closed, checked = check_scoring_open(context), check_not_cross_checked(context, unit)
     return (closed or checked) if context.supports_corrections else (checked or closed)

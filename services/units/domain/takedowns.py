@@ -12,6 +12,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, View
+from thidua.deciding._rule_versions import SIGNER_NAMES_ERASABLE_SINCE
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
@@ -37,7 +38,11 @@ class State(SharedState):
 
         Version 1 of the decision rules includes only the members of counting boards.
         """
-        return self.committed if version == 1 else self.committed | self.signers
+        return (
+            self.committed
+            if version < SIGNER_NAMES_ERASABLE_SINCE
+            else self.committed | self.signers
+        )
 
 
 def _decide(data: _Events, context: RegistryContext) -> Judgement:

@@ -6,6 +6,7 @@ from decimal import Decimal
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from thidua.contracts.rulebook import proportional_points
+from thidua.deciding._rule_versions import POINTS_COMPUTED_SINCE
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
@@ -14,8 +15,6 @@ if TYPE_CHECKING:
     from thidua.contracts.base import Deadline
     from thidua.contracts.rulebook import Band, CriterionV3, Deadlines, Ladder, ScoringTableV4
 
-COMPUTED_SINCE: Final = 4
-"""The first judge version that derives points from the facts in force, instead of keeping those that were typed."""
 _PRECEDENCE: Final = {
     "self": 0,
     "cross-check": 1,
@@ -82,7 +81,7 @@ def scores_in_force(
     for score in sorted(scores, key=lambda score: score.precedence):
         earlier = latest.get(score.criterion) if score.value is None else None
         latest[score.criterion] = score._replace(value=earlier.value) if earlier else score
-    if version < COMPUTED_SINCE:
+    if version < POINTS_COMPUTED_SINCE:
         return latest
     result = {}
     for code, line in table.criteria_for_unit(unit).items():

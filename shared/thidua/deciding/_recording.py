@@ -32,6 +32,12 @@ from thidua.deciding._recording_state import (
     record_submission_authors,
     signer_code,
 )
+from thidua.deciding._rule_versions import (
+    AUTHORITY_CORRECTS_ANY_RECORD_SINCE,
+    RECORD_NEEDS_STORED_FILE_SINCE,
+    STATED_DATES_KEEP_STEP_ORDER_SINCE,
+    UPHELD_DISPUTE_WITHDRAWS_RECORD_SINCE,
+)
 from thidua.deciding._steps import (
     ABOUT_THE_YEAR,
     latest_prerequisite,
@@ -54,10 +60,6 @@ if TYPE_CHECKING:
     from thidua.deciding.judge import Judge, Judgement, S, View
     from thidua.deciding.registry import Frame, Registry
 
-CLASSES_REDATED_SINCE: Final = 6
-"""The first judge version in which a correction may change only the date of recorded classes."""
-PUT_RIGHT_SINCE: Final = 4
-"""The first judge version in which every record can be put right and stated dates keep the order of the steps."""
 _FILE: Final = re.compile(r"[0-9a-f]{64}")
 _TONE_MARKS: Final = "\u0300\u0301\u0303\u0309\u0323"
 _FIRST_YEAR: Final = 1991
@@ -174,7 +176,11 @@ def _validate_with_on_behalf_rules(
             event = event._replace(correction=REPLACES_RECORD)
         judgement, data = inner.judge(event, view, rx), event.data
         is_upheld = isinstance(data, r.DisputeAnswered) and data.outcome == "upheld"
-        if is_upheld and isinstance(judgement, Recorded) and view.version >= PUT_RIGHT_SINCE:
+        if (
+            is_upheld
+            and isinstance(judgement, Recorded)
+            and view.version >= UPHELD_DISPUTE_WITHDRAWS_RECORD_SINCE
+        ):
             answer = cast("r.DisputeAnswered", data)
             upheld = {answer.record: UpheldDispute(event.hash, answer.reason)}
             return Recorded(
@@ -240,7 +246,10 @@ def _check_paper_record(event: Event, unit: str, frame: Frame, view: View[Any]) 
     a unit's behalf. From judge version 4, the authority may put any record right.
     """
     recorder, data, recording = signer_code(event.source), event.data, frame.recording
-    is_current, is_unit = view.version >= PUT_RIGHT_SINCE, event.source.startswith("/units/")
+    is_current, is_unit = (
+        view.version >= AUTHORITY_CORRECTS_ANY_RECORD_SINCE,
+        event.source.startswith("/units/"),
+    )
     authors = [recording.authors.get(key) for key in affected_submission_keys(data)]
     if is_current and authors and _repeats_withdrawn_step(data, authors[0], recording):
         authors[0] = None
@@ -273,7 +282,7 @@ def _check_source_file(event: Event, frame: Frame, view: View[Any]) -> Refused |
         return None
     is_stored = (
         any(file == event.document for _, file in frame.recording.files)
-        if view.version >= PUT_RIGHT_SINCE
+        if view.version >= RECORD_NEEDS_STORED_FILE_SINCE
         else is_file_hash(event.document)
     )
     return None if is_stored else Refused(Code.SOURCE_FILE_REQUIRED, {"unit": own[0]})
@@ -307,7 +316,9 @@ def _check_stated_date(event: Event, view: View[Any], frame: Frame) -> Refused |
     """Refuse a stated date that precedes a step on which the event depends, or the year that it describes."""
     data, steps = event.data, frame.recording.steps
     own = steps.get(step_key(data))
-    if view.version < PUT_RIGHT_SINCE or (own is not None and own.day == event.day):
+    if view.version < STATED_DATES_KEEP_STEP_ORDER_SINCE or (
+        own is not None and own.day == event.day
+    ):
         return None
     first, _ = cycle_date_range(view.registry(event.subject), frame)
     expected = None
@@ -341,7 +352,7 @@ def _apply_event_with_on_behalf_state(inner: Judge[Any], cycle: Any, event: Even
 def _due_events(
     inner: Judge[Any], remove: Removal, view: View[Any], subject: str, rx: datetime
 ) -> tuple[DerivedEvent, ...]:
-    is_cycle = "/" in subject and view.version >= PUT_RIGHT_SINCE
+    is_cycle = "/" in subject and view.version >= UPHELD_DISPUTE_WITHDRAWS_RECORD_SINCE
     upheld = view.cycle(subject).frame.recording.upheld if is_cycle else {}
     return inner.due(view, subject, rx) or (
         derived_withdrawals(inner.service, remove, upheld, view, subject, rx) if upheld else ()

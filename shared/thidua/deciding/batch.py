@@ -14,6 +14,7 @@ from thidua._former_attributes import former_attributes
 from thidua.clock import format_ms, to_ms
 from thidua.contracts import Event
 from thidua.contracts.envelope import Envelope, EnvelopeError, FormError, as_event, read_envelope
+from thidua.deciding._rule_versions import SECRET_VALUES_NEVER_STORED_SINCE
 from thidua.deciding._service_keys import ServiceKeyRevokedError, is_revoked
 from thidua.deciding.derived_events import OwnIdUsedError, Voice, derived_id, derived_payload
 from thidua.deciding.judge import DerivedEvent, Refused
@@ -246,7 +247,7 @@ class BatchDecider(Generic[S]):
         if (
             isinstance(judgement, Refused)
             and CATALOGUE[judgement.code].stage is Stage.FORM
-            and not (is_used and view.version == 1)
+            and not (is_used and view.version < SECRET_VALUES_NEVER_STORED_SINCE)
         ):
             error = FormError(envelope, judgement.code, dict(judgement.facts))
             self._add_refused_entry_without_data(batch, item, error, event.kid, event.hash, None)

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar
 
 from thidua._former_attributes import former_attributes
 from thidua.contracts import Event, EventData, Role
+from thidua.deciding._rule_versions import EARLY_DATES_REFUSED_SINCE, REFUSAL_NAMES_OFFICERS_SINCE
 from thidua.deciding.registry import Frame, Registry, acting_chair, acting_deputy
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
@@ -101,7 +102,11 @@ def with_officer_names(
 
     If the event's conference has a *presiding* unit, only that unit is named.
     """
-    if version == 1 or not isinstance(judgement, Refused) or judgement.code != Code.ROLE_REQUIRED:
+    if (
+        version < REFUSAL_NAMES_OFFICERS_SINCE
+        or not isinstance(judgement, Refused)
+        or judgement.code != Code.ROLE_REQUIRED
+    ):
         return judgement
     required = judgement.facts["required"]
     roles: list[str] = required if isinstance(required, list) else [str(required)]
@@ -149,7 +154,7 @@ def stale_fault(day: date, year: int, version: int) -> Refused | None:
     decision rules accepted any past day.
     """
     first = date(year - 1, 1, 1)
-    if version == 1 or day >= first:
+    if version < EARLY_DATES_REFUSED_SINCE or day >= first:
         return None
     return Refused(Code.DATE_INVALID, {"given": str(day), "expected": Phrase.DAY_OR_LATER(first)})
 

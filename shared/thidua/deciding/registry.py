@@ -21,6 +21,7 @@ from thidua.contracts.organisation import UNSAID, Organisation
 from thidua.contracts.rulebook import TitleV3
 from thidua.deciding._read_tokens import ReadToken
 from thidua.deciding._recording_state import RecordingPermissions
+from thidua.deciding._rule_versions import CHAIR_SUCCESSION_SINCE, MEMBERS_OF_THE_CYCLE_YEAR_SINCE
 from thidua.words.terms import Terms, by_name
 
 __all__ = [
@@ -90,7 +91,6 @@ class Membership:
 Restructuring = u.UnitMerged | u.UnitSplit | u.UnitDissolved
 
 _NO_RECORDING: Final = RecordingPermissions()
-_YEAR_MEMBERS_SINCE: Final = 3
 _RESTRICTED_KEY_EVENT_TYPES: Final = {
     "prepare": wire_names(u.KeyRotated),
     "accept": wire_names(u.InvitationAccepted),
@@ -436,7 +436,7 @@ def _cycle_members(registry: Registry, frame: Frame, day: date, version: int) ->
     members = cache.get(key)
     if members is None:
         ranking_day = day
-        if version >= _YEAR_MEMBERS_SINCE:
+        if version >= MEMBERS_OF_THE_CYCLE_YEAR_SINCE:
             first, last = cycle_date_range(registry, frame)
             ranking_day = min(max(day, first), last)
         ranked = registry.members(frame.cluster, ranking_day)
@@ -493,7 +493,7 @@ def acting_chair(
     decision rules, the deputy also acts when there is no chair. If both are gone, the successor of one of
     them acts.
     """
-    if version > 1:
+    if version >= CHAIR_SUCCESSION_SINCE:
         return _acting_chair_v2(registry, frame, before, day, version)
     chair = frame.chair
     if chair is None or chair.status == "refused":

@@ -36,6 +36,10 @@ from thidua.contracts import Event
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Title
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding._rule_versions import (
+    SUCCESSOR_NOTIFIED_SINCE,
+    SUSPENDED_UNIT_NOT_AWARDED_SINCE,
+)
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import HASH, TEXT, Offer
 from thidua.deciding.registry import heirs
@@ -193,7 +197,7 @@ def validate_result_notification(data: b.ResultNotified, context: EventContext) 
     From version 2 of the decision rules, the successors of merged units may be notified too.
     """
     decided = set(context.decisions.decided)
-    if context.version > 1:
+    if context.version >= SUCCESSOR_NOTIFIED_SINCE:
         decided.update(*(heirs(context.registry, unit, context.day) for unit in sorted(decided)))
     for unit in data.units:
         if unit not in decided:
@@ -266,7 +270,7 @@ def check_not_suspended(context: EventContext, unit: str) -> Refused | None:
     """
     suspension, regulation = context.eligibility_facts.suspended.get(unit), context.regulation
     if (
-        not context.is_version_3
+        context.version < SUSPENDED_UNIT_NOT_AWARDED_SINCE
         or suspension is None
         or context.event.correction is not None
         or (regulation is not None and regulation.suspended != "not-considered")

@@ -20,6 +20,7 @@ from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.rulebook import Rule
 from thidua.contracts.withdrawal import Withdrawal
+from thidua.deciding._rule_versions import FINDINGS_QUOTE_CORRECTED_DATE_SINCE
 from thidua.deciding.frozen import omit, replace
 from thidua.refusals.fact_steps import Phrase
 
@@ -40,9 +41,6 @@ ELIGIBILITY_EVENT_TYPES: Final[frozenset[type[EventData]]] = frozenset(
     }
 )
 """The event types of other services on which eligibility depends."""
-VERSION_3: Final = 3
-VERSION_4: Final = 4
-"""The judge version that introduced remedies, members of the year and repeated ballots on a title."""
 OFFICES: Final = get_args(b.Office)
 """The elected offices; every other ballot is about a title."""
 NOT_RANKED: Final = Phrase.NOT_RANKED
@@ -60,7 +58,11 @@ class EligibilityEvidence:
 
     def dated(self, version: int) -> date:
         """Return the date that a finding quotes. Before judge version 5, a corrected date was ignored."""
-        return self.restated if self.restated and version >= b.ResultRechecked.SINCE else self.day
+        return (
+            self.restated
+            if self.restated and version >= FINDINGS_QUOTE_CORRECTED_DATE_SINCE
+            else self.day
+        )
 
     def corrected_by(self, new: EligibilityEvidence, *, is_restated: bool) -> EligibilityEvidence:
         return replace(new, day=self.day, restated=new.day if is_restated else self.restated)

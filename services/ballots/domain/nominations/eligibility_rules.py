@@ -15,8 +15,6 @@ from typing import TYPE_CHECKING, Final
 from services.ballots.domain.nominations.eligibility import (
     NOT_RANKED,
     OFFICES,
-    VERSION_3,
-    VERSION_4,
     EligibilityFacts,
     Ranking,
 )
@@ -25,6 +23,12 @@ from thidua.contracts import ballots as b
 from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Requirements, Rule
 from thidua.deciding import DerivedEvent, View
+from thidua.deciding._rule_versions import (
+    AGE_COUNTED_TO_CYCLE_END_SINCE,
+    ELIGIBILITY_EVENT_PER_TITLE_SINCE,
+    RANKED_FORMER_MEMBERS_CONTEND_SINCE,
+    SIGNER_ELIGIBLE_ALONE_SINCE,
+)
 from thidua.deciding.derived_events import fits_an_entry
 from thidua.deciding.frozen import replace
 from thidua.deciding.registry import (
@@ -42,8 +46,6 @@ if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
 
 
-_PER_TITLE_EVENTS_VERSION: Final = 2
-"""The first judge version that publishes a separate eligibility event for each title."""
 _MAX_REASON_LENGTH: Final = 80
 _MAX_UNITS: Final = 64
 """The units whose eligibility fits in a log entry. A further one is not ranked, and so not eligible."""
@@ -131,14 +133,14 @@ def _new_eligibility_events(
         return ()
     titles = [title.code for title in regulation.titles if not title.state_level]
     members = members_in_cycle_year(registry, frame, ranking.day, judge)
-    if judge >= VERSION_4:
+    if judge >= RANKED_FORMER_MEMBERS_CONTEND_SINCE:
         listed = dict.fromkeys((*ranking.order, *members_since(registry, frame, date.max)))
         members = tuple(sorted([*listed][:_MAX_UNITS]))
     findings = {
         unit: tuple(_evaluate_rules(considered, registry, frame, unit, judge)) for unit in members
     }
     version = last.version + 1 if last is not None else 1
-    if judge < _PER_TITLE_EVENTS_VERSION:
+    if judge < ELIGIBILITY_EVENT_PER_TITLE_SINCE:
         combined = _build_eligibility_event_for_all_titles(
             titles, findings, version, ranking.version
         )
@@ -279,7 +281,7 @@ def _evaluate_pledge_rule(considered: EligibilityFacts, unit: str, version: int)
     if signature is None:
         return _build_failed_finding("pledge", Phrase.PLEDGE_NOT_SIGNED)
     # Under judge version 1, one member that did not answer the pledge made all its signers ineligible.
-    if version == 1 and (pledge is None or unit not in pledge.signed):
+    if version < SIGNER_ELIGIBLE_ALONE_SINCE and (pledge is None or unit not in pledge.signed):
         return _build_failed_finding("pledge", Phrase.PLEDGE_STILL_OPEN, signature.event)
     if signature.reason:
         return _build_passed_finding(
@@ -333,7 +335,9 @@ def _evaluate_minimum_age_rule(
 ) -> b.Finding:
     # Before judge version 3, every year ended on 31 December, including school years.
     last = (
-        cycle_date_range(registry, frame)[1] if version >= VERSION_3 else date(frame.year, 12, 31)
+        cycle_date_range(registry, frame)[1]
+        if version >= AGE_COUNTED_TO_CYCLE_END_SINCE
+        else date(frame.year, 12, 31)
     )
     since = registry.units[unit].valid_from
     whole_months = (

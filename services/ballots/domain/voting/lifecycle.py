@@ -40,6 +40,10 @@ from thidua.clock import local_day
 from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, View, state_fault
+from thidua.deciding._rule_versions import (
+    OTHER_UNITS_BALLOT_NOT_VOIDED_SINCE,
+    QUORATE_BALLOT_NOT_VOIDED_SINCE,
+)
 from thidua.deciding.frozen import replace
 from thidua.deciding.registry import heirs
 from thidua.refusals import Code
@@ -142,9 +146,11 @@ def _check_publisher_may_void_ballot(
     The officer who opened a secret ballot may still void it. Older versions of the decision rules allow more.
     """
     registry, day = context.registry, context.day
-    votes_are_visible = context.is_version_3 and ballot.mode != "secret"
+    votes_are_visible = (
+        context.version >= QUORATE_BALLOT_NOT_VOIDED_SINCE and ballot.mode != "secret"
+    )
     is_own = ballot.by == context.event.unit or ballot.by not in context.members
-    if context.version == 1 or (is_own and not votes_are_visible):
+    if context.version < OTHER_UNITS_BALLOT_NOT_VOIDED_SINCE or (is_own and not votes_are_visible):
         return None
     if ballot.mode == "paper":
         board = cycle.conferences[ballot.conference or ""].board
@@ -152,7 +158,7 @@ def _check_publisher_may_void_ballot(
         too_late = board_intact and bool(ballot.counts or ballot.replaced)
     else:
         too_late = count_participants(ballot) >= ballot.quorum
-    if too_late and context.is_version_3:
+    if too_late and context.version >= QUORATE_BALLOT_NOT_VOIDED_SINCE:
         return state_fault(
             Phrase.QUORUM_REACHED, Phrase.UNDONE_BY_THE_AUTHORITY(b.BallotOpened.word())
         )

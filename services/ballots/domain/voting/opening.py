@@ -33,6 +33,13 @@ from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Question, Title
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
+from thidua.deciding._rule_versions import (
+    CONSENT_NAME_RESERVED_SINCE,
+    FREE_PLACES_VOTED_AGAIN_SINCE,
+    NOMINEE_VOTED_ON_ONCE_SINCE,
+    NOMINEES_DROP_OUT_OF_FURTHER_ROUND_SINCE,
+    QUOTA_CHECKED_AT_OPENING_SINCE,
+)
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 
@@ -55,7 +62,9 @@ def validate_ballot_opened_event(
     holds that office now. If *is_counted* is true, the vote has already been held and counted, so it needs no
     closing time and no counting board.
     """
-    if data.ballot in cycle.ballots or (context.is_version_3 and data.ballot in cycle.consents):
+    if data.ballot in cycle.ballots or (
+        context.version >= CONSENT_NAME_RESERVED_SINCE and data.ballot in cycle.consents
+    ):
         return Refused(Code.ALREADY_DONE, {"what": Phrase.BALLOT_NAMED(data.ballot)})
     rulebook = cycle.frame.rulebook
     if rulebook is None:
@@ -184,7 +193,9 @@ def _check_voting_round(
         return state_fault(Phrase.FURTHER_ROUND_IS_ORDERED, Phrase.PREVIOUS_BALLOT)
     if data.about in OFFICES:
         return _check_office_vacant(data, context, holders)
-    if not context.is_version_3 and any(ballot.outcome is not None for ballot in same_question):
+    if context.version < FREE_PLACES_VOTED_AGAIN_SINCE and any(
+        ballot.outcome is not None for ballot in same_question
+    ):
         return Refused(Code.ALREADY_DONE, {"what": Phrase.BALLOT_ON(data.about)})
     return None
 
@@ -230,7 +241,7 @@ def _check_nominees(
     if ranking is None or accepted != ranking.version:
         facts = {"given": accepted or 0, "expected": ranking.version if ranking is not None else 0}
         return Refused(Code.RANKING_OUTDATED, facts)
-    is_new_question = context.is_version_3 and data.previous is None
+    is_new_question = context.version >= NOMINEE_VOTED_ON_ONCE_SINCE and data.previous is None
     for nominee in data.nominees:
         refusal = (
             check_eligibility(nominee, data.about, context)
@@ -254,7 +265,7 @@ def _check_award_still_available(
 
     This applies from version 3 of the decision rules.
     """
-    if not context.is_version_3 or data.about in OFFICES:
+    if context.version < QUOTA_CHECKED_AT_OPENING_SINCE or data.about in OFFICES:
         return None
     if refusal := check_quota_not_exhausted(data.about, 1, context, data.previous):
         return refusal
@@ -273,7 +284,11 @@ def check_nominees_are_members(
     The check is skipped for a nominee that advanced from an earlier round of voting.
     """
     ordered = next_round_nominees(cycle.ballots.get(data.previous or ""), context)
-    carried_over = frozenset(ordered) if context.version > 1 else frozenset()
+    carried_over = (
+        frozenset(ordered)
+        if context.version >= NOMINEES_DROP_OUT_OF_FURTHER_ROUND_SINCE
+        else frozenset()
+    )
     refusals = (
         check_candidate(context, unit, data.about, data.for_year)
         for unit in data.nominees
@@ -329,7 +344,7 @@ def number_of_winners_allowed(
     """
     previous = cycle.ballots.get(data.previous or "")
     ordered = previous.ordered if previous is not None else None
-    if context.is_version_3 and data.about not in OFFICES:
+    if context.version >= FREE_PLACES_VOTED_AGAIN_SINCE and data.about not in OFFICES:
         quota, taken = (
             context.quota(data.about),
             count_awards_proposed_or_reserved(data.about, context, data.previous),

@@ -14,6 +14,10 @@ from services.ballots.domain.voting.places import (
     next_round_nominees,
 )
 from thidua.contracts import ballots as b
+from thidua.deciding._rule_versions import (
+    FREE_PLACES_VOTED_AGAIN_SINCE,
+    NOMINEE_VOTED_ON_ONCE_SINCE,
+)
 from thidua.deciding.offers import TEXT, Offer, free_name
 
 if TYPE_CHECKING:
@@ -64,7 +68,7 @@ def chair_actions(context: EventContext) -> Iterator[Offer]:
                 )
                 # A further ballot for places that stayed free is possible, but never required.
                 held = any(x.about == question.about and x.outcome for x in cycle.ballots.values())
-                agreed = context.is_version_3 and any(
+                agreed = context.version >= FREE_PLACES_VOTED_AGAIN_SINCE and any(
                     x.title == question.about for x in cycle.proposals
                 )
                 yield replace(opened, is_required=opened.is_required and not held and not agreed)
@@ -158,7 +162,10 @@ def _title_nominees(title: str, context: EventContext) -> tuple[str, ...]:
         for unit in eligible
         if unit not in excluded
         and not check_candidate(context, unit, title)
-        and not (context.is_version_3 and check_nominee_not_already_voted_on(unit, title, context))
+        and not (
+            context.version >= NOMINEE_VOTED_ON_ONCE_SINCE
+            and check_nominee_not_already_voted_on(unit, title, context)
+        )
     ]
     nominated = {unit for about, unit, _ in context.decisions.nominations if about == title}
     return tuple(unit for unit in eligible if unit in nominated) or tuple(eligible)

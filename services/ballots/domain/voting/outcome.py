@@ -14,12 +14,17 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Literal
 
 from services.ballots.domain.event_context import OfficeHoldersAndSeats
-from services.ballots.domain.nominations.eligibility import OFFICES, VERSION_3
+from services.ballots.domain.nominations.eligibility import OFFICES
 from services.ballots.domain.officers import elect_officers
 from services.ballots.domain.voting.ballot import Ballot
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.deciding import DerivedEvent
+from thidua.deciding._rule_versions import (
+    EQUAL_WINNERS_SHARE_PLACE_SINCE,
+    REVOTE_NEEDS_ONE_VOTE_SINCE,
+    TIE_NOT_BROKEN_BY_CODE_SINCE,
+)
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
@@ -71,7 +76,9 @@ def compute_outcome(
     ordered = sorted(votes, key=nominee_sort_key)
     if ballot.tie:
         # All of them reached the threshold in the previous round, but from judge version 3 one vote is needed.
-        reached = tuple(unit for unit in ordered if votes[unit] or version < VERSION_3)
+        reached = tuple(
+            unit for unit in ordered if votes[unit] or version < REVOTE_NEEDS_ONE_VOTE_SINCE
+        )
     else:
         reached = tuple(unit for unit in ordered if share.reached(votes[unit], base))
     rounds_remain = ballot.round < ballot.question.rounds
@@ -112,7 +119,7 @@ def _select_winners(
     if ballot.question.tie == "empty":
         return BallotOutcome(reached, clear_winners, "empty")
     cutoff = ranks[reached[places - 1]]
-    if version == 1 or ranks[reached[places]] != cutoff:
+    if version < TIE_NOT_BROKEN_BY_CODE_SINCE or ranks[reached[places]] != cutoff:
         # Judge version 1 broke a tie in both votes and ranking by unit code.
         return BallotOutcome(reached, reached[:places], "done", tie_by="ranking")
     equal = tuple(unit for unit in tied if ranks[unit] == cutoff)
@@ -261,7 +268,7 @@ def _number_winners_in_order(
 
     From version 2 of the decision rules, units with equal votes and equal rank share a position.
     """
-    if version == 1:
+    if version < EQUAL_WINNERS_SHARE_PLACE_SINCE:
         return list(enumerate(passed, 1))
     places = [(votes[unit], ranks[unit]) for unit in passed]
     return [(places.index(place) + 1, unit) for place, unit in zip(places, passed, strict=True)]

@@ -8,6 +8,11 @@ from services.ballots.domain.nominations.eligibility import OFFICES
 from services.ballots.domain.voting.ballot import Ballot
 from thidua.contracts import ballots as b
 from thidua.deciding import Refused, state_fault
+from thidua.deciding._rule_versions import (
+    FREE_PLACES_VOTED_AGAIN_SINCE,
+    NOMINEE_VOTED_ON_ONCE_SINCE,
+    NOMINEES_DROP_OUT_OF_FURTHER_ROUND_SINCE,
+)
 from thidua.deciding.registry import heirs
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
@@ -22,7 +27,11 @@ def next_round_nominees(ballot: Ballot | None, context: EventContext) -> tuple[s
     successor.
     """
     ordered = ballot.ordered if ballot is not None else None
-    if ballot is None or ordered is None or context.version == 1:
+    if (
+        ballot is None
+        or ordered is None
+        or context.version < NOMINEES_DROP_OUT_OF_FURTHER_ROUND_SINCE
+    ):
         return () if ordered is None else ordered.among
     if ballot.about in OFFICES:
         members = context.members_in_year(ballot.for_year)
@@ -45,7 +54,7 @@ def count_awards_proposed_or_reserved(
     awards are not counted, because that step allocates them.
     """
     proposed = sum(code == title for _, code in context.active_proposals)
-    if not context.is_version_3:
+    if context.version < FREE_PLACES_VOTED_AGAIN_SINCE:
         return proposed
     ballots = [ballot for ballot in context.cycle.ballots.values() if ballot.about == title]
     followed = {continued, *(ballot.previous for ballot in ballots if ballot.state != "voided")}
@@ -98,7 +107,7 @@ def check_nominee_not_already_voted_on(
         what = Phrase.EVENT_OF_TITLE(b.ProposalRecorded.word(), title, unit)
         return Refused(Code.ALREADY_DONE, {"what": what})
     facts = (context.eligibility_facts.ranking_version, context.decisions.revisions.get(title, 0))
-    if context.is_version_3 and any(
+    if context.version >= NOMINEE_VOTED_ON_ONCE_SINCE and any(
         ballot.about == title
         and ballot.outcome is not None
         and unit in ballot.nominees

@@ -26,6 +26,11 @@ from services.ballots.domain.voting.places import (
 from thidua.contracts import Role
 from thidua.contracts import ballots as b
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
+from thidua.deciding._rule_versions import (
+    FREE_PLACES_VOTED_AGAIN_SINCE,
+    TIE_DECISION_CHECKED_LIKE_BALLOT_SINCE,
+    TIE_DECISION_NEEDS_QUORUM_SINCE,
+)
 from thidua.deciding.registry import heirs, more_deputies
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
@@ -69,7 +74,7 @@ def _is_ballot_superseded(ballot: Ballot, context: EventContext) -> bool:
     From version 3 of the decision rules, this applies only to offices. A later ballot on a title allocates
     additional awards instead.
     """
-    if context.is_version_3 and ballot.about not in OFFICES:
+    if context.version >= FREE_PLACES_VOTED_AGAIN_SINCE and ballot.about not in OFFICES:
         return False
     cycle = context.cycle
     same_question = [
@@ -124,7 +129,7 @@ def _check_quorum(data: b.TieDecided, ballot: Ballot, context: EventContext) -> 
     A presiding unit that is itself in the tie cannot decide alone. This applies from version 3 of the
     decision rules.
     """
-    if not context.is_version_3 or data.conference is None:
+    if context.version < TIE_DECISION_NEEDS_QUORUM_SINCE or data.conference is None:
         return None
     roll = voter_roll(context, context.cycle)
     present = context.cycle.conferences[data.conference].attending & roll
@@ -185,7 +190,7 @@ def _check_title_eligibility(
     if ballot.about in OFFICES:
         return None
     refusals = [check_eligibility(unit, ballot.about, context) for unit in data.chosen]
-    if context.is_version_3:
+    if context.version >= TIE_DECISION_CHECKED_LIKE_BALLOT_SINCE:
         proposed = [
             unit
             for unit in data.chosen

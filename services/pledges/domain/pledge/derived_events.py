@@ -3,21 +3,21 @@
 from __future__ import annotations
 
 from datetime import date, datetime, timedelta
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 from services.pledges.domain.context import pledge_members
 from thidua.clock import local_day, start_of_local_day
 from thidua.contracts import pledges as p
 from thidua.deciding import DerivedEvent, View
+from thidua.deciding._rule_versions import (
+    CHAIR_SUCCESSION_SINCE,
+    CONTINUED_PLEDGE_REDRAFTED_SINCE,
+    UNSIGNED_PLEDGE_NOT_CONTINUED_SINCE,
+)
 from thidua.deciding.registry import Frame, Registry, acting_chair
 
 if TYPE_CHECKING:
     from services.pledges.domain.state import Cycle
-
-
-REVISED_RULES: Final = 3
-"""The judge version from which a pledge can be replaced, and signed by a member that joins later."""
-DISCONTINUED_SINCE: Final = p.PledgeDiscontinued.SINCE
 
 
 def due_derived_events(view: View[Cycle], subject: str, rx: datetime) -> tuple[DerivedEvent, ...]:
@@ -32,7 +32,10 @@ def due_derived_events(view: View[Cycle], subject: str, rx: datetime) -> tuple[D
     if not cycle.frame.opened or cycle.frame.closed:
         return ()
     registry, day = view.registry(subject), local_day(rx)
-    if isinstance(cycle.opened, p.PledgeContinued) and view.version >= DISCONTINUED_SINCE:
+    if (
+        isinstance(cycle.opened, p.PledgeContinued)
+        and view.version >= CONTINUED_PLEDGE_REDRAFTED_SINCE
+    ):
         source = view.cycle(cycle.frame.before).draft
         if source is not None and source.data.version > cycle.opened.version:
             lapsed = p.PledgeDiscontinued(version=cycle.opened.version)
@@ -92,7 +95,7 @@ def _multi_year_continuation_events(
     members = pledge_members(registry, frame, day, version)
     if opened is None or until < frame.year or not before.is_pledge_in_force or not members:
         return ()
-    if cycle.replaced or (version >= REVISED_RULES and not before.signed):
+    if cycle.replaced or (version >= UNSIGNED_PLEDGE_NOT_CONTINUED_SINCE and not before.signed):
         return ()
     continued = p.PledgeContinued(
         version=opened.version,
@@ -114,7 +117,7 @@ def _pledge_opening_events(
     day = draft.stated or day
     members = pledge_members(registry, frame, day, version)
     chair: str | None = officer.unit
-    if version > 1 and chair not in members:
+    if version >= CHAIR_SUCCESSION_SINCE and chair not in members:
         chair = acting_chair(registry, frame, before, day, version)
     if not members or chair is None:
         return ()

@@ -10,8 +10,6 @@ from typing import TYPE_CHECKING, Final, get_args
 
 from services.pledges.domain.context import Context, SharedState, check_scoring_open, pledge_members
 from services.pledges.domain.pledge.derived_events import (
-    DISCONTINUED_SINCE,
-    REVISED_RULES,
     build_pledge_concluded_event,
     units_yet_to_sign_or_decline,
 )
@@ -28,6 +26,13 @@ from thidua.deciding import (
     View,
     role_required,
     state_fault,
+)
+from thidua.deciding._rule_versions import (
+    CONTINUED_PLEDGE_REDRAFTED_SINCE,
+    INCOMPLETE_PLEDGE_SENT_ON_LAST_DAY_SINCE,
+    OPEN_PLEDGE_REPLACEABLE_SINCE,
+    PLEDGE_SIGNED_LATE_SINCE,
+    UNSENT_PLEDGE_IN_FORCE_SINCE,
 )
 from thidua.deciding.deadlines import missed_deadline_refusal
 from thidua.deciding.frozen import replace
@@ -154,10 +159,10 @@ def _check_pledge_replaceable(cycle: Cycle, view: View[Cycle]) -> Refused | None
 
     The authority, the next year or a ranking may depend on the pledge.
     """
-    if view.version < REVISED_RULES:
+    if view.version < OPEN_PLEDGE_REPLACEABLE_SINCE:
         return state_fault(Phrase.PLEDGE_OPENED, Phrase.DRAFT)
     following = view.cycle(next_year(cycle.frame.subject, cycle.frame.year + 1))
-    is_in_use = following.frame.opened or view.version < DISCONTINUED_SINCE
+    is_in_use = following.frame.opened or view.version < CONTINUED_PLEDGE_REDRAFTED_SINCE
     if isinstance(following.opened, p.PledgeContinued) and is_in_use:
         return state_fault(
             Phrase.PLEDGE_CONTINUES_IN(following.frame.year), Phrase.DRAFT_IN_LATER_YEAR
@@ -181,7 +186,7 @@ def validate_pledge_signature_or_decline(
     answered. From version 3 of the decision rules, members may still answer after that, including those that
     joined later.
     """
-    opened, is_roll_final = cycle.opened, version < REVISED_RULES
+    opened, is_roll_final = cycle.opened, version < PLEDGE_SIGNED_LATE_SINCE
     if opened is None or (cycle.concluded and is_roll_final):
         return Refused(
             Code.PLEDGE_NOT_OPEN,
@@ -218,7 +223,9 @@ def validate_pledge_submission(
     """
     deadline = _original_deadline(cycle, registry)
     tomorrow = local_day(rx) + timedelta(days=1)
-    waits = version == 1 or (deadline is not None and not deadline.days_late(tomorrow))
+    waits = version < INCOMPLETE_PLEDGE_SENT_ON_LAST_DAY_SINCE or (
+        deadline is not None and not deadline.days_late(tomorrow)
+    )
     if cycle.opened is None or not (cycle.concluded or (cycle.signed and not waits)):
         return state_fault(Phrase.PLEDGE_NOT_CONCLUDED, p.PledgeConcluded.word())
     if cycle.sent:
@@ -252,7 +259,9 @@ def check_pledge_in_force(
     """
     if cycle.is_pledge_in_force:
         return None
-    deadline = _original_deadline(cycle, registry) if version >= REVISED_RULES else None
+    deadline = (
+        _original_deadline(cycle, registry) if version >= UNSENT_PLEDGE_IN_FORCE_SINCE else None
+    )
     if cycle.opened is not None and deadline is not None and deadline.days_late(local_day(rx)):
         return None
     return state_fault(Phrase.PLEDGE_NOT_CONCLUDED, p.PledgeConcluded.word())

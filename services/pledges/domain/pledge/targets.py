@@ -21,6 +21,7 @@ from thidua.contracts import Event, EventData
 from thidua.contracts import pledges as p
 from thidua.contracts.base import next_year
 from thidua.deciding import Judgement, Recorded, Refused, View, state_fault
+from thidua.deciding._rule_versions import OLDER_TARGET_RESULT_REFUSED_SINCE
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import Registry
@@ -127,7 +128,7 @@ def _check_result_date(
     """Refuse a result dated before the cycle's year or before the currently recorded result."""
     # Judge version 1 let a result with any earlier date replace a newer one.
     earliest = cycle.results.get((data.unit, data.target), date(cycle.frame.year, 1, 1))
-    if version == 1 or data.as_of >= earliest:
+    if version < OLDER_TARGET_RESULT_REFUSED_SINCE or data.as_of >= earliest:
         return None
     return Refused(
         Code.DATE_INVALID, {"given": str(data.as_of), "expected": Phrase.DAY_OR_LATER(earliest)}

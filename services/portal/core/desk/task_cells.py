@@ -9,6 +9,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
+from thidua.deciding._rule_versions import TABS_EDITABLE_SINCE
 from thidua.deciding._steps import step_key
 from thidua.words.codes import Word
 
@@ -20,8 +21,6 @@ if TYPE_CHECKING:
     from thidua.contracts import EventData
     from thidua.deciding.offers import Offer
 
-EDITABLE_SINCE: Final = 4
-"""The first judge version under which every table can be edited."""
 TASK_PARAMETER, UNIT_PARAMETER = "viec", "don-vi"
 """The query parameters that narrow a tab to one task of the signer, or to one unit's columns."""
 BONUS, MINUS = "thuong-nhap-thay", "tru-nhap-thay"
@@ -83,7 +82,7 @@ def find_cell(ledger: Ledger, offer: Offer) -> TaskCell | None:
     """Return the cell that holds an action, or ``None`` if there is none or the log's tabs are read-only."""
     data = offer.data
     cell = CELLS.get(type(data))
-    if cell is None or min(fold.version() for fold in ledger.folds.values()) < EDITABLE_SINCE:
+    if cell is None or min(fold.version() for fold in ledger.folds.values()) < TABS_EDITABLE_SINCE:
         return None
     fields = dict(data)
     if "adjustment" in fields and not _has_row(ledger, offer.subject, fields):

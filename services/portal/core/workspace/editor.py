@@ -10,7 +10,6 @@ from pydantic import BaseModel, ValidationError
 from pydantic_core import to_json
 
 from services.portal.core.desk.request_context import ROOT
-from services.portal.core.desk.task_cells import EDITABLE_SINCE
 from services.portal.core.workspace.cells import (
     EXPECTED,
     NO_OPTIONS,
@@ -28,6 +27,7 @@ from thidua.clock import local_day
 from thidua.contracts import Role
 from thidua.contracts.base import next_year
 from thidua.deciding._recording_state import signer_code
+from thidua.deciding._rule_versions import TABS_EDITABLE_SINCE
 from thidua.deciding.registry import (
     acting_chair,
     cycle_date_range,
@@ -170,7 +170,7 @@ class YearEditor:
     @cached_property
     def is_editable(self) -> bool:
         """Whether there is a signer, and the log's rules allow editing."""
-        return bool(self.request.code) and self.judge_version >= EDITABLE_SINCE
+        return bool(self.request.code) and self.judge_version >= TABS_EDITABLE_SINCE
 
     @property
     def neighbours(self) -> list[tuple[str, bool]]:

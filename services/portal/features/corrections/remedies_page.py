@@ -12,7 +12,6 @@ from fastapi.responses import HTMLResponse
 from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.remedy_labels import FINAL_RESULTS
 from services.portal.core.desk.request_context import ROOT, DeskPages
-from services.portal.core.desk.task_cells import EDITABLE_SINCE
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.features.corrections.blocking_entries import find_blocking_entry
@@ -29,6 +28,7 @@ from services.reporting.projections.log.timeline import (
 )
 from services.reporting.projections.typing_errors import list_typing_errors
 from thidua.contracts.remedies import REMEDIES, NoRemedy, Remedy
+from thidua.deciding._rule_versions import TABS_EDITABLE_SINCE
 from thidua.deciding.duties import subjects_of
 
 if TYPE_CHECKING:
@@ -163,7 +163,7 @@ class _CorrectionsPage(DeskPages):
                 of_others=khac,
                 is_authority=is_authority,
                 tables_reopen=desk_request.source == f"/authorities/{subject.partition('/')[0]}"
-                and fold.version() >= EDITABLE_SINCE,
+                and fold.version() >= TABS_EDITABLE_SINCE,
                 submissions=submissions,
                 blocking=next(filter(None, blocking), None),
                 finals=self._list_submissions(

@@ -12,7 +12,6 @@ from fastapi.responses import HTMLResponse, RedirectResponse
 from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.represented_tasks import tasks_on_behalf_of_unit
 from services.portal.core.desk.request_context import ROOT, DeskPages, DeskRequest
-from services.portal.core.desk.task_cells import EDITABLE_SINCE
 from services.portal.core.desk.tasks import Task
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
@@ -25,6 +24,7 @@ from services.portal.core.tables.excel_files import (
 )
 from services.portal.core.tables.parsers import FormValidationResult, check_task_form
 from services.portal.features.excel.workbooks import match_to_tasks, workbook_rules_for_unit
+from thidua.deciding._rule_versions import TABS_EDITABLE_SINCE
 from thidua.excel.checking import Report
 from thidua.excel.container import MAX_FILE
 from thidua.excel.faults import SheetCode, WorkbookError
@@ -103,7 +103,7 @@ class _WorkbookPages(DeskPages):
         if (
             rules.kind == "tu-cham"
             and is_own_layout
-            and self.live.latest_snapshot().folds["units"].version() >= EDITABLE_SINCE
+            and self.live.latest_snapshot().folds["units"].version() >= TABS_EDITABLE_SINCE
         ):
             # The browser sends the file again, to the reader of any layout.
             root = request.url.path.partition(ROOT)[0]

@@ -44,6 +44,7 @@ from services.portal.features.importing.year_imports import (
 from services.portal.features.workspace.routes import open_year, plan_draft, posted_draft
 from thidua.client.validation import faults_in
 from thidua.contracts import units as u
+from thidua.deciding._rule_versions import AWARDS_IMPORTED_SINCE
 from thidua.excel.cells import CellFaultError, day_of
 from thidua.excel.container import MAX_FILE
 from thidua.excel.faults import SheetCode, WorkbookError
@@ -61,8 +62,6 @@ if TYPE_CHECKING:
     from services.portal.features.importing.preview import ImportKind, ImportSetting, Preview
     from thidua.deciding import Refused
 
-_AWARDS_SINCE: Final = 3
-"""The first judge version that accepts imported awards."""
 _CYCLE: Final = "/{authority}/{cluster}/{year}"
 _MAX_SETTING_LENGTH: Final = 300
 _MAX_PROBLEMS: Final = 50
@@ -181,7 +180,7 @@ class _ImportPages(DeskPages):
     def _reason_registry_is_blocked(self, request: DeskRequest) -> str:
         """Return why nothing can be imported; a code that is not an authority's results in a 404."""
         require_found(request.code in request.ledger.authorities() or None, request.code)
-        needed = u.UnitRegisteredV2.SINCE if self.kind is UNITS else _AWARDS_SINCE
+        needed = u.UnitRegisteredV2.SINCE if self.kind is UNITS else AWARDS_IMPORTED_SINCE
         is_old = request.ledger.folds["units"].version() < needed
         return request.formatter.t(*OLD_RULES) if is_old else ""
 

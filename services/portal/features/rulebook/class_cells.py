@@ -12,7 +12,7 @@ from services.portal.core.workspace.editor import ANSWER_LENGTH, AUTHORITY, OFFI
 from services.portal.core.workspace.facts import Fact
 from services.portal.features.rulebook.spare_rows import spare_keys
 from thidua.contracts.classes import ClassesAdopted
-from thidua.deciding._recording import CLASSES_REDATED_SINCE
+from thidua.deciding._rule_versions import CLASSES_REDATED_SINCE
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

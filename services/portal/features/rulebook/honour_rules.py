@@ -3,17 +3,15 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Final, cast
+from typing import TYPE_CHECKING, cast
 
 from thidua.contracts import taken_by, upcast
 from thidua.contracts import units as u
+from thidua.deciding._rule_versions import STAFF_TITLES_SINCE
 from thidua.law.in_force import _read_json_text
 
 if TYPE_CHECKING:
     from thidua.deciding.registry import Registry
-
-STAFF_TITLES_SINCE: Final = 4
-"""The first judge version that accepts rules and decisions on staff titles."""
 
 
 def honour_rules_for(

@@ -9,13 +9,13 @@ from services.reporting.projected_entry import planned_entry
 from services.units import queries as units
 from thidua.contracts import scoring as s
 from thidua.contracts import service_of
+from thidua.deciding._rule_versions import RESULTS_RECOUNTED_SINCE
 
 if TYPE_CHECKING:
     from services.portal.core.workspace.editor import YearEditor
     from services.portal.core.workspace.planner import Planner
     from thidua.contracts import units as u
 
-_MARKED_SINCE: Final = 5
 _QUOTED_DATES: Final = ("dang-ky/", "ky-giao-uoc/")
 """The cells whose dates the findings on eligibility quote."""
 
@@ -29,7 +29,7 @@ def check_results(planner: Planner) -> None:
         ballots.results_that_differ(ledger.folds["ballots"], year.cycle, year.request.now)
         for ledger in (year.request.ledger, year.ledger)
     )
-    if year.judge_version < _MARKED_SINCE and (
+    if year.judge_version < RESULTS_RECOUNTED_SINCE and (
         any(result.needs_activation for result in after - before) or _is_unnoticed(year)
     ):
         planner.refuse_under_older_rules(year.changes)

@@ -21,6 +21,7 @@ from services.reporting.columns import (
 from services.reporting.projection import Projection
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
+from thidua.deciding._rule_versions import WITHDRAWAL_RESTORES_REPORT_SINCE
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
@@ -96,7 +97,7 @@ def _on_report_withdrawn(
     while (report := _latest_active_report(rows, entry.subject, data.unit, data.kind)) is not None:
         rows.delete(sent_reports, entry.subject, data.unit, data.kind, report["position"])
         # Under judge version 1, a withdrawal removes the earlier reports too.
-        if entry.rules_version > 1:
+        if entry.rules_version >= WITHDRAWAL_RESTORES_REPORT_SINCE:
             return
 
 

@@ -10,7 +10,8 @@ from services.reporting.projections.scoring.scores import (
     point_changes,
 )
 from thidua.contracts.base import format_points
-from thidua.deciding._points import COMPUTED_SINCE, Score
+from thidua.deciding._points import Score
+from thidua.deciding._rule_versions import CORRECTION_KEEPS_PLACE_SINCE
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
@@ -71,7 +72,7 @@ def format_optional_points(points: Decimal | None) -> str | None:
 def score_of_change(change: Row, version: int) -> Score:
     """Return the score that a stored change gives, with its place under judge *version*."""
     points, value = (change[name] and Decimal(change[name]) for name in ("points", "value"))
-    place = change["first_at" if version >= COMPUTED_SINCE else "position"]
+    place = change["first_at" if version >= CORRECTION_KEEPS_PLACE_SINCE else "position"]
     return Score(change["criterion"], change["ground"], points, value, place)
 
 

@@ -32,7 +32,8 @@ from services.reporting.projections.scoring.scores import (
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
-from thidua.deciding._points import COMPUTED_SINCE, sum_for_unit
+from thidua.deciding._points import sum_for_unit
+from thidua.deciding._rule_versions import CORRECTION_KEEPS_PLACE_SINCE
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -267,7 +268,7 @@ def _on_points_adjusted(entry: ProjectedEntry, data: u.PointsAdjusted, rows: Buf
         rx=entry.effective_time,
         position=entry.position,
     )
-    if entry.rules_version >= COMPUTED_SINCE:
+    if entry.rules_version >= CORRECTION_KEEPS_PLACE_SINCE:
         _apply_upheld_protests(entry, rows, data.unit, data.adjustment)
 
 
@@ -397,7 +398,11 @@ def _apply_upheld_protests(entry: ProjectedEntry, rows: BufferedRows, unit: str,
         upheld = rows.where(
             protests, cycle=entry.subject, unit=unit, adjustment=name, outcome="upheld"
         )
-        place = "first_answered_at" if entry.rules_version >= COMPUTED_SINCE else "answered_at"
+        place = (
+            "first_answered_at"
+            if entry.rules_version >= CORRECTION_KEEPS_PLACE_SINCE
+            else "answered_at"
+        )
         latest = max(upheld, key=lambda row: row[place], default=None)
         rows.put(
             adjustments,

@@ -15,6 +15,7 @@ from services.units.domain.topic import Topic
 from thidua.contracts import SERVICES, Role
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, role_required, state_fault
+from thidua.deciding._rule_versions import SERVICE_KEYS_IRREVOCABLE_SINCE
 from thidua.deciding.log_index import service_key_id
 from thidua.deciding.offers import HASH, TEXT, Offer, free_name
 from thidua.deciding.registry import roles_held
@@ -35,7 +36,6 @@ _Events = (
     | u.AccessGranted
     | u.AccessRevoked
 )
-_SERVICE_KEYS_KEPT_SINCE: Final = 5
 _MAX_KID_PREFIX: Final = 58
 """Maximum length of a key id's prefix, which leaves room for a numeric suffix."""
 _PLACEHOLDER_KEY: Final = {"alg": "EdDSA", "spki": "A" * 60, "proof": "A" * 60}
@@ -101,7 +101,9 @@ def validate_key_revoked_event(data: u.KeyRevoked, context: RegistryContext) -> 
     if key.status != "active":
         return Refused(Code.ALREADY_DONE, {"what": Phrase.KEY_WITH_STATUS(data.kid, key.status)})
     # Such a service always signs with its first key, and auditors reject whatever a revoked key signs.
-    if context.version >= _SERVICE_KEYS_KEPT_SINCE and data.kid in map(service_key_id, SERVICES):
+    if context.version >= SERVICE_KEYS_IRREVOCABLE_SINCE and data.kid in map(
+        service_key_id, SERVICES
+    ):
         return state_fault(Phrase.IRREPLACEABLE_KEY(data.kid), Phrase.REPLACEABLE_KEY)
     signing_key_owners = [
         other_key.owner

@@ -8,7 +8,6 @@ from itertools import pairwise
 from typing import Final, get_args
 
 from services.units.domain.event_context import (
-    SIGNER_CODES_UNIQUE_SINCE,
     RegistryContext,
     build_action_with_editable_fields,
     check_unit_exists,
@@ -17,6 +16,7 @@ from services.units.domain.event_context import (
 from services.units.domain.topic import Topic
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused
+from thidua.deciding._rule_versions import SIGNER_CODES_UNIQUE_SINCE
 from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.deciding.registry import Registry
 from thidua.refusals import Code

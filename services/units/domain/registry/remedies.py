@@ -7,11 +7,14 @@ from typing import TYPE_CHECKING, Final, cast
 
 from services.units.domain.event_context import RegistryContext
 from services.units.domain.rulebook.regulation import ranking_inputs
-from services.units.domain.scoring.entrants import RECOUNTED_SINCE
 from thidua.contracts import EventData
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import Judgement, Recorded, Refused, View, state_fault
+from thidua.deciding._rule_versions import (
+    AGREED_SCORES_STAY_ALLOWED_SINCE,
+    MEMBERS_CHANGED_AFTER_RANKING_SINCE,
+)
 from thidua.deciding.corrections import check_publisher_may_withdraw, unknown_item_refusal
 from thidua.deciding.evolve import evolve_registry
 from thidua.deciding.registry import (
@@ -94,7 +97,9 @@ def check_published_rankings_unaffected(
 
     From judge version 4, a change of members is accepted and marks the ranking as outdated.
     """
-    if context.version >= u.RankingRechecked.SINCE and not isinstance(item, u.RegulationIssuedV4):
+    if context.version >= MEMBERS_CHANGED_AFTER_RANKING_SINCE and not isinstance(
+        item, u.RegulationIssuedV4
+    ):
         return None
     before = context.registry
     after = evolve_registry(before, context.event)
@@ -124,7 +129,7 @@ def _check_agreed_scores_stay_allowed(
     after: Registry, year: int, context: RegistryContext
 ) -> Refused | None:
     """Refuse a regulation that ends agreed scores while a cluster has some, because they would still rank."""
-    if context.version < RECOUNTED_SINCE:
+    if context.version < AGREED_SCORES_STAY_ALLOWED_SINCE:
         return None
     for cluster in sorted(after.clusters):
         frame = _empty_cycle_state(after, cluster, year)

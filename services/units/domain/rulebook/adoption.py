@@ -36,7 +36,10 @@ from thidua.contracts.rulebook import (
     parents,
 )
 from thidua.deciding import Judgement, Recorded, Refused, stale_fault, state_fault
-from thidua.deciding._points import COMPUTED_SINCE
+from thidua.deciding._rule_versions import (
+    OFFICE_PLACES_LIMITED_SINCE,
+    SCORES_FIT_TABLE_AT_CLOSING_SINCE,
+)
 from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import regulation_in_force
 from thidua.refusals import Code
@@ -141,7 +144,7 @@ def _check_existing_scores_remain_valid(
         return state_fault(Phrase.SCORE_SHEETS_STAND, Phrase.SAME_TABLE_OR_CORRECTION)
     if current.scoring.own_bonus_approval and not data.scoring.own_bonus_approval:
         return state_fault(Phrase.SCORE_SHEETS_STAND, Phrase.APPROVAL_KEPT)
-    if context.version >= COMPUTED_SINCE:
+    if context.version >= SCORES_FIT_TABLE_AT_CLOSING_SINCE:
         return None
     if misfits := [
         unit
@@ -363,7 +366,10 @@ def _find_voting_error(data: u.RulebookAdoptedV5, context: CycleContext) -> str 
                 context.shared_cycle_state.cluster, context.shared_cycle_state.year
             )
             max_places = organised.deputies if question.about == "deputy" else 1
-            if context.version > 1 and (question.places or 1) > max_places:
+            if (
+                context.version >= OFFICE_PLACES_LIMITED_SINCE
+                and (question.places or 1) > max_places
+            ):
                 return Phrase.QUESTION_FAULT(question.about, Phrase.OFFICE_WITH_FURTHER_PLACES)
             continue
         title = titles.get(question.about)

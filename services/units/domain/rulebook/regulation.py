@@ -19,6 +19,11 @@ from thidua.contracts import units as u
 from thidua.contracts.base import Share
 from thidua.contracts.rulebook import Council, Deadlines, TitleV3, WorkingDays
 from thidua.deciding import Judgement, Recorded, Refused, View, state_fault
+from thidua.deciding._rule_versions import (
+    DEADLINES_FOLLOW_SCHOOL_YEAR_SINCE,
+    REGULATION_AMENDED_AFTER_RANKING_SINCE,
+    REGULATION_PER_CLUSTER_GROUP_SINCE,
+)
 from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import Frame, Registry, regulation_in_force
 from thidua.deciding.working_days import is_weekend
@@ -30,7 +35,6 @@ if TYPE_CHECKING:
 
 
 _Events = u.CalendarPublishedV2 | u.BaseSalarySet | u.RegulationIssuedV4 | u.DossierRequirementsSet
-_GROUPS_SINCE: Final = 3
 _MORE_THAN_HALF: Final = Share(num=1, den=2, op="more-than")
 _MINIMAL_REGULATION: Final = {
     "basis": TEXT,
@@ -116,16 +120,20 @@ def validate_regulation_issued_event(
         return Refused(Code.ALREADY_DONE, {"what": Phrase.REGULATION_OF_YEAR(data.year)})
     if error := _find_regulation_error(data) or _find_deadline_error(data, context):
         return Refused(Code.RULEBOOK_INVALID, {"fault": error})
-    if context.version >= _GROUPS_SINCE:
+    if context.version >= REGULATION_PER_CLUSTER_GROUP_SINCE:
         # From this version, the judge protects the rankings of exactly those clusters whose rules change.
         return _check_cluster_group(data, registry) or Recorded()
     # Judge version 1 refused every amendment after a ranking, although laws also change late in the year.
     ranking_unaffected = (
-        context.version > 1
+        context.version >= REGULATION_AMENDED_AFTER_RANKING_SINCE
         and before is not None
         and ranking_inputs(before) == ranking_inputs(data)
     )
-    needed = Phrase.NO_RANKING_OF_THE_YEAR if context.version == 1 else Phrase.RANKED_RULES_KEPT
+    needed = (
+        Phrase.NO_RANKING_OF_THE_YEAR
+        if context.version < REGULATION_AMENDED_AFTER_RANKING_SINCE
+        else Phrase.RANKED_RULES_KEPT
+    )
     for cluster in () if ranking_unaffected else sorted(context.registry.clusters):
         subject = f"{context.registry.authority}/{cluster}/{data.year}"
         if view.cycle(subject).ranking is not None:
@@ -227,7 +235,7 @@ def _check_cluster_group(data: u.RegulationIssuedV4, registry: Registry) -> Refu
 
 def _find_deadline_error(data: u.RegulationIssuedV4, context: RegistryContext) -> str | None:
     last_year = data.year + 1
-    if context.version >= _GROUPS_SINCE:
+    if context.version >= DEADLINES_FOLLOW_SCHOOL_YEAR_SINCE:
         # A deadline may fall in the calendar year after the cycle ends, and a school year ends a year later.
         registry = context.registry
         clusters = data.clusters or registry.clusters

@@ -8,7 +8,6 @@ from decimal import Decimal
 from typing import TYPE_CHECKING, Final
 
 from services.units.domain.event_context import CycleContext, check_publisher, check_scoring_open
-from services.units.domain.scoring.entrants import RECOUNTED_SINCE
 from services.units.domain.scoring.score_checks import (
     check_no_open_protest,
     check_not_own_unit,
@@ -21,6 +20,7 @@ from thidua.contracts import Event, EventData
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding._rule_versions import ADJUSTMENTS_REDATED_SINCE
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.refusals import Code
@@ -91,7 +91,7 @@ def validate_points_adjusted_event(data: u.PointsAdjusted, context: CycleContext
         repeated = Adjustment(data.kind, data.points, data.reason, data.evidence, earlier.by)
         # The correction of a record may change only its date.
         is_redated = (
-            context.version >= RECOUNTED_SINCE
+            context.version >= ADJUSTMENTS_REDATED_SINCE
             and is_correction_in_place(context)
             and context.event.stated
         )

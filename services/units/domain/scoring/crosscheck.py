@@ -35,7 +35,8 @@ from thidua.contracts import units as u
 from thidua.contracts.base import Deadline
 from thidua.contracts.rulebook import Band, CriterionV3, ScoringTableV5
 from thidua.deciding import Judgement, Recorded, Refused, role_required, state_fault
-from thidua.deciding._points import COMPUTED_SINCE, Score, find_score_band, is_measured
+from thidua.deciding._points import Score, find_score_band, is_measured
+from thidua.deciding._rule_versions import POINTS_COMPUTED_SINCE
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
@@ -235,7 +236,7 @@ def _check_findings(data: u.CrossCheckRecordedV3, context: CycleContext) -> Refu
         values[finding.criterion] = (
             finding.value if finding.value is not None else values.get(finding.criterion)
         )
-    if context.version >= COMPUTED_SINCE:
+    if context.version >= POINTS_COMPUTED_SINCE:
         return _check_scores_complete(data, context, rulebook.scoring, values)
     for code, criterion in table.items():
         verified = points.get(code)

@@ -5,9 +5,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import date
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from services.units.domain.topic import SharedState
+from thidua.deciding._rule_versions import (
+    CLOSING_DAY_IRRELEVANT_SINCE,
+    UNIT_WITHOUT_SHEET_LEFT_OUT_SINCE,
+)
 from thidua.deciding.frozen import replace
 from thidua.deciding.registry import Registry, cycle_date_range, members_since
 
@@ -16,11 +20,6 @@ if TYPE_CHECKING:
     from services.units.domain.state import Cycle
     from thidua.contracts import Event
     from thidua.contracts._topics.scoring import LeftOutReason
-
-FROM_FACTS_SINCE: Final = 4
-"""The first judge version in which the day of the closing has no influence on who is ranked."""
-RECOUNTED_SINCE: Final = 5
-"""The first judge version in which every result is compared with the facts."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -77,7 +76,7 @@ def entrants_by_facts(registry: Registry, cycle: Cycle) -> Entrants:
 def entrants_at_closing(context: CycleContext) -> tuple[Entrants, list[str]]:
     """Return whom a closing would rank, and the units whose missing scores it has to wait for."""
     cycle, absent = context.cycle, _without_sheet_after_plan(context)
-    if context.version < FROM_FACTS_SINCE:
+    if context.version < CLOSING_DAY_IRRELEVANT_SINCE:
         ranked = tuple(unit for unit in context.scored_members if unit not in absent)
         left_out = tuple(unit for unit in context.members if unit not in ranked)
         awaited = [unit for unit in ranked or context.members if unit not in cycle.checks]
@@ -94,7 +93,7 @@ def entrants_at_closing(context: CycleContext) -> tuple[Entrants, list[str]]:
 def entrants_of_next_version(context: CycleContext) -> Entrants:
     """Return whom the ranking includes that replaces the published one while scoring stays closed."""
     ranking = context.cycle.ranking
-    if ranking is None or context.version >= FROM_FACTS_SINCE:
+    if ranking is None or context.version >= CLOSING_DAY_IRRELEVANT_SINCE:
         return entrants_by_facts(context.registry, context.cycle)
     return Entrants(tuple(row.unit for row in ranking.rows), ranking.left_out, {})
 
@@ -102,6 +101,10 @@ def entrants_of_next_version(context: CycleContext) -> Entrants:
 def _without_sheet_after_plan(context: CycleContext) -> set[str]:
     """Return the units that had submitted no score sheet when their planned cross-check ended. Judge version 1 waits for them."""
     plan = context.cycle.plan
-    if context.version == 1 or plan is None or context.day <= plan.ends:
+    if (
+        context.version < UNIT_WITHOUT_SHEET_LEFT_OUT_SINCE
+        or plan is None
+        or context.day <= plan.ends
+    ):
         return set()
     return {unit for team in plan.teams for unit in team.checks} - context.cycle.sheets.keys()

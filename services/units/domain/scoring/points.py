@@ -10,7 +10,8 @@ from typing import TYPE_CHECKING, Literal
 from services.units.domain.reports import State as ReportState
 from services.units.domain.scoring.adjustments import State as AdjustmentState
 from services.units.domain.scoring.crosscheck import State as CrossCheckState
-from thidua.deciding._points import COMPUTED_SINCE, Score, scores_in_force
+from thidua.deciding._points import Score, scores_in_force
+from thidua.deciding._rule_versions import CORRECTION_KEEPS_PLACE_SINCE
 from thidua.deciding.frozen import omit, replace
 
 if TYPE_CHECKING:
@@ -43,7 +44,7 @@ class State(CrossCheckState, AdjustmentState, ReportState):
     def decisions(self, unit: str, version: int) -> list[Score]:
         """Return the decisions on the points of *unit*, earliest first, as judge *version* orders them."""
         keys = [key for key in self.changes if key[0] == unit]
-        if version >= COMPUTED_SINCE:
+        if version >= CORRECTION_KEEPS_PLACE_SINCE:
             keys.sort(key=self.places.__getitem__)
         return [self.changes[key] for key in keys]
 

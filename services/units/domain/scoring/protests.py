@@ -25,7 +25,8 @@ from thidua.contracts import Event, EventData
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding._points import COMPUTED_SINCE, Score, is_measured
+from thidua.deciding._points import Score, is_measured
+from thidua.deciding._rule_versions import POINTS_COMPUTED_SINCE
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.refusals import Code
@@ -321,7 +322,9 @@ def _available_protest_actions(context: CycleContext, unit: str) -> Iterator[Off
 def _available_protest_resolution_actions(context: CycleContext) -> Iterator[Offer]:
     """Yield an action to resolve each open protest."""
     rulebook = context.shared_cycle_state.rulebook
-    lines = rulebook.scoring.criteria if rulebook and context.version >= COMPUTED_SINCE else ()
+    lines = (
+        rulebook.scoring.criteria if rulebook and context.version >= POINTS_COMPUTED_SINCE else ()
+    )
     measured = {line.code for line in lines if is_measured(line)}
     for (unit, name), protest in context.cycle.protests.items():
         if protest.open:

@@ -12,12 +12,7 @@ from services.units.domain.recording import check_no_open_dispute
 from services.units.domain.registry.clusters import MAX_MEMBERS
 from services.units.domain.scoring.adjustments import check_item
 from services.units.domain.scoring.crosscheck import measured_examples
-from services.units.domain.scoring.entrants import (
-    FROM_FACTS_SINCE,
-    RECOUNTED_SINCE,
-    entrants_at_closing,
-    entrants_of_next_version,
-)
+from services.units.domain.scoring.entrants import entrants_at_closing, entrants_of_next_version
 from services.units.domain.scoring.points import with_decision
 from services.units.domain.scoring.score_checks import (
     check_criterion_points,
@@ -36,7 +31,14 @@ from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.rulebook import ScoringTableV5
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, role_required, state_fault
-from thidua.deciding._points import COMPUTED_SINCE, Score, is_measured
+from thidua.deciding._points import Score, is_measured
+from thidua.deciding._rule_versions import (
+    POINTS_COMPUTED_SINCE,
+    RANKING_LISTS_EVERY_MEMBER_SINCE,
+    RANKING_WITH_SAME_FIGURES_KEPT_SINCE,
+    SCORES_FIT_TABLE_AT_CLOSING_SINCE,
+    UNCHANGED_RANKING_KEPT_SINCE,
+)
 from thidua.deciding.derived_events import fits_an_entry
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
@@ -109,10 +111,10 @@ def validate_scoring_closed_event(data: u.ScoringClosed, context: CycleContext) 
         return refusal
     ranking, last = rank(context, rulebook, entrants), context.cycle.ranking
     # An unchanged ranking keeps its version, so that its approval and the votes on it stay current.
-    if context.version >= FROM_FACTS_SINCE and last is not None:
+    if context.version >= UNCHANGED_RANKING_KEPT_SINCE and last is not None:
         same = ranking.model_copy(update={"version": last.version})
         is_same = same == last or (
-            context.version >= RECOUNTED_SINCE
+            context.version >= RANKING_WITH_SAME_FIGURES_KEPT_SINCE
             and is_published_ranking(context.view, context.cycle, same)
         )
         ranking = same if is_same or is_retyped_ranking(context, last, ranking) else ranking
@@ -137,7 +139,7 @@ def _check_points_final(
             return state_fault(
                 Phrase.BONUS_AWAITS_APPROVAL(name, unit), Phrase.BONUS_APPROVED_FIRST
             )
-    if context.version >= COMPUTED_SINCE:
+    if context.version >= SCORES_FIT_TABLE_AT_CLOSING_SINCE:
         return next(
             filter(None, (_check_unit_fits_table(context, table, unit) for unit in units)), None
         )
@@ -227,7 +229,7 @@ def record_and_recompute_ranking(context: CycleContext) -> Judgement:
 
 def _record_with_ranking(ranking: u.RankingConsolidatedV3, context: CycleContext) -> Judgement:
     # From judge version 4, former members are listed too, so the limit on members does not bound a ranking.
-    if context.version >= FROM_FACTS_SINCE and not is_publishable(ranking):
+    if context.version >= RANKING_LISTS_EVERY_MEMBER_SINCE and not is_publishable(ranking):
         return state_fault(Phrase.RANKING_TOO_LARGE(MAX_MEMBERS), Phrase.FEWER_MEMBERS)
     return Recorded(follows=(DerivedEvent(in_oldest(ranking), context.shared_cycle_state.subject),))
 
@@ -320,7 +322,7 @@ def _available_correction_actions(context: CycleContext) -> Iterator[Offer]:
         criterion
         for code, criterion in rulebook.scoring.criteria_for_unit(unit).items()
         if not criterion.ladder
-        and (not criterion.bands or context.version >= COMPUTED_SINCE)
+        and (not criterion.bands or context.version >= POINTS_COMPUTED_SINCE)
         and (unit, "review", code) not in context.cycle.changes
     )
     line = next(correctable, None)
@@ -328,7 +330,7 @@ def _available_correction_actions(context: CycleContext) -> Iterator[Offer]:
         return
     score = current.get(line.code, Score(line.code, "self", None))
     points, value = ZERO if score.points else line.maximum, None
-    if is_measured(line) and context.version >= COMPUTED_SINCE:
+    if is_measured(line) and context.version >= POINTS_COMPUTED_SINCE:
         examples = measured_examples(line)
         points, value = next((one for one in examples if one[1] != score.value), examples[0])
     corrected = u.ScoreCorrectedV4(

@@ -20,7 +20,8 @@ from services.units.domain.scoring.scoring_table import check_points_range
 from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV5, proportional_points
 from thidua.deciding import Refused, state_fault
-from thidua.deciding._points import COMPUTED_SINCE, Score, find_score_band, is_measured, points_of
+from thidua.deciding._points import Score, find_score_band, is_measured, points_of
+from thidua.deciding._rule_versions import CORRECTION_KEEPS_PLACE_SINCE, POINTS_COMPUTED_SINCE
 from thidua.deciding.registry import regulation_in_force
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
@@ -42,7 +43,7 @@ def verified_points(context: CycleContext, unit: str) -> dict[str, Decimal]:
 
 def is_correction_in_place(context: CycleContext) -> bool:
     """Return whether the event is a correction that stays behind later decisions, so that they need not be undone."""
-    return context.event.correction is not None and context.version >= COMPUTED_SINCE
+    return context.event.correction is not None and context.version >= CORRECTION_KEEPS_PLACE_SINCE
 
 
 def check_unit_can_be_scored(context: CycleContext, unit: str) -> Refused | None:
@@ -110,7 +111,7 @@ def check_points_set_by_decision(
     ):
         return refusal
     line = table.criteria_for_unit(unit)[code]
-    if context.version < COMPUTED_SINCE:
+    if context.version < POINTS_COMPUTED_SINCE:
         return check_points_prescribed_by_rules(context, unit, line, points)
     current = verified_scores(context, unit).get(code)
     return check_score(context, table, unit, line, score, current.value if current else None)

@@ -34,7 +34,8 @@ from thidua.contracts import Event, EventData
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV5
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding._points import COMPUTED_SINCE, points_of, scores_in_force
+from thidua.deciding._points import points_of, scores_in_force
+from thidua.deciding._rule_versions import SHEET_CORRECTED_AFTER_CROSS_CHECK_SINCE
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
@@ -62,7 +63,10 @@ def validate_score_sheet_submitted_event(
     ):
         return refusal
     # A correction is judged without the sheet that it replaces.
-    is_final = context.version < COMPUTED_SINCE or data.unit in context.cycle.sheets
+    is_final = (
+        context.version < SHEET_CORRECTED_AFTER_CROSS_CHECK_SINCE
+        or data.unit in context.cycle.sheets
+    )
     if is_final and (refusal := check_not_cross_checked(context, data.unit)):
         return refusal
     rulebook = context.shared_cycle_state.rulebook

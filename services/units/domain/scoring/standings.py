@@ -17,6 +17,7 @@ from thidua.contracts import units as u
 from thidua.contracts.rulebook import Deadlines, TieRule, TieStepV2
 from thidua.deciding import View
 from thidua.deciding._points import points_of, sum_for_unit, sum_points_by_group
+from thidua.deciding._rule_versions import REPORTS_OF_ONE_DAY_EQUAL_SINCE
 from thidua.deciding.registry import Frame
 
 if TYPE_CHECKING:
@@ -185,7 +186,11 @@ def _tie_break_key(  # noqa: PLR0911 - one return per step
             if arrived is None:
                 return Decimal("Infinity")
             # Only the date counts. Judge version 1 ordered reports of the same day by millisecond.
-            return Decimal(to_ms(arrived) if judge == 1 else local_day(arrived).toordinal())
+            return Decimal(
+                to_ms(arrived)
+                if judge < REPORTS_OF_ONE_DAY_EQUAL_SINCE
+                else local_day(arrived).toordinal()
+            )
         case "led-longest-ago":
             return Decimal(led(line.unit))
         case "conference" | "lots":

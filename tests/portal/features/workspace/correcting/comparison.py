@@ -9,7 +9,6 @@ import traceback
 import warnings
 from random import Random
 
-from services.portal.core.desk.task_cells import EDITABLE_SINCE
 from tests.portal.features.workspace.correcting.cluster import Cluster, RefusedError
 from tests.portal.features.workspace.correcting.filed_papers import FilingCabinet
 from tests.portal.features.workspace.correcting.finished_year import (
@@ -21,7 +20,7 @@ from tests.portal.features.workspace.correcting.finished_year import (
     file,
 )
 from tests.portal.support.open_desk import AUTHORITY
-from thidua.deciding._recording import CLASSES_REDATED_SINCE
+from thidua.deciding._rule_versions import CLASSES_REDATED_SINCE, TABS_EDITABLE_SINCE
 from thidua.deciding.judge_versions import NEWEST
 
 _CLOSING, _APPROVAL, _SUBMISSION = "diem/ngay-chot", "hoi-nghi/thong-qua", "to-trinh/tep"
@@ -109,13 +108,13 @@ class Trial:
                 "rulebook.rules.scoring.own_bonus_approval",
                 "cell quy-dinh/scoring.own_bonus_approval",
             )
-            if version < EDITABLE_SINCE
+            if version < TABS_EDITABLE_SINCE
             else ()
         )
         """What a new year has, and one that was begun under an older judge version could not have."""
         if version < CLASSES_REDATED_SINCE:
             self.lacks += ("cell xep-loai/ngay",)
-        if version < EDITABLE_SINCE:
+        if version < TABS_EDITABLE_SINCE:
             model = Cluster(folder / "model")
             model.enter(
                 SET_UP
