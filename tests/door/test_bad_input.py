@@ -429,7 +429,7 @@ async def test_bad_input_is_named_and_harms_nobody_else(year: DoorStack, row: Ro
 
 
 @pytest.mark.parametrize("dry", ["", "?dry_run=true"])
-async def test_a_sandbox_plays_nothing_before_what_its_subject_has_seen(
+async def test_a_sandbox_rejects_an_arrival_before_the_subjects_latest(
     year: DoorStack, dry: str
 ) -> None:
     await year.heads_from_log()
@@ -443,7 +443,7 @@ async def test_a_sandbox_plays_nothing_before_what_its_subject_has_seen(
     assert await year.entry_of(late) is None
 
 
-async def test_who_dates_an_event_today_in_a_sandbox_of_long_ago_makes_nobody_late(
+async def test_an_event_dated_today_in_a_past_sandbox_makes_nobody_late(
     year: DoorStack,
 ) -> None:
     await year.heads_from_log()

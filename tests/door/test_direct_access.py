@@ -54,7 +54,7 @@ async def direct(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Door
         yield house
 
 
-async def test_an_exhausted_stream_is_made_anew_by_the_next_grant(direct: DoorStack) -> None:
+async def test_an_exhausted_stream_is_recreated_by_the_next_grant(direct: DoorStack) -> None:
     await add(direct, TWO, "rác", LAST_ID.decode())
 
     async def drained() -> bool:
@@ -84,7 +84,9 @@ async def test_an_authoritys_event_is_not_taken_from_a_units_stream(direct: Door
     assert await direct.entry_of(jws) is None
 
 
-async def test_a_flood_is_cut_and_told_and_delays_nobody_else(direct: DoorStack) -> None:
+async def test_a_flooded_stream_is_trimmed_with_a_notice_and_delays_nobody_else(
+    direct: DoorStack,
+) -> None:
     """Delay is counted in entries, not in seconds: the door reads one page of a flood at most."""
     junk = b"x" * 60_000
     for _ in range(3):

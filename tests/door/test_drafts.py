@@ -96,7 +96,7 @@ async def says(year: DoorStack, who: str, wire_type: str, data: Any, subject: st
     assert answer.json()["outcome"] == "recorded", answer.text
 
 
-async def test_a_draft_goes_to_the_head_and_back_and_each_sees_what_the_other_changed(
+async def test_a_draft_is_handed_over_and_returned_and_each_sees_the_others_changes(
     head: Person, clerk: Person
 ) -> None:
     name = str(uuid.uuid4())

@@ -30,7 +30,7 @@ async def rehearse(house: DoorStack, body: str, **headers: str) -> Any:
 
 
 @pytest.mark.parametrize("row", ROWS, ids=lambda row: row.name)
-async def test_a_dry_run_is_refused_in_the_very_words_of_the_real_way(
+async def test_a_dry_run_gets_the_same_refusal_as_a_real_submission(
     year: DoorStack, row: Row
 ) -> None:
     await year.heads_from_log()
@@ -70,7 +70,7 @@ async def test_a_good_event_would_be_recorded_and_is_not(year: DoorStack) -> Non
     assert (await year.send(AUTHORITY, event)).json()["outcome"] == "recorded"
 
 
-async def test_what_stands_in_the_log_is_told_by_its_receipt(year: DoorStack) -> None:
+async def test_a_dry_run_of_a_logged_event_returns_its_receipt(year: DoorStack) -> None:
     await year.heads_from_log()
     event = year.new_unit()
     real = await year.send(AUTHORITY, event)

@@ -63,7 +63,7 @@ async def noted(client: Any) -> dict[bytes, bytes]:
     return {name: await client.dump(name) for name in sorted(await client.keys(BELONGS))}
 
 
-async def test_every_event_is_found_where_it_stands_and_only_the_latest_are_remembered(
+async def test_every_events_position_is_found_and_only_the_latest_are_in_memory(
     client: Any, signed: SignedLog, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(recent_events, "LATEST", 100)
@@ -110,7 +110,7 @@ async def test_a_publishers_entries_are_found_page_by_page_and_a_services_are_no
     }
 
 
-async def test_several_doors_note_every_entry_once(client: Any, signed: SignedLog) -> None:
+async def test_several_doors_index_every_entry_once(client: Any, signed: SignedLog) -> None:
     doors = [reading(client) for _ in range(3)]
     begins = 0
     for ends in (20, 21, 30, len(signed.entries)):
@@ -125,7 +125,7 @@ async def test_several_doors_note_every_entry_once(client: Any, signed: SignedLo
 
 
 @pytest.mark.parametrize("kept", [0, 7, PAGE + 1])
-async def test_what_the_store_has_lost_of_it_is_noted_again_by_a_running_door(
+async def test_a_running_door_rebuilds_the_lost_part_of_the_index(
     client: Any, signed: SignedLog, kept: int
 ) -> None:
     """A file cut at its end may hold an entry and not what was noted of it."""
@@ -150,7 +150,7 @@ async def test_what_the_store_has_lost_of_it_is_noted_again_by_a_running_door(
     assert await noted(client) == whole
 
 
-async def test_a_door_that_has_read_more_than_there_is_any_more_does_not_wait_for_it(
+async def test_a_door_does_not_wait_for_entries_that_the_log_has_lost(
     client: Any, signed: SignedLog
 ) -> None:
     await put(client, signed.entries[:30])
@@ -164,7 +164,7 @@ async def test_a_door_that_has_read_more_than_there_is_any_more_does_not_wait_fo
     assert await noted(client) == {}
 
 
-async def test_a_place_that_another_event_took_answers_for_nobody_and_keeps_nobody_out(
+async def test_an_indexed_position_that_holds_another_event_is_ignored(
     house: DoorStack,
 ) -> None:
     event = house.new_unit()
@@ -208,7 +208,7 @@ async def judged(house: DoorStack) -> bool:
     return await house.log.pending("units") == 0
 
 
-async def test_nobody_is_asked_about_the_next_event_of_a_chain(
+async def test_the_next_event_of_a_chain_needs_no_index_lookup(
     house: DoorStack, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     asked: list[str] = []
@@ -228,7 +228,7 @@ async def test_nobody_is_asked_about_the_next_event_of_a_chain(
     assert asked == []
 
 
-async def test_a_door_that_begins_by_what_is_noted_knows_what_one_knows_that_read_everything(
+async def test_a_door_started_from_the_index_equals_one_that_read_the_whole_log(
     client: Any, signed: SignedLog, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(log_reader, "LATEST", 20)

@@ -150,14 +150,14 @@ def test_a_publisher_with_a_token_must_show_one_of_its_own() -> None:
         (None, False),
     ],
 )
-def test_a_certificate_speaks_for_the_one_publisher_in_its_common_name(
+def test_a_certificate_authenticates_only_the_publisher_in_its_common_name(
     subject: str | None, whose: bool
 ) -> None:
     assert proven(ClientAuthentication(subjects=True), ClientCredentials(subject=subject)) is whose
 
 
 @given(st.text())
-def test_no_subject_whatever_does_harm(subject: str) -> None:
+def test_no_certificate_subject_causes_an_unexpected_error(subject: str) -> None:
     assert not proven(
         ClientAuthentication(subjects=True), ClientCredentials(subject=subject), "a code nobody has"
     )
@@ -171,7 +171,7 @@ def test_a_line_of_tokens_that_cannot_be_read_is_named_and_not_quoted(line: str)
     assert TOKEN not in str(caught.value)
 
 
-def test_a_signing_key_that_is_none_is_named() -> None:
+def test_an_invalid_signing_key_is_reported() -> None:
     with pytest.raises(SettingsError, match="THIDUA_SIGNING_KEY"):
         _ = DoorSettings(origin=REAL, signing_key=SecretStr("no key")).parsed_signing_key
 

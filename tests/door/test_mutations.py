@@ -318,5 +318,5 @@ def test_a_mutated_body_is_tokens_or_one_named_problem() -> None:
 
 
 @given(st.one_of(st.text(), st.from_regex(r"wait=\S*", fullmatch=True)))
-def test_no_preference_whatever_does_harm(prefer: str) -> None:
+def test_no_prefer_header_causes_an_unexpected_error(prefer: str) -> None:
     assert 0 <= read_preferred_wait(prefer) <= 9999

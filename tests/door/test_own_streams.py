@@ -153,7 +153,7 @@ POISON: list[dict[str, Any]] = [
 
 
 @pytest.mark.parametrize("fields", POISON, ids=range(len(POISON)))
-async def test_poison_is_answered_and_holds_up_nobody(
+async def test_a_malformed_stream_entry_gets_a_response_and_blocks_nobody(
     house: DoorStack, fields: dict[str, Any]
 ) -> None:
     answers = len(await receipts_of(house, "SOP"))

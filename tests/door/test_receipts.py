@@ -122,7 +122,7 @@ async def test_a_key_of_the_door_that_is_registered_later_signs_from_then_on(
             check_receipt(answer.text, door_key(await house.entries()))
 
 
-async def test_who_has_a_receipt_is_not_sent_it_again(house: DoorStack) -> None:
+async def test_a_receipt_is_not_sent_again_to_a_client_that_has_it(house: DoorStack) -> None:
     path = f"/v1/receipts/{parse_jws(await recorded(house)).hash}"
     for asked in (path, f"{path}?signed=true", f"/v1/publishers/{AUTHORITY}/receipts"):
         first = await house.http.get(asked)
@@ -162,7 +162,7 @@ async def test_a_publishers_receipts_are_read_page_by_page_to_the_end(house: Doo
     assert alone.json() == receipts[-1]
 
 
-async def test_a_publisher_that_has_said_nothing_has_an_empty_page_and_a_stranger_none(
+async def test_a_publisher_without_events_has_an_empty_page_and_an_unknown_one_none(
     house: DoorStack,
 ) -> None:
     empty = await house.http.get(f"/v1/publishers/{AUTHORITY}/receipts?after=100000")
@@ -173,7 +173,7 @@ async def test_a_publisher_that_has_said_nothing_has_an_empty_page_and_a_strange
 
 
 @pytest.mark.parametrize("query", ["limit=0", "limit=x", "after=-1", "limit=201"])
-async def test_a_page_that_cannot_be_is_named(house: DoorStack, query: str) -> None:
+async def test_invalid_paging_parameters_are_reported(house: DoorStack, query: str) -> None:
     answer = await house.http.get(f"/v1/publishers/{AUTHORITY}/receipts?{query}")
 
     assert (answer.status_code, answer.json()["code"]) == (400, "REQUEST_INVALID")

@@ -74,13 +74,13 @@ async def said_to(port: int, *pieces: bytes) -> bytes:
 HEAD = b"POST /v1/events HTTP/1.1\r\nhost: door\r\ncontent-length: 100\r\n"
 
 
-async def test_who_says_nothing_or_half_a_head_is_let_go(house: DoorStack) -> None:
+async def test_a_client_without_complete_headers_is_disconnected(house: DoorStack) -> None:
     async with listening(house) as port:
         for pieces in ((), (HEAD,), (b"GET /v1/sta", b"tus HT")):
             assert (await said_to(port, *pieces)).startswith(b"HTTP/1.1 408 ")
 
 
-async def test_who_is_let_go_is_told_why_in_the_words_of_every_other_fault(
+async def test_a_disconnected_client_gets_the_usual_problem_details(
     house: DoorStack,
 ) -> None:
     async with listening(house) as port:
@@ -112,7 +112,7 @@ NO_HTTP = [
 
 
 @pytest.mark.parametrize("pieces", NO_HTTP, ids=range(len(NO_HTTP)))
-async def test_what_is_no_http_has_one_named_answer(house: DoorStack, pieces: bytes) -> None:
+async def test_input_that_is_not_http_gets_one_named_error(house: DoorStack, pieces: bytes) -> None:
     async with listening(house) as port:
         told = await said_to(port, pieces)
 
@@ -120,7 +120,7 @@ async def test_what_is_no_http_has_one_named_answer(house: DoorStack, pieces: by
     assert json.loads(told.partition(b"\r\n\r\n")[2])["code"] == "REQUEST_INVALID"
 
 
-async def test_who_announces_too_much_is_not_waited_for(house: DoorStack) -> None:
+async def test_an_oversized_content_length_is_rejected_at_once(house: DoorStack) -> None:
     async with listening(house) as port:
         told = await said_to(
             port, HEAD.replace(b"100", b"99999999999") + b"connection: close\r\n\r\nabc"
@@ -130,7 +130,7 @@ async def test_who_announces_too_much_is_not_waited_for(house: DoorStack) -> Non
     assert json.loads(told.partition(b"\r\n\r\n")[2])["code"] == "TOO_LARGE"
 
 
-async def test_who_dribbles_a_body_is_answered_and_nothing_is_stored(house: DoorStack) -> None:
+async def test_a_body_sent_too_slowly_is_rejected_and_nothing_is_stored(house: DoorStack) -> None:
     async with listening(house) as port:
         told = await said_to(port, HEAD + b"\r\n", b"eyJ")
 

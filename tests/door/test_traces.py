@@ -80,7 +80,7 @@ async def traced(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Trac
             yield Traced(house, collector)
 
 
-async def test_a_publishers_trace_is_gone_on_with(traced: Traced) -> None:
+async def test_a_publishers_trace_is_continued(traced: Traced) -> None:
     event = traced.house.new_unit()
     answer = await traced.house.post(event, traceparent=SENT)
     assert answer.json()["outcome"] == "recorded", answer.text
@@ -93,7 +93,7 @@ async def test_a_publishers_trace_is_gone_on_with(traced: Traced) -> None:
 
 
 @pytest.mark.parametrize("garbage", GARBAGE, ids=range(len(GARBAGE)))
-async def test_a_header_that_is_no_trace_is_passed_over(traced: Traced, garbage: str) -> None:
+async def test_an_invalid_trace_header_is_ignored(traced: Traced, garbage: str) -> None:
     event = traced.house.new_unit()
     headers = {"prefer": f"wait={WAIT}", "traceparent": garbage.encode()}
     answer = await traced.house.http.post("/v1/events", content=event, headers=headers)
@@ -139,7 +139,7 @@ async def test_a_request_that_is_turned_away_whole_shows_the_code(traced: Traced
     await until(told, "the span of the request")
 
 
-async def test_what_comes_by_the_publishers_own_stream_goes_on_with_the_trace_beside_it(
+async def test_an_event_from_a_publishers_stream_continues_its_trace(
     traced: Traced,
 ) -> None:
     house = traced.house
@@ -163,7 +163,7 @@ async def test_what_comes_by_the_publishers_own_stream_goes_on_with_the_trace_be
         assert [one for one in spans if one.name == "append"]
 
 
-async def test_what_is_not_chosen_goes_its_way_without_a_trace(
+async def test_an_unsampled_event_is_processed_without_a_trace(
     tmp_path: Path, traced: Traced
 ) -> None:
     seen = traced.collector.spans[:]

@@ -233,7 +233,7 @@ def a_judging(log: MemoryLog, judged: Judge[Tally] = SIGNATURES) -> DecisionLoop
     return DecisionLoop(judged, log, signer, sandbox=False)
 
 
-async def test_what_follows_from_an_event_stands_right_after_it_and_names_it_as_its_cause() -> None:
+async def test_a_derived_event_directly_follows_its_cause_and_names_it() -> None:
     desk = await a_desk()
     last = [desk.signs(unit) for unit in UNITS][-1]
     await desk.judging.consume(desk.inbox)
@@ -272,7 +272,7 @@ def made_of(acts: Sequence[tuple[str, str]], desk: Desk) -> None:
     ),
     cuts=st.sets(st.integers(1, 11)),
 )
-async def test_however_an_inbox_is_cut_into_batches_the_same_bytes_stand_in_the_log(
+async def test_the_logs_bytes_do_not_depend_on_the_batch_size(
     acts: list[tuple[str, str]], cuts: set[int]
 ) -> None:
     desk = await a_desk()
@@ -300,7 +300,7 @@ async def test_an_event_that_comes_again_is_recorded_once_and_answered_by_its_re
 
 
 @pytest.mark.parametrize("together", [True, False])
-async def test_two_stories_under_one_seq_are_a_fork(together: bool) -> None:
+async def test_two_different_events_with_one_seq_are_a_fork(together: bool) -> None:
     desk = await a_desk()
     desk.signs("LCA", move=False)
     desk.signs("LCA", data={"signer_role": "Phó Giám đốc"})
@@ -368,7 +368,7 @@ async def test_a_form_refusal_holds_no_value_of_the_event_and_its_bytes_are_kept
     assert (await desk.log.chain("pledges/LCA/1")).startswith("1 ")
 
 
-async def test_what_a_judge_says_must_stand_nowhere_is_kept_by_its_hash_alone() -> None:
+async def test_an_event_that_must_not_be_stored_is_logged_only_by_its_hash() -> None:
     desk = await a_desk()
     jws = desk.signs("LCA", data={"signer_role": PLAIN})
     desk.signs("LCH")
@@ -383,7 +383,7 @@ async def test_what_a_judge_says_must_stand_nowhere_is_kept_by_its_hash_alone() 
     assert (await desk.log.chain("pledges/LCA/1")).startswith("1 ")
 
 
-async def test_an_unknown_key_and_an_ended_one_are_answered_and_write_nothing() -> None:
+async def test_an_unknown_or_expired_key_gets_a_response_and_writes_nothing() -> None:
     desk = await a_desk()
     desk.root_says(KeyRevoked(kid="LCA/1", reason="Khóa bị lộ"))
     desk.signs("SLA")
@@ -406,7 +406,7 @@ async def a_preparing_desk(**founded: Any) -> Desk:
     return desk
 
 
-async def test_a_key_to_prepare_signs_nothing_and_is_told_what_it_may_do() -> None:
+async def test_a_draft_only_key_cannot_sign_and_is_told_why() -> None:
     desk = await a_preparing_desk()
     desk.signs("LCA")
     await desk.judging.consume(desk.inbox)
@@ -433,7 +433,7 @@ async def test_an_invitations_key_writes_nothing_else_to_the_log(days: int, code
     assert [answered for answered, _ in desk.answered] == [code]
 
 
-async def test_a_log_in_which_a_key_to_prepare_has_signed_is_not_authentic() -> None:
+async def test_a_log_in_which_a_draft_only_key_has_signed_is_not_authentic() -> None:
     desk = await a_preparing_desk(judges=1)
     forged = write_recorded(NOON, "pledges/1", desk.signs("LCA").encode())
     reading = Authenticity(ORIGIN)
@@ -454,7 +454,7 @@ async def test_a_payload_that_is_no_envelope_is_answered_and_writes_nothing() ->
     assert desk.judging.offset == "1-0"
 
 
-async def test_what_was_due_stands_before_what_arrived_after_it() -> None:
+async def test_a_due_event_is_logged_before_a_later_arrival() -> None:
     desk = await a_desk()
     desk.signs("LCA", rx_ms=to_ms(DEADLINE) - 1)
     desk.signs("LCH", rx_ms=to_ms(DEADLINE))
@@ -511,7 +511,7 @@ async def test_a_change_in_one_year_wakes_a_later_year_that_depends_on_it() -> N
     assert [woken.content for woken in desk.log.inboxes["pledges"]] == [later.encode()]
 
 
-async def test_while_the_log_is_closed_nothing_is_woken_told_or_written() -> None:
+async def test_a_closed_log_gets_no_wake_up_response_or_entry() -> None:
     desk = await a_desk()
     judging = a_judging(desk.log, replace(SIGNATURES, next_deadline=lambda *_: None))
     await judging.start()
@@ -530,9 +530,7 @@ async def test_while_the_log_is_closed_nothing_is_woken_told_or_written() -> Non
     assert len(desk.log.inboxes["pledges"]) == 1
 
 
-async def test_when_a_subject_moved_meanwhile_the_event_is_judged_again_on_what_stands_now() -> (
-    None
-):
+async def test_an_event_is_decided_again_if_its_subject_changed_meanwhile() -> None:
     desk = await a_desk()
     desk.signs("LCA")
     desk.signs("LCH")
@@ -563,7 +561,7 @@ async def test_a_conflict_repeats_the_decision_only_if_the_state_has_changed(eve
     assert judging.state.heads[YEAR] == judging.position == len(desk.log.entries)
 
 
-async def test_a_refusal_too_stands_only_on_all_that_was_read_for_it() -> None:
+async def test_a_refusal_is_decided_again_if_a_subject_that_it_read_changed() -> None:
     desk = await a_desk(closed=False)
     desk.signs("LSN")
     desk.log.before.append(lambda: desk.root_says(CycleClosed(), BEFORE))
@@ -572,7 +570,7 @@ async def test_a_refusal_too_stands_only_on_all_that_was_read_for_it() -> None:
     assert desk.said == [("cycle-closed", None), ("pledge-signed", "LSN")]
 
 
-async def test_two_replicas_write_every_event_once_and_know_the_same() -> None:
+async def test_two_replicas_write_every_event_once_and_reach_the_same_state() -> None:
     desk = await a_desk()
     other = a_judging(desk.log)
     await other.start()
@@ -592,7 +590,7 @@ async def test_two_replicas_write_every_event_once_and_know_the_same() -> None:
     }
 
 
-async def test_a_restarted_service_knows_what_the_one_before_it_knew() -> None:
+async def test_a_restarted_service_has_the_same_state() -> None:
     desk = await a_desk()
     made_of([("LCA", "signs"), ("LCH", "form"), ("LCA", "signs"), ("LCH", "signs")], desk)
     await desk.judging.consume(desk.inbox)
@@ -606,7 +604,7 @@ async def test_a_restarted_service_knows_what_the_one_before_it_knew() -> None:
     assert after.chains == before.chains
 
 
-async def test_a_log_that_ends_before_what_was_taken_in_is_never_written_to() -> None:
+async def test_a_log_shorter_than_the_read_position_is_never_written_to() -> None:
     desk = await a_desk()
     desk.signs("LCA")
     await desk.judging.consume(desk.inbox)
@@ -618,7 +616,7 @@ async def test_a_log_that_ends_before_what_was_taken_in_is_never_written_to() ->
     assert desk.log.entries == before
 
 
-async def test_a_judge_that_owes_for_ever_is_a_fault_and_writes_nothing() -> None:
+async def test_a_judge_with_endless_due_events_raises_and_writes_nothing() -> None:
     desk = await a_desk()
     causes = count()
     owing = replace(SIGNATURES, due=lambda *_: (concluded(("LCA",), f"{next(causes):043}"),))
@@ -630,7 +628,7 @@ async def test_a_judge_that_owes_for_ever_is_a_fault_and_writes_nothing() -> Non
     assert desk.said == []
 
 
-async def test_an_entry_out_of_its_place_is_not_taken_in() -> None:
+async def test_an_entry_out_of_order_is_not_applied() -> None:
     desk = await a_desk()
     state = ServiceState(SIGNATURES)
     with pytest.raises(LogCorruptError):
@@ -656,7 +654,7 @@ async def test_an_activation_while_a_batch_is_judged_makes_the_new_version_judge
     assert by == ["pledges/1", "units/1", "pledges/2"]
 
 
-async def test_a_judge_that_owes_what_was_recorded_stops_the_service_by_name() -> None:
+async def test_deriving_a_recorded_event_again_stops_the_service_with_a_named_error() -> None:
     def owes_each_moment(view: View[Tally], subject: str, rx: datetime) -> tuple[DerivedEvent, ...]:
         told = view.cycle(subject).last
         return () if told == str(rx) else (concluded(("LCA",), "A" * 43),)

@@ -19,7 +19,7 @@ from thidua.refusals import CATALOGUE, Code, Refusal, Stage, Words, problem
 
 TEXTS = [field.name for field in fields(Refusal) if field.name.endswith(("_vi", "_en"))]
 ROOT = Path(__file__).parents[2]
-OF_WORDS = {"test_refusals.py", "test_refusal_facts.py", "test_ways_in.py"}
+OF_WORDS = {"test_refusals.py", "test_refusal_facts.py", "test_http_and_stream_agree.py"}
 # Facts that `problem` itself can fill in.
 GENERAL = {"path", "given", "expected"}
 

@@ -50,7 +50,7 @@ async def test_after_a_lost_reply_a_service_finds_out_that_its_append_was_writte
     assert judging.offset == place
 
 
-async def test_a_log_says_why_it_is_closed_to_who_has_followed_it(redis_url: str) -> None:
+async def test_a_closed_log_tells_its_reader_why(redis_url: str) -> None:
     client = new_client(redis_url)
     try:
         log = RedisLog(client, Names())

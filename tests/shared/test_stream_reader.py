@@ -72,7 +72,7 @@ async def add(redis_url: str, *positions: int) -> None:
     await client.aclose()
 
 
-async def test_a_batch_that_was_not_taken_comes_again_whole_and_in_order(redis_url: str) -> None:
+async def test_a_failed_batch_is_delivered_again_whole_and_in_order(redis_url: str) -> None:
     taker = Taker()
     taker.fault = GateClosedError("test")
     await add(redis_url, 1, 2, 3)
@@ -86,7 +86,7 @@ async def test_a_batch_that_was_not_taken_comes_again_whole_and_in_order(redis_u
         assert follower.failing is None
 
 
-async def test_entries_that_follow_a_crowd_are_taken_together(redis_url: str) -> None:
+async def test_entries_after_a_burst_are_read_in_one_batch(redis_url: str) -> None:
     taker = Taker()
     await add(redis_url, *range(1, SEVERAL + 1))
     async with following(redis_url, taker, gather=1.0):
@@ -125,7 +125,7 @@ async def relay(redis_url: str) -> AsyncIterator[tuple[str, list[asyncio.Event]]
         listening.close()
 
 
-async def test_a_line_that_was_cut_without_a_word_is_made_anew(
+async def test_a_silently_dropped_connection_is_reopened(
     redis_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(stream_reader, "SILENT_SECONDS", 1.5)
@@ -147,7 +147,7 @@ async def test_the_first_command_after_a_restart_of_redis_succeeds():
             assert await client.ping()
 
 
-async def test_a_line_about_one_entry_names_the_trace_that_stands_beside_it(
+async def test_a_log_line_about_one_entry_names_its_trace(
     redis_url: str,
 ) -> None:
     client = new_client(redis_url)
@@ -197,7 +197,7 @@ async def test_a_follower_does_not_fail_any_more_when_another_replica_has_taken_
         assert taker.asked == asked + 1
 
 
-async def test_a_follower_that_must_stop_stays_up_takes_nothing_and_says_why(
+async def test_a_halted_follower_stays_up_reads_nothing_and_reports_why(
     redis_url: str,
 ) -> None:
     taker = Taker()

@@ -145,7 +145,7 @@ async def test_an_answer_outside_the_log_ends_its_trace_with_the_code(kept: Kept
     assert ("answered", "CHAIN_EXPECTED") in told
 
 
-async def test_own_events_go_on_in_the_trace_of_their_cause(kept: Kept) -> None:
+async def test_derived_events_continue_the_trace_of_their_cause(kept: Kept) -> None:
     desk = traced_by(await a_desk(), kept)
     last = [desk.signs(unit) for unit in UNITS][-1]
     await desk.judging.consume(desk.inbox, {"3-0": SENT})
@@ -157,7 +157,7 @@ async def test_own_events_go_on_in_the_trace_of_their_cause(kept: Kept) -> None:
     assert parse_jws(last).hash not in str(kept.said("judge"))
 
 
-async def test_what_was_judged_before_its_subject_moved_is_seen_to_be_judged_again(
+async def test_a_decision_repeated_after_a_conflict_appears_in_the_trace(
     kept: Kept,
 ) -> None:
     desk = traced_by(await a_desk(closed=False), kept)
@@ -232,7 +232,7 @@ class Away(MemoryLog):
         raise ResponseError("NOPERM")
 
 
-async def test_who_follows_the_log_goes_on_when_it_cannot_learn_of_the_traces(kept: Kept) -> None:
+async def test_a_consumer_continues_when_the_traces_cannot_be_read(kept: Kept) -> None:
     done = []
     async with traced(ConsumerSpans(kept.tracing, Away(), "project"), [(1, b"")]):
         done.append(1)
@@ -242,7 +242,7 @@ async def test_who_follows_the_log_goes_on_when_it_cannot_learn_of_the_traces(ke
     assert kept.spans == []
 
 
-async def test_what_was_not_done_with_entries_leaves_no_span(kept: Kept) -> None:
+async def test_failed_processing_of_entries_leaves_no_span(kept: Kept) -> None:
     log = MemoryLog()
     log._traces[1] = 1, SENT
     followed = ConsumerSpans(kept.tracing, log, "project")

@@ -247,7 +247,7 @@ async def forget_notes(client: Any, names: Names) -> None:
 
 
 @pytest.mark.parametrize("seed", range(1, SEEDS + 1))
-async def test_a_service_that_reads_closed_years_again_says_what_one_says_that_kept_them(
+async def test_a_service_that_reloads_closed_years_decides_like_one_that_kept_them(
     seed: int, client: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(recall, "SPARE", 0)

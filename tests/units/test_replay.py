@@ -1,4 +1,4 @@
-"""What the judge of units says depends on the state and nothing else: judged again, a year is the same."""
+"""The units judge depends only on the state: deciding a year again gives the same result."""
 
 from __future__ import annotations
 

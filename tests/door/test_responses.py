@@ -105,7 +105,7 @@ async def test_a_body_that_is_no_list_of_events_is_one_named_problem(
         (b'["\xff\xfe"]', "no JSON"),
     ],
 )
-async def test_who_sends_something_else_than_signed_events_is_told_what_came(
+async def test_a_body_without_signed_events_is_described_in_the_error(
     house: DoorStack, body: bytes, given: str
 ) -> None:
     told = (await house.post(body)).json()
@@ -257,7 +257,7 @@ async def test_every_fault_of_an_envelope_is_named_at_once(house: DoorStack) -> 
     assert [fault["path"] for fault in told["faults"]] == ["/id", "/time"]
 
 
-async def test_who_does_not_wait_is_told_where_to_ask(house: DoorStack) -> None:
+async def test_a_client_that_does_not_wait_gets_the_receipts_address(house: DoorStack) -> None:
     event = house.new_unit()
 
     answer = await house.post(event, wait=None)
@@ -281,7 +281,7 @@ async def test_a_preference_that_is_not_understood_is_not_waited_for(
     assert answer.status_code == 202
 
 
-async def test_what_nobody_judges_in_time_is_pending_and_its_receipt_comes_later(
+async def test_an_event_not_decided_in_time_is_pending_and_its_receipt_comes_later(
     house: DoorStack,
 ) -> None:
     data = {"title": "Thi đua 2024", "period": "2024", "basis": "QĐ 1"}
@@ -357,7 +357,7 @@ async def test_a_keys_heads_are_found_under_its_name_with_slashes(house: DoorSta
     assert payload_of(event)["prev"] == EMPTY_HASH
 
 
-async def test_who_asks_only_for_one_service_that_is_none_is_told_so(house: DoorStack) -> None:
+async def test_asking_for_an_unknown_service_is_an_error(house: DoorStack) -> None:
     answer = await house.http.get("/v1/keys/BNV/root/head", params={"service": "archive"})
 
     assert 400 <= answer.status_code < 500
@@ -374,7 +374,7 @@ async def test_the_status_counts_what_waits_in_each_inbox(house: DoorStack) -> N
     assert set(status["inboxes"]) == {"units", "ballots", "pledges"}
 
 
-async def test_a_real_log_takes_no_arrival_from_anybody(house: DoorStack) -> None:
+async def test_a_production_log_accepts_no_arrival_time_from_a_client(house: DoorStack) -> None:
     answer = await house.post(house.new_unit(), thidua_arrival="2020-01-01T00:00:00Z")
 
     assert (answer.status_code, answer.json()["path"]) == (400, "Thidua-Arrival")

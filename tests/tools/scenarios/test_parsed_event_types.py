@@ -1,4 +1,4 @@
-"""What a judge says it does not believe really changes nothing that it knows."""
+"""Events that are not among a judge's ``parsed_event_types`` do not change its state."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ OTHER = Path(__file__).parent / "three-2023.jsonl"
 
 @pytest.mark.parametrize("judge", JUDGES, ids=lambda judge: judge.service)
 @pytest.mark.parametrize("scenario", [SEED, OTHER], ids=["border-2020", "three-2023"])
-def test_a_judge_that_reads_only_what_it_believes_knows_the_same_as_one_that_reads_everything(
+def test_parsing_only_the_listed_types_gives_the_same_state_as_parsing_all(
     judge: Judge[Any], scenario: Path, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
     _, log = played(scenario, tmp_path_factory.getbasetemp())
@@ -55,7 +55,7 @@ def test_a_judge_that_reads_only_what_it_believes_knows_the_same_as_one_that_rea
 
 
 @pytest.mark.parametrize("judge", JUDGES, ids=lambda judge: judge.service)
-def test_an_event_of_a_type_that_is_not_believed_leaves_every_state_as_it_is(
+def test_an_event_of_an_unlisted_type_changes_no_state(
     judge: Judge[Any], tmp_path_factory: pytest.TempPathFactory
 ) -> None:
     _, log = played(SEED, tmp_path_factory.getbasetemp())

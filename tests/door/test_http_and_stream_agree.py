@@ -1,4 +1,4 @@
-"""One validator, one catalogue: whichever way an event comes in, it is answered alike."""
+"""An event gets the same response over HTTP and from a publisher's stream."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ async def granted(year: DoorStack) -> None:
         await until(is_followed, f"{code} is followed")
 
 
-async def test_every_code_about_an_event_is_provoked_through_each_way_in() -> None:
+async def test_every_refusal_code_of_an_event_occurs_over_http_and_over_a_stream() -> None:
     of_events = {
         code for code, one in CATALOGUE.items() if one.stage in {Stage.ANSWERED, Stage.FORM}
     }
@@ -70,7 +70,7 @@ async def test_every_code_about_an_event_is_provoked_through_each_way_in() -> No
 
 
 @pytest.mark.parametrize("row", ROWS, ids=lambda row: row.name)
-async def test_a_stream_tells_what_a_request_is_told(year: DoorStack, row: Row) -> None:
+async def test_a_stream_gets_the_same_response_as_a_request(year: DoorStack, row: Row) -> None:
     await year.heads_from_log()
     bad = await row.make(year)
     told = await stream_tells(year, row.publisher, bad)
@@ -86,7 +86,7 @@ async def test_a_stream_tells_what_a_request_is_told(year: DoorStack, row: Row) 
         assert int(told["position"]) == problem["position"]
 
 
-async def test_a_dissolved_unit_is_turned_away_through_each_way_in(year: DoorStack) -> None:
+async def test_a_dissolved_unit_is_rejected_over_http_and_over_a_stream(year: DoorStack) -> None:
     await year.heads_from_log()
     await year.send(AUTHORITY, year.new_unit())
     code = f"M{year.units:04}"

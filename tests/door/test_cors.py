@@ -1,4 +1,4 @@
-"""Which pages' scripts may speak to the door: those it was told of, and no other."""
+"""Only pages of the configured origins may call the door."""
 
 from __future__ import annotations
 
@@ -30,20 +30,20 @@ async def ask(origins: str, page: str) -> tuple[str | None, str | None]:
     return before.headers.get(allowed), after.headers.get(allowed)
 
 
-async def test_a_page_that_the_door_was_told_of_may_send_and_read() -> None:
+async def test_an_allowed_origin_may_send_and_read() -> None:
     assert await ask(f"http://127.0.0.1:8083 {PAGE}", PAGE) == (PAGE, PAGE)
 
 
 @pytest.mark.parametrize("page", ["https://example.vn", "http://bo-phieu.example.vn", "null"])
-async def test_any_other_page_may_read_nothing(page: str) -> None:
+async def test_any_other_origin_may_read_nothing(page: str) -> None:
     assert await ask(PAGE, page) == (None, None)
 
 
-async def test_without_pages_the_door_allows_none() -> None:
+async def test_no_origin_is_allowed_by_default() -> None:
     assert await ask("", PAGE) == (None, None)
 
 
 @pytest.mark.parametrize("origins", ["*", "bo-phieu.example.vn", f"{PAGE}/", f"{PAGE},{PAGE}"])
-def test_what_is_no_list_of_origins_is_refused(origins: str) -> None:
+def test_an_invalid_list_of_origins_is_refused(origins: str) -> None:
     with pytest.raises(ValidationError):
         DoorSettings(origin=REAL, page_origins=origins)

@@ -1,4 +1,4 @@
-"""The rules of the house that no tool of ours knows: CONTRIBUTING.md in words, here as tests."""
+"""The conventions of CONTRIBUTING.md that no linter checks."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ LOCKS = sorted((ROOT / "requirements").glob("*.lock"))
 PLATFORM = re.compile(r"sys\.platform [!=]= '\w+'|not Path\('/(dev|proc)/[\w/]+'\)\.exists\(\)")
 NAMELESS = {"utils", "util", "helpers", "helper", "common", "manager", "misc", "processor"}
 BROKER_AND_DATABASE = "faststream redis sqlalchemy psycopg structlog fastapi uvicorn pydantic_settings jinja2 prometheus_client opentelemetry"
-DOORS = (
+ENTRY_MODULES = (
     "thidua.contracts thidua.signing thidua.client.door_client thidua.deciding thidua.deciding.registry "
     "thidua.audit.rejudging thidua.refusals thidua.deciding.genesis thidua.client.receipts thidua.cli.app thidua.voting.verifying"
 )
@@ -92,9 +92,9 @@ def test_only_a_platform_guard_may_skip_a_test(condition: str, allowed: bool) ->
 
 
 def test_no_test_is_skipped_mocked_or_waits_by_sleeping(subtests: pytest.Subtests) -> None:
-    unruly = re.compile(r"\.sleep\(|skip|xfail|mock")
+    forbidden = re.compile(r"\.sleep\(|skip|xfail|mock")
     for path in TESTS:
-        if not unruly.search(path.read_text(encoding="utf-8")):
+        if not forbidden.search(path.read_text(encoding="utf-8")):
             continue
         with subtests.test(path=place(path)):
             tree = parsed(path)
@@ -130,7 +130,7 @@ READS_THE_CLOCK = re.compile(
 TAKES_A_DAY_FROM_IT = re.compile(
     r"real_now\(\)(\.astimezone\(\w*\))?\.(year|month|day|date|weekday)\b|local_day\(real_now\("
 )
-CLOCK_READERS = {"clock.py", "shared/test_clock.py", "shared/test_house.py", "bench/feed.py"}
+CLOCK_READERS = {"clock.py", "shared/test_clock.py", "shared/test_conventions.py", "bench/feed.py"}
 ABOUT_THIS_YEAR = {
     "portal/features/home/test_homes.py",
     "portal/features/registry/test_pickers.py",
@@ -150,22 +150,49 @@ def test_no_test_takes_a_year_or_a_day_from_the_machines_clock(subtests: pytest.
                 assert ("this_year()" in text) == (name in ABOUT_THIS_YEAR), "use LAST_YEAR"
 
 
-def test_no_domain_reads_a_clock_chance_or_the_environment_by_another_name() -> None:
-    unruly = re.compile(r"\.(now|utcnow|today)\(|\bWallClock\b|\bopen\(|__import__|importlib")
+def test_no_domain_reads_a_clock_or_a_file_or_imports_dynamically() -> None:
+    forbidden = re.compile(r"\.(now|utcnow|today)\(|\bWallClock\b|\bopen\(|__import__|importlib")
     for path in (ROOT / "services").glob("*/domain/**/*.py"):
-        assert not unruly.search(path.read_text(encoding="utf-8")), place(path)
+        assert not forbidden.search(path.read_text(encoding="utf-8")), place(path)
+
+
+COMPARES_JUDGE_VERSION_WITH_NUMBER = re.compile(
+    r"(?:(?<![\w.])|\b(?:context|view|self|fold|entry|year)\.)(?:(?:judge_|rules_)?version(?:\(\))?|judge)"
+    r" (?:[=!<>]=|[<>]|(?:not )?in) [({\[]?\d"
+)
+
+
+@pytest.mark.parametrize(
+    ("code", "is_found"),
+    [
+        ("context.version > 1", True),
+        ("version == 1", True),
+        ("fold.version() in {1, 2}", True),
+        ("context.version >= POINTS_COMPUTED_SINCE", False),
+        ("data.version > 1", False),
+        ("cycle.pledge_version == 0", False),
+    ],
+)
+def test_a_judge_version_is_told_from_the_version_of_a_document(code: str, is_found: bool) -> None:
+    assert bool(COMPARES_JUDGE_VERSION_WITH_NUMBER.search(code)) is is_found
+
+
+def test_the_first_judge_version_of_every_rule_is_named_in_one_module() -> None:
+    defines_one = re.compile(r"^\w+_SINCE\b.*= \d", re.MULTILINE)
+    for path in SOURCES:
+        text = path.read_text(encoding="utf-8")
+        assert not COMPARES_JUDGE_VERSION_WITH_NUMBER.search(text), place(path)
+        assert path.name == "_rule_versions.py" or not defines_one.search(text), place(path)
 
 
 @pytest.mark.parametrize("service", SERVICES)
-def test_every_deciding_service_has_the_same_rooms(service: str) -> None:
+def test_every_deciding_service_exports_its_judge_and_an_app_factory(service: str) -> None:
     domain = import_module(f"services.{service}.domain")
     assert domain.JUDGE.service == service
     assert callable(import_module(f"services.{service}.app").create_app)
 
 
-def test_every_wire_name_is_lower_case_past_tense_words_under_its_service_and_says_who_may() -> (
-    None
-):
+def test_every_event_type_has_a_well_formed_wire_name_and_roles() -> None:
     for wire_type, contract in CONTRACTS.items():
         assert re.fullmatch(
             rf"thidua\.{contract.service}\.[a-z]+(-[a-z]+)*\.v[1-9][0-9]*", wire_type
@@ -192,8 +219,8 @@ class Absent:
         if name.split(".")[0] in {BROKER_AND_DATABASE.split()}:
             raise ModuleNotFoundError(name)
 sys.meta_path.insert(0, Absent())
-for door in {DOORS.split()}:
-    __import__(door)
+for module in {ENTRY_MODULES.split()}:
+    __import__(module)
 """
     done = subprocess.run(
         [sys.executable, "-c", program], capture_output=True, text=True, check=False, cwd=ROOT
@@ -213,7 +240,7 @@ def test_a_lock_pins_everything_with_hashes_and_names_no_address(lock: Path) -> 
 
 
 @pytest.mark.parametrize("lock", LOCKS, ids=lambda path: path.name)
-def test_a_lock_holds_what_was_asked_for(lock: Path) -> None:
+def test_a_lock_pins_every_direct_dependency(lock: Path) -> None:
     pinned = set(re.findall(r"^([a-z0-9._-]+)==", lock.read_text(encoding="utf-8"), re.MULTILINE))
     for line in lock.with_suffix(".in").read_text(encoding="utf-8").splitlines():
         if line and not line.startswith(("#", "-r")):
@@ -221,7 +248,7 @@ def test_a_lock_holds_what_was_asked_for(lock: Path) -> None:
             assert asked.strip().lower().replace("_", "-") in pinned
 
 
-def test_what_the_library_asks_for_is_in_the_lock_of_the_application() -> None:
+def test_the_applications_lock_pins_the_librarys_dependencies() -> None:
     project = tomllib.loads((ROOT / "shared/pyproject.toml").read_text(encoding="utf-8"))["project"]
     pinned = (ROOT / "requirements/run.lock").read_text(encoding="utf-8")
     for asked in (*project["dependencies"], *project["optional-dependencies"]["services"]):
