@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+from dataclasses import dataclass, field
 from datetime import time
 from decimal import Decimal
 from types import MappingProxyType
@@ -19,7 +20,7 @@ from thidua.words.codes import Word
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from services.portal.core.workspace.recorded import Version
+    from services.portal.core.workspace.recorded import RecordedItem
 
 Kind = Literal[
     "line", "text", "number", "whole", "day", "time", "share", "yes", "choice", "file", "data"
@@ -56,7 +57,8 @@ EXPECTED: Final[Mapping[Kind, Word]] = {
 """What to tell a user whose text is not of the cell's kind."""
 
 
-class Cell(NamedTuple):
+@dataclass(frozen=True, slots=True)
+class Cell:
     """
     One value of a year. A cell without a ``key`` only displays its ``text``.
 
@@ -68,27 +70,29 @@ class Cell(NamedTuple):
     kind: Kind = "line"
     key: str = ""
     label: str = ""
-    recorded: str = ""
+    recorded_text: str = ""
     value: Any = None
     """The parsed text. It is ``None`` for a blank, and the recorded value if the text is invalid."""
-    options: Mapping[str, str] = NO_OPTIONS
+    options: Mapping[str, str] = field(default_factory=lambda: NO_OPTIONS)
     placeholder: str = ""
     note: str = ""
     url: str = ""
-    lock: str = ""
-    version: Version | None = None
+    lock_reason: str = ""
+    """Why the signer cannot change the value, or empty if it can."""
+    recorded_item: RecordedItem | None = None
     is_changed: bool = False
     is_assumed: bool = False
     """Whether its value, or the placeholder that stands for a blank, is neither the user's nor the log's."""
     is_wide_only: bool = False
     is_copy: bool = False
     """Whether it takes the value of another cell, its source, while it is blank. The other fields are for copies."""
-    source: str = ""
-    was: str = ""
-    is_apart: bool = False
-    is_moved: bool = False
+    source_label: str = ""
+    recorded_copy_text: str = ""
+    is_set_apart: bool = False
+    """Whether it differs from its source in the log."""
+    changes_with_source: bool = False
 
-    def show(self, text: str) -> str:
+    def display(self, text: str) -> str:
         """Return a text of this cell as a reader sees it."""
         if self.kind == "yes":
             return "✓" if text else ""
@@ -107,12 +111,12 @@ class ErrorMessage(NamedTuple):
 
 
 class Heading(NamedTuple):
-    """A column's heading. With *fills*, the editor offers to enter one value for the whole column."""
+    """A column's heading."""
 
     text: str
     span: int = 1
     url: str = ""
-    fills: bool = False
+    offers_fill_down: bool = False
     is_wide_only: bool = False
 
 

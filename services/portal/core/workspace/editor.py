@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from decimal import Decimal
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Final
@@ -44,14 +45,14 @@ if TYPE_CHECKING:
     from services.portal.core.ledger.ledger import LiveLedger
     from services.portal.core.workspace.draft import Draft
     from services.portal.core.workspace.facts import Fact, Fault
-    from services.portal.core.workspace.recorded import Version
+    from services.portal.core.workspace.recorded import RecordedItem
     from thidua.contracts import EventData
     from thidua.contracts.units import RegulationIssuedV4
     from thidua.deciding.registry import Frame, Registry
 
-UNFINISHED: Final = "ky/dang-ky"
+SIGNING_STARTED_KEY: Final = "ky/dang-ky"
 """The key that marks a draft whose signing has begun."""
-MISTYPED: Final = "ky/go-nham"
+TYPING_ERROR_KEY: Final = "ky/go-nham"
 """The key of the statement that the draft corrects a typing error."""
 ANSWER_LENGTH: Final = range(5, 301)
 AUTHORITY: Final = "@authority"
@@ -86,19 +87,19 @@ class YearEditor:
         self.is_typing_error = False
         """Whether the draft is planned as one, so that no vote is annulled."""
         self.tab = ""
-        """The tab that is being built."""
+        """The tab whose cells are being declared."""
         self.is_declaring = True
+        """False once every tab has declared its cells."""
         self._cells: dict[str, Cell] = {}
         self.cells: Final[Mapping[str, Cell]] = self._cells
         self._errors: dict[str, ErrorMessage] = {}
         self.tab_of: dict[str, str] = {}
-        self.refused: list[EventData] = []
-        """The events that the judges refused."""
+        self.refused_events: list[EventData] = []
         self.unedited = self
         """The same year with its recorded values."""
         self._sources: dict[str, object] = {}
 
-    def start_editing(self) -> YearEditor:
+    def create_unedited(self) -> YearEditor:
         """Return an editor of the recorded values alone. Its cells must be declared before this editor's."""
         self.unedited = YearEditor(self.request, self.live, self.cycle, {}, self.unit)
         self.unedited.recorded = self.recorded
@@ -126,7 +127,7 @@ class YearEditor:
     @property
     def is_resuming(self) -> bool:
         """Whether the signing of this draft has begun."""
-        return UNFINISHED in self.draft
+        return SIGNING_STARTED_KEY in self.draft
 
     def t(self, vietnamese: str, english: str) -> str:
         """Return a text in the page's language and the cluster's terms."""
@@ -145,18 +146,20 @@ class YearEditor:
         return regulation_in_force(self.registry, self.frame)
 
     @property
-    def span(self) -> tuple[date, date]:
+    def date_range(self) -> tuple[date, date]:
         """The first and the last day of the year."""
         return cycle_date_range(self.registry, self.frame)
 
     @property
     def members(self) -> list[str]:
         """The units that are members at some time in the year. They keep the order of the office's list, and so of its sheets."""
-        return self.formatter.sort_as_listed(members_since(self.registry, self.frame, self.span[0]))
+        return self.formatter.sort_as_listed(
+            members_since(self.registry, self.frame, self.date_range[0])
+        )
 
-    def departure(self, unit: str) -> str:
+    def departure_note(self, unit: str) -> str:
         """Return a note for the row of a unit that left during the year, or nothing."""
-        is_staying = unit in members_since(self.registry, self.frame, self.span[1])
+        is_staying = unit in members_since(self.registry, self.frame, self.date_range[1])
         return "" if is_staying else self.t("Rời cụm trong năm", "Left during the year")
 
     @cached_property
@@ -173,7 +176,7 @@ class YearEditor:
         return bool(self.request.code) and self.judge_version >= TABS_EDITABLE_SINCE
 
     @property
-    def neighbours(self) -> list[tuple[str, bool]]:
+    def adjacent_years(self) -> list[tuple[str, bool]]:
         """The year before and the year after, with whether each is set up, if it is or the signer could do that."""
         ledger, number, found = self.request.ledger, self.frame.year, []
         for other in (number - 1, number + 1):
@@ -195,10 +198,10 @@ class YearEditor:
         """Return the address of one of the year's public pages."""
         return f"{self.formatter.root}/nam/{self.cycle}/{suffix}"
 
-    def actor(self, by: str, day: date | None = None) -> str | None:
-        """Return the code of whoever performs an act of *by*; for ``OFFICER``, the signer if it is one, or else the chair on *day*."""
-        if by != OFFICER:
-            return self.frame.authority if by == AUTHORITY else by
+    def actor_code(self, actor: str, day: date | None = None) -> str | None:
+        """Return the code of whoever performs an act of *actor*; for ``OFFICER``, the signer if it is one, or else the chair on *day*."""
+        if actor != OFFICER:
+            return self.frame.authority if actor == AUTHORITY else actor
         ledger = self.ledger
         state = (self.registry, self.frame, ledger.shared_cycle_state(self.frame.before))
         version = ledger.folds["units"].version()
@@ -206,30 +209,34 @@ class YearEditor:
             return self.request.code
         return acting_chair(*state, day or self.today, version)
 
-    def lock(self, by: str, version: Version | None = None) -> str:
-        """Return who can change an item of *by* whose latest version is *version*, or nothing if the signer can."""
-        code, actor, name = self.request.code, self.actor(by), self.formatter.name
-        signer = version and version.signer
+    def lock_reason(self, actor: str, item: RecordedItem | None = None) -> str:
+        """Return who can change an *item* of *actor*, or nothing if the signer can."""
+        code, acting, name = self.request.code, self.actor_code(actor), self.formatter.name
+        signer = item and item.signer
         if not self.is_editable:
             return self.t("Chỉ để xem.", "Read only.")
-        if signer and signer != code and not (by == OFFICER and actor == code):
+        if signer and signer != code and not (actor == OFFICER and acting == code):
             return self.t(
                 f"{name(signer)} đã tự ký nội dung này, nên chỉ đơn vị đó sửa được.",
                 f"{name(signer)} signed this itself, so only that unit can change it.",
             )
-        if self.is_authority or actor == code:
+        if self.is_authority or acting == code:
             return ""
-        if (code, actor) in self.frame.recording.grants:
-            if version is None or version.event.source == self.request.source:
+        if (code, acting) in self.frame.recording.grants:
+            if item is None or item.event.source == self.request.source:
                 return ""
-            recorder = name(signer_code(version.event.source))
+            recorder = name(signer_code(item.event.source))
             return self.t(
                 f"{recorder} đã nhập nội dung này, nên bên đó hoặc cơ quan chủ trì mới sửa được.",
                 f"{recorder} recorded this, so it or the authority can change it.",
             )
-        if by == AUTHORITY:
+        if actor == AUTHORITY:
             return self.t("Chỉ cơ quan chủ trì sửa được.", "Only the authority can change this.")
-        who = self.t("Cụm trưởng, Cụm phó", "The chair, a deputy") if by == OFFICER else name(by)
+        who = (
+            self.t("Cụm trưởng, Cụm phó", "The chair, a deputy")
+            if actor == OFFICER
+            else name(actor)
+        )
         return self.t(
             f"{who} hoặc bên được giao nhập thay mới sửa được.",
             f"{who} or its recorder can change this.",
@@ -241,9 +248,9 @@ class YearEditor:
         kind: Kind,
         label: str,
         recorded: Any,
-        lock: str,
+        lock_reason: str,
         *,
-        version: Version | None = None,
+        recorded_item: RecordedItem | None = None,
         options: Mapping[str, str] = NO_OPTIONS,
         suggested: Any = None,
         default: str = "",
@@ -262,18 +269,27 @@ class YearEditor:
         recorded = Decimal(recorded) if kind == "number" and recorded is not None else recorded
         text, placeholder = format_value(kind, recorded), placeholder or default
         cell = Cell(
-            text, kind, key, label, text, recorded, options, placeholder, lock=lock, version=version
+            text,
+            kind,
+            key,
+            label,
+            text,
+            recorded,
+            options,
+            placeholder,
+            lock_reason=lock_reason,
+            recorded_item=recorded_item,
         )
         self._errors.pop(key, None)
         change = self.draft.get(key)
-        if change is None and suggested is not None and not lock and self.is_editing:
+        if change is None and suggested is not None and not lock_reason and self.is_editing:
             change, is_assumed = Change(format_value(kind, suggested)), True
         cell = self._with_change(cell, change)
         if is_required and cell.is_changed and not self.require(cell):
-            cell = cell._replace(value=recorded, is_changed=False)
+            cell = replace(cell, value=recorded, is_changed=False)
         if default and not cell.text:
-            is_assumed = version is None or cell.is_changed
-        return self.declare(cell._replace(is_assumed=True) if is_assumed else cell)
+            is_assumed = recorded_item is None or cell.is_changed
+        return self.declare(replace(cell, is_assumed=True) if is_assumed else cell)
 
     def declare(self, cell: Cell) -> Cell:
         """Add a cell to the year, in place of any with the same key."""
@@ -286,20 +302,22 @@ class YearEditor:
         """Return a cell that the review asks for. It is on no tab."""
         cell = self._with_change(Cell(kind=kind, key=key, label=label), self.draft.get(key))
         if kind == "line" and cell.value and len(cell.value) not in ANSWER_LENGTH:
-            self.fail([cell], self.t("Hãy ghi từ 5 đến 300 ký tự.", "Enter 5 to 300 characters."))
-            return cell._replace(value=None)
+            self.add_error(
+                [cell], self.t("Hãy ghi từ 5 đến 300 ký tự.", "Enter 5 to 300 characters.")
+            )
+            return replace(cell, value=None)
         return cell
 
-    def copy(
+    def copied_cell(
         self,
         key: str,
         kind: Kind,
         label: str,
         recorded: Any,
-        lock: str,
+        lock_reason: str,
         source: Cell,
         *,
-        version: Version | None = None,
+        recorded_item: RecordedItem | None = None,
         options: Mapping[str, str] = NO_OPTIONS,
         warns_if_locked: bool = True,
     ) -> Cell:
@@ -313,113 +331,127 @@ class YearEditor:
         own, wanted = _identity(kind, recorded), _identity(kind, source.value)
         self._sources[key] = wanted
         before = self.unedited._sources.get(key, own)
-        is_recorded = recorded is not None or version is not None
+        is_recorded = recorded is not None or recorded_item is not None
         apart = None if own == before else recorded
-        cell = self.cell(key, kind, label, apart, lock, version=version, options=options)
-        cell = cell._replace(
+        cell = self.cell(
+            key, kind, label, apart, lock_reason, recorded_item=recorded_item, options=options
+        )
+        cell = replace(
+            cell,
             is_copy=True,
-            source=source.label,
-            was=format_value(kind, recorded),
-            is_apart=is_recorded and own != before,
+            source_label=source.label,
+            recorded_copy_text=format_value(kind, recorded),
+            is_set_apart=is_recorded and own != before,
         )
         if cell.value is None:
             follows = not is_recorded or wanted != before or key in self.draft
             differs = is_recorded and follows and own != wanted and not cell.is_changed
-            value = source.value if follows and not (lock and is_recorded) else recorded
-            cell = cell._replace(
+            value = source.value if follows and not (lock_reason and is_recorded) else recorded
+            cell = replace(
+                cell,
                 value=value,
-                placeholder=cell.show(format_value(kind, value)),
+                placeholder=cell.display(format_value(kind, value)),
                 is_assumed=not is_recorded,
-                is_moved=differs and (warns_if_locked or not lock),
+                changes_with_source=differs and (warns_if_locked or not lock_reason),
             )
         return self.declare(cell)
 
-    def leftover(
-        self, key: str, kind: Kind, label: str, recorded: Any, lock: str, version: Version | None
+    def orphaned_cell(
+        self,
+        key: str,
+        kind: Kind,
+        label: str,
+        recorded: Any,
+        lock_reason: str,
+        item: RecordedItem | None,
     ) -> Cell:
         """Return the cell of a recorded value that has no row. It is emptied if the draft removes that row."""
-        return self.copy(key, kind, label, recorded, lock, Cell(), version=version)
+        return self.copied_cell(key, kind, label, recorded, lock_reason, Cell(), recorded_item=item)
 
-    def date_of(self, key: str, label: str, by: str, old: Version | None, source: Cell) -> Cell:
-        """Return the cell of the date on which *by* did something that usually happens on the date in *source*."""
-        lock = self.lock(by, old)
-        if old is None or old.step.is_dated_by_record:
-            if old and not lock and self.actor(by) == self.request.code:
-                lock = self.t(
+    def date_cell(
+        self, key: str, label: str, actor: str, item: RecordedItem | None, source: Cell
+    ) -> Cell:
+        """Return the cell of the date on which *actor* did something that usually happens on the date in *source*."""
+        lock_reason = self.lock_reason(actor, item)
+        if item is None or item.step.is_dated_by_record:
+            if item and not lock_reason and self.actor_code(actor) == self.request.code:
+                lock_reason = self.t(
                     "Ngày này do bên nhập thay ghi, nên bên đó hoặc cơ quan chủ trì mới sửa được.",
                     "The recorder entered this date, so it or the authority can change it.",
                 )
-            return self.copy(key, "day", label, old and old.day, lock, source, version=old)
+            return self.copied_cell(
+                key, "day", label, item and item.day, lock_reason, source, recorded_item=item
+            )
         own = self.t(
             "Đây là ngày ký, không sửa được.", "This is the day of signing, which is fixed."
         )
-        return self.cell(key, "day", label, old.day, own, version=old)
+        return self.cell(key, "day", label, item.day, own, recorded_item=item)
 
     def _with_change(self, cell: Cell, change: Change | None) -> Cell:
         """Return a cell with the draft's *change*. One that cannot be made gives it only the text, and an error."""
-        if change is None or change.typed == cell.recorded:
+        if change is None or change.typed == cell.recorded_text:
             return cell
         try:
             value = parse_value(cell.kind, change.typed, cell.options)
         except ValueError:
             expected = self.t(*EXPECTED[cell.kind][:2])
             self._errors[cell.key] = ErrorMessage(expected, is_unparsable=True)
-            return cell._replace(text=change.typed)
+            return replace(cell, text=change.typed)
         text = format_value(cell.kind, value)
         is_same_file = (
             cell.kind == "file" and value and cell.value and value.sha256 == cell.value.sha256
         )
-        if text == cell.recorded or is_same_file:
+        if text == cell.recorded_text or is_same_file:
             return cell
-        if cell.lock:
-            self._errors[cell.key] = ErrorMessage(cell.lock)
-        elif change.seen not in {None, cell.recorded}:
-            now = cell.show(cell.recorded) or self.t("để trống", "blank")
+        if cell.lock_reason:
+            self._errors[cell.key] = ErrorMessage(cell.lock_reason)
+        elif change.base_text not in {None, cell.recorded_text}:
+            now = cell.display(cell.recorded_text) or self.t("để trống", "blank")
             message = self.t(
                 f"Người khác vừa sửa ô này thành: {now}.",
                 f"Somebody else has changed this to: {now}.",
             )
             self._errors[cell.key] = ErrorMessage(message, is_conflict=True)
         else:
-            return cell._replace(text=text, value=value, is_changed=True)
-        return cell._replace(text=text)
+            return replace(cell, text=text, value=value, is_changed=True)
+        return replace(cell, text=text)
 
-    def act(
+    def action_cell(
         self,
         key: str,
         label: str,
-        by: str,
-        version: Version | None,
+        actor: str,
+        item: RecordedItem | None,
         *,
         is_final: bool = False,
         implied_by: Sequence[str] = (),
     ) -> Cell:
         """
-        Return the cell that says whether and when *by* did something. Its value is the date.
+        Return the cell that says whether and when *actor* did something. Its value is the date.
 
         The signer's own act always bears the day of signing, so its cell is a checkbox, which a value in
         one of the cells *implied_by* ticks. The authority can undo an act that *is_final*, whoever signed it.
         """
-        lock, day = self.lock(by, version), version and version.day
-        is_open = is_final or (version is not None and version.step.signed is not None)
+        lock_reason, day = (self.lock_reason(actor, item), item and item.day)
+        is_open = is_final or (item is not None and item.step.signed is not None)
         if is_open and self.is_editable and self.is_authority:
-            lock = ""
-        if lock or self.actor(by) != self.request.code:
-            return self.cell(key, "day", label, day, lock, version=version)
+            lock_reason = ""
+        if lock_reason or self.actor_code(actor) != self.request.code:
+            return self.cell(key, "day", label, day, lock_reason, recorded_item=item)
         is_implied = any(self.draft[x].typed for x in implied_by if x in self.draft)
         cell = self.cell(
             key,
             "yes",
             label,
-            version is not None,
-            lock,
-            version=version,
+            item is not None,
+            lock_reason,
+            recorded_item=item,
             suggested=is_implied or None,
         )
         value = (day or self.today) if cell.value else None
-        return self.declare(cell._replace(value=value, note=format_value("day", day)))
+        return self.declare(replace(cell, value=value, note=format_value("day", day)))
 
-    def build(self, at: Sequence[Cell], kind: type[BaseModel], values: object) -> Any:
+    def validate(self, cells: Sequence[Cell], kind: type[BaseModel], values: object) -> Any:
         """Return the event data with these *values*, or ``None`` after showing why they are invalid."""
         if isinstance(values, dict):
             values = {name: value for name, value in values.items() if value is not None}
@@ -427,21 +459,22 @@ class YearEditor:
             return kind.model_validate_json(to_json(values, exclude_none=True))
         except ValidationError as error:
             fault = faults_in(error)[0]
-        self.fail(
-            at, self.t(f"Giá trị chưa hợp lệ: {fault.vi}.", f"This value is not valid: {fault.en}.")
+        self.add_error(
+            cells,
+            self.t(f"Giá trị chưa hợp lệ: {fault.vi}.", f"This value is not valid: {fault.en}."),
         )
         return None
 
-    def fail(
-        self, at: Sequence[Cell], message: str, name: object = None, refusal: str = ""
+    def add_error(
+        self, cells: Sequence[Cell], message: str, name: object = None, refusal: str = ""
     ) -> bool:
         """Show *message* at the cell whose key ends in *name*, or else at the first that changed. Return ``False``."""
-        shown = [cell for cell in at if cell.key and not (cell.is_copy and cell.lock)]
+        shown = [cell for cell in cells if cell.key and not (cell.is_copy and cell.lock_reason)]
         cell, *_ = (
             *(cell for cell in shown if cell.key.endswith(f"/{name}")),
             *(cell for cell in shown if cell.is_changed),
-            *(cell for cell in shown if cell.is_moved),
-            *(shown or self.changes or [*self.cells.values()]),
+            *(cell for cell in shown if cell.changes_with_source),
+            *(shown or self.changed_cells or [*self.cells.values()]),
         )
         self._errors.setdefault(cell.key, ErrorMessage(message, refusal))
         return False
@@ -449,9 +482,11 @@ class YearEditor:
     def error_of(self, cell: Cell) -> ErrorMessage | None:
         return self._errors.get(cell.key)
 
-    def stays_unchanged(self, cell: Cell) -> str:
+    def locked_warning(self, cell: Cell) -> str:
         """Return the warning about a locked value that the draft would otherwise change."""
-        return f"{cell.label}: {self.t('vẫn giữ như cũ', 'this stays as it is')}. {cell.lock}"
+        return (
+            f"{cell.label}: {self.t('vẫn giữ như cũ', 'this stays as it is')}. {cell.lock_reason}"
+        )
 
     def require(self, *cells: Cell) -> bool:
         """Mark the blank ones among *cells* as missing, and return whether all have a value."""
@@ -461,28 +496,28 @@ class YearEditor:
                 self._errors.setdefault(cell.key, ErrorMessage(message))
         return all(cell.value is not None for cell in cells)
 
-    def has_records(self, tab: str) -> bool:
+    def has_values_on_behalf(self, tab: str) -> bool:
         """Return whether a tab shows a value that was recorded on a unit's behalf."""
-        versions = (
-            cell.version
+        items = (
+            cell.recorded_item
             for key, cell in self.cells.items()
-            if self.tab_of[key] == tab and cell.recorded and not cell.is_copy
+            if self.tab_of[key] == tab and cell.recorded_text and not cell.is_copy
         )
-        return any(version and version.event.onbehalfof for version in versions)
+        return any(item and item.event.onbehalfof for item in items)
 
     @property
-    def changes(self) -> list[Cell]:
+    def changed_cells(self) -> list[Cell]:
         return [cell for cell in self.cells.values() if cell.is_changed]
 
     @property
-    def errors(self) -> list[Cell]:
+    def invalid_cells(self) -> list[Cell]:
         return [cell for key, cell in self.cells.items() if key in self._errors]
 
     @property
-    def leftovers(self) -> dict[str, str]:
+    def texts_without_cell(self) -> dict[str, str]:
         """The draft's texts whose cells no longer exist, such as the points of a criterion that was removed."""
         # An error hides the cells that depend on it, and the recorded part of a batch has used its texts up.
-        if self.errors or self.is_resuming:
+        if self.invalid_cells or self.is_resuming:
             return {}
         return {
             key: change.typed
@@ -490,10 +525,10 @@ class YearEditor:
             if change.typed and key not in self.cells and not key.startswith("ky/")
         }
 
-    def describe_leftover(self, key: str, text: str) -> str:
+    def describe_text_without_cell(self, key: str, text: str) -> str:
         """Return a text without a cell in the user's words: the label that its cell had, or the units, titles and criteria in its key."""
         if cell := self.unedited.cells.get(key):
-            return f"{cell.label}: {cell.show(text)}"
+            return f"{cell.label}: {cell.display(text)}"
         titles = {
             one.code: one.name_vi for one in (self.regulation.titles if self.regulation else ())
         }

@@ -12,13 +12,13 @@ if TYPE_CHECKING:
     from datetime import date
 
     from services.portal.core.workspace.cells import Cell
-    from services.portal.core.workspace.recorded import Version
+    from services.portal.core.workspace.recorded import RecordedItem
     from thidua.contracts import EventData
     from thidua.refusals import Code
     from thidua.words.codes import Word
 
 
-class Answer(Enum):
+class AskedInReview(Enum):
     """A field's value that the review asks for, if the event has to be signed."""
 
     REASON = auto()
@@ -26,58 +26,56 @@ class Answer(Enum):
 
 
 class Fact(NamedTuple):
-    """
-    One item that should be in force: an event of type *kind* with these *values*, as an act of *by*.
+    """One item that should be in force, as an event of *actor*. Fields that *values* omits stay as they are."""
 
-    *at* are the cells that hold its values, and *old* is its version in the log. Fields that *values* omits
-    stay as they are.
-    """
-
-    at: Sequence[Cell]
-    kind: type[EventData]
-    by: str
+    cells: Sequence[Cell]
+    event_type: type[EventData]
+    actor: str
+    """A unit's code, ``AUTHORITY`` or ``OFFICER``."""
     values: Mapping[str, Any]
-    old: Version | None = None
+    recorded_item: RecordedItem | None = None
     day: date | None = None
     """The date of the act, if it is recorded on the actor's behalf."""
     document: str | None = None
     """The source of such a record, if the review need not ask for one."""
-    needs: Sequence[Cell] = ()
-    """The cells that must be filled in before it is recorded or changed."""
-    is_dated: bool = True
+    required_cells: Sequence[Cell] = ()
+    has_own_date: bool = True
     """False if the judge moves its date along with another item's."""
-    also: Hashable = None
+    correct_if_changed: Hashable = None
     """Anything else whose change is a correction of the item."""
-    edition: Hashable = None
+    replace_if_changed: Hashable = None
     """If this changes, the item is withdrawn and entered again."""
-    ending: EventData | None = None
-    """The event that ends it, if that is not a withdrawal."""
-    advice: tuple[Code, Word] | None = None
+    ending_event: EventData | None = None
+    """What is published in place of a withdrawal."""
+    refusal_advice: tuple[Code, Word] | None = None
     """What to say in place of one kind of refusal, if the tab offers a shorter way out."""
-    is_renewal: bool = False
+    lapses_in_batch: bool = False
     """True if the batch itself makes it lapse, so that an interrupted draft must remember to enter it again."""
 
     @property
     def key(self) -> Hashable:
         """What identifies the item among the facts of one part."""
-        remedy = REMEDIES[self.kind]
+        remedy = REMEDIES[self.event_type]
         names = remedy.key if isinstance(remedy, Remedy) else ()
-        return self.kind, self.edition, *(self.values.get(name) for name in names)
+        return self.event_type, self.replace_if_changed, *(self.values.get(name) for name in names)
 
     def changes_since(self, before: Fact) -> dict[str, Any] | None:
         """Return the values that differ from those of *before*, or ``None`` if the two facts are the same."""
         changed = {
             name: value for name, value in self.values.items() if value != before.values.get(name)
         }
-        is_same = (self.document, self.also) == (before.document, before.also)
+        is_same = (
+            self.document == before.document
+            and self.correct_if_changed == before.correct_if_changed
+        )
         return None if is_same and not changed and not self.is_redated(before) else changed
 
     def is_redated(self, before: Fact) -> bool:
-        return self.is_dated and self.day not in {None, before.day}
+        return self.has_own_date and self.day not in {None, before.day}
 
 
 class Fault(NamedTuple):
     """A reason why the values cannot hold together. One that the recorded values have too stops nothing."""
 
-    at: Cell
+    cell: Cell
     message: Word

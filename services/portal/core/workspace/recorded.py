@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from thidua.contracts import Event, EventData
 
 
-class Version(NamedTuple):
+class RecordedItem(NamedTuple):
     """The latest event about one item of a year, with its log position and the item's date and origin."""
 
     position: int
@@ -45,18 +45,18 @@ class RecordedYear:
 
     def __init__(self, ledger: Ledger, live: LiveLedger, read: ReadSnapshot, cycle: str) -> None:
         self._ledger, self._live, self._read, self._cycle = ledger, live, read, cycle
-        self._versions: dict[str, Version | None] = {}
+        self._items: dict[str, RecordedItem | None] = {}
 
-    def find(self, kind: type[EventData], /, **item: object) -> Version | None:
-        """Return the version in force of the item of type *kind* that has these identifying fields."""
+    def find(self, kind: type[EventData], /, **item: object) -> RecordedItem | None:
+        """Return the item in force of type *kind* that has these identifying fields."""
         step = self._steps(kind).get(step_key(kind.model_construct(None, **item)))
-        return None if step is None else self._version(step)
+        return None if step is None else self._item(step)
 
-    def all(self, kind: type[EventData]) -> list[Version]:
-        """Return the versions in force of all items of a type."""
+    def all(self, kind: type[EventData]) -> list[RecordedItem]:
+        """Return all items of a type that are in force."""
         word = kind.word()
-        found = (self._version(step) for key, step in self._steps(kind).items() if key[0] == word)
-        return [version for version in found if version is not None]
+        found = (self._item(step) for key, step in self._steps(kind).items() if key[0] == word)
+        return [item for item in found if item is not None]
 
     def history(self, kind: type[EventData]) -> list[Any]:
         """Return the data of every recorded event of a type, including those that are no longer in force."""
@@ -76,12 +76,12 @@ class RecordedYear:
         steps: Mapping[Any, Step] = fold.cycle(self._cycle).frame.recording.steps
         return steps
 
-    def _version(self, step: Step) -> Version | None:
-        if step.event not in self._versions:
+    def _item(self, step: Step) -> RecordedItem | None:
+        if step.event not in self._items:
             position = self._positions.get(step.event) or self._latest_positions.get(step.event, 0)
             event = self._live.recorded_event(position)
-            self._versions[step.event] = None if event is None else Version(position, event, step)
-        return self._versions[step.event]
+            self._items[step.event] = None if event is None else RecordedItem(position, event, step)
+        return self._items[step.event]
 
     @cached_property
     def _positions(self) -> dict[str, int]:

@@ -30,8 +30,8 @@ class Part(NamedTuple):
     Facts that are planned together, and the tables that show their cells. *name* is unique within the tab.
 
     *facts* is a function of cells and plain values; the editor is unavailable while it runs. *tables*, *notes*
-    and *pages* are the layout, which is called once everything is planned. A tab's tables appear in the order
-    of their *place*. *pages* show the signer's own cells alone, by the name of the task; the first table's
+    and *pages* are the layout, which is called once everything is planned. A tab's tables appear by their
+    parts' *order*. *pages* show the signer's own cells alone, by the name of the task; the first table's
     title is the page's.
     """
 
@@ -39,7 +39,7 @@ class Part(NamedTuple):
     facts: Callable[[], Iterable[Fact | Fault]] = tuple
     tables: Callable[[], Iterable[Table]] = tuple
     notes: Callable[[], Iterable[Note]] = tuple
-    place: int = 0
+    order: int = 0
     pages: Mapping[str, Callable[[], list[Table]]] = MappingProxyType({})
     terms: Terms | None = None
     """The cluster's terms for the later parts and the page. The read models know them only once they are signed."""
@@ -66,7 +66,7 @@ class PlannedYear(NamedTuple):
 
     def tables(self, slug: str) -> list[Table]:
         """Return the tables of a tab."""
-        parts = sorted((part for tab, part in self.parts if tab == slug), key=lambda one: one.place)
+        parts = sorted((part for tab, part in self.parts if tab == slug), key=lambda one: one.order)
         tables = [table for part in parts for table in part.tables()]
         return [*tables, *_values_set_apart(self.year, slug, tables)]
 
@@ -92,7 +92,7 @@ def plan_year(
     is_set_up = year.frame.opened and year.regulation is not None
     if shown is not None and not year.draft and (is_set_up or not year.is_authority):
         return PlannedYear(year, planner, [*_parts(year, [x for x in tabs if x.slug == shown])])
-    unedited = year.start_editing()
+    unedited = year.create_unedited()
     recorded = {
         (slug, part.name): unedited.compute_facts(part.facts)
         for slug, part in _parts(unedited, tabs)
@@ -122,12 +122,12 @@ def _values_set_apart(year: YearEditor, slug: str, tables: Sequence[Table]) -> I
         Row(
             cell.label,
             [cell],
-            hint=cell.source and f"{t('Để trống', 'If blank')}: {cell.source}",
+            hint=cell.source_label and f"{t('Để trống', 'If blank')}: {cell.source_label}",
         )
         for key, cell in year.cells.items()
         if cell.is_copy
-        and (cell.is_apart or key in year.draft or year.error_of(cell))
-        and not cell.lock
+        and (cell.is_set_apart or key in year.draft or year.error_of(cell))
+        and not cell.lock_reason
         if year.tab_of[key] == slug and key not in placed
     ]
     if rows:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
 from services.portal.core.workspace.cells import Cell, is_row_filled, stored_file
@@ -47,9 +48,11 @@ class Submission:
             "Tờ trình đã ký (bản chụp, hoặc tệp Word vừa tải)",
             "The signed submission (a scan, or the downloaded Word file)",
         )
-        recorded, lock = stored_file(old and old.data.document), year.lock(OFFICER, old)
-        self.file = file = year.cell("to-trinh/tep", "file", label, recorded, lock, version=old)
-        self.day = year.act(
+        recorded, lock = stored_file(old and old.data.document), year.lock_reason(OFFICER, old)
+        self.file = file = year.cell(
+            "to-trinh/tep", "file", label, recorded, lock, recorded_item=old
+        )
+        self.day = year.action_cell(
             "to-trinh/ngay", t("Ngày gửi", "Sent on"), OFFICER, old, implied_by=[file.key]
         )
         current = state.ranking and state.ranking.version
@@ -77,7 +80,9 @@ class Submission:
             document = file.value and file.value.sha256
             values = {"document": document, "ranking": self._ranking}
             kind, at = b.ClusterReportSubmitted, [file, day]
-            yield Fact(at, kind, OFFICER, values, day.version, day.value, document, needs=at)
+            yield Fact(
+                at, kind, OFFICER, values, day.recorded_item, day.value, document, required_cells=at
+            )
 
 
 class Minutes:
@@ -93,15 +98,15 @@ class Minutes:
             "file",
             t("Biên bản hội nghị đã ký, nếu có", "The signed minutes, if any"),
             stored_file(old and old.data.document),
-            year.lock(self._by, old),
-            version=old,
+            year.lock_reason(self._by, old),
+            recorded_item=old,
         )
         actual = state.proposals_that_skip_ranking_order
         self._divergences = old.data.divergences if old and not self.file.is_changed else actual
         # The judge accepts no correction of minutes whose proposals have changed.
         is_fixed = old is not None and {*self._divergences} != {*actual}
         day = old.day if old and is_fixed else submission.day.value or state.opened_on(conference)
-        self._day = year.date_of(
+        self._day = year.date_cell(
             "to-trinh/ngay-bien-ban",
             t("Ngày ký biên bản hội nghị", "Date of the signed minutes"),
             self._by,
@@ -123,7 +128,7 @@ class Minutes:
             }
             at = [file, self._day]
             yield Fact(
-                at, b.MinutesIssued, self._by, values, file.version, self._day.value, document
+                at, b.MinutesIssued, self._by, values, file.recorded_item, self._day.value, document
             )
 
 
@@ -141,7 +146,7 @@ class Dossier:
         self._unit, self._submission = unit, submission
         self.titles: Sequence[str] = state.proposals.get(unit, ())
         old = year.recorded.find(b.DossierSubmitted, unit=unit)
-        lock = year.lock(unit, old)
+        lock = year.lock_reason(unit, old)
         if not lock and unit in state.units_with_appraised_dossier:
             lock = t(
                 "Hồ sơ đã được thẩm định. Muốn sửa, cơ quan chủ trì rút lại việc thẩm định ở mục Sửa sai sót.",
@@ -149,18 +154,20 @@ class Dossier:
             )
         label = f"{name}: {t('đã gửi hồ sơ', 'dossier sent')}"
         if self.titles or old is None:
-            is_suggested = submission.day.version is None and submission.file.is_changed and not old
+            is_suggested = (
+                submission.day.recorded_item is None and submission.file.is_changed and not old
+            )
             self.sent = year.cell(
                 f"{key}/da-gui",
                 "yes",
                 label,
                 old is not None,
                 lock,
-                version=old,
+                recorded_item=old,
                 suggested=is_suggested or None,
             )
         else:
-            self.sent = year.leftover(f"{key}/da-gui", "yes", label, True, lock, old)
+            self.sent = year.orphaned_cell(f"{key}/da-gui", "yes", label, True, lock, old)
         self._documents = {item.kind: item for item in old.data.documents} if old else {}
         self._names = {paper.kind: paper.name_vi for paper in state.required_documents(self.titles)}
         self.files = {
@@ -170,7 +177,7 @@ class Dossier:
                 f"{name}: {paper}",
                 self._recorded_file(kind),
                 lock,
-                version=old,
+                recorded_item=old,
             )
             for kind, paper in self._names.items()
         }
@@ -182,7 +189,7 @@ class Dossier:
         # A required paper of the same kind takes the place of the cluster's submission.
         is_copied = old is None or (cover and cover.name in {_COVER_NAME, *former})
         self._cover_name = cover.name if cover and is_copied else _COVER_NAME
-        self._cover = year.copy(
+        self._cover = year.copied_cell(
             f"{key}/to-trinh",
             "file",
             f"{name}: {t('tờ trình trong hồ sơ', 'submission in the dossier')}",
@@ -191,15 +198,15 @@ class Dossier:
             submission.file if is_copied else Cell(),
         )
         label = f"{name}: {t('ngày gửi hồ sơ', 'dossier sent on')}"
-        day = year.date_of(f"{key}/ngay", label, unit, old, submission.day)
-        self.day = year.declare(day._replace(lock=day.lock or lock))
+        day = year.date_cell(f"{key}/ngay", label, unit, old, submission.day)
+        self.day = year.declare(replace(day, lock_reason=day.lock_reason or lock))
 
     def _recorded_file(self, kind: str) -> object:
         return stored_file(self._documents[kind].sha256 if kind in self._documents else None)
 
     def facts(self) -> Iterator[Fact]:
         sent, cover, submission = self.sent, self._cover, self._submission
-        old, documents = sent.version, dict(self._documents)
+        old, documents = sent.recorded_item, dict(self._documents)
         is_typed = any(cell.is_changed and cell.value for cell in self.files.values())
         if not (sent.value or is_typed) or (old and self.day.value is None):
             return
@@ -225,5 +232,5 @@ class Dossier:
             old,
             self.day.value,
             cover.value and cover.value.sha256,
-            needs=(sent,) if old else (sent, submission.file, submission.day),
+            required_cells=(sent,) if old else (sent, submission.file, submission.day),
         )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
@@ -64,11 +65,11 @@ class _Decision:
     ) -> None:
         self._item, self._is_proposed = {"unit": unit, "award": title}, unit in state.proposals
         old, key = year.recorded.find(b.AwardDecidedV2, **self._item), f"quyet-dinh/{unit}/{title}"
-        data, lock = old and old.data, year.lock(AUTHORITY)
+        data, lock = old and old.data, year.lock_reason(AUTHORITY)
         labels = [
             f"{year.formatter.name(unit)}, {_title_name(year, title)}: {x}" for x in _labels(year)
         ]
-        cell = partial(year.cell, lock=lock, version=old)
+        cell = partial(year.cell, lock_reason=lock, recorded_item=old)
         self.cells = number, day, file = [
             cell(f"{key}/so", "line", labels[0], data and data.decision),
             cell(f"{key}/ngay", "day", labels[1], data and data.decided_on),
@@ -84,8 +85,8 @@ class _Decision:
             label=year.t("theo hệ số và lương cơ sở", "the multiple times the base salary"),
             value=data.reward if data and is_fixed else due,
         )
-        self.reward = year.copy(
-            f"{key}/tien", "whole", labels[3], data and data.reward, lock, source, version=old
+        self.reward = year.copied_cell(
+            f"{key}/tien", "whole", labels[3], data and data.reward, lock, source, recorded_item=old
         )
         # Nor does it accept a changed decision with another amount.
         is_edited = number.is_changed or day.is_changed or file.is_changed
@@ -102,7 +103,7 @@ class _Decision:
                 "reward": self.amount,
                 "document": file.value and file.value.sha256,
             }
-            at, old = [file, number, day, self.reward], number.version
+            at, old = [file, number, day, self.reward], number.recorded_item
             advice = (Code.DECISION_UNFOUNDED, _ATTACH) if self._is_proposed else None
             yield Fact(
                 at,
@@ -110,8 +111,8 @@ class _Decision:
                 AUTHORITY,
                 self._item | values,
                 old,
-                needs=[number, day],
-                advice=advice,
+                required_cells=[number, day],
+                refusal_advice=advice,
             )
 
 
@@ -176,7 +177,7 @@ def _submission_table(year: YearEditor, submission: Submission, minutes: list[Ce
             "Nội dung tờ trình đã thay đổi sau khi gửi. Đính kèm tờ trình mới tại đây và ký thì hết cảnh báo.",
             "What this submission states has changed. Attach the new submission here and sign to clear the warning.",
         )
-        file = file._replace(note=warning)
+        file = replace(file, note=warning)
     is_drafted = _state(year.unedited).proposals
     link = (
         t("Tải dự thảo tờ trình (Word)", "Download the draft submission (Word)"),
@@ -228,7 +229,7 @@ def _decision_table(year: YearEditor, decisions: Mapping[tuple[str, str], _Decis
         )
     headings = [
         Heading(t("Đơn vị", "Unit")),
-        *(Heading(x, fills=True) for x in labels),
+        *(Heading(x, offers_fill_down=True) for x in labels),
         Heading(reward),
     ]
     link = (

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from services.portal.core.workspace.editor import YearEditor
-    from services.portal.core.workspace.recorded import Version
+    from services.portal.core.workspace.recorded import RecordedItem
     from thidua.contracts import EventData
 
 _USUAL_START: Final = time(8)
@@ -40,14 +40,14 @@ class Session:
         self.name = known.name if known else state.unused_name("hoi-nghi")
         self._convened = old = self.find(year, b.ConferenceConvened)
         self.opened = self.find(year, b.ConferenceOpened)
-        starts, lock = old and old.data.starts.astimezone(LOCAL), year.lock(OFFICER, old)
+        starts, lock = old and old.data.starts.astimezone(LOCAL), year.lock_reason(OFFICER, old)
         self.day = year.cell(
             "hoi-nghi/ngay",
             "day",
             t("Ngày họp", "Date"),
             starts and starts.date(),
             lock,
-            version=old,
+            recorded_item=old,
             is_required=self.opened is not None,
         )
         self.time = year.cell(
@@ -56,12 +56,12 @@ class Session:
             t("Giờ bắt đầu", "Starting time"),
             starts and starts.time(),
             lock,
-            version=old,
+            recorded_item=old,
             default=f"{_USUAL_START:%H:%M}",
         )
         place = old and old.data.place
         self.place = year.cell(
-            "hoi-nghi/dia-diem", "line", t("Địa điểm", "Place"), place, lock, version=old
+            "hoi-nghi/dia-diem", "line", t("Địa điểm", "Place"), place, lock, recorded_item=old
         )
         self._held_on = self.day.value if self.day.value and self.day.value <= year.today else None
         self.is_new = old is None and self._held_on is not None
@@ -76,9 +76,9 @@ class Session:
         self._chair, self._officers = state.chair, state.officers
         self.presiding = self._presiding_cell(year)
         self.by: str = self.presiding.value or OFFICER
-        self.lock = year.lock(self.by)
+        self.lock_reason = year.lock_reason(self.by)
         self.reason = self._reason_cell(year)
-        self._opened_on = year.date_of(
+        self._opened_on = year.date_cell(
             "hoi-nghi/ngay-khai-mac",
             t("Ngày khai mạc, biểu quyết", "Date of the opening and the votes"),
             self.by,
@@ -91,14 +91,14 @@ class Session:
             "yes",
             t("Hội nghị đã bế mạc", "The conference has closed"),
             closing is not None,
-            year.lock(self.by, closing),
-            version=closing,
+            year.lock_reason(self.by, closing),
+            recorded_item=closing,
             suggested=self.is_new or None,
         )
         self._attended = self.find(year, b.AttendanceRecorded)
         self.attendance = self._attendance_cells(year, state.members)
         # The judge reads the signer's own list against the members on the day of signing.
-        is_own = not self._attended and year.actor(self.by) == year.request.code
+        is_own = not self._attended and year.actor_code(self.by) == year.request.code
         today = ballots.YearEndState(year.ledger.folds["ballots"], year.cycle, year.request.now)
         self._joined_since = [
             year.formatter.name(unit)
@@ -112,30 +112,30 @@ class Session:
                 "text",
                 t(*label[:2]),
                 old and getattr(old.data, name),
-                year.lock(self.by, old),
-                version=old,
+                year.lock_reason(self.by, old),
+                recorded_item=old,
             )
             for name, label in _TEXTS.items()
         }
 
     def _presiding_cell(self, year: YearEditor) -> Cell:
         t, old, recorded = year.t, self.opened, self._known and self._known.presiding
-        lock = year.lock(AUTHORITY) if old else year.lock(OFFICER)
+        lock = year.lock_reason(AUTHORITY) if old else year.lock_reason(OFFICER)
         if old and year.is_editable and (old.signer or old.event.unit != recorded):
             lock = t(
                 "Đơn vị đã tự ký việc chủ trì. Muốn đổi, Cụm trưởng hoặc Cụm phó nhận chủ trì ở màn hình hội nghị.",
                 "This unit signed as presiding. To change that, the chair or a deputy takes over on the conference screen.",
             )
-        usual = self._chair if old else year.actor(OFFICER, self.day.value)
+        usual = self._chair if old else year.actor_code(OFFICER, self.day.value)
         units = (*self._officers, *([recorded] if recorded else []))
-        return year.copy(
+        return year.copied_cell(
             "hoi-nghi/chu-tri",
             "choice",
             t("Chủ trì", "Presiding"),
             recorded,
             lock,
             Cell(label=t("Cụm trưởng", "Chair"), value=usual),
-            version=old,
+            recorded_item=old,
             options={unit: year.formatter.name(unit) for unit in units},
         )
 
@@ -150,8 +150,8 @@ class Session:
             "line",
             year.t("Lý do Cụm trưởng không chủ trì", "Why the chair did not preside"),
             None if recorded == _NO_REASON else recorded,
-            self.presiding.lock,
-            version=old,
+            self.presiding.lock_reason,
+            recorded_item=old,
             default=_NO_REASON,
         )
 
@@ -164,7 +164,7 @@ class Session:
             "absent": t("Vắng", "Absent"),
         }
         recorded = {unit: x for x in options for unit in getattr(old.data, x)} if old else {}
-        cells, lock = {}, year.lock(self.by, old)
+        cells, lock = {}, year.lock_reason(self.by, old)
         for unit in year.formatter.sort_as_listed({*members, *recorded}):
             key, label = (
                 f"du-hop/{unit}",
@@ -178,14 +178,21 @@ class Session:
                     label,
                     recorded.get(unit),
                     lock,
-                    version=old,
+                    recorded_item=old,
                     suggested=suggested,
                     default="" if lock or (old and unit not in recorded) else options["absent"],
                     options=options,
                 )
             else:
-                cells[unit] = year.copy(
-                    key, "choice", label, recorded[unit], lock, Cell(), version=old, options=options
+                cells[unit] = year.copied_cell(
+                    key,
+                    "choice",
+                    label,
+                    recorded[unit],
+                    lock,
+                    Cell(),
+                    recorded_item=old,
+                    options=options,
                 )
         return cells
 
@@ -195,20 +202,20 @@ class Session:
         at = start_of_local_day(day) if day and day <= self._today else year.request.now
         return ballots.YearEndState(year.ledger.folds["ballots"], year.cycle, at)
 
-    def find(self, year: YearEditor, kind: type[EventData]) -> Version | None:
+    def find(self, year: YearEditor, kind: type[EventData]) -> RecordedItem | None:
         return year.recorded.find(kind, conference=self.name)
 
     def act(
         self,
         at: Sequence[Cell],
         kind: type[EventData],
-        old: Version | None = None,
+        old: RecordedItem | None = None,
         /,
         **values: Any,
     ) -> Fact:
         """Return an act of the presiding unit. It bears the date of the opening, and moves with that."""
         values = {"conference": self.name, **values}
-        return Fact(at, kind, self.by, values, old, self._opened_on.value, is_dated=False)
+        return Fact(at, kind, self.by, values, old, self._opened_on.value, has_own_date=False)
 
     def convening(self) -> Iterator[Fact]:
         day, cells = self.day.value, [self.day, self.time, self.place]
@@ -221,7 +228,13 @@ class Session:
             stated = self._held_on if is_same_day else None
             needs = [self.day, self.place]
             yield Fact(
-                cells, b.ConferenceConvened, OFFICER, values, self._convened, stated, needs=needs
+                cells,
+                b.ConferenceConvened,
+                OFFICER,
+                values,
+                self._convened,
+                stated,
+                required_cells=needs,
             )
 
     def attending(self, year: YearEditor) -> int:
@@ -238,7 +251,7 @@ class Session:
                 yield self._opening(None, cells)
         elif self.opened or is_typed:
             yield self._opening(self.opened, cells)
-        if self.by not in (*self._officers, OFFICER) and not self.presiding.lock:
+        if self.by not in (*self._officers, OFFICER) and not self.presiding.lock_reason:
             message = Word(
                 "Đơn vị chủ trì phải là Cụm trưởng hoặc Cụm phó; hãy chọn lại.",
                 "The chair or a deputy has to preside; choose again.",
@@ -263,11 +276,13 @@ class Session:
                 for status in ("present", "remote", "absent")
             }
             # Nobody has said whether a member that was added since attended.
-            added = [cell for cell in listed.values() if self._attended and not cell.recorded]
+            added = [cell for cell in listed.values() if self._attended and not cell.recorded_text]
             at = [*self.attendance.values()]
-            yield self.act(at, b.AttendanceRecorded, self._attended, **lists)._replace(needs=added)
+            yield self.act(at, b.AttendanceRecorded, self._attended, **lists)._replace(
+                required_cells=added
+            )
 
-    def _opening(self, old: Version | None, cells: Sequence[Cell]) -> Fact:
+    def _opening(self, old: RecordedItem | None, cells: Sequence[Cell]) -> Fact:
         absence = self.reason.value or _NO_REASON
         return Fact(
             [
@@ -280,7 +295,7 @@ class Session:
             {"conference": self.name, "chair_absent": None if self.by == self._chair else absence},
             old,
             self._opened_on.value,
-            also=self.by,
+            correct_if_changed=self.by,
         )
 
     def proceedings(self) -> Iterator[Fact]:
@@ -292,4 +307,4 @@ class Session:
 
     def closing(self) -> Iterator[Fact]:
         if self.closed.value:
-            yield self.act([self.closed], b.ConferenceClosed, self.closed.version)
+            yield self.act([self.closed], b.ConferenceClosed, self.closed.recorded_item)

@@ -40,12 +40,15 @@ class _Approval:
                 "Hội nghị đã thông qua bảng xếp hạng này", "The conference approved this ranking"
             ),
             old is not None,
-            year.lock(session.by, old),
-            version=old,
+            year.lock_reason(session.by, old),
+            recorded_item=old,
             suggested=session.is_new or None,
         )
         # Closing again with the same result keeps the ranking's date, so the judge would not see a later closing.
-        closing, is_record = self._closed_on.version, year.actor(session.by) != year.request.code
+        closing, is_record = (
+            self._closed_on.recorded_item,
+            year.actor_code(session.by) != year.request.code,
+        )
         self._is_dated = (
             old.step.is_dated_by_record
             if old
@@ -57,12 +60,12 @@ class _Approval:
         if cell.value or (self._accepted and (has_title_votes or not cell.is_changed)):
             yield session.act([cell], b.ScoresAccepted, self._accepted, ranking=self.ranking)
         if cell.value:
-            yield session.act([cell], b.RankingApproved, cell.version, ranking=self.ranking)
+            yield session.act([cell], b.RankingApproved, cell.recorded_item, ranking=self.ranking)
         if (
             cell.value
             and self._is_dated
             and closed_on.kind == "day"
-            and closed_on.recorded
+            and closed_on.recorded_text
             and closed_on.value
             and session.day.value < closed_on.value
         ):
@@ -98,7 +101,7 @@ def _parts(year: YearEditor) -> Iterator[Part]:
     yield from votes.parts(year)
     title = year.t("Thảo luận và kết luận", "Discussion and conclusions")
     yield Part("proceedings", session.proceedings, lambda: [fields(title, *session.texts.values())])
-    if not year.errors:
+    if not year.invalid_cells:
         yield Part("closing", session.closing)
 
 
@@ -125,7 +128,7 @@ def _undated_table(year: YearEditor, session: Session) -> Table:
     return fields(
         year.t("Hội nghị tổng kết", "The year-end conference"),
         *(session.day, session.time, session.place),
-        note="" if session.day.lock else note,
+        note="" if session.day.lock_reason else note,
         links=_links(year, session),
     )
 
@@ -152,7 +155,7 @@ def _attendance_table(year: YearEditor, session: Session) -> Table:
     return Table(
         t("Điểm danh", "Attendance"),
         [Row(year.formatter.name(unit), [cell]) for unit, cell in session.attendance.items()],
-        [[Heading(t("Đơn vị", "Unit")), Heading(t("Dự họp", "Attendance"), fills=True)]],
+        [[Heading(t("Đơn vị", "Unit")), Heading(t("Dự họp", "Attendance"), offers_fill_down=True)]],
         t(
             f"Cần ít nhất {needed}/{voters} đơn vị dự họp.",
             f"At least {needed} of {voters} units must attend.",

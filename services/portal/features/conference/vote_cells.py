@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from services.ballots.queries import Ballot
     from services.portal.core.workspace.cells import Kind
     from services.portal.core.workspace.editor import YearEditor
-    from services.portal.core.workspace.recorded import Version
+    from services.portal.core.workspace.recorded import RecordedItem
     from services.portal.features.conference.session import Session
     from thidua.contracts.rulebook import Question
 
@@ -32,7 +32,7 @@ def question_title(year: YearEditor, about: str) -> str:
     return f"{year.t('Bầu', 'Election of the')} {year.formatter.inline_label('office', about)} {following}"
 
 
-def _result_lock(year: YearEditor, session: Session, old: Version | None) -> str:
+def _result_lock(year: YearEditor, session: Session, old: RecordedItem | None) -> str:
     """Return who can change a result. Once it is recorded, that takes an annulment."""
     if old and old.signer and year.is_editable:
         name = year.formatter.name(old.signer)
@@ -40,7 +40,7 @@ def _result_lock(year: YearEditor, session: Session, old: Version | None) -> str
             f"{name} đã tự ký kết quả này. Muốn sửa, cơ quan chủ trì hủy kết quả ở mục Sửa sai sót, rồi Cụm ghi lại.",
             f"{name} signed this result itself. The authority annuls it on the corrections page, and the cluster then enters it again.",
         )
-    return year.lock(AUTHORITY) if old else session.lock
+    return year.lock_reason(AUTHORITY) if old else session.lock_reason
 
 
 class Count:
@@ -53,7 +53,7 @@ class Count:
         question: Question,
         number: int,
         units: Iterable[str],
-        old: Version | None,
+        old: RecordedItem | None,
         *,
         is_live: bool = False,
     ) -> None:
@@ -87,9 +87,9 @@ class Count:
     def _cell(
         self, year: YearEditor, name: str, kind: Kind, label: str, recorded: object, **options: Any
     ) -> Cell:
-        key, lock = f"{self._key}/{name}", options.pop("lock", self._lock)
+        key, lock = f"{self._key}/{name}", options.pop("lock_reason", self._lock)
         cell = year.cell(
-            key, kind, f"{self.title}: {label}", recorded, lock, version=self.old, **options
+            key, kind, f"{self.title}: {label}", recorded, lock, recorded_item=self.old, **options
         )
         self.cells.append(cell)
         return cell
@@ -111,14 +111,14 @@ class Count:
             options=methods,
             suggested=None if data else [*methods][-1],
         )
-        details["issued"] = year.copy(
+        details["issued"] = year.copied_cell(
             f"{self._key}/phat-ra",
             "whole",
             f"{self.title}: {t('Số đơn vị biểu quyết', 'Units that voted')}",
             data and data.issued,
             self._lock,
             Cell(label=t("theo điểm danh", "as many as attended"), value=self._attending),
-            version=self.old,
+            recorded_item=self.old,
         )
         self.cells.append(details["issued"])
         if details["method"].value != "paper":
@@ -129,7 +129,7 @@ class Count:
             "line",
             t("Số, ngày biên bản kiểm phiếu", "Number and date of the counting record"),
             data and data.record,
-            lock=year.lock(self._session.by, self.old),
+            lock_reason=year.lock_reason(self._session.by, self.old),
         )
         details["returned"] = self._cell(
             year,
@@ -157,7 +157,11 @@ class Count:
     @property
     def edited(self) -> list[Cell]:
         cells = (cell for cell in self.cells if cell is not self.details.get("record"))
-        return [cell for cell in cells if cell.is_changed or (cell.is_moved and not cell.lock)]
+        return [
+            cell
+            for cell in cells
+            if cell.is_changed or (cell.changes_with_source and not cell.lock_reason)
+        ]
 
     def _excess(self) -> Iterator[Fault]:
         """Yield the totals that exceed what they are a part of. A judge would refuse them without naming the cell."""
@@ -187,7 +191,9 @@ class Count:
         elif self.is_retyped and self.is_changed:
             for fact in self.facts(ballot.name, self.old.data.for_year, ballot.previous):
                 if isinstance(fact, Fact):
-                    yield fact._replace(old=self.old, values={"record": None, **fact.values})
+                    yield fact._replace(
+                        recorded_item=self.old, values={"record": None, **fact.values}
+                    )
                 else:
                     yield fact
         else:
@@ -195,7 +201,7 @@ class Count:
             fact = self._session.act(
                 self.cells, b.VoteRecorded, self.old, ballot=ballot.name, record=record
             )
-            yield fact._replace(needs=self._needs_record)
+            yield fact._replace(required_cells=self._needs_record)
 
     def facts(
         self, name: str, for_year: int | None, previous: str | None
@@ -237,7 +243,7 @@ class Count:
             marks=marks,
             **values,
         )
-        yield fact._replace(needs=[*needs, *self._needs_record])
+        yield fact._replace(required_cells=[*needs, *self._needs_record])
 
     def void_faults(self) -> Iterator[Fault]:
         """Yield why a valid count gave no ballot."""
@@ -263,7 +269,12 @@ class Tie:
     is_retyped = False
 
     def __init__(
-        self, year: YearEditor, session: Session, ballot: Ballot, number: int, old: Version | None
+        self,
+        year: YearEditor,
+        session: Session,
+        ballot: Ballot,
+        number: int,
+        old: RecordedItem | None,
     ) -> None:
         self._session, self.ballot, self.old = session, ballot, old
         self.title = f"{question_title(year, ballot.about)}: {year.t('phân định', 'the tie')}"
@@ -275,7 +286,7 @@ class Tie:
                 f"{self.title}: {year.formatter.name(unit)}",
                 old is not None and unit in old.data.chosen,
                 _result_lock(year, session, old),
-                version=old,
+                recorded_item=old,
             )
             for unit in (ballot.tied.among if ballot.tied else ())
         }
@@ -286,7 +297,7 @@ class Tie:
             f"{self.title}: {year.t('lý do', 'reason')}",
             old.data.reason if old and old.data.reason != usual else None,
             _result_lock(year, session, old),
-            version=old,
+            recorded_item=old,
             default=usual,
         )
         self.cells = [*self.chosen.values(), self.reason]
@@ -327,7 +338,7 @@ class Consent:
                 f"{self.title}: {year.formatter.name(unit)}",
                 unit in agreed,
                 _result_lock(year, session, agreed.get(unit)),
-                version=agreed.get(unit),
+                recorded_item=agreed.get(unit),
             )
             for unit in dict.fromkeys((*candidates, *agreed))
         }

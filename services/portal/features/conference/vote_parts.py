@@ -135,7 +135,7 @@ class Votes:
                 partial(count_effects, year, session, count, ballot_name),
             )
             if not any(one.name == ballot_name for one in _ballots(year, session, question)):
-                if count.is_filled and not year.errors:
+                if count.is_filled and not year.invalid_cells:
                     yield Part(f"{name} void", count.void_faults)
                 return
             number += 1
@@ -177,7 +177,9 @@ def _awaiting_approval(facts: _Facts) -> Iterator[Fault]:
         if isinstance(fact, Fault):
             yield fact
         else:
-            yield Fault(next((cell for cell in fact.at if cell.is_changed), fact.at[0]), message)
+            yield Fault(
+                next((cell for cell in fact.cells if cell.is_changed), fact.cells[0]), message
+            )
 
 
 def _ballots(year: YearEditor, session: Session, question: Question) -> list[Ballot]:

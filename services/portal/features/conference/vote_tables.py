@@ -113,7 +113,7 @@ def tie_tables(year: YearEditor, tie: Tie) -> list[Table]:
         else t("Đánh dấu đơn vị được hội nghị chọn.", "Tick the units that the conference chose.")
     )
     rows = [Row(year.formatter.name(unit), [cell]) for unit, cell in tie.chosen.items()]
-    if not tie.reason.lock:
+    if not tie.reason.lock_reason:
         rows.append(Row(t("Lý do", "Reason"), [tie.reason]))
     headings = [[Heading(t("Đơn vị", "Unit")), Heading(t("Được chọn", "Chosen"))]]
     return [Table(tie.title, rows, headings, note)]

@@ -98,7 +98,7 @@ def class_changes(year: YearEditor, classes: Sequence[UnitClass]) -> list[DraftC
         for key, cell in year.cells.items()
         if key.startswith(f"{CLASSES}/") and not cell.is_copy
     ]
-    rows = {x.recorded: x.key.removesuffix("/ten") for x in cells if x.key.endswith("/ten")}
+    rows = {x.recorded_text: x.key.removesuffix("/ten") for x in cells if x.key.endswith("/ten")}
     spare = (f"{CLASSES}/+{index}" for index in count())
     texts = {cell.key: "" for cell in cells if cell.text}
     for one in classes:

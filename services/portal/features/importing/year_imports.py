@@ -73,7 +73,7 @@ def reason_import_is_blocked(year: YearEditor, kind: ImportKind) -> str:
 
 def _lock(year: YearEditor, key: str, by: str) -> str:
     """Return who can change a cell, if the signer cannot. The cell does not exist until the year is set up."""
-    return year.cells[key].lock if key in year.cells else year.lock(by)
+    return year.cells[key].lock_reason if key in year.cells else year.lock_reason(by)
 
 
 def _named_members(year: YearEditor) -> list[Named]:
@@ -235,10 +235,10 @@ def _preview_scores(year: YearEditor, account: Account) -> Preview:
     code = year.request.code
     # Whoever may enter other units' scores must say whose a nameless sheet is.
     is_alone = code in year.members and all(
-        year.lock(unit) for unit in year.members if unit != code
+        year.lock_reason(unit) for unit in year.members if unit != code
     )
     layouts = ScoreLayouts(
-        account, _named_members(year), code if is_alone and year.lock(OFFICER) else None
+        account, _named_members(year), code if is_alone and year.lock_reason(OFFICER) else None
     )
     _check_titles(year, layouts.tables)
     sheets = list(layouts.sheets())
@@ -344,7 +344,7 @@ def _add_recorded_points(year: YearEditor, scores: Scores) -> None:
     for key, cell in year.cells.items():
         side, _, rest = key.partition("/")
         unit, _, name = rest.partition("/")
-        if (unit, side) in scores.totals and cell.recorded and key not in scores.entries:
+        if (unit, side) in scores.totals and cell.recorded_text and key not in scores.entries:
             kept.setdefault((unit, side), {})[name] = cell
     table = scores.table
     for (unit, side), cells in kept.items():
@@ -354,18 +354,23 @@ def _add_recorded_points(year: YearEditor, scores: Scores) -> None:
         )
         listed = []
         for name, cell in cells.items():
-            value = parse_value(cell.kind, cell.recorded, cell.options)
+            value = parse_value(cell.kind, cell.recorded_text, cell.options)
             if name in points or not value:
                 continue
             if name in lines:
                 line = lines[name]
                 value = scores.computed(unit, side, line, value) if is_measured(line) else value
                 points[name] = value or Decimal(0)
-            elif side == OWN or getattr(cell.version and cell.version.data, "kind", "") == "bonus":
+            elif (
+                side == OWN
+                or getattr(cell.recorded_item and cell.recorded_item.data, "kind", "") == "bonus"
+            ):
                 bonus += value
-            elif name not in table.lines and hasattr(cell.version and cell.version.data, "kind"):
+            elif name not in table.lines and hasattr(
+                cell.recorded_item and cell.recorded_item.data, "kind"
+            ):
                 minus += value
-            listed.append(f"{cell.label} {cell.recorded}")
+            listed.append(f"{cell.label} {cell.recorded_text}")
         if listed:
             base = table.scale_to_table_total(unit, table.sum_points(points))
             total = base + min(bonus, bonus if table.bonus_cap is None else table.bonus_cap) - minus

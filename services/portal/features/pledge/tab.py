@@ -39,7 +39,7 @@ class _Registration:
         self._aims = list(old.data.aims) if old else []
         self._own = next((aim for aim in self._aims if aim.who == "unit"), None)
         title = f"dang-ky/{unit}/danh-hieu"
-        self.day = year.act(
+        self.day = year.action_cell(
             f"dang-ky/{unit}/ngay", f"{name}: {labels[0]}", unit, old, implied_by=[title]
         )
         self.title = year.cell(
@@ -47,8 +47,8 @@ class _Registration:
             "choice",
             f"{name}: {labels[1]}",
             self._own and self._own.title,
-            year.lock(unit, old),
-            version=old,
+            year.lock_reason(unit, old),
+            recorded_item=old,
             options={one.code: one.name_vi for one in (regulation.titles if regulation else ())},
         )
 
@@ -64,9 +64,9 @@ class _Registration:
             u.ParticipationRegistered,
             self._unit,
             {"unit": self._unit, "aims": aims},
-            day.version,
+            day.recorded_item,
             day.value,
-            needs=[day, *([] if aims else [title])],
+            required_cells=[day, *([] if aims else [title])],
         )
 
 
@@ -82,7 +82,7 @@ class _Pledge:
             if old.data.version == self.version
         }
         self.signatures = {
-            unit: year.act(
+            unit: year.action_cell(
                 f"ky-giao-uoc/{unit}",
                 f"{year.formatter.name(unit)}: {_labels(year)[2]}",
                 unit,
@@ -91,35 +91,37 @@ class _Pledge:
             for unit in dict.fromkeys((*year.members, *signed))
         }
         usual = year.registry.organised(year.frame.cluster, year.frame.year).head_vi
-        roles = [old.data.signer_role for unit, old in signed.items() if not year.lock(unit, old)]
-        is_open = any(not cell.lock for cell in self.signatures.values())
-        self.role = year.copy(
+        roles = [
+            old.data.signer_role for unit, old in signed.items() if not year.lock_reason(unit, old)
+        ]
+        is_open = any(not cell.lock_reason for cell in self.signatures.values())
+        self.role = year.copied_cell(
             "giao-uoc/chuc-vu",
             "line",
             t("Chức vụ người ký", "Office of those who sign"),
             mode(roles) if roles else None,
-            "" if is_open else next((cell.lock for cell in self.signatures.values()), ""),
+            "" if is_open else next((cell.lock_reason for cell in self.signatures.values()), ""),
             Cell(
                 label=t("Chức danh thủ trưởng các đơn vị", "What a member's head is called"),
                 value=usual,
             ),
         )
         self.roles = {
-            unit: year.copy(
+            unit: year.copied_cell(
                 f"chuc-vu-ky/{unit}",
                 "line",
                 f"{year.formatter.name(unit)}: {self.role.label}",
-                cell.version and cell.version.data.signer_role,
-                year.lock(unit, cell.version),
+                cell.recorded_item and cell.recorded_item.data.signer_role,
+                year.lock_reason(unit, cell.recorded_item),
                 self.role,
-                version=cell.version,
+                recorded_item=cell.recorded_item,
                 # Only those who record for a unit expect its signature to follow.
-                warns_if_locked=not year.lock(unit),
+                warns_if_locked=not year.lock_reason(unit),
             )
             for unit, cell in self.signatures.items()
         }
         sent = year.recorded.find(p.PledgeSent)
-        self.sent = year.act(
+        self.sent = year.action_cell(
             "giao-uoc/ngay-gui",
             t(
                 "Ngày Cụm gửi giao ước cho cơ quan chủ trì",
@@ -154,14 +156,20 @@ class _Pledge:
                 p.PledgeSigned,
                 unit,
                 values,
-                cell.version,
+                cell.recorded_item,
                 cell.value,
-                edition=version,
+                replace_if_changed=version,
             )
         if (sent := self.sent).value:
             values = {"version": version}
             yield Fact(
-                [sent], p.PledgeSent, OFFICER, values, sent.version, sent.value, edition=version
+                [sent],
+                p.PledgeSent,
+                OFFICER,
+                values,
+                sent.recorded_item,
+                sent.value,
+                replace_if_changed=version,
             )
 
 
@@ -218,7 +226,10 @@ def _tables(
         row = registrations.get(unit)
         cells = [row.day, row.title] if row else [Cell(), Cell()]
         rows.append(Row(year.formatter.name(unit), [*cells, signature]))
-    headings = [Heading(t("Đơn vị", "Unit")), *(Heading(x, fills=True) for x in _labels(year))]
+    headings = [
+        Heading(t("Đơn vị", "Unit")),
+        *(Heading(x, offers_fill_down=True) for x in _labels(year)),
+    ]
     link = t("Xem toàn văn", "Read it in full"), year.public_url("giao-uoc")
     return [
         Table(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final
 
 from services.pledges import queries as pledges
@@ -15,7 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from services.portal.core.workspace.editor import YearEditor
-    from services.portal.core.workspace.recorded import Version
+    from services.portal.core.workspace.recorded import RecordedItem
 
 IMPORTED_TARGETS: Final = "giao-uoc/chi-tieu"
 """The cell that holds imported targets: the JSON list of ``TargetV2``. Keys below ``chi-tieu/`` edit its rows."""
@@ -29,7 +30,7 @@ class PledgeText:
     """The pledge's text as a draft changes it. A row of ``targets`` without a name and a figure is removed."""
 
     def __init__(
-        self, year: YearEditor, signed: Mapping[str, Version], signatures: Sequence[Cell]
+        self, year: YearEditor, signed: Mapping[str, RecordedItem], signatures: Sequence[Cell]
     ) -> None:
         t, state = year.t, year.ledger.folds["pledges"]
         old = year.recorded.find(p.PledgeDraftedV3)
@@ -37,10 +38,10 @@ class PledgeText:
         self._old = old and old._replace(step=old.step._replace(day=old.event.day))
         self._exists = pledges.has_pledge(state, year.cycle)
         self._version = pledges.next_version(state, year.cycle)
-        draft, self.lock = self._old and self._old.data, year.lock(OFFICER, self._old)
-        is_own = any(old.signer or year.lock(unit) for unit, old in signed.items())
-        if not self.lock and (is_own or (draft is None and self._exists)):
-            self.lock = t(
+        draft, self.lock_reason = self._old and self._old.data, year.lock_reason(OFFICER, self._old)
+        is_own = any(old.signer or year.lock_reason(unit) for unit, old in signed.items())
+        if not self.lock_reason and (is_own or (draft is None and self._exists)):
+            self.lock_reason = t(
                 "Các đơn vị đã tự ký bản này. Muốn thay, hãy dự thảo bản mới ở thẻ Tiến độ; các đơn vị sẽ ký lại.",
                 "Units have signed this text themselves. To replace it, draft a new one on the Progress tab; they then sign again.",
             )
@@ -66,35 +67,37 @@ class PledgeText:
         self._is_signed, recorded = bool(days), self._old and self._old.day
         first = Cell(
             label=t("ngày ký sớm nhất", "the first signature"),
-            value=recorded if self.lock else min(days, default=recorded),
+            value=recorded if self.lock_reason else min(days, default=recorded),
         )
         label = t("Ngày lập bản giao ước", "Date of the pledge's text")
-        day = year.date_of("giao-uoc/ngay-lap", label, OFFICER, self._old, first)
-        self._day = year.declare(day._replace(lock=day.lock or self.lock))
+        day = year.date_cell("giao-uoc/ngay-lap", label, OFFICER, self._old, first)
+        self._day = year.declare(replace(day, lock_reason=day.lock_reason or self.lock_reason))
         self._listed = self._imported(year) or (draft.targets if draft else ())
         used = {key.split("/")[1] for key in year.draft if key.startswith("chi-tieu/+")}
         spare = sorted(used | {f"+{index:03}" for index in range(len(used) + _SPARE_ROWS)})
         self.targets = [
             *(self._target(year, item.target, dict(item)) for item in self._listed),
-            *(self._target(year, key, {}) for key in ([] if self.lock else spare)),
+            *(self._target(year, key, {}) for key in ([] if self.lock_reason else spare)),
         ]
 
     def _cell(
         self, year: YearEditor, key: str, kind: Kind, label: str, recorded: object, **options: Any
     ) -> Cell:
-        cell = year.cell(key, kind, label, recorded, self.lock, version=self._old, **options)
+        cell = year.cell(
+            key, kind, label, recorded, self.lock_reason, recorded_item=self._old, **options
+        )
         self._cells.append(cell)
         return cell
 
     def _imported(self, year: YearEditor) -> tuple[p.TargetV2, ...]:
         cell = self._cell(year, IMPORTED_TARGETS, "data", year.t("Chỉ tiêu", "Targets"), None)
         values = {"version": 1, "theme": cell.label, "text": cell.label, "targets": cell.value}
-        draft = year.build([cell], p.PledgeDraftedV3, values) if cell.value else None
+        draft = year.validate([cell], p.PledgeDraftedV3, values) if cell.value else None
         if draft is None:
             return ()
         count = len(draft.targets)
         summary = year.t(f"{count} chỉ tiêu", f"{count} targets")
-        self._cells[-1] = year.declare(cell._replace(options={cell.text: summary}))
+        self._cells[-1] = year.declare(replace(cell, options={cell.text: summary}))
         return tuple(draft.targets)
 
     def _target(
@@ -132,8 +135,8 @@ class PledgeText:
             "targets": targets,
         }
         day = self._day
-        is_redated = old is not None and not day.lock and day.value != old.day
-        is_needed = self._is_signed and not self.lock and not self._exists
+        is_redated = old is not None and not day.lock_reason and day.value != old.day
+        is_needed = self._is_signed and not self.lock_reason and not self._exists
         recorded = old and {**dict(old.data), "targets": [*map(dict, old.data.targets)]}
         if not (is_needed or is_redated or any(cell.is_changed for cell in self._cells)):
             return None
@@ -141,7 +144,13 @@ class PledgeText:
             return None
         values = content | {"version": self._version}
         return Fact(
-            [*self._cells, day], p.PledgeDraftedV3, OFFICER, values, old, day.value, needs=needs
+            [*self._cells, day],
+            p.PledgeDraftedV3,
+            OFFICER,
+            values,
+            old,
+            day.value,
+            required_cells=needs,
         )
 
 
@@ -168,5 +177,5 @@ def target_table(year: YearEditor, text: PledgeText) -> Table:
         t("Chỉ tiêu bằng số, nếu có", "Numeric targets, if any"),
         rows,
         [[Heading(label) for _, label in _columns(year).values()]],
-        links=[] if text.lock else [link],
+        links=[] if text.lock_reason else [link],
     )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
 from services.pledges import queries as pledges
@@ -39,23 +40,29 @@ class _Report:
         self._kind = u.ReportSubmittedV3 if "kind" in item else u.PeriodReportedV2
         self._item, self._is_own = {"unit": unit, **item}, unit == year.request.code
         old, [name] = year.recorded.find(self._kind, **self._item), item.values()
-        key, data, lock = f"bao-cao/{name}/{unit}", old and old.data, year.lock(unit, old)
+        key, data, lock_reason = (
+            f"bao-cao/{name}/{unit}",
+            old and old.data,
+            year.lock_reason(unit, old),
+        )
         labels = [f"{year.formatter.name(unit)}, {title}: {label}" for label in _labels(year)]
         files: Sequence[Evidence] = data.evidence if data else ()
         first, self._further = next(iter(files), None), files[1:]
-        self.day = year.act(
+        self.day = year.action_cell(
             f"{key}/ngay", labels[0], unit, old, implied_by=(f"{key}/tep", f"{key}/tom-tat")
         )
-        self.file = year.cell(f"{key}/tep", "file", labels[1], first, lock, version=old)
+        self.file = year.cell(
+            f"{key}/tep", "file", labels[1], first, lock_reason, recorded_item=old
+        )
         is_bare = self.day.value and not (self.file.value or self._further or self._is_own)
         self.summary = year.cell(
             f"{key}/tom-tat",
             "text" if data and "\n" in (data.summary or "") else "line",
             labels[2],
             data.summary if data and data.summary != ON_PAPER else None,
-            lock,
-            version=old,
-            default=ON_PAPER if is_bare and not lock else "",
+            lock_reason,
+            recorded_item=old,
+            default=ON_PAPER if is_bare and not lock_reason else "",
         )
         self.cells = [self.day, self.file, self.summary]
 
@@ -70,7 +77,13 @@ class _Report:
         }
         day, unit = self.day, self._item["unit"]
         yield Fact(
-            self.cells, self._kind, unit, self._item | content, day.version, day.value, needs=[day]
+            self.cells,
+            self._kind,
+            unit,
+            self._item | content,
+            day.recorded_item,
+            day.value,
+            required_cells=[day],
         )
 
 
@@ -83,22 +96,25 @@ class _Result:
         self._item, self._today, self._last = (
             {"unit": unit, "target": target},
             year.today,
-            year.span[1],
+            year.date_range[1],
         )
         old, key = year.recorded.find(p.TargetResultReportedV2, **self._item), f"{unit}/{target}"
-        label, lock = f"{year.formatter.name(unit)}: {name or target}", year.lock(unit, old)
+        label, lock_reason = (
+            f"{year.formatter.name(unit)}: {name or target}",
+            year.lock_reason(unit, old),
+        )
         recorded = old and old.data.value
         self.value = (
-            year.cell(f"ket-qua/{key}", "number", label, recorded, lock, version=old)
+            year.cell(f"ket-qua/{key}", "number", label, recorded, lock_reason, recorded_item=old)
             if name
-            else year.leftover(f"ket-qua/{key}", "number", label, recorded, lock, old)
+            else year.orphaned_cell(f"ket-qua/{key}", "number", label, recorded, lock_reason, old)
         )
         label = f"{label}, {year.t('ngày báo cáo', 'reported on')}"
-        self._day = year.date_of(f"ngay-ket-qua/{key}", label, unit, old, reported)
+        self._day = year.date_cell(f"ngay-ket-qua/{key}", label, unit, old, reported)
 
     def facts(self) -> Iterator[Fact | Fault]:
         value, day = self.value, self._day.value
-        if value.value is None or (day is None and value.version and not value.is_changed):
+        if value.value is None or (day is None and value.recorded_item and not value.is_changed):
             return
         if day is None and self._last < self._today:
             message = Word(
@@ -108,7 +124,9 @@ class _Result:
             yield Fault(value, message)
         values = self._item | {"value": value.value, "as_of": min(day or self._today, self._last)}
         unit = self._item["unit"]
-        yield Fact([value, self._day], p.TargetResultReportedV2, unit, values, value.version, day)
+        yield Fact(
+            [value, self._day], p.TargetResultReportedV2, unit, values, value.recorded_item, day
+        )
 
 
 def _parts(year: YearEditor) -> Iterator[Part]:
@@ -152,11 +170,15 @@ def _report_table(
     for unit, report in reports.items():
         day = report.day
         if deadline and day.value and (late := deadline.days_late(day.value)):
-            day = day._replace(note=t(f"muộn {late} ngày", f"{late} days late"))
+            day = replace(day, note=t(f"muộn {late} ngày", f"{late} days late"))
         cells = [day, report.file, report.summary]
-        rows.append(Row(year.formatter.name(unit), cells, hint=year.departure(unit)))
+        rows.append(Row(year.formatter.name(unit), cells, hint=year.departure_note(unit)))
     headings = [
-        [Heading(t("Đơn vị", "Unit")), Heading(received, fills=True), *map(Heading, labels)]
+        [
+            Heading(t("Đơn vị", "Unit")),
+            Heading(received, offers_fill_down=True),
+            *map(Heading, labels),
+        ]
     ]
     return Table(title, rows, headings, _due(year, deadline))
 

@@ -12,7 +12,7 @@ from thidua.deciding.registry import Frame, regulation_in_force
 if TYPE_CHECKING:
     from services.portal.core.workspace.cells import Cell
     from services.portal.core.workspace.editor import YearEditor
-    from services.portal.core.workspace.recorded import Version
+    from services.portal.core.workspace.recorded import RecordedItem
 
 
 class Basis:
@@ -23,7 +23,7 @@ class Basis:
     """
 
     def __init__(self, year: YearEditor) -> None:
-        t, lock, frame = year.t, year.lock(AUTHORITY), year.frame
+        t, lock, frame = year.t, year.lock_reason(AUTHORITY), year.frame
         # Without extensions, which have their own column.
         self.regulation = regulation_in_force(year.registry, Frame(year.cycle))
         self.last_year = regulation_in_force(year.registry, Frame(frame.before))
@@ -50,9 +50,9 @@ class Basis:
                 "Date on which the rules were adopted and the chair named",
             ),
             self.rulebook.data.adopted_on if self.rulebook else named and named.data.elected_on,
-            lock if named and not self.rulebook else year.lock(OFFICER, self.rulebook),
-            version=self.rulebook,
-            suggested=min(year.span[0], year.today)
+            lock if named and not self.rulebook else year.lock_reason(OFFICER, self.rulebook),
+            recorded_item=self.rulebook,
+            suggested=min(year.date_range[0], year.today)
             if self.is_starting and self.last_year
             else None,
             is_required=True,
@@ -61,11 +61,11 @@ class Basis:
             year.require(self.document, self.day)
 
     def copy(
-        self, year: YearEditor, group: str, label: str, lock: str, old: Version | None
+        self, year: YearEditor, group: str, label: str, lock: str, old: RecordedItem | None
     ) -> Cell:
         """Return the cell of the legal basis that the item *old* cites."""
         label = f"{label}: {year.t('văn bản căn cứ', 'legal basis')}"
         recorded = old and old.data.basis
-        return year.copy(
-            f"{group}/can-cu", "line", label, recorded, lock, self.document, version=old
+        return year.copied_cell(
+            f"{group}/can-cu", "line", label, recorded, lock, self.document, recorded_item=old
         )

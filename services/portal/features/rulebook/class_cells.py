@@ -36,7 +36,7 @@ class ClassCells:
         self._old, self._basis = old, basis
         self._decided_by = model.decided_by if model else "cluster"
         self._by = AUTHORITY if self._decided_by == "authority" else OFFICER
-        lock = year.lock(self._by, old)
+        lock = year.lock_reason(self._by, old)
         self._title = t("Xếp loại", "Classes")
         self._labels = t("Tên loại", "Class"), t("Từ số điểm", "From a total of")
         self._rows: list[tuple[Cell, Cell]] = []
@@ -49,7 +49,7 @@ class ClassCells:
                 f"{label}: {self._labels[0]}",
                 recorded and recorded.name_vi,
                 lock,
-                version=old,
+                recorded_item=old,
                 suggested=suggested and suggested.name_vi,
             )
             least = year.cell(
@@ -58,7 +58,7 @@ class ClassCells:
                 f"{label}: {self._labels[1]}",
                 recorded and recorded.least,
                 lock,
-                version=old,
+                recorded_item=old,
                 suggested=suggested.least if suggested and name.value else None,
             )
             self._rows.append((name, least))
@@ -77,7 +77,7 @@ class ClassCells:
         self._day = Cell()
         if old is None or year.judge_version >= CLASSES_REDATED_SINCE:
             label = f"{self._title}: {t('ngày thông qua', 'date of adoption')}"
-            self._day = year.date_of(f"{CLASSES}/ngay", label, self._by, old, basis.day)
+            self._day = year.date_cell(f"{CLASSES}/ngay", label, self._by, old, basis.day)
 
     def facts(self) -> Iterator[Fact]:
         # An interrupted batch may have recorded a new row already.
@@ -105,7 +105,7 @@ class ClassCells:
             old,
             self._day.value,
             document if is_source and len(document or "") in ANSWER_LENGTH else None,
-            needs=[] if document else [self._basis.document],
+            required_cells=[] if document else [self._basis.document],
         )
 
     def tables(self, year: YearEditor) -> list[Table]:

@@ -79,7 +79,7 @@ class ItemCells:
             codes = (f"{stem}-{number}" if number > 1 else stem for number in count(1))
             code = next(one for one in codes if one not in self._taken)
             self._taken.add(code)
-        if item := year.build(row, AdjustmentItem, values | {"code": code}):
+        if item := year.validate(row, AdjustmentItem, values | {"code": code}):
             self._items.append(item)
 
     def values(self) -> dict[str, Any]:

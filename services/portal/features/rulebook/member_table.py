@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.workspace.cells import Cell, Heading, Row, Table, is_row_filled
 from services.portal.core.workspace.editor import AUTHORITY
-from services.portal.core.workspace.facts import Answer, Fact
+from services.portal.core.workspace.facts import AskedInReview, Fact
 from services.portal.core.workspace.tabs import Part
 from services.portal.features.rulebook.name_cells import NameCells, name_labels
 from thidua.contracts import units as u
@@ -45,7 +45,7 @@ def _labels(year: YearEditor) -> tuple[str, str]:
 
 
 def _member_cells(year: YearEditor) -> dict[str, _Member]:
-    lock, registry, cluster = year.lock(AUTHORITY), year.registry, year.frame.cluster
+    lock, registry, cluster = year.lock_reason(AUTHORITY), year.registry, year.frame.cluster
     # A unit that joined after this year is listed too, so that a mistyped date can be corrected.
     units = {
         m.unit
@@ -69,7 +69,7 @@ def _new_member_cells(year: YearEditor, members: Mapping[str, _Member]) -> _NewM
     others = [code for code, unit in units.items() if code not in members and unit.ended is None]
     # The unit is a member already when an interrupted batch resumes.
     is_added = change is not None and change.typed in members
-    if year.lock(AUTHORITY) or is_added or not 0 < len(others) <= _MAX_CHOICES:
+    if year.lock_reason(AUTHORITY) or is_added or not 0 < len(others) <= _MAX_CHOICES:
         return None
     names = {code: year.formatter.name(code) for code in year.formatter.sort_by_name(others)}
     label = year.t("Thêm thành viên", "Add a member")
@@ -79,19 +79,19 @@ def _new_member_cells(year: YearEditor, members: Mapping[str, _Member]) -> _NewM
 
 
 def _facts(cluster: str, members: Mapping[str, _Member], new: _NewMember | None) -> Iterator[Fact]:
-    item = {"cluster": cluster, "basis": Answer.SOURCE}
+    item = {"cluster": cluster, "basis": AskedInReview.SOURCE}
     for unit, (first, last, name) in members.items():
         yield name.fact()
         if not is_row_filled(first, last):
             continue
         values = item | {"unit": unit, "valid_from": first.value}
-        yield Fact([first], u.MembershipStarted, AUTHORITY, values, needs=[first])
+        yield Fact([first], u.MembershipStarted, AUTHORITY, values, required_cells=[first])
         if last.value:
             values = item | {"unit": unit, "last_day": last.value}
             yield Fact([last], u.MembershipEnded, AUTHORITY, values)
     if new and is_row_filled(*new):
         values = item | {"unit": new.unit.value, "valid_from": new.first.value}
-        yield Fact(new, u.MembershipStarted, AUTHORITY, values, needs=new)
+        yield Fact(new, u.MembershipStarted, AUTHORITY, values, required_cells=new)
 
 
 def _table(year: YearEditor, members: Mapping[str, _Member], new: _NewMember | None) -> Table:
@@ -103,5 +103,5 @@ def _table(year: YearEditor, members: Mapping[str, _Member], new: _NewMember | N
     rows += [Row(new.unit.label, (*new, Cell(), Cell()))] if new else []
     headings = [[*map(Heading, (t("Đơn vị", "Unit"), *_labels(year), *name_labels(year)))]]
     link = t("Nhập danh sách đơn vị", "Import the list of units"), year.desk_url("nhap/don-vi")
-    links = [] if year.lock(AUTHORITY) else [link]
+    links = [] if year.lock_reason(AUTHORITY) else [link]
     return Table(t("Thành viên", "Members"), rows, headings, links=links)

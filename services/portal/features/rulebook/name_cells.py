@@ -25,7 +25,7 @@ class NameCells:
         first, *later = year.registry.units[unit].names
         day = min(year.today, year.formatter.terms.last_day(year.frame.year))
         name = next((one for one in reversed(later) if one.valid_from <= day), first)
-        lock = year.lock(AUTHORITY)
+        lock = year.lock_reason(AUTHORITY)
         if not lock and unit not in year.registry.directly_registered_units:
             lock = year.t(
                 "Chỉ cơ quan đã đăng ký đơn vị này sửa được tên.",

@@ -32,7 +32,7 @@ class OfficerCells:
         self._basis = basis
         self._seats = list(_seats(year, basis))
         self._recorder = _recorder_cell(year, basis)
-        self._granted = year.frame.recording.units_granted_to(self._recorder.recorded)
+        self._granted = year.frame.recording.units_granted_to(self._recorder.recorded_text)
         # A grant for all members covers a new one too.
         covers_all = self._recorder.is_changed or {*self._granted} >= {*year.unedited.members}
         kept = () if self._recorder.is_changed else self._granted
@@ -43,8 +43,8 @@ class OfficerCells:
 
     def facts(self) -> Iterator[Fact]:
         for office, unit, day, basis in self._seats:
-            # Last year's conference elected a holder that has no version here.
-            if unit.value and (unit.version or unit.is_changed):
+            # Last year's conference elected a holder that has no recorded item here.
+            if unit.value and (unit.recorded_item or unit.is_changed):
                 yield Fact(
                     [unit, day, basis],
                     b.OfficerCarriedOver,
@@ -55,13 +55,15 @@ class OfficerCells:
                         "elected_on": day.value,
                         "basis": basis.value,
                     },
-                    unit.version,
-                    needs=() if unit.version else (self._basis.document, self._basis.day),
+                    unit.recorded_item,
+                    required_cells=()
+                    if unit.recorded_item
+                    else (self._basis.document, self._basis.day),
                 )
         if recorder := self._recorder.value:
             ending = RecordingEnded.model_construct(recorder=recorder, units=self._granted)
             values = {"recorder": recorder, "units": self._covered}
-            yield Fact([self._recorder], RecordingGranted, AUTHORITY, values, ending=ending)
+            yield Fact([self._recorder], RecordingGranted, AUTHORITY, values, ending_event=ending)
 
 
 def _seats(year: YearEditor, basis: Basis) -> Iterator[_Seat]:
@@ -81,7 +83,7 @@ def _seats(year: YearEditor, basis: Basis) -> Iterator[_Seat]:
     names = {unit: year.formatter.name(unit) for unit in year.members}
     for index, (office, unit, earlier) in enumerate(seats):
         old = year.recorded.find(b.OfficerCarriedOver, office=office, unit=unit)
-        lock, key = year.lock(AUTHORITY), f"lanh-dao/{index}"
+        lock, key = year.lock_reason(AUTHORITY), f"lanh-dao/{index}"
         if unit and old is None:
             lock = lock or t(
                 "Do hội nghị năm trước bầu; sửa ở thẻ Hội nghị của năm đó.",
@@ -95,19 +97,19 @@ def _seats(year: YearEditor, basis: Basis) -> Iterator[_Seat]:
             label,
             unit,
             lock,
-            version=old,
+            recorded_item=old,
             options=names | ({unit: year.formatter.name(unit)} if unit else {}),
             suggested=earlier.unit if earlier and stays else None,
             is_required=office == "chair",
         )
-        day = year.copy(
+        day = year.copied_cell(
             f"{key}/ngay",
             "day",
             f"{label}: {t('ngày cử', 'named on')}",
             old and old.data.elected_on,
             lock,
             basis.day,
-            version=old,
+            recorded_item=old,
         )
         yield _Seat(office, holder, day, basis.copy(year, key, label, lock, old))
 
@@ -127,7 +129,7 @@ def _recorder_cell(year: YearEditor, basis: Basis) -> Cell:
         "choice",
         label,
         now,
-        year.lock(AUTHORITY),
+        year.lock_reason(AUTHORITY),
         options=names,
         suggested=before if basis.is_starting and now is None and before in names else None,
     )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import date
 from typing import TYPE_CHECKING, Any, Final, get_args
 
@@ -36,7 +37,7 @@ class OrganisationCells:
     """The cells of the organisation in force. In a cluster's first year, a template suggests their values."""
 
     def __init__(self, year: YearEditor, basis: Basis) -> None:
-        t, frame, lock = year.t, year.frame, year.lock(AUTHORITY)
+        t, frame, lock = year.t, year.frame, year.lock_reason(AUTHORITY)
         self._item = {"cluster": frame.cluster, "year": frame.year}
         self._document = basis.document
         self._is_recorded = (frame.cluster, frame.year) in year.registry.organisations
@@ -104,7 +105,7 @@ class OrganisationCells:
         }
         row = year.request.read.first(organisations, authority=frame.authority, **self._item)
         label = f"{t('Cách tổ chức', 'Organisation')}: {t('văn bản căn cứ', 'legal basis')}"
-        self._basis = year.copy(
+        self._basis = year.copied_cell(
             "to-chuc/can-cu", "line", label, row and row["basis"], lock, basis.document
         )
 
@@ -155,7 +156,7 @@ class OrganisationCells:
         self, year: YearEditor, key: str, kind: Kind, label: str, value: object, **options: Any
     ) -> Cell:
         recorded, suggested = (None, value) if self._is_new else (value, None)
-        lock = year.lock(AUTHORITY)
+        lock = year.lock_reason(AUTHORITY)
         return year.cell(key, kind, label, recorded, lock, suggested=suggested, **options)
 
     def facts(self) -> Iterator[Fact | Fault]:
@@ -177,7 +178,7 @@ class OrganisationCells:
                 u.ClusterOrganised,
                 AUTHORITY,
                 self._item | {"basis": self._basis.value, "organisation": wanted},
-                needs=[
+                required_cells=[
                     self.year_kind,
                     *settings.values(),
                     *([] if self._basis.value else [self._document]),
@@ -185,7 +186,9 @@ class OrganisationCells:
             )
 
     def tables(self, year: YearEditor) -> list[Table]:
-        template = [self.template._replace(note=self.template.lock)] if self.template.key else []
+        template = (
+            [replace(self.template, note=self.template.lock_reason)] if self.template.key else []
+        )
         cells = [*template, *self._settings.values(), *self._consent.values()]
         return [fields(year.t("Cách tổ chức", "Organisation"), *cells)._replace(download="to-chuc")]
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import date, timedelta
 from decimal import Decimal
 from functools import partial
@@ -9,7 +10,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple, get_args
 
 from services.portal.core.workspace.cells import Cell, Heading, Kind, Row, Table, fields
 from services.portal.core.workspace.editor import AUTHORITY
-from services.portal.core.workspace.facts import Answer, Fact
+from services.portal.core.workspace.facts import AskedInReview, Fact
 from services.portal.core.workspace.tabs import Part
 from services.portal.features.rulebook.default_rules import default_regulation
 from services.portal.features.rulebook.further_rules import OF_REGULATION, RuleCells, folded_table
@@ -27,7 +28,7 @@ if TYPE_CHECKING:
 
 
 class _Title(NamedTuple):
-    """A title's cells. A ``quota`` with a version is one that the authority set for this cluster alone."""
+    """A title's cells. A ``quota`` with a recorded item is one that the authority set for this cluster alone."""
 
     data: dict[str, Any]
     quota: Cell
@@ -74,14 +75,16 @@ class _RegulationCells:
     ) -> Cell:
         recorded, suggested = (value, None) if self.basis.regulation else (None, value)
         return year.cell(
-            key, kind, label, recorded, year.lock(AUTHORITY), suggested=suggested, **options
+            key, kind, label, recorded, year.lock_reason(AUTHORITY), suggested=suggested, **options
         )
 
     def _title(self, year: YearEditor, title: dict[str, Any]) -> _Title:
         t, name, key = year.t, title["name_vi"], f"danh-hieu/{title['code']}"
-        label, lock = f"{name}: {t('số lượng', 'number')}", year.lock(AUTHORITY)
+        label, lock = f"{name}: {t('số lượng', 'number')}", year.lock_reason(AUTHORITY)
         if old := year.recorded.find(b.QuotaSet, title=title["code"]):
-            quota = year.cell(f"{key}/so-luong", "whole", label, old.data.quota, lock, version=old)
+            quota = year.cell(
+                f"{key}/so-luong", "whole", label, old.data.quota, lock, recorded_item=old
+            )
         else:
             quota = self._cell(year, f"{key}/so-luong", "whole", label, title.get("quota"))
         label = f"{name}: {t('hệ số tiền thưởng', 'reward multiple')}"
@@ -101,7 +104,7 @@ class _RegulationCells:
         titles = [
             title
             | {"multiple": multiple.value or Decimal(0)}
-            | ({} if quota.version else {"quota": quota.value})
+            | ({} if quota.recorded_item else {"quota": quota.value})
             for title, quota, multiple in self.titles
         ]
         values = self.further.applied_to(self.data) | {
@@ -118,19 +121,19 @@ class _RegulationCells:
 
     def facts_of_this_cluster(self) -> Iterator[Fact]:
         for title, quota, _ in self.titles:
-            if quota.version and quota.value is not None:
+            if quota.recorded_item and quota.value is not None:
                 values = {"title": title["code"], "quota": quota.value}
-                yield Fact([quota], b.QuotaSet, AUTHORITY, values, quota.version)
+                yield Fact([quota], b.QuotaSet, AUTHORITY, values, quota.recorded_item)
         for name, cell in self.extensions.items():
-            if cell.version or cell.text:
+            if cell.recorded_item or cell.text:
                 # Naming the deadline's own day cancels an extension. Without a deadline it has no effect.
-                last_day = cell.value or (cell.version and cell.version.data.last_day)
-                values = {"deadline": name, "last_day": last_day, "reason": Answer.REASON}
-                yield Fact([cell], u.DeadlineExtended, AUTHORITY, values, cell.version)
+                last_day = cell.value or (cell.recorded_item and cell.recorded_item.data.last_day)
+                values = {"deadline": name, "last_day": last_day, "reason": AskedInReview.REASON}
+                yield Fact([cell], u.DeadlineExtended, AUTHORITY, values, cell.recorded_item)
 
 
 def regulation_parts(year: YearEditor, basis: Basis, template: str | None) -> Iterator[Part]:
-    if basis.regulation is None and year.lock(AUTHORITY):
+    if basis.regulation is None and year.lock_reason(AUTHORITY):
         return
     cells = _RegulationCells(year, basis, template)
     yield Part("regulation", cells.facts, lambda: _tables(year, cells))
@@ -147,16 +150,16 @@ def _a_year_later(day: date) -> date:
 
 
 def _extension_cell(year: YearEditor, name: str, due: Cell) -> Cell:
-    cell = year.copy(
+    cell = year.copied_cell(
         f"gia-han/{name}",
         "day",
         f"{year.t('Gia hạn', 'Extension')}: {_deadline_name(year, name)}",
         year.frame.extensions.get(name),
-        year.lock(AUTHORITY),
+        year.lock_reason(AUTHORITY),
         due,
-        version=year.recorded.find(u.DeadlineExtended, deadline=name),
+        recorded_item=year.recorded.find(u.DeadlineExtended, deadline=name),
     )
-    return year.declare(cell._replace(placeholder=""))
+    return year.declare(replace(cell, placeholder=""))
 
 
 def _tables(year: YearEditor, cells: _RegulationCells) -> list[Table]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from decimal import Decimal
 from functools import partial
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
@@ -57,12 +58,12 @@ class RulebookCells:
     def __init__(self, year: YearEditor, basis: Basis) -> None:
         t, current = year.t, year.frame.rulebook
         self._basis, self._old = basis, basis.rulebook
-        self.lock = year.lock(OFFICER, self._old)
+        self.lock_reason = year.lock_reason(OFFICER, self._old)
         self._cells: list[Cell] = []
         cell = partial(self._cell, year)
         self.reuse: Cell | None = None
         last_year = year.ledger.shared_cycle_state(year.frame.before).rulebook
-        if current is None and last_year is not None and not self.lock:
+        if current is None and last_year is not None and not self.lock_reason:
             label = t(
                 "Dùng lại bảng chấm điểm, cách biểu quyết của năm trước",
                 "Keep last year's scoring table and voting rules",
@@ -79,8 +80,8 @@ class RulebookCells:
             self._fit_to_this_year(year)
         self._scoring = {"criteria": [], "step": _FINEST_STEP, **self._rules["scoring"]}
         self._scoring |= self._imported_table(year)
-        self.criteria = CriteriaCells(year, self._scoring, cell, self.lock)
-        self.items = ItemCells(year, self._scoring, cell, self.lock)
+        self.criteria = CriteriaCells(year, self._scoring, cell, self.lock_reason)
+        self.items = ItemCells(year, self._scoring, cell, self.lock_reason)
         self._questions = list(self._question_cells(year))
         self.settings: Settings | None = None
         self.further: list[Cell] = []
@@ -92,12 +93,14 @@ class RulebookCells:
             self._base = self._base_cell(year)
             self.further = [*self._ties.cells, self._base, *self._further.cells.values()]
         label = t("Quy chế của Cụm", "The cluster's rules")
-        self._document = basis.copy(year, "quy-che-cum", label, self.lock, self._old)
+        self._document = basis.copy(year, "quy-che-cum", label, self.lock_reason, self._old)
 
     def _cell(
         self, year: YearEditor, key: str, kind: Kind, label: str, recorded: object, **options: Any
     ) -> Cell:
-        cell = year.cell(key, kind, label, recorded, self.lock, version=self._old, **options)
+        cell = year.cell(
+            key, kind, label, recorded, self.lock_reason, recorded_item=self._old, **options
+        )
         self._cells.append(cell)
         return cell
 
@@ -131,12 +134,12 @@ class RulebookCells:
     def _imported_table(self, year: YearEditor) -> dict[str, Any]:
         t = year.t
         cell = self._cell(year, IMPORTED_TABLE, "data", t("Bảng chấm điểm", "Scoring table"), None)
-        table = None if cell.value is None else year.build([cell], ScoringTableV5, cell.value)
+        table = None if cell.value is None else year.validate([cell], ScoringTableV5, cell.value)
         if table is None:
             return {}
         count, total = len(table.lines), format_value("number", table.total)
         summary = t(f"{count} tiêu chí, {total} điểm", f"{count} criteria, {total} points")
-        self._cells[-1] = year.declare(cell._replace(options={cell.text: summary}))
+        self._cells[-1] = year.declare(replace(cell, options={cell.text: summary}))
         return {
             "capped": (),
             "adjustment_items": (),
@@ -168,23 +171,23 @@ class RulebookCells:
             )
             yield _Question(
                 own or usual[about],
-                year.copy(
+                year.copied_cell(
                     f"bieu-quyet/{about}/co",
                     "yes",
                     f"{name}: {t('biểu quyết tại hội nghị', 'voted on at the conference')}",
                     old and (bool(own) or None),
-                    self.lock,
+                    self.lock_reason,
                     voted,
-                    version=old,
+                    recorded_item=old,
                 ),
-                year.copy(
+                year.copied_cell(
                     f"bieu-quyet/{about}/so-cho",
                     "whole",
                     f"{name}: {t('số đơn vị được chọn khi biểu quyết', 'places in the vote')}",
                     old and own and own.get("places"),
-                    self.lock,
+                    self.lock_reason,
                     number,
-                    version=own and old,
+                    recorded_item=own and old,
                 ),
             )
 
@@ -290,7 +293,7 @@ class RulebookCells:
             old,
             basis.day.value,
             document if is_source and len(document or "") in ANSWER_LENGTH else None,
-            needs=[basis.day, *([] if document else [basis.document])],
+            required_cells=[basis.day, *([] if document else [basis.document])],
         )
 
     def _voting(self, settings: Settings) -> dict[str, Any]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from services.portal.core.workspace.cells import Cell, Heading, Row, Table, fields, format_value
@@ -23,7 +24,7 @@ def rulebook_tables(year: YearEditor, rulebook: RulebookCells) -> Iterator[Table
     }
 
     def with_sum(points: Cell) -> Cell:
-        return points._replace(placeholder=totals.get(points.key, ""))
+        return replace(points, placeholder=totals.get(points.key, ""))
 
     rows = [
         Row(
@@ -40,7 +41,7 @@ def rulebook_tables(year: YearEditor, rulebook: RulebookCells) -> Iterator[Table
         t("Bảng chấm điểm", "Scoring table"),
         [*rows, Row(t("Tổng", "Total"), [Cell(), total], "total")] if rows else [],
         [[*map(Heading, (t("Số", "No."), *criteria.labels))]],
-        links=[] if rulebook.lock else [link],
+        links=[] if rulebook.lock_reason else [link],
     )
     yield from rulebook.items.tables(year)
     if cells := [*([rulebook.reuse] if rulebook.reuse else []), *(rulebook.settings or ())]:

@@ -31,11 +31,11 @@ def _parts(year: YearEditor) -> Iterator[Part]:
     """Yield the parts in the order that the judges need, each with the place at which a reader expects it."""
     basis = Basis(year)
     organisation = OrganisationCells(year, basis)
-    yield Part("organisation", organisation.facts, lambda: organisation.tables(year), place=1)
+    yield Part("organisation", organisation.facts, lambda: organisation.tables(year), order=1)
     yield Part(terms=organisation.terms(year))
-    yield member_part(year)._replace(place=4)
+    yield member_part(year)._replace(order=4)
     for part in regulation_parts(year, basis, organisation.template.value):
-        yield part._replace(place=3)
+        yield part._replace(order=3)
     yield _opening(year, basis)
     officers = OfficerCells(year, basis)
     general = [organisation.year_kind, basis.document, basis.day, *officers.cells]
@@ -49,22 +49,22 @@ def _parts(year: YearEditor) -> Iterator[Part]:
         "rulebook",
         rulebook.facts if year.frame.opened else tuple,
         lambda: rulebook_tables(year, rulebook),
-        place=2,
+        order=2,
     )
     classes = ClassCells(year, basis, keeps_last_year=bool(rulebook.reuse and rulebook.reuse.value))
     yield Part(
         "classes",
         classes.facts if year.frame.opened else tuple,
         lambda: classes.tables(year),
-        place=2,
+        order=2,
     )
 
 
 def _opening(year: YearEditor, basis: Basis) -> Part:
     old = year.recorded.find(u.CycleOpened)
     label = year.t("Mở năm thi đua", "Opening of the year")
-    cited = basis.copy(year, "mo-nam", label, year.lock(AUTHORITY), old)
-    is_ready = basis.is_starting and not year.errors
+    cited = basis.copy(year, "mo-nam", label, year.lock_reason(AUTHORITY), old)
+    is_ready = basis.is_starting and not year.invalid_cells
     statutory = list(_statutory_values(year)) if is_ready else []
     is_opened = old is not None or (is_ready and not year.frame.opened)
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final
 
 from services.portal.core.documents.blocks import SHORT_BLANK
@@ -30,7 +31,7 @@ class TitleCells:
     def __init__(
         self, year: YearEditor, titles: Sequence[dict[str, Any]], cell: Callable[..., Cell]
     ) -> None:
-        t, lock = year.t, year.lock(AUTHORITY)
+        t, lock = year.t, year.lock_reason(AUTHORITY)
         self._labels = name_label, issuer_label = (
             t("Tên danh hiệu, hình thức", "Name"),
             t("Cấp quyết định tặng", "Conferred by"),
@@ -42,7 +43,7 @@ class TitleCells:
             key, old = f"danh-hieu/{title['code']}", title["name_vi"]
             name = cell(f"{key}/ten", "line", f"{old}: {name_label}", old)
             # A suggested title that was removed has no issuer to suggest.
-            body = title.get("authority_vi") if name.value or name.recorded else None
+            body = title.get("authority_vi") if name.value or name.recorded_text else None
             issuer = cell(f"{key}/cap", "line", f"{old}: {issuer_label}", body)
             if name.value:
                 names = {} if name.value == old else {"name_vi": name.value, "name_en": name.value}
@@ -69,7 +70,7 @@ class TitleCells:
             if is_same_name(title["name_vi"], name.value):
                 # An interrupted batch may have recorded the same row.
                 if title["authority_vi"] != issuer.value:
-                    year.fail(
+                    year.add_error(
                         [name], year.t("Đã có danh hiệu này.", "This title is already listed.")
                     )
                 return issuer
@@ -120,9 +121,9 @@ def _with_issuer_hint(year: YearEditor, title: dict[str, Any], cell: Cell) -> Ce
         find_office(year.request.read, authority).parent or "",
     )
     if SHORT_BLANK in (body or ""):
-        cell = cell._replace(
-            note=year.t("Chưa rõ: hãy ghi đầy đủ.", "Not known: enter it in full.")
+        cell = replace(
+            cell, note=year.t("Chưa rõ: hãy ghi đầy đủ.", "Not known: enter it in full.")
         )
     elif body is None:
-        cell = cell._replace(placeholder=THE_AUTHORITY)
+        cell = replace(cell, placeholder=THE_AUTHORITY)
     return year.declare(cell)

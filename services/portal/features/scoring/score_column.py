@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.core.workspace.cells import Cell, format_value, stored_file
 from services.portal.core.workspace.editor import ANSWER_LENGTH, OFFICER
-from services.portal.core.workspace.facts import Answer, Fact, Fault
+from services.portal.core.workspace.facts import AskedInReview, Fact, Fault
 from services.units import queries as units
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
@@ -18,7 +19,7 @@ if TYPE_CHECKING:
     from decimal import Decimal
 
     from services.portal.core.workspace.editor import YearEditor
-    from services.portal.core.workspace.recorded import Version
+    from services.portal.core.workspace.recorded import RecordedItem
     from thidua.contracts.rulebook import CriterionV3, ScoringTableV5
 
 OWN, AGREED = "tu-cham", "cum-cham"
@@ -46,7 +47,7 @@ class _Evidence:
         name: str,
         row: str,
         files: Sequence[str],
-        old: Version | None,
+        old: RecordedItem | None,
     ) -> None:
         first, self._further = next(iter(files), None), files[1:]
         label = _label(year, unit, row, year.t("minh chứng", "evidence"))
@@ -55,8 +56,8 @@ class _Evidence:
             "file",
             label,
             stored_file(first),
-            year.lock(unit, old),
-            version=old,
+            year.lock_reason(unit, old),
+            recorded_item=old,
         )
 
     @property
@@ -114,7 +115,7 @@ class Sheet:
         )
         self._marks = {mark.criterion: mark for mark in old.data.marks} if old else {}
         self._rulebook = year.frame.rulebook.version if year.frame.rulebook else 1
-        lock = year.lock(unit, old)
+        lock = year.lock_reason(unit, old)
         self.cells: dict[str, Cell] = {}
         self.notes: dict[str, Cell] = {}
         self.evidence: dict[str, _Evidence] = {}
@@ -128,12 +129,12 @@ class Sheet:
                 _label(year, unit, code, OWN),
                 getattr(mark, "value" if is_measured(line) else "points", None),
                 lock,
-                version=old,
+                recorded_item=old,
             )
             if year.unit == unit or key in year.draft:
                 label = _label(year, unit, code, t("thuyết minh", "note"))
                 self.notes[code] = year.cell(
-                    key, "line", label, mark and mark.note, lock, version=old
+                    key, "line", label, mark and mark.note, lock, recorded_item=old
                 )
             if year.unit == unit or f"{_EVIDENCE}/{unit}/{code}" in year.draft:
                 files = mark.evidence if mark else ()
@@ -146,7 +147,7 @@ class Sheet:
             if (old or self._is_edited) and (line.ladder is not None or is_measured(line))
         }
         self._removed = {
-            code: year.leftover(
+            code: year.orphaned_cell(
                 f"{OWN}/{unit}/{code}",
                 "number",
                 _label(year, unit, code, OWN),
@@ -160,7 +161,7 @@ class Sheet:
         label = (
             f"{year.formatter.name(unit)}: {t('ngày nhận bảng tự chấm', 'self-score received on')}"
         )
-        self.received = year.date_of(f"ngay-tu-cham/{unit}", label, unit, old, scored_on)
+        self.received = year.date_cell(f"ngay-tu-cham/{unit}", label, unit, old, scored_on)
 
     def _computed_cell(self, year: YearEditor, code: str, lock: str) -> Cell:
         mark, cell = self._marks.get(code), self.cells.get(code)
@@ -171,18 +172,18 @@ class Sheet:
             label=year.t("theo bảng chấm điểm", "as the scoring table gives"),
             value=mark.points if mark and is_given else points,
         )
-        computed = year.copy(
+        computed = year.copied_cell(
             f"diem-tinh/{self._unit}/{code}",
             "number",
             _label(year, self._unit, code, OWN),
             mark and mark.points,
             lock,
             source,
-            version=self.old if mark else None,
+            recorded_item=self.old if mark else None,
         )
         # The judge accepts a changed sheet only with the points that its measured values give.
         if cell is not None and self._is_edited and not computed.is_changed:
-            return year.declare(computed._replace(value=source.value))
+            return year.declare(replace(computed, value=source.value))
         return computed
 
     @property
@@ -217,7 +218,7 @@ class Sheet:
     def facts(self) -> Iterator[Fact | Fault]:
         if not self.is_filled:
             return
-        yield from (fault for fault in self.misfits() if not fault.at.lock)
+        yield from (fault for fault in self.misfits() if not fault.cell.lock_reason)
         groups = (self.cells, self._computed, self._removed)
         yield Fact(
             [*(cell for cells in groups for cell in cells.values()), *self._remarks, self.received],
@@ -226,7 +227,7 @@ class Sheet:
             {"unit": self._unit, "rulebook": self._rulebook, "marks": self.marks()},
             self.old,
             self.received.value,
-            needs=[
+            required_cells=[
                 cell
                 for code, cell in self.cells.items()
                 if code not in self._marks or cell.is_changed
@@ -248,7 +249,7 @@ class AgreedScores:
         self.counted = units.counted_scores(year.request.ledger.folds["units"], year.cycle, unit)
         self._scores = {line.criterion: line for line in old.data.scores} if old else {}
         is_allowed = old is not None or bool(year.regulation and year.regulation.agreed_scores)
-        lock = year.lock(OFFICER, old)
+        lock = year.lock_reason(OFFICER, old)
         if not (is_allowed or self.counted):
             lock = lock or t(
                 "Quy chế yêu cầu chấm chéo. Hãy ghi biên bản chấm chéo ở thẻ Tiến độ, hoặc cho phép ghi thẳng điểm ở thẻ Quy chế.",
@@ -273,7 +274,7 @@ class AgreedScores:
                 _label(year, unit, code, AGREED),
                 getattr(score, "value" if is_measured(line) else "points", None),
                 lock or (decided if ground in _LATER_DECISIONS else ""),
-                version=old,
+                recorded_item=old,
                 is_required=is_correction or code not in self._scores,
             )
             if is_correction:
@@ -288,7 +289,7 @@ class AgreedScores:
                     else {}
                 )
         self._removed = {
-            code: year.leftover(
+            code: year.orphaned_cell(
                 f"{AGREED}/{unit}/{code}",
                 "number",
                 _label(year, unit, code, AGREED),
@@ -300,13 +301,15 @@ class AgreedScores:
             if code not in self._lines
         }
         label = f"{year.formatter.name(unit)}: {t('ngày chấm điểm', 'scored on')}"
-        self._day = year.date_of(f"ngay-cham/{unit}", label, OFFICER, old, scored_on)
+        self._day = year.date_cell(f"ngay-cham/{unit}", label, OFFICER, old, scored_on)
 
     def facts(self) -> Iterator[Fact | Fault]:
         unit, scores = self._unit, {code: dict(line) for code, line in self._scores.items()}
-        yield from (x for x in _misfits(self._table, self._lines, self.cells) if not x.at.lock)
+        yield from (
+            x for x in _misfits(self._table, self._lines, self.cells) if not x.cell.lock_reason
+        )
         for code, cell in (self.cells | self._removed).items():
-            if cell.value is None and (cell.is_changed or cell.is_moved):
+            if cell.value is None and (cell.is_changed or cell.changes_with_source):
                 scores.pop(code, None)
             elif cell.is_changed and code in self.cells and code not in self._corrections:
                 is_value = is_measured(self._lines[code])
@@ -326,7 +329,11 @@ class AgreedScores:
         for code, points in self._corrections.items():
             old = self._corrected[code]
             if old or points:
-                why = {} if old else {"reason": Answer.REASON, "reference": Answer.SOURCE}
+                why = (
+                    {}
+                    if old
+                    else {"reason": AskedInReview.REASON, "reference": AskedInReview.SOURCE}
+                )
                 values = {"unit": unit, "criterion": code, **points, **why}
                 day = None if old else self._day.value
                 yield Fact([self.cells[code]], u.ScoreCorrectedV4, OFFICER, values, old, day)
@@ -340,18 +347,19 @@ class Adjustment:
         self.item = {"unit": unit, "adjustment": row.name}
         given = year.recorded.find(u.PointsAdjusted, **self.item)
         claim = year.recorded.find(s.BonusClaimed, **self.item)
-        own_lock, lock = year.lock(unit, claim), year.lock(OFFICER, given)
+        own_lock, lock = year.lock_reason(unit, claim), year.lock_reason(OFFICER, given)
         # An officer cannot change a penalty that another gave its unit, so that stays the other's act.
         giver = given.event.onbehalfof if given and given.data.kind == "minus" else None
-        self._by = giver if giver and year.actor(OFFICER) == unit else OFFICER
+        self._by = giver if giver and year.actor_code(OFFICER) == unit else OFFICER
         labels = {what: _label(year, unit, row.label, what) for what in (OWN, AGREED)}
 
-        def points_cell(side: str, old: Version | None, lock: str) -> Cell:
+        def points_cell(side: str, old: RecordedItem | None, lock: str) -> Cell:
             # If the item changes between bonus and minus, its points go unless they are entered again.
             is_left = old and getattr(old.data, "kind", "bonus") != row.kind
-            declare = year.leftover if is_left else year.cell
-            points = old and old.data.points
-            return declare(f"{side}/{key}", "number", labels[side], points, lock, version=old)
+            name, points = f"{side}/{key}", old and old.data.points
+            if is_left:
+                return year.orphaned_cell(name, "number", labels[side], points, lock, old)
+            return year.cell(name, "number", labels[side], points, lock, recorded_item=old)
 
         self.given = points_cell(AGREED, given, lock)
         self._kind = given.data.kind if given and self.given.key not in year.draft else row.kind
@@ -370,24 +378,24 @@ class Adjustment:
             _label(year, unit, row.label, why),
             first and first.data.reason,
             own_lock if claim else lock and (own_lock if self.claim.key else lock),
-            version=first,
+            recorded_item=first,
             placeholder=usual if self.claim.value or self.given.value else "",
         )
         self._reason = Cell(label=self.note.label, value=self.note.value or usual)
-        self._given_reason = year.copy(
+        self._given_reason = year.copied_cell(
             f"ly-do-diem/{key}",
             "line",
             f"{labels[AGREED]}, {why}",
             given and given.data.reason,
             lock,
             self._reason,
-            version=given,
+            recorded_item=given,
         )
         when = t("ngày", "date")
-        self._claimed_on = year.date_of(
+        self._claimed_on = year.date_cell(
             f"ngay-de-nghi/{key}", f"{labels[OWN]}, {when}", unit, claim, scored_on
         )
-        self._given_on = year.date_of(
+        self._given_on = year.date_cell(
             f"ngay-cho-diem/{key}", f"{labels[AGREED]}, {when}", OFFICER, given, scored_on
         )
 
@@ -402,7 +410,12 @@ class Adjustment:
                 at, values = [*at, self.evidence.cell], values | {"evidence": self.evidence.files}
             unit = self.item["unit"]
             yield Fact(
-                at, s.BonusClaimed, unit, self.item | values, claim.version, self._claimed_on.value
+                at,
+                s.BonusClaimed,
+                unit,
+                self.item | values,
+                claim.recorded_item,
+                self._claimed_on.value,
             )
         elif self.evidence and self.evidence.cell.is_changed and self.evidence.cell.value:
             message = Word(
@@ -422,9 +435,9 @@ class Adjustment:
                 u.PointsAdjusted,
                 self._by,
                 self.item | values,
-                given.version,
+                given.recorded_item,
                 self._given_on.value,
-                edition=self._kind,
+                replace_if_changed=self._kind,
             )
         elif note.is_changed and note.value and not claim.value:
             yield Fault(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from decimal import Decimal
 from functools import partial
 from itertools import takewhile
@@ -54,7 +55,7 @@ def _points_by_unit(year: YearEditor, columns: list[ScoreColumn]) -> list[_Point
     # The valid points of refused scores still count in the provisional totals.
     refused = (
         hypothetical_event(year.request.source, year.cycle, now, data)
-        for data in year.refused
+        for data in year.refused_events
         if isinstance(data, s.ScoresAgreed)
     )
     standings = units.standings(year.ledger.folds["units"], year.cycle, now, refused)
@@ -105,7 +106,7 @@ def score_grid(
     ) -> Row:
         cells = [number_cell(maximum)]
         for index, one in enumerate(shown):
-            own, agreed = (cell._replace(is_wide_only=index > 0) for cell in pair(one))
+            own, agreed = (replace(cell, is_wide_only=index > 0) for cell in pair(one))
             cells += [own, agreed, one.column.notes.get(key) or Cell()][first:end]
         return Row(heading, cells, **style)  # type: ignore[arg-type]  # the style is one of the literals
 
@@ -153,7 +154,8 @@ def score_grid(
     earlier = find_ranking(year.request.read, year.frame.before)
     last_year = {line.unit: f" ({line.rank})" for line in earlier.rows} if earlier else {}
     is_final = (
-        units.is_scoring_closed(year.request.ledger.folds["units"], year.cycle) and not year.changes
+        units.is_scoring_closed(year.request.ledger.folds["units"], year.cycle)
+        and not year.changed_cells
     )
     rank = (
         t("Hạng", "Rank")
@@ -202,7 +204,7 @@ def score_grid(
         [Heading(t("Tiêu chí", "Criterion")), Heading(t("Chuẩn", "Maximum")), *below],
     ]
     may_edit = any(
-        not cell.lock
+        not cell.lock_reason
         for one in shown
         for cell in (*one.column.own.values(), *one.column.agreed.values())
     )
@@ -222,7 +224,7 @@ def unit_choice(year: YearEditor, columns: list[ScoreColumn]) -> str:
         return year.unit
     own = (cell for column in columns for cell in column.own.values())
     agreed = (cell for column in columns for cell in column.scores.cells.values())
-    is_agreed_only = any(not cell.lock for cell in agreed) and not any(
+    is_agreed_only = any(not cell.lock_reason for cell in agreed) and not any(
         cell.text or year.error_of(cell) or cell.key in year.draft for cell in own
     )
     return AGREED if is_agreed_only else EVERY_COLUMN
@@ -260,7 +262,7 @@ def self_score_page(
             (t("Thuyết minh", "Note"), column.sheet.notes.get(key)),
             (t("Minh chứng", "Evidence"), column.evidence.get(key)),
         )
-        if cell and (cell.text or not cell.lock)
+        if cell and (cell.text or not cell.lock_reason)
     ]
     link = t("Nhập từ tệp", "Import a file"), year.desk_url(f"nhap/diem/{year.cycle}")
     rows.append(Row(t("Tổng", "Total"), [total], "total"))
@@ -299,7 +301,7 @@ def _criterion_cells(
 
 def _with_points(year: YearEditor, measured: Cell, points: Decimal | None) -> Cell:
     note = "" if points is None else f"= {_text(points)} {year.t('điểm', 'points')}"
-    return measured._replace(note=note)
+    return replace(measured, note=note)
 
 
 def _section_criteria(table: ScoringTableV5, first: CriterionV3) -> list[str]:

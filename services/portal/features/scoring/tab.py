@@ -40,11 +40,11 @@ def _parts(year: YearEditor) -> Iterator[Part]:
         return
     table, closing = rulebook.scoring, year.recorded.find(u.ScoringClosed)
     label = t("Chốt điểm và xếp hạng ngày", "Scoring closed and ranked on")
-    closed_on = year.act(CLOSED_ON, label, OFFICER, closing, is_final=True)
+    closed_on = year.action_cell(CLOSED_ON, label, OFFICER, closing, is_final=True)
     scored_on = _scored_on(year, closed_on)
     rows = _adjustment_rows(year, table)
     columns = [ScoreColumn(year, table, unit, rows, scored_on) for unit in year.members]
-    is_past = year.span[1] < year.today
+    is_past = year.date_range[1] < year.today
     is_dated = scored_on.is_changed or (is_past and any(_has_new_record(year, x) for x in columns))
     if is_dated and scored_on.value is None:
         message = Word(
@@ -62,9 +62,9 @@ def _parts(year: YearEditor) -> Iterator[Part]:
         yield Part(
             f"{column.unit} approvals", partial(_approvals, _bonuses_to_approve(year, column))
         )
-    if not year.errors:
+    if not year.invalid_cells:
         yield Part("closing", partial(_closing, closed_on, is_stale=_is_ranking_stale(year)))
-    dates = [closed_on, *([] if scored_on.lock or closed_on.kind == "yes" else [scored_on])]
+    dates = [closed_on, *([] if scored_on.lock_reason or closed_on.kind == "yes" else [scored_on])]
     yield Part(
         tables=lambda: [
             score_grid(year, table, rows, columns),
@@ -90,19 +90,19 @@ def _scored_on(year: YearEditor, closed_on: Cell) -> Cell:
     day = mode(old.day for old in records) if records else None
     usual = next((old for old in records if old.day == day), None)
     # The scores keep their date when scoring is reopened.
-    source = Cell(label=closed_on.label, value=closed_on.value or (closed_on.version and day))
+    source = Cell(label=closed_on.label, value=closed_on.value or (closed_on.recorded_item and day))
     label = year.t(
         "Ngày chấm điểm, nếu trước ngày chốt", "Date of the scores, if before the closing"
     )
     by = usual.data.unit if usual and is_signed else OFFICER
-    return year.date_of(SCORED_ON, label, by, usual, source)
+    return year.date_cell(SCORED_ON, label, by, usual, source)
 
 
 def _has_new_record(year: YearEditor, column: ScoreColumn) -> bool:
     """Return whether a change needs the date of the scores, because it records a new item on somebody's behalf."""
-    sides = ((column.own, column.unit), (column.agreed, year.actor(OFFICER)))
+    sides = ((column.own, column.unit), (column.agreed, year.actor_code(OFFICER)))
     return any(
-        cell.is_changed and cell.version is None
+        cell.is_changed and cell.recorded_item is None
         for cells, by in sides
         if by != year.request.code
         for cell in cells.values()
@@ -144,7 +144,9 @@ def _bonuses_to_approve(year: YearEditor, column: ScoreColumn) -> list[tuple[Adj
 def _approvals(bonuses: list[tuple[Adjustment, bool]]) -> Iterator[Fact]:
     for bonus, was_pending in bonuses:
         values = bonus.item | {"points": bonus.given.value}
-        yield Fact([bonus.given], s.BonusApproved, AUTHORITY, values, is_renewal=not was_pending)
+        yield Fact(
+            [bonus.given], s.BonusApproved, AUTHORITY, values, lapses_in_batch=not was_pending
+        )
 
 
 def _is_ranking_stale(year: YearEditor) -> bool:
@@ -159,8 +161,8 @@ def _is_ranking_stale(year: YearEditor) -> bool:
 
 def _closing(closed_on: Cell, *, is_stale: bool) -> Iterator[Fact]:
     if closed_on.value:
-        old, day = closed_on.version, closed_on.value
-        yield Fact([closed_on], u.ScoringClosed, OFFICER, {}, old, day, edition=is_stale)
+        old, day = closed_on.recorded_item, closed_on.value
+        yield Fact([closed_on], u.ScoringClosed, OFFICER, {}, old, day, replace_if_changed=is_stale)
 
 
 def _notes(year: YearEditor, columns: list[ScoreColumn]) -> Iterator[Note]:
@@ -169,8 +171,8 @@ def _notes(year: YearEditor, columns: list[ScoreColumn]) -> Iterator[Note]:
     yield from ranking_effects(year)
     # Only the unit can change a sheet that it signed.
     for cell, message in (fault for column in columns for fault in column.sheet.misfits()):
-        if cell.lock and year.frame.rulebook != year.unedited.frame.rulebook:
-            yield f"{year.stays_unchanged(cell)} {year.t(*message[:2])}"
+        if cell.lock_reason and year.frame.rulebook != year.unedited.frame.rulebook:
+            yield f"{year.locked_warning(cell)} {year.t(*message[:2])}"
 
 
 def _evidence_table(
@@ -184,7 +186,7 @@ def _evidence_table(
         Row(names[name], [cell])
         for column in columns
         for name, cell in column.evidence.items()
-        if year.request.code and (cell.text or year.error_of(cell) or not cell.lock)
+        if year.request.code and (cell.text or year.error_of(cell) or not cell.lock_reason)
         if column.unit == year.unit
     ]
     headings = [[Heading(t("Tiêu chí", "Criterion")), Heading(t("Tệp", "File"))]]
@@ -199,7 +201,12 @@ def _sheet_dates(year: YearEditor, columns: list[ScoreColumn]) -> list[Table]:
         if column.sheet.is_filled and column.unit != year.request.code
         if choice in {EVERY_COLUMN, column.unit} or year.error_of(column.sheet.received)
     ]
-    headings = [[Heading(t("Đơn vị", "Unit")), Heading(t("Ngày nhận", "Received on"), fills=True)]]
+    headings = [
+        [
+            Heading(t("Đơn vị", "Unit")),
+            Heading(t("Ngày nhận", "Received on"), offers_fill_down=True),
+        ]
+    ]
     return [Table(t("Bảng tự chấm điểm", "Self-assessments"), rows, headings)] if rows else []
 
 

@@ -20,7 +20,7 @@ def _parts(year: YearEditor) -> Iterator[Part]:
     t, old = year.t, year.recorded.find(u.CycleClosed)
     if not year.frame.opened or not (old or year.is_authority):
         return
-    cell = year.act(
+    cell = year.action_cell(
         "nam/ket-thuc", t("Năm thi đua đã kết thúc", "The year is closed"), AUTHORITY, old
     )
     warning = t(
@@ -33,7 +33,7 @@ def _parts(year: YearEditor) -> Iterator[Part]:
         lambda: [Fact([cell], u.CycleClosed, AUTHORITY, {}, old)] if cell.value else [],
         lambda: [fields(t("Kết thúc năm", "End of the year"), cell)],
         lambda: warnings,
-        place=1,
+        order=1,
     )
 
 

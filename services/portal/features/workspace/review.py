@@ -11,10 +11,10 @@ from fastapi.responses import JSONResponse
 from services.portal.core.forms.personal_data import find_personal_data_in_text
 from services.portal.core.signing.batch_review import envelopes_for_browser, render_batch_review
 from services.portal.core.workspace.cells import Table
-from services.portal.core.workspace.draft import FIELD, format_draft
-from services.portal.core.workspace.editor import MISTYPED, OFFICER
+from services.portal.core.workspace.draft import DRAFT_FIELD, format_draft
+from services.portal.core.workspace.editor import OFFICER, TYPING_ERROR_KEY
 from services.portal.core.workspace.tabs import Link
-from services.portal.features.workspace.typing_errors import FILED_RIGHT, is_ticked
+from services.portal.features.workspace.typing_errors import FILED_RIGHT_KEY, is_ticked
 from services.reporting.filed_papers import list_filed_papers
 
 if TYPE_CHECKING:
@@ -31,17 +31,21 @@ class _Review:
 
     def __init__(self, planned: PlannedYear) -> None:
         year, notes = planned.year, planned.notes()
-        moved = [cell for cell in year.cells.values() if cell.is_moved]
+        moved = [cell for cell in year.cells.values() if cell.changes_with_source]
         self.consequences = [
-            *((c.label, c.show(c.was), c.placeholder) for c in moved if not c.lock and c.source),
-            *((c.label, c.show(c.recorded), "") for c in planned.planner.removed),
+            *(
+                (c.label, c.display(c.recorded_copy_text), c.placeholder)
+                for c in moved
+                if not c.lock_reason and c.source_label
+            ),
+            *((c.label, c.display(c.recorded_text), "") for c in planned.planner.removed),
         ]
         assumed = planned.planner.assumptions
         self.assumed = _by_tab(year, [pair for pair in assumed if not pair[0].is_copy])
         self.copied = [pair for pair in assumed if pair[0].is_copy]
         self.effects = [note for note in notes if isinstance(note, Table)]
         self.results = [note for note in notes if isinstance(note, Link)]
-        kept = (year.stays_unchanged(cell) for cell in moved if cell.lock)
+        kept = (year.locked_warning(cell) for cell in moved if cell.lock_reason)
         self.warnings = [
             *dict.fromkeys((*(note for note in notes if isinstance(note, str)), *kept))
         ]
@@ -60,8 +64,8 @@ def render_review(
     """Render the review, or the list of what must be put right first. *tab* is the one that the user came from."""
     year, planner, _ = planned
     request, path = year.request, f"nam/{year.cycle}"
-    entered = (cell for cell in year.changes if cell.key in year.draft)
-    changes = _by_tab(year, [(cell, cell.show(cell.text)) for cell in entered])
+    entered = (cell for cell in year.changed_cells if cell.key in year.draft)
+    changes = _by_tab(year, [(cell, cell.display(cell.text)) for cell in entered])
     context: dict[str, Any] = {
         "cycle": year.cycle,
         "year": year,
@@ -69,9 +73,10 @@ def render_review(
         "changes": changes,
         "tab": tab,
         "offers_typing_error": offers_typing_error,
-        "is_mistyped": is_ticked(year, MISTYPED),
-        "are_filed_right": is_ticked(year, FILED_RIGHT),
-        "has_filed": not year.lock(OFFICER) and bool(list_filed_papers(request.read, year.cycle)),
+        "is_mistyped": is_ticked(year, TYPING_ERROR_KEY),
+        "are_filed_right": is_ticked(year, FILED_RIGHT_KEY),
+        "has_filed": not year.lock_reason(OFFICER)
+        and bool(list_filed_papers(request.read, year.cycle)),
     }
     if _is_blocked(planned):
         response = pages.render_page(
@@ -91,7 +96,7 @@ def render_review(
         planner.batch,
         title=year.formatter.cycle_name(year.cycle),
         back=path,
-        typed={FIELD: (format_draft(year.draft),), "the": (tab,)},
+        typed={DRAFT_FIELD: (format_draft(year.draft),), "the": (tab,)},
         next_page=(year.desk_url(f"{path}/{tab}"), year.t("Về năm thi đua", "Back to the year")),
         template="year_review.html",
         script="year_review",
@@ -121,10 +126,10 @@ def short_review(planned: PlannedYear, tables: list[Table]) -> ShortReview:
         review.consequences
         or review.effects
         or review.warnings
-        or any(cell.key not in shown for cell in year.changes)
+        or any(cell.key not in shown for cell in year.changed_cells)
         or any(
             [*find_personal_data_in_text(cell.text)]
-            for cell in year.changes
+            for cell in year.changed_cells
             if cell.kind in {"line", "text"}
         )
     )
@@ -155,20 +160,20 @@ def _is_blocked(planned: PlannedYear) -> bool:
     needs_file = any(
         cell.kind == "file" and cell.value is None for cell in planner.questions.values()
     )
-    return bool(year.errors or year.leftovers or needs_file)
+    return bool(year.invalid_cells or year.texts_without_cell or needs_file)
 
 
 def _fingerprint(planned: PlannedYear, review: _Review) -> str:
     """Return a digest of everything that the review shows. The answers count only if they look like personal data."""
     year, planner, _ = planned
     shown = (
-        [(cell.key, cell.recorded, cell.text) for cell in year.changes],
+        [(cell.key, cell.recorded_text, cell.text) for cell in year.changed_cells],
         [event.envelope["type"] for event in planner.batch.events],
         [[cell.text for cell in row.cells] for table in review.effects for row in table.rows],
         [(cell.key, text) for cell, text in planner.assumptions],
         review.consequences,
         review.warnings,
-        is_ticked(year, FILED_RIGHT),
+        is_ticked(year, FILED_RIGHT_KEY),
         [
             [*find_personal_data_in_text(cell.text)]
             for cell in planner.questions.values()

@@ -22,8 +22,8 @@ from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_PAGE, Feature
-from services.portal.core.workspace.draft import FIELD, Draft, parse_draft
-from services.portal.core.workspace.editor import MISTYPED, OFFICER, YearEditor
+from services.portal.core.workspace.draft import DRAFT_FIELD, Draft, parse_draft
+from services.portal.core.workspace.editor import OFFICER, TYPING_ERROR_KEY, YearEditor
 from services.portal.core.workspace.tabs import PlannedYear, plan_year
 from services.portal.features.awards import tab as awards
 from services.portal.features.conference import tab as conference
@@ -33,7 +33,10 @@ from services.portal.features.rulebook import tab as rules
 from services.portal.features.scoring import tab as scores
 from services.portal.features.workspace import closing
 from services.portal.features.workspace.former_pages import former_pages
-from services.portal.features.workspace.marks import check_filed_papers, check_results
+from services.portal.features.workspace.outdated_warnings import (
+    warn_of_outdated_papers,
+    warn_of_outdated_results,
+)
 from services.portal.features.workspace.review import events_to_sign, render_review, short_review
 from services.portal.features.workspace.typing_errors import is_ticked, plan_typing_error
 from services.reporting.filed_papers import outdated_results_and_papers
@@ -139,11 +142,14 @@ class _YearPages(DeskPages):
         with self.read_models.open_snapshot() as read:
             year = open_year(self.build_request_context(code, read), self.live, cycle, draft)
             planned = plan_draft(year)
-            check_filed_papers(planned.planner)
+            warn_of_outdated_papers(planned.planner)
             if tab is None:
                 return events_to_sign(planned)
             is_offered = planned.year.is_typing_error or (
-                any(cell.recorded or cell.version or cell.kind == "number" for cell in year.changes)
+                any(
+                    cell.recorded_text or cell.recorded_item or cell.kind == "number"
+                    for cell in year.changed_cells
+                )
                 and plan_typing_error(planned, TABS) is not None
             )
             return render_review(self, planned, tab, offers_typing_error=is_offered)
@@ -156,12 +162,12 @@ class _YearPages(DeskPages):
         require_found(next((one for one in TABS if one.slug == tab), None), tab)
         with self.read_models.open_snapshot() as read:
             year = open_year(self.build_request_context(code, read), self.live, cycle, draft, unit)
-            if unit is None and code in year.members and year.lock(OFFICER):
+            if unit is None and code in year.members and year.lock_reason(OFFICER):
                 year = YearEditor(year.request, self.live, cycle, draft, code)
             root, planned = f"{ROOT}/{code}/nam/{cycle}", plan_draft(year, tab)
             page = planned.task_page(tab, task) if year.is_editable else []
             if page and draft:
-                check_filed_papers(planned.planner)
+                warn_of_outdated_papers(planned.planner)
             return self.render_page(
                 "year_task.html" if page else "year_tab.html",
                 f"{root}/{tab}?{TASK_PARAMETER}={task}" if page else f"{root}/{tab}",
@@ -196,14 +202,14 @@ def open_year(
 def plan_draft(year: YearEditor, shown: str | None = None) -> PlannedYear:
     """Plan the year's draft through all tabs."""
     planned = plan_year(year, TABS, shown)
-    if is_ticked(year, MISTYPED):
+    if is_ticked(year, TYPING_ERROR_KEY):
         planned = plan_typing_error(planned, TABS) or planned
-    check_results(planned.planner)
+    warn_of_outdated_results(planned.planner)
     return planned
 
 
 def posted_draft(typed: FormInput) -> Draft:
-    return parse_draft("".join(typed.get(FIELD, ())))
+    return parse_draft("".join(typed.get(DRAFT_FIELD, ())))
 
 
 FEATURE: Final = Feature(

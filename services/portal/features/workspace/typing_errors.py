@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.portal.core.workspace.cells import YES
 from services.portal.core.workspace.draft import Change
-from services.portal.core.workspace.editor import MISTYPED, YearEditor
+from services.portal.core.workspace.editor import TYPING_ERROR_KEY, YearEditor
 from services.portal.core.workspace.planner import Planner
 from services.portal.core.workspace.tabs import PlannedYear, Tab, plan_year
 from thidua.contracts import ballots as b
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.workspace.cells import Cell
 
-FILED_RIGHT: Final = "ky/ban-nop-dung"
+FILED_RIGHT_KEY: Final = "ky/ban-nop-dung"
 """The key of the statement that the filed papers have the right values."""
 _LABEL_LENGTH: Final = 300
 
@@ -35,20 +35,26 @@ def plan_typing_error(ordinary: PlannedYear, tabs: Sequence[Tab]) -> PlannedYear
     is_stated = seen.is_resuming and state.typing_errors.statement_of(request.source, request.now)
     # Before the first result, no correction leaves a mark.
     has_results = state.considered.ranking is not None or bool(state.ballots)
-    if not is_stated and not (has_results and seen.changes):
+    if not is_stated and not (has_results and seen.changed_cells):
         return None
-    draft = {**seen.draft, MISTYPED: Change(YES)}
+    draft = {**seen.draft, TYPING_ERROR_KEY: Change(YES)}
     year = YearEditor(request, seen.live, seen.cycle, draft, seen.unit)
     year.is_typing_error = True
     planner = Planner(year)
     if not is_stated:
-        moved = (cell for cell in seen.cells.values() if cell.is_moved and not cell.lock)
-        values = [_mistyped(cell) for cell in (*seen.changes, *moved)]
-        if not planner.state(u.TypingErrorStated, original=planner.original(), values=values):
+        moved = (
+            cell
+            for cell in seen.cells.values()
+            if cell.changes_with_source and not cell.lock_reason
+        )
+        values = [_mistyped(cell) for cell in (*seen.changed_cells, *moved)]
+        if not planner.add_statement(
+            u.TypingErrorStated, original=planner.ask_for_original(), values=values
+        ):
             return None
     planned = plan_year(year, tabs, planner=planner)
-    is_confirmed = not year.errors and planner.state(
-        b.TypingErrorConfirmed, filed_originals_right=is_ticked(year, FILED_RIGHT)
+    is_confirmed = not year.invalid_cells and planner.add_statement(
+        b.TypingErrorConfirmed, filed_originals_right=is_ticked(year, FILED_RIGHT_KEY)
     )
     return planned if is_confirmed else None
 
@@ -56,7 +62,7 @@ def plan_typing_error(ordinary: PlannedYear, tabs: Sequence[Tab]) -> PlannedYear
 def _mistyped(cell: Cell) -> dict[str, str]:
     texts = {
         "label": shorten(cell.label, _LABEL_LENGTH, placeholder="…"),
-        "before": cell.show(cell.was or cell.recorded),
-        "after": cell.show(cell.text) or cell.placeholder,
+        "before": cell.display(cell.recorded_copy_text or cell.recorded_text),
+        "after": cell.display(cell.text) or cell.placeholder,
     }
     return {name: text for name, text in texts.items() if text}

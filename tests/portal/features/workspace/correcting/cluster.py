@@ -55,8 +55,12 @@ class RefusedError(Exception):
 
     def __init__(self, planned):
         self.year, self.planner, _ = planned
-        errors = (f"{cell.key}: {self.year.error_of(cell).text}" for cell in self.year.errors)
-        super().__init__(" | ".join((*errors, *(f"{key}: no cell" for key in self.year.leftovers))))
+        errors = (
+            f"{cell.key}: {self.year.error_of(cell).text}" for cell in self.year.invalid_cells
+        )
+        super().__init__(
+            " | ".join((*errors, *(f"{key}: no cell" for key in self.year.texts_without_cell)))
+        )
 
 
 def event(data, subject=AUTHORITY):
@@ -111,7 +115,9 @@ class Cluster:
             raise RefusedError(planned)
         events = answer["events"]
         typed = {key: cell for key, cell in planned.year.cells.items() if key in draft}
-        self.was_warned |= any(cell.is_moved and cell.lock for cell in planned.year.cells.values())
+        self.was_warned |= any(
+            cell.changes_with_source and cell.lock_reason for cell in planned.year.cells.values()
+        )
         if stop_after is not None and events:
             office.send(events[: int(stop_after * len(events)) + 1])
             planned, answer = self.plan(office, parse_draft(answer["draft"]))
@@ -193,9 +199,12 @@ class Cluster:
         try:
             self.sign(office, values)
         except RefusedError as refused:
-            if refused.year.errors:
+            if refused.year.invalid_cells:
                 raise
-            self.sign(office, {k: v for k, v in values.items() if k not in refused.year.leftovers})
+            self.sign(
+                office,
+                {k: v for k, v in values.items() if k not in refused.year.texts_without_cell},
+            )
 
     def as_typed_by(self, office, values):
         """Return *values* with a tick for each date of the signer's own act."""
@@ -256,7 +265,9 @@ class Cluster:
         found, resources = {}, asyncio.run(self._resources())
         for name, data in resources.items():
             _flatten(data, name, found)
-        found |= {f"cell {key}": x.recorded for key, x in self.cells().items() if x.recorded}
+        found |= {
+            f"cell {key}": x.recorded_text for key, x in self.cells().items() if x.recorded_text
+        }
         annulled = {ballot["ballot"] for ballot in resources["ballots"] if ballot["annulled"]}
         with self.site.read_models.open_snapshot() as read:
             for kind, subjects in available_documents(read, _NO_HISTORY, CYCLE):
@@ -290,7 +301,7 @@ def _is_saved(typed, cells, signed):
             if isinstance(typed.value, dict)
             else [f"chi-tieu/{row['target']}/name_vi" for row in typed.value]
         )
-        return all(key in signed or (key in cells and cells[key].recorded) for key in keys)
+        return all(key in signed or (key in cells and cells[key].recorded_text) for key in keys)
     if "/+" in typed.key:
         # A new row gets its key when it is saved, and its code or unit becomes part of that key.
         table, _, column = typed.key.split("/")
@@ -314,13 +325,13 @@ def _is_saved(typed, cells, signed):
 
 def _holds(cell, typed):
     if not typed.text:
-        return cell.recorded in {"", typed.placeholder}
+        return cell.recorded_text in {"", typed.placeholder}
     if typed.kind == "file":
         return cell.value is not None and cell.value.sha256 == typed.value.sha256
     if typed.kind == "yes":
         # Another office sees a ticked act as its date.
-        return bool(cell.recorded)
-    return typed.text == (cell.was if cell.is_copy else cell.recorded)
+        return bool(cell.recorded_text)
+    return typed.text == (cell.recorded_copy_text if cell.is_copy else cell.recorded_text)
 
 
 def _is_set_up(key):

@@ -129,7 +129,9 @@ class Trial:
         self.original = self.year.view()
         assert not self.year.marks()
         ours, theirs = self.year.cells(), self.year.cells(self.year.clerk)
-        self.fixed = {key for key, cell in ours.items() if cell.lock and theirs[key].lock}
+        self.fixed = {
+            key for key, cell in ours.items() if cell.lock_reason and theirs[key].lock_reason
+        }
         """The cells that no office can simply edit, such as a vote that the chair signed."""
         if clerk == CHAIR:
             # The chair's own scores bear the day of signing, so it is not offered a date that others follow.
@@ -273,7 +275,9 @@ class _Correction:
         self.values = {k: v for k, v in (kept | draft).items() if v is not None}
         clerks = before if year.clerk is year.authority else year.cells(year.clerk)
         for_authority = {
-            k: v for k, v in typed.items() if k in before and (k not in clerks or clerks[k].lock)
+            k: v
+            for k, v in typed.items()
+            if k in before and (k not in clerks or clerks[k].lock_reason)
         }
         # A cell that an edit brings up belongs to the same office. So do the signatures that the authority recorded.
         rows = tuple(f"{key.rpartition('/')[0]}/" for key in for_authority)
@@ -292,8 +296,12 @@ class _Correction:
         for office in () if year.clerk is year.authority else (year.authority, year.clerk):
             self.bring_copies_along(office, before)
         for key in (self.values.keys() & before.keys()) - typed.keys():
-            is_gone = key not in after or not (after[key].recorded or after[key].is_copy)
-            if is_gone and before[key].recorded and not any(map(key.startswith, _IMPORTS.values())):
+            is_gone = key not in after or not (after[key].recorded_text or after[key].is_copy)
+            if (
+                is_gone
+                and before[key].recorded_text
+                and not any(map(key.startswith, _IMPORTS.values()))
+            ):
                 self.values[key] = ""
 
     def bring_copies_along(self, office, before):
@@ -301,8 +309,8 @@ class _Correction:
         left = [
             key
             for key, cell in self.year.cells(office).items()
-            if cell.is_apart and not cell.lock and not self.values.get(key)
-            if not (key in before and before[key].is_apart)
+            if cell.is_set_apart and not cell.lock_reason and not self.values.get(key)
+            if not (key in before and before[key].is_set_apart)
         ]
         if left:
             assert self.year.was_warned, f"nobody was told that these stay: {left}"
@@ -327,12 +335,16 @@ class _Correction:
         if refused.planner.needs_newer_rules:
             year.activate()
             return draft
-        if refused.year.leftovers:
-            return {key: text for key, text in draft.items() if key not in refused.year.leftovers}
+        if refused.year.texts_without_cell:
+            return {
+                key: text
+                for key, text in draft.items()
+                if key not in refused.year.texts_without_cell
+            }
         closing = cells.get(_CLOSING)
         if refused.planner.waits_for_reopening and not refused.year.frame.closed:
             year.sign(year.authority, {_CLOSING: ""})
-            return {_CLOSING: closing.recorded} | draft
+            return {_CLOSING: closing.recorded_text} | draft
         if _APPROVAL in cells and not cells[_APPROVAL].value and self.values.get(_APPROVAL) != "":
             return draft | {_APPROVAL: "yes"}
         error = _SUBMISSION in cells and refused.year.error_of(cells[_SUBMISSION])
@@ -340,9 +352,9 @@ class _Correction:
             return draft | self.new_file(_SUBMISSION)
         if (
             cells.get(_SUBMISSION)
-            and cells[_SUBMISSION].recorded
+            and cells[_SUBMISSION].recorded_text
             and _SUBMISSION not in draft
-            and any(cell.key.startswith("to-trinh/") for cell in refused.year.errors)
+            and any(cell.key.startswith("to-trinh/") for cell in refused.year.invalid_cells)
         ):
             return draft | self.new_file(_SUBMISSION)
         raise refused

@@ -41,11 +41,11 @@ class FilingCabinet:
         cells = self.year.cells()
         with self.year.site.read_models.open_snapshot() as read:
             for kind, (key, build, about) in _PAPERS.items():
-                if key in cells and cells[key].recorded:
+                if key in cells and cells[key].recorded_text:
                     paper = build(
                         DocumentData(read, CYCLE, about, Formatter("vi", read, CYCLE), None)
                     )
-                    yield (kind, cells[key].recorded), Counter(_lines(paper))
+                    yield (kind, cells[key].recorded_text), Counter(_lines(paper))
 
 
 def _lines(paper):

@@ -41,13 +41,13 @@ def kind(key):
 
 def test_every_kind_of_cell_has_an_edit(trial):
     planned, _ = trial.year.plan(trial.year.authority, {}, unit="CC")
-    shown = {kind(key) for key, cell in planned.year.cells.items() if not cell.lock}
+    shown = {kind(key) for key, cell in planned.year.cells.items() if not cell.lock_reason}
 
     assert shown - {kind(key) for edit in (*ORDINARY, *DECISIVE) for key in edit.draft} == set()
 
 
 def test_a_cell_that_the_authority_cannot_change_says_who_can(trial):
-    locks = {key: cell.lock for key, cell in trial.year.cells().items() if cell.lock}
+    locks = {key: cell.lock_reason for key, cell in trial.year.cells().items() if cell.lock_reason}
 
     assert list(locks) == ["quy-che/mau"]
     assert "Cơ quan chủ trì sửa" in locks["quy-che/mau"]

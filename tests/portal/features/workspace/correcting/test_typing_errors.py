@@ -134,7 +134,7 @@ def test_no_series_of_typing_errors_changes_an_outcome(trial, setting, tmp_path)
             office = random.choice((year.clerk, year.authority)) if confirmed else year.clerk
             planned, answer = year.plan(office, year.as_typed_by(office, draft) | MISTYPED)
             if planned.planner.waits_for_reopening and not planned.year.frame.closed:
-                draft["diem/ngay-chot"] = planned.year.cells["diem/ngay-chot"].recorded
+                draft["diem/ngay-chot"] = planned.year.cells["diem/ngay-chot"].recorded_text
                 year.sign(year.authority, {"diem/ngay-chot": ""})
                 planned, answer = year.plan(office, year.as_typed_by(office, draft) | MISTYPED)
             if events := answer["events"]:

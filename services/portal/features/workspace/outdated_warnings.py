@@ -20,10 +20,10 @@ _QUOTED_DATES: Final = ("dang-ky/", "ky-giao-uoc/")
 """The cells whose dates the findings on eligibility quote."""
 
 
-def check_results(planner: Planner) -> None:
+def warn_of_outdated_results(planner: Planner) -> None:
     """Warn of each vote, proposal and award that the plan makes outdated, or refuse the plan under older rules."""
     year, formatter = planner.year, planner.year.formatter
-    if year.errors or not planner.batch.events:
+    if year.invalid_cells or not planner.batch.events:
         return
     before, after = (
         ballots.results_that_differ(ledger.folds["ballots"], year.cycle, year.request.now)
@@ -32,7 +32,7 @@ def check_results(planner: Planner) -> None:
     if year.judge_version < RESULTS_RECOUNTED_SINCE and (
         any(result.needs_activation for result in after - before) or _is_unnoticed(year)
     ):
-        planner.refuse_under_older_rules(year.changes)
+        planner.refuse_under_older_rules(year.changed_cells)
     marked = {(result.kind, result.name, result.unit) for result in before if result.cause}
     by_cause: dict[str, list[str]] = {}
     for result in after:
@@ -53,10 +53,10 @@ def check_results(planner: Planner) -> None:
     )
 
 
-def check_filed_papers(planner: Planner) -> None:
+def warn_of_outdated_papers(planner: Planner) -> None:
     """Warn of each filed paper whose text the plan changes, and name the changes."""
     year, read = planner.year, planner.year.request.read
-    if year.errors or not planner.batch.events or read.papers is None:
+    if year.invalid_cells or not planner.batch.events or read.papers is None:
         return
     first = max(read.position, year.request.ledger.position) + 1
     planned = [
@@ -82,8 +82,11 @@ def _is_unnoticed(year: YearEditor) -> bool:
     """Return whether judge version 4 would keep findings or scores that the plan invalidates, or repeat the same ranking."""
     before, after = _rankings(year)
     is_redated = any(
-        cell.key.startswith(_QUOTED_DATES) and cell.kind == "day" and cell.recorded and cell.value
-        for cell in year.changes
+        cell.key.startswith(_QUOTED_DATES)
+        and cell.kind == "day"
+        and cell.recorded_text
+        and cell.value
+        for cell in year.changed_cells
     )
     is_repeated = before and after and before.version != after.version and before.rows == after.rows
     old, new = year.unedited.regulation, year.regulation
