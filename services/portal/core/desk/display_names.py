@@ -395,9 +395,10 @@ class DisplayNames:
         if task.event_name == c.CommendationProposed.word():
             frame = self._ledger.shared_cycle_state(self._subject)
             regulation = regulation_in_force(self._ledger.registry(frame.authority), frame)
+            titles = regulation.titles if regulation else ()
             context["recipients"] = {
                 title.code: [holder for holder in get_args(Holder) if title.may_be_held_by(holder)]
-                for title in (regulation.titles if regulation else ())
+                for title in titles
             }
         return context
 

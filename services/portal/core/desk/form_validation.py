@@ -203,7 +203,9 @@ def field_of_refusal(refused: Refused, data: Mapping[str, Any]) -> str | None:
     """Return the form field that caused an event to be refused, or ``None`` if no single field did."""
     facts = refused.facts
     for name, value in data.items():
-        for index, row in enumerate(value if isinstance(value, list) else ()):
+        if not isinstance(value, list):
+            continue
+        for index, row in enumerate(value):
             if isinstance(row, dict) and any(
                 fact in row and row[fact] == facts.get(fact) for fact in _ROW_IDENTIFYING_FACTS
             ):

@@ -160,7 +160,9 @@ class Formatter:
 
     def outdated_vote(self, cycle: str, ballot: str) -> str:
         """Return the mark that stands beside the result of an outdated vote, or nothing if it is current."""
-        for result in outdated_results(self._read, cycle) if self._read else ():
+        if not self._read:
+            return ""
+        for result in outdated_results(self._read, cycle):
             if (result.kind, result.name) == ("ballot", ballot):
                 cause = self.label("outdated cause", result.cause)
                 return f"{self.t('Cần xem lại', 'Outdated')}: {cause}"

@@ -83,13 +83,14 @@ def _stacked_tables(grid: Grid) -> list[Grid]:
         if row[1:] and _NUMBER_HEADING.fullmatch(row[0]) and top not in grid.hidden
     ]
     starts = {0: tops[0]} if tops and grid.paragraphs is None else {}
-    for before, top in pairwise(tops if starts else ()):
-        start = top
-        while start > before + 1 and not any(map(NUMERIC.fullmatch, rows[start - 1])):
-            start -= 1
-        is_titled = any(rows[start:top]) and "chấm" in " ".join(rows[top]).lower()
-        if start > before + 1 and (is_titled or rows[top] != rows[before]):
-            starts[start] = top
+    if starts:
+        for before, top in pairwise(tops):
+            start = top
+            while start > before + 1 and not any(map(NUMERIC.fullmatch, rows[start - 1])):
+                start -= 1
+            is_titled = any(rows[start:top]) and "chấm" in " ".join(rows[top]).lower()
+            if start > before + 1 and (is_titled or rows[top] != rows[before]):
+                starts[start] = top
     if len(starts) <= 1:
         return [grid]
     Bounds().element(len(starts) * (len(grid.merged) + len(grid.hidden)))
@@ -202,7 +203,9 @@ def _workbook_grids(
     """Return the sheets as their fonts show them, each with the stored texts that are struck out in whole or in part."""
     seen = as_seen(parts)
     grids = _sheet_grids(sheets_of(seen))
-    for index, stored in enumerate(_sheet_grids(sheets_of(parts)) if seen != parts else ()):
+    if seen == parts:
+        return grids
+    for index, stored in enumerate(_sheet_grids(sheets_of(parts))):
         grid = grids[index]
         struck = (
             text

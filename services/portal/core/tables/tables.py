@@ -626,7 +626,9 @@ def text_around(tables: Sequence[Table]) -> Iterator[Cell]:
     """Yield the titles, remarks and paragraphs that were set aside around *tables*, in order."""
     own = {table.grid.number: table.grid.file for table in tables}
     files = set(own.values())
-    for grid in tables[0].account.grids if tables else ():
+    if not tables:
+        return
+    for grid in tables[0].account.grids:
         if grid.number in own or (grid.paragraphs is not None and grid.file in files):
             marks = tables[0].account.marks
             cells = (cell for row in range(len(grid.rows)) for cell in grid.filled_cells(row))

@@ -214,7 +214,9 @@ class _ListNumbering:
             *self._styles.lineage("paragraph", attribute_value(paragraph, "pPr/pStyle")),
         ]
         name = next(filter(None, (attribute_value(one, "pPr/numPr/numId") for one in owners)), None)
-        for owner in owners if name in self._definitions else ():
+        if name not in self._definitions:
+            return name, 0
+        for owner in owners:
             if owner.find("pPr/numPr/ilvl") is not None:
                 return name, _integer_attribute(owner, "pPr/numPr/ilvl", 0)
             for depth in range(_LEVELS):
@@ -247,8 +249,9 @@ def _blocks(container: Element) -> Iterator[Element]:
     """Yield the paragraphs and tables, each paragraph followed by the content of its text boxes."""
     for block in _find_descendants(container, "p", "tbl"):
         yield block
-        for box in _text_boxes(block) if block.tag == "p" else ():
-            yield from _blocks(box)
+        if block.tag == "p":
+            for box in _text_boxes(block):
+                yield from _blocks(box)
 
 
 class _DocumentReader:

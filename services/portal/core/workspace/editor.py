@@ -47,6 +47,7 @@ if TYPE_CHECKING:
     from services.portal.core.workspace.facts import Fact, Fault
     from services.portal.core.workspace.recorded import RecordedItem
     from thidua.contracts import EventData
+    from thidua.contracts.rulebook import TitleV2
     from thidua.contracts.units import RegulationIssuedV4
     from thidua.deciding.registry import Frame, Registry
 
@@ -144,6 +145,12 @@ class YearEditor:
     @property
     def regulation(self) -> RegulationIssuedV4 | None:
         return regulation_in_force(self.registry, self.frame)
+
+    @property
+    def titles(self) -> Sequence[TitleV2]:
+        """The titles of the regulation, if there is one."""
+        regulation = self.regulation
+        return regulation.titles if regulation else ()
 
     @property
     def date_range(self) -> tuple[date, date]:
@@ -529,9 +536,7 @@ class YearEditor:
         """Return a text without a cell in the user's words: the label that its cell had, or the units, titles and criteria in its key."""
         if cell := self.unedited.cells.get(key):
             return f"{cell.label}: {cell.display(text)}"
-        titles = {
-            one.code: one.name_vi for one in (self.regulation.titles if self.regulation else ())
-        }
+        titles = {one.code: one.name_vi for one in self.titles}
         names = (
             self.formatter.name(part) if part in self.registry.units else titles.get(part, part)
             for part in key.split("/")

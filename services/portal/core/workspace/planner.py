@@ -114,9 +114,9 @@ class Planner:
         """Refuse a corrected date that is later than a step which depends on it. The judges check only the other direction."""
         year = self.year
         dates = [cell for cell in year.changed_cells if cell.kind == "day" and cell.recorded_text]
-        for service, fold in (
-            year.request.ledger.folds.items() if dates and not year.invalid_cells else ()
-        ):
+        if not dates or year.invalid_cells:
+            return
+        for service, fold in year.request.ledger.folds.items():
             before, after = (
                 state.cycle(year.cycle).frame.recording.steps
                 for state in (fold, year.ledger.folds[service])

@@ -66,7 +66,9 @@ class _CycleCalendarBuilder:
         A completed step is marked as done and has no alarm.
         """
         row, words = self._view.own_progress_row, self._words
-        for cell in (*row.cells, *row.periods) if row else ():
+        if not row:
+            return
+        for cell in (*row.cells, *row.periods):
             is_done = cell.state not in OUTSTANDING
             # Another unit does the cross-check, and only a proposed unit has a dossier.
             is_others = cell.step == "cross-check" or (

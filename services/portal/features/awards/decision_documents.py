@@ -131,8 +131,10 @@ def _base_salary(facts: DocumentData) -> int | None:
 def _reward_due(facts: DocumentData, code: str) -> int | None:
     """Return the reward for a title on the document's date, or ``None`` if the log lacks a figure for it."""
     rules, salary = facts.regulation, _base_salary(facts)
-    title = next((item for item in (rules.titles if rules else ()) if item.code == code), None)
-    return reward_amount(title, salary, rules.reward_step) if rules and title and salary else None
+    if rules is None or not salary:
+        return None
+    title = next((item for item in rules.titles if item.code == code), None)
+    return reward_amount(title, salary, rules.reward_step) if title else None
 
 
 def _recipient_table(

@@ -212,9 +212,7 @@ def _dossier_table(year: YearEditor, dossiers: Mapping[str, Dossier]) -> Table:
 
 
 def _title_name(year: YearEditor, code: str) -> str:
-    titles = (
-        title for title in (year.regulation.titles if year.regulation else ()) if title.code == code
-    )
+    titles = (title for title in year.titles if title.code == code)
     return next(
         (title.name_en if year.formatter.english else title.name_vi for title in titles), code
     )

@@ -160,32 +160,33 @@ def conference_view(read: ReadSnapshot, cycle: str, members: tuple[str, ...]) ->
     ballots = [item for item in full if item is not None and item.ballot.state != "void"]
     prepared = ballot_setups(read, cycle, members)
     matters = []
-    for question in () if voting is None else voting.questions:
-        about = question.about
-        for_year = year + 1 if about in OFFICES else None
-        title_verdicts = [item for item in verdicts if item.title == about]
-        by: dict[str, list[str]] = {}
-        for item in nominations:
-            if item["about"] == about and item["for_year"] == (for_year or year):
-                by.setdefault(item["nominee"], []).append(item["by"])
-        verdict_by_unit = {item.unit: item for item in title_verdicts}
-        matters.append(
-            AgendaItem(
-                about,
-                for_year,
-                tuple(
-                    Nominee(unit, tuple(nominators), verdict_by_unit.get(unit))
-                    for unit, nominators in by.items()
-                ),
-                tuple(item for item in title_verdicts if not item.eligible),
-                tuple(
-                    item
-                    for item in ballots
-                    if item.ballot.about == about and item.ballot.for_year in {None, for_year}
-                ),
-                prepared.get(about),
+    if voting is not None:
+        for question in voting.questions:
+            about = question.about
+            for_year = year + 1 if about in OFFICES else None
+            title_verdicts = [item for item in verdicts if item.title == about]
+            by: dict[str, list[str]] = {}
+            for item in nominations:
+                if item["about"] == about and item["for_year"] == (for_year or year):
+                    by.setdefault(item["nominee"], []).append(item["by"])
+            verdict_by_unit = {item.unit: item for item in title_verdicts}
+            matters.append(
+                AgendaItem(
+                    about,
+                    for_year,
+                    tuple(
+                        Nominee(unit, tuple(nominators), verdict_by_unit.get(unit))
+                        for unit, nominators in by.items()
+                    ),
+                    tuple(item for item in title_verdicts if not item.eligible),
+                    tuple(
+                        item
+                        for item in ballots
+                        if item.ballot.about == about and item.ballot.for_year in {None, for_year}
+                    ),
+                    prepared.get(about),
+                )
             )
-        )
     return ConferenceView(
         conferences[-1] if conferences else None,
         acting_officers(read, cycle),
@@ -202,12 +203,14 @@ def conference_view(read: ReadSnapshot, cycle: str, members: tuple[str, ...]) ->
 def _titles_awarded_by_consensus(read: ReadSnapshot, cycle: str) -> dict[str, list[str]]:
     authority, cluster, year = cycle.split("/")
     organised = find_cluster_organisation(read, cluster, int(year), authority)
+    if organised is None:
+        return {}
     proposed = read_awards(read, cycle).rows
     return {
         title: [
             award.unit for award in proposed if award.award == title and award.order is not None
         ]
-        for title in (organised.by_consent if organised else ())
+        for title in organised.by_consent
     }
 
 

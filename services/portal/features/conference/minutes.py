@@ -275,14 +275,16 @@ def _pledge_agenda_item(facts: DocumentData, conference: Conference) -> _AgendaI
     last_day = to_day(conference.closed) if is_live and conference.closed else facts.document_date
     for offset in (1, 0):
         agreed = find_pledge(facts.read, facts.cycle_at_year_offset(offset))
+        if agreed is None:
+            continue
         signed = [
             signature.unit
-            for signature in (agreed.signatures if agreed else ())
+            for signature in agreed.signatures
             if signature.answer == "signed"
             and signature.rx
             and facts.document_date <= to_day(signature.rx) <= last_day
         ]
-        if agreed is None or not signed:
+        if not signed:
             continue
         name = f"giao ước thi đua năm {facts.formatter.year(facts.year + offset)}"
         who = "" if len(signed) == len(agreed.members) else f" ({facts.join_unit_names(signed)})"

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 def question_title(year: YearEditor, about: str) -> str:
     titles = {
         title.code: title.name_en if year.formatter.english else title.name_vi
-        for title in (year.regulation.titles if year.regulation else ())
+        for title in year.titles
     }
     if about not in get_args(b.Office):
         return titles.get(about, about)
@@ -69,16 +69,19 @@ class Count:
         self._key, self._lock = f"phieu/{question.about}/{number}", _result_lock(year, session, old)
         self.marks: dict[str, tuple[Cell, Cell]] = {}
         self.details: dict[str, Cell] = {}
-        for unit in () if is_live else self.units:
-            mark, name = data and data.marks.get(unit), year.formatter.name(unit)
-            labels = (
-                f"{name}, {t('tán thành', 'for')}",
-                f"{name}, {t('không tán thành', 'against')}",
-            )
-            self.marks[unit] = (
-                self._cell(year, f"co/{unit}", "whole", labels[0], mark and mark.yes),
-                self._cell(year, f"khong/{unit}", "whole", labels[1], (mark and mark.no) or None),
-            )
+        if not is_live:
+            for unit in self.units:
+                mark, name = data and data.marks.get(unit), year.formatter.name(unit)
+                labels = (
+                    f"{name}, {t('tán thành', 'for')}",
+                    f"{name}, {t('không tán thành', 'against')}",
+                )
+                self.marks[unit] = (
+                    self._cell(year, f"co/{unit}", "whole", labels[0], mark and mark.yes),
+                    self._cell(
+                        year, f"khong/{unit}", "whole", labels[1], (mark and mark.no) or None
+                    ),
+                )
         self._as_listed = year.formatter.sort_as_listed(self.marks)
         if old or self.is_filled:
             self._add_details(year)
@@ -279,6 +282,7 @@ class Tie:
         self._session, self.ballot, self.old = session, ballot, old
         self.title = f"{question_title(year, ballot.about)}: {year.t('phân định', 'the tie')}"
         self.is_by_lots = ballot.tied is not None and ballot.tied.left_to == "lots"
+        tied = ballot.tied.among if ballot.tied else ()
         self.chosen = {
             unit: year.cell(
                 f"phieu/{ballot.about}/{number}/chon/{unit}",
@@ -288,7 +292,7 @@ class Tie:
                 _result_lock(year, session, old),
                 recorded_item=old,
             )
-            for unit in (ballot.tied.among if ballot.tied else ())
+            for unit in tied
         }
         usual = "Bốc thăm tại hội nghị" if self.is_by_lots else "Hội nghị thảo luận và quyết định"
         self.reason = year.cell(

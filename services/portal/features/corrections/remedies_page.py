@@ -146,9 +146,9 @@ class _CorrectionsPage(DeskPages):
             # The full list shows the final results itself, above the entries that they block.
             blocking = (
                 find_blocking_entry(desk_request, option.task.offer, option.refused)
-                for submission in (submissions if single and is_authority else ())
+                for submission in submissions
                 for option in submission.choices
-                if option.is_blocked
+                if single and is_authority and option.is_blocked
             )
             return self.render_page(
                 "remedies.html",

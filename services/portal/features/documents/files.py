@@ -65,7 +65,9 @@ def render_files(
     The argument *code* limits the result to one kind of document, and *only* to one subject, such as a unit.
     """
     for kind, abouts in available_documents(read, boxes, cycle):
-        for about in abouts if code in (None, kind.code) else ():
+        if code not in (None, kind.code):
+            continue
+        for about in abouts:
             paper = (
                 build_document(read, boxes, kind, cycle, about, details)
                 if only in (None, about)

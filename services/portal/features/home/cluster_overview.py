@@ -217,14 +217,15 @@ def _cluster_rows(
             if today >= begins - _OPENING_NOTICE:
                 waiting["open"] = 1
         others = {}
-        for other in (year - 1, year + 1) if cluster in with_members else ():
-            is_opened = (cluster, other) in opened
-            begins = date(other, registry.organised(cluster, other).first_month, 1)
-            is_due = other < year or (
-                (cluster, year) in opened and today >= begins - _OPENING_NOTICE
-            )
-            if is_opened or (is_due and other >= today.year - 1):
-                others[other] = is_opened
+        if cluster in with_members:
+            for other in (year - 1, year + 1):
+                is_opened = (cluster, other) in opened
+                begins = date(other, registry.organised(cluster, other).first_month, 1)
+                is_due = other < year or (
+                    (cluster, year) in opened and today >= begins - _OPENING_NOTICE
+                )
+                if is_opened or (is_due and other >= today.year - 1):
+                    others[other] = is_opened
         rows.append(
             ClusterRow(subject, name, is_open, is_closed, waiting, others, cluster not in begun)
         )

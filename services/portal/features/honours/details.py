@@ -109,10 +109,11 @@ class DecisionDetails(NamedTuple):
             if stored.get("year") == str(year) or (key in _ALL and key not in _OF_ONE_YEAR)
         }
         versions = [details_of_event(each) for each in signed]
-        for name, text in versions[-1].items() if versions else ():
-            # The workbook may have been saved before a correction.
-            if kept.get(_key(name, part), text) in {each[name] for each in versions}:
-                kept[_key(name, part)] = text
+        if versions:
+            for name, text in versions[-1].items():
+                # The workbook may have been saved before a correction.
+                if kept.get(_key(name, part), text) in {each[name] for each in versions}:
+                    kept[_key(name, part)] = text
         kept |= {key[3:]: plain(text) for key, text in answers.items() if key.startswith("qd/")}
         texts = {
             name: plain(

@@ -122,7 +122,9 @@ class TitleReader:
             return
         title = next((each for each in self._rules.titles if each.short == short), None)
         label = title.short if title else f"({re.sub(r'[;()]', ' ', name).strip()})"
-        for year in self._years_of_award(fact, title, spans) if short else ():
+        if not short:
+            return
+        for year in self._years_of_award(fact, title, spans):
             record.titles.setdefault(year, [])
             held = (record.proposed if is_proposed else record.titles).setdefault(year, [])
             held += [label] * (label not in held)

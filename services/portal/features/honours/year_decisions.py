@@ -242,15 +242,18 @@ class YearDecisions:
             if added := [s for s in shorts if s in own and s not in record.titles.get(year, ())]:
                 record.titles[year] = [*record.titles.get(year, ()), *added]
                 changed[key] = record.name
-        for signed in () if self.missing else self._sheets.values():
-            names = _abbreviations(signed.rules, rules)
-            for key, facts in self.awards(signed).items():
-                record = self._records[key]
-                for short in {names.get(short, short) for short in facts.granted} - {*held[key]}:
-                    listed = (record.titles if short in own else record.proposed).get(year, [])
-                    if short in listed:
-                        listed.remove(short)
-                        changed[key] = record.name
+        if not self.missing:
+            for signed in self._sheets.values():
+                names = _abbreviations(signed.rules, rules)
+                for key, facts in self.awards(signed).items():
+                    record = self._records[key]
+                    for short in {names.get(short, short) for short in facts.granted} - {
+                        *held[key]
+                    }:
+                        listed = (record.titles if short in own else record.proposed).get(year, [])
+                        if short in listed:
+                            listed.remove(short)
+                            changed[key] = record.name
         if changed:
             who = ", ".join(list(changed.values())[:_MAX_NAMED]) + "…" * (len(changed) > _MAX_NAMED)
             account.note(

@@ -259,7 +259,9 @@ class CriteriaOutline:
         """Make each note that stands between two lines guidance of the line above. A table's body leaves such notes out."""
         for item, following in pairwise(self.items):
             top, below = item.name_cell, following.name_cell
-            for row in range(top.row + 1, below.row) if top.grid is below.grid else ():
+            if top.grid is not below.grid:
+                continue
+            for row in range(top.row + 1, below.row):
                 for cell in top.grid.filled_cells(row):
                     is_aside = self.account.marks.get(cell.position) == SIGNATURE
                     if is_aside and not is_signature_row([cell.text]):

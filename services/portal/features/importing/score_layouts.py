@@ -447,10 +447,11 @@ class ScoreLayouts:
             and _side_label(levels[-1])
             and unknown_words(parse_periods(levels[-2]).rest, _HARMLESS, *EXTRA_PHRASES.values())
         }
-        for column, name in strangers.items() if named or len(set(strangers.values())) > 1 else ():
-            unit = self._unit_called(name, table.heading(column), set(named.values()))
-            table.meanings[column] = IGNORE
-            found |= {column: unit} if unit else {}
+        if named or len(set(strangers.values())) > 1:
+            for column, name in strangers.items():
+                unit = self._unit_called(name, table.heading(column), set(named.values()))
+                table.meanings[column] = IGNORE
+                found |= {column: unit} if unit else {}
         return found
 
     def _unit_called(self, name: str, cell: Cell, found: Container[str] = ()) -> str:

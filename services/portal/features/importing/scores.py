@@ -455,7 +455,9 @@ class _Column:
 
     def _check_deduction(self, item: Item) -> None:
         """Accept a deduction that the line's score already reflects. Any other stays unexplained, and so becomes a question."""
-        for cell in item.row.cells(DEDUCTED) if item.row else ():
+        if not item.row:
+            return
+        for cell in item.row.cells(DEDUCTED):
             with suppress(CellError):
                 lost, most = abs(cell.parse_number() or _ZERO), self._maxima.get(item, item.points)
                 if not lost or (most is not None and self._number(item) == most - lost):

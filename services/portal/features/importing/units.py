@@ -438,7 +438,9 @@ def _match_officers(account: Account, lines: list[_Line]) -> None:
         own, names = line.cell.text, members.get(line.cluster, {})
         # An officer in the column of names is that unit's own row.
         is_apart = line.office and not split_number(line.row.cell(NAME).text).text.startswith(own)
-        for name in names.values() if is_apart and name_key(own) not in names else ():
+        if not is_apart or name_key(own) in names:
+            continue
+        for name in names.values():
             if _is_spelling(own, name) or _is_spelling(name, own):
                 problem = line.cell.problem(
                     f"“{quoted(own)}” và “{quoted(name)}” là một hay nhiều đơn vị?",

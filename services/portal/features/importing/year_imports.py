@@ -108,10 +108,7 @@ def _read_table(year: YearEditor, source: CriteriaOutline) -> ScoringTableV5 | N
     reading = criteria.read_criteria(source)
     last_year = year.ledger.shared_cycle_state(year.frame.before).rulebook
     earlier = _drafted_table(year) or (last_year and last_year.scoring)
-    old = {
-        (comparable(line.name_vi), line.maximum): line
-        for line in (earlier.criteria if earlier else ())
-    }
+    old = {(comparable(x.name_vi), x.maximum): x for x in earlier.criteria} if earlier else {}
     lines, members = [], set(year.members)
     for line in reading.criteria:
         same = old.get((comparable(line.name_vi), line.maximum), line)

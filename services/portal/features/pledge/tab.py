@@ -34,7 +34,7 @@ class _Registration:
     """A unit's registration. The title is that of the unit's first aim for itself."""
 
     def __init__(self, year: YearEditor, unit: str) -> None:
-        name, labels, regulation = year.formatter.name(unit), _labels(year), year.regulation
+        name, labels = year.formatter.name(unit), _labels(year)
         self._unit, old = unit, year.recorded.find(u.ParticipationRegistered, unit=unit)
         self._aims = list(old.data.aims) if old else []
         self._own = next((aim for aim in self._aims if aim.who == "unit"), None)
@@ -49,7 +49,7 @@ class _Registration:
             self._own and self._own.title,
             year.lock_reason(unit, old),
             recorded_item=old,
-            options={one.code: one.name_vi for one in (regulation.titles if regulation else ())},
+            options={one.code: one.name_vi for one in year.titles},
         )
 
     def facts(self) -> Iterator[Fact]:
@@ -144,10 +144,13 @@ class _Pledge:
                 "Hãy ghi ngày ký của đơn vị trước.", "Enter a unit's date of signing first."
             )
             yield Fault(self.role, message)
-        for cell in (*signed.values(), self.sent) if version is None else ():
-            if cell.value:
-                message = Word("Hãy ghi nội dung giao ước trước.", "Enter the pledge's text first.")
-                yield Fault(cell, message)
+        if version is None:
+            for cell in (*signed.values(), self.sent):
+                if cell.value:
+                    message = Word(
+                        "Hãy ghi nội dung giao ước trước.", "Enter the pledge's text first."
+                    )
+                    yield Fault(cell, message)
         for unit, cell in signed.items():
             role = self.roles[unit]
             values = {"unit": unit, "version": version, "signer_role": role.value}

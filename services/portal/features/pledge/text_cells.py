@@ -75,10 +75,9 @@ class PledgeText:
         self._listed = self._imported(year) or (draft.targets if draft else ())
         used = {key.split("/")[1] for key in year.draft if key.startswith("chi-tieu/+")}
         spare = sorted(used | {f"+{index:03}" for index in range(len(used) + _SPARE_ROWS)})
-        self.targets = [
-            *(self._target(year, item.target, dict(item)) for item in self._listed),
-            *(self._target(year, key, {}) for key in ([] if self.lock_reason else spare)),
-        ]
+        self.targets = [self._target(year, item.target, dict(item)) for item in self._listed]
+        if not self.lock_reason:
+            self.targets += [self._target(year, key, {}) for key in spare]
 
     def _cell(
         self, year: YearEditor, key: str, kind: Kind, label: str, recorded: object, **options: Any

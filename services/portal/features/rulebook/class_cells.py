@@ -64,11 +64,12 @@ class ClassCells:
             self._rows.append((name, least))
 
         stems: Counter[str] = Counter()
-        for one in old.data.classes if old else ():
-            # "A" and "A+" have the same slug.
-            stem = slug(one.name_vi)[:_MAX_KEY_LENGTH]
-            stems[stem] += 1
-            add_row(f"{CLASSES}/{stem}-{stems[stem]}", one)
+        if old:
+            for one in old.data.classes:
+                # "A" and "A+" have the same slug.
+                stem = slug(one.name_vi)[:_MAX_KEY_LENGTH]
+                stems[stem] += 1
+                add_row(f"{CLASSES}/{stem}-{stems[stem]}", one)
         suggestions = kept.classes if kept and not lock else ()
         for key, one in zip_longest(spare_keys(year, CLASSES, lock, len(suggestions)), suggestions):
             add_row(key, suggested=one)

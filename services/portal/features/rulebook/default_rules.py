@@ -43,9 +43,10 @@ def default_questions(ledger: Ledger, cycle: str) -> dict[str, dict[str, Any]]:
     registry = ledger.registry(frame.authority)
     regulation = regulation_in_force(registry, frame)
     organisation = registry.organised(frame.cluster, frame.year)
+    titles = regulation.titles if regulation else ()
     places = {
         title.code: title.quota or None
-        for title in (regulation.titles if regulation else ())
+        for title in titles
         if not title.state_level and title.code not in organisation.by_consent
     }
     if organisation.leadership == "vote":

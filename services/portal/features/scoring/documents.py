@@ -275,9 +275,9 @@ def ranking_table(
     The table includes the performance grades that were assigned before the log position *before*.
     """
     classes = read_performance_classes(facts.read, facts.cycle, ranked.version)
-    classed = {
-        c.unit: c.unit_class for c in (classes.units if classes else ()) if c.position < before
-    }
+    classed = (
+        {c.unit: c.unit_class for c in classes.units if c.position < before} if classes else {}
+    )
     old_ranks = {line.unit: f"{line.rank}" for line in previous.rows} if previous else {}
     columns = _POINT_COLUMNS | (
         _AGREED_COLUMN if has_agreed_scores(facts.read, facts.cycle) else {}

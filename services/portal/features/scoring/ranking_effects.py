@@ -43,6 +43,7 @@ def ranking_effects(year: YearEditor) -> Iterator[Table]:
         if before
         else {}
     )
+    standings = after.rows if after else ()
     rows = [
         Row(
             name(line.unit),
@@ -53,7 +54,7 @@ def ranking_effects(year: YearEditor) -> Iterator[Table]:
                 *([Cell(old.get(line.unit, "–"), "number")] if before else []),
             ],
         )
-        for line in (after.rows if after else ())
+        for line in standings
     ]
     labels = [
         t("Đơn vị", "Unit"),
@@ -66,7 +67,7 @@ def ranking_effects(year: YearEditor) -> Iterator[Table]:
     labels += [t("Hạng (tổng) trước khi sửa", "Rank (total) before")] if before else []
     left_out = ", ".join(map(name, after.left_out)) if after else ""
     note = f"{t('Không xếp hạng', 'Not ranked')}: {left_out}." if left_out else ""
-    for line in after.rows if after else ():
+    for line in standings:
         if line.tie is not None:
             rule = year.formatter.inline_label("tie", line.tie)
             note += t(

@@ -115,12 +115,13 @@ class _TakedownPages(DeskPages):
                     "Give a reason of 5 to 2,000 characters.",
                 )
             plan = EventBatchPlan(request)
-            for choice in () if errors else chosen:
-                if plan.add(code, choice.build_event(position, reason)):
-                    errors["chon"] = t(
-                        "Sổ không nhận việc này. Hãy kiểm tra lý do rồi thử lại.",
-                        "The log would refuse this. Check the reason and try again.",
-                    )
+            if not errors:
+                for choice in chosen:
+                    if plan.add(code, choice.build_event(position, reason)):
+                        errors["chon"] = t(
+                            "Sổ không nhận việc này. Hãy kiểm tra lý do rồi thử lại.",
+                            "The log would refuse this. Check the reason and try again.",
+                        )
             if errors:
                 return self._render(request, entry, typed, errors)
             return render_batch_review(

@@ -183,7 +183,8 @@ class _BatchPages(DeskPages):
                     else task_title(task, context.display_names(task)).partition(": ")[2],
                     task.name in picked,
                 )
-                for task in (() if by_exclusion else group.tasks)
+                for task in group.tasks
+                if not by_exclusion
             ],
             exclusion=builder.build_field(_EXCLUSION, _EXCLUSION.name) if by_exclusion else None,
             now=context.now,

@@ -54,8 +54,9 @@ def former_task_names(task: Task) -> dict[str, int | None]:
         return {}
     fixed = {name: value for name, value in task.offer.data if name not in task.offer.asked}
     variants = [fixed]
-    for field in () if task.event_name in _NUMBERED_DOCUMENTS else _VERSION_FIELDS:
-        variants += [{**fixed, field: version} for version in range(1, fixed.get(field, 0))]
+    if task.event_name not in _NUMBERED_DOCUMENTS:
+        for field in _VERSION_FIELDS:
+            variants += [{**fixed, field: version} for version in range(1, fixed.get(field, 0))]
     if task.event_name.endswith("-protested"):
         # Each protest that the unit files uses up the identifier that all its protest forms had.
         stem, _, number = fixed["protest"].rpartition("-")
