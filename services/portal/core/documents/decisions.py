@@ -6,11 +6,12 @@ from typing import TYPE_CHECKING
 
 from services.portal.core.documents.amounts import amount_with_words
 from services.portal.core.documents.blocks import SHORT_BLANK, Paragraph
+from services.portal.core.documents.signatures import authority_signature_blocks
 from services.portal.core.documents.signers import signer_title_for_organisation
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import Block
-    from services.portal.core.documents.facts import DocumentData
+    from services.portal.core.documents.document_data import DocumentData
 
 
 def requested_action(issuer: str | None) -> str:
@@ -26,7 +27,7 @@ def reward_clause(amount: int | None) -> str:
 
 
 def closing_articles(
-    facts: DocumentData, issuer: str | None, reward: str | None, bound: str, *copied: str
+    data: DocumentData, issuer: str | None, reward: str | None, bound: str, *copied: str
 ) -> tuple[Block, ...]:
     """Return a decision's article on the *reward*, if it has one, the article on who is *bound* by it, and the signature."""
     fund = "chi từ quỹ thi đua, khen thưởng theo quy định hiện hành"
@@ -37,7 +38,7 @@ def closing_articles(
             f"Quyết định này có hiệu lực kể từ ngày ký. {bound} có tên tại Điều 1 chịu trách nhiệm thi hành Quyết định này./.",
             f"{last}.",
         ),
-        *facts.authority_signature_blocks(
-            f"Như {last}", *([facts.authority_name] if issuer else []), *copied, issuer=issuer
+        *authority_signature_blocks(
+            data, f"Như {last}", *([data.authority_name] if issuer else []), *copied, issuer=issuer
         ),
     )

@@ -13,7 +13,7 @@ from services.portal.core.documents import blocks as b
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.portal.core.documents.facts import DocumentData
+    from services.portal.core.documents.document_data import DocumentData
 
 _NAME: Final = re.compile("\0([^\0]+)\0([^\0]+)\0")
 """What stands for a name in a text: a label and the code of its bearer. No text of the log has this character."""
@@ -87,16 +87,16 @@ class Statements:
         return Statements(texts, self.names | after.names | kept)
 
 
-def read_statements(facts: DocumentData, paper: b.OfficialDocument | None) -> Statements:
-    """Return what *paper*, which was built from *facts*, states."""
+def read_statements(data: DocumentData, paper: b.OfficialDocument | None) -> Statements:
+    """Return what *paper*, which was built from *data*, states."""
     found = Statements()
     if paper is None:
         return found
-    facts = facts.as_of_date(paper.day)
-    titles = facts.regulation.titles if facts.regulation else ()
-    keys = {facts.cluster_name: f"\0Tên\0{facts.cluster}\0"}
+    data = data.as_of_date(paper.day)
+    titles = data.regulation.titles if data.regulation else ()
+    keys = {data.cluster_name: f"\0Tên\0{data.cluster}\0"}
     keys |= {title.name_vi: f"\0Tên danh hiệu\0{title.code}\0" for title in titles}
-    keys |= {facts.unit_full_name(unit): f"\0Tên đơn vị\0{unit}\0" for unit in facts.units}
+    keys |= {data.unit_full_name(unit): f"\0Tên đơn vị\0{unit}\0" for unit in data.units}
     longest_first = "|".join(map(re.escape, sorted(keys, key=len, reverse=True)))
     names = re.compile(rf"(?<!\w)(?:{longest_first})(?!\w)")
 

@@ -14,7 +14,7 @@ from services.reporting.projections.year.cycles import steps
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from services.portal.core.documents.facts import DocumentData
+    from services.portal.core.documents.document_data import DocumentData
 
 YEAR: Final = "ca-nam"
 """The subject of a document that covers the whole year."""
@@ -28,7 +28,7 @@ def without_duplicates(codes: Iterable[str]) -> list[str]:
     return list(dict.fromkeys(codes))
 
 
-def current_and_former_members(facts: DocumentData) -> list[str]:
+def current_and_former_members(data: DocumentData) -> list[str]:
     """Return the cluster's member units, including those that took part in the year and have since left."""
-    took_part = (row["unit"] for row in facts.read.rows(steps, cycle=facts.cycle))
-    return facts.sort_as_listed({*facts.units, *took_part})
+    took_part = (row["unit"] for row in data.read.rows(steps, cycle=data.cycle))
+    return data.sort_as_listed({*data.units, *took_part})

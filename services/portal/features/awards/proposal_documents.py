@@ -17,15 +17,28 @@ from services.portal.core.documents.blocks import (
     Signature,
     Table,
 )
-from services.portal.core.documents.decisions import requested_action
-from services.portal.core.documents.facts import (
+from services.portal.core.documents.body import (
+    assemble_document,
     end_with_full_stop,
-    format_date,
-    held_at,
     list_with_introduction,
-    signature_block,
     split_paragraphs,
-    to_day,
+    typed_paragraphs,
+)
+from services.portal.core.documents.dates import format_date, to_day
+from services.portal.core.documents.decisions import requested_action
+from services.portal.core.documents.meetings import held_at, time_of
+from services.portal.core.documents.openings import (
+    authority_document_opening,
+    cluster_document_opening,
+    letter_opening,
+    unit_document_opening,
+)
+from services.portal.core.documents.signatures import (
+    chair_signature_blocks,
+    letter_signature_blocks,
+    person_with_signature,
+    signature_block,
+    unit_head_signature,
 )
 from services.portal.core.documents.signers import submission_addressee
 from services.portal.core.documents.subjects import year_subject_if
@@ -39,7 +52,7 @@ from services.reporting.projections.voting.ballot_queries import list_ballots
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import Block, OfficialDocument
-    from services.portal.core.documents.facts import DocumentData
+    from services.portal.core.documents.document_data import DocumentData
     from services.reporting.projections.awards.awards import Award
     from services.reporting.projections.voting.ballot_queries import Ballot
 
@@ -53,60 +66,63 @@ _BY_BALLOT: Final = "bỏ phiếu kín"
 _METHODS: Final = {"roll-call": "biểu quyết", "paper": _BY_BALLOT, "secret": _BY_BALLOT}
 
 
-def build_award_proposal_letter(facts: DocumentData) -> OfficialDocument | None:
+def build_award_proposal_letter(data: DocumentData) -> OfficialDocument | None:
     """Build the cluster's submission of its award proposals to the authority, with the list as an annex."""
-    proposed = _submitted_awards(facts)
+    proposed = _submitted_awards(data)
     if not proposed:
         return None
-    facts = _document_data_on_proposal_date(facts)
+    data = _document_data_on_proposal_date(data)
     counted = Counter(item.award for item in proposed)
-    issuers = {title: facts.other_awarding_body(title) for title in counted}
+    issuers = {title: data.other_awarding_body(title) for title in counted}
     asked = tuple(
-        f"{action[0].upper()}{action[1:]} {facts.formatter.title_or_office_name(title)} cho {counted[title]:02} đơn vị"
+        f"{action[0].upper()}{action[1:]} {data.formatter.title_or_office_name(title)} cho {counted[title]:02} đơn vị"
         for title in sorted(counted, key=lambda title: issuers[title] is not None)
         for action in [requested_action(issuers[title])]
     )
     steps = ["quyết định"] * (None in issuers.values())
     steps += ["trình cấp có thẩm quyền khen thưởng"] * any(issuers.values())
-    authority = submission_addressee(facts.authority_name)
-    ballots = {ballot.ballot: ballot for ballot in list_ballots(facts.read, facts.cycle)}
+    authority = submission_addressee(data.authority_name)
+    ballots = {ballot.ballot: ballot for ballot in list_ballots(data.read, data.cycle)}
     is_counted = any(
         _METHODS[ballots[item.ballot].mode] == _BY_BALLOT for item in proposed if item.ballot
     )
-    held = filter(None, (proposing_conference(facts, item) for item in proposed))
+    held = filter(None, (proposing_conference(data, item) for item in proposed))
     days = " và ".join(map(format_date, sorted({to_day(at) for at in map(held_at, held) if at})))
     enclosed = [
         "danh sách đề nghị khen thưởng",
         *["biên bản hội nghị"] * bool(days),
         *["biên bản kiểm phiếu"] * is_counted,
     ]
-    return facts.assemble_document(
+    return assemble_document(
+        data,
         "Tờ trình đề nghị khen thưởng",
-        *facts.cluster_document_opening(
-            "TTr", "TỜ TRÌNH", f"Về việc đề nghị khen thưởng năm {facts.year_label}", to=authority
+        *cluster_document_opening(
+            data,
+            "TTr",
+            "TỜ TRÌNH",
+            f"Về việc đề nghị khen thưởng năm {data.year_label}",
+            to=authority,
         ),
-        *facts.unknown_issuer_notices(counted),
+        *data.unknown_issuer_notices(counted),
         Paragraph(
-            f"{facts.cluster_name} đã {f'họp {days} để ' if days else ''}bình xét thi đua năm {facts.year_label} "
+            f"{data.cluster_name} đã {f'họp {days} để ' if days else ''}bình xét thi đua năm {data.year_label} "
             f"và thống nhất đề nghị khen thưởng {len({item.unit for item in proposed}):02} đơn vị, cụ thể:"
         ),
-        BulletList(
-            tuple(_describe_selection(facts, title, proposed, ballots) for title in counted)
-        ),
-        Paragraph(f"{facts.cluster_name} trân trọng đề nghị {authority} xem xét:"),
+        BulletList(tuple(_describe_selection(data, title, proposed, ballots) for title in counted)),
+        Paragraph(f"{data.cluster_name} trân trọng đề nghị {authority} xem xét:"),
         BulletList(asked),
         Paragraph(
             f"Hồ sơ kèm theo gồm: {', '.join(enclosed)} và báo cáo thành tích của đơn vị được đề nghị."
         ),
         Paragraph(f"Kính trình {authority} xem xét, {' và '.join(steps)}./."),
-        *facts.chair_signature_blocks("Như trên", facts.all_members_phrase),
-        Annex("DANH SÁCH", f"Các đơn vị đề nghị khen thưởng năm {facts.year_label}", "Tờ trình"),
-        _proposal_table(facts, proposed),
+        *chair_signature_blocks(data, "Như trên", data.all_members_phrase),
+        Annex("DANH SÁCH", f"Các đơn vị đề nghị khen thưởng năm {data.year_label}", "Tờ trình"),
+        _proposal_table(data, proposed),
     )
 
 
 def _describe_selection(
-    facts: DocumentData, title: str, proposed: list[Award], ballots: dict[str, Ballot]
+    data: DocumentData, title: str, proposed: list[Award], ballots: dict[str, Ballot]
 ) -> str:
     """Say how many units were voted on for a title, and how many are proposed."""
     awards = [item for item in proposed if item.award == title]
@@ -121,37 +137,37 @@ def _describe_selection(
         )
     if agreed := len(awards) - len(voted):
         steps.append(f"thống nhất đề nghị tặng cho {agreed:02} đơn vị, không bỏ phiếu")
-    return f"{facts.formatter.title_or_office_name(title)}: {'; '.join(steps)}"
+    return f"{data.formatter.title_or_office_name(title)}: {'; '.join(steps)}"
 
 
-def _describe_votes(facts: DocumentData, award: Award) -> str:
-    ballots = (b for b in list_ballots(facts.read, facts.cycle) if b.ballot == award.ballot)
+def _describe_votes(data: DocumentData, award: Award) -> str:
+    ballots = (b for b in list_ballots(data.read, data.cycle) if b.ballot == award.ballot)
     base = next((ballot.base or ballot.valid for ballot in ballots), None)
     if award.votes is None or not base:
         return ""
-    share = facts.formatter.number(format_percentage(award.votes, base))
+    share = data.formatter.number(format_percentage(award.votes, base))
     return f" với {award.votes}/{base} phiếu tán thành ({share}%)"
 
 
-def _submitted_awards(facts: DocumentData) -> list[Award]:
+def _submitted_awards(data: DocumentData) -> list[Award]:
     """Return the proposed awards, except those that the cluster confers itself and so does not ask for."""
     return [
         item
-        for item in facts.proposed_awards
-        if facts.other_awarding_body(item.award) != facts.cluster_name
+        for item in data.proposed_awards
+        if data.other_awarding_body(item.award) != data.cluster_name
     ]
 
 
-def _document_data_on_proposal_date(facts: DocumentData) -> DocumentData:
+def _document_data_on_proposal_date(data: DocumentData) -> DocumentData:
     """Return the document data as of the day of the cluster's last award proposal, with the rulebook that its ranking used."""
-    last = max(award.proposed or "" for award in facts.proposed_awards)
-    return facts.as_of_date(last, facts.ranking)
+    last = max(award.proposed or "" for award in data.proposed_awards)
+    return data.as_of_date(last, data.ranking)
 
 
-def _proposal_table(facts: DocumentData, proposed: list[Award]) -> Table:
-    ranked = facts.ranking
+def _proposal_table(data: DocumentData, proposed: list[Award]) -> Table:
+    ranked = data.ranking
     ranks = {line.unit: line for line in ranked.rows} if ranked else {}
-    ballots = {ballot.ballot: ballot for ballot in list_ballots(facts.read, facts.cycle)}
+    ballots = {ballot.ballot: ballot for ballot in list_ballots(data.read, data.cycle)}
     places = {unit: line.rank for unit, line in ranks.items()}
     rows = []
     for place, item in enumerate(sorted(proposed, key=lambda one: places.get(one.unit, inf)), 1):
@@ -160,12 +176,12 @@ def _proposal_table(facts: DocumentData, proposed: list[Award]) -> Table:
         if ballot := ballots.get(item.ballot or ""):
             votes += f"/{ballot.base or ballot.valid}"
             votes += f" (vòng {ballot.round})" if ballot.round > 1 else ""
-        score = (facts.formatter.points(line.total), f"{line.rank}") if line else ("–", "–")
+        score = (data.formatter.points(line.total), f"{line.rank}") if line else ("–", "–")
         rows.append(
             (
                 f"{place}",
-                facts.unit_full_name(item.unit),
-                facts.formatter.title_or_office_name(item.award),
+                data.unit_full_name(item.unit),
+                data.formatter.title_or_office_name(item.award),
                 *score,
                 votes,
             )
@@ -181,83 +197,81 @@ def _proposal_table(facts: DocumentData, proposed: list[Award]) -> Table:
     return Table("Danh sách đề nghị", columns, tuple(rows), is_introduced=True)
 
 
-def _unit_proposals(facts: DocumentData) -> list[Award]:
-    return [item for item in facts.proposed_awards if item.unit == facts.about]
+def _unit_proposals(data: DocumentData) -> list[Award]:
+    return [item for item in data.proposed_awards if item.unit == data.about]
 
 
-def achievement_report(facts: DocumentData) -> OfficialDocument | None:
+def achievement_report(data: DocumentData) -> OfficialDocument | None:
     """Build a unit's achievement report, prefilled with figures from the log."""
-    proposed = _unit_proposals(facts)
+    proposed = _unit_proposals(data)
     if not proposed:
         return None
-    facts = _document_data_on_proposal_date(facts)
-    titles = ", ".join(facts.formatter.title_or_office_name(item.award) for item in proposed)
-    ranked = facts.ranking
-    line = (
-        next((item for item in ranked.rows if item.unit == facts.about), None) if ranked else None
-    )
+    data = _document_data_on_proposal_date(data)
+    titles = ", ".join(data.formatter.title_or_office_name(item.award) for item in proposed)
+    ranked = data.ranking
+    line = next((item for item in ranked.rows if item.unit == data.about), None) if ranked else None
     achievements = [
-        f"{facts.apply_cluster_terms('Được hội nghị Cụm suy tôn đề nghị tặng')} {facts.formatter.title_or_office_name(item.award)}"
-        + _describe_votes(facts, item)
+        f"{data.apply_cluster_terms('Được hội nghị Cụm suy tôn đề nghị tặng')} {data.formatter.title_or_office_name(item.award)}"
+        + _describe_votes(data, item)
         for item in proposed
     ]
-    classes = read_performance_classes(facts.read, facts.cycle, ranked.version if ranked else None)
-    if classes and (classed := classes.class_for_unit(facts.about)):
-        achievements.insert(0, f"Xếp loại năm {facts.year_label}: {classed.unit_class}")
+    classes = read_performance_classes(data.read, data.cycle, ranked.version if ranked else None)
+    if classes and (classed := classes.class_for_unit(data.about)):
+        achievements.insert(0, f"Xếp loại năm {data.year_label}: {classed.unit_class}")
     if line is not None:
-        achievements.insert(0, f"Điểm thi đua năm {facts.year_label}: {facts.formatter.points(line.total)}, xếp hạng {line.rank} {facts.apply_cluster_terms('trong Cụm')}")  # fmt: skip
-    return facts.assemble_document(
-        f"Báo cáo thành tích của {facts.about}",
-        *facts.unit_document_opening("BC", "BÁO CÁO THÀNH TÍCH", f"Đề nghị tặng {titles}", to=submission_addressee(facts.authority_name)),
+        achievements.insert(0, f"Điểm thi đua năm {data.year_label}: {data.formatter.points(line.total)}, xếp hạng {line.rank} {data.apply_cluster_terms('trong Cụm')}")  # fmt: skip
+    return assemble_document(data,
+        f"Báo cáo thành tích của {data.about}",
+        *unit_document_opening(data, "BC", "BÁO CÁO THÀNH TÍCH", f"Đề nghị tặng {titles}", to=submission_addressee(data.authority_name)),
         Heading("I. Sơ lược đặc điểm, tình hình"),
-        BulletList((f"Tên đơn vị: {facts.unit_full_name(facts.about)}", *(f"{label}: {facts.details.text(key, label)}" for key, label in _PROFILE.items()))),
+        BulletList((f"Tên đơn vị: {data.unit_full_name(data.about)}", *(f"{label}: {data.details.text(key, label)}" for key, label in _PROFILE.items()))),
         Heading("II. Thành tích đạt được"),
         BulletList(tuple(achievements)),
-        *target_results(facts, facts.document_date),
-        *split_paragraphs(f"Kết quả thực hiện nhiệm vụ, giải pháp, hiệu quả: {facts.details.text('ket-qua', 'Kết quả, giải pháp, hiệu quả')}"),
+        *target_results(data, data.document_date),
+        *split_paragraphs(f"Kết quả thực hiện nhiệm vụ, giải pháp, hiệu quả: {data.details.text('ket-qua', 'Kết quả, giải pháp, hiệu quả')}"),
         Heading("III. Các hình thức đã được khen thưởng"),
-        *_earlier_awards(facts),
-        Paragraph(f"Trên đây là báo cáo thành tích của {facts.unit_full_name(facts.about)}./."),
-        *signature_block(Signature(("Xác nhận", "của cấp trên trực tiếp"), name=facts.details.signer("xac-nhan", "Người xác nhận của cấp trên")), facts.unit_head_signature(), recipients=("Như trên",)),
+        *_earlier_awards(data),
+        Paragraph(f"Trên đây là báo cáo thành tích của {data.unit_full_name(data.about)}./."),
+        *signature_block(Signature(("Xác nhận", "của cấp trên trực tiếp"), name=data.details.signer("xac-nhan", "Người xác nhận của cấp trên")), unit_head_signature(data), recipients=("Như trên",)),
     )  # fmt: skip
 
 
-def _earlier_awards(facts: DocumentData) -> tuple[Block, ...]:
+def _earlier_awards(data: DocumentData) -> tuple[Block, ...]:
     """Return the unit's awards in earlier years, and those that the user adds to the log's."""
-    authority, cluster, _ = facts.cycle.split("/")
+    authority, cluster, _ = data.cycle.split("/")
     rows = [
         (
-            facts.formatter.terms.span(year),
-            facts.formatter.for_cycle(f"{authority}/{cluster}/{year}").title_or_office_name(
+            data.formatter.terms.span(year),
+            data.formatter.for_cycle(f"{authority}/{cluster}/{year}").title_or_office_name(
                 item.award
             ),
-            facts.formatter.format_decision(item.decision, item.decided_on).striptags(),
+            data.formatter.format_decision(item.decision, item.decided_on).striptags(),
         )
-        for year in range(facts.year - _YEARS_BACK, facts.year)
-        for item in read_awards(facts.read, f"{authority}/{cluster}/{year}").rows
-        if item.unit == facts.about and item.paid
+        for year in range(data.year - _YEARS_BACK, data.year)
+        for item in read_awards(data.read, f"{authority}/{cluster}/{year}").rows
+        if item.unit == data.about and item.paid
     ]
     columns = (Column("Năm", 20, figures=True), Column("Hình thức", 70), Column("Số, ngày quyết định", 70))  # fmt: skip
     table = [Table("Khen thưởng các năm trước", columns, tuple(rows))] if rows else []
     label = "Các hình thức đã được khen thưởng mà sổ chưa ghi"
-    return (*table, *facts.typed_paragraphs("da-khen", label, "" if rows else DOTS))
+    return (*table, *typed_paragraphs(data, "da-khen", label, "" if rows else DOTS))
 
 
-def build_council_minutes(facts: DocumentData) -> OfficialDocument | None:
+def build_council_minutes(data: DocumentData) -> OfficialDocument | None:
     """Build the blank minutes of a meeting of the unit's own emulation council."""
-    proposed = _unit_proposals(facts)
+    proposed = _unit_proposals(data)
     if not proposed:
         return None
-    facts = _document_data_on_proposal_date(facts)
-    ask = facts.details.line
-    chair, chair_signs = facts.person_with_signature(
-        "chu-tri", "Chủ tịch Hội đồng", "Chủ tịch Hội đồng"
+    data = _document_data_on_proposal_date(data)
+    ask = data.details.line
+    chair, chair_signs = person_with_signature(
+        data, "chu-tri", "Chủ tịch Hội đồng", "Chủ tịch Hội đồng"
     )
-    secretary, secretary_signs = facts.person_with_signature("thu-ky", "Thư ký", "Thư ký")
+    secretary, secretary_signs = person_with_signature(data, "thu-ky", "Thư ký", "Thư ký")
     rows = tuple(
         (
             f"{place}",
-            name := facts.formatter.title_or_office_name(item.award),
+            name := data.formatter.title_or_office_name(item.award),
             ask(f"phieu-{item.award}", f"Số phiếu tán thành: {name}", SHORT_BLANK),
             ask(f"ty-le-{item.award}", f"Tỷ lệ: {name}", SHORT_BLANK),
         )
@@ -269,77 +283,79 @@ def build_council_minutes(facts: DocumentData) -> OfficialDocument | None:
         Column("Số phiếu tán thành", 32, figures=True),
         Column("Tỷ lệ", 32, figures=True),
     )
-    return facts.assemble_document(
-        f"Biên bản họp Hội đồng của {facts.about}",
-        *facts.unit_document_opening(
-            "BB", "BIÊN BẢN", f"Họp Hội đồng Thi đua - Khen thưởng năm {facts.year_label}"
+    return assemble_document(
+        data,
+        f"Biên bản họp Hội đồng của {data.about}",
+        *unit_document_opening(
+            data, "BB", "BIÊN BẢN", f"Họp Hội đồng Thi đua - Khen thưởng năm {data.year_label}"
         ),
         Paragraph(
-            f"Thời gian: {facts.time_of('gio', 'Giờ họp')}, {format_date(facts.details.day('ngay', 'Ngày ký'))}. Địa điểm: {ask('dia-diem', 'Địa điểm')}."
+            f"Thời gian: {time_of(data, 'gio', 'Giờ họp')}, {format_date(data.details.day('ngay', 'Ngày ký'))}. Địa điểm: {ask('dia-diem', 'Địa điểm')}."
         ),
         Paragraph(f"Chủ trì: {chair}, Chủ tịch Hội đồng. Thư ký: {secretary}."),
         Paragraph(
             f"Có mặt: {ask('co-mat', 'Có mặt (ví dụ: 8/9)', SHORT_BLANK)} thành viên. Vắng: {ask('vang', 'Vắng')}."
         ),
         Paragraph(
-            f"Hội đồng đã nghe báo cáo thành tích, thảo luận và bỏ phiếu đề nghị khen thưởng tập thể {facts.unit_full_name(facts.about)}:"
+            f"Hội đồng đã nghe báo cáo thành tích, thảo luận và bỏ phiếu đề nghị khen thưởng tập thể {data.unit_full_name(data.about)}:"
         ),
         Table("Kết quả bỏ phiếu của Hội đồng", columns, rows, is_introduced=True),
-        Paragraph(f"Hội đồng kết luận: {facts.details.text('ket-luan', 'Kết luận')}"),
+        Paragraph(f"Hội đồng kết luận: {data.details.text('ket-luan', 'Kết luận')}"),
         Paragraph(
-            f"Cuộc họp kết thúc lúc {facts.time_of('ket-thuc', 'Giờ kết thúc')} cùng ngày./."
+            f"Cuộc họp kết thúc lúc {time_of(data, 'ket-thuc', 'Giờ kết thúc')} cùng ngày./."
         ),
         *signature_block(secretary_signs, chair_signs),
     )
 
 
-def build_dossier_return_letter(facts: DocumentData) -> OfficialDocument | None:
+def build_dossier_return_letter(data: DocumentData) -> OfficialDocument | None:
     """Build the authority's letter that returns a dossier and lists the missing documents."""
-    dossier = next((candidate for candidate in list_dossiers(facts.read, facts.cycle) if candidate.unit == facts.about), None)  # fmt: skip
+    dossier = next((candidate for candidate in list_dossiers(data.read, data.cycle) if candidate.unit == data.about), None)  # fmt: skip
     if dossier is None or dossier.returned is None:
         return None
-    facts, rules = facts.as_of_date(dossier.returned), facts.regulation
+    data, rules = data.as_of_date(dossier.returned), data.regulation
     within = (
         f"{rules.working_days.complete_within} ngày làm việc" if rules else f"{SHORT_BLANK} ngày"
     )
-    unit = facts.unit_full_name(facts.about)
-    about = f"bổ sung hồ sơ đề nghị khen thưởng năm {facts.year_label}"
+    unit = data.unit_full_name(data.about)
+    about = f"bổ sung hồ sơ đề nghị khen thưởng năm {data.year_label}"
     blocks: list[Block] = [
-        *facts.letter_opening(about, unit),
-        Paragraph(f"{facts.authority_name} đã nhận hồ sơ đề nghị khen thưởng của {unit}. Hồ sơ còn thiếu:"),
-        BulletList(tuple(dossier.missing or facts.details.text("con-thieu", "Văn bản còn thiếu").splitlines())),
+        *letter_opening(data, about, unit),
+        Paragraph(f"{data.authority_name} đã nhận hồ sơ đề nghị khen thưởng của {unit}. Hồ sơ còn thiếu:"),
+        BulletList(tuple(dossier.missing or data.details.text("con-thieu", "Văn bản còn thiếu").splitlines())),
     ]  # fmt: skip
     if dossier.return_reason:
         blocks.append(Paragraph(end_with_full_stop(f"Lý do: {dossier.return_reason}")))
-    return facts.assemble_document(
-        f"Công văn đề nghị bổ sung hồ sơ {facts.about}",
+    return assemble_document(
+        data,
+        f"Công văn đề nghị bổ sung hồ sơ {data.about}",
         *blocks,
         Paragraph(
             f"Đề nghị {unit} bổ sung và gửi lại trong {within}, kể từ {format_date(dossier.returned)}./."
         ),
-        *facts.letter_signature_blocks("Như trên"),
+        *letter_signature_blocks(data, "Như trên"),
     )
 
 
-def build_award_notice(facts: DocumentData) -> OfficialDocument | None:
+def build_award_notice(data: DocumentData) -> OfficialDocument | None:
     """Build the authority's notice of its award decisions."""
-    decided = [item for item in facts.awards if item.state != "proposed"]
+    decided = [item for item in data.awards if item.state != "proposed"]
     if not decided:
         return None
-    facts = facts.as_of_date(max(item.notified_on or item.decided_on or "" for item in decided))
+    data = data.as_of_date(max(item.notified_on or item.decided_on or "" for item in decided))
     rows = tuple(
         (
             f"{place}",
-            facts.unit_full_name(item.unit),
-            facts.formatter.title_or_office_name(item.award),
-            facts.formatter.label("award state", item.state),
-            facts.formatter.format_decision(item.decision, item.decided_on).striptags(),
+            data.unit_full_name(item.unit),
+            data.formatter.title_or_office_name(item.award),
+            data.formatter.label("award state", item.state),
+            data.formatter.format_decision(item.decision, item.decided_on).striptags(),
         )
         for place, item in enumerate(decided, 1)
     )
     waiting = (
-        f"{facts.unit_full_name(item.unit)}: {facts.formatter.title_or_office_name(item.award)}"
-        for item in _submitted_awards(facts)
+        f"{data.unit_full_name(item.unit)}: {data.formatter.title_or_office_name(item.award)}"
+        for item in _submitted_awards(data)
         if item.state == "proposed"
     )
     columns = (
@@ -349,41 +365,41 @@ def build_award_notice(facts: DocumentData) -> OfficialDocument | None:
         Column("Kết quả", 24),
         Column("Quyết định", 36),
     )
-    return facts.assemble_document(
+    return assemble_document(data,
         "Thông báo kết quả khen thưởng",
-        *facts.authority_document_opening("TB", "THÔNG BÁO", f"Kết quả xét khen thưởng năm {facts.year_label}"),
-        Paragraph(f"{facts.authority_name} thông báo kết quả xét khen thưởng năm {facts.year_label} đối với các đơn vị thuộc {facts.cluster_name} như sau:"),
+        *authority_document_opening(data, "TB", "THÔNG BÁO", f"Kết quả xét khen thưởng năm {data.year_label}"),
+        Paragraph(f"{data.authority_name} thông báo kết quả xét khen thưởng năm {data.year_label} đối với các đơn vị thuộc {data.cluster_name} như sau:"),
         Table("Kết quả xét khen thưởng", columns, rows, is_introduced=True),
         *list_with_introduction(Paragraph("Các đề nghị chưa có quyết định:"), waiting),
-        Paragraph(f"{facts.authority_name} thông báo để các đơn vị biết và thực hiện./."),
-        *facts.letter_signature_blocks(facts.all_members_phrase),
+        Paragraph(f"{data.authority_name} thông báo để các đơn vị biết và thực hiện./."),
+        *letter_signature_blocks(data, data.all_members_phrase),
     )  # fmt: skip
 
 
-def year_if_awards_proposed(facts: DocumentData) -> list[str]:
+def year_if_awards_proposed(data: DocumentData) -> list[str]:
     """
     List what a document about award proposals can be generated for.
 
     The result is the whole year once the cluster has proposed an award that it does not confer itself, and is empty before that.
     """
-    return year_subject_if(_submitted_awards(facts))
+    return year_subject_if(_submitted_awards(data))
 
 
-def proposed_units(facts: DocumentData) -> list[str]:
+def proposed_units(data: DocumentData) -> list[str]:
     """Return the units that the cluster proposed for an award."""
-    return facts.sort_as_listed({award.unit for award in facts.proposed_awards})
+    return data.sort_as_listed({award.unit for award in data.proposed_awards})
 
 
-def units_with_returned_dossier(facts: DocumentData) -> list[str]:
+def units_with_returned_dossier(data: DocumentData) -> list[str]:
     """Return the units whose award dossier the authority sent back as incomplete."""
-    rows = facts.read.rows(dossiers, cycle=facts.cycle)
+    rows = data.read.rows(dossiers, cycle=data.cycle)
     return [row["unit"] for row in rows if row["returned"]]
 
 
-def year_if_awards_decided(facts: DocumentData) -> list[str]:
+def year_if_awards_decided(data: DocumentData) -> list[str]:
     """
     List what a document about award decisions can be generated for.
 
     The result is the whole year once the authority has decided on an award, and is empty before that.
     """
-    return year_subject_if([award for award in facts.awards if award.state != "proposed"])
+    return year_subject_if([award for award in data.awards if award.state != "proposed"])

@@ -19,13 +19,13 @@ from services.portal.core.documents.blocks import (
     Signatures,
     Table,
 )
-from services.portal.core.documents.facts import (
-    DocumentData,
-    format_date,
-    held_at,
-    signature_block,
-)
-from services.portal.core.documents.history import facts_at, source_positions
+from services.portal.core.documents.body import assemble_document
+from services.portal.core.documents.dates import format_date
+from services.portal.core.documents.document_data import DocumentData
+from services.portal.core.documents.history import data_at_positions, source_positions
+from services.portal.core.documents.meetings import cite_minutes, conference_role, held_at
+from services.portal.core.documents.openings import cluster_document_opening
+from services.portal.core.documents.signatures import signature_block
 from services.portal.core.documents.statements import Difference, read_statements
 from services.portal.features.conference.documents import find_conference
 from services.portal.features.conference.minutes import (
@@ -58,10 +58,10 @@ class _Change(NamedTuple):
     causes: tuple[Replacement, ...]
 
 
-def minutes_with_pointer(facts: DocumentData) -> OfficialDocument | None:
+def minutes_with_pointer(data: DocumentData) -> OfficialDocument | None:
     """Build the minutes, with one line that points to the note if anything in them was corrected."""
-    paper = conference_minutes(facts)
-    changes = _changes(facts) if paper else []
+    paper = conference_minutes(data)
+    changes = _changes(data) if paper else []
     if paper is None or not changes:
         return paper
     line = Note(f"Biên bản này đã được đính chính sau hội nghị; xem {_NAME.lower()} kèm theo.")
@@ -70,14 +70,14 @@ def minutes_with_pointer(facts: DocumentData) -> OfficialDocument | None:
     return replace(paper, blocks=(*paper.blocks[:at], line, *paper.blocks[at:]))
 
 
-def corrected_conferences(facts: DocumentData) -> list[str]:
+def corrected_conferences(data: DocumentData) -> list[str]:
     """Return the conferences whose minutes were corrected."""
-    return [name for name in opened_conferences(facts) if _changes(replace(facts, about=name))]
+    return [name for name in opened_conferences(data) if _changes(replace(data, about=name))]
 
 
-def build_corrections_note(facts: DocumentData) -> OfficialDocument | None:
+def build_corrections_note(data: DocumentData) -> OfficialDocument | None:
     """Build the note: each correction with its author and reason, and the values before and after it."""
-    changes, conference = _changes(facts), find_conference(facts)
+    changes, conference = _changes(data), find_conference(data)
     if not changes or conference is None:
         return None
     columns = (
@@ -90,69 +90,70 @@ def build_corrections_note(facts: DocumentData) -> OfficialDocument | None:
         (f"{number}", one.place, one.before, one.after)
         for number, (one, _) in enumerate(changes, 1)
     )
-    minutes = f"Biên bản {facts.cite_minutes(conference)}"
-    opening = facts.as_of_date(held_at(conference)).cluster_document_opening(
-        "BB", _NAME.upper(), minutes
+    minutes = f"Biên bản {cite_minutes(data, conference)}"
+    opening = cluster_document_opening(
+        data.as_of_date(held_at(conference)), "BB", _NAME.upper(), minutes
     )
-    return facts.assemble_document(
+    return assemble_document(
+        data,
         _NAME,
         *(block for block in opening if not isinstance(block, LegalBases)),
-        Paragraph(f"{facts.cluster_name} đính chính {minutes} của Hội nghị như sau:"),
+        Paragraph(f"{data.cluster_name} đính chính {minutes} của Hội nghị như sau:"),
         Table("Nội dung đính chính", columns, rows, is_introduced=True),
-        *_authors_and_reasons(facts, changes),
+        *_authors_and_reasons(data, changes),
         Paragraph("Các nội dung khác giữ nguyên./."),
         *signature_block(
-            facts.conference_role("thu-ky")[1],
-            facts.conference_role("chu-tri")[1],
-            recipients=(f"{facts.authority_name} (để báo cáo)", facts.all_members_phrase),
+            conference_role(data, "thu-ky")[1],
+            conference_role(data, "chu-tri")[1],
+            recipients=(f"{data.authority_name} (để báo cáo)", data.all_members_phrase),
         ),
     )
 
 
-def _authors_and_reasons(facts: DocumentData, changes: list[_Change]) -> Iterator[Paragraph]:
+def _authors_and_reasons(data: DocumentData, changes: list[_Change]) -> Iterator[Paragraph]:
     """Yield a paragraph for each author and day, with the reasons and the rows that they concern."""
     rows: dict[str, dict[str, dict[str, None]]] = {}
     for number, change in enumerate(changes, 1):
         for cause in change.causes:
             reason = (cause.reason or "không nêu").removesuffix(".")
-            rows.setdefault(_describe(facts, cause), {}).setdefault(reason, {})[f"{number}"] = None
+            rows.setdefault(_describe(data, cause), {}).setdefault(reason, {})[f"{number}"] = None
     for author, reasons in rows.items():
         listed = (f"{reason} (dòng {', '.join(numbers)})" for reason, numbers in reasons.items())
         yield Paragraph(f"{author} Lý do: {'; '.join(listed)}.")
 
 
-def _describe(facts: DocumentData, cause: Replacement) -> str:
+def _describe(data: DocumentData, cause: Replacement) -> str:
     """Say when and by whom a change was made. The authority's key stands for the office that kept the records with it."""
-    is_authority = cause.source == f"/authorities/{facts.authority}"
-    office = is_authority and find_office(facts.read, facts.authority, cause.position).name_vi
-    author = office or facts.formatter.source_name(cause.source)
+    is_authority = cause.source == f"/authorities/{data.authority}"
+    office = is_authority and find_office(data.read, data.authority, cause.position).name_vi
+    author = office or data.formatter.source_name(cause.source)
     return f"Nội dung do {author} đính chính {format_date(cause.rx)}."
 
 
-def _changes(facts: DocumentData) -> list[_Change]:
-    """Return what the archived corrections have changed in the minutes of the conference that *facts* is about."""
-    archived = facts.boxes.size()
-    causes = [cause for cause in _causes(facts) if cause.position <= archived]
+def _changes(data: DocumentData) -> list[_Change]:
+    """Return what the archived corrections have changed in the minutes of the conference that *data* is about."""
+    archived = data.boxes.size()
+    causes = [cause for cause in _causes(data) if cause.position <= archived]
     if not causes:
         return []
-    last = source_positions(facts)[-1]
-    return facts.boxes.remember(
-        (facts.cycle, facts.about, last, facts.read.mask or None),
-        lambda: list(_compare_versions(facts, causes, last)),
+    last = source_positions(data)[-1]
+    return data.boxes.remember(
+        (data.cycle, data.about, last, data.read.mask or None),
+        lambda: list(_compare_versions(data, causes, last)),
     )
 
 
-def _causes(facts: DocumentData) -> list[Replacement]:
+def _causes(data: DocumentData) -> list[Replacement]:
     """Return the first change of each run of changes that one signer made for one reason after the conference was recorded."""
-    recorded = _recorded_at(facts)
+    recorded = _recorded_at(data)
     changes = (
-        *list_replacements(facts.read, facts.cycle),
-        *list_corrections(facts.read, facts.authority),
+        *list_replacements(data.read, data.cycle),
+        *list_corrections(data.read, data.authority),
     )
     causes: list[Replacement] = []
     if not recorded:
         return causes
-    mistyped = typing_error_positions(facts.read, facts.cycle)
+    mistyped = typing_error_positions(data.read, data.cycle)
     for change in sorted(changes, key=lambda one: one.position):
         if change.position <= recorded or change.position in mistyped:
             continue
@@ -164,32 +165,32 @@ def _causes(facts: DocumentData) -> list[Replacement]:
     return causes
 
 
-def _recorded_at(facts: DocumentData) -> int:
+def _recorded_at(data: DocumentData) -> int:
     """Return the log position from which the minutes count as written, or 0 while the conference is in session."""
-    row = facts.read.first(conferences, cycle=facts.cycle, conference=facts.about)
-    conference = find_conference(facts)
+    row = data.read.first(conferences, cycle=data.cycle, conference=data.about)
+    conference = find_conference(data)
     if row is None or conference is None:
         return 0
-    closing_key = f"{ConferenceClosed.word()} conference={facts.about}"
-    closings = facts.read.values(item_events, "position", subject=facts.cycle, item=closing_key)
+    closing_key = f"{ConferenceClosed.word()} conference={data.about}"
+    closings = data.read.values(item_events, "position", subject=data.cycle, item=closing_key)
     if closings or row["closed_at"]:
         return int(min((at for (at,) in closings), default=row["closed_at"]))
     return int(row["opened_at"]) if conference.recorded_afterwards else 0
 
 
 def _compare_versions(
-    facts: DocumentData, causes: list[Replacement], last: int
+    data: DocumentData, causes: list[Replacement], last: int
 ) -> Iterator[_Change]:
     starts = [cause.position - 1 for cause in causes]
     mistyped = [
         (error.position, min(error.confirmed_at, last))
-        for error in list_typing_errors(facts.read, facts.cycle)
+        for error in list_typing_errors(data.read, data.cycle)
         if error.confirmed_at and starts[0] < error.position <= last
     ]
     versions, ranked = {}, {}
-    for stop, then in facts_at(facts, (*starts, last, *chain(*mistyped))):
+    for stop, then in data_at_positions(data, (*starts, last, *chain(*mistyped))):
         versions[stop] = read_statements(then, conference_minutes(then))
-        ranked[stop] = len(then.read.rows(rankings, cycle=facts.cycle))
+        ranked[stop] = len(then.read.rows(rankings, cycle=data.cycle))
     before = versions[starts[0]]
     waiting: list[Replacement] = []
     for cause, (start, end) in zip(causes, pairwise((*starts, last)), strict=True):

@@ -6,20 +6,22 @@ import sys
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.portal.core.documents.blocks import (
-    BulletList,
-    Heading,
-    Paragraph,
-    Subheading,
-)
-from services.portal.core.documents.facts import (
-    format_time,
-    held_at,
+from services.portal.core.documents.blocks import BulletList, Heading, Paragraph, Subheading
+from services.portal.core.documents.body import (
+    assemble_document,
     list_with_introduction,
-    signature_block,
     split_paragraphs,
-    to_day,
 )
+from services.portal.core.documents.dates import format_time, to_day
+from services.portal.core.documents.meetings import (
+    conference_place,
+    conference_role,
+    conference_start,
+    held_at,
+    time_of,
+)
+from services.portal.core.documents.openings import cluster_document_opening
+from services.portal.core.documents.signatures import signature_block
 from services.portal.features.conference.documents import find_conference
 from services.portal.features.conference.minutes_votes import (
     describe_ballot,
@@ -37,7 +39,7 @@ from services.reporting.projections.voting.ballot_queries import list_ballots
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import Block, OfficialDocument
-    from services.portal.core.documents.facts import DocumentData
+    from services.portal.core.documents.document_data import DocumentData
     from services.reporting.projections.awards.awards import Award
     from services.reporting.projections.conference.conferences import Conference
     from services.reporting.projections.voting.ballot_queries import Ballot
@@ -53,38 +55,39 @@ class _AgendaItem(NamedTuple):
     conclusions: list[str]
 
 
-def conference_minutes(facts: DocumentData) -> OfficialDocument | None:
+def conference_minutes(data: DocumentData) -> OfficialDocument | None:
     """Build the minutes: attendance, discussion, ranking, votes, elections, pledge and conclusions."""
-    conference = find_conference(facts)
+    conference = find_conference(data)
     if conference is None or conference.opened is None:
         return None
     is_live = not conference.recorded_afterwards
     began = held_at(conference)
-    ballots = _ballots_as_held(facts)
-    facts = facts.as_of_date(began, next((b.rulebook for b in ballots if b.rulebook), None))
-    entries = _log_positions_during_conference(facts)
+    ballots = _ballots_as_held(data)
+    data = data.as_of_date(began, next((b.rulebook for b in ballots if b.rulebook), None))
+    entries = _log_positions_during_conference(data)
     items = [
-        _discussion_agenda_item(facts, conference),
-        _scores_agenda_item(facts, conference, entries),
-        _awards_agenda_item(facts, conference, [b for b in ballots if not is_election(b)], entries),
-        _elections_agenda_item(facts, [b for b in ballots if is_election(b)]),
-        _pledge_agenda_item(facts, conference),
+        _discussion_agenda_item(data, conference),
+        _scores_agenda_item(data, conference, entries),
+        _awards_agenda_item(data, conference, [b for b in ballots if not is_election(b)], entries),
+        _elections_agenda_item(data, [b for b in ballots if is_election(b)]),
+        _pledge_agenda_item(data, conference),
     ]
     items = [item for item in items if item.blocks]
     ended = (
         format_time(conference.closed)
         if is_live and conference.closed
-        else f"{facts.time_of('ket-thuc', 'Giờ kết thúc')} cùng ngày"
+        else f"{time_of(data, 'ket-thuc', 'Giờ kết thúc')} cùng ngày"
     )
     occasion = "Hội nghị tổng kết" if conference.ranking_approved else "Hội nghị"
-    subject = f"{occasion} {facts.cluster_name} năm {facts.year_label}"
-    return facts.assemble_document(
+    subject = f"{occasion} {data.cluster_name} năm {data.year_label}"
+    return assemble_document(
+        data,
         "Biên bản hội nghị",
-        *facts.cluster_document_opening("BB", "BIÊN BẢN", subject, dated=True),
+        *cluster_document_opening(data, "BB", "BIÊN BẢN", subject, dated=True),
         Heading("I. Thời gian, địa điểm, thành phần"),
-        Paragraph(f"1. Thời gian bắt đầu: {facts.conference_start(began)}."),
-        Paragraph(f"2. Địa điểm: {facts.conference_place(conference)}."),
-        *_attendance_blocks(facts, conference, ballots),
+        Paragraph(f"1. Thời gian bắt đầu: {conference_start(data, began)}."),
+        Paragraph(f"2. Địa điểm: {conference_place(data, conference)}."),
+        *_attendance_blocks(data, conference, ballots),
         Heading("II. Nội dung hội nghị"),
         *list_with_introduction(
             Paragraph("Hội nghị làm việc theo chương trình sau:"), conference.agenda
@@ -95,26 +98,26 @@ def conference_minutes(facts: DocumentData) -> OfficialDocument | None:
             for block in (Subheading(f"{number}. {item.title}"), *item.blocks)
         ),
         Heading("III. Kết luận"),
-        *_conclusion_blocks(facts, conference, items),
+        *_conclusion_blocks(data, conference, items),
         Paragraph(
             f"Hội nghị kết thúc vào {ended}. Biên bản đã được đọc lại trước Hội nghị và được thông qua./."
         ),
         *signature_block(
-            facts.conference_role("thu-ky")[1],
-            facts.conference_role("chu-tri")[1],
-            recipients=(f"{facts.authority_name} (để báo cáo)", facts.all_members_phrase),
+            conference_role(data, "thu-ky")[1],
+            conference_role(data, "chu-tri")[1],
+            recipients=(f"{data.authority_name} (để báo cáo)", data.all_members_phrase),
         ),
     )
 
 
-def _ballots_as_held(facts: DocumentData) -> list[Ballot]:
+def _ballots_as_held(data: DocumentData) -> list[Ballot]:
     """
     Return the conference's ballots. A count that was entered again takes the place of the one that it corrects.
 
     The conference held that vote once, so only the note of corrections shows the earlier count.
     """
-    held = [b for b in list_ballots(facts.read, facts.cycle) if b.conference == facts.about]
-    recorded = read_vote_records(facts.read, facts.cycle)
+    held = [b for b in list_ballots(data.read, data.cycle) if b.conference == data.about]
+    recorded = read_vote_records(data.read, data.cycle)
     ordered: list[Ballot] = []
     for ballot in held:
         same = [other for other in ordered if other.about == ballot.about]
@@ -127,40 +130,40 @@ def _ballots_as_held(facts: DocumentData) -> list[Ballot]:
     return ordered
 
 
-def proposing_conference(facts: DocumentData, award: Award) -> Conference | None:
+def proposing_conference(data: DocumentData, award: Award) -> Conference | None:
     """Return the conference whose minutes record the proposal of an award."""
-    voted = {b.ballot: b.conference for b in list_ballots(facts.read, facts.cycle)}
-    for conference in reversed(list_conferences(facts.read, facts.cycle)):
+    voted = {b.ballot: b.conference for b in list_ballots(data.read, data.cycle)}
+    for conference in reversed(list_conferences(data.read, data.cycle)):
         if conference.opened and (
             voted[award.ballot] == conference.conference
             if award.ballot
             else (award.proposal_position or 0)
-            in _log_positions_during_conference(replace(facts, about=conference.conference))
+            in _log_positions_during_conference(replace(data, about=conference.conference))
         ):
             return conference
     return None
 
 
-def _log_positions_during_conference(facts: DocumentData) -> range:
+def _log_positions_during_conference(data: DocumentData) -> range:
     """Return the range of log positions between the events that convened and closed the conference."""
-    [row] = facts.read.rows(conferences, cycle=facts.cycle, conference=facts.about)
+    [row] = data.read.rows(conferences, cycle=data.cycle, conference=data.about)
     return range(row["position"] or row["opened_at"], row["closed_at"] or sys.maxsize)
 
 
 def _attendance_blocks(
-    facts: DocumentData, conference: Conference, ballots: list[Ballot]
+    data: DocumentData, conference: Conference, ballots: list[Ballot]
 ) -> list[Block]:
-    attending = facts.sort_as_listed([*conference.present, *conference.remote])
+    attending = data.sort_as_listed([*conference.present, *conference.remote])
     total = len(attending) + len(conference.absent)
     if not total:
         lines = [
-            f"Đại diện các đơn vị thành viên: {facts.details.line('du-hop', 'Các đơn vị dự họp')}"
+            f"Đại diện các đơn vị thành viên: {data.details.line('du-hop', 'Các đơn vị dự họp')}"
         ]
     else:
         lines = [
-            f"Đại diện {len(attending)}/{total} đơn vị thành viên: {facts.join_unit_names(attending) or 'không'}",
+            f"Đại diện {len(attending)}/{total} đơn vị thành viên: {data.join_unit_names(attending) or 'không'}",
             *(
-                f"{label}: {facts.join_unit_names(facts.sort_as_listed(units))}"
+                f"{label}: {data.join_unit_names(data.sort_as_listed(units))}"
                 for label, units in (("Dự trực tuyến", conference.remote), ("Vắng mặt", conference.absent))
                 if units
             ),
@@ -171,54 +174,54 @@ def _attendance_blocks(
         lines.append(
             f"Danh sách trên được ghi sau khi biểu quyết; đã có {voters} đơn vị biểu quyết"
         )
-    presiding = f", {facts.unit_full_name(conference.presiding)}" if conference.presiding else ""
+    presiding = f", {data.unit_full_name(conference.presiding)}" if conference.presiding else ""
     if conference.chair_absent:
-        presiding += f" ({facts.apply_cluster_terms('thay Cụm trưởng')}: {conference.chair_absent})"
-    elif conference.presiding == facts.officers.chair:
-        presiding += facts.apply_cluster_terms(", Cụm trưởng")
-    if guests := facts.details.line("dai-bieu", "Đại biểu mời", ""):
+        presiding += f" ({data.apply_cluster_terms('thay Cụm trưởng')}: {conference.chair_absent})"
+    elif conference.presiding == data.officers.chair:
+        presiding += data.apply_cluster_terms(", Cụm trưởng")
+    if guests := data.details.line("dai-bieu", "Đại biểu mời", ""):
         lines.append(f"Đại biểu mời: {guests}")
     return [
         Paragraph("3. Thành phần tham dự:"),
         BulletList(tuple(lines)),
-        Paragraph(f"4. Chủ trì: {facts.conference_role('chu-tri')[0]}{presiding}."),
-        Paragraph(f"5. Thư ký: {facts.conference_role('thu-ky')[0]}."),
+        Paragraph(f"4. Chủ trì: {conference_role(data, 'chu-tri')[0]}{presiding}."),
+        Paragraph(f"5. Thư ký: {conference_role(data, 'thu-ky')[0]}."),
     ]
 
 
-def _discussion_agenda_item(facts: DocumentData, conference: Conference) -> _AgendaItem:
+def _discussion_agenda_item(data: DocumentData, conference: Conference) -> _AgendaItem:
     label = "Ý kiến của các đại biểu"
-    said = conference.discussion or f"{label}: {facts.details.text('thao-luan', label)}"
+    said = conference.discussion or f"{label}: {data.details.text('thao-luan', label)}"
     blocks: list[Block] = [*split_paragraphs(said)]
     if conference.adjourned_reason:
         blocks.append(Paragraph(f"Hội nghị có tạm hoãn. Lý do: {conference.adjourned_reason}"))
     return _AgendaItem("Thảo luận", blocks, [])
 
 
-def _scores_agenda_item(facts: DocumentData, conference: Conference, entries: range) -> _AgendaItem:
+def _scores_agenda_item(data: DocumentData, conference: Conference, entries: range) -> _AgendaItem:
     version = conference.ranking_approved or conference.ranking_accepted
-    ranked = find_ranking(facts.read, facts.cycle, version) if version else None
+    ranked = find_ranking(data.read, data.cycle, version) if version else None
     if ranked is None:
         return _AgendaItem(SCORES_TITLE, [], [])
     blocks: list[Block] = [
         Paragraph("Hội nghị đã xem xét và nhất trí với kết quả chấm điểm của các đơn vị như sau:"),
-        ranking_table(facts, ranked, before=entries.stop),
-        *ranking_notes(facts, ranked),
+        ranking_table(data, ranked, before=entries.stop),
+        *ranking_notes(data, ranked),
     ]
-    blocks += left_out_notes(facts, ranked)
-    approved = f"Thông qua kết quả chấm điểm, xếp hạng thi đua năm {facts.year_label} của {len(ranked.rows)} đơn vị"
+    blocks += left_out_notes(data, ranked)
+    approved = f"Thông qua kết quả chấm điểm, xếp hạng thi đua năm {data.year_label} của {len(ranked.rows)} đơn vị"
     return _AgendaItem(SCORES_TITLE, blocks, [approved] if conference.ranking_approved else [])
 
 
 def _awards_agenda_item(
-    facts: DocumentData, conference: Conference, ballots: list[Ballot], entries: range
+    data: DocumentData, conference: Conference, ballots: list[Ballot], entries: range
 ) -> _AgendaItem:
     blocks: list[Block] = []
     if conference.board:
         head = [member["unit"] for member in conference.board if member["head"]]
         others = dict.fromkeys(m["unit"] for m in conference.board if not m["head"])
-        roles = [f"Trưởng ban là đại diện {facts.join_unit_names(head)}"] if head else []
-        roles += [f"ủy viên là đại diện {facts.join_unit_names(others)}"] if others else []
+        roles = [f"Trưởng ban là đại diện {data.join_unit_names(head)}"] if head else []
+        roles += [f"ủy viên là đại diện {data.join_unit_names(others)}"] if others else []
         blocks.append(
             Paragraph(
                 f"Hội nghị bầu Ban kiểm phiếu gồm {len(conference.board)} người: {'; '.join(roles)}."
@@ -226,55 +229,53 @@ def _awards_agenda_item(
         )
     chosen: dict[str, list[str]] = {}
     for ballot in ballots:
-        blocks += describe_ballot(facts, ballot)
+        blocks += describe_ballot(data, ballot)
         chosen.setdefault(ballot.about, []).extend(winners(ballot))
     agreed: dict[str, list[str]] = {}
-    for award in facts.proposed_awards:
+    for award in data.proposed_awards:
         if award.ballot is None and (award.proposal_position or 0) in entries:
             agreed.setdefault(award.award, []).append(award.unit)
     for title, units in agreed.items():
         text = (
-            f"Hội nghị thống nhất đề nghị tặng cho {facts.join_unit_names(units)}, không bỏ phiếu."
+            f"Hội nghị thống nhất đề nghị tặng cho {data.join_unit_names(units)}, không bỏ phiếu."
         )
-        blocks.append(Paragraph(text, f"{facts.formatter.title_or_office_name(title)}:"))
+        blocks.append(Paragraph(text, f"{data.formatter.title_or_office_name(title)}:"))
         chosen.setdefault(title, []).extend(units)
     blocks += list_with_introduction(
         Paragraph("Các trường hợp đề nghị khác với thứ tự xếp hạng:"),
         (
-            f"{facts.formatter.title_or_office_name(case['title'])}: đề nghị {facts.unit_full_name(case['proposed'])}, "
-            f"trong khi {facts.unit_full_name(case['passed_over'])} xếp hạng cao hơn"
+            f"{data.formatter.title_or_office_name(case['title'])}: đề nghị {data.unit_full_name(case['proposed'])}, "
+            f"trong khi {data.unit_full_name(case['passed_over'])} xếp hạng cao hơn"
             for case in conference.divergences
         ),
     )
     conclusions = [
-        f"Đề nghị tặng {facts.formatter.title_or_office_name(title)} cho {len(units):02} đơn vị: {'; '.join(map(facts.unit_full_name, units))}"
+        f"Đề nghị tặng {data.formatter.title_or_office_name(title)} cho {len(units):02} đơn vị: {'; '.join(map(data.unit_full_name, units))}"
         for title, units in chosen.items()
         if units
     ]
     return _AgendaItem("Bình xét danh hiệu thi đua, hình thức khen thưởng", blocks if chosen else [], conclusions)  # fmt: skip
 
 
-def _elections_agenda_item(facts: DocumentData, ballots: list[Ballot]) -> _AgendaItem:
-    offices = dict.fromkeys(
-        facts.formatter.title_or_office_name(ballot.about) for ballot in ballots
-    )
+def _elections_agenda_item(data: DocumentData, ballots: list[Ballot]) -> _AgendaItem:
+    offices = dict.fromkeys(data.formatter.title_or_office_name(ballot.about) for ballot in ballots)
     return _AgendaItem(
         f"Bầu {', '.join(offices)}",
-        [block for ballot in ballots for block in describe_ballot(facts, ballot)],
+        [block for ballot in ballots for block in describe_ballot(data, ballot)],
         [
-            f"Bầu {facts.unit_full_name(unit)} làm {question_name(facts, ballot)}"
+            f"Bầu {data.unit_full_name(unit)} làm {question_name(data, ballot)}"
             for ballot in ballots
             for unit in winners(ballot)
         ],
     )
 
 
-def _pledge_agenda_item(facts: DocumentData, conference: Conference) -> _AgendaItem:
+def _pledge_agenda_item(data: DocumentData, conference: Conference) -> _AgendaItem:
     """Describe the pledge, of this year or the next, that members signed on the days of the conference."""
     is_live = not conference.recorded_afterwards
-    last_day = to_day(conference.closed) if is_live and conference.closed else facts.document_date
+    last_day = to_day(conference.closed) if is_live and conference.closed else data.document_date
     for offset in (1, 0):
-        agreed = find_pledge(facts.read, facts.cycle_at_year_offset(offset))
+        agreed = find_pledge(data.read, data.cycle_at_year_offset(offset))
         if agreed is None:
             continue
         signed = [
@@ -282,36 +283,36 @@ def _pledge_agenda_item(facts: DocumentData, conference: Conference) -> _AgendaI
             for signature in agreed.signatures
             if signature.answer == "signed"
             and signature.rx
-            and facts.document_date <= to_day(signature.rx) <= last_day
+            and data.document_date <= to_day(signature.rx) <= last_day
         ]
         if not signed:
             continue
-        name = f"giao ước thi đua năm {facts.formatter.year(facts.year + offset)}"
-        who = "" if len(signed) == len(agreed.members) else f" ({facts.join_unit_names(signed)})"
+        name = f"giao ước thi đua năm {data.formatter.year(data.year + offset)}"
+        who = "" if len(signed) == len(agreed.members) else f" ({data.join_unit_names(signed)})"
         blocks: list[Block] = [
             Paragraph(
                 f"Đại diện {len(signed)}/{len(agreed.members)} đơn vị{who} đã ký kết {name}, "
                 f"chủ đề “{agreed.theme}”{', với các chỉ tiêu:' if agreed.targets else '.'}"
             ),
-            *([signed_targets_table(facts, agreed)] if agreed.targets else []),
+            *([signed_targets_table(data, agreed)] if agreed.targets else []),
         ]
         return _AgendaItem(f"Ký kết {name}", blocks, [f"Triển khai thực hiện {name} đã ký kết"])
     return _AgendaItem("", [], [])
 
 
 def _conclusion_blocks(
-    facts: DocumentData, conference: Conference, items: list[_AgendaItem]
+    data: DocumentData, conference: Conference, items: list[_AgendaItem]
 ) -> list[Block]:
     decided = [conclusion for item in items for conclusion in item.conclusions]
     blocks = list(list_with_introduction(Paragraph("Hội nghị thống nhất:"), decided))
     if conference.conclusions or not blocks:
         blocks += split_paragraphs(
-            conference.conclusions or facts.details.text("ket-luan", "Kết luận")
+            conference.conclusions or data.details.text("ket-luan", "Kết luận")
         )
     return blocks
 
 
-def opened_conferences(facts: DocumentData) -> list[str]:
+def opened_conferences(data: DocumentData) -> list[str]:
     """Return the conferences that were opened."""
-    rows = facts.read.rows(conferences, cycle=facts.cycle)
+    rows = data.read.rows(conferences, cycle=data.cycle)
     return [row["conference"] for row in rows if row["opened"]]

@@ -5,14 +5,14 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.portal.core.documents.blocks import Column, Paragraph, Table
-from services.portal.core.documents.facts import end_with_full_stop
+from services.portal.core.documents.body import end_with_full_stop
 from services.portal.core.rendering.conclusion import describe_ballot_outcome
 from services.portal.features.voting.counting_minutes import format_percentage
 from services.reporting.projections.voting.ballot_queries import ballot_details
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import Block
-    from services.portal.core.documents.facts import DocumentData
+    from services.portal.core.documents.document_data import DocumentData
     from services.reporting.projections.voting.ballot_queries import Ballot
 
 
@@ -26,27 +26,27 @@ def winners(ballot: Ballot) -> list[str]:
     return [*ballot.passed, *(ballot.tie.chosen if ballot.tie else ())]
 
 
-def question_name(facts: DocumentData, ballot: Ballot) -> str:
+def question_name(data: DocumentData, ballot: Ballot) -> str:
     """Return the name of the award title or office that a ballot decides; for an office, the year is included."""
-    year = f" năm {facts.formatter.year(ballot.for_year)}" if ballot.for_year else ""
-    return f"{facts.formatter.title_or_office_name(ballot.about)}{year}"
+    year = f" năm {data.formatter.year(ballot.for_year)}" if ballot.for_year else ""
+    return f"{data.formatter.title_or_office_name(ballot.about)}{year}"
 
 
-def describe_ballot(facts: DocumentData, ballot: Ballot) -> list[Block]:
+def describe_ballot(data: DocumentData, ballot: Ballot) -> list[Block]:
     """Return the paragraphs and the table that record one ballot."""
-    name = question_name(facts, ballot) + (f", vòng {ballot.round}" if ballot.round > 1 else "")
+    name = question_name(data, ballot) + (f", vòng {ballot.round}" if ballot.round > 1 else "")
     no_result = Paragraph(
         end_with_full_stop(f"Cuộc bỏ phiếu này đã bị hủy. Lý do: {ballot.void_reason}")
     )
     if ballot.valid is None:
         text = no_result.text if ballot.state == "void" else "Chưa có kết quả."
         return [Paragraph(text, f"{name}:")]
-    procedure = [_describe_voting_method(facts, ballot), _describe_vote_counts(ballot)]
+    procedure = [_describe_voting_method(data, ballot), _describe_vote_counts(ballot)]
     if ballot.needed is not None:
-        procedure.append(f"{facts.formatter.describe_vote_threshold(ballot)}.")
+        procedure.append(f"{data.formatter.describe_vote_threshold(ballot)}.")
     blocks: list[Block] = [
         Paragraph(f"{' '.join(procedure)} Kết quả:", f"{name}:"),
-        _result_table(facts, ballot, name),
+        _result_table(data, ballot, name),
     ]
     if ballot.state == "void":
         blocks.append(no_result)
@@ -54,7 +54,7 @@ def describe_ballot(facts: DocumentData, ballot: Ballot) -> list[Block]:
         blocks.append(
             Paragraph(
                 describe_ballot_outcome(
-                    ballot, facts.formatter, facts.unit_full_name, question_name(facts, ballot)
+                    ballot, data.formatter, data.unit_full_name, question_name(data, ballot)
                 )
             )
         )
@@ -63,7 +63,7 @@ def describe_ballot(facts: DocumentData, ballot: Ballot) -> list[Block]:
     return blocks
 
 
-def _describe_voting_method(facts: DocumentData, ballot: Ballot) -> str:
+def _describe_voting_method(data: DocumentData, ballot: Ballot) -> str:
     if ballot.mode == "secret":
         return "Hội nghị bỏ phiếu kín điện tử."
     if ballot.mode == "paper":
@@ -71,10 +71,10 @@ def _describe_voting_method(facts: DocumentData, ballot: Ballot) -> str:
         return f"Hội nghị bỏ phiếu kín{f' (biên bản kiểm phiếu: {record})' if record else ''}."
     if ballot.recorded:
         return "Hội nghị biểu quyết bằng hình thức giơ tay."
-    details = ballot_details(facts.read, facts.cycle, ballot.ballot)
-    hands = facts.sort_as_listed(details.hands) if details else []
+    details = ballot_details(data.read, data.cycle, ballot.ballot)
+    hands = data.sort_as_listed(details.hands) if details else []
     by_hand = (
-        f" (biểu quyết giơ tay, do thư ký ghi: {facts.join_unit_names(hands)})" if hands else ""
+        f" (biểu quyết giơ tay, do thư ký ghi: {data.join_unit_names(hands)})" if hands else ""
     )
     return f"Hội nghị biểu quyết công khai{by_hand}."
 
@@ -89,20 +89,20 @@ def _describe_vote_counts(ballot: Ballot) -> str:
     )
 
 
-def _result_table(facts: DocumentData, ballot: Ballot, name: str) -> Table:
+def _result_table(data: DocumentData, ballot: Ballot, name: str) -> Table:
     base = ballot.base or ballot.valid or 0
     votes = {unit: ballot.marks.get(unit, {}).get("yes", 0) for unit in ballot.nominees}
     chosen = winners(ballot)
-    order = [*chosen, *sorted((u for u in facts.sort_as_listed(votes) if u not in chosen), key=lambda u: -votes[u])]  # fmt: skip
+    order = [*chosen, *sorted((u for u in data.sort_as_listed(votes) if u not in chosen), key=lambda u: -votes[u])]  # fmt: skip
     rows = []
     for number, unit in enumerate(order, 1):
-        share = f"{facts.formatter.number(format_percentage(votes[unit], base))}%" if base else "–"
-        outcome = facts.formatter.label("nominee outcome", ballot.nominee_outcome(unit))
+        share = f"{data.formatter.number(format_percentage(votes[unit], base))}%" if base else "–"
+        outcome = data.formatter.label("nominee outcome", ballot.nominee_outcome(unit))
         if unit in chosen:
             outcome = "trúng cử" if is_election(ballot) else "đề nghị tặng"
         outcome = outcome[:1].upper() + outcome[1:]
         rows.append(
-            (f"{number}", facts.unit_full_name(unit), f"{votes[unit]}/{base}", share, outcome)
+            (f"{number}", data.unit_full_name(unit), f"{votes[unit]}/{base}", share, outcome)
         )
     columns = (
         Column("TT", 11, figures=True),

@@ -6,7 +6,10 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from services.portal.core.documents.blocks import DOTS
 from services.portal.core.documents.certificates import Certificate
-from services.portal.core.documents.facts import decision_number, to_day
+from services.portal.core.documents.dates import to_day
+from services.portal.core.documents.legal_bases import decision_number
+from services.portal.core.documents.letterheads import issuing_place
+from services.portal.core.documents.signatures import issuer_signer
 from services.portal.features.commendations.documents import commended_person
 from services.reporting.projections.awards.awards import Award, read_awards
 from services.reporting.projections.commendations import Commendation, list_commendations
@@ -18,7 +21,7 @@ from thidua.contracts.commendations import CommendationDecided
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.portal.core.documents.facts import DocumentData
+    from services.portal.core.documents.document_data import DocumentData
     from services.reporting.snapshot import ReadSnapshot
 
 
@@ -50,26 +53,26 @@ def conferred_awards(read: ReadSnapshot, cycle: str) -> Iterator[Conferred]:
             )
 
 
-def award_certificates(facts: DocumentData, which: str) -> list[Certificate]:
+def award_certificates(data: DocumentData, which: str) -> list[Certificate]:
     """Return the certificates of the awards in force; *which* is an award's key, a title's code, or empty for all."""
-    serials = _serials(facts)
+    serials = _serials(data)
     return [
         _certificate(
-            facts,
+            data,
             one,
             serials[
-                facts.cycle,
+                data.cycle,
                 one.unit,
                 one.commendation.commendation if one.commendation else "",
                 "" if one.commendation else one.title,
             ],
         )
-        for one in conferred_awards(facts.read, facts.cycle)
+        for one in conferred_awards(data.read, data.cycle)
         if one.is_in_force and which in ("", one.title, one.key)
     ]
 
 
-def _serials(facts: DocumentData) -> dict[tuple[str, str, str, str], int]:
+def _serials(data: DocumentData) -> dict[tuple[str, str, str, str], int]:
     """
     Return the numbers in the authority's register of the year, by cycle, unit, and commendation or title.
 
@@ -77,14 +80,14 @@ def _serials(facts: DocumentData) -> dict[tuple[str, str, str, str], int]:
     decision changes.
     """
     cycles = {
-        c.cycle for c in all_cycles(facts.read, authority=facts.authority) if c.year == facts.year
+        c.cycle for c in all_cycles(data.read, authority=data.authority) if c.year == data.year
     }
     conferring = {
         kind.word() for kind in (b.AwardDecidedV2, b.AwardDowngraded, CommendationDecided)
     }
     serials: dict[tuple[str, str, str, str], int] = {}
     for _, cycle, item in sorted(
-        facts.read.values(item_events, "position", "subject", "item", subject=cycles)
+        data.read.values(item_events, "position", "subject", "item", subject=cycles)
     ):
         word, *pairs = item.split(" ")
         if word in conferring:
@@ -99,28 +102,28 @@ def _serials(facts: DocumentData) -> dict[tuple[str, str, str, str], int]:
     return serials
 
 
-def _certificate(facts: DocumentData, one: Conferred, serial: int) -> Certificate:
-    facts = facts.as_of_date(one.decided_on)
-    titles = facts.regulation.titles if facts.regulation else ()
+def _certificate(data: DocumentData, one: Conferred, serial: int) -> Certificate:
+    data = data.as_of_date(one.decided_on)
+    titles = data.regulation.titles if data.regulation else ()
     is_title = any(title.code == one.title and title.kind == "title" for title in titles)
     name, body = (
-        facts.formatter.title_or_office_name(one.title),
-        facts.other_awarding_body(one.title),
+        data.formatter.title_or_office_name(one.title),
+        data.other_awarding_body(one.title),
     )
-    signer = facts.signer(body)
-    recipient, belongs_to = facts.unit_full_name(one.unit), facts.cluster_name
+    signer = issuer_signer(data, body)
+    recipient, belongs_to = data.unit_full_name(one.unit), data.cluster_name
     if ad_hoc := one.commendation:
         achievement = ad_hoc.achieved
         if ad_hoc.who == "individual":
             belongs_to = f"{ad_hoc.name_vi}, {recipient}"
-            recipient = commended_person(facts, ad_hoc)
+            recipient = commended_person(data, ad_hoc)
         elif ad_hoc.who == "division":
             recipient, belongs_to = ad_hoc.name_vi, recipient
     else:
-        achievement = facts.details.line(
-            f"thanh-tich/{facts.cluster}",
+        achievement = data.details.line(
+            f"thanh-tich/{data.cluster}",
             "Thành tích ghi trên bằng, giấy",
-            assumed=f"Đã có thành tích xuất sắc trong phong trào thi đua năm {facts.year_label}",
+            assumed=f"Đã có thành tích xuất sắc trong phong trào thi đua năm {data.year_label}",
         )
     return Certificate(
         issuer=signer.issuer,
@@ -132,7 +135,7 @@ def _certificate(facts: DocumentData, one: Conferred, serial: int) -> Certificat
         achievement=achievement,
         decision_number=decision_number(one.decision),
         decided_on=to_day(one.decided_on),
-        place=facts.issuing_place(body),
+        place=issuing_place(data, body),
         signer_title="\n".join(signer.roles),
         signer_name=signer.name or DOTS,
         serial=serial,

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 from services.portal.core.documents import subjects
 from services.portal.core.documents.blocks import Annex, Title, without_needless_notice
 from services.portal.core.documents.details import Details
-from services.portal.core.documents.facts import DocumentData
+from services.portal.core.documents.document_data import DocumentData
 from services.portal.core.documents.outdated import outdated_warnings
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.features.awards import decision_documents as decision
@@ -112,24 +112,24 @@ def build_document(
     details: Details | None = None,
 ) -> OfficialDocument | None:
     """Build a document of *cycle*, or return ``None`` if the log does not have its data yet."""
-    facts = DocumentData(read, cycle, about, Formatter("vi", read, cycle), boxes)
-    if about not in kind.subjects(facts):
-        subject = kind.alias(facts) if kind.alias else None
+    data = DocumentData(read, cycle, about, Formatter("vi", read, cycle), boxes)
+    if about not in kind.subjects(data):
+        subject = kind.alias(data) if kind.alias else None
         if subject is None:
             return None
-        facts = replace(facts, about=subject)
-    own = (details or Details()).of_document(f"{facts.cluster}/{kind.code}/{facts.about}")
-    paper = kind.write(replace(facts, details=own))
+        data = replace(data, about=subject)
+    own = (details or Details()).of_document(f"{data.cluster}/{kind.code}/{data.about}")
+    paper = kind.write(replace(data, details=own))
     if paper is None:
         return None
     paper = without_needless_notice(paper)
-    if warnings := outdated_warnings(facts, kind.rests_on):
+    if warnings := outdated_warnings(data, kind.rests_on):
         at = next((n for n, block in enumerate(paper.blocks, 1) if isinstance(block, Title)), 1)
         paper = replace(paper, blocks=(*paper.blocks[:at], *warnings, *paper.blocks[at:]))
     if kind.sources is None:
         return paper
     remark, note = recorded.statements_on_entries_recorded_from_paper(
-        facts.as_of_date(paper.day), kind.sources(facts)
+        data.as_of_date(paper.day), kind.sources(data)
     )
     paper = replace(paper, remark=remark)
     if note is None:
@@ -156,9 +156,9 @@ def available_documents(
 
     The kinds are in the order in which they are needed during the year.
     """
-    facts = DocumentData(read, cycle, subjects.YEAR, Formatter("vi", read, cycle), boxes)
+    data = DocumentData(read, cycle, subjects.YEAR, Formatter("vi", read, cycle), boxes)
     for kind in DOCUMENT_KINDS.values():
-        available = kind.subjects(facts)
+        available = kind.subjects(data)
         if available:
             yield kind, available
 
@@ -167,9 +167,9 @@ def listed_documents(
     read: ReadSnapshot, boxes: BallotArchiveCache, cycle: str
 ) -> Iterator[tuple[DocumentKind, list[str]]]:
     """Yield the available documents, except the outlines that the log leaves nearly empty."""
-    facts = DocumentData(read, cycle, subjects.YEAR, Formatter("vi", read, cycle), boxes)
+    data = DocumentData(read, cycle, subjects.YEAR, Formatter("vi", read, cycle), boxes)
     for kind, available in available_documents(read, boxes, cycle):
-        filled = kind.filled(facts) if kind.filled else available
+        filled = kind.filled(data) if kind.filled else available
         if listed := [subject for subject in available if subject in filled]:
             yield kind, listed
 
@@ -178,10 +178,10 @@ def subject_labels(
     read: ReadSnapshot, boxes: BallotArchiveCache, cycle: str, language: str
 ) -> dict[tuple[str, str], str]:
     """Return display labels for documents whose topic, such as one award decision, has no name of its own, by kind and topic."""
-    facts = DocumentData(read, cycle, subjects.YEAR, Formatter(language, read, cycle), boxes)
+    data = DocumentData(read, cycle, subjects.YEAR, Formatter(language, read, cycle), boxes)
     return {
-        (kind.code, subject): kind.label(facts, subject)
+        (kind.code, subject): kind.label(data, subject)
         for kind in DOCUMENT_KINDS.values()
         if kind.label
-        for subject in kind.subjects(facts)
+        for subject in kind.subjects(data)
     }

@@ -17,7 +17,7 @@ from services.portal.core.documents.certificates import (
     certificates_file,
 )
 from services.portal.core.documents.details import Details
-from services.portal.core.documents.facts import DocumentData
+from services.portal.core.documents.document_data import DocumentData
 from services.portal.core.documents.packing import MEDIA
 from services.portal.core.documents.subjects import YEAR
 from services.portal.core.rendering import parameters as given
@@ -97,10 +97,10 @@ def certificate_files(site: Site) -> APIRouter:
         chosen, details = posted
         with site.read_models.open_snapshot() as read:
             require_found(find_cycle(read, cycle), cycle)
-            facts = DocumentData(
+            data = DocumentData(
                 read, cycle, YEAR, Formatter("vi", read, cycle), site.boxes, details
             )
-            certificates = award_certificates(facts, chosen.which)
+            certificates = award_certificates(data, chosen.which)
         require_found(certificates or None, chosen.which or cycle)
         content = certificates_file(certificates, chosen, sandbox=site.sandbox)
         name = "-".join(("bang-khen", *cycle.split("/")[1:]))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, NamedTuple
 
 from services.portal.core.documents.details import Details
-from services.portal.core.documents.facts import DocumentData
+from services.portal.core.documents.document_data import DocumentData
 from services.portal.core.documents.subjects import YEAR, current_and_former_members
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.features.documents.award_certificates import award_certificates
@@ -33,8 +33,8 @@ def details_form(
     read: ReadSnapshot, boxes: BallotArchiveCache, cycle: str, unit: str
 ) -> DetailsForm:
     """Return the forms for a year's documents and certificates. Of the documents about a member, it has those of *unit*."""
-    facts = DocumentData(read, cycle, YEAR, Formatter("vi", read, cycle), boxes)
-    others = set(current_and_former_members(facts)) - {unit}
+    data = DocumentData(read, cycle, YEAR, Formatter("vi", read, cycle), boxes)
+    others = set(current_and_former_members(data)) - {unit}
     documents: dict[tuple[str, str], list[Blank]] = {}
     in_dossiers: dict[str, Blank] = {}
     for kind, subjects in listed_documents(read, boxes, cycle):
@@ -44,9 +44,9 @@ def details_form(
             documents[kind.code, about] = _in_order(asked.blanks.values())
             if kind.code in CLUSTER_DOCUMENTS:
                 in_dossiers |= {key: one for key, one in asked.blanks.items() if one.is_shared}
-    award_certificates(facts, "")
-    certificates = _in_order(facts.details.blanks.values())
-    notices = facts.unknown_issuer_notices(award.award for award in facts.awards)
+    award_certificates(data, "")
+    certificates = _in_order(data.details.blanks.values())
+    notices = data.unknown_issuer_notices(award.award for award in data.awards)
     return DetailsForm(
         documents,
         certificates,

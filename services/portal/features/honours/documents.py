@@ -8,16 +8,13 @@ from typing import TYPE_CHECKING, Final
 
 from services.portal.core.documents import blocks as a
 from services.portal.core.documents.amounts import amount_in_words, amount_with_words
+from services.portal.core.documents.body import end_with_full_stop
 from services.portal.core.documents.certificates import Certificate
+from services.portal.core.documents.dates import format_date
 from services.portal.core.documents.details import Blank, Details
-from services.portal.core.documents.facts import (
-    complete_number,
-    emulation_law,
-    end_with_full_stop,
-    expand_legal_reference,
-    format_date,
-    signature_block,
-)
+from services.portal.core.documents.legal_bases import emulation_law, expand_legal_reference
+from services.portal.core.documents.letterheads import complete_number
+from services.portal.core.documents.signatures import signature_block
 from services.portal.core.documents.signers import (
     Signer,
     SignerTitle,

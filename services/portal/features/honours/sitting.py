@@ -25,8 +25,9 @@ from functools import cached_property
 from itertools import count
 from typing import TYPE_CHECKING, Any, Final
 
+from services.portal.core.documents.dates import to_day
 from services.portal.core.documents.details import Details
-from services.portal.core.documents.facts import complete_number, to_day
+from services.portal.core.documents.letterheads import complete_number
 from services.portal.core.documents.signers import symbol_by_name
 from services.portal.core.tables.account import Account
 from services.portal.core.tables.cells import Problem
@@ -36,11 +37,7 @@ from services.portal.features.honours.layout import (
     names_school_years,
     year_options,
 )
-from services.portal.features.honours.reading import (
-    Reading,
-    find_staff_tables,
-    listed_persons,
-)
+from services.portal.features.honours.reading import Reading, find_staff_tables, listed_persons
 from services.portal.features.honours.workbook import write_workbook
 from services.portal.features.honours.year_decisions import YearDecisions, certified_titles
 from services.portal.features.rulebook.honour_rules import honour_rules_for

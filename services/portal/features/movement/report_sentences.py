@@ -6,34 +6,34 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from services.portal.core.documents.blocks import DOTS, Paragraph
-from services.portal.core.documents.facts import end_with_full_stop, list_with_introduction
+from services.portal.core.documents.body import end_with_full_stop, list_with_introduction
 from services.reporting.projections.commendations import list_commendations
 from services.reporting.projections.inspections import list_inspections
 from services.reporting.projections.movement import list_good_practice_examples
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import Block
-    from services.portal.core.documents.facts import DocumentData
+    from services.portal.core.documents.document_data import DocumentData
 
 
-def describe_good_practices(facts: DocumentData, unit: str) -> tuple[str, ...]:
+def describe_good_practices(data: DocumentData, unit: str) -> tuple[str, ...]:
     """Describe the good practices that a unit reported and who adopted them, then those that it adopted from others."""
     every = [
         replace(
             example,
-            adopted=[item for item in example.adopted if facts.precedes_signing(item["rx"])],
+            adopted=[item for item in example.adopted if data.precedes_signing(item["rx"])],
         )
-        for example in list_good_practice_examples(facts.read, facts.cycle)
-        if facts.precedes_signing(example.rx)
+        for example in list_good_practice_examples(data.read, data.cycle)
+        if data.precedes_signing(example.rx)
     ]
     own = tuple(
         f"{example.name_vi} ({example.who}, {example.place}): {end_with_full_stop(example.result)}"
         + "".join(
-            f" {each['name_vi']}: {facts.formatter.number(each['value'])}."
+            f" {each['name_vi']}: {data.formatter.number(each['value'])}."
             for each in example.figures
         )
         + (
-            f" Đơn vị khác đã học tập: {facts.join_unit_names(each['unit'] for each in example.adopted)}."
+            f" Đơn vị khác đã học tập: {data.join_unit_names(each['unit'] for each in example.adopted)}."
             if example.adopted
             else ""
         )
@@ -41,7 +41,7 @@ def describe_good_practices(facts: DocumentData, unit: str) -> tuple[str, ...]:
         if example.unit == unit
     )
     learned = tuple(
-        f"Học tập {facts.unit_full_name(example.unit)}, “{example.name_vi}”: {end_with_full_stop(each['done'])}"
+        f"Học tập {data.unit_full_name(example.unit)}, “{example.name_vi}”: {end_with_full_stop(each['done'])}"
         + (f" Kết quả: {end_with_full_stop(each['result'])}" if each["result"] else "")
         for example in every
         for each in example.adopted
@@ -50,38 +50,38 @@ def describe_good_practices(facts: DocumentData, unit: str) -> tuple[str, ...]:
     return own + learned
 
 
-def describe_shortcomings(facts: DocumentData, unit: str) -> tuple[str, ...]:
+def describe_shortcomings(data: DocumentData, unit: str) -> tuple[str, ...]:
     """Describe the shortcomings that inspections found in the unit, and whether it corrected them."""
     return tuple(
         f"{end_with_full_stop(shortcoming.found)} "
         + (
             f"Đã khắc phục: {end_with_full_stop(shortcoming.mended['done'])}"
-            if shortcoming.mended and facts.precedes_signing(shortcoming.mended["rx"])
+            if shortcoming.mended and data.precedes_signing(shortcoming.mended["rx"])
             else f"Chưa khắc phục; đoàn kiểm tra kiến nghị: {end_with_full_stop(shortcoming.recommended)}"
         )
-        for inspection in list_inspections(facts.read, facts.cycle)
+        for inspection in list_inspections(data.read, data.cycle)
         for shortcoming in inspection.shortcomings
-        if shortcoming.of == unit and facts.precedes_signing(inspection.held_on)
+        if shortcoming.of == unit and data.precedes_signing(inspection.held_on)
     )
 
 
-def describe_commendations(facts: DocumentData, unit: str) -> tuple[str, ...]:
+def describe_commendations(data: DocumentData, unit: str) -> tuple[str, ...]:
     """Describe the commendations outside the yearly awards that the authority granted at a unit's request."""
     return tuple(
-        f"{commendation.name_vi}: {facts.formatter.title_or_office_name(commendation.award or commendation.proposed)}, "
-        f"{facts.formatter.format_decision(commendation.decision, commendation.decided_on).striptags()}"
-        for commendation in list_commendations(facts.read, facts.cycle)
+        f"{commendation.name_vi}: {data.formatter.title_or_office_name(commendation.award or commendation.proposed)}, "
+        f"{data.formatter.format_decision(commendation.decision, commendation.decided_on).striptags()}"
+        for commendation in list_commendations(data.read, data.cycle)
         if commendation.unit == unit
         and commendation.state == "decided"
-        and facts.precedes_signing(commendation.decided_on)
+        and data.precedes_signing(commendation.decided_on)
     )
 
 
 def recorded_or_typed(
-    facts: DocumentData, key: str, lead: str, lines: tuple[str, ...], empty: str = DOTS
+    data: DocumentData, key: str, lead: str, lines: tuple[str, ...], empty: str = DOTS
 ) -> tuple[Block, ...]:
     """Return the recorded *lines* below *lead*, or else what the user writes. Without an *empty* text that is optional."""
     if lines:
         return list_with_introduction(Paragraph(f"{lead}:"), lines)
-    typed = facts.details.text(key, lead, empty)
+    typed = data.details.text(key, lead, empty)
     return (Paragraph(f"{lead}: {typed}"),) if typed else ()

@@ -5,52 +5,54 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.portal.core.documents.blocks import BulletList, Paragraph
+from services.portal.core.documents.body import assemble_document
+from services.portal.core.documents.openings import decision_opening
+from services.portal.core.documents.signatures import authority_signature_blocks
 from services.portal.core.documents.subjects import YEAR
 from services.reporting.projections.officers.officers import read_officers
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import OfficialDocument
-    from services.portal.core.documents.facts import DocumentData
+    from services.portal.core.documents.document_data import DocumentData
     from services.reporting.projections.officers.officers import OfficerStep
 
 
-def year_if_officers_elected(facts: DocumentData) -> list[str]:
+def year_if_officers_elected(data: DocumentData) -> list[str]:
     """
     List what the decision that recognises a cluster's chair and deputies can be drafted for.
 
     The result is the whole year if there is a chair or deputy to recognise, and is empty otherwise.
     """
-    return [YEAR] if _officers_to_recognise(facts) else []
+    return [YEAR] if _officers_to_recognise(data) else []
 
 
-def build_officer_recognition_decision(facts: DocumentData) -> OfficialDocument:
+def build_officer_recognition_decision(data: DocumentData) -> OfficialDocument:
     """Build the draft decision that recognises the year's chair and deputies."""
-    officers = _officers_to_recognise(facts)
-    facts = facts.as_of_date(max(officer.on or "" for officer in officers))
+    officers = _officers_to_recognise(data)
+    data = data.as_of_date(max(officer.on or "" for officer in officers))
     named = [
-        (facts.formatter.label("office", officer.office), facts.unit_full_name(officer.unit))
+        (data.formatter.label("office", officer.office), data.unit_full_name(officer.unit))
         for officer in officers
     ]
     offices = ", ".join(dict.fromkeys(office for office, _ in named))
-    return facts.assemble_document(
+    return assemble_document(
+        data,
         "Quyết định công nhận",
-        *facts.decision_opening(
-            f"Về việc công nhận {offices} năm {facts.year_label}", facts.cluster_name
+        *decision_opening(
+            data, f"Về việc công nhận {offices} năm {data.year_label}", data.cluster_name
         ),
-        Paragraph(
-            f"Công nhận {offices} của {facts.cluster_name} năm {facts.year_label}:", "Điều 1."
-        ),
+        Paragraph(f"Công nhận {offices} của {data.cluster_name} năm {data.year_label}:", "Điều 1."),
         BulletList(tuple(f"{office}: {unit}" for office, unit in named)),
         Paragraph(
-            f"Quyết định này có hiệu lực kể từ ngày ký. {facts.all_members_phrase} chịu trách nhiệm thi hành Quyết định này./.",
+            f"Quyết định này có hiệu lực kể từ ngày ký. {data.all_members_phrase} chịu trách nhiệm thi hành Quyết định này./.",
             "Điều 2.",
         ),
-        *facts.authority_signature_blocks("Như Điều 2"),
+        *authority_signature_blocks(data, "Như Điều 2"),
     )
 
 
-def _officers_to_recognise(facts: DocumentData) -> list[OfficerStep]:
-    officers = read_officers(facts.read, facts.cycle)
+def _officers_to_recognise(data: DocumentData) -> list[OfficerStep]:
+    officers = read_officers(data.read, data.cycle)
     return [
         officer
         for officer in (officers.chair, *officers.deputies)

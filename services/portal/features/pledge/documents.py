@@ -15,12 +15,21 @@ from services.portal.core.documents.blocks import (
     Signatures,
     Table,
 )
-from services.portal.core.documents.facts import (
-    format_date,
+from services.portal.core.documents.body import (
+    assemble_document,
     list_with_introduction,
     numbered_sections,
-    signature_block,
     split_paragraphs,
+    typed_paragraphs,
+)
+from services.portal.core.documents.dates import format_date
+from services.portal.core.documents.openings import cluster_document_opening, unit_document_opening
+from services.portal.core.documents.signatures import (
+    chair_signature_blocks,
+    signature_block,
+    unit_head_name,
+    unit_head_signature,
+    unit_signer,
 )
 from services.portal.core.documents.signers import roles_for_position
 from services.portal.core.documents.subjects import year_subject_if
@@ -33,43 +42,43 @@ from services.reporting.projections.year.cycles import steps
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import Block, OfficialDocument
-    from services.portal.core.documents.facts import DocumentData
+    from services.portal.core.documents.document_data import DocumentData
     from services.reporting.projections.pledge.pledge_queries import Pledge
     from services.reporting.projections.pledge.pledge_queries import Signature as PledgeSignature
 
 
-def build_campaign_plan(facts: DocumentData) -> OfficialDocument | None:
+def build_campaign_plan(data: DocumentData) -> OfficialDocument | None:
     """Build the plan of the emulation movement that the chair launched, with its targets and deadlines."""
-    launched = find_campaign_launch(facts.read, facts.cycle)
+    launched = find_campaign_launch(data.read, data.cycle)
     if launched is None:
         return None
-    facts, agreed = facts.as_of_date(launched["rx"]), find_pledge(facts.read, facts.cycle)
-    return facts.assemble_document(
+    data, agreed = data.as_of_date(launched["rx"]), find_pledge(data.read, data.cycle)
+    return assemble_document(data,
         "Kế hoạch phát động phong trào thi đua",
-        *facts.cluster_document_opening("KH", "KẾ HOẠCH", f"Phát động phong trào thi đua năm {facts.year_label}"),
+        *cluster_document_opening(data, "KH", "KẾ HOẠCH", f"Phát động phong trào thi đua năm {data.year_label}"),
         Heading("I. Mục đích, yêu cầu"),
-        *facts.typed_paragraphs("muc-dich", "Mục đích, yêu cầu"),
+        *typed_paragraphs(data, "muc-dich", "Mục đích, yêu cầu"),
         Heading("II. Chủ đề và nội dung thi đua"),
         Paragraph(f"1. Chủ đề: “{launched['theme']}”."),
         Paragraph("2. Nội dung:"),
         BulletList(tuple(launched["contents"])),
         *list_with_introduction(Paragraph("3. Các đợt thi đua:"), launched["waves"]),
         Heading("III. Chỉ tiêu thi đua"),
-        *([signed_targets_table(facts, agreed)] if agreed and agreed.targets else facts.typed_paragraphs("chi-tieu", "Chỉ tiêu thi đua")),
+        *([signed_targets_table(data, agreed)] if agreed and agreed.targets else typed_paragraphs(data, "chi-tieu", "Chỉ tiêu thi đua")),
         Heading("IV. Thời hạn"),
-        *(_deadline_blocks(facts) or facts.typed_paragraphs("thoi-han", "Thời hạn")),
+        *(_deadline_blocks(data) or typed_paragraphs(data, "thoi-han", "Thời hạn")),
         Heading("V. Tổ chức thực hiện"),
         Paragraph(
-            f"1. {facts.unit_full_name(facts.officers.chair) if facts.officers.chair else facts.apply_cluster_terms('Cụm trưởng')} "
+            f"1. {data.unit_full_name(data.officers.chair) if data.officers.chair else data.apply_cluster_terms('Cụm trưởng')} "
             "chủ trì, theo dõi, đôn đốc các đơn vị thực hiện Kế hoạch này."
         ),
-        Paragraph(f"2. {facts.all_members_phrase} phát động phong trào tại đơn vị mình và báo cáo theo thời hạn trên./."),
-        *facts.chair_signature_blocks(facts.authority_name, facts.all_members_phrase),
+        Paragraph(f"2. {data.all_members_phrase} phát động phong trào tại đơn vị mình và báo cáo theo thời hạn trên./."),
+        *chair_signature_blocks(data, data.authority_name, data.all_members_phrase),
     )  # fmt: skip
 
 
-def _deadline_blocks(facts: DocumentData) -> list[Block]:
-    rules = facts.regulation
+def _deadline_blocks(data: DocumentData) -> list[Block]:
+    rules = data.regulation
     if rules is None:
         return []
     limits = rules.deadlines
@@ -78,7 +87,7 @@ def _deadline_blocks(facts: DocumentData) -> list[Block]:
         ("Gửi giao ước thi đua", limits.pledge_sent),
         ("Báo cáo sơ kết 6 tháng", limits.half_year_report),
         ("Báo cáo tổng kết năm", limits.yearly_report),
-        (facts.apply_cluster_terms("Báo cáo của Cụm"), limits.cluster_report),
+        (data.apply_cluster_terms("Báo cáo của Cụm"), limits.cluster_report),
         ("Hồ sơ đề nghị khen thưởng", limits.dossier),
     )
     lines = tuple(
@@ -89,14 +98,14 @@ def _deadline_blocks(facts: DocumentData) -> list[Block]:
     return [BulletList(lines)] if lines else []
 
 
-def signed_targets_table(facts: DocumentData, agreed: Pledge) -> Table:
+def signed_targets_table(data: DocumentData, agreed: Pledge) -> Table:
     """Build the table of the targets as they were signed, without later revisions."""
     rows = []
     for place, target in enumerate(agreed.targets, 1):
-        asked = facts.formatter.format_pledge_target(
+        asked = data.formatter.format_pledge_target(
             target.sense, target.first_value, target.measure
         )
-        whose = facts.join_unit_names(target.of) if target.of else "Các đơn vị"
+        whose = data.join_unit_names(target.of) if target.of else "Các đơn vị"
         rows.append((f"{place}", target.name_vi, asked, whose))
     columns = (
         Column("TT", 10, figures=True),
@@ -107,21 +116,21 @@ def signed_targets_table(facts: DocumentData, agreed: Pledge) -> Table:
     return Table("Chỉ tiêu thi đua", columns, tuple(rows), is_introduced=True)
 
 
-def build_registration_document(facts: DocumentData) -> OfficialDocument | None:
+def build_registration_document(data: DocumentData) -> OfficialDocument | None:
     """Build the document in which a unit registers the award titles and goals that it aims for this year."""
-    step = facts.find_completed_step(facts.about, "registration")
+    step = data.find_completed_step(data.about, "registration")
     if step is None:
         return None
-    facts, data = facts.as_of_date(step["rx"]), step["said"]
+    data, registration = data.as_of_date(step["rx"]), step["said"]
     who = {"unit": "tập thể đơn vị", "division": "tập thể nhỏ", "individual": "cá nhân"}
     rows = tuple(
         (
             f"{place}",
-            facts.formatter.title_or_office_name(aim["title"]),
+            data.formatter.title_or_office_name(aim["title"]),
             who[aim["who"]],
             f"{aim['number']}",
         )
-        for place, aim in enumerate(data["aims"], 1)
+        for place, aim in enumerate(registration["aims"], 1)
     )
     columns = (
         Column("TT", 10, figures=True),
@@ -129,19 +138,20 @@ def build_registration_document(facts: DocumentData) -> OfficialDocument | None:
         Column("Đối tượng", 45),
         Column("Số lượng", 25, figures=True),
     )
-    goals = tuple(data["goals"])
+    goals = tuple(registration["goals"])
     typed = (
         ()
         if goals
-        else facts.typed_paragraphs("muc-tieu", "Mục tiêu phấn đấu", "" if rows else DOTS)
+        else typed_paragraphs(data, "muc-tieu", "Mục tiêu phấn đấu", "" if rows else DOTS)
     )
-    return facts.assemble_document(
-        f"Đăng ký thi đua của {facts.about}",
-        *facts.unit_document_opening(
-            "ĐK", "BẢN ĐĂNG KÝ", f"Thi đua năm {facts.year_label}", to=facts.cluster_name
+    return assemble_document(
+        data,
+        f"Đăng ký thi đua của {data.about}",
+        *unit_document_opening(
+            data, "ĐK", "BẢN ĐĂNG KÝ", f"Thi đua năm {data.year_label}", to=data.cluster_name
         ),
         Paragraph(
-            f"{facts.unit_full_name(facts.about)} đăng ký các nội dung thi đua năm {facts.year_label} như sau:"
+            f"{data.unit_full_name(data.about)} đăng ký các nội dung thi đua năm {data.year_label} như sau:"
         ),
         *numbered_sections(
             ("Mục tiêu phấn đấu", [BulletList(goals)] if goals else typed),
@@ -152,51 +162,53 @@ def build_registration_document(facts: DocumentData) -> OfficialDocument | None:
         ),
         Paragraph(f"Trên đây là nội dung đơn vị đăng ký {format_date(step['rx'])}./."),
         *signature_block(
-            facts.unit_head_signature(),
-            recipients=("Như trên", facts.authority_name),
+            unit_head_signature(data),
+            recipients=("Như trên", data.authority_name),
         ),
     )
 
 
-def build_pledge_document(facts: DocumentData) -> OfficialDocument | None:
+def build_pledge_document(data: DocumentData) -> OfficialDocument | None:
     """Build the pledge document, with its targets and a signature field for each member."""
-    agreed = find_pledge(facts.read, facts.cycle)
+    agreed = find_pledge(data.read, data.cycle)
     if agreed is None:
         return None
     signed = {item.unit: item for item in agreed.signatures if item.answer == "signed"}
     declined = {item.unit: item for item in agreed.signatures if item.answer == "declined"}
     first_signature = min((item.rx for item in signed.values() if item.rx), default=None)
-    facts = facts.as_of_date(first_signature or agreed.opened)
-    members = facts.sort_as_listed(agreed.members or facts.units)
-    head, draft, title, *_ = facts.cluster_document_opening(
+    data = data.as_of_date(first_signature or agreed.opened)
+    members = data.sort_as_listed(agreed.members or data.units)
+    head, draft, title, *_ = cluster_document_opening(
+        data,
         "GƯ",
         "GIAO ƯỚC THI ĐUA",
-        f"Năm {facts.year_label}, {facts.cluster_name}",
+        f"Năm {data.year_label}, {data.cluster_name}",
         dated=bool(first_signature),
     )
     places = tuple(
-        _signature_field(facts, unit, signed.get(unit)) for unit in members if unit not in declined
+        _signature_field(data, unit, signed.get(unit)) for unit in members if unit not in declined
     )
-    has_theme = agreed.theme and agreed.theme != f"Giao ước thi đua năm {facts.year_label}"
+    has_theme = agreed.theme and agreed.theme != f"Giao ước thi đua năm {data.year_label}"
     lasting = (
-        f"Giao ước có hiệu lực từ năm {facts.formatter.year(agreed.term.first)} đến hết năm "
-        f"{facts.formatter.year(agreed.term.until)}; kết quả được báo cáo từng năm."
+        f"Giao ước có hiệu lực từ năm {data.formatter.year(agreed.term.first)} đến hết năm "
+        f"{data.formatter.year(agreed.term.until)}; kết quả được báo cáo từng năm."
         if agreed.term
         else ""
     )
-    return facts.assemble_document(
+    return assemble_document(
+        data,
         "Giao ước thi đua",
         head,
         draft,
         title,
         *([Paragraph(f"Chủ đề: “{agreed.theme}”.")] if has_theme else []),
         *(
-            _unrecorded_text(facts, len(places))
+            _unrecorded_text(data, len(places))
             if agreed.text == TEXT_ON_PAPER
             else split_paragraphs(agreed.text)
         ),
         *(
-            (Heading("Các chỉ tiêu thi đua"), signed_targets_table(facts, agreed))
+            (Heading("Các chỉ tiêu thi đua"), signed_targets_table(data, agreed))
             if agreed.targets
             else ()
         ),
@@ -204,7 +216,7 @@ def build_pledge_document(facts: DocumentData) -> OfficialDocument | None:
         *list_with_introduction(
             Paragraph("Đơn vị không ký giao ước:"),
             (
-                f"{facts.unit_full_name(unit)}, lý do: {answer.reason}"
+                f"{data.unit_full_name(unit)}, lý do: {answer.reason}"
                 for unit, answer in declined.items()
             ),
         ),
@@ -213,45 +225,43 @@ def build_pledge_document(facts: DocumentData) -> OfficialDocument | None:
             f"{len(places):02} bản, mỗi đơn vị giữ một bản./."
         ),
         Signatures(places),
-        *_revisions_annex(facts, agreed),
+        *_revisions_annex(data, agreed),
     )
 
 
-def _unrecorded_text(facts: DocumentData, signers: int) -> tuple[Block, ...]:
+def _unrecorded_text(data: DocumentData, signers: int) -> tuple[Block, ...]:
     """Return the text of a pledge that was recorded without one: the usual preamble, and the commitments as typed."""
     return (
         Paragraph(
-            f"Chúng tôi, đại diện {signers:02} đơn vị thành viên {facts.cluster_name}, "
-            f"thống nhất ký kết giao ước thi đua năm {facts.year_label} với các nội dung sau:"
+            f"Chúng tôi, đại diện {signers:02} đơn vị thành viên {data.cluster_name}, "
+            f"thống nhất ký kết giao ước thi đua năm {data.year_label} với các nội dung sau:"
         ),
-        *facts.typed_paragraphs("noi-dung", "Các nội dung giao ước (sổ chưa ghi)"),
+        *typed_paragraphs(data, "noi-dung", "Các nội dung giao ước (sổ chưa ghi)"),
     )
 
 
-def _signature_field(
-    facts: DocumentData, unit: str, signature: PledgeSignature | None
-) -> Signature:
-    body, name = facts.unit_full_name(unit), facts.unit_head_name(unit)
+def _signature_field(data: DocumentData, unit: str, signature: PledgeSignature | None) -> Signature:
+    body, name = data.unit_full_name(unit), unit_head_name(data, unit)
     recorded = signature.signer_role if signature else None
-    roles = (body, *(roles_for_position(recorded) if recorded else facts.unit_signer(unit).roles))
+    roles = (body, *(roles_for_position(recorded) if recorded else unit_signer(data, unit).roles))
     if signature is None:
         return Signature(roles, name=name)
     # The signatures of a pledge for several years were made in its first year.
     position = signature.position or 0
-    if paper_records_at_positions(facts.read, [position]):
+    if paper_records_at_positions(data.read, [position]):
         return Signature(roles, name=name)
     return Signature(roles, hand=f"(đã ký số {format_date(signature.rx)})", name=name)
 
 
-def _revisions_annex(facts: DocumentData, agreed: Pledge) -> list[Block]:
+def _revisions_annex(data: DocumentData, agreed: Pledge) -> list[Block]:
     """Return the annex that lists the targets revised after signing, or nothing if none was."""
     revisions = [(revision, target) for target in agreed.targets for revision in target.revisions]
     rows = tuple(
         (
-            facts.formatter.format_date(revision["rx"]),
+            data.formatter.format_date(revision["rx"]),
             target.name_vi,
-            facts.formatter.format_pledge_target(target.sense, target.first_value, target.measure),
-            facts.formatter.format_pledge_target(target.sense, revision["value"], target.measure),
+            data.formatter.format_pledge_target(target.sense, target.first_value, target.measure),
+            data.formatter.format_pledge_target(target.sense, revision["value"], target.measure),
             revision["reason"],
         )
         for revision, target in sorted(revisions, key=lambda pair: pair[0]["position"])
@@ -268,25 +278,25 @@ def _revisions_annex(facts: DocumentData, agreed: Pledge) -> list[Block]:
     return [Annex("PHỤ LỤC", title, "Giao ước"), table] if rows else []
 
 
-def year_if_campaign_launched(facts: DocumentData) -> list[str]:
+def year_if_campaign_launched(data: DocumentData) -> list[str]:
     """
     List what a document about the year's emulation campaign can be generated for.
 
     The result is the whole year once the campaign is launched, and is empty before that.
     """
-    return year_subject_if(facts.read.first(launches, cycle=facts.cycle))
+    return year_subject_if(data.read.first(launches, cycle=data.cycle))
 
 
-def registered_units(facts: DocumentData) -> list[str]:
+def registered_units(data: DocumentData) -> list[str]:
     """Return the units that have registered for the cycle."""
-    rows = facts.read.rows(steps, cycle=facts.cycle, step="registration")
-    return facts.sort_as_listed(row["unit"] for row in rows)
+    rows = data.read.rows(steps, cycle=data.cycle, step="registration")
+    return data.sort_as_listed(row["unit"] for row in rows)
 
 
-def year_if_pledge_exists(facts: DocumentData) -> list[str]:
+def year_if_pledge_exists(data: DocumentData) -> list[str]:
     """
     List what a document about the cluster's pledge can be generated for.
 
     The result is the whole year once the pledge is drafted, and is empty before that.
     """
-    return year_subject_if(facts.read.first(pledges, cycle=facts.cycle))
+    return year_subject_if(data.read.first(pledges, cycle=data.cycle))

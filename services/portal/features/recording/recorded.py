@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING, TypeAlias
 
 from services.portal.core.documents.blocks import Note
-from services.portal.core.documents.facts import DocumentData
+from services.portal.core.documents.document_data import DocumentData
 from services.reporting.projections.conference.conferences import conferences
 from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.recording.records import paper_records_at_positions
@@ -27,7 +27,7 @@ Sources: TypeAlias = Callable[[DocumentData], Iterable[int | None]]
 
 
 def statements_on_entries_recorded_from_paper(
-    facts: DocumentData, positions: Iterable[int | None]
+    data: DocumentData, positions: Iterable[int | None]
 ) -> tuple[str, Note | None]:
     """
     Return a remark that says who entered the log entries at *positions* from paper, and a note on any dispute.
@@ -35,39 +35,39 @@ def statements_on_entries_recorded_from_paper(
     Both are empty if the units signed all of them themselves.
     """
     # A pledge for several years was signed in its first, so the entries are not looked up by cycle.
-    found = paper_records_at_positions(facts.read, set(filter(None, positions)))
+    found = paper_records_at_positions(data.read, set(filter(None, positions)))
     records = [record for _, record in sorted(found.items()) if record.unit]
     remark = " ".join(
-        _describe_records(facts, name, [r for r in records if _recorder_name(facts, r) == name])
-        for name in dict.fromkeys(_recorder_name(facts, record) for record in records)
+        _describe_records(data, name, [r for r in records if _recorder_name(data, r) == name])
+        for name in dict.fromkeys(_recorder_name(data, record) for record in records)
     )
     sentences = []
-    if disputed := _unit_names(facts, (r for r in records if r.state == "disputed")):
+    if disputed := _unit_names(data, (r for r in records if r.state == "disputed")):
         sentences.append(f"{disputed} đã kiến nghị về nội dung nhập thay và chưa được trả lời.")
-    if upheld := _unit_names(facts, (r for r in records if r.state == "upheld")):
+    if upheld := _unit_names(data, (r for r in records if r.state == "upheld")):
         sentences.append(f"Kiến nghị của {upheld} về nội dung nhập thay đã được chấp nhận.")
     return remark, Note(f"Ghi chú: {' '.join(sentences)}") if sentences else None
 
 
-def _recorder_name(facts: DocumentData, record: Record) -> str:
-    return record.office or facts.unit_full_name(record.recorder)
+def _recorder_name(data: DocumentData, record: Record) -> str:
+    return record.office or data.unit_full_name(record.recorder)
 
 
-def _describe_records(facts: DocumentData, recorder: str, records: list[Record]) -> str:
-    units = facts.sort_as_listed({record.unit for record in records if record.unit})
+def _describe_records(data: DocumentData, recorder: str, records: list[Record]) -> str:
+    units = data.sort_as_listed({record.unit for record in records if record.unit})
     # The recorder does not act on its own behalf.
-    others = [unit for unit in units if facts.unit_full_name(unit) != recorder]
+    others = [unit for unit in units if data.unit_full_name(unit) != recorder]
     if not others:
         return f"Nội dung do {recorder} nhập từ văn bản giấy."
-    several = "các đơn vị" if {*units} >= {*facts.units} else "một số đơn vị"
-    whose = facts.unit_full_name(others[0]) if len(others) == 1 else several
-    is_part = len(others) == 1 < len(units) and others != [facts.about]
+    several = "các đơn vị" if {*units} >= {*data.units} else "một số đơn vị"
+    whose = data.unit_full_name(others[0]) if len(others) == 1 else several
+    is_part = len(others) == 1 < len(units) and others != [data.about]
     return f"{'Phần nội dung' if is_part else 'Nội dung'} của {whose} do {recorder} nhập thay."
 
 
-def _unit_names(facts: DocumentData, records: Iterable[Record]) -> str:
-    return facts.join_unit_names(
-        facts.sort_as_listed({record.unit for record in records if record.unit})
+def _unit_names(data: DocumentData, records: Iterable[Record]) -> str:
+    return data.join_unit_names(
+        data.sort_as_listed({record.unit for record in records if record.unit})
     )
 
 
@@ -80,46 +80,46 @@ def position_reader_for_table(
     *about* names the column that identifies what the document is about, such as its unit.
     """
 
-    def read_positions(facts: DocumentData) -> list[int | None]:
-        subject = {about: facts.about} if about else {}
-        found = facts.read.rows(table, cycle=facts.cycle, **subject, **equals)
+    def read_positions(data: DocumentData) -> list[int | None]:
+        subject = {about: data.about} if about else {}
+        found = data.read.rows(table, cycle=data.cycle, **subject, **equals)
         return [row[column] for row in found for column in columns or ("position",)]
 
     return read_positions
 
 
-def score_log_positions(facts: DocumentData) -> list[int | None]:
+def score_log_positions(data: DocumentData) -> list[int | None]:
     """Return the log positions of the self-assessed and checked scores of the document's unit, or of all units if it has none."""
-    found = facts.read.rows(steps, cycle=facts.cycle)
+    found = data.read.rows(steps, cycle=data.cycle)
     scored = [row for row in found if row["step"] in ("self-score", "cross-check", "agreed-scores")]
-    own = [row for row in scored if row["unit"] == facts.about]
+    own = [row for row in scored if row["unit"] == data.about]
     return [row["position"] for row in own or scored]
 
 
-def yearly_result_log_positions(facts: DocumentData) -> list[int | None]:
+def yearly_result_log_positions(data: DocumentData) -> list[int | None]:
     """Return the log positions of all yearly reports and scores."""
-    return [*position_reader_for_table(reports, kind="yearly")(facts), *score_log_positions(facts)]
+    return [*position_reader_for_table(reports, kind="yearly")(data), *score_log_positions(data)]
 
 
-def pledge_response_log_positions(facts: DocumentData) -> list[int | None]:
+def pledge_response_log_positions(data: DocumentData) -> list[int | None]:
     """Return the log positions of the pledge's text and of the members' signatures and refusals to sign."""
-    agreed = find_pledge(facts.read, facts.cycle)
+    agreed = find_pledge(data.read, data.cycle)
     return [agreed.position, *(item.position for item in agreed.signatures)] if agreed else []
 
 
-def ballot_log_positions(facts: DocumentData) -> list[int | None]:
+def ballot_log_positions(data: DocumentData) -> list[int | None]:
     """Return the log positions at which the document's ballot, or each ballot of its conference, was opened or entered."""
     return [
         ballot.recorded.position if ballot.recorded else ballot.position
-        for ballot in list_ballots(facts.read, facts.cycle)
-        if facts.about in (ballot.ballot, ballot.conference)
+        for ballot in list_ballots(data.read, data.cycle)
+        if data.about in (ballot.ballot, ballot.conference)
     ]
 
 
-def conference_log_positions(facts: DocumentData) -> list[int | None]:
+def conference_log_positions(data: DocumentData) -> list[int | None]:
     """Return the log positions that conference minutes are based on: the conference's opening, its ballots and the scores."""
     return [
-        *position_reader_for_table(conferences, "opened_at")(facts),
-        *ballot_log_positions(facts),
-        *score_log_positions(facts),
+        *position_reader_for_table(conferences, "opened_at")(data),
+        *ballot_log_positions(data),
+        *score_log_positions(data),
     ]

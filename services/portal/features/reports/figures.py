@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Mapping
 
     from services.portal.core.documents.blocks import Block
-    from services.portal.core.documents.facts import DocumentData
+    from services.portal.core.documents.document_data import DocumentData
     from services.reporting.projections.pledge.pledge_queries import PledgeTarget
 
 ON_PAPER: Final = "Báo cáo được gửi bằng văn bản giấy."
@@ -56,10 +56,10 @@ def figure_name(code: str, target: PledgeTarget | None) -> str:
     return target.name_vi if target else code.replace("-", " ").capitalize()
 
 
-def collect_reported_figures(facts: DocumentData) -> list[ReportedFigure]:
+def collect_reported_figures(data: DocumentData) -> list[ReportedFigure]:
     """Return the pledge's targets, followed by the other figures in the members' yearly reports."""
-    targets, values = _year_figures(facts, facts.cycle, facts.precedes_signing)
-    old_targets, old_values = _year_figures(facts, facts.cycle_at_year_offset(-1), lambda _: True)
+    targets, values = _year_figures(data, data.cycle, data.precedes_signing)
+    old_targets, old_values = _year_figures(data, data.cycle_at_year_offset(-1), lambda _: True)
     figures = []
     for code in dict.fromkeys([*targets, *values]):
         target, old_target = targets.get(code), old_targets.get(code)
@@ -72,18 +72,18 @@ def collect_reported_figures(facts: DocumentData) -> list[ReportedFigure]:
 
 
 def _year_figures(
-    facts: DocumentData, cycle: str, is_known: Callable[[str], bool]
+    data: DocumentData, cycle: str, is_known: Callable[[str], bool]
 ) -> tuple[dict[str, PledgeTarget], dict[str, dict[str, Decimal]]]:
     """
     Return a year's pledge targets, and the reported values by figure and unit.
 
     If a unit gave a value both in a report and as a target's result, the later one is used.
     """
-    agreed = find_pledge(facts.read, cycle)
+    agreed = find_pledge(data.read, cycle)
     targets = {target.target: target for target in agreed.targets} if agreed else {}
     reported = [
         (report["position"], code, report["unit"], value)
-        for report in list_reports(facts.read, cycle)
+        for report in list_reports(data.read, cycle)
         if (report["kind"], report["state"]) == ("yearly", "submitted") and is_known(report["rx"])
         for code, value in report["figures"].items()
     ] + [
@@ -98,23 +98,23 @@ def _year_figures(
     return targets, values
 
 
-def summary_table(facts: DocumentData, figures: list[ReportedFigure]) -> list[Block]:
+def summary_table(data: DocumentData, figures: list[ReportedFigure]) -> list[Block]:
     """Return the table with one row for each figure of the whole cluster, and a note on how it is computed."""
     compares = any(figure.previous for figure in figures)
     rows = []
     for number, figure in enumerate(figures, 1):
         target = figure.target
-        met = sum(_is_target_met(facts, figure, unit) for unit in figure.values)
+        met = sum(_is_target_met(data, figure, unit) for unit in figure.values)
         comparison = (
-            _format_number(facts, figure.sum_or_mean(figure.previous.values())),
-            _format_change(facts, figure.year_on_year_change),
+            _format_number(data, figure.sum_or_mean(figure.previous.values())),
+            _format_change(data, figure.year_on_year_change),
         )
         rows.append(
             (
                 f"{number}",
                 _figure_heading(figure),
-                facts.format_target(target) if target else NOTHING,
-                _format_number(facts, figure.sum_or_mean(figure.values.values()))
+                data.format_target(target) if target else NOTHING,
+                _format_number(data, figure.sum_or_mean(figure.values.values()))
                 if figure.values
                 else NOTHING,
                 *(comparison if compares else ()),
@@ -126,11 +126,11 @@ def summary_table(facts: DocumentData, figures: list[ReportedFigure]) -> list[Bl
         Column("TT", 11, figures=True),
         Column("Chỉ tiêu", 45 if compares else 65),
         Column("Mức phấn đấu của mỗi đơn vị", 26 if compares else 36),
-        Column(facts.apply_cluster_terms("Toàn Cụm"), 21 if compares else 24, figures=True),
+        Column(data.apply_cluster_terms("Toàn Cụm"), 21 if compares else 24, figures=True),
         *(earlier if compares else ()),
         Column("Số đơn vị đạt", 18 if compares else 24, figures=True),
     )
-    note = facts.apply_cluster_terms("Số liệu toàn Cụm là tổng của các đơn vị đã báo cáo.")
+    note = data.apply_cluster_terms("Số liệu toàn Cụm là tổng của các đơn vị đã báo cáo.")
     if any(figure.is_rate for figure in figures):
         note += " Tỷ lệ phần trăm là số bình quân của các đơn vị."  # fmt: skip
     if any(f.previous and f.previous.keys() != f.values.keys() for f in figures):
@@ -139,33 +139,31 @@ def summary_table(facts: DocumentData, figures: list[ReportedFigure]) -> list[Bl
     return [table, Paragraph(note)] if any(figure.values for figure in figures) else [table]
 
 
-def detail_table(facts: DocumentData, figure: ReportedFigure) -> Table:
+def detail_table(data: DocumentData, figure: ReportedFigure) -> Table:
     """Return the table of one figure with a row for each unit."""
 
     def comparison_cells(
         now: Decimal | None, before: Decimal | None, change: Decimal | None
     ) -> list[str]:
         comparison = (
-            [_format_number(facts, before), _format_change(facts, change)]
-            if figure.previous
-            else []
+            [_format_number(data, before), _format_change(data, change)] if figure.previous else []
         )
-        return [_format_number(facts, now), *comparison]
+        return [_format_number(data, now), *comparison]
 
-    expected = (figure.target and figure.target.of) or facts.units
+    expected = (figure.target and figure.target.of) or data.units
     rows = []
     for number, unit in enumerate(
-        facts.sort_as_listed({*expected, *figure.values, *figure.previous}), 1
+        data.sort_as_listed({*expected, *figure.values, *figure.previous}), 1
     ):
         now, before = figure.values.get(unit), figure.previous.get(unit)
         change = None if now is None or before is None else now - before
         verdict = "Chưa báo cáo" if unit in expected else ""
         if now is not None:
-            verdict = _target_status_text(facts, figure, unit)
+            verdict = _target_status_text(data, figure, unit)
         rows.append(
             (
                 f"{number}",
-                facts.unit_full_name(unit),
+                data.unit_full_name(unit),
                 *comparison_cells(now, before, change),
                 verdict,
             )
@@ -176,50 +174,50 @@ def detail_table(facts: DocumentData, figure: ReportedFigure) -> Table:
     )
     rows.append(("", "Bình quân" if figure.is_rate else "Tổng cộng", *comparison_cells(*overall, figure.year_on_year_change), ""))  # fmt: skip
     earlier = (
-        Column(f"Năm {facts.formatter.year(facts.year - 1)}", 24, figures=True),
+        Column(f"Năm {data.formatter.year(data.year - 1)}", 24, figures=True),
         Column("Tăng, giảm", 22, figures=True),
     )
     columns = (
         Column("TT", 11, figures=True),
         Column("Đơn vị", 51 if figure.previous else 81),
-        Column(f"Năm {facts.year_label}", 24 if figure.previous else 34, figures=True),
+        Column(f"Năm {data.year_label}", 24 if figure.previous else 34, figures=True),
         *(earlier if figure.previous else ()),
         Column("Đánh giá", 28 if figure.previous else 34),
     )
     return Table(_figure_heading(figure), columns, tuple(rows), has_total=True)
 
 
-def describe_missed_targets(facts: DocumentData, figures: list[ReportedFigure], unit: str) -> str:
+def describe_missed_targets(data: DocumentData, figures: list[ReportedFigure], unit: str) -> str:
     """Say how many of the targets with a result *unit* met, and name the others. Return nothing if it missed none."""
     reported = [figure for figure in figures if figure.target and unit in figure.values]
-    missed = [figure.name for figure in reported if not _is_target_met(facts, figure, unit)]
+    missed = [figure.name for figure in reported if not _is_target_met(data, figure, unit)]
     met = f"đạt {len(reported) - len(missed)}/{len(reported)} chỉ tiêu đã báo cáo"
     return f"{met} (chưa đạt: {'; '.join(missed)})" if missed else ""
 
 
-def describe_units_on_target(facts: DocumentData, figures: list[ReportedFigure]) -> list[Paragraph]:
+def describe_units_on_target(data: DocumentData, figures: list[ReportedFigure]) -> list[Paragraph]:
     """Return one sentence on the units that met every target for which they have a result, if any did."""
     reporting = {unit for figure in figures if figure.target for unit in figure.values}
-    units = facts.sort_as_listed(
-        unit for unit in reporting if not describe_missed_targets(facts, figures, unit)
+    units = data.sort_as_listed(
+        unit for unit in reporting if not describe_missed_targets(data, figures, unit)
     )
     text = (
-        f"Có {len(units):02} đơn vị đạt tất cả chỉ tiêu đã báo cáo: {facts.join_unit_names(units)}."
+        f"Có {len(units):02} đơn vị đạt tất cả chỉ tiêu đã báo cáo: {data.join_unit_names(units)}."
     )
-    if units and {*units} == {*facts.units}:
+    if units and {*units} == {*data.units}:
         text = f"Cả {len(units):02} đơn vị đều đạt các chỉ tiêu đã báo cáo."
     return [Paragraph(text)] if units else []
 
 
-def _target_status_text(facts: DocumentData, figure: ReportedFigure, unit: str) -> str:
+def _target_status_text(data: DocumentData, figure: ReportedFigure, unit: str) -> str:
     if figure.target is None:
         return ""
-    if _is_target_met(facts, figure, unit):
+    if _is_target_met(data, figure, unit):
         return "Đạt"
     return "Đang thực hiện" if figure.target.ahead else "Chưa đạt"
 
 
-def _is_target_met(facts: DocumentData, figure: ReportedFigure, unit: str) -> bool:
+def _is_target_met(data: DocumentData, figure: ReportedFigure, unit: str) -> bool:
     target = figure.target
     if target is None:
         return False
@@ -229,9 +227,7 @@ def _is_target_met(facts: DocumentData, figure: ReportedFigure, unit: str) -> bo
         for result in target.results
         if result.unit == unit
     )
-    return meets_target(
-        str(figure.values[unit] + earlier), facts.target_value(target), target.sense
-    )
+    return meets_target(str(figure.values[unit] + earlier), data.target_value(target), target.sense)
 
 
 def _figure_heading(figure: ReportedFigure) -> str:
@@ -240,9 +236,9 @@ def _figure_heading(figure: ReportedFigure) -> str:
     return figure.name if is_said else f"{figure.name} ({measure})"
 
 
-def _format_number(facts: DocumentData, value: Decimal | None) -> str:
-    return NOTHING if value is None else facts.formatter.number(f"{value.normalize():f}")
+def _format_number(data: DocumentData, value: Decimal | None) -> str:
+    return NOTHING if value is None else data.formatter.number(f"{value.normalize():f}")
 
 
-def _format_change(facts: DocumentData, change: Decimal | None) -> str:
-    return f"{'+' if change and change > 0 else ''}{_format_number(facts, change)}"
+def _format_change(data: DocumentData, change: Decimal | None) -> str:
+    return f"{'+' if change and change > 0 else ''}{_format_number(data, change)}"

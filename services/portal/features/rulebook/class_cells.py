@@ -6,7 +6,7 @@ from collections import Counter
 from itertools import zip_longest
 from typing import TYPE_CHECKING, Any, Final
 
-from services.portal.core.documents.facts import slug
+from services.portal.core.documents.names import slug
 from services.portal.core.workspace.cells import Cell, Heading, Row, Table, is_row_filled
 from services.portal.core.workspace.editor import ANSWER_LENGTH, AUTHORITY, OFFICER
 from services.portal.core.workspace.facts import Fact

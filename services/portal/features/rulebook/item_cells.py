@@ -6,7 +6,7 @@ from itertools import count
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.core.desk.task_cells import BONUS, MINUS
-from services.portal.core.documents.facts import slug
+from services.portal.core.documents.names import slug
 from services.portal.core.workspace.cells import Heading, Row, Table, is_row_filled
 from services.portal.features.rulebook.spare_rows import spare_keys
 from thidua.contracts.rulebook import AdjustmentItem, BonusItem

@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final
 
 from services.portal.core.documents.blocks import SHORT_BLANK
-from services.portal.core.documents.facts import slug
+from services.portal.core.documents.names import slug
 from services.portal.core.documents.signers import THE_AUTHORITY, title_issuer
 from services.portal.core.workspace.cells import Heading, Row, Table
 from services.portal.core.workspace.editor import AUTHORITY

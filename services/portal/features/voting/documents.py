@@ -16,11 +16,15 @@ from services.portal.core.documents.blocks import (
     Signature,
     Table,
 )
-from services.portal.core.documents.facts import (
+from services.portal.core.documents.dates import format_time
+from services.portal.core.documents.meetings import (
+    conference_place,
+    conference_role,
+    conference_start,
     describe_absentees,
-    format_time,
-    signature_block,
 )
+from services.portal.core.documents.openings import cluster_document_opening
+from services.portal.core.documents.signatures import person_with_signature, signature_block
 from services.portal.core.rendering.conclusion import describe_ballot_outcome
 from services.portal.features.voting.counting_minutes import ballot_time, build_counting_minutes
 from services.reporting.projections.voting.ballots import ballots
@@ -29,7 +33,7 @@ from thidua.clock import parse_instant
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from services.portal.core.documents.facts import DocumentData
+    from services.portal.core.documents.document_data import DocumentData
     from services.portal.features.voting.counting_minutes import (
         CountingMinutes,
         KeyHolder,
@@ -44,9 +48,9 @@ _RECORD_NUMBER: Final = re.compile(
 )
 
 
-def build_counting_minutes_document(facts: DocumentData) -> OfficialDocument | None:
+def build_counting_minutes_document(data: DocumentData) -> OfficialDocument | None:
     """Build the counting minutes of a counted or voided ballot."""
-    minutes = build_counting_minutes(facts.read, facts.boxes, facts.cycle, facts.about)
+    minutes = build_counting_minutes(data.read, data.boxes, data.cycle, data.about)
     if minutes is None:
         return None
     ballot = minutes.ballot
@@ -56,19 +60,19 @@ def build_counting_minutes_document(facts: DocumentData) -> OfficialDocument | N
     return OfficialDocument(
         f"Biên bản kiểm phiếu {ballot.ballot}, {minutes.cycle}",
         parse_instant(ballot_time(ballot, minutes.conference)),
-        (*_opening_blocks(facts, minutes), *_MinutesBodyBuilder(minutes, facts).blocks),
+        (*_opening_blocks(data, minutes), *_MinutesBodyBuilder(minutes, data).blocks),
         source,
     )
 
 
-def _opening_blocks(facts: DocumentData, minutes: CountingMinutes) -> tuple[Block, ...]:
+def _opening_blocks(data: DocumentData, minutes: CountingMinutes) -> tuple[Block, ...]:
     ballot = minutes.ballot
-    about = f"{_voting_procedure_name(minutes)}: {facts.formatter.title_or_office_name(ballot.about)} năm {facts.formatter.year(ballot.for_year or facts.year)}"
+    about = f"{_voting_procedure_name(minutes)}: {data.formatter.title_or_office_name(ballot.about)} năm {data.formatter.year(ballot.for_year or data.year)}"
     if ballot.round and ballot.round > 1:
         about += f", vòng {ballot.round}"
-    counted = facts.as_of_date(ballot.decided or ballot.closed or ballot.opened, minutes.rulebook)
+    counted = data.as_of_date(ballot.decided or ballot.closed or ballot.opened, minutes.rulebook)
     number = record_number((ballot.recorded and ballot.recorded.record) or "")
-    return counted.cluster_document_opening("BB", "BIÊN BẢN", about, dated=True, number=number)
+    return cluster_document_opening(counted, "BB", "BIÊN BẢN", about, dated=True, number=number)
 
 
 def record_number(record: str) -> str:
@@ -84,9 +88,9 @@ def _voting_procedure_name(minutes: CountingMinutes) -> str:
 class _MinutesBodyBuilder:
     """A builder of the body of the counting minutes, section by section."""
 
-    def __init__(self, minutes: CountingMinutes, facts: DocumentData) -> None:
-        self.minutes, self.ballot, self.facts = minutes, minutes.ballot, facts
-        self.formatter = facts.formatter
+    def __init__(self, minutes: CountingMinutes, data: DocumentData) -> None:
+        self.minutes, self.ballot, self.data = minutes, minutes.ballot, data
+        self.formatter = data.formatter
         self.signers: list[Signature] = []
         self.board = minutes.conference.board if minutes.conference else []
         self.blocks: list[Block] = []
@@ -121,17 +125,17 @@ class _MinutesBodyBuilder:
         else:
             self._add_blocks(
                 Paragraph(
-                    f"1. Thời gian: {self.facts.conference_start(ballot_time(ballot, conference))}."
+                    f"1. Thời gian: {conference_start(self.data, ballot_time(ballot, conference))}."
                 )
             )
-        presider, presider_signs = self.facts.conference_role("chu-tri")
+        presider, presider_signs = conference_role(self.data, "chu-tri")
         if conference is None:
             self._add_blocks(
                 Paragraph(f"2. Lấy ý kiến các thành viên, không họp. Chủ trì: {presider}.")
             )
         else:
             presiding = f", {self._unit_name(conference.presiding)}" if conference.presiding else ""
-            sentence = f"2. Địa điểm: {self.facts.conference_place(conference)}. Chủ trì: {presider}{presiding}"
+            sentence = f"2. Địa điểm: {conference_place(self.data, conference)}. Chủ trì: {presider}{presiding}"
             if conference.chair_absent:
                 sentence += (
                     f" ({self.formatter.terms.say('thay Cụm trưởng')}: {conference.chair_absent})"
@@ -154,7 +158,7 @@ class _MinutesBodyBuilder:
 
     def _add_counting_board(self) -> None:
         """Name the board as the log has it, or else a head and the members that the user lists."""
-        details, key = self.facts.details, f"ban-kiem-phieu/{self.facts.cluster}"
+        details, key = self.data.details, f"ban-kiem-phieu/{self.data.cluster}"
         places = {
             f"{key}-{each['member']}": (self._describe_board_member(each["member"]), each["head"])
             for each in self.board
@@ -165,7 +169,7 @@ class _MinutesBodyBuilder:
             if details.line(more, "Ban kiểm phiếu: Ủy viên thứ hai", ""):
                 places[more] = "Ủy viên", False
         people = [
-            (role, is_head, *self.facts.person_with_signature(key, f"Ban kiểm phiếu: {role}"))
+            (role, is_head, *person_with_signature(self.data, key, f"Ban kiểm phiếu: {role}"))
             for key, (role, is_head) in places.items()
         ]
         self._add_blocks(
@@ -187,7 +191,7 @@ class _MinutesBodyBuilder:
     def _add_vote_counters(self) -> Signature:
         """Name who counted a vote that had no counting board, and return their signature field."""
         if (secret := self.minutes.secret) is None:
-            secretary, signs = self.facts.conference_role("thu-ky")
+            secretary, signs = conference_role(self.data, "thu-ky")
             self._add_blocks(Paragraph(f"3. Thư ký: {secretary}."))
             return signs
         self._add_blocks(
@@ -195,7 +199,7 @@ class _MinutesBodyBuilder:
             BulletList(tuple(self._describe_trustee(holder) for holder in secret.holders)),
         )
         role = "Đại diện người giữ khóa"
-        return self.facts.person_with_signature("dai-dien", role, role)[1]
+        return person_with_signature(self.data, "dai-dien", role, role)[1]
 
     def _describe_board_member(self, code: str) -> str:
         """Describe a counting board member by role and unit, numbered if the unit sent several."""
@@ -217,7 +221,7 @@ class _MinutesBodyBuilder:
     def _describe_trustee(self, holder: KeyHolder) -> str:
         part = "đã tham gia mở tổng" if holder.took_part else "không tham gia"
         source = self.formatter.source_name(holder.source)
-        person = self.facts.details.person(f"giu-khoa-{holder.owner}", f"Người giữ khóa: {source}")
+        person = self.data.details.person(f"giu-khoa-{holder.owner}", f"Người giữ khóa: {source}")
         return f"{holder.owner}. {source}, {person}: {part}"
 
     def _add_question(self) -> None:
@@ -360,7 +364,7 @@ class _MinutesBodyBuilder:
         ballot = self.ballot
         self._add_blocks(Heading("IV. Kết luận"))
         if ballot.state == "void":
-            why = ballot.void_reason or self.facts.details.line("ly-do", "Lý do hủy")
+            why = ballot.void_reason or self.data.details.line("ly-do", "Lý do hủy")
             how = "cơ quan chủ trì đã hủy" if ballot.annulled else "đã hủy"
             self._add_blocks(Paragraph(f"Cuộc bỏ phiếu không có kết quả ({how}): {why}."))
             return
@@ -401,7 +405,7 @@ class _MinutesBodyBuilder:
         )
 
 
-def finished_ballots(facts: DocumentData) -> list[str]:
+def finished_ballots(data: DocumentData) -> list[str]:
     """Return the ballots that are decided or void."""
-    rows = facts.read.rows(ballots, cycle=facts.cycle)
+    rows = data.read.rows(ballots, cycle=data.cycle)
     return [row["ballot"] for row in rows if row["state"] in ("decided", "void")]

@@ -16,7 +16,7 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from services.portal.core.documents import blocks as a
-from services.portal.core.documents.facts import split_paragraphs
+from services.portal.core.documents.body import split_paragraphs
 from services.portal.core.documents.packing import xml_safe
 from services.portal.core.documents.provenance import SANDBOX_MARK, Provenance
 from services.portal.core.documents.word import to_word

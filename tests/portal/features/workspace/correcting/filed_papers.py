@@ -4,7 +4,7 @@ import re
 from collections import Counter
 
 from services.portal.core.documents.blocks import SHORT_BLANK
-from services.portal.core.documents.facts import DocumentData
+from services.portal.core.documents.document_data import DocumentData
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.features.awards.proposal_documents import build_award_proposal_letter
 from services.portal.features.conference.minutes import conference_minutes

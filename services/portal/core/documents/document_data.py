@@ -1,0 +1,275 @@
+"""What the builder of a document reads: the year's names, members, rules and results on the document's date."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field, replace
+from datetime import date
+from functools import cached_property
+from typing import TYPE_CHECKING, Any
+
+from services.portal.core.documents.blocks import SHORT_BLANK, DraftingInstruction
+from services.portal.core.documents.dates import to_day
+from services.portal.core.documents.details import Details
+from services.portal.core.documents.names import join_names
+from services.portal.core.documents.signers import title_issuer
+from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.conference.conferences import cluster_report
+from services.reporting.projections.log.timeline import last_arrival_time
+from services.reporting.projections.officers.leadership import ActingOfficers, acting_officers
+from services.reporting.projections.recording.offices import Office, find_office
+from services.reporting.projections.registry.unit_queries import (
+    get_name_lookup,
+    list_cluster_members,
+)
+from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook, rulebooks
+from services.reporting.projections.scoring.ranking import (
+    Ranking,
+    find_ranking,
+    rankings,
+    rulebook_of_ranking,
+)
+from services.reporting.projections.voting.ballot_queries import list_nominations
+from services.reporting.projections.year.cycles import steps
+from thidua.clock import local_day, start_of_local_day
+from thidua.contracts.base import next_year
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+    from datetime import datetime
+
+    from services.portal.core.documents.ballot_archives import BallotArchiveCache
+    from services.portal.core.rendering.formatting import Formatter
+    from services.reporting.projections.awards.awards import Award
+    from services.reporting.projections.pledge.pledge_queries import PledgeTarget
+    from services.reporting.projections.registry.unit_queries import UnitNameLookup
+    from services.reporting.projections.rulebook.rules import Rulebook
+    from services.reporting.rows import Row
+    from services.reporting.snapshot import ReadSnapshot
+    from thidua.contracts import units as u
+
+
+@dataclass(frozen=True)
+class DocumentData:
+    """
+    The data source for building one official document of a cycle (a cluster's year).
+
+    The field ``about`` names the document's subject: a unit, a ballot, a title or the whole year. The field
+    ``formatter`` formats values in Vietnamese, and ``details`` fills what the log does not hold. A document whose
+    ``cites_rules`` is false does not rest on the rules of the clusters.
+
+    A document shows what was true when it was signed, so a builder first calls :meth:`as_of_date` with the date of
+    the act that the document records.
+    """
+
+    read: ReadSnapshot
+    cycle: str
+    about: str
+    formatter: Formatter
+    boxes: BallotArchiveCache
+    details: Details = field(default_factory=Details)
+    signed_on: date | None = None
+    cited_rulebook: int | Ranking | None = None
+    cites_rules: bool = True
+
+    def as_of_date(
+        self, moment: date | str | None, rulebook: int | Ranking | None = None
+    ) -> DocumentData:
+        """
+        Return a copy of this data source with the names, members, officers, targets and rulebook that applied at a given time.
+
+        Pass ``None`` as the time if the documented act has not happened yet. Pass *rulebook* if the act cites
+        a particular version of the rulebook, or a ranking, which keeps the rulebook of its time.
+        """
+        return replace(self, signed_on=to_day(moment) if moment else None, cited_rulebook=rulebook)
+
+    def precedes_signing(self, moment: date | str | None) -> bool:
+        """Return whether the time *moment* is not later than the document's signing date."""
+        return moment is not None and (self.signed_on is None or to_day(moment) <= self.signed_on)
+
+    @cached_property
+    def document_date(self) -> date:
+        """The date that the document describes: its signing date, or else today, but within the cycle's year."""
+        return self.signed_on or self._clamp_to_cycle_year(local_day(self.latest_entry_time))
+
+    def _clamp_to_cycle_year(self, day: date) -> date:
+        terms = self.formatter.terms
+        return min(max(day, date(self.year, terms.first_month, 1)), terms.last_day(self.year))
+
+    def cycle_at_year_offset(self, offset: int) -> str:
+        """Return the same cluster's cycle *offset* years later."""
+        return next_year(self.cycle, self.year + offset)
+
+    @cached_property
+    def authority(self) -> str:
+        """The code of the authority."""
+        return self.cycle.split("/")[0]
+
+    @cached_property
+    def authority_name(self) -> str:
+        """The name of the authority."""
+        return self.formatter.full_name(self.authority)
+
+    @cached_property
+    def office(self) -> Office:
+        """The office that keeps the records, whose letterhead the documents have."""
+        return find_office(self.read, self.authority)
+
+    def other_awarding_body(self, title: str) -> str | None:
+        """Return the body that confers a title, which may be the cluster or dots, or ``None`` if the authority does."""
+        titles = self.regulation.titles if self.regulation else ()
+        names = self.cluster_name, self.authority_name, self.office.parent or ""
+        return next((title_issuer(each, *names) for each in titles if each.code == title), None)
+
+    def unknown_issuer_notices(self, titles: Iterable[str]) -> list[DraftingInstruction]:
+        """Return a notice for each of the *titles* whose issuer is not fully known."""
+        return [
+            DraftingInstruction(
+                f"Chưa rõ cấp quyết định tặng {self.formatter.title_or_office_name(title)}: hãy ghi đầy đủ ở thẻ Quy chế."
+            )
+            for title in dict.fromkeys(titles)
+            if SHORT_BLANK in (self.other_awarding_body(title) or "")
+        ]
+
+    @cached_property
+    def cluster(self) -> str:
+        """The cluster's code."""
+        return self.cycle.split("/")[1]
+
+    @cached_property
+    def cluster_name(self) -> str:
+        """The cluster's name."""
+        return self.formatter.full_name(self.cycle.rpartition("/")[0])
+
+    @cached_property
+    def year(self) -> int:
+        """The cycle's year."""
+        return int(self.cycle.split("/")[2])
+
+    @cached_property
+    def year_label(self) -> str:
+        """The cycle's year as printed after the word *năm* (year): a calendar year or a school year."""
+        return self.formatter.year(self.year)
+
+    def apply_cluster_terms(self, ours: str) -> str:
+        """
+        Replace the standard terms in built-in Vietnamese text with the cluster's own terms.
+
+        Never pass text that a user entered.
+        """
+        return self.formatter.terms.say(ours)
+
+    @cached_property
+    def all_members_phrase(self) -> str:
+        """The phrase that stands for all member units in a document's list of recipients."""
+        return self.apply_cluster_terms("Các đơn vị trong Cụm")
+
+    @cached_property
+    def chair_title_in_full(self) -> str:
+        """The chair's title with the cluster's name, in which a word that they share is written once."""
+        title, name = self.apply_cluster_terms("Cụm trưởng"), self.cluster_name
+        *first, last = title.split()
+        is_shared = name.casefold().startswith(f"{last.casefold()} ")
+        return " ".join((*first, name) if is_shared else (title, name))
+
+    @cached_property
+    def unit_head_title(self) -> str:
+        """The job title of the person who signs for a member unit."""
+        return self.formatter.terms.head
+
+    @cached_property
+    def latest_entry_time(self) -> datetime:
+        """The time at which the latest log entry was received."""
+        return last_arrival_time(self.read) or start_of_local_day(date(self.year, 1, 1))
+
+    @cached_property
+    def regulation(self) -> u.RegulationIssuedV4 | None:
+        """The authority's regulation for the year."""
+        return cycle_regulation(self.read, self.cycle)
+
+    @cached_property
+    def rulebook(self) -> Rulebook | None:
+        """The version of the cluster's rulebook that applies to the document."""
+        if isinstance(self.cited_rulebook, Ranking):
+            return rulebook_of_ranking(self.read, self.cited_rulebook)
+        if self.cited_rulebook is not None:
+            return find_rulebook(self.read, self.cycle, self.cited_rulebook)
+        versions = reversed(self.read.rows(rulebooks, cycle=self.cycle))
+        adopted = (find_rulebook(self.read, self.cycle, row["version"]) for row in versions)
+        return next(
+            (book for book in adopted if book and self.precedes_signing(book.rules.adopted_on)),
+            None,
+        )
+
+    @cached_property
+    def officers(self) -> ActingOfficers:
+        """The cluster's chair and deputy on the document's date."""
+        officers = acting_officers(self.read, self.cycle, self.document_date)
+        # The first chair of a year that was entered afterwards may be dated later than its documents.
+        return officers if officers.chair else acting_officers(self.read, self.cycle)
+
+    @cached_property
+    def units(self) -> list[str]:
+        """The cluster's members on the document's date, or on the nearest day of the year, in the office's order."""
+        day = self._clamp_to_cycle_year(self.document_date)
+        return self.sort_as_listed(
+            list_cluster_members(self.read, self.authority, self.cluster, day)
+        )
+
+    @cached_property
+    def ranking(self) -> Ranking | None:
+        """The ranking to print: the last one that was approved or reported to the authority, or else the latest."""
+        rows = self.read.rows(rankings, cycle=self.cycle)
+        versions = [row["version"] for row in rows if row["approved"]]
+        if report := cluster_report(self.read, self.cycle):
+            versions.append(report["ranking"])
+        return find_ranking(self.read, self.cycle, max(filter(None, versions), default=None))
+
+    @cached_property
+    def awards(self) -> list[Award]:
+        """The cycle's award proposals and decisions."""
+        return read_awards(self.read, self.cycle).rows
+
+    @cached_property
+    def proposed_awards(self) -> list[Award]:
+        """The awards that the cluster itself proposed."""
+        return [award for award in self.awards if award.order is not None]
+
+    @cached_property
+    def nominations(self) -> list[dict[str, Any]]:
+        """The cycle's nominations for titles and offices."""
+        return list_nominations(self.read, self.cycle)
+
+    @cached_property
+    def _display_names(self) -> UnitNameLookup:
+        return get_name_lookup(self.read)
+
+    def unit_full_name(self, code: str) -> str:
+        """Return a unit's full name on the document's date."""
+        return self._display_names.full_name(code, self.document_date)
+
+    def sort_as_listed(self, codes: Iterable[str]) -> list[str]:
+        """Return the codes of units in the order of the office's list."""
+        return self._display_names.sort_as_listed(codes, self.cycle)
+
+    def join_unit_names(self, codes: Iterable[str]) -> str:
+        """Return the full names of units as one phrase."""
+        return join_names(map(self.unit_full_name, codes))
+
+    def format_target(self, target: PledgeTarget) -> str:
+        """Format a pledge target as it was on the document's date."""
+        return self.formatter.format_pledge_target(
+            target.sense, self.target_value(target), target.measure
+        )
+
+    def target_value(self, target: PledgeTarget) -> str:
+        """Return the value of a pledge target on the document's date."""
+        revised = [
+            revision["value"]
+            for revision in target.revisions
+            if self.precedes_signing(revision["rx"])
+        ]
+        return str(revised[-1]) if revised else target.first_value
+
+    def find_completed_step(self, unit: str, step: str) -> Row | None:
+        """Return the database row that shows a unit completed a step of the year, such as its registration, or ``None``."""
+        return self.read.first(steps, cycle=self.cycle, unit=unit, step=step)

@@ -1,0 +1,63 @@
+"""What minutes say about a meeting: when and where it was held, who presided and who was absent."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import TYPE_CHECKING, Literal
+
+from services.portal.core.documents.blocks import Signature
+from services.portal.core.documents.dates import NO_TIME, format_date, format_time, to_day
+from services.portal.core.documents.letterheads import cluster_letterhead
+from services.portal.core.documents.signatures import person_with_signature
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from services.portal.core.documents.document_data import DocumentData
+    from services.reporting.projections.conference.conferences import Conference
+
+
+def held_at(conference: Conference) -> str | None:
+    """Return when a conference began, which for one that was entered afterwards is not when it was opened in the log."""
+    return conference.starts if conference.recorded_afterwards else conference.opened
+
+
+def cite_minutes(data: DocumentData, conference: Conference) -> str:
+    """Return the number and date of a conference's minutes, as their own letterhead has them."""
+    own = data.details.of_document(f"{data.cluster}/bien-ban-hoi-nghi/{conference.conference}")
+    minutes = replace(data, details=own).as_of_date(held_at(conference))
+    return cluster_letterhead(minutes, "BB", day=minutes.signed_on).cited
+
+
+def conference_start(data: DocumentData, moment: str | None) -> str:
+    """Format the start of a conference, and ask for its time if the log has only the day."""
+    text = format_time(moment)
+    if NO_TIME not in text or moment is None:
+        return text
+    key, day = f"khai-mac/{data.cluster}-{to_day(moment)}", format_date(moment)
+    return text.replace(NO_TIME, time_of(data, key, f"Giờ khai mạc hội nghị {day}"))
+
+
+def conference_place(data: DocumentData, conference: Conference) -> str:
+    """Return where a conference meets."""
+    key = f"dia-diem/{data.cluster}-{conference.conference}"
+    return conference.place or data.details.line(key, "Địa điểm hội nghị")
+
+
+def conference_role(
+    data: DocumentData, role: Literal["chu-tri", "thu-ky"]
+) -> tuple[str, Signature]:
+    """Return who presides over the cluster's meetings or takes their minutes: for a sentence, and as a signature field."""
+    title = {"chu-tri": "Chủ trì", "thu-ky": "Thư ký"}[role]
+    return person_with_signature(data, f"{role}/{data.cluster}", f"{title} hội nghị", title)
+
+
+def time_of(data: DocumentData, key: str, label: str) -> str:
+    """Return a time of day that the log does not have."""
+    return data.details.line(key, f"{label} (ví dụ: 08 giờ 30)", NO_TIME)
+
+
+def describe_absentees(units: Iterable[str], named: str) -> str:
+    """Return the line that lists the absent units, given their names, or states that none were absent."""
+    count = len(tuple(units))
+    return f"Vắng {count} đơn vị: {named}" if count else "Vắng: không"

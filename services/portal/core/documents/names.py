@@ -1,0 +1,22 @@
+"""Names as a phrase, and as part of a key."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+from thidua.text import search_form
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+
+def join_names(names: Iterable[str]) -> str:
+    """Join names with commas, or with semicolons if a name contains a comma."""
+    names = list(names)
+    return ("; " if any("," in name for name in names) else ", ").join(names)
+
+
+def slug(name: str) -> str:
+    """Return a name as lower-case ASCII words joined by hyphens."""
+    return "-".join(re.findall(r"[a-z0-9]+", search_form(name)))
