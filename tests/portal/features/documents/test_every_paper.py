@@ -199,7 +199,7 @@ async def test_a_templates_papers_are_complete_before_and_after_a_correction(tem
     kinds = {"ngay": TEXTS["day"], "tien-thuong": TEXTS["amount"]}
     forms = {
         html.unescape(url): {
-            name: kinds.get(name.rpartition("/")[2], "Zxq")
+            name: kinds.get(name.rpartition("/")[2], "Zxq T")
             for name in re.findall(r'name="(ghi/[^"]+)"', body)
         }
         for url, body in re.findall(r' action="([^"]+docx)"(.*?)</form>', page, re.DOTALL)
@@ -212,7 +212,8 @@ async def test_a_templates_papers_are_complete_before_and_after_a_correction(tem
         url for url, file in zip(files, read, strict=False) if "…" in read_word(file).text
     ] == []
     assert signers[first] in read_word(certificates).lines
-    assert not [p for p in tmp_path.rglob("*") if p.is_file() and b"Zxq" in p.read_bytes()]
+    # The space keeps the text from occurring by chance in a signature or a hash.
+    assert not [p for p in tmp_path.rglob("*") if p.is_file() and b"Zxq T" in p.read_bytes()]
 
 
 def test_the_kinds_that_the_tables_cannot_enter_are_complete_in_the_shipped_years(
