@@ -31,7 +31,7 @@ def judged(service: str) -> tuple[type[EventData], ...]:
     ]
     found = [reduce(getattr, ast.unparse(one).split("."), module) for one in (*cases, *asked)]
     own = (kind for at, kind in enumerate(found) if at < len(cases) or hasattr(kind, "TYPE"))
-    return (*own, *getattr(module, "TOPIC_OF", ()))
+    return (*own, *module.TOPIC_OF, *getattr(module, "REGISTRY_TOPIC_OF", ()))
 
 
 @pytest.mark.parametrize("service", SERVICES)

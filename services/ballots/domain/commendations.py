@@ -340,7 +340,7 @@ def authority_actions(context: EventContext) -> Iterator[Offer]:
         yield Offer(refused, subject, frozenset({"reason"}))
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[c.CommendationsEvent](
     get_args(c.CommendationsEvent),
     decide=decide,
     evolve=evolve,

@@ -424,7 +424,7 @@ def working_day_deadline(context: EventContext, clock: str, since: date | None) 
     return Deadline(date=last, kind="at-latest")
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[Events](
     get_args(Events),
     decide=decide,
     evolve=evolve,

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from datetime import date, datetime
-from itertools import chain
 from typing import Final, cast
 
 from services.ballots.domain import officers
@@ -52,14 +51,14 @@ from thidua.deciding._rule_versions import (
     FORMER_MEMBER_OR_SUCCESSOR_SENDS_DOSSIER_SINCE,
     LATER_SUSPENSIONS_DISREGARDED_SINCE,
 )
+from thidua.deciding._topic import actions_of_topics
 from thidua.deciding.corrections import (
     check_correction_allowed,
     check_publisher_may_withdraw,
-    unknown_item_refusal,
 )
 from thidua.deciding.frozen import replace
 from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.offers import NOTHING, Offer, as_optional, hypothetical_event
+from thidua.deciding.offers import NOTHING, Offer, hypothetical_event
 from thidua.deciding.registry import Registry, heirs, roles_held
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
@@ -133,6 +132,7 @@ def _target_event_data(event: Event) -> EventData | None:
 def _run_validation_rule(context: EventContext) -> Judgement:
     match data := context.event.data:
         case DerivedEventData():
+            # Only the service itself generates these, so no topic has a rule for them.
             return role_required(data.ROLES, context.roles)
         case b.BallotEventWithdrawn():
             return _judge_withdrawal(data, context)
@@ -154,19 +154,16 @@ def _judge_withdrawal(data: b.BallotEventWithdrawn, context: EventContext) -> Ju
         refusal := check_publisher_may_withdraw(context.event, item, context.roles)
     ):
         return refusal
+    # Officers are in the frame, which thidua.deciding undoes for all services, so their topic has no undo.
     if isinstance(item, officers.Events):
         return (
             officers.check_officer_event_changeable(item, context, withdrawing=True) or Recorded()
         )
     topic = TOPIC_OF[type(item)]
-    after = topic.undo(context.cycle, item)
-    if after is None:
-        return unknown_item_refusal(item)
-    refusal = (
-        topic.check_change(item, context)
-        or topic.check_withdrawable(item, context)
-        or check_existing_awards_remain_valid(context, replace(context, cycle=after))
-    )
+    if refusal := topic.check_withdrawal(item, context.cycle, context):
+        return refusal
+    after = replace(context, cycle=topic.undo(context.cycle, item) or context.cycle)
+    refusal = check_existing_awards_remain_valid(context, after)
     derived = (
         DerivedEvent(event, context.shared_cycle_state.subject)
         for event in lifecycle.annulment_events(item, data, context.cycle)
@@ -176,16 +173,13 @@ def _judge_withdrawal(data: b.BallotEventWithdrawn, context: EventContext) -> Ju
 
 def _judge_correction(item: EventData, context: EventContext) -> Judgement:
     """Validate a correction as if it were a new event and the original had never been recorded."""
+    # These cannot be decided as new events: later events rest on the original, and only some fields may change.
     if isinstance(item, officers.Events):
         return officers.judge_correction(item, context)
     if isinstance(item, amendments.Events):
         return amendments.judge_correction(item, context)
-    topic = TOPIC_OF[type(item)]
-    before = topic.before_correction(context.cycle, item)
-    if before is None:
-        return unknown_item_refusal(item)
-    judgement = topic.check_change(item, context) or topic.decide(
-        item, replace(context, cycle=before)
+    judgement = TOPIC_OF[type(item)].decide_correction(
+        item, context.cycle, context, lambda cycle: replace(context, cycle=cycle)
     )
     if isinstance(judgement, Refused):
         return judgement
@@ -292,20 +286,13 @@ def available_actions(
         return ()
     context = build_event_context(hypothetical_event(source, subject, rx, NOTHING), view, rx)
     unit = context.event.unit
-    if unit is None:
-        return (offer for topic in TOPICS for offer in topic.authority_actions(context))
-    if context.shared_cycle_state.closed:
+    # The authority still decides on awards after the year is closed.
+    if unit is not None and context.shared_cycle_state.closed:
         return ()
-    chair_offers = chain(
-        (offer for topic in TOPICS for offer in topic.chair_actions(context)),
-        meeting.available_conference_closing_actions(context, context.cycle),
+    leads = unit is not None and (
+        meeting.conference_presided_by_unit(context) is not None or unit == context.acting
     )
-    leads = meeting.conference_presided_by_unit(context) is not None or unit == context.acting
-    return chain(
-        (offer for topic in TOPICS for offer in topic.member_actions(context, unit)),
-        chair_offers if leads else as_optional(chair_offers),
-        (offer for topic in TOPICS for offer in topic.officer_actions(context)),
-    )
+    return actions_of_topics(TOPICS, context, unit, is_chair=leads)
 
 
 def is_year_closed(cycle: Cycle) -> bool:

@@ -264,4 +264,4 @@ def authority_actions(context: EventContext) -> Iterator[Offer]:
             yield Offer(refused, subject, frozenset({"reason", "decided_on"}))
 
 
-TOPIC: Final = Topic(get_args(Events), decide=decide, authority_actions=authority_actions)
+TOPIC: Final = Topic[Events](get_args(Events), decide=decide, authority_actions=authority_actions)

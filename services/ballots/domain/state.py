@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import Final, get_args
+from typing import Any, Final, get_args
 
 from services.ballots.domain import commendations, dossiers, officers, typing_errors
 from services.ballots.domain.awards import conferring, council
@@ -16,6 +16,7 @@ from services.ballots.domain.nominations.eligibility import (
 )
 from services.ballots.domain.recheck import circumstances, comparison
 from services.ballots.domain.secret_ballots import drafting, elections, secret_voting, trustees
+from services.ballots.domain.topic import Topic
 from services.ballots.domain.voting import ballot, counting, lifecycle, recorded_votes, roll_call
 from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
@@ -54,7 +55,7 @@ class Cycle(
     decisions: AwardProcessState = field(default_factory=AwardProcessState)
 
 
-TOPICS: Final = (
+TOPICS: Final[tuple[Topic[Any], ...]] = (
     comparison.TOPIC,
     meeting.TOPIC,
     report.TOPIC,
@@ -73,6 +74,7 @@ TOPICS: Final = (
     commendations.TOPIC,
     counting.TOPIC,
     typing_errors.TOPIC,
+    meeting.CLOSING,
 )
 """The topics, in the order in which they receive an event and their actions are listed."""
 TOPIC_OF: Final = topics_by_event(TOPICS)
@@ -92,6 +94,7 @@ def initial_cycle(subject: str) -> Cycle:
 def evolve_cycle_state(cycle: Cycle, event: Event) -> Cycle:
     """Return the state of *cycle* after applying the recorded *event*, without validating it again."""
     data = event.data
+    # Votes are most of the log and change only their ballot, so they skip the steps below.
     if isinstance(data, roll_call.Events):
         return roll_call.evolve(cycle, event)
     frame = evolve_frame(cycle.frame, event)

@@ -5,9 +5,10 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, TypeAlias
 
 from thidua.deciding import _topic
+from thidua.deciding._topic import DataT
 
 if TYPE_CHECKING:
     from services.ballots.domain.event_context import EventContext
     from services.ballots.domain.state import Cycle
 
-Topic: TypeAlias = _topic.Topic["Cycle", "EventContext"]
+Topic: TypeAlias = _topic.Topic["Cycle", "EventContext", DataT]

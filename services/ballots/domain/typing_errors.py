@@ -193,7 +193,7 @@ def _evolve(cycle: Cycle, event: Event) -> Cycle:
     return replace(cycle, typing_errors=kept)
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[b.TypingErrorConfirmed](
     (b.TypingErrorConfirmed,),
     decide=_decide,
     evolve=_evolve,

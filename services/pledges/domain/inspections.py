@@ -241,7 +241,7 @@ def _chair_actions(context: Context) -> Iterator[Offer]:
         )
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[_Events](
     get_args(_Events),
     decide=_decide,
     evolve=_evolve,

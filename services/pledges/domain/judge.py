@@ -33,13 +33,14 @@ from thidua.deciding import (
     with_officer_names,
 )
 from thidua.deciding._recording import with_on_behalf_recording
+from thidua.deciding._topic import actions_of_topics
 from thidua.deciding.corrections import (
     check_correction_allowed,
     check_publisher_may_withdraw,
     unknown_item_refusal,
 )
 from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.offers import Offer, as_optional
+from thidua.deciding.offers import Offer
 from thidua.deciding.registry import acting_chair, roles_held
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
@@ -55,6 +56,7 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
         return refusal
     registry = view.registry(event.subject)
     data = cast("p.PledgesEvent", event.data)
+    # The approval belongs to the registry, so there is no cycle from which to build a topic's context.
     if isinstance(data, p.MovementApproved):
         roles = roles_held(event.source, registry, None, None, local_day(rx))
         return check_required_role(event, roles, None) or movement.validate_campaign_approval(
@@ -83,12 +85,11 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
 
 def _validate_correction(data: EventData, context: Context) -> Judgement:
     """Validate a correction like a new event of its type, as if the event that it corrects had not been recorded."""
-    topic = TOPIC_OF[type(data)]
-    rest = topic.before_correction(context.cycle, data)
-    if rest is None:
-        return unknown_item_refusal(data)
-    judgement = topic.check_change(data, context) or topic.decide(
-        data, Context(rest, context.view, context.rx, is_correction=True)
+    judgement = TOPIC_OF[type(data)].decide_correction(
+        data,
+        context.cycle,
+        context,
+        lambda cycle: Context(cycle, context.view, context.rx, is_correction=True),
     )
     # A corrected answer does not conclude the pledge a second time.
     return Recorded() if isinstance(judgement, Recorded) else judgement
@@ -106,11 +107,9 @@ def _judge_withdrawal(
     if refusal := check_publisher_may_withdraw(event, item, roles):
         return refusal
     topic = TOPIC_OF.get(type(item))
-    if topic is None or topic.undo(context.cycle, item) is None:
+    if topic is None:
         return unknown_item_refusal(item)
-    return (
-        topic.check_change(item, context) or topic.check_withdrawable(item, context) or Recorded()
-    )
+    return topic.check_withdrawal(item, context.cycle, context) or Recorded()
 
 
 def _check_publisher_acts_for_own_unit(event: Event) -> Refused | None:
@@ -127,22 +126,22 @@ def available_actions(
     view: View[Cycle], subject: str, source: str, rx: datetime
 ) -> Iterator[Offer]:
     """Yield the actions that the unit or authority *source* might take in the cycle or registry *subject*."""
-    today = local_day(rx)
     if "/" not in subject:
-        yield from movement.available_campaign_actions(subject, today)
+        yield from movement.available_campaign_actions(subject, local_day(rx))
         return
     cycle = cycle_with_targets(view, subject)
-    if not cycle.frame.opened or cycle.frame.closed or not source.startswith("/units/"):
+    if not cycle.frame.opened or cycle.frame.closed:
         return
-    context, unit = Context(cycle, view, rx), source.removeprefix("/units/")
-    for topic in TOPICS:
-        yield from topic.member_actions(context, unit)
-    before = view.cycle(cycle.frame.before).frame
-    chair = acting_chair(context.registry, cycle.frame, before, today, view.version)
-    chair_offers = (offer for topic in TOPICS for offer in topic.chair_actions(context))
-    yield from chair_offers if unit == chair else as_optional(chair_offers)
-    for topic in TOPICS:
-        yield from topic.officer_actions(context)
+    context = Context(cycle, view, rx)
+    unit = source.removeprefix("/units/") if source.startswith("/units/") else None
+    is_chair = unit is not None and unit == _acting_chair(context)
+    yield from actions_of_topics(TOPICS, context, unit, is_chair=is_chair)
+
+
+def _acting_chair(context: Context) -> str | None:
+    frame, view = context.cycle.frame, context.view
+    previous_year = view.cycle(frame.before).frame
+    return acting_chair(context.registry, frame, previous_year, context.today, view.version)
 
 
 def is_cycle_closed(cycle: Cycle) -> bool:

@@ -179,7 +179,7 @@ def _chair_actions(context: Context) -> Iterator[Offer]:
         yield Offer(followed, subject, frozenset({"stage", "note"}))
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[_Events](
     get_args(_Events),
     decide=_decide,
     evolve=_evolve,

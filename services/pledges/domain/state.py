@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import Final, get_args
+from typing import Any, Final, get_args
 
 from services.pledges.domain import inspections, movement
 from services.pledges.domain.pledge import signing, targets
+from services.pledges.domain.topic import Topic
 from thidua.contracts import Event, EventData
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
@@ -23,7 +24,12 @@ class Cycle(signing.State, targets.State, movement.State, inspections.State):
     """The pledges service's state of one cluster's year."""
 
 
-TOPICS: Final = (signing.TOPIC, targets.TOPIC, movement.TOPIC, inspections.TOPIC)
+TOPICS: Final[tuple[Topic[Any], ...]] = (
+    signing.TOPIC,
+    targets.TOPIC,
+    movement.TOPIC,
+    inspections.TOPIC,
+)
 TOPIC_OF: Final = topics_by_event(TOPICS)
 _EVOLVING_TOPICS: Final = followers_by_event(TOPICS)
 TRACKED_EVENTS: Final[frozenset[type[EventData]]] = frozenset(

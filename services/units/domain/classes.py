@@ -232,7 +232,7 @@ def _undo(cycle: Cycle, item: EventData) -> Cycle | None:
             return None
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[_Events](
     get_args(_Events),
     decide=_decide,
     evolve=_evolve,

@@ -266,7 +266,7 @@ def _available_signed_document_actions(
         yield Offer(attached, context.shared_cycle_state.subject, frozenset({"document"}))
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[_Events](
     get_args(_Events),
     decide=_decide,
     evolve=_evolve,

@@ -11,7 +11,7 @@ from services.units.domain.event_context import (
     build_action_with_editable_fields,
     first_duplicate,
 )
-from services.units.domain.topic import Topic
+from services.units.domain.topic import RegistryTopic
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding.offers import TEXT, Offer
@@ -141,4 +141,4 @@ def available_honour_actions(context: RegistryContext) -> Iterator[Offer]:
         yield build_action_with_editable_fields(rules, context, "unit", "year")
 
 
-TOPIC: Final = Topic(get_args(_Events), decide=_decide)
+TOPIC: Final = RegistryTopic[_Events](get_args(_Events), decide=_decide)

@@ -17,7 +17,13 @@ from services.units.domain.event_context import (
 from services.units.domain.offers import available_actions
 from services.units.domain.registry import remedies as registry_remedies
 from services.units.domain.registry import shared_units
-from services.units.domain.state import TOPIC_OF, TRACKED_EVENTS, Cycle, initial_cycle
+from services.units.domain.state import (
+    REGISTRY_TOPIC_OF,
+    TOPIC_OF,
+    TRACKED_EVENTS,
+    Cycle,
+    initial_cycle,
+)
 from thidua.contracts import Event
 from thidua.contracts import units as u
 from thidua.deciding import Judge, Judgement, Recorded, Refused, View, with_officer_names
@@ -49,12 +55,7 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
         marks = recheck.rechecks_of_closed_years(context, copies)
         return Recorded((*decision.follows, *copies, *marks))
     year_context = cycle_context(event, view, rx)
-    checked = (
-        year_context
-        if event.correction is None
-        else remedies.correction_context(data, year_context)
-    )
-    judgement = checked if isinstance(checked, Refused) else _validate_cycle_event(data, checked)
+    judgement = _validate_cycle_event(data, year_context)
     if isinstance(judgement, Recorded):
         return judgement
     return with_officer_names(
@@ -96,12 +97,14 @@ def _validate_registry_event(
 ) -> Judgement:
     if isinstance(data, u.RegistryEventWithdrawn):
         return registry_remedies.judge_withdrawal(data, context, view)
-    return TOPIC_OF[type(data)].decide(data, context)
+    return REGISTRY_TOPIC_OF[type(data)].decide(data, context)
 
 
 def _validate_cycle_event(data: u.UnitsCycleEvent, context: CycleContext) -> Judgement:
     if isinstance(data, u.CycleEventWithdrawn):
         return remedies.judge_withdrawal(data, context)
+    if context.event.correction is not None:
+        return remedies.judge_correction(data, context)
     return TOPIC_OF[type(data)].decide(data, context)
 
 

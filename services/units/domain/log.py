@@ -11,7 +11,7 @@ from datetime import timedelta
 from typing import Final, get_args
 
 from services.units.domain.event_context import RegistryContext, check_root_authority
-from services.units.domain.topic import Topic
+from services.units.domain.topic import RegistryTopic
 from thidua.contracts import SERVICES
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
@@ -132,4 +132,4 @@ def validate_authority_established_event(
     return Recorded()
 
 
-TOPIC: Final = Topic(get_args(_Events), decide=_decide)
+TOPIC: Final = RegistryTopic[_Events](get_args(_Events), decide=_decide)

@@ -37,7 +37,8 @@ from services.units.domain.takedowns import available_erasure_action
 from thidua.clock import local_day
 from thidua.contracts import units as u
 from thidua.deciding import View
-from thidua.deciding.offers import NOTHING, TEXT, Offer, as_optional, hypothetical_event
+from thidua.deciding._topic import actions_of_topics
+from thidua.deciding.offers import NOTHING, TEXT, Offer, hypothetical_event
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
@@ -52,6 +53,7 @@ def available_actions(
         yield from available_registry_actions(registry_context(event, view, rx))
         return
     context = cycle_context(event, view, rx)
+    # Erasure and recording are not listed by their topics, because they do not need an open year.
     for unit, commitment in sorted(
         context.cycle.personal_name_commitments(context.version) - context.registry.erased
     ):
@@ -61,16 +63,8 @@ def available_actions(
     yield from available_recording_actions(context)
     if context.shared_cycle_state.closed:
         return
-    if event.unit is None:
-        for topic in TOPICS:
-            yield from topic.authority_actions(context)
-    else:
-        for topic in TOPICS:
-            yield from topic.member_actions(context, event.unit)
-        chair_offers = (offer for topic in TOPICS for offer in topic.chair_actions(context))
-        yield from chair_offers if event.unit == context.acting else as_optional(chair_offers)
-        for topic in TOPICS:
-            yield from topic.officer_actions(context)
+    is_chair = event.unit is not None and event.unit == context.acting
+    yield from actions_of_topics(TOPICS, context, event.unit, is_chair=is_chair)
 
 
 def available_actions_in_scope(

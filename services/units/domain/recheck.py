@@ -254,7 +254,7 @@ def _evolve(cycle: Cycle, event: Event) -> Cycle:
             return replace(cycle, voted_on=cycle.voted_on | {event.day})
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[u.RankingRechecked](
     (u.RankingRechecked,),
     decide=lambda data, _context: role_required(data.ROLES, frozenset()),
     evolve=_evolve,

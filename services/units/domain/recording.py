@@ -277,4 +277,4 @@ def note_record(cycle: Cycle, event: Event) -> Cycle:
     return replace(cycle, records={**cycle.records, event.hash: record})
 
 
-TOPIC: Final = Topic(get_args(_Events), decide=_decide, evolve=_evolve)
+TOPIC: Final = Topic[_Events](get_args(_Events), decide=_decide, evolve=_evolve)

@@ -19,9 +19,9 @@ from thidua.contracts import EventData, Role
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.remedies import identifying_fields, withdrawn_event_data
-from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, View
+from thidua.deciding import DerivedEvent, Judgement, Recorded, View
 from thidua.deciding._steps import removed_key
-from thidua.deciding.corrections import check_publisher_may_withdraw, unknown_item_refusal
+from thidua.deciding.corrections import check_publisher_may_withdraw
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
@@ -36,16 +36,14 @@ _NO_INPUT_OF_RANKING: Final = frozenset(
 )
 
 
-def correction_context(data: EventData, context: CycleContext) -> CycleContext | Refused:
-    """Return the context for validating a correction: the cycle as if the corrected event had not been recorded."""
+def judge_correction(data: EventData, context: CycleContext) -> Judgement:
+    """Validate a correction like a new event, as if the event that it corrects had not been recorded."""
     own = (identifying_fields(data)["unit"],) if data.ROLES == (Role.MEMBER,) else ()
     if refusal := check_publisher(context, data, *own):
         return refusal
-    topic = TOPIC_OF[type(data)]
-    before = topic.before_correction(context.cycle, data)
-    if before is None:
-        return unknown_item_refusal(data)
-    return topic.check_change(data, context) or context._replace(cycle=before)
+    return TOPIC_OF[type(data)].decide_correction(
+        data, context.cycle, context, lambda cycle: context._replace(cycle=cycle)
+    )
 
 
 def judge_withdrawal(data: u.CycleEventWithdrawn, context: CycleContext) -> Judgement:
@@ -55,16 +53,13 @@ def judge_withdrawal(data: u.CycleEventWithdrawn, context: CycleContext) -> Judg
     The event must still be in force, and no other event in force may depend on it.
     """
     item, publisher = cast("EventData", withdrawn_event_data(data)), context.event.unit
-    topic = TOPIC_OF[type(item)]
     changes_ranking = isinstance(item, s.ScoreReviewedV2 | s.PointsDeducted)
     reopens_year = isinstance(item, u.CycleClosed) and context.shared_cycle_state.opened
     return (
         (None if reopens_year else check_cycle_open(context))
         or (check_unit_exists(context.registry, publisher, context.day) if publisher else None)
         or check_publisher_may_withdraw(context.event, item, publisher_roles(context))
-        or (None if topic.undo(context.cycle, item) else unknown_item_refusal(item))
-        or topic.check_change(item, context)
-        or topic.check_withdrawable(item, context)
+        or TOPIC_OF[type(item)].check_withdrawal(item, context.cycle, context)
         or (record_and_recompute_ranking(context) if changes_ranking else Recorded())
     )
 

@@ -325,7 +325,7 @@ def has_cycle_year_started(context: CycleContext) -> bool:
     return context.day.year >= context.shared_cycle_state.year
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[_Events](
     get_args(_Events),
     decide=_decide,
     evolve=_evolve,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import Final, get_args
+from typing import Any, Final, get_args
 
 from services.units.domain import (
     classes,
@@ -32,15 +32,17 @@ from services.units.domain.scoring import (
     reviews,
     score_sheets,
 )
+from services.units.domain.topic import RegistryTopic, Topic
 from thidua.contracts import Event, EventData
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
+from thidua.deciding import _topic
 from thidua.deciding._topic import followers_by_event, topics_by_event
 from thidua.deciding.evolve import evolve_frame
 from thidua.deciding.frozen import replace
 from thidua.deciding.registry import Frame
 
-TOPICS: Final = (
+REGISTRY_TOPICS: Final[tuple[RegistryTopic[Any], ...]] = (
     log.TOPIC,
     departments.TOPIC,
     clusters.TOPIC,
@@ -50,6 +52,8 @@ TOPICS: Final = (
     takedowns.TOPIC,
     honours.TOPIC,
     regulation.TOPIC,
+)
+TOPICS: Final[tuple[Topic[Any], ...]] = (
     adoption.TOPIC,
     year.TOPIC,
     regulation.EXTENSIONS,
@@ -68,11 +72,13 @@ TOPICS: Final = (
     recording.TOPIC,
     typing_errors.TOPIC,
 )
-"""The topics, in the order in which their actions occur during a year."""
+"""The topics of a cycle, in the order in which their actions occur during a year."""
 TOPIC_OF: Final = topics_by_event(TOPICS)
-_EVOLVING_TOPICS: Final = followers_by_event(TOPICS)
+REGISTRY_TOPIC_OF: Final = topics_by_event(REGISTRY_TOPICS)
+_ALL_TOPICS: Final[tuple[_topic.Topic[Cycle, Any, Any], ...]] = (*REGISTRY_TOPICS, *TOPICS)
+_EVOLVING_TOPICS: Final = followers_by_event(_ALL_TOPICS)
 TRACKED_EVENTS: Final[frozenset[type[EventData]]] = frozenset(
-    {*get_args(u.UnitsCycleEvent), *(kind for topic in TOPICS for kind in topic.follows)}
+    {*get_args(u.UnitsCycleEvent), *(kind for topic in _ALL_TOPICS for kind in topic.follows)}
 )
 """Event types whose data changes this service's state, in addition to those that every service tracks."""
 

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final, get_args
 
 from services.units.domain.event_context import RegistryContext
-from services.units.domain.topic import SharedState, Topic
+from services.units.domain.topic import RegistryTopic, SharedState
 from thidua.contracts import Event
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
@@ -137,7 +137,7 @@ def available_erasure_action(
     return Offer(erased, authority, frozenset({"ground", "basis"}))
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = RegistryTopic[_Events](
     get_args(_Events),
     decide=_decide,
     evolve=_evolve,

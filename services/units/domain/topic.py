@@ -6,13 +6,15 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, TypeAlias
 
 from thidua.deciding import _topic
+from thidua.deciding._topic import DataT
 from thidua.deciding.registry import Frame
 
 if TYPE_CHECKING:
-    from services.units.domain.event_context import CycleContext
+    from services.units.domain.event_context import CycleContext, RegistryContext
     from services.units.domain.state import Cycle
 
-Topic: TypeAlias = _topic.Topic["Cycle", "CycleContext"]
+Topic: TypeAlias = _topic.Topic["Cycle", "CycleContext", DataT]
+RegistryTopic: TypeAlias = _topic.Topic["Cycle", "RegistryContext", DataT]
 
 
 @dataclass(frozen=True, kw_only=True)

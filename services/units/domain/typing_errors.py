@@ -65,6 +65,6 @@ def _evolve(cycle: Cycle, event: Event) -> Cycle:
     return replace(cycle, typing_errors={**cycle.typing_errors, event.source: event.rx})
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[u.TypingErrorStated](
     (u.TypingErrorStated,), decide=_decide, evolve=_evolve, follows=(b.TypingErrorConfirmed,)
 )

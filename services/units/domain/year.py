@@ -360,7 +360,7 @@ def _available_authority_actions(context: CycleContext) -> Iterator[Offer]:
         yield Offer(lifted, subject, frozenset({"reason", "basis"}))
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[_Events](
     get_args(_Events),
     decide=_decide,
     evolve=_evolve,

@@ -1,44 +1,47 @@
-"""The form in which a topic registers its rules with the judge of its service."""
+"""The form in which a topic registers its rules with the judge of its service, and the order in which they are called."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
+from thidua.contracts import Event, EventData
+from thidua.deciding.corrections import unknown_item_refusal
+from thidua.deciding.offers import Offer, as_optional
+
 if TYPE_CHECKING:
-    from thidua.contracts import Event, EventData
     from thidua.deciding.judge import Judgement, Refused
-    from thidua.deciding.offers import Offer
 
 CycleT = TypeVar("CycleT")
 ContextT = TypeVar("ContextT")
+DataT = TypeVar("DataT", bound=EventData)
 
 
 @dataclass(frozen=True)
-class Topic(Generic[CycleT, ContextT]):
+class Topic(Generic[CycleT, ContextT, DataT]):
     """
-    A group of event types with their rules, for a service's state of a cycle and its context of a decision.
+    A group of event types (``DataT``) with their rules, for a service's state of a cycle and its context of a decision.
 
     Each function is called only with events of those types. In a withdrawn *item*, only the fields that identify
     the event are set. Registry events have only ``decide``: their effect and undoing are in ``thidua.deciding``,
     because every service keeps the registry. The judge filters the actions by deciding each of them.
     """
 
-    events: tuple[type[EventData], ...]
-    decide: Callable[[Any, Any], Judgement]
+    events: tuple[type[DataT], ...]
+    decide: Callable[[DataT, ContextT], Judgement]
     """Record or refuse an event. A correction is decided as if the item that it replaces had been undone."""
     evolve: Callable[[CycleT, Event], CycleT] = lambda cycle, _event: cycle
     """Return the state after a recorded event or its correction."""
-    undo: Callable[[CycleT, Any], CycleT | None] = lambda *_: None
+    undo: Callable[[CycleT, DataT], CycleT | None] = lambda *_: None
     """Return the state without an item, or ``None`` if it is not in force."""
     follows: tuple[type[EventData], ...] = ()
     """The event types of other topics that ``evolve`` also receives."""
-    replacing: tuple[type[EventData], ...] = ()
+    replacing: tuple[type[DataT], ...] = ()
     """The event types whose rule compares a correction with the item that it replaces, so it is not undone first."""
-    check_change: Callable[[Any, ContextT], Refused | None] = lambda *_: None
+    check_change: Callable[[DataT, ContextT], Refused | None] = lambda *_: None
     """Refuse to correct or withdraw an item in force, for example because it was already counted or decided on."""
-    check_withdrawable: Callable[[Any, ContextT], Refused | None] = lambda *_: None
+    check_withdrawable: Callable[[DataT, ContextT], Refused | None] = lambda *_: None
     """Also refuse to withdraw it, usually because a later event depends on it."""
     member_actions: Callable[[ContextT, str], Iterable[Offer]] = lambda *_: ()
     """Yield what a unit might do."""
@@ -47,23 +50,60 @@ class Topic(Generic[CycleT, ContextT]):
     officer_actions: Callable[[ContextT], Iterable[Offer]] = lambda _: ()
     """Yield what the chair or a deputy might do, where the topic itself says of whom it is required."""
     authority_actions: Callable[[ContextT], Iterable[Offer]] = lambda _: ()
+    """Yield what the authority might do."""
 
-    def before_correction(self, cycle: CycleT, item: EventData) -> CycleT | None:
-        """Return the state in which a correction of *item* is decided, or ``None`` if it is not in force."""
-        earlier = self.undo(cycle, item)
-        return cycle if earlier is not None and isinstance(item, self.replacing) else earlier
+    def decide_correction(
+        self,
+        data: DataT,
+        cycle: CycleT,
+        context: ContextT,
+        context_with: Callable[[CycleT], ContextT],
+    ) -> Judgement:
+        """Decide a correction like a new event, in the *context_with* the cycle that lacks the corrected item."""
+        without_item = self.undo(cycle, data)
+        if without_item is None:
+            return unknown_item_refusal(data)
+        earlier = cycle if isinstance(data, self.replacing) else without_item
+        return self.check_change(data, context) or self.decide(data, context_with(earlier))
+
+    def check_withdrawal(self, item: DataT, cycle: CycleT, context: ContextT) -> Refused | None:
+        """Refuse to withdraw an item that is not in force or must stay so."""
+        if self.undo(cycle, item) is None:
+            return unknown_item_refusal(item)
+        return self.check_change(item, context) or self.check_withdrawable(item, context)
+
+
+def actions_of_topics(
+    topics: Collection[Topic[CycleT, ContextT, Any]],
+    context: ContextT,
+    unit: str | None,
+    *,
+    is_chair: bool,
+) -> Iterator[Offer]:
+    """Yield what *unit*, or the authority if it is ``None``, might do in a cycle. Only the chair must do the chair's tasks."""
+    if unit is None:
+        for topic in topics:
+            yield from topic.authority_actions(context)
+        return
+    for topic in topics:
+        yield from topic.member_actions(context, unit)
+    for topic in topics:
+        offers = topic.chair_actions(context)
+        yield from offers if is_chair else as_optional(offers)
+    for topic in topics:
+        yield from topic.officer_actions(context)
 
 
 def topics_by_event(
-    topics: Iterable[Topic[CycleT, ContextT]],
-) -> dict[type[EventData], Topic[CycleT, ContextT]]:
-    """Return the topic that decides each event type."""
+    topics: Iterable[Topic[CycleT, ContextT, Any]],
+) -> dict[type[EventData], Topic[CycleT, ContextT, Any]]:
+    """Return the topic that decides each event type. The key guarantees the type of the data, hence ``Any``."""
     return {kind: topic for topic in topics for kind in topic.events}
 
 
 def followers_by_event(
-    topics: Collection[Topic[CycleT, ContextT]],
-) -> dict[type[EventData], tuple[Topic[CycleT, ContextT], ...]]:
+    topics: Collection[Topic[CycleT, Any, Any]],
+) -> dict[type[EventData], tuple[Topic[CycleT, Any, Any], ...]]:
     """Return, for each event type, the topics whose ``evolve`` receives it, in the order of *topics*."""
     kinds = {kind for topic in topics for kind in (*topic.events, *topic.follows)}
     return {

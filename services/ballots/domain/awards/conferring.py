@@ -514,7 +514,7 @@ def _available_notification_actions(context: EventContext) -> Iterator[Offer]:
         )
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[Events](
     get_args(Events),
     decide=decide,
     evolve=evolve,

@@ -248,6 +248,10 @@ def vote_actions(context: EventContext) -> Iterator[Offer]:
         )
 
 
-QUOTAS: Final = Topic((b.QuotaSet,), decide, evolve, undo, authority_actions=quota_actions)
-VOTES: Final = Topic((b.CouncilVoted,), decide, evolve, undo, authority_actions=vote_actions)
+QUOTAS: Final = Topic[b.QuotaSet](
+    (b.QuotaSet,), decide, evolve, undo, authority_actions=quota_actions
+)
+VOTES: Final = Topic[b.CouncilVoted](
+    (b.CouncilVoted,), decide, evolve, undo, authority_actions=vote_actions
+)
 """Separate from the quotas, because the dossiers come between them in the authority's work."""

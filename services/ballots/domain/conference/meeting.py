@@ -455,12 +455,9 @@ def _available_agenda_actions(conference: Conference, context: EventContext) -> 
     yield Offer(adjourned, subject, frozenset({"reason", "resumes"}))
 
 
-def available_conference_closing_actions(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
-    """
-    Yield actions to issue the minutes and close each conference over which the publisher presides.
-
-    These are separate from the other conference actions so that they can be listed after the ballots.
-    """
+def _closing_actions(context: EventContext) -> Iterator[Offer]:
+    """Yield actions to issue the minutes and close each conference over which the publisher presides."""
+    cycle = context.cycle
     for conference in cycle.conferences.values():
         if context.event.unit == conference.presiding:
             yield from _available_minutes_and_closing_actions(
@@ -516,7 +513,7 @@ def _available_counting_board_actions(
         yield Offer(elected, context.shared_cycle_state.subject, frozenset({"members"}))
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[Events](
     get_args(Events),
     decide=decide,
     evolve=evolve,
@@ -525,3 +522,5 @@ TOPIC: Final = Topic(
     check_withdrawable=check_withdrawable,
     chair_actions=chair_actions,
 )
+CLOSING: Final = Topic[Events]((), decide=decide, chair_actions=_closing_actions)
+"""The actions that end a conference, which are listed after those of its ballots."""

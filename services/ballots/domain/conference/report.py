@@ -152,7 +152,7 @@ def chair_actions(context: EventContext) -> Iterator[Offer]:
     yield Offer(reported, subject, frozenset({"document"}), until, is_required=is_required)
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[Events](
     get_args(Events),
     decide=decide,
     evolve=evolve,

@@ -263,7 +263,7 @@ def authority_actions(context: EventContext) -> Iterator[Offer]:
                 yield Offer(proposed, subject, frozenset({"unit", "basis"}))
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[Events](
     get_args(Events),
     decide=decide,
     evolve=evolve,

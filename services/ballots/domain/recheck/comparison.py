@@ -176,7 +176,7 @@ def _version_at(view: View[Cycle], subject: str, rx: datetime) -> int:
     return max((one for one in activated if one[0] <= rx), default=(rx, first))[1]
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[b.ResultRechecked](
     (b.ResultRechecked,),
     decide=lambda data, _context: role_required(data.ROLES, frozenset()),
     evolve=circumstances.evolve,

@@ -381,6 +381,6 @@ def _default_trustee_groups(authority: str, members: tuple[str, ...]) -> tuple[s
     )
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[s.ElectionDrafted](
     (s.ElectionDrafted,), decide=decide, evolve=evolve, chair_actions=chair_actions
 )

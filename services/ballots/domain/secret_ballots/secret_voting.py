@@ -302,6 +302,6 @@ def _available_secret_ballot_actions(
         yield Offer(s.TrackerChecked(ballot=name, tracker=vote.tracker), subject)
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[Events](
     get_args(Events | _Derived), decide=decide, evolve=evolve, member_actions=member_actions
 )

@@ -286,4 +286,6 @@ def _mark_share_destroyed(
     }
 
 
-TOPIC: Final = Topic(get_args(s.TrusteeEvent | _Derived), decide=decide, evolve=evolve)
+TOPIC: Final = Topic[s.TrusteeEvent](
+    get_args(s.TrusteeEvent | _Derived), decide=decide, evolve=evolve
+)

@@ -399,7 +399,7 @@ def _available_next_count_action(
     )
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[Events](
     get_args(Events),
     decide=decide,
     evolve=evolve,

@@ -371,7 +371,7 @@ def annulment_events(
     ]
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[Events](
     get_args(Events | _Derived),
     decide=decide,
     evolve=evolve,

@@ -91,4 +91,4 @@ def evolve(cycle: Cycle, event: Event) -> Cycle:
     return replace(cycle, recorded_votes={**cycle.recorded_votes, data.ballot: data})
 
 
-TOPIC: Final = Topic((b.VoteRecorded,), decide=decide, evolve=evolve)
+TOPIC: Final = Topic[b.VoteRecorded]((b.VoteRecorded,), decide=decide, evolve=evolve)

@@ -280,7 +280,9 @@ def undo(cycle: Cycle, item: Events) -> Cycle | None:
     return cycle.with_ballot(replace(ballot, written_opinions=written, opinion_senders=senders))
 
 
-def check_change(item: b.WrittenOpinionReceived, context: EventContext) -> Refused | None:
+def check_change(item: Events, context: EventContext) -> Refused | None:
+    if not isinstance(item, b.WrittenOpinionReceived):
+        return None
     ballot = context.cycle.ballots[item.ballot]
     is_relayed = context.is_officer and ballot.opinion_senders[item.member] != item.member
     if not is_relayed and (refusal := check_responsible_publisher({item.member}, context)):
@@ -363,7 +365,7 @@ def _build_blank_vote(ballot: Ballot) -> b.Marks:
     return dict.fromkeys(ballot.nominees, "none")
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[Events](
     get_args(Events),
     decide=decide,
     evolve=evolve,

@@ -401,7 +401,7 @@ def _available_draft_action(
     )
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[_Events](
     get_args(_Events),
     decide=_decide,
     evolve=_evolve,

@@ -187,7 +187,7 @@ def _chair_actions(context: Context) -> Iterator[Offer]:
         yield Offer(revised, subject, frozenset({"value", "reason"}))
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[_Events](
     get_args(_Events),
     decide=_decide,
     evolve=_evolve,

@@ -7,7 +7,7 @@ from typing import Final, get_args
 
 from services.units.domain.event_context import RegistryContext, check_unit_exists
 from services.units.domain.keys.signing_keys import check_key_owner, check_key_prefix, check_new_key
-from services.units.domain.topic import Topic
+from services.units.domain.topic import RegistryTopic
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding.registry import Registry
@@ -128,4 +128,4 @@ def _check_inviter(owner: str, context: RegistryContext) -> Refused | None:
     return Refused(Code.ROLE_REQUIRED, facts)
 
 
-TOPIC: Final = Topic(get_args(_Events), decide=_decide)
+TOPIC: Final = RegistryTopic[_Events](get_args(_Events), decide=_decide)

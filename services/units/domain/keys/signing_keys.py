@@ -11,7 +11,7 @@ from services.units.domain.event_context import (
     check_root_authority,
     check_unit_exists,
 )
-from services.units.domain.topic import Topic
+from services.units.domain.topic import RegistryTopic
 from thidua.contracts import SERVICES, Role
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, role_required, state_fault
@@ -315,4 +315,4 @@ def key_registration(unit: str, used_names: Container[str]) -> u.KeyRegisteredV2
     )
 
 
-TOPIC: Final = Topic(get_args(_Events), decide=_decide)
+TOPIC: Final = RegistryTopic[_Events](get_args(_Events), decide=_decide)

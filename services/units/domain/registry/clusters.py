@@ -13,7 +13,7 @@ from services.units.domain.event_context import (
     check_unit_exists,
 )
 from services.units.domain.registry.departments import check_unit_changeable
-from services.units.domain.topic import Topic
+from services.units.domain.topic import RegistryTopic
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding.offers import TEXT, Offer, free_name
@@ -156,4 +156,4 @@ def available_actions_for_cluster(registry: Registry, cluster: str, day: date) -
         yield Offer(u.CycleOpened(), subject, frozenset({"basis"}), is_required=year == day.year)
 
 
-TOPIC: Final = Topic(get_args(_Events), decide=_decide)
+TOPIC: Final = RegistryTopic[_Events](get_args(_Events), decide=_decide)

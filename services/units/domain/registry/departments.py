@@ -13,7 +13,7 @@ from services.units.domain.event_context import (
     check_unit_exists,
     first_duplicate,
 )
-from services.units.domain.topic import Topic
+from services.units.domain.topic import RegistryTopic
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused
 from thidua.deciding._rule_versions import SIGNER_CODES_UNIQUE_SINCE
@@ -212,4 +212,4 @@ def available_unit_actions(context: RegistryContext) -> Iterator[Offer]:
         yield build_action_with_editable_fields(split, context)
 
 
-TOPIC: Final = Topic(get_args(_Events), decide=_decide)
+TOPIC: Final = RegistryTopic[_Events](get_args(_Events), decide=_decide)

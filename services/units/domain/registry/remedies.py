@@ -1,4 +1,8 @@
-"""Rules for correcting and withdrawing registry events without invalidating a published ranking."""
+"""
+Rules for correcting and withdrawing registry events without invalidating a published ranking.
+
+They are not in the topics, because every service keeps the registry and so ``thidua.deciding`` undoes its events.
+"""
 
 from __future__ import annotations
 

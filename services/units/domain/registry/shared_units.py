@@ -15,7 +15,7 @@ from typing import Final, get_args
 
 from services.units.domain.event_context import RegistryContext, build_action_with_editable_fields
 from services.units.domain.registry.clusters import MAX_MEMBERS
-from services.units.domain.topic import Topic
+from services.units.domain.topic import RegistryTopic
 from thidua.contracts import EventData
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
@@ -146,4 +146,4 @@ def available_unit_sharing_actions(
         yield build_action_with_editable_fields(consent, context, *fixed_fields)
 
 
-TOPIC: Final = Topic(get_args(_Events), decide=_decide)
+TOPIC: Final = RegistryTopic[_Events](get_args(_Events), decide=_decide)

@@ -445,7 +445,7 @@ def _available_rulebook_actions(context: CycleContext) -> Iterator[Offer]:
     )
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[u.RulebookAdoptedV5](
     (u.RulebookAdoptedV5,),
     decide=validate_rulebook_adopted_event,
     undo=_undo,

@@ -14,7 +14,7 @@ from services.units.domain.event_context import (
     check_publisher,
     first_duplicate,
 )
-from services.units.domain.topic import Topic
+from services.units.domain.topic import RegistryTopic, Topic
 from thidua.contracts import units as u
 from thidua.contracts.base import Share
 from thidua.contracts.rulebook import Council, Deadlines, TitleV3, WorkingDays
@@ -353,8 +353,8 @@ def _available_extension_actions(context: CycleContext) -> Iterator[Offer]:
             )
 
 
-TOPIC: Final = Topic(get_args(_Events), decide=_decide)
-EXTENSIONS: Final = Topic(
+TOPIC: Final = RegistryTopic[_Events](get_args(_Events), decide=_decide)
+EXTENSIONS: Final = Topic[u.DeadlineExtended](
     (u.DeadlineExtended,),
     decide=validate_deadline_extended_event,
     authority_actions=_available_extension_actions,

@@ -241,7 +241,7 @@ def _available_adjustment_actions(context: CycleContext) -> Iterator[Offer]:
             yield Offer(adjusted, context.shared_cycle_state.subject, input_fields)
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[u.PointsAdjusted](
     (u.PointsAdjusted,),
     decide=validate_points_adjusted_event,
     evolve=_evolve,

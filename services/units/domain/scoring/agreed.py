@@ -128,7 +128,7 @@ def _available_actions(context: CycleContext) -> Iterator[Offer]:
         yield Offer(s.ScoresAgreed(unit=unit, scores=scores), frame.subject, frozenset({"scores"}))
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[s.ScoresAgreed](
     (s.ScoresAgreed,),
     decide=validate_agreed_scores,
     evolve=_evolve,

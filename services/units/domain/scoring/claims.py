@@ -87,7 +87,7 @@ def _available_answer_actions(context: CycleContext) -> Iterator[Offer]:
         yield Offer(answer, context.shared_cycle_state.subject, asked, is_required=True)
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[s.BonusClaimed](
     (s.BonusClaimed,),
     decide=validate_bonus_claim,
     evolve=_evolve,

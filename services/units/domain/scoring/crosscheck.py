@@ -420,7 +420,7 @@ def _example_value_in_score_band(band: Band) -> Decimal:
     return band.high if band.high_belongs else (band.low + band.high) / 2
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[_Events](
     get_args(_Events),
     decide=_decide,
     evolve=_evolve,

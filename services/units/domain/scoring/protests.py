@@ -338,7 +338,7 @@ def _available_protest_resolution_actions(context: CycleContext) -> Iterator[Off
             )
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[_Events](
     get_args(_Events),
     decide=_decide,
     evolve=_evolve,

@@ -341,7 +341,7 @@ def _available_correction_actions(context: CycleContext) -> Iterator[Offer]:
     )
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[_Events](
     get_args(_Events),
     decide=_decide,
     evolve=_evolve,

@@ -217,7 +217,7 @@ def _authority_actions(context: CycleContext) -> Iterator[Offer]:
     yield from available_review_actions(context)
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[_Events](
     get_args(_Events),
     decide=_decide,
     evolve=_evolve,

@@ -239,7 +239,7 @@ def _prefilled_self_score(context: CycleContext, unit: str, line: CriterionV3) -
     )
 
 
-TOPIC: Final = Topic(
+TOPIC: Final = Topic[u.ScoreSheetSubmittedV3](
     (u.ScoreSheetSubmittedV3,),
     decide=validate_score_sheet_submitted_event,
     evolve=_evolve,
