@@ -94,7 +94,9 @@ def identify_reader(
 def check_unit_active(owner: str, registries: Iterable[Registry], day: date) -> AccessDenial | None:
     """Deny access to a key whose unit was dissolved, merged or split on or before *day*."""
     _, kind, code = owner.split("/")
-    for registry in registries if kind == "units" else ():
+    if kind != "units":
+        return None
+    for registry in registries:
         unit = None if code in registry.referenced else registry.units.get(code)
         if unit is not None and unit.ended is not None and unit.ended <= day:
             return AccessDenial(Code.UNIT_ENDED, {"given": code, "date": str(unit.ended)})

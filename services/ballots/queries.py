@@ -204,7 +204,7 @@ class YearEndState:
     def questions(self) -> tuple[Question, ...]:
         """The rulebook's questions, and those that were voted on before it dropped them."""
         rulebook = self._cycle.frame.rulebook
-        listed = {one.about: one for one in (rulebook.voting.questions if rulebook else ())}
+        listed = {one.about: one for one in rulebook.voting.questions} if rulebook else {}
         held = (one for one in self._cycle.ballots.values() if one.state != "voided")
         return (
             *listed.values(),

@@ -82,18 +82,18 @@ class EndpointWorker:
             page = await asyncio.to_thread(self._next_page, cursor)
             if page and page.events:
                 await asyncio.to_thread(self.store.require_writable, self.now())
-            for event in page.events if page else ():
-                await send_webhook(
-                    self.client,
-                    self.endpoint,
-                    f"evt_{event.eventhash}",
-                    event.to_json().encode(),
-                    self.now(),
-                    self.endpoint.content_type,
-                )
-                if not await self._save(cursor, cursor=event.cursor, **HEALTHY):
-                    return True
-                cursor, failures = event.cursor, 0
+                for event in page.events:
+                    await send_webhook(
+                        self.client,
+                        self.endpoint,
+                        f"evt_{event.eventhash}",
+                        event.to_json().encode(),
+                        self.now(),
+                        self.endpoint.content_type,
+                    )
+                    if not await self._save(cursor, cursor=event.cursor, **HEALTHY):
+                        return True
+                    cursor, failures = event.cursor, 0
         except HistoryLostError:
             log.warning("history_lost", endpoint=self.name, cursor=cursor)
             await self._save(

@@ -40,6 +40,11 @@ def read_cycle_outcome(
         officers = read_officers(read, next_cycle)
         next_pledge = find_pledge(read, next_cycle)
         ranked = find_ranking(read, cycle)
+        ranking = (
+            [{"unit": row.unit, "total": row.total, "rank": row.rank} for row in ranked.rows]
+            if ranked
+            else []
+        )
         awards = read_awards(read, cycle)
         classes = read_performance_classes(read, cycle)
         unit_classes = (
@@ -56,10 +61,7 @@ def read_cycle_outcome(
             "deputy": officers.deputy.unit if officers.deputy else None,
             "deputies": [deputy.unit for deputy in officers.deputies],
             "signatures": len(next_pledge.signed_units) if next_pledge else 0,
-            "ranking": [
-                {"unit": line.unit, "total": line.total, "rank": line.rank}
-                for line in (ranked.rows if ranked else [])
-            ],
+            "ranking": ranking,
             **({"classes": unit_classes} if classes else {}),
             "ballots": [
                 {

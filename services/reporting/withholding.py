@@ -96,8 +96,9 @@ class _TextReplacer:
         if isinstance(value, str):
             if value in self._prose or (field, value) in self._in_field:
                 return WITHHELD
-            for text in self._quoted if len(value) > _MIN_QUOTED_LENGTH else ():
-                value = value.replace(text, WITHHELD)
+            if len(value) > _MIN_QUOTED_LENGTH:
+                for text in self._quoted:
+                    value = value.replace(text, WITHHELD)
             return value
         if isinstance(value, BaseModel):
             names = text_fields(type(value))

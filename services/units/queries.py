@@ -174,9 +174,11 @@ def punctuality_point_changes(
     """
     context = _build_cycle_context(state, subject, at)
     rulebook, sheet = context.shared_cycle_state.rulebook, context.cycle.sheets.get(unit, {})
+    if rulebook is None:
+        return {}
     prescribed = {
         code: points_for_report_punctuality(context, unit, line.ladder)
-        for code, line in (rulebook.scoring.lines.items() if rulebook else ())
+        for code, line in rulebook.scoring.lines.items()
         if line.ladder is not None and code in sheet
     }
     return {code: points for code, points in prescribed.items() if points != sheet[code].points}

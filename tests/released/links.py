@@ -33,7 +33,9 @@ def linked_addresses(site: str) -> dict[str, str]:
             if not response.is_success:
                 continue
             found[address] = media_type(response)
-            for link in _LINK.findall(response.text) if found[address] == "text/html" else ():
+            if found[address] != "text/html":
+                continue
+            for link in _LINK.findall(response.text):
                 target = urldefrag(urljoin(str(response.url), unescape(link))).url
                 path = target.removeprefix(site)
                 if path != target and (kind := _VARIABLE.sub("…", path)) not in kinds:

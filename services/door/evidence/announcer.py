@@ -118,10 +118,11 @@ class EvidenceEventPublisher:
             return
         self._warned_no_key = False
         with _try_signing_lock(self._lock) as acquired:
-            for use in todo if acquired else ():
-                if not await self._publish_file_stored_event(use, kid):
-                    return
-                await self.read_new_entries()
+            if acquired:
+                for use in todo:
+                    if not await self._publish_file_stored_event(use, kid):
+                        return
+                    await self.read_new_entries()
 
     def _is_unannounced(self, use: FileUsageRecord) -> bool:
         return not (

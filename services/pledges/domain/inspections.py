@@ -205,7 +205,9 @@ def _member_actions(context: Context, unit: str) -> Iterator[Offer]:
             input_fields = frozenset({"held_on", "result", "shortcomings", "document"})
             prefilled = recorded.model_copy(update={"unit": unit})
             yield Offer(prefilled, subject, input_fields, is_required=inspection.record is None)
-        for shortcoming in inspection.record.shortcomings if inspection.record is not None else ():
+        if inspection.record is None:
+            continue
+        for shortcoming in inspection.record.shortcomings:
             if shortcoming.of != unit:
                 continue
             fix = p.ShortcomingMended(

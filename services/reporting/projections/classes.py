@@ -130,10 +130,13 @@ def read_performance_classes(
     adopted = c.ClassesAdopted(basis=row["basis"], decided_by=row["decided_by"], classes=levels)
     by_unit: dict[str, UnitInClass] = {}
     order = [level.name_vi for level in levels]
-    for line in ranked.rows if ranked else []:
-        reached = adopted.reached(Decimal(line.total))
-        if ranked and reached is not None:
-            by_unit[line.unit] = UnitInClass(line.unit, reached, "points", None, ranked.position)
+    if ranked:
+        for line in ranked.rows:
+            reached = adopted.reached(Decimal(line.total))
+            if reached is not None:
+                by_unit[line.unit] = UnitInClass(
+                    line.unit, reached, "points", None, ranked.position
+                )
     for decision in read.rows(unit_classes, cycle=cycle):
         if decision["position"] > row.get("reopened_at", inf):
             continue

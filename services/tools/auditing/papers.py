@@ -88,13 +88,10 @@ def write_documents(
     )
     written = []
     with replay_read_models(archive.pages, position) as read:
-        for file in (
-            render_files(read, boxes, cycle, footer, kind, details=details)
-            if find_cycle(read, cycle)
-            else ()
-        ):
-            write_document(into / file.name, file.content)
-            written.append(into / file.name)
+        if find_cycle(read, cycle):
+            for file in render_files(read, boxes, cycle, footer, kind, details=details):
+                write_document(into / file.name, file.content)
+                written.append(into / file.name)
     if not written:
         raise NoSuchDocumentError(" ".join(filter(None, (cycle, kind))), position)
     return written

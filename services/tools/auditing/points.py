@@ -137,9 +137,9 @@ def _is_protest_withdrawn(earlier: CycleEvents, answer: RecordedEvent[u.ProtestR
 def _place(earlier: CycleEvents, decision: RecordedEvent[Any], judge: int) -> int:
     """Return the position by which a decision is ordered. From judge version 4, a correction has that of its original."""
     position = decision.position
-    for original, remedy in (
-        reversed(earlier.replacements) if judge >= CORRECTION_KEEPS_PLACE_SINCE else ()
-    ):
+    if judge < CORRECTION_KEEPS_PLACE_SINCE:
+        return position
+    for original, remedy in reversed(earlier.replacements):
         if remedy.position == position:
             position = original.position
     return position

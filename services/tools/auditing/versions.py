@@ -168,9 +168,10 @@ def _explain_rounds(
         if isinstance(data := one.data, b.BallotOpened)
         and (data.about, data.for_year) == (about, for_year)
     }
-    for ballot, opened in rounds.items() if len(rounds) > 1 else ():
-        chain.add_event(opened, "biểu quyết về cùng nội dung", "a ballot on the same question")
-        chain.add_note("version", opened, *_state_of_ballot(facts, ballot))
+    if len(rounds) > 1:
+        for ballot, opened in rounds.items():
+            chain.add_event(opened, "biểu quyết về cùng nội dung", "a ballot on the same question")
+            chain.add_note("version", opened, *_state_of_ballot(facts, ballot))
     elected_for = f"{facts.cycle.rpartition('/')[0]}/{for_year}"
     years = facts.of_year(elected_for)
     answers: list[RecordedEvent[Any]] = [
@@ -220,7 +221,9 @@ def _explain_decisions(facts: CycleEvents, chain: Explanation, unit: str, title:
         ),
     ):
         earlier = [one for one in events if one.position not in chain.links]
-        for one in events if earlier else ():
+        if not earlier:
+            continue
+        for one in events:
             if one in earlier:
                 chain.add_event(one, *why)
                 chain.add_note(
@@ -233,19 +236,22 @@ def _explain_decisions(facts: CycleEvents, chain: Explanation, unit: str, title:
 def _explain_pledges(facts: CycleEvents, chain: Explanation) -> None:
     drafts = facts.all_of_type(p.PledgeDraftedV3)
     concluded = {one.data.version: one for one in facts.all_of_type(p.PledgeConcluded)}
-    for draft in drafts if len(drafts) > 1 else ():
-        number, state = draft.data.version, BilingualText("chưa ký kết", "not concluded")
-        if (conclusion := concluded.get(number)) is not None:
-            at = conclusion.position
-            state = BilingualText(f"đã ký kết (mục {at})", f"concluded (entry {at})")
-            chain.add_event(conclusion, f"ký kết bản {number}", f"conclusion of version {number}")
-        chain.add_event(draft, f"giao ước, bản {number}", f"pledge, version {number}")
-        chain.add_note(
-            "change",
-            draft,
-            f"giao ước bản {number}, {state.vi}",
-            f"pledge version {number}, {state.en}",
-        )
+    if len(drafts) > 1:
+        for draft in drafts:
+            number, state = draft.data.version, BilingualText("chưa ký kết", "not concluded")
+            if (conclusion := concluded.get(number)) is not None:
+                at = conclusion.position
+                state = BilingualText(f"đã ký kết (mục {at})", f"concluded (entry {at})")
+                chain.add_event(
+                    conclusion, f"ký kết bản {number}", f"conclusion of version {number}"
+                )
+            chain.add_event(draft, f"giao ước, bản {number}", f"pledge, version {number}")
+            chain.add_note(
+                "change",
+                draft,
+                f"giao ước bản {number}, {state.vi}",
+                f"pledge version {number}, {state.en}",
+            )
     for revised in facts.all_of_type(p.TargetRevisedV2):
         if revised.position in chain.links:
             chain.add_note("change", revised, "sau khi ký kết", "after the conclusion")

@@ -72,8 +72,9 @@ def without_logged_events(
     together with the entries.
     """
     pending = {event.jws for events in snapshot.waiting.values() for event in events}
-    for entry in restoration.entries(position) if pending else ():
-        pending.discard(read_entry(*entry).jws or b"")
+    if pending:
+        for entry in restoration.entries(position):
+            pending.discard(read_entry(*entry).jws or b"")
     waiting = {
         service: [event for event in events if event.jws in pending]
         for service, events in snapshot.waiting.items()

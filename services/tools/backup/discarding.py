@@ -222,7 +222,9 @@ def _delete_stored_data(settings: BackupSettings) -> None:
         settings.local_evidence_folder,
         settings.notifications_dir,
     ):
-        for path in folder.iterdir() if folder and folder.is_dir() else ():
+        if not (folder and folder.is_dir()):
+            continue
+        for path in folder.iterdir():
             if path.is_dir():
                 shutil.rmtree(path)
             else:

@@ -43,7 +43,8 @@ class BackupMetrics(Collector):
         )
         with suppress(OSError):
             schedule = self._scheduler.schedule(now)
-            for task, state in schedule.tasks.items() if schedule else ():
-                if state.saved is not None:
-                    saved.add_metric([task], state.saved.timestamp())
+            if schedule:
+                for task, state in schedule.tasks.items():
+                    if state.saved is not None:
+                        saved.add_metric([task], state.saved.timestamp())
         yield saved

@@ -73,17 +73,18 @@ def read_committed_entries(
     The commit point must begin with the *known* entries, which come from an archive or a backup.
     """
     remaining, position = iter(known), 0
-    for batch in commit_point.batches() if commit_point.identity() else ():
-        for position, raw in enumerate(batch.entries, batch.first):
-            if next(remaining, (position, raw)) != (position, raw):
-                raise ArchiveFaultError(
-                    f"{commit_point.bucket.address}: position {position}",
-                    "the entry in the archive",
-                    "mục khác / another entry",
-                )
-            if position > restoration.kept.position:
-                restoration.verify_next_entry(read_entry(position, raw))
-            yield position, raw
+    if commit_point.identity():
+        for batch in commit_point.batches():
+            for position, raw in enumerate(batch.entries, batch.first):
+                if next(remaining, (position, raw)) != (position, raw):
+                    raise ArchiveFaultError(
+                        f"{commit_point.bucket.address}: position {position}",
+                        "the entry in the archive",
+                        "mục khác / another entry",
+                    )
+                if position > restoration.kept.position:
+                    restoration.verify_next_entry(read_entry(position, raw))
+                yield position, raw
     # Only the first upload of an existing log can end between an event and those derived from it.
     if not position or next(remaining, None) or restoration.rejudging.missing():
         raise CommitPointBehindError(commit_point, position)

@@ -529,10 +529,11 @@ def _delivery_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:
 
 
 def _scheduled_backup_problems(caretaker: CaretakerStatus | None) -> Iterator[Problem]:
-    for key, message in (caretaker.backups.problems if caretaker else {}).items():
-        # The output of the failed command follows the colon.
-        summary, _, detail = message.partition(": ")
-        yield Problem("backup", summary, key, detail)
+    if caretaker:
+        for key, message in caretaker.backups.problems.items():
+            # The output of the failed command follows the colon.
+            summary, _, detail = message.partition(": ")
+            yield Problem("backup", summary, key, detail)
 
 
 def _backup_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:

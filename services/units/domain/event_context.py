@@ -209,9 +209,10 @@ def check_publisher(context: CycleContext, data: EventData, *units: str) -> Refu
     source = () if publisher is None else (publisher,)
     if publisher and (refusal := check_unit_exists(context.registry, publisher, context.day)):
         return refusal
-    for unit in () if units == source else units:
-        if refusal := check_named_unit(context, unit):
-            return refusal
+    if units != source:
+        for unit in units:
+            if refusal := check_named_unit(context, unit):
+                return refusal
     # For a member, skip the lookup of the acting chair and deputy.
     acts_as_member = Role.MEMBER in data.ROLES and publisher in context.members
     if not acts_as_member and (

@@ -231,7 +231,9 @@ def available_recording_actions(context: CycleContext) -> Iterator[Offer]:
         asked = frozenset({"reason"} if unit else {"reason", "units"})
         yield Offer(r.RecordingEnded(recorder=recorder, units=units), subject, asked)
     for event, record in context.cycle.records.items():
-        for outcome in ("rejected", "upheld") if record.state != "recorded" else ():
+        if record.state == "recorded":
+            continue
+        for outcome in ("rejected", "upheld"):
             answer = r.DisputeAnswered(unit=record.unit, record=event, outcome=outcome, reason=TEXT)
             asked = frozenset({"outcome", "reason"})
             yield Offer(answer, subject, asked, is_required=record.state == "disputed")

@@ -192,10 +192,12 @@ def _check_restated_date(data: u.ReportSubmittedV3, context: CycleContext) -> Re
         return None
     rulebook = context.shared_cycle_state.rulebook
     deadline = report_deadline(context.registry, context.shared_cycle_state, data.kind)
-    changes_points = deadline is not None and any(
+    if deadline is None or rulebook is None:
+        return check_scoring_open(context)
+    changes_points = any(
         points_for_delay(line.ladder, deadline.days_late(context.day))
         != points_for_report_punctuality(context, data.unit, line.ladder)
-        for line in (rulebook.scoring.lines.values() if rulebook else ())
+        for line in rulebook.scoring.lines.values()
         if line.ladder is not None and line.ladder.report == data.kind
     )
     return check_reports_open(context, data.unit) if changes_points else check_scoring_open(context)

@@ -293,11 +293,11 @@ class ScoringTableV4(ScoringTableV3):
 
     def sum_points(self, points: Mapping[str, Decimal]) -> Decimal:
         """Return the sum of *points*, keyed by criterion code, in which no capped heading exceeds its maximum."""
-        sums = dict(points)
         # An import sums each row of a table, so a table without caps must not be searched for them.
-        headings = (
-            line for line in (self.criteria if self.capped else ()) if line.code in self.capped
-        )
+        if not self.capped:
+            return sum(points.values(), Decimal(0))
+        sums = dict(points)
+        headings = (line for line in self.criteria if line.code in self.capped)
         for heading in sorted(headings, key=lambda criterion: -criterion.code.count(".")):
             below = [sums.pop(code) for code in tuple(sums) if heading.code in parents(code)]
             if below:

@@ -140,11 +140,13 @@ def _with_acts_moved(steps: Steps, conference: str, old: date, new: date) -> Ste
 
 def latest_prerequisite(steps: Steps, data: EventData) -> tuple[date, str] | None:
     """Return the date and type of the latest step that *data* depends on, or ``None`` if there is none."""
-    kinds = DEPENDS_ON.get(data.word(), ())
+    kinds = DEPENDS_ON.get(data.word())
+    if not kinds:
+        return None
     return max(
         (
             (step.day, kind)
-            for (kind, fields), step in (steps.items() if kinds else ())
+            for (kind, fields), step in steps.items()
             if kind in kinds
             and all(str(getattr(data, name, value)) == value for name, value in fields)
         ),

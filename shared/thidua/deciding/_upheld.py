@@ -60,7 +60,9 @@ def derived_withdrawals(
     rx: datetime,
 ) -> tuple[DerivedEvent, ...]:
     """Return the events that remove the first record in *upheld* that is still in force and can be removed now."""
-    for key, step in view.cycle(subject).frame.recording.steps.items() if upheld else ():
+    if not upheld:
+        return ()
+    for key, step in view.cycle(subject).frame.recording.steps.items():
         dispute = upheld.get(step.event)
         # Content that the unit signed stays, even if the authority's later change of its date is disputed.
         if dispute is None or step.signed is not None:

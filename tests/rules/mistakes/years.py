@@ -149,11 +149,14 @@ def year_named(name: str) -> Year:
         data = steps[index].data
         fields = _merged(data.model_dump(mode="json"), update)
         steps[index] = steps[index]._replace(data=_parse(type(upcast(data)), fields))
-    for at, publisher, kind, fields, *subject in EXTRA_LINES[name[:-1]] if name in EXTENDED else ():
-        default = scenario.first_cycle if kind.SCOPE == "cycle" else authority
-        steps.append(
-            Step(local(at), source(publisher), next(iter(subject), default), _parse(kind, fields))
-        )
+    if name in EXTENDED:
+        for at, publisher, kind, fields, *subject in EXTRA_LINES[name[:-1]]:
+            default = scenario.first_cycle if kind.SCOPE == "cycle" else authority
+            steps.append(
+                Step(
+                    local(at), source(publisher), next(iter(subject), default), _parse(kind, fields)
+                )
+            )
     return Year(name, scenario, tuple(sorted(steps, key=lambda step: step.at)))
 
 

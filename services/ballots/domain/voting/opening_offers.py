@@ -59,8 +59,17 @@ def chair_actions(context: EventContext) -> Iterator[Offer]:
             yield _available_roll_call_action(
                 context, cycle, conference, ballot.about, among, ballot.for_year, ballot
             )
+    yield from _available_first_round_actions(context, cycle, conference)
+    yield from _available_consensus_actions(context, cycle, conference)
+
+
+def _available_first_round_actions(
+    context: EventContext, cycle: Cycle, conference: str | None
+) -> Iterator[Offer]:
     rulebook, nominations = context.shared_cycle_state.rulebook, context.decisions.nominations
-    for question in () if rulebook is None else rulebook.voting.questions:
+    if rulebook is None:
+        return
+    for question in rulebook.voting.questions:
         if question.about not in OFFICES:
             if nominees := _title_nominees(question.about, context):
                 opened = _available_roll_call_action(
@@ -87,7 +96,6 @@ def chair_actions(context: EventContext) -> Iterator[Offer]:
                 # Opening an election is not required until a unit has been nominated.
                 named = any((question.about, unit, frame.year) in nominations for unit in nominees)
                 yield replace(opened, is_required=opened.is_required and named)
-    yield from _available_consensus_actions(context, cycle, conference)
 
 
 def _available_consensus_actions(

@@ -180,7 +180,9 @@ def _chair_actions(context: Context) -> Iterator[Offer]:
     if cycle.opened is None:
         return
     noticed = tuple(unit for unit in cycle.signed if unit in members)
-    for target in cycle.targets.values() if noticed else ():
+    if not noticed:
+        return
+    for target in cycle.targets.values():
         revised = p.TargetRevisedV2(
             target=target.target, value=target.value, reason=TEXT, noticed=noticed
         )

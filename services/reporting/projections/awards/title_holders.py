@@ -37,7 +37,9 @@ def current_title_holders(read: ReadSnapshot, cycles: Iterable[Cycle]) -> list[T
         conferred = [
             row for row in read.rows(awards, cycle=cycle.cycle) if row["state"] != "refused"
         ]
-        for title in rules.titles if rules else ():
+        if not rules:
+            continue
+        for title in rules.titles:
             rows = [row for row in conferred if row["award"] == title.code]
             if rows and title.kind == "title":
                 units = [row["unit"] for row in rows if row["state"] == "decided"]

@@ -140,7 +140,9 @@ def _on_submission_withdrawn(entry: ProjectedEntry, item: EventData, rows: Buffe
 
 @RECORDS.on(p.PledgeDraftedV3, fills=False)
 def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV3, rows: BufferedRows) -> None:
-    for row in rows.where(recorded_items, subject=entry.subject) if data.version > 1 else ():
+    if data.version <= 1:
+        return
+    for row in rows.where(recorded_items, subject=entry.subject):
         if row["item"].startswith(_PLEDGE_ANSWERS):
             rows.delete(recorded_items, entry.subject, row["item"])
 
@@ -223,11 +225,12 @@ def open_disputes(read: ReadSnapshot, cycle: str) -> list[Record]:
     records = read_paper_records(read, cycle).values()
     upheld = {record.position for record in records if record.state == "upheld"}
     # An upheld report is always out of force, and its withdrawal is not part of the item's history.
-    upheld &= {
-        row["position"]
-        for row in (latest_event_per_item(read, cycle) if upheld else ())
-        if not row["item"].startswith(u.ReportSubmittedV3.word())
-    }
+    if upheld:
+        upheld &= {
+            row["position"]
+            for row in latest_event_per_item(read, cycle)
+            if not row["item"].startswith(u.ReportSubmittedV3.word())
+        }
     return [record for record in records if record.state == "disputed" or record.position in upheld]
 
 

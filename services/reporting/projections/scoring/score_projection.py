@@ -166,7 +166,9 @@ def _on_score_sheet_submitted(
 def _on_rulebook_adopted(
     entry: ProjectedEntry, data: u.RulebookAdoptedV5, rows: BufferedRows
 ) -> None:
-    for sheet in rows.where(sheets, cycle=entry.subject) if entry.correction else ():
+    if not entry.correction:
+        return
+    for sheet in rows.where(sheets, cycle=entry.subject):
         total = _self_total(data.model_dump_json(), sheet["unit"], sheet["marks"])
         rows.put(sheets, **{**sheet, "total": total})
 

@@ -173,7 +173,8 @@ def _scored_criteria(
     counts_own = not assessed or any(row["ground"] == "cross-check" for row in assessed)
     own = [
         Score(code, "self", Decimal(mark["points"]), mark["value"] and Decimal(mark["value"]))
-        for code, mark in (marks.items() if counts_own else ())
+        for code, mark in marks.items()
+        if counts_own
     ]
     entered = [*own, *(score for score, _ in changes)]
     # Before the cross-check, a band criterion may still lack its measured value.
@@ -253,14 +254,17 @@ def list_evidence_files(read: ReadSnapshot, cycle: str, unit: str) -> list[Evide
     cited: dict[str, dict[str, Any]] = {}
     criteria: dict[str, set[str]] = {}
     for report in read.rows(reports, cycle=cycle, unit=unit):
-        for attachment in report["evidence"] if report["state"] == "submitted" else ():
+        if report["state"] != "submitted":
+            continue
+        for attachment in report["evidence"]:
             cited[attachment["sha256"]] = attachment
             if attachment["criterion"] is not None:
                 criteria.setdefault(attachment["sha256"], set()).add(attachment["criterion"])
     sheet = read.first(sheets, cycle=cycle, unit=unit)
-    for criterion, mark in (sheet["marks"] if sheet else {}).items():
-        for sha256 in mark["evidence"]:
-            criteria.setdefault(sha256, set()).add(criterion)
+    if sheet:
+        for criterion, mark in sheet["marks"].items():
+            for sha256 in mark["evidence"]:
+                criteria.setdefault(sha256, set()).add(criterion)
     protested = {
         sha256
         for table in (protests, claims)

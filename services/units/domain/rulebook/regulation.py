@@ -134,7 +134,9 @@ def validate_regulation_issued_event(
         if context.version < REGULATION_AMENDED_AFTER_RANKING_SINCE
         else Phrase.RANKED_RULES_KEPT
     )
-    for cluster in () if ranking_unaffected else sorted(context.registry.clusters):
+    if ranking_unaffected:
+        return Recorded()
+    for cluster in sorted(context.registry.clusters):
         subject = f"{context.registry.authority}/{cluster}/{data.year}"
         if view.cycle(subject).ranking is not None:
             return state_fault(Phrase.RANKING_OF(subject), needed)
@@ -342,7 +344,9 @@ def _same_date_next_year(day: date) -> date:
 def _available_extension_actions(context: CycleContext) -> Iterator[Offer]:
     """Yield the actions that extend a deadline, each prefilled with one more day; the user can change the date."""
     regulation = regulation_in_force(context.registry, context.shared_cycle_state)
-    for name, deadline in regulation.deadlines if regulation is not None else ():
+    if regulation is None:
+        return
+    for name, deadline in regulation.deadlines:
         if deadline is not None:
             fields = {"deadline": name, "last_day": deadline.last_day + timedelta(days=1)}
             extended = u.DeadlineExtended.model_validate({**fields, "reason": TEXT})

@@ -357,8 +357,10 @@ def _available_cross_check_plan_actions(context: CycleContext) -> Iterator[Offer
 
 def _available_cross_check_actions(context: CycleContext, unit: str) -> Iterator[Offer]:
     plan = context.cycle.plan
-    for team in () if plan is None else plan.teams:
-        if plan is None or unit not in team.members:
+    if plan is None:
+        return
+    for team in plan.teams:
+        if unit not in team.members:
             continue
         for checked in team.checks:
             findings = tuple(_suggest_score_corrections(context, checked))
@@ -378,7 +380,9 @@ def _suggest_score_corrections(context: CycleContext, unit: str) -> Iterator[u.F
     The table prescribes points by how late a report was or by the range in which a measured value lies.
     """
     rulebook, sheet = context.shared_cycle_state.rulebook, context.cycle.sheets.get(unit, {})
-    for code, line in () if rulebook is None else rulebook.scoring.criteria_for_unit(unit).items():
+    if rulebook is None:
+        return
+    for code, line in rulebook.scoring.criteria_for_unit(unit).items():
         mark = sheet.get(code)
         if mark is None:
             if line.ladder is None:
