@@ -162,11 +162,6 @@ class YearEndState:
         return self._cycle.approved
 
     @property
-    def reported_ranking_version(self) -> int | None:
-        """The version of the units' ranking that the cluster sent to its supervising authority."""
-        return self._cycle.reported
-
-    @property
     def consensus_titles(self) -> tuple[str, ...]:
         """The award titles for which the conference agrees on the candidates without a vote."""
         return self._context.cluster_organisation.by_consent

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import hashlib
 from dataclasses import dataclass, replace
-from datetime import timedelta
 from math import inf
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
@@ -25,9 +24,6 @@ if TYPE_CHECKING:
     from thidua.contracts import EventData
     from thidua.deciding import Judge, View
     from thidua.deciding.offers import Offer
-
-URGENT_WITHIN: Final = timedelta(days=7)
-"""A required task is urgent if it is due within this period."""
 
 _SCOPE_BY_NAME: Final[dict[str, str]] = {}
 """The scopes of the tasks listed so far. A task's name is a hash of its subject, so an entry never becomes stale."""
@@ -94,12 +90,6 @@ class Task:
     def is_late(self, now: datetime) -> bool:
         """Return whether the deadline has passed."""
         return self.until is not None and self.until <= now
-
-    def is_urgent(self, now: datetime) -> bool:
-        """Return whether the task is required and its deadline is near or past."""
-        return (
-            self.offer.is_required and self.until is not None and self.until - URGENT_WITHIN <= now
-        )
 
 
 def publisher_source_uri(ledger: Ledger, code: str) -> str | None:

@@ -71,13 +71,6 @@ def reached_milestones(read: ReadSnapshot, cycle: str) -> dict[str, str]:
     return {row["milestone"]: row["first"] for row in read.rows(milestones, cycle=cycle)}
 
 
-def milestone_position(read: ReadSnapshot, cycle: str, milestone: str) -> int | None:
-    """Return the log position at which a cycle last reached a milestone, or ``None`` if it has not."""
-    return next(
-        (row["last_at"] for row in read.rows(milestones, cycle=cycle, milestone=milestone)), None
-    )
-
-
 def _empty_report_positions(read: ReadSnapshot, cycles: Sequence[str]) -> set[int]:
     """Return the log positions of the reports that have no summary, figures, files or signed copy."""
     empty = read.values(

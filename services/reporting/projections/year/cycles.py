@@ -488,11 +488,6 @@ def list_milestones(read: ReadSnapshot, cycle: str) -> list[Milestone]:
     ]
 
 
-def suspended_units(read: ReadSnapshot, cycle: str) -> dict[str, dict[str, Any]]:
-    """Return the suspension records of a cycle, including lifted ones, by unit code."""
-    return {row["unit"]: dict(row) for row in read.rows(suspensions, cycle=cycle)}
-
-
 def _build_cycle(row: Any) -> Cycle:
     columns = ("cycle", "authority", "cluster", "year", "opened", "closed", "closed_reason")
     return Cycle(*(row[column] for column in columns))
