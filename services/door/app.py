@@ -13,14 +13,18 @@ from redis.exceptions import RedisError
 from starlette.middleware.cors import CORSMiddleware
 
 from services.access.guard import AccessConfiguration, AccessControlMiddleware
+from services.door.catalogue_routes import catalogue_routes
 from services.door.door import Door
 from services.door.draft_routes import draft_routes
 from services.door.drafts import DraftStore
+from services.door.error_handlers import install_error_handlers
 from services.door.evidence.routes import evidence_routes
 from services.door.limits import RateLimiter
 from services.door.log_reader import PAGE
+from services.door.openapi_document import build_openapi
+from services.door.receipt_routes import receipt_routes
 from services.door.redis_streams import PublisherStreams
-from services.door.routes import build_openapi, install_error_handlers, publisher_routes
+from services.door.routes import event_routes
 from services.door.settings import DoorSettings
 from thidua.client._access import ACCESS_HEADER, CLIENT_TOKEN_HEADER
 from thidua.log import Names, clock_watch
@@ -75,7 +79,7 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
         broker,
         names.log,
         door.log_reader.on_log_entries,
-        lambda: f"{door.receipts.position}-0",
+        lambda: f"{door.recent.position}-0",
         most=PAGE,
     )
     answers = Follower(
@@ -101,7 +105,7 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
         entries.rewind()
         await broker.start()
         collect_seldom()
-        log.info("service_started", position=door.receipts.position)
+        log.info("service_started", position=door.recent.position)
         try:
             async with door.metrics.tasks.running():
                 yield
@@ -109,7 +113,7 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
             await broker.stop()
             await client.aclose()
             stop(tracing)
-            log.info("service_stopped", position=door.receipts.position)
+            log.info("service_stopped", position=door.recent.position)
 
     app = FastAPI(
         title="Thi đua: cổng tiếp nhận / the door",
@@ -123,7 +127,7 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
         telemetry=FASTAPI,
     )
     app.state.broker = broker
-    app.state.leave = door.receipts.wake_waiters_for_shutdown
+    app.state.leave = door.outcomes.wake_waiters_for_shutdown
     app.add_middleware(
         AccessControlMiddleware,
         AccessConfiguration.from_settings(settings),
@@ -143,7 +147,9 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
     app.state.draining = draining
 
     install_error_handlers(app, door.metrics)
-    app.include_router(publisher_routes(door, settings))
+    app.include_router(event_routes(door, settings))
+    app.include_router(receipt_routes(door))
+    app.include_router(catalogue_routes())
     app.include_router(draft_routes(door, drafts, settings))
 
     # FastAPI's documented way to customise the OpenAPI document.
@@ -155,11 +161,11 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
         return JSONResponse(app.openapi())
 
     async def readiness_errors() -> list[str]:
-        return await why_not_ready(broker, event_log, door.receipts.position, (entries, answers))
+        return await why_not_ready(broker, event_log, door.recent.position, (entries, answers))
 
     async def report_readiness() -> tuple[str, list[str]]:
         # An unreadable publisher stream is reported, but the door stays ready for all other publishers.
-        status = " ".join((f"door position={door.receipts.position}", *draining.stream_errors()))
+        status = " ".join((f"door position={door.recent.position}", *draining.stream_errors()))
         return status, await readiness_errors()
 
     async def render_metrics() -> bytes:
@@ -169,10 +175,10 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
         if is_up:
             with suppress(RedisError, OSError):
                 door.metrics.update_from_status(
-                    await door.log_reader.status(), last_ms=door.receipts.clock_ms
+                    await door.log_reader.status(), last_ms=door.recent.clock_ms
                 )
         door.metrics.update_streams(len(draining.followers), len(draining.stream_errors()))
-        positions = {"door": door.receipts.position}
+        positions = {"door": door.recent.position}
         await door.metrics.look(event_log, positions, errors, halted, answers=is_up)
         return door.metrics.page()
 

@@ -59,8 +59,8 @@ class Door:
     """
     One replica of the door for one log. Any number of replicas may run.
 
-    The attribute ``most_waiting`` limits the number of events queued for each service (0 means no limit). The
-    argument *key* is the private key that signs receipts. It is used only if it is registered in the log.
+    The attribute ``most_waiting`` limits the number of events queued for each service (0 means no limit).
+    *key* signs receipts, but only if it is registered in the log.
     """
 
     def __init__(
@@ -83,7 +83,9 @@ class Door:
         self.log_reader = LogReader(
             event_log, origin=origin, sandbox=sandbox, key=key, has_commit_point=has_commit_point
         )
-        self.receipts = self.log_reader.receipts
+        self.recent = self.log_reader.recent
+        self.registries = self.recent.registries
+        self.outcomes = self.recent.outcomes
         self.rates = rates or RateLimiter()
         self.proofs = proofs or ClientAuthentication()
         self.most_waiting = most_waiting
@@ -92,8 +94,8 @@ class Door:
 
     def cached_key_directory(self) -> KeyDirectory:
         """Return the registered signing keys, as far as this replica has read the log."""
-        now = from_ms(self.receipts.clock_ms) if self.sandbox else WallClock().now()
-        return KeyDirectory(self.receipts.registries(), now)
+        now = from_ms(self.recent.clock_ms) if self.sandbox else WallClock().now()
+        return KeyDirectory(self.registries.list_registries(), now)
 
     async def current_key_directory(self) -> KeyDirectory:
         """Read to the end of the log and return the registered signing keys, so that a new key works at once."""
@@ -113,9 +115,9 @@ class Door:
             except NotAdmittedError as error:
                 results[index] = error
         kids = {jws.kid for jws in parsed_tokens.values()}
-        if any(self.receipts.find_event_signing_key(kid) is None for kid in kids):
+        if any(self.registries.find_event_signing_key(kid) is None for kid in kids):
             await self.log_reader.catch_up()
-        keys = {kid: self.receipts.find_event_signing_key(kid) for kid in kids}
+        keys = {kid: self.registries.find_event_signing_key(kid) for kid in kids}
         directory = self.cached_key_directory()
         for index, event in authenticate_events(parsed_tokens, tokens, keys, self.origin).items():
             results[index] = event
@@ -173,10 +175,10 @@ class Door:
 
         A production log sets the time when it stores the event.
         """
-        clock_ms = self.receipts.clock_ms
+        clock_ms = self.recent.clock_ms
         rx_ms = sandbox_arrival_ms(header, event, sandbox=self.sandbox, clock_ms=clock_ms)
         if self.sandbox:
-            check_sandbox_arrival(event, rx_ms, self.receipts.founded_ms)
+            check_sandbox_arrival(event, rx_ms, self.recent.founded_ms)
         return rx_ms
 
     async def store_in_inboxes(
@@ -190,7 +192,7 @@ class Door:
         stream. Raise :class:`NotAdmittedError` (``GATE_CLOSED`` or ``BUSY``) if nothing could be stored.
         """
         for event, _ in events:
-            self.receipts.discard_response(event.hash)
+            self.outcomes.discard_response(event.hash)
         admitted = await self._add_to_inboxes(events, "jws", drain)
         if admitted is None:
             return None
@@ -199,7 +201,7 @@ class Door:
             item for place, item in zip(places, events, strict=True) if isinstance(place, str)
         ]
         self.metrics.count_accepted([event.service for event, _ in stored])
-        self.receipts.mark_pending(
+        self.outcomes.mark_pending(
             (event.hash, rx_ms if self.sandbox else admitted.arrivals[event.service])
             for event, rx_ms in stored
         )
@@ -283,8 +285,8 @@ class Door:
         if wait > 0:
             awaited = [event.hash for event, _ in sent.values() if event.hash not in logged]
             # An event that is logged just after the timeout is no longer pending, but still gets a 202.
-            arrivals = {name: self.receipts.pending_since(name) for name in awaited}
-            await self.receipts.wait_for_outcomes(awaited, wait)
+            arrivals = {name: self.outcomes.pending_since(name) for name in awaited}
+            await self.outcomes.wait_for_outcomes(awaited, wait)
             logged |= await self.log_reader.entries_by_hash(awaited)
         for index, (event, _) in sent.items():
             entry = logged.get(event.hash)
@@ -335,7 +337,7 @@ class Door:
                 new_events.append((index, event, rx_ms))
             else:
                 results[index] = logged_event_response(
-                    event.hash, entry, self.receipts.terminology_for_entry(entry)
+                    event.hash, entry, self.registries.terminology_for_entry(entry)
                 )
         runs: dict[int, tuple[str, AuthenticatedEvent]] = {}
         if new_events:
@@ -348,7 +350,7 @@ class Door:
                     results[index] = error_response(clock_backward_error(place, event, rx_ms))
                 else:
                     runs[index] = dry_run(event.service, place), event
-        await self.receipts.wait_for_outcomes([run for run, _ in runs.values()], wait)
+        await self.outcomes.wait_for_outcomes([run for run, _ in runs.values()], wait)
         for index, (run, event) in runs.items():
             results[index] = await self._dry_run_response(run, event)
         return [
@@ -357,8 +359,8 @@ class Door:
         ]
 
     async def _dry_run_response(self, run: str, event: AuthenticatedEvent) -> Answer:
-        result = self.receipts.find_unlogged_response(run)
-        self.receipts.discard_response(run)
+        result = self.outcomes.find_unlogged_response(run)
+        self.outcomes.discard_response(run)
         # A restored log reuses inbox ids, so check that the result is for this event.
         if result is None or result.trial is None or result.trial["hash"] != event.hash:
             return error_response(busy_error(event.hash))
@@ -371,7 +373,7 @@ class Door:
                     NotAdmittedError(Code(result.code), result.facts, event=event.hash)
                 )
             case _:
-                terms = self.receipts.terminology_for_subject(event.subject)
+                terms = self.registries.terminology_for_subject(event.subject)
                 return with_validation_errors(
                     dry_run_response(event.hash, result, terms), event.jws
                 )

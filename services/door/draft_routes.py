@@ -76,7 +76,7 @@ def draft_routes(door: Door, drafts: DraftStore, settings: DoorSettings) -> APIR
 
     def with_key_status(draft: Draft) -> Draft:
         """Return a copy of the draft with the current status of its author's key."""
-        key = door.receipts.find_key(draft.by)
+        key = door.registries.find_key(draft.by)
         return draft.model_copy(update={"key": "unknown" if key is None else key.status})
 
     @routes.get(

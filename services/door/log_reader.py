@@ -9,7 +9,8 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.door.admission import NotAdmittedError
 from services.door.event_index import EventIndex, IndexedEvent
-from services.door.recent_events import LATEST, RecentEventCache, UnloggedResponse
+from services.door.outcomes import UnloggedResponse
+from services.door.recent_events import LATEST, RecentEventCache
 from services.door.responses import (
     Answer,
     build_receipt,
@@ -50,7 +51,7 @@ class LogReader:
     """
     A reader that follows the log for one door replica and answers queries about events and receipts.
 
-    The argument *key* is the private key that signs receipts. It is used only if it is registered in the log.
+    *key* signs receipts, but only if it is registered in the log.
     If the log *has_commit_point* or replicas, Redis can fall behind and be refilled while the door runs.
     """
 
@@ -66,7 +67,9 @@ class LogReader:
         self.log = event_log
         self.origin = origin
         self.sandbox = sandbox
-        self.receipts = RecentEventCache()
+        self.recent = RecentEventCache()
+        self.registries = self.recent.registries
+        self.outcomes = self.recent.outcomes
         self.places = EventIndex(event_log.client, event_log.names)
         self.answered_to = "0-0"
         self._key = key
@@ -100,15 +103,15 @@ class LogReader:
                 after = page[-1].position
             registries = [subject for subject in heads if "/" not in subject]
             async for entry in entries_under(self.log, index, registries, position, heads=heads):
-                self.receipts.apply_registry_entry(entry)
+                self.recent.apply_registry_entry(entry)
             clock_ms = clock_ms if self.sandbox else latest[-1].rx_ms
-            self.receipts.initialise_from_entries(latest, clock_ms, chains)
+            self.recent.initialise_from_entries(latest, clock_ms, chains)
             await self._index_entries(position, [])
 
     async def catch_up(self) -> None:
         """Read and apply all new entries up to the end of the log."""
         async with self._lock:
-            while page := await self.log.read(self.receipts.position, PAGE):
+            while page := await self.log.read(self.recent.position, PAGE):
                 await self._apply_entries(page)
 
     async def repair_pending_and_index(self) -> None:
@@ -117,15 +120,15 @@ class LogReader:
 
         Call this periodically.
         """
-        position = self.receipts.position
+        position = self.recent.position
         if self._can_fall_behind:
             previous, self._run_id = self._run_id, (await self.log.gate()).run_id
             if previous not in (None, self._run_id):
-                self.receipts.forget_pending()
+                self.outcomes.forget_pending()
             await self.places.stored_position()
         if self.places.last_known_position < position:
             async with self._lock:
-                await self._index_entries(self.receipts.position, [])
+                await self._index_entries(self.recent.position, [])
 
     async def require_complete_log(self) -> None:
         """
@@ -134,7 +137,7 @@ class LogReader:
         Call this before reporting that the log lacks something, which a client would take for a loss.
         """
         if self._can_fall_behind:
-            position = self.receipts.position
+            position = self.recent.position
             if await self.log.tail() < position or not (await self.log.gate()).is_open:
                 raise busy_error()
 
@@ -144,7 +147,7 @@ class LogReader:
             fresh: list[Entry] = []
             for stream_id, fields in entries:
                 position = int(stream_id.partition("-")[0])
-                if position == self.receipts.position + 1 + len(fresh):
+                if position == self.recent.position + 1 + len(fresh):
                     fresh.append(read_entry(position, fields[b"e"]))
             if fresh:
                 await self._apply_entries(fresh)
@@ -152,23 +155,23 @@ class LogReader:
     async def _apply_entries(self, entries: Sequence[Entry]) -> None:
         """Apply the next entries and add their positions to the index."""
         await self._index_entries(
-            entries[0].position - 1, [self.receipts.apply_entry(entry) for entry in entries]
+            entries[0].position - 1, [self.recent.apply_entry(entry) for entry in entries]
         )
 
     async def _index_entries(self, after: int, events: Sequence[IndexedEvent]) -> None:
         """Index the entries after position *after*, and any earlier entries that are missing from the index."""
-        while (indexed := await self.places.add(after, events)) < self.receipts.position:
-            missing = await self.log.read(indexed, min(PAGE, self.receipts.position - indexed))
+        while (indexed := await self.places.add(after, events)) < self.recent.position:
+            missing = await self.log.read(indexed, min(PAGE, self.recent.position - indexed))
             if not missing:
                 return
-            after, events = indexed, [self.receipts.hash_and_publisher(entry) for entry in missing]
+            after, events = indexed, [self.recent.hash_and_publisher(entry) for entry in missing]
 
     async def on_service_responses(self, entries: list[RawEntry]) -> None:
         """Remember the services' responses to events that have no log entry: dry runs and events rejected without logging."""
         for _, fields in entries:
             answer = json.loads(fields[b"answer"])
             unlogged = UnloggedResponse(answer["code"], answer["facts"], answer.get("trial"))
-            self.receipts.store_response(fields[b"hash"].decode(), unlogged)
+            self.outcomes.store_response(fields[b"hash"].decode(), unlogged)
         self.answered_to = entries[-1][0]
 
     async def find_logged_events(self, events: Iterable[AuthenticatedEvent]) -> dict[str, Entry]:
@@ -177,7 +180,7 @@ class LogReader:
 
         Events whose sequence numbers show that they are new are not looked up.
         """
-        may_be_logged = self.receipts.might_already_be_in_log
+        may_be_logged = self.recent.might_already_be_in_log
         old = [event.hash for event in events if may_be_logged(event.service, event.kid, event.seq)]
         return await self.entries_by_hash(old) if old else {}
 
@@ -191,7 +194,7 @@ class LogReader:
 
     async def find_positions(self, hashes: Iterable[str]) -> dict[str, int]:
         """Return the log positions of the given event hashes, omitting events that are not in the log."""
-        recent = {event_hash: self.receipts.recent_position(event_hash) for event_hash in hashes}
+        recent = {event_hash: self.recent.recent_position(event_hash) for event_hash in hashes}
         missing = [event_hash for event_hash, position in recent.items() if position is None]
         older = await self.places.find(missing) if missing else {}
         return {
@@ -212,11 +215,11 @@ class LogReader:
         """
         if entry is not None:
             return logged_event_response(
-                event_hash, entry, self.receipts.terminology_for_entry(entry)
+                event_hash, entry, self.registries.terminology_for_entry(entry)
             )
-        answer = self.receipts.find_unlogged_response(event_hash)
+        answer = self.outcomes.find_unlogged_response(event_hash)
         if answer is None:
-            rx_ms = self.receipts.pending_since(event_hash)
+            rx_ms = self.outcomes.pending_since(event_hash)
             return None if rx_ms is None else pending_response(event_hash, rx_ms)
         return error_response(NotAdmittedError(Code(answer.code), answer.facts, event=event_hash))
 
@@ -263,9 +266,9 @@ class LogReader:
         if self._key is None:
             return None
         # The search reads every key, so it is repeated only when its result no longer applies.
-        registered = self.receipts.find_key(self._kid or "")
+        registered = self.registries.find_key(self._kid or "")
         if registered is None or registered.status != "active":
-            self._kid = self.receipts.find_key_id(
+            self._kid = self.registries.find_key_id(
                 service_source(DOOR), self._key.verifying_key.spki
             )
         return None if self._kid is None else (self._key, self._kid)
@@ -276,7 +279,7 @@ class LogReader:
         """Return a page of a publisher's receipts after position *after*, and the cursor for the next page."""
         positions = await self.places.positions_by_publisher(publisher, after, most + 1)
         entries = await self.log.read_at(positions[:most])
-        terms = self.receipts.terminology_for_entry
+        terms = self.registries.terminology_for_entry
         return [build_receipt(hash_in(entry), entry, terms(entry)) for entry in entries], (
             positions[most - 1] if len(positions) > most else None
         )
@@ -297,7 +300,7 @@ class LogReader:
         ):
             for entry in await self.log.read_at(positions):
                 if entry.is_recorded and _event_content(entry) == content:
-                    terms = self.receipts.terminology_for_entry(entry)
+                    terms = self.registries.terminology_for_entry(entry)
                     return build_receipt(hash_in(entry), entry, terms)
             after = positions[-1]
         return None
@@ -313,7 +316,7 @@ class LogReader:
             "origin": self.origin,
             "sandbox": self.sandbox,
             "position": tail,
-            "clock": format_ms(self.receipts.clock_ms) if self.receipts.clock_ms else None,
+            "clock": format_ms(self.recent.clock_ms) if self.recent.clock_ms else None,
             "gate": "open" if gate.is_open else "closed",
             "followed": followed,
             "inboxes": pending,

@@ -85,7 +85,7 @@ class PublisherStreams:
 
     async def refresh(self, *, start: bool) -> None:
         """Start readers for units that were granted access, stop those of revoked units, and enforce stream size limits."""
-        granted = self._door.receipts.publishers_with_redis_access()
+        granted = self._door.registries.publishers_with_redis_access()
         for publisher in sorted(self.followers.keys() - granted):
             follower = self.followers[publisher]
             if follower.subscriber.running:
@@ -133,7 +133,7 @@ class PublisherStreams:
         after = self._offsets[publisher]
         fresh = [entry for entry in entries if parse_stream_id(entry[0]) > parse_stream_id(after)]
         # Access may have been revoked since these entries were read.
-        if not fresh or publisher not in self._door.receipts.publishers_with_redis_access():
+        if not fresh or publisher not in self._door.registries.publishers_with_redis_access():
             return
         batch = await self._classify_entries(publisher, [fields for _, fields in fresh])
         for service in {event.service for event, _ in batch.events}:
@@ -178,12 +178,12 @@ class PublisherStreams:
             await asyncio.sleep(0)
             try:
                 jws = parse_token(token)
-                if may_catch_up and self._door.receipts.find_event_signing_key(jws.kid) is None:
+                if may_catch_up and self._door.registries.find_event_signing_key(jws.kid) is None:
                     # Catch up once per batch at most, so that a stream full of unknown keys cannot cause a
                     # lookup for each.
                     may_catch_up = False
                     await self._door.log_reader.catch_up()
-                key = self._door.receipts.find_event_signing_key(jws.kid)
+                key = self._door.registries.find_event_signing_key(jws.kid)
                 event = authenticate_event(jws, token, key, self._door.origin)
                 _check_stream_owner(publisher, event, "" if key is None else key.owner)
                 owner = Phrase.UNIT_SOURCE(publisher)

@@ -15,7 +15,7 @@ from thidua.refusals import CATALOGUE, Code, Stage, problem
 from thidua.signing import parse_jws
 
 if TYPE_CHECKING:
-    from services.door.recent_events import UnloggedResponse
+    from services.door.outcomes import UnloggedResponse
     from thidua.log import Entry
     from thidua.words.terms import Terms
 

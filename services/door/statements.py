@@ -44,9 +44,9 @@ async def verify_signed_request(
             "expected": error.expected,
         }
         raise NotAdmittedError(error.code, facts) from None
-    if door.receipts.find_key(jws.kid) is None:
+    if door.registries.find_key(jws.kid) is None:
         await door.log_reader.catch_up()
-    key = door.receipts.find_key(jws.kid)
+    key = door.registries.find_key(jws.kid)
     if key is None:
         raise NotAdmittedError(Code.KEY_UNKNOWN, {"kid": jws.kid})
     directory = door.cached_key_directory()

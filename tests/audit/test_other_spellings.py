@@ -56,7 +56,7 @@ def test_the_door_knows_keys_that_were_registered_in_another_spelling(year: Any)
     door = RecentEventCache()
     for position, raw in year[1]:
         door.apply_entry(read_entry(position, raw))
-    assert door.publishers() >= {"SOA", "SOB", "SOC"}
+    assert door.registries.publishers() >= {"SOA", "SOB", "SOC"}
 
 
 def test_a_secret_ballot_in_another_spelling_has_the_same_archive_and_trackers() -> None:

@@ -383,7 +383,7 @@ def test_a_deciding_service_and_the_door_start_cold_on_a_trimmed_log(place: Plac
         assert judging.state.chain(place.log.publisher.kid).head.seq == ALL
         door = Door(log, origin=ORIGIN, sandbox=True)
         await door.log_reader.catch_up()
-        assert door.receipts.position == ALL
+        assert door.recent.position == ALL
         [first] = await log.read(0, 1)
         assert first.raw == place.log.entries[0], "receipts of trimmed entries are still told"
         told, after = await door.log_reader.list_publisher_receipts(

@@ -120,7 +120,7 @@ class SteppedLog:
         token = await self.sign(message)
         [(_, answer)] = await self.door.submit([token], wait=0, arrival=arrival)
         if (
-            rx_ms := self.door.receipts.pending_since(event_hash := parse_jws(token).hash)
+            rx_ms := self.door.outcomes.pending_since(event_hash := parse_jws(token).hash)
         ) is not None:
             origin, key = self.founding.origin, self.keys["door"]
             receipts = sign_arrivals(origin, format_ms(rx_ms), [event_hash], key, DOOR_KID)

@@ -100,7 +100,7 @@ async def test_whatever_the_door_accepts_the_archive_verifies(
             code = message.signer.source.rpartition("/")[2]
             # The server's clock is sometimes a month ahead, as after a boot with a flat battery.
             log.log.now_ms = to_ms(mischief.now) + MONTH_MS * (random.random() < 0.02)
-            if code in log.door.receipts.publishers_with_redis_access() and random.random() < 0.3:
+            if code in log.door.registries.publishers_with_redis_access() and random.random() < 0.3:
                 await log.stream(message)
             else:
                 await log.submit(message)

@@ -75,7 +75,7 @@ async def test_every_events_position_is_found_and_only_the_latest_are_in_memory(
     said = hashes(signed.entries)
     places = {one: at for at, one in enumerate(said, 1)}
     assert await door.find_positions(said) == places
-    remembered = [one for one in said if door.receipts.recent_position(one) is not None]
+    remembered = [one for one in said if door.recent.recent_position(one) is not None]
     assert said[-len(remembered) :] == remembered
     assert 100 <= len(remembered) <= 200
     standing = await door.entries_by_hash([said[0], said[-1], "A" * 43, "no hash"])
@@ -242,10 +242,10 @@ async def test_a_door_started_from_the_index_equals_one_that_read_the_whole_log(
     await door.load_initial_state(index)
     await whole.catch_up()
 
-    mine, theirs = door.receipts, whole.receipts
+    mine, theirs = door.recent, whole.recent
     assert (mine.position, mine.clock_ms) == (theirs.position, theirs.clock_ms)
-    assert mine.registry(authority) == theirs.registry(authority)
-    assert mine.find_key(kid) == theirs.find_key(kid)
+    assert mine.registries.registry(authority) == theirs.registries.registry(authority)
+    assert mine.registries.find_key(kid) == theirs.registries.find_key(kid)
     assert [mine.might_already_be_in_log("units", kid, seq) for seq in (end, end + 1)] == [
         True,
         False,

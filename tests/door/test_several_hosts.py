@@ -39,10 +39,10 @@ async def reader(request, redis_url, tmp_path):
 
 async def test_a_failover_ends_pending_answers_and_the_lost_index_is_rebuilt(reader):
     first = hash_in((await reader.log.read(0, 1))[0])
-    reader.receipts.mark_pending([("lost", 5)])
+    reader.outcomes.mark_pending([("lost", 5)])
     await reader.repair_pending_and_index()
     await reader.repair_pending_and_index()
-    assert reader.receipts.pending_since("lost") == 5
+    assert reader.outcomes.pending_since("lost") == 5
 
     client = reader.log.client
     with own_redis(appendonly=False) as server:
@@ -51,7 +51,7 @@ async def test_a_failover_ends_pending_answers_and_the_lost_index_is_rebuilt(rea
             reader.log.client = successor
             reader.places = EventIndex(successor, NAMES)
             await reader.repair_pending_and_index()
-            assert reader.receipts.pending_since("lost") is None
+            assert reader.outcomes.pending_since("lost") is None
             assert await reader.places.find([first]) == {first: 1}
 
 
@@ -76,7 +76,7 @@ async def test_entries_that_a_full_redis_did_not_index_are_indexed_without_a_fur
 async def test_nothing_is_reported_missing_while_the_new_primary_may_be_behind(reader, state):
     assert await reader.last_events_signed_by_key("LCA/1", None)
     if state == "behind":
-        await reader.log.client.xdel(NAMES.log, f"{reader.receipts.position}-0")
+        await reader.log.client.xdel(NAMES.log, f"{reader.recent.position}-0")
     else:
         await reader.log.open_gate("the run id of the old primary")
     with pytest.raises(NotAdmittedError) as refused:

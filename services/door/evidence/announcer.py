@@ -131,7 +131,7 @@ class EvidenceEventPublisher:
 
     def is_taken_down(self, subject: str, sha256: str) -> bool:
         """Return whether the supervising authority has ordered the removal of an evidence file."""
-        registry = self._door.receipts.registry(subject.partition("/")[0])
+        registry = self._door.registries.registry(subject.partition("/")[0])
         return registry is not None and sha256 in registry.files_taken_down
 
     def must_file_be_deleted(self, use: FileUsageRecord) -> bool:
@@ -190,7 +190,7 @@ class EvidenceEventPublisher:
             None if signatures is None else tuple(signature.check.state for signature in signatures)
         )
         stored = EvidenceStoredV2(unit=use.unit, evidence=evidence, signatures=states)
-        data = taken_by(stored, self._door.receipts.judge_version("units"))
+        data = taken_by(stored, self._door.registries.judge_version("units"))
         attempt = str(self._attempts.get(use.key, 0))
         return await self._publish(data, use, kid, head, ("evidence", *use.key, attempt))
 
@@ -201,7 +201,7 @@ class EvidenceEventPublisher:
         The PDF is either one for which the log has only a summary of the signatures, or one that the operator
         asked to have checked again. Handling one PDF at a time keeps new uploads from waiting.
         """
-        is_recordable = self._door.receipts.judge_version("units") >= EvidenceChecked.SINCE
+        is_recordable = self._door.registries.judge_version("units") >= EvidenceChecked.SINCE
         if self._recheck is None and self._request.is_pending():
             pdfs = [use for use in uses if use.kind == "pdf" and use.key in self.recorded]
             self._recheck = (
@@ -285,7 +285,6 @@ class EvidenceEventPublisher:
         The next event cannot be signed until it has, because each event contains the hash of the previous
         one.
         """
-        receipts = self._door.receipts
         publisher = Publisher(self._door.origin, SOURCE, kid, self._key, {"units": head})
         event_id = str(derived_id("\0".join((self._door.origin, *identity))))
         moment = from_ms(use.at_ms)
@@ -312,9 +311,9 @@ class EvidenceEventPublisher:
             )
             try:
                 # A sandbox log uses the given arrival time, which must not be earlier than its clock.
-                [rejection] = await self._door.store_in_inboxes([(event, receipts.clock_ms)]) or [
-                    None
-                ]
+                [rejection] = await self._door.store_in_inboxes(
+                    [(event, self._door.recent.clock_ms)]
+                ) or [None]
             except NotAdmittedError as error:
                 rejection = error
             if rejection is not None:
@@ -322,9 +321,9 @@ class EvidenceEventPublisher:
                 return False
             self._sent = event_hash
         offset = await self._door.log.offset("units")
-        await receipts.wait_for_outcomes([event_hash], WAIT_SECONDS)
+        await self._door.outcomes.wait_for_outcomes([event_hash], WAIT_SECONDS)
         is_logged = event_hash in await self._door.log_reader.find_positions([event_hash])
-        answered = is_logged or receipts.find_unlogged_response(event_hash) is not None
+        answered = is_logged or self._door.outcomes.find_unlogged_response(event_hash) is not None
         # A failover may lose the queued event. Do not queue copies, though, while the judge is not working.
         if (
             answered
@@ -336,7 +335,7 @@ class EvidenceEventPublisher:
 
     def _registered_key_id(self) -> str | None:
         spki = self._key.verifying_key.spki
-        for key in self._door.receipts.list_owner_keys(SOURCE):
+        for key in self._door.registries.list_owner_keys(SOURCE):
             if key.spki == spki and key.status == "active":
                 return key.kid
         return None
@@ -348,10 +347,10 @@ class EvidenceEventPublisher:
             await self._read_log_pages()
 
     async def _read_log_pages(self) -> None:
-        until = self._door.receipts.position
+        until = self._door.recent.position
         while self._position < until:
             page = await self._door.log.read(self._position, min(PAGE, until - self._position))
-            keys = self._door.receipts.list_owner_keys(SOURCE)
+            keys = self._door.registries.list_owner_keys(SOURCE)
             prefixes = tuple(f"{header_of(key.alg, key.kid)}.".encode() for key in keys)
             for entry in page:
                 if entry.jws is not None and entry.jws.startswith(prefixes):

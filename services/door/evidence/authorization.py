@@ -122,7 +122,7 @@ class EvidenceAuthorizer:
         if not own:
             raise NotAdmittedError(Code.NOT_FOUND, {"given": sha256})
         uncited = [use for use in own if not self._announcer.cited.is_cited(use)]
-        if not uncited or self._door.receipts.judge_version("units") < EvidenceDeleted.SINCE:
+        if not uncited or self._door.registries.judge_version("units") < EvidenceDeleted.SINCE:
             raise NotAdmittedError(Code.EVIDENCE_KEPT)
         if await self._drafts.is_file_in_use(key.owner, sha256):
             raise NotAdmittedError(Code.EVIDENCE_IN_DRAFT)
@@ -131,8 +131,8 @@ class EvidenceAuthorizer:
     def _is_member(self, unit: str, subject: str) -> bool:
         """Return whether a unit belongs to a cycle's cluster, either today or at the end of the cycle's year."""
         authority, cluster, _ = subject.split("/")
-        registry = self._door.receipts.registry(authority)
-        now_ms = self._door.receipts.clock_ms if self._door.sandbox else self._clock.now_ms()
+        registry = self._door.registries.registry(authority)
+        now_ms = self._door.recent.clock_ms if self._door.sandbox else self._clock.now_ms()
         if registry is None:
             return False
         days = (local_day(from_ms(now_ms)), cycle_date_range(registry, Frame(subject))[1])

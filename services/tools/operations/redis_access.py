@@ -119,11 +119,11 @@ class RedisAccessManager:
 
     async def granted_publishers(self) -> frozenset[str]:
         """Return the units that the log currently grants direct access to Redis."""
-        event_log, receipts = await open_full_log_reader(self.client), RecentEventCache()
-        while page := await event_log.read(receipts.position, PAGE):
+        event_log, recent = await open_full_log_reader(self.client), RecentEventCache()
+        while page := await event_log.read(recent.position, PAGE):
             for entry in page:
-                receipts.apply_entry(entry)
-        return receipts.publishers_with_redis_access()
+                recent.apply_entry(entry)
+        return recent.registries.publishers_with_redis_access()
 
     async def grant(self, publisher: str, digest: str) -> None:
         """

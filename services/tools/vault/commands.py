@@ -13,6 +13,7 @@ import typer
 from pydantic import ValidationError
 
 from services.door.recent_events import RecentEventCache
+from services.door.registry_cache import RegistryCache
 from services.tools.operations.provision import write_private_file
 from services.tools.operations.redis_connection import open_full_log_reader, run_with_redis
 from services.tools.vault import backup as backup_commands
@@ -86,12 +87,12 @@ class VaultLogClient:
     client: Any
     names: Names
 
-    async def replay_log(self) -> RecentEventCache:
+    async def replay_log(self) -> RegistryCache:
         """Replay the whole log and return the resulting index of keys and events."""
-        receipts = RecentEventCache()
+        recent = RecentEventCache()
         async for entry in self._read_entries():
-            receipts.apply_entry(entry)
-        return receipts
+            recent.apply_entry(entry)
+        return recent.registries
 
     async def erase_refused_event_payload(self, event_hash: str) -> tuple[int, bool]:
         """
@@ -113,7 +114,7 @@ class VaultLogClient:
             after = page[-1].position
 
 
-def read_verified_disclosure(path: Path, receipts: RecentEventCache, origin: str) -> Disclosure:
+def read_verified_disclosure(path: Path, registries: RegistryCache, origin: str) -> Disclosure:
     """
     Read a file of personal data, and check that the data's owner signed the file with an active key.
 
@@ -123,7 +124,7 @@ def read_verified_disclosure(path: Path, receipts: RecentEventCache, origin: str
         disclosure, parsed = read_disclosure(as_utf8(path.read_bytes()).strip())
     except OSError as error:
         raise DisclosureError(str(path), error.strerror or str(error)) from None
-    _verify_signer(path, disclosure, parsed, receipts)
+    _verify_signer(path, disclosure, parsed, registries)
     if disclosure.aud != origin:
         raise DisclosureRejectedError(path, f"dành cho sổ khác / for another log: {disclosure.aud}")
     for row in disclosure.rows:
@@ -139,9 +140,9 @@ def read_verified_disclosure(path: Path, receipts: RecentEventCache, origin: str
 
 
 def _verify_signer(
-    path: Path, disclosure: Disclosure, parsed: ParsedJws, receipts: RecentEventCache
+    path: Path, disclosure: Disclosure, parsed: ParsedJws, registries: RegistryCache
 ) -> None:
-    key = receipts.find_key(parsed.kid)
+    key = registries.find_key(parsed.kid)
     if key is None or key.status != "active" or key.owner != disclosure.by:
         raise DisclosureRejectedError(
             path,
@@ -204,10 +205,10 @@ def put(
     origin: Origin = None,
 ) -> None:
     """Nhận tệp do đơn vị ký. / Store the rows of a disclosure file signed by the unit. Repeating this changes nothing."""
-    receipts = run_with_redis(
+    registries = run_with_redis(
         redis_url_file, lambda client: VaultLogClient(client, Names()).replay_log()
     )
-    disclosure = read_verified_disclosure(file, receipts, identity(origin=origin).need("origin"))
+    disclosure = read_verified_disclosure(file, registries, identity(origin=origin).need("origin"))
     with _open_vault(vault) as store:
         for row in disclosure.rows:
             status = "đã nhận / taken" if store.put(row) else "đã có / was there"

@@ -11,7 +11,8 @@ from typing import TYPE_CHECKING, Any, Final
 import httpx
 import pytest
 
-from services.door.recent_events import RecentEventCache, UnloggedResponse
+from services.door.outcomes import UnloggedResponse
+from services.door.recent_events import RecentEventCache
 from services.door.responses import dry_run_response
 from services.portal.core.documents import blocks as a
 from services.portal.core.documents.ballot_archives import BallotArchiveCache
@@ -181,13 +182,15 @@ def test_a_conference_shows_who_was_proposed_without_a_ballot(
 def test_refusals_at_the_door_and_duties_speak_as_the_cluster_does(
     kind: str, log: list[tuple[int, bytes]], events: list[Event]
 ) -> None:
-    receipts = RecentEventCache()
+    recent = RecentEventCache()
     for position, raw in log:
-        receipts.apply_entry(read_entry(position, raw))
+        recent.apply_entry(read_entry(position, raw))
     facts = {"required": ["chair", "deputy"], "held": ["member"]}
     trial = {"outcome": "refused", "rx": "", "by": "units/2"}
     told = UnloggedResponse("ROLE_REQUIRED", facts, trial)
-    _, refused = dry_run_response("x", told, receipts.terminology_for_subject(events[-1].subject))
+    _, refused = dry_run_response(
+        "x", told, recent.registries.terminology_for_subject(events[-1].subject)
+    )
     leading = next(one.data.unit for one in events if isinstance(one.data, b.OfficerCarriedOver))
     duties = format_task_list(compute_task_list(log, leading, None, None))
     for text in (refused["detail_vi"], refused["fix_vi"], duties):
