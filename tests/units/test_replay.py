@@ -6,7 +6,6 @@ from datetime import UTC, datetime
 from typing import TYPE_CHECKING, get_args
 
 from services.units.domain import JUDGE
-from services.units.domain.judge import next_timer_deadline
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from thidua.contracts import units as u
@@ -62,7 +61,7 @@ def test_time_alone_makes_nothing_due() -> None:
 
     for subject in (year.AUTHORITY, year.CYCLE):
         assert JUDGE.due(view, subject, datetime(2030, 1, 1, tzinfo=UTC)) == ()
-        assert next_timer_deadline(view, subject) is None
+        assert JUDGE.next_deadline(view, subject) is None
 
 
 def test_the_judge_reads_the_registry_and_both_years_it_depends_on() -> None:

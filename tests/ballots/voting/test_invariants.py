@@ -69,7 +69,7 @@ def invariant_2_each_unit_is_counted_at_most_once_and_only_while_the_ballot_is_o
                 pass
     for held_ballot in story.state.ballots.values():
         took_part = held_ballot.votes.keys() | (held_ballot.issued or frozenset())
-        assert not took_part & held_ballot.written.keys()
+        assert not took_part & held_ballot.written_opinions.keys()
 
 
 def invariant_2_the_figures_of_every_tally_add_up(
