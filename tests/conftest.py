@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from services.tools.servers.installer import InstallError, ensure_server
-from tests.route_cache import analyse_each_parameter_once
+from tests.route_cache import analyse_each_route_once
 from tests.seeds import configure_hypothesis
 from tests.trust_store import load_authorities_on_demand
 from thidua.deciding import Judgement, RefusalFacts, Refused
@@ -59,7 +59,7 @@ class AtOnce:
 def pytest_configure(config: pytest.Config) -> None:
     collect_seldom()
     load_authorities_on_demand()
-    analyse_each_parameter_once()
+    analyse_each_route_once()
     reporter = config.pluginmanager.get_plugin("terminalreporter")
     if reporter is not None:
         config.pluginmanager.register(AtOnce(reporter))
