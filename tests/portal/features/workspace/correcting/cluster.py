@@ -317,6 +317,9 @@ def _is_saved(typed, cells, signed):
     if typed.key not in cells:
         title = signed.get(f"danh-hieu/{row}/ten")
         return not typed.text or (title is not None and not title.text)
+    if typed.is_copy and typed.recorded_item and not cells[typed.key].recorded_item:
+        # The draft also removed the item, such as the minutes whose date this is.
+        return True
     # A chair's date of the scores is stored only in the claims, so it is theirs if they have their own.
     claims = (cell for key, cell in signed.items() if key.startswith("ngay-de-nghi/") and cell.text)
     sources = (typed, *claims) if typed.key == "diem/ngay-cham" else (typed,)
