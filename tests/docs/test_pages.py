@@ -223,7 +223,8 @@ def test_a_block_of_code_is_of_the_language_it_says(page: Path) -> None:
     for block in blocks(page):
         if block.language == "json":
             json.loads(block.text)
-        if block.language == "python":
+        # An excerpt is no whole program; test_contributing.py compares it with its file.
+        if block.language == "python" and page != ROOT / "CONTRIBUTING.md":
             imports = [
                 node for node in ast.parse(block.text).body if isinstance(node, ast.ImportFrom)
             ]

@@ -82,7 +82,7 @@ def test_an_event_type_stands_nowhere_but_where_the_recipe_says() -> None:
     """Another place that must know every type: let it follow from these, or name it in CONTRIBUTING.md."""
     text = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8")
     recipe = text.partition("## A new event type\n")[2].partition("**A later version")[0]
-    places = re.findall(r"`((?:[\w.-]+/)+[\w.-]*)`", recipe)
+    places = re.findall(r"(?:`|# )((?:[\w.-]+/)+[\w.-]*)[`\n]", recipe)
     known = [
         path.relative_to(ROOT).as_posix()
         for top in ("services", "shared/thidua")

@@ -23,7 +23,8 @@ from tests.portal.features.workspace.correcting.sequences import SETTINGS, descr
 from tests.portal.features.workspace.office import day
 from tests.seeds import seeds
 
-ROUNDS = len(ORDINARY) if os.environ.get("THIDUA_SWEEP") == "each" else 12
+IS_ONE_BY_ONE = os.environ.get("THIDUA_SWEEP") == "each"
+ROUNDS = len(ORDINARY) if IS_ONE_BY_ONE else 12
 _NAME = re.compile(
     rf"\b({'|'.join((*UNITS, FLAG, MERIT))}|FF|ctdcp|chair|deputy|yearly|half-year|quy-1|ct-\d|sang-kien)\b"
     r"|\b(thuong|tru)-nhap-thay|(?<=hong/).*|(?<=han/).*|(?<=quy-dinh/).*|\+?\d[\d.]*"
@@ -53,7 +54,9 @@ def test_a_cell_that_the_authority_cannot_change_says_who_can(trial):
     assert "Cơ quan chủ trì sửa" in locks["quy-che/mau"]
 
 
-@pytest.mark.parametrize("number", range(ROUNDS))
+@pytest.mark.parametrize(
+    "number", range(ROUNDS), ids=[*map(str, ORDINARY)] if IS_ONE_BY_ONE else None
+)
 def test_ordinary_edits_give_the_same_year(trial, number):
     draft = {key: text for edit in ORDINARY[number::ROUNDS] for key, text in edit.draft.items()}
 
