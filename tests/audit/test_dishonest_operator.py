@@ -569,7 +569,9 @@ def test_a_publisher_cannot_frame_an_honest_operator(year, tmp_path):
     operator.acknowledge(sent_too_early, IN_TIME)
     operator.acknowledge(malformed, IN_TIME)
     item = read_item(InboxItem("1-0", to_ms(IN_TIME), malformed.encode()))
-    operator._append([entry.new.raw for entry in operator._drafting["units"].draft([item]).entries])
+    operator._append(
+        [entry.new.raw for entry in operator._deciders["units"].decide([item]).entries]
+    )
     operator.carry_on(LATE)
     archive = operator.seal(tmp_path)
     forged = operator.kept[1].rpartition(".")[0] + "." + operator.kept[3].rpartition(".")[2]

@@ -31,13 +31,13 @@ def open_votes_judged(report: Report, folder: Path) -> None:
         door: Any = PureDoor(founding)
         ScenarioPlayer(year, door, founding.root, founding.root_kid).play()
         signer = Signer(JUDGE.service, founding.origin, founding.services[JUDGE.service])
-        drafting, took = BatchDecider(ServiceState(JUDGE), signer), []
+        decider, took = BatchDecider(ServiceState(JUDGE), signer), []
         for position, raw in enumerate(door.raw, 1):
             entry = read_entry(position, raw)
             if entry.is_recorded and isinstance(recorded_event(entry).data, VoteCast):
                 began = time.process_time()
-                draft = drafting.draft([read_item(InboxItem("1-0", entry.rx_ms, entry.jws))])
+                draft = decider.decide([read_item(InboxItem("1-0", entry.rx_ms, entry.jws))])
                 took.append((time.process_time() - began) * 1e6)
                 assert draft.entries[0].new.raw == raw
-            drafting.state.take(entry)
+            decider.state.take(entry)
         report.add(f"an open vote read and judged, {units} units", "µs", took)

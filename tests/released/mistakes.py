@@ -28,7 +28,7 @@ class TrialDoor(PureDoor):
         rx_ms = to_ms(line.arrival_time)
         self._settle(rx_ms)
         item = read_item(InboxItem("1-0", rx_ms, jws.encode()))
-        draft = self._drafting[service_of(line.type) or ""].draft([item])
+        draft = self._deciders[service_of(line.type) or ""].decide([item])
         event_hash = parse_jws(jws).hash
         receipts = [entry.new.receipt for entry in draft.entries if entry.hash == event_hash]
         return receipts[0].code if receipts and not draft.answers else None

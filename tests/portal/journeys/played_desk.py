@@ -57,7 +57,7 @@ class PlayedDesk(OpenDesk):
         super().__init__(folder, is_wanted, whole)
         self.cycle, self.authority = whole.first_cycle, whole.setup.authority.code
         self.seated: list[Seated] = []
-        ballots = self.door._drafting["ballots"]
+        ballots = self.door._deciders["ballots"]
         origin = self.founding.origin
         self._voting = dict(
             build_voting_page_routes(lambda: ballots.state, origin=origin, sandbox=True)

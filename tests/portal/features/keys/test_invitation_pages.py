@@ -99,7 +99,7 @@ def test_units_join_by_link_and_a_successor_needs_the_inviters_confirmation(
         inviter.get_by_role("button", name="Ký xác nhận").click()
         expect(inviter.locator("#outcome")).to_contain_text(outcome)
     expect(successor.locator("#joined")).to_be_visible()
-    keys = desk.door._drafting["units"].state.fold.registry(AUTHORITY).keys
+    keys = desk.door._deciders["units"].state.fold.registry(AUTHORITY).keys
     assert (keys["LCA/van-thu"].status, keys["LCA/van-thu-2"].status) == ("revoked", "active")
 
 

@@ -121,7 +121,7 @@ def test_from_the_root_key_to_a_clerks_and_a_lost_key(page: Page, desk: OpenDesk
     page.locator("#kid").select_option("LCA/van-thu")
     page.locator("#revoke [type=submit]").first.click()
     expect(page.locator("#outcome")).to_contain_text("✓")
-    keys = desk.door._drafting["units"].state.fold.registry(AUTHORITY).keys
+    keys = desk.door._deciders["units"].state.fold.registry(AUTHORITY).keys
     assert {kid: (one.use, one.status) for kid, one in keys.items() if kid.startswith("LCA/")} == {
         "LCA/giam-doc": ("sign", "active"),
         "LCA/van-thu": ("prepare", "revoked"),
