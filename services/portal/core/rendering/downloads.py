@@ -1,5 +1,5 @@
 """
-The names and numbers under which a page's tables are downloaded.
+The tables that a page offers for download, and their names and numbers.
 
 A template names each table that it offers, and its links use that name. The numbered addresses of earlier
 releases are defined here, so a page can add and move tables without changing them.
@@ -9,12 +9,18 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from typing import TYPE_CHECKING, Final
+from decimal import Decimal
+from typing import TYPE_CHECKING, Final, NamedTuple, Protocol
 
 from fastapi.responses import HTMLResponse
 
+from services.portal.core.rendering.formatting import NOTHING
+
 if TYPE_CHECKING:
     from collections.abc import Sequence
+
+    from services.portal.core.rendering.fragments import Fragment
+    from services.reporting.spreadsheets import Cell
 
 _YEAR_TASKS: Final = "tien-do|cham-cheo|xep-hang|phan-viec|diem"
 NUMBERED: Final = {
@@ -57,21 +63,64 @@ A table without data is not counted. Names joined by ``|`` are repeated in a loo
 """
 
 
-class RenderedPage(HTMLResponse):
-    """A page that knows its template."""
+class FileTable(NamedTuple):
+    """A table as it is downloaded; ``sheet_title`` is the lines above it in its workbook."""
 
-    template = ""
+    caption: str
+    head: list[str]
+    rows: list[list[Cell]]
+    sheet_title: str = ""
 
 
-class DownloadNames:
-    """The download names of one page. A repeated name gets the suffix ``-2``, ``-3`` and so on."""
+class Downloadable(Protocol):
+    """A table of a page. It is converted only if its download is requested."""
+
+    def file_table(self) -> FileTable:
+        """Return the table as it is downloaded."""
+
+
+class PageDownloads:
+    """The tables of one page by name, which its template adds, and the address of the page that continues them."""
 
     def __init__(self) -> None:
+        self.tables: dict[str, Downloadable] = {}
+        self.next_page: str | None = None
         self._uses: Counter[str] = Counter()
 
-    def __call__(self, name: str) -> str:
+    def add(self, name: str, table: Downloadable) -> str:
+        """Add a table and return its name. A repeated name gets the suffix ``-2``, ``-3`` and so on."""
         self._uses[name] += 1
-        return name if self._uses[name] == 1 else f"{name}-{self._uses[name]}"
+        unique = name if self._uses[name] == 1 else f"{name}-{self._uses[name]}"
+        self.tables[unique] = table
+        return unique
+
+    def continue_at(self, url: str) -> str:
+        """Note that the tables continue on the page at *url*, and return it for the link."""
+        self.next_page = url
+        return url
+
+
+class RenderedPage(HTMLResponse):
+    """A page that knows its template and its tables."""
+
+    def __init__(self, html: str, template: str, downloads: PageDownloads) -> None:
+        super().__init__(html)
+        self.template, self.downloads = template, downloads
+
+
+def file_text(content: Fragment) -> str:
+    """Return the text of *content* without empty lines and repeated spaces."""
+    lines = (re.sub(r"[ \t]+", " ", line).strip() for line in (content.text or "").split("\n"))
+    return "\n".join(filter(None, lines))
+
+
+def file_value(content: Fragment, *, is_typed: bool) -> Cell:
+    """Return a cell's number or date if it has one and *is_typed*, or else its text. A dash is an empty cell."""
+    value = content.value
+    if value is None or not is_typed:
+        text = file_text(content)
+        return None if text in ("", NOTHING) else text
+    return int(value) if isinstance(value, Decimal) and value.as_tuple().exponent == 0 else value
 
 
 def numbered_downloads(template: str, names: Sequence[str]) -> dict[str, str]:

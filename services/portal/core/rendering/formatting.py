@@ -11,12 +11,18 @@ from types import MappingProxyType
 from typing import TYPE_CHECKING, Any, Final
 from urllib.parse import quote, urlencode
 
-from markupsafe import Markup, escape
-
 from services.portal.core.rendering.code_names import generic_name, names_in
 from services.portal.core.rendering.conclusion import (
     describe_ballot_outcome,
     describe_vote_threshold,
+)
+from services.portal.core.rendering.fragments import (
+    element,
+    figure,
+    file_only,
+    join,
+    page_only,
+    separated,
 )
 from services.portal.core.rendering.navigation import REFUSAL_CATALOGUE
 from services.portal.core.rendering.office_years import name_office_year
@@ -46,6 +52,7 @@ if TYPE_CHECKING:
 
     from pydantic import BaseModel
 
+    from services.portal.core.rendering.fragments import Fragment, Part
     from services.reporting.projections.voting.ballot_queries import Ballot
     from services.reporting.projections.voting.outdated import OutdatedResult
     from services.reporting.snapshot import ReadSnapshot
@@ -230,7 +237,7 @@ class Formatter:
             return NOTHING
         moment = parse_instant(raw).astimezone(LOCAL).date() if "T" in raw else None
         day = moment or date.fromisoformat(raw)
-        return day.isoformat() if self.english else display_date(day)
+        return figure(day.isoformat() if self.english else display_date(day), day)
 
     def timestamp(self, raw: str | None) -> str:
         """Format a timestamp in Vietnam time, to the minute."""
@@ -242,9 +249,8 @@ class Formatter:
         if local.time() == time.min and self._paper_records_by_position:
             # A record states only a day, which the read models store as its start.
             return self.format_date(raw)
-        if self.english:
-            return f"{local:%Y-%m-%d %H:%M}"
-        return f"{display_date(local.date())} {local:%H:%M}"
+        day = local.date().isoformat() if self.english else display_date(local.date())
+        return figure(f"{day} {local:%H:%M}", local.replace(second=0, microsecond=0, tzinfo=None))
 
     def number(self, raw: str | int | None) -> str:
         """Format a number with the language's separators, such as ``98,5`` or ``11.920.000``."""
@@ -255,7 +261,7 @@ class Formatter:
         except InvalidOperation:
             return str(raw)
         plain = number.to_integral_value() if number == number.to_integral_value() else number
-        return f"{plain:,}" if self.english else display_number(plain)
+        return figure(f"{plain:,}" if self.english else display_number(plain), plain)
 
     def points(self, raw: str | None) -> str:
         """Format points with at least one decimal place, as the minutes do: ``97,0``."""
@@ -263,17 +269,19 @@ class Formatter:
             return NOTHING
         places = max(1, len(raw.partition(".")[2]))
         number = Decimal(raw)
-        return f"{number:.{places}f}" if self.english else display_number(number, places)
+        text = f"{number:.{places}f}" if self.english else display_number(number, places)
+        # The sum has at least one decimal place, like the text.
+        return figure(text, number + Decimal("0.0"))
 
     def money(self, amount: int | None) -> str:
         """Format an amount in đồng."""
-        return NOTHING if amount is None else f"{self.number(amount)} đồng"
+        return NOTHING if amount is None else figure(f"{self.number(amount)} đồng", amount)
 
-    def user_text(self, raw: str | None) -> Markup | str:
+    def user_text(self, raw: str | None) -> str:
         """Return user-entered text, marked as Vietnamese on an English page."""
         if not raw:
             return NOTHING
-        return Markup('<span lang="vi">{}</span>').format(raw) if self.english else raw
+        return element("span", raw, lang="vi") if self.english else raw
 
     def explain_refusal(
         self,
@@ -311,18 +319,16 @@ class Formatter:
             title, detail, fix = words.title_vi, words.detail_vi, words.fix_vi
         return {"code": problem["code"], "title": title, "detail": detail, "fix": fix}
 
-    def refusal_link(self, code: str | None, shown: str = "") -> Markup:
+    def refusal_link(self, code: str | None, shown: str = "") -> Fragment:
         """
         Return a link to a refusal's page, or just *shown* if the catalogue does not have *code*.
 
         It opens a new tab, so that a form keeps what was typed.
         """
         if code not in CATALOGUE:
-            return Markup("{}").format(shown)
-        return Markup('<a href="{}" target="_blank">{}</a>').format(
-            f"{self.root}{REFUSAL_CATALOGUE}/{code}",
-            shown or self.t("Xem giải thích", "Explanation"),
-        )
+            return join(shown)
+        text = shown or self.t("Xem giải thích", "Explanation")
+        return element("a", text, href=f"{self.root}{REFUSAL_CATALOGUE}/{code}", target="_blank")
 
     def _quantity(self, text: str) -> str:
         """Format a number in a refusal without trailing zeros. What may be a year gets no separator."""
@@ -367,27 +373,26 @@ class Formatter:
             return f"“{self.terms.say(event_name(_EVENT_TYPES[fact], self.language))}”"
         return of_year.get(fact) or (self.name(fact) if _UNIT.fullmatch(fact) else fact)
 
-    def link(self, path: str, shown: str) -> Markup:
+    def link(self, path: str, shown: Part) -> Fragment:
         """Return an HTML link to a page of this site."""
-        return Markup('<a href="{}">{}</a>').format(self.root + path, shown)
+        return element("a", shown, href=self.root + path)
 
-    def unit_link(self, code: str, cycle: str | None = None) -> Markup:
+    def unit_link(self, code: str, cycle: str | None = None) -> Fragment:
         """Return a link to a unit's page, or to its page in a cycle."""
         path = f"/nam/{cycle}/don-vi/{quote(code)}" if cycle else f"/don-vi/{quote(code)}"
-        language = Markup(' lang="vi"') if self.english and self._lacks_english_name(code) else ""
-        return Markup('<a href="{}"{}>{}</a>').format(self.root + path, language, self.name(code))
+        language = "vi" if self.english and self._lacks_english_name(code) else None
+        return element("a", self.name(code), href=self.root + path, lang=language)
 
-    def unit_links(self, codes: list[str], cycle: str | None = None) -> Markup:
+    def unit_links(self, codes: list[str], cycle: str | None = None) -> Fragment:
         """Return comma-separated links to several units."""
-        linked = Markup(", ").join(self.unit_link(code, cycle) for code in codes)
-        return linked or escape(NOTHING)
+        return separated(self.unit_link(code, cycle) for code in codes) or join(NOTHING)
 
     @cached_property
     def _paper_records_by_position(self) -> Mapping[int, Record]:
         read, subject = self._read, self._record_subject
         return read_paper_records(read, subject) if read is not None and subject else {}
 
-    def recorded_from_paper_label(self, position: int | None) -> Markup:
+    def recorded_from_paper_label(self, position: int | None) -> Fragment:
         """
         Return the mark of a log entry that was entered from a paper document, or nothing for any other entry.
 
@@ -395,7 +400,7 @@ class Formatter:
         """
         record = self._paper_records_by_position.get(position or 0)
         if record is None:
-            return Markup()
+            return join()
         recorder = record.office or self.name(record.recorder)
         label = self.t("ghi từ văn bản giấy", "recorded from paper")
         if record.unit:
@@ -405,23 +410,26 @@ class Formatter:
         if record.state != "recorded":
             label += f"; {self.label('record state', record.state)}"
         if record.state in {"disputed", "upheld"}:
-            return Markup(' <small class="recorded">{}</small>').format(label)
-        mark = "**" if record.own_unit else "*"
-        return Markup('<abbr class="recorded" title="{}">{}</abbr>').format(label, mark)
+            return join(" ", element("small", label, class_="recorded"))
+        mark = element("abbr", "**" if record.own_unit else "*", class_="recorded", title=label)
+        # A file has no legend, so it has the words.
+        return join(page_only(mark), file_only(" ", label))
 
-    def entry_link(self, position: int | None, value: str) -> Markup:
+    def entry_link(self, position: int | None, value: Part) -> Fragment:
         """Return *value* as a link to the log entry that states it, with a mark if that was recorded from paper."""
         if position is None:
-            return escape(value)
-        return self.link(f"/su-kien/{position}", value) + self.recorded_from_paper_label(position)
+            return join(value)
+        mark = self.recorded_from_paper_label(position)
+        return join(self.link(f"/su-kien/{position}", value), mark)
 
-    def position_link(self, position: int | None) -> Markup:
+    def position_link(self, position: int | None) -> Fragment:
         """Return a link to a log entry that is labelled with its position, for the verification pages."""
         if position is None:
-            return escape(NOTHING)
-        return self.entry_link(position, f"{self.t('mục', 'entry')}\N{NO-BREAK SPACE}{position}")
+            return join(NOTHING)
+        label = f"{self.t('mục', 'entry')}\N{NO-BREAK SPACE}{position}"
+        return self.entry_link(position, figure(label, position))
 
-    def ballot_link(self, cycle: str, ballot: str) -> Markup:
+    def ballot_link(self, cycle: str, ballot: str) -> Fragment:
         """Return a link to a ballot, labelled with its title or office."""
         _, ballots = self._current_cycle_names
         label = ballots.get(ballot, ballot)
@@ -431,14 +439,14 @@ class Formatter:
         """Return the name of a ballot in any cycle, derived from its title or office."""
         return self._cycle_names(cycle)[1].get(ballot, ballot)
 
-    def format_decision(self, decision: str | None, on: str | None) -> Markup:
+    def format_decision(self, decision: str | None, on: str | None) -> Fragment:
         """Format a decision with its date, unless the decision's text already contains the date."""
-        text = escape(self.user_text(decision))
+        text = join(self.user_text(decision))
         if on is None or (
             decision is not None and display_date(date.fromisoformat(on)) in decision
         ):
             return text
-        return text + Markup(", {}").format(self.format_date(on))
+        return join(text, ", ", self.format_date(on))
 
     def format_pledge_target(self, sense: str, value: str, measure: str) -> str:
         """Format a pledge target, such as ``ít nhất 80%`` or ``giảm không quá 30%``."""
@@ -474,7 +482,7 @@ class Formatter:
         named = kind.span(int(year)) if self.english else f"năm {kind.name(int(year))}"
         return f"{self.full_name(cluster)}, {named}"
 
-    def subject_link(self, subject: str) -> Markup:
+    def subject_link(self, subject: str) -> Fragment:
         """
         Return a link to the cycle or registry that a log entry belongs to.
 
@@ -483,7 +491,7 @@ class Formatter:
         if "/" in subject:
             label = self.cycle_name(subject)
             has_page = self._read is not None and find_cycle(self._read, subject) is not None
-            return self.link(f"/nam/{subject}", label) if has_page else escape(label)
+            return self.link(f"/nam/{subject}", label) if has_page else join(label)
         return self.link("/don-vi", f"{self.t('Sổ đơn vị', 'Registry')}: {self.full_name(subject)}")
 
     def timeline_url(self, **filters: str | int) -> str:

@@ -29,8 +29,6 @@ class PageUrl:
     site: str
     path: str
     query: tuple[tuple[str, str], ...]
-    is_download: bool = False
-    """Whether a table was requested. A page may then add the tables that it showed in an earlier release."""
 
     def with_query_overrides(self, **overrides: str | int) -> str:
         """Return the path and query string, with *overrides* added or replacing existing parameters."""
@@ -84,6 +82,4 @@ def request_address(request: Request) -> PageUrl:
         (name, value) for name, value in request.query_params.items() if name != TABLE_PARAMETER
     )
     site = f"{scheme}://{host}" if _HOST.fullmatch(host) else ""
-    return PageUrl(
-        site, quote(request.scope["path"]), query, TABLE_PARAMETER in request.query_params
-    )
+    return PageUrl(site, quote(request.scope["path"]), query)

@@ -14,7 +14,8 @@ from services.access.guard import READER
 from services.archive.integrity import read_integrity_problems
 from services.archive.restores import Restore, read_unannounced_restores
 from services.portal.core.rendering.branding import LOGO_URL, Branding
-from services.portal.core.rendering.downloads import DownloadNames, RenderedPage
+from services.portal.core.rendering.downloads import PageDownloads, RenderedPage
+from services.portal.core.rendering.elements import Elements
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.core.rendering.navigation import (
     CYCLE_PAGES,
@@ -24,6 +25,7 @@ from services.portal.core.rendering.navigation import (
     site_pages,
 )
 from services.portal.core.rendering.page_route import current_address
+from services.portal.core.rendering.page_tables import Column, PageTable, TableCell
 from services.reporting.projections.log.timeline import last_arrival_time
 from services.reporting.projections.registry.units import authorities
 from thidua.clock import format_instant
@@ -51,6 +53,7 @@ def _environment(folders: tuple[Path, ...]) -> Environment:
     )
     # A template names an event type by its class, so that a search finds it and a misspelling fails.
     environment.globals["event_types"] = {kind.__name__: name for name, kind in BY_WORD.items()}
+    environment.globals.update(Column=Column, PageTable=PageTable, TableCell=TableCell)
     return environment
 
 
@@ -108,10 +111,11 @@ class Renderer:
             "site_authority": _authority_name(read, cycle, english=language == "en"),
         }
         formatter = Formatter(language, read, cycle, cluster)
-        html = self._render(template, formatter, path, **common, **context)
-        page = RenderedPage(_add_as_of_to_links(html, read.position) if read.is_earlier else html)
-        page.template = template
-        return page
+        downloads = PageDownloads()
+        html = self._render(template, formatter, path, downloads=downloads, **common, **context)
+        if read.is_earlier:
+            html = _add_as_of_to_links(html, read.position)
+        return RenderedPage(html, template, downloads)
 
     def render_error_page(self, path: str, document: dict[str, Any]) -> HTMLResponse:
         """Render a problem document as an error page."""
@@ -145,6 +149,7 @@ class Renderer:
                 **common,
                 "s": formatter,
                 "t": formatter.t,
+                "html": Elements(formatter),
                 "path": path,
                 "sandbox": self.sandbox,
                 "voting_page": self._voting_page,
@@ -161,7 +166,6 @@ class Renderer:
                 "cycle_pages": CYCLE_PAGES,
                 "detail_pages": DETAIL_PAGES,
                 "tab_help": TAB_HELP,
-                "download_name": DownloadNames(),
                 **context,
             }
         )

@@ -1,8 +1,8 @@
 """
 Download of a page's table as a CSV or Excel file.
 
-A table that is split into pages is exported whole: the export starts at the first page and follows the links
-marked ``rel="next"``.
+A table that is split into pages is exported whole: the export starts at the first page and follows the
+addresses that the pages give to ``downloads.continue_at``.
 """
 
 from __future__ import annotations
@@ -18,13 +18,12 @@ from fastapi.responses import RedirectResponse, StreamingResponse
 
 from services.portal.core.rendering.downloads import RenderedPage, numbered_downloads
 from services.portal.core.rendering.errors import require_found
-from services.portal.core.rendering.page_tables import PageContent, extract_tables
 from services.reporting import spreadsheets
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator
 
-    from services.portal.core.rendering.page_tables import PageTable
+    from services.portal.core.rendering.downloads import FileTable
     from services.reporting.spreadsheets import Cell
 
 PageHandler: TypeAlias = Callable[[Request], Awaitable[Response]]
@@ -40,12 +39,11 @@ async def export_table(render: PageHandler, request: Request, parameter: str) ->
     wanted = request.query_params[parameter]
     file = require_found(_FILE.fullmatch(wanted), wanted)
     name, kind = file.groups()
-    template, content = await _read_page(render, request)
-    tables = {table.name: table for table in content.tables}
-    table = require_found(
-        tables.get(numbered_downloads(template, [*tables]).get(name, name)), wanted
-    )
-    pages = _rows_by_page(render, request, content, table)
+    page = require_found(await _render(render, request), wanted)
+    tables = page.downloads.tables
+    table_name = numbered_downloads(page.template, [*tables]).get(name, name)
+    table = await run_in_threadpool(require_found(tables.get(table_name), wanted).file_table)
+    pages = _rows_by_page(render, request, page, table_name)
     stem = "-".join(re.findall(r"[A-Za-z0-9]+", request.scope["path"])) or "trang-dau"
     headers = {"content-disposition": f'attachment; filename="{stem}-{name}.{kind}"'}
     if kind == "csv":
@@ -53,8 +51,8 @@ async def export_table(render: PageHandler, request: Request, parameter: str) ->
             _stream_csv(table, pages), media_type=spreadsheets.CSV, headers=headers
         )
     rows: list[list[Cell]] = []
-    async for page in pages:
-        rows += page
+    async for part in pages:
+        rows += part
         if len(rows) > MAX_WORKBOOK_ROWS:
             query = {**request.query_params, parameter: f"{name}.csv"}
             return RedirectResponse(f"?{urlencode(query)}")
@@ -65,30 +63,22 @@ async def export_table(render: PageHandler, request: Request, parameter: str) ->
     return Response(book, media_type=spreadsheets.XLSX, headers=headers)
 
 
-async def _read_page(render: PageHandler, request: Request) -> tuple[str, PageContent]:
-    """Return the page's template and its tables."""
-    page = await render(request)
-    if not isinstance(page, RenderedPage):
-        return "", PageContent([], None)
-    return page.template, await run_in_threadpool(extract_tables, bytes(page.body).decode())
+async def _render(render: PageHandler, request: Request) -> RenderedPage | None:
+    response = await render(request)
+    return response if isinstance(response, RenderedPage) else None
 
 
 async def _rows_by_page(
-    render: PageHandler, request: Request, content: PageContent, table: PageTable
+    render: PageHandler, request: Request, requested: RenderedPage, name: str
 ) -> AsyncIterator[list[list[Cell]]]:
-    if any(name in request.query_params for name in _PAGING_PARAMETERS):
-        _, content = await _read_page(render, _request_for_page(request, ""))
-    elif content.next_page is None:
-        yield table.rows
-        return
-    while True:
-        parts = (part for part in content.tables if part.name == table.name)
-        if (part := next(parts, None)) is None:
+    page: RenderedPage | None = requested
+    if any(parameter in request.query_params for parameter in _PAGING_PARAMETERS):
+        page = await _render(render, _request_for_page(request, ""))
+    while page is not None and (table := page.downloads.tables.get(name)) is not None:
+        yield (await run_in_threadpool(table.file_table)).rows
+        if page.downloads.next_page is None:
             return
-        yield part.rows
-        if content.next_page is None:
-            return
-        _, content = await _read_page(render, _request_for_page(request, content.next_page))
+        page = await _render(render, _request_for_page(request, page.downloads.next_page))
 
 
 def _request_for_page(request: Request, link: str) -> Request:
@@ -101,7 +91,7 @@ def _request_for_page(request: Request, link: str) -> Request:
 
 
 async def _stream_csv(
-    table: PageTable, pages: AsyncIterator[list[list[Cell]]]
+    table: FileTable, pages: AsyncIterator[list[list[Cell]]]
 ) -> AsyncIterator[bytes]:
     yield spreadsheets.csv_file(table.head, ())
     async for rows in pages:

@@ -155,7 +155,7 @@ def fields(
 
 def number_cell(number: Decimal | int | None) -> Cell:
     """Return a cell that only shows a number."""
-    return Cell(format_value("number", number), "number")
+    return Cell(format_value("number", number), "number", value=number)
 
 
 def is_row_filled(first: Cell, *others: Cell) -> bool:

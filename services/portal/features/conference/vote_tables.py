@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from services.portal.core.workspace.cells import Cell, Heading, Row, Table, number_cell
@@ -83,9 +84,12 @@ def count_tables(
     ballot = _ballot(year, session, count, name)
     outdated = year.formatter.outdated_vote(year.cycle, name)
     table = _nominees(year, session, count, ballot, obstacles, is_outdated=bool(outdated))
+    cells = dict(count.details)
+    if "returned" in cells and not cells["returned"].text:
+        # The blank shows the number of slips issued, which a download has as a number.
+        cells["returned"] = replace(cells["returned"], value=cells["issued"].value)
     details = (
-        Row(cell.label.removeprefix(f"{count.title}: "), [Cell(), cell])
-        for cell in count.details.values()
+        Row(cell.label.removeprefix(f"{count.title}: "), [Cell(), cell]) for cell in cells.values()
     )
     is_public = count.is_live or (count.old is not None and count.old.data.ballot == name)
     link = year.t("Xem cuộc bỏ phiếu", "See the ballot"), year.public_url(f"bo-phieu/{name}")

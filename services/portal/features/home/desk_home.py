@@ -27,6 +27,7 @@ from services.portal.features.home.cycle_view import (
 )
 from services.portal.features.home.idle_chores import idle_chores
 from services.portal.features.home.next_year_setup import next_year_checklist
+from services.portal.features.home.progress_cells import ProgressCells
 from services.portal.features.log.judge_upgrade import pending_rule_changes
 from services.portal.features.registry.registry_tables import SearchText, cluster_members
 from services.reporting.filed_papers import outdated_results_and_papers
@@ -190,6 +191,7 @@ class _HomePages(DeskPages):
             code=request.code,
             signer=request.source,
             now=request.now,
+            ProgressCells=ProgressCells,
             **context,
         )
 

@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Annotated, Any, Final, NamedTuple
 from fastapi import APIRouter, Query, Request
 from fastapi.responses import HTMLResponse
 
-from services.portal.core.rendering.page_route import PageRoute, request_address
+from services.portal.core.rendering.page_route import TABLE_PARAMETER, PageRoute
 from services.portal.core.rendering.paging import PageNumber, paginate
+from services.portal.features.year.pending_sentences import late_reports, outstanding_steps
 from services.reporting.name_order import name_key
-from services.reporting.progress import STEPS
 from services.reporting.projections.awards.awards import read_awards
 from services.reporting.projections.log.timeline import timeline_entries
 from services.reporting.projections.officers.officers import read_officers
@@ -63,7 +63,8 @@ def home_page(site: Site, language: str) -> APIRouter:
         request: Request, year: YearFilter = "", cluster: ClusterFilter = "", page: PageNumber = 1
     ) -> HTMLResponse:
         with site.read_models.open_snapshot() as read:
-            if request_address(request).is_download:
+            # The page no longer shows the tables that its released download addresses give.
+            if TABLE_PARAMETER in request.query_params:
                 tables = _tables_context(read)
                 return site.renderer.render_page("home_tables.html", language, "/", read, **tables)
             context = _home_context(read, int(year) if year else None, cluster, page)
@@ -113,7 +114,12 @@ def _tables_context(read: ReadSnapshot) -> dict[str, Any]:
         for place, cycle in enumerate(all_cycles(read))
     ]
     years.sort(key=lambda year: year[0].cycle not in finished)
-    return {"years": years, "steps": STEPS, "latest": timeline_entries(read, most=_LATEST_ENTRIES)}
+    return {
+        "years": years,
+        "outstanding_steps": outstanding_steps,
+        "late_reports": late_reports,
+        "latest": timeline_entries(read, most=_LATEST_ENTRIES),
+    }
 
 
 def _cluster_from_cycle(cycle: str) -> str:

@@ -5,7 +5,15 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from services.portal.core.workspace.cells import Cell, Heading, Row, Table, fields, format_value
+from services.portal.core.workspace.cells import (
+    Cell,
+    Heading,
+    Row,
+    Table,
+    fields,
+    format_value,
+    number_cell,
+)
 from services.portal.features.rulebook.further_rules import folded_table
 
 if TYPE_CHECKING:
@@ -18,13 +26,12 @@ if TYPE_CHECKING:
 def rulebook_tables(year: YearEditor, rulebook: RulebookCells) -> Iterator[Table]:
     t, criteria = year.t, rulebook.criteria
     sums = criteria.sums()
-    totals = {
-        points.key: format_value("number", sums.get(line["code"]))
-        for line, _, points in criteria.lines
-    }
+    totals = {points.key: sums.get(line["code"]) for line, _, points in criteria.lines}
 
     def with_sum(points: Cell) -> Cell:
-        return replace(points, placeholder=totals.get(points.key, ""))
+        total = totals.get(points.key)
+        value = points.value if points.text else total
+        return replace(points, placeholder=format_value("number", total), value=value)
 
     rows = [
         Row(
@@ -35,7 +42,7 @@ def rulebook_tables(year: YearEditor, rulebook: RulebookCells) -> Iterator[Table
         for line, name, points in criteria.rows
     ]
     rows += [Row("", [code, name, with_sum(points)]) for code, name, points in criteria.spare]
-    total = Cell(format_value("number", sums.get("", 0)), "number")
+    total = number_cell(sums.get("", 0))
     link = t("Nhập từ tệp", "Import a file"), year.desk_url(f"nhap/bang-diem/{year.cycle}")
     yield Table(
         t("Bảng chấm điểm", "Scoring table"),

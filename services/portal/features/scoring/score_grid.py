@@ -180,6 +180,7 @@ def score_grid(
                 Cell(
                     f"{one.line.rank}{last_year.get(one.column.unit, '')}" if one.line else "",
                     "number",
+                    value=one.line.rank if one.line and one.column.unit not in last_year else None,
                 ),
             ),
             style="total",

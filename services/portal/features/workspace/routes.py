@@ -38,6 +38,7 @@ from services.portal.features.workspace.outdated_warnings import (
     warn_of_outdated_results,
 )
 from services.portal.features.workspace.review import events_to_sign, render_review, short_review
+from services.portal.features.workspace.tab_downloads import TabDownload
 from services.portal.features.workspace.typing_errors import is_ticked, plan_typing_error
 from services.reporting.filed_papers import outdated_results_and_papers
 from thidua.clock import WallClock, local_day
@@ -90,6 +91,7 @@ def _public_pages(site: Site, language: str) -> APIRouter:
                 return {
                     "year": year,
                     "tab": slug,
+                    "TabDownload": TabDownload,
                     "tables": [] if read.is_earlier else plan_year(year, TABS, slug).tables(slug),
                 }
 

@@ -15,7 +15,8 @@ from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
 from services.portal.features.dossiers.routes import missing_documents_by_unit
-from services.reporting.progress import STEPS, Board
+from services.portal.features.year.pending_sentences import late_reports, outstanding_steps
+from services.reporting.progress import Board
 from services.reporting.projections.awards.awards import read_awards
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.commendations import list_commendations
@@ -93,7 +94,8 @@ def _pages(site: Site, language: str) -> APIRouter:
                 "unused": unused,
                 "is_unsent": partial(is_unsent_report, unused=unused),
                 "board": of_units,
-                "steps": STEPS,
+                "outstanding_steps": outstanding_steps,
+                "late_reports": late_reports,
                 "milestones": passed,
                 "year_stages": cycle_stages(
                     of_units,

@@ -5,14 +5,19 @@ from __future__ import annotations
 import csv
 import re
 from datetime import date, datetime
+from decimal import Decimal
+from html import unescape
 from io import BytesIO, StringIO
 from typing import TYPE_CHECKING
 
 import openpyxl
 import pytest
+from markupsafe import Markup
 
 from services.portal.core.rendering.downloads import numbered_downloads
-from services.portal.core.rendering.page_tables import parse_cell
+from services.portal.core.rendering.elements import Elements
+from services.portal.core.rendering.formatting import Formatter
+from services.portal.core.rendering.page_tables import Column, PageTable
 from services.reporting.columns import DESCRIPTION_KEY, METADATA
 from services.reporting.projector import Projector
 from tests.portal.support.sites import site_on
@@ -30,6 +35,7 @@ if TYPE_CHECKING:
     from sqlalchemy import Engine
 
 YEAR = f"/nam/{CYCLE}"
+AUTHORITY = CYCLE.partition("/")[0]
 PAGES = [
     "/don-vi",
     "/don-vi/LCA",
@@ -47,6 +53,12 @@ PAGES = [
     f"{YEAR}/bo-phieu/phieu-3",
     f"{YEAR}/khen-thuong",
     f"{YEAR}/ho-so",
+]
+DESK_PAGES = [
+    "/ban-lam-viec/LCA",
+    f"/ban-lam-viec/{AUTHORITY}?nam=2020",
+    f"/ban-lam-viec/{AUTHORITY}{YEAR}",
+    *(f"/ban-lam-viec/{AUTHORITY}/danh-muc/{name}" for name in ("don-vi", "cum", "khoa")),
 ]
 
 
@@ -79,6 +91,40 @@ async def test_every_table_of_a_page_is_offered_as_csv_and_as_a_workbook(
     assert [cell.value for cell in book.worksheets[0][1]] == head
 
 
+def offered_tables(page):
+    """Yield each table that a page offers: its download's name, and the HTML of its cells by row."""
+    pattern = r'<table(.*?)</table>\s*</div>\s*(?:<p class="as-file">[^>]*?bang=([\w-]+)\.csv)?'
+    for table, name in re.findall(pattern, page, re.DOTALL):
+        rows = [
+            re.findall(r"<t[hd]\b[^>]*>(.*?)</t[hd]>", row, re.DOTALL)
+            for row in table.split("</tr>")
+        ]
+        if name:
+            yield name, rows[:-1]
+
+
+def comparable(text):
+    """Return an English cell without what only a page or only a file has: markup, summaries and separators."""
+    text = re.sub(r"<summary>.*?</summary>|<[^>]+>", "", text, flags=re.DOTALL)
+    return re.sub(r"^entry\s|[\s,'–]|đồng", "", unescape(text))
+
+
+@pytest.mark.parametrize("path", PAGES + DESK_PAGES)
+async def test_a_download_has_the_values_that_its_page_shows(path, client):
+    page = (await client.get(f"/en{path}")).text
+    tables = dict(offered_tables(page))
+    assert len(tables) == len(set(re.findall(r"bang=([\w-]+)\.csv", page))) > 0
+
+    for name, (shown_head, *shown_rows) in tables.items():
+        head, *rows = rows_of(await client.get(with_file(f"/en{path}", f"{name}.csv")))
+        places = [[*map(comparable, head)].index(comparable(heading)) for heading in shown_head]
+        assert len(rows) == len(shown_rows) or 'rel="next"' in page
+        for shown, row in zip(shown_rows, rows, strict=False):
+            # A file may say more, such as the seconds of a time. A section's row has a single cell.
+            for place, cell in zip(places, shown, strict=False):
+                assert comparable(row[place]).startswith(comparable(cell)), (name, row)
+
+
 def test_a_number_keeps_its_table_when_a_page_adds_or_moves_tables():
     assert numbered_downloads("unit.html", ["moi", "cum", "ten", "ket-qua"]) == {
         "1": "ket-qua", "2": "ten", "3": "cum"
@@ -99,22 +145,43 @@ async def test_numbers_and_moments_of_a_page_are_numbers_and_moments_in_its_file
     assert entry[::2] == [192, datetime(2021, 2, 26, 9)]  # noqa: DTZ001 - a sheet's time has no zone
 
 
-@pytest.mark.parametrize(
-    ("shown", "kind", "language", "value"),
-    [
-        ("1.234.567", "n", "vi", 1234567),
-        ("1,234,567", "n", "en", 1234567),
-        ("–", "n", "vi", None),
-        ("5/7", "n", "vi", "5/7"),
-        ("2020", "", "vi", "2020"),
-        ("007", "", "vi", "007"),
-        ("31/02", "day", "vi", "31/02"),
-    ],
-)
-def test_only_what_is_shown_as_a_figure_becomes_one(
-    shown: str, kind: str, language: str, value: object
-) -> None:
-    assert parse_cell(shown, kind, language) == value
+def downloaded(column, *cells):
+    table = PageTable("", [column])
+    for cell in cells:
+        table.add_row(cell)
+    return [value for [value] in table.file_table().rows]
+
+
+@pytest.mark.parametrize("language", ["vi", "en"])
+def test_a_formatted_figure_keeps_its_exact_value(language):
+    s = Formatter(language)
+    numbers = s.money(1234567), s.points("97"), s.link("/", s.number("-97.125")), s.number(None), 7
+    moments = s.format_date("2020-02-01"), s.timestamp("2020-12-31T17:05:59.000Z")
+
+    assert repr(downloaded(Column.number(""), *numbers)) == repr(
+        [1234567, Decimal("97.0"), Decimal("-97.125"), None, 7]
+    )
+    assert downloaded(Column.date(""), *moments) == [date(2020, 2, 1), datetime(2021, 1, 1, 0, 5)]  # noqa: DTZ001 - a sheet's time has no zone
+
+
+def test_only_a_single_figure_in_a_column_of_figures_becomes_one():
+    assert downloaded(Column.number(""), [5, "/", 7], "1.234", "007") == ["5/7", "1.234", "007"]
+    assert downloaded(Column.date(""), "31/02/2020") == ["31/02/2020"]
+    assert downloaded(Column(""), 2020) == ["2020"]
+
+
+def test_user_text_is_escaped_on_the_page_and_unchanged_in_the_file():
+    table, html = PageTable("", ["a", "b"]), Elements(Formatter("en"))
+    table.add_row("<b> & c", html.long_text("<i>\nd"))
+
+    [row] = table.page_rows()
+    assert ("&lt;b&gt; &amp; c" in row, "&lt;i&gt;\nd" in row) == (True, True)
+    assert table.file_table().rows == [["<b> & c", "<i>\nd"]]
+
+
+def test_a_cell_of_html_without_its_text_is_an_error():
+    with pytest.raises(TypeError, match="list of fragments"):
+        downloaded(Column(""), ["a", Formatter("vi").link("/", "b") + Markup("<br>")])
 
 
 async def test_text_that_looks_like_a_formula_stays_text(

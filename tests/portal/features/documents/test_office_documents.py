@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import asyncio
+import csv
 import html
+import io
 import json
 import re
 from datetime import date
@@ -11,7 +13,6 @@ from datetime import date
 import pytest
 
 from services.portal.core.documents.signers import issuing_body
-from services.portal.core.rendering.page_tables import extract_tables
 from tests.portal.features.workspace.office import (
     CYCLE,
     LAST_YEAR,
@@ -185,10 +186,28 @@ async def test_records_about_the_office_are_flagged_and_keep_its_name_after_a_ha
     assert "thay cho bảng đã trình Hội nghị ngày 25 tháng 11" in await document(office, "xep-hang")
 
 
-def test_a_download_has_a_records_mark_in_words():
-    cell = '5<abbr class="recorded" title="Sở A nhập thay">*</abbr>, 6'
-    [table] = extract_tables(f"<table><tbody><tr><td>{cell}</td></tr></tbody></table>").tables
-    assert table.rows == [["5 Sở A nhập thay, 6"]]
+async def downloaded(office, path, name):
+    response = (await office.client.get(path, params={"bang": f"{name}.csv"})).raise_for_status()
+    return list(csv.DictReader(io.StringIO(response.content.decode("utf-8-sig"))))
+
+
+async def test_a_download_has_a_records_mark_in_words(office):
+    path = f"/nam/{CYCLE}/don-vi/BB"
+    marks = re.findall(
+        r'<abbr class="recorded" title="([^"]+)"', (await office.client.get(path)).text
+    )
+
+    assert (await downloaded(office, path, "diem"))[0]["Theo"].endswith(f" {marks[0]}")
+
+
+async def test_a_unit_with_only_imported_awards_can_download_the_table_that_it_shows(tmp_path):
+    office = new_cluster(tmp_path)
+    publish(office, u.AwardImported(unit="AA", year=2015, reference="a", title_vi="Cờ", basis="Sổ"))
+    offered = re.findall(r"bang=([\w-]+)\.csv", (await office.client.get("/don-vi/AA")).text)
+
+    [row] = await downloaded(office, "/don-vi/AA", offered[0])
+    assert row["Khen thưởng"] == "Cờ nhập từ hồ sơ"
+    assert "Cấp khen thưởng" in (await downloaded(office, "/don-vi/AA", "1"))[0]
 
 
 async def test_the_list_of_units_says_which_is_the_office_and_offers_to_change_it(office):
@@ -227,19 +246,23 @@ async def test_a_unit_has_one_table_of_results_and_the_ranking_shows_last_years(
             ),
         )
 
-    async def tables(path):
-        return extract_tables((await office.client.get(path)).text).tables
-
-    results, names, *_ = await tables("/don-vi/AA")
-    assert [(row[1], row[3]) for row in results.rows] == [
-        (1, None), (3, f"Cờ {LAST_YEAR} nhập từ hồ sơ"), (None, f"Cờ {LAST_YEAR - 1} nhập từ hồ sơ")
+    results = await downloaded(office, "/don-vi/AA", "ket-qua")
+    assert [(row["Hạng"], row["Khen thưởng"]) for row in results] == [
+        ("1", ""), ("3", f"Cờ {LAST_YEAR} nhập từ hồ sơ"), ("", f"Cờ {LAST_YEAR - 1} nhập từ hồ sơ")
     ]  # fmt: skip
-    assert names.head[0] == "Tên"
+    page = (await office.client.get("/don-vi/AA")).text
+    assert re.findall(r"bang=([\w-]+)\.csv", page)[:2] == ["ket-qua", "ten"]
     # The released numbers of the downloads stay, although the page shows one table fewer.
     assert "Cấp khen thưởng" in (await office.client.get("/don-vi/AA?bang=2.csv")).text
     assert "Tên ngắn" in (await office.client.get("/don-vi/AA?bang=3.csv")).text
-    ranking = (await tables(f"/nam/{later}/xep-hang"))[0]
-    assert [row[ranking.head.index("Hạng năm trước")] for row in ranking.rows] == [3, 2, 1, 4]
+    path = f"/nam/{later}/xep-hang"
+    assert "Hạng năm trước" in (await office.client.get(path)).text
+    assert [int(row["Hạng năm trước"]) for row in await downloaded(office, path, "xep-hang")] == [
+        3,
+        2,
+        1,
+        4,
+    ]
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,120 @@
+"""
+Pieces of a page that carry their plain text and their typed value beside their HTML.
+
+A table's cells are made of these, so its download never has to read the HTML.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import date
+from decimal import Decimal
+from typing import TYPE_CHECKING, Final, TypeAlias
+
+from markupsafe import Markup, escape
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator, Mapping
+
+Value: TypeAlias = int | Decimal | date
+Part: TypeAlias = "str | int | Sequence[Part] | None"
+"""Text, a number, a fragment, or a list of them in order. ``None`` and an undefined expression are left out."""
+
+_NEW_LINE_ELEMENTS: Final = ("li", "p")
+
+
+class Figure(str):  # noqa: SLOT000 - a subclass of str cannot have slots
+    """A formatted number or date that keeps its exact value."""
+
+    value: Value
+
+
+class Fragment(Markup):
+    """
+    HTML with its plain ``text`` and, if it shows a single number or date, that ``value``.
+
+    The text is ``None`` if some of the HTML came without one, for example from a macro or from ``~``.
+    """
+
+    text: str | None = None
+    value: Value | None = None
+
+
+def figure(text: str, value: Value) -> Figure:
+    """Return *text* as the formatted form of *value*."""
+    result = Figure(text)
+    result.value = value
+    return result
+
+
+def fragment(html: str, text: str | None, value: Value | None = None) -> Fragment:
+    """Return a fragment of *html*, which must be escaped already."""
+    result = Fragment(html)
+    result.text, result.value = text, value
+    return result
+
+
+def join(*parts: Part) -> Fragment:
+    """Return the parts one after the other, with nothing between them."""
+    html, texts, values = [], [], []
+    for part in _flatten(parts):
+        html.append(escape(part))
+        if isinstance(part, Markup):
+            text = part.text if isinstance(part, Fragment) else None
+        else:
+            # As in a browser, only an element starts a new line.
+            text = str(part).replace("\n", " ")
+        texts.append(text)
+        if text and not text.isspace():
+            values.append(part if isinstance(part, int) else getattr(part, "value", None))
+    whole = None if None in texts else "".join(filter(None, texts))
+    return fragment("".join(html), whole, values[0] if len(values) == 1 else None)
+
+
+def separated(parts: Iterable[Part], separator: Part = ", ") -> Fragment:
+    """Return the parts with *separator* between them."""
+    return join([[separator, part] if index else part for index, part in enumerate(parts)])
+
+
+def element(name: str, *parts: Part, **attributes: object) -> Fragment:
+    """
+    Return an HTML element around the parts, with those attributes that have a value.
+
+    ``data_key`` stands for ``data-key``, and ``class_`` for ``class``.
+    """
+    content = join(*parts)
+    text = content.text
+    if text is not None and name in _NEW_LINE_ELEMENTS:
+        text = f"\n{text}"
+    html = f"<{name}{_format_attributes(attributes)}>{content}</{name}>"
+    return fragment(html, text, content.value)
+
+
+def page_only(*parts: Part) -> Fragment:
+    """Return parts that a page shows and a download leaves out."""
+    return fragment(join(*parts), "")
+
+
+def file_only(*parts: Part) -> Fragment:
+    """Return parts that a download has and a page leaves out."""
+    content = join(*parts)
+    return fragment("", content.text, content.value)
+
+
+def _format_attributes(attributes: Mapping[str, object]) -> str:
+    return "".join(
+        f" {name.rstrip('_').replace('_', '-')}" + ("" if value is True else f'="{escape(value)}"')
+        for name, value in attributes.items()
+        if value
+    )
+
+
+def _flatten(parts: Sequence[Part]) -> Iterator[Part]:
+    for part in parts:
+        if isinstance(part, list | tuple):
+            yield from _flatten(part)
+        elif part is not None:
+            yield part
+
+
+LINE_BREAK: Final = fragment("<br>", "\n")

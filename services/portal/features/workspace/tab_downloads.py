@@ -1,0 +1,45 @@
+"""The downloads of a tab's tables, made from the cells that its public page shows."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import date
+from decimal import Decimal
+from typing import TYPE_CHECKING
+
+from services.portal.core.rendering.downloads import FileTable, file_text, file_value
+from services.portal.core.rendering.fragments import figure, join
+
+if TYPE_CHECKING:
+    from services.portal.core.workspace.cells import Cell, Row, Table
+    from services.reporting import spreadsheets
+
+
+@dataclass(frozen=True, slots=True)
+class TabDownload:
+    """The download of one table of a tab."""
+
+    table: Table
+    english: bool
+
+    def file_table(self) -> FileTable:
+        """Return the table as it is downloaded, with all its rows of headings in one line."""
+        head = [file_text(join(one.text)) for row in self.table.headings for one in row]
+        rows = [self._row(row) for row in self.table.rows]
+        return FileTable(file_text(join(self.table.title)), head, rows)
+
+    def _row(self, row: Row) -> list[spreadsheets.Cell]:
+        heading = [file_value(join(row.heading, row.hint), is_typed=False)] if row.heading else []
+        return [*heading, *map(self._value, row.cells)]
+
+    def _value(self, cell: Cell) -> spreadsheets.Cell:
+        shown, value = cell.display(cell.text) or cell.placeholder, cell.value
+        if cell.kind == "day" and isinstance(value, date):
+            shown = figure(shown, value)
+        elif cell.kind in {"number", "whole"} and isinstance(value, Decimal | int):
+            if value == int(value):
+                shown = figure(shown, int(value))
+            elif not self.english:
+                # The released English files have a fraction as text, with the tab's decimal comma.
+                shown = figure(shown, Decimal(value).normalize())
+        return file_value(join(shown, cell.note), is_typed=True)
