@@ -67,6 +67,7 @@ class Planner:
         self.needs_newer_rules = False
         self._withdrawn_positions: set[int] = set()
         self._removed_cell_keys: set[str] = set()
+        self._wanted_facts: list[Fact] = []
         self._changes_for_resume: dict[str, Change] = {}
         """The plan removes these values from the log for a while, so the draft has to hold them."""
 
@@ -81,6 +82,7 @@ class Planner:
         recorded, wanted = (
             {one.key: one for one in facts if isinstance(one, Fact)} for facts in (before, after)
         )
+        self._wanted_facts += wanted.values()
         for key, fact in reversed(recorded.items()):
             if key not in wanted and not self._remove(fact):
                 return
@@ -109,6 +111,30 @@ class Planner:
             "Tên, số, ngày của bản gốc đã ký", "Name, number and date of the signed original"
         )
         return self._ask(ORIGINAL, "line", label) or _UNANSWERED
+
+    def check_unplanned_edits(self) -> None:
+        """Tell the user of the edits that no difference between facts carries, so that none is dropped unseen."""
+        year, facts = self.year, self._wanted_facts
+        if year.invalid_cells:
+            return
+        stated = {cell.key for fact in facts for cell in fact.cells}
+        planned = {fact.recorded_item.position for fact in facts if fact.recorded_item}
+        planned |= self._withdrawn_positions
+        for cell in year.changed_cells:
+            item = cell.recorded_item
+            if cell.is_copy and cell.text and cell.key not in stated:
+                reason = year.t(
+                    "không được ghi, vì nội dung mà ô này đi kèm đang để trống",
+                    "this is not recorded, because the item that it belongs to is blank",
+                )
+                self.warnings.append(f"{cell.label}: {reason}.")
+            elif item and item.position not in planned and cell.key not in year.unedited.cells:
+                # Only the draft brings this cell back, so there is no recorded fact to remove.
+                message = year.t(
+                    "Hãy giữ nguyên ô này và ký các thay đổi khác trước, rồi mới xóa.",
+                    "Leave this as it was and sign the other changes first. Then remove it.",
+                )
+                year.add_error([cell], message)
 
     def check_dates(self) -> None:
         """Refuse a corrected date that is later than a step which depends on it. The judges check only the other direction."""

@@ -101,6 +101,7 @@ def plan_year(
     for slug, part in _parts(year, tabs):
         planner.plan(recorded.get((slug, part.name), []), year.compute_facts(part.facts))
         parts.append((slug, part))
+    planner.check_unplanned_edits()
     planner.check_dates()
     return PlannedYear(year, planner, parts)
 

@@ -45,6 +45,27 @@ async def test_a_draft_with_no_edits_plans_nothing_on_a_year_that_programs_enter
         assert (await office.plan({}, cycle))[0] == []
 
 
+async def test_the_review_says_that_the_date_of_a_missing_paper_is_not_recorded(office):
+    draft = {"to-trinh/ngay-bien-ban": day("29/11"), "to-trinh/ngay": day("29/11")}
+    notice = "Ngày ký biên bản hội nghị: không được ghi"
+
+    assert notice in text_of((await office.post("", draft)).text)
+    assert notice not in text_of((await office.post("", draft | {"to-trinh/bien-ban": FILE})).text)
+
+
+async def test_a_removal_that_only_the_draft_brings_into_view_is_not_dropped(tmp_path):
+    office = new_cluster(tmp_path)
+    await office.sign(YEAR | DECIDED)
+    await office.sign({"diem/ngay-chot": ""})
+    closing, removal = {"diem/ngay-chot": YEAR["diem/ngay-chot"]}, {"hoi-nghi/thong-qua": ""}
+
+    assert "ký các thay đổi khác trước" in await office.obstacles(closing | removal)
+
+    await office.sign(closing)
+    await office.sign(removal)
+    assert not (await office.api("ranking"))["approved"]
+
+
 async def test_the_review_lists_the_copies_that_change_along(office):
     review = text_of((await office.post("", {"to-trinh/ngay": day("29/11")})).text)
 

@@ -114,7 +114,11 @@ class Cluster:
         if answer["events"] is None:
             raise RefusedError(planned)
         events = answer["events"]
-        typed = {key: cell for key, cell in planned.year.cells.items() if key in draft}
+        typed = {
+            key: cell
+            for key, cell in planned.year.cells.items()
+            if key in draft and not _is_declared_unrecorded(cell, planned)
+        }
         self.was_warned |= any(
             cell.changes_with_source and cell.lock_reason for cell in planned.year.cells.values()
         )
@@ -292,6 +296,12 @@ _OWN_ACT = re.compile(
 )
 
 
+def _is_declared_unrecorded(cell, planned):
+    return any(
+        note.startswith(f"{cell.label}: không được ghi") for note in planned.planner.warnings
+    )
+
+
 def _is_saved(typed, cells, signed):
     """Return whether the recorded *cells* have the value of a *typed* one."""
     if typed.kind == "data":
@@ -317,9 +327,6 @@ def _is_saved(typed, cells, signed):
     if typed.key not in cells:
         title = signed.get(f"danh-hieu/{row}/ten")
         return not typed.text or (title is not None and not title.text)
-    if typed.is_copy and typed.recorded_item and not cells[typed.key].recorded_item:
-        # The draft also removed the item, such as the minutes whose date this is.
-        return True
     # A chair's date of the scores is stored only in the claims, so it is theirs if they have their own.
     claims = (cell for key, cell in signed.items() if key.startswith("ngay-de-nghi/") and cell.text)
     sources = (typed, *claims) if typed.key == "diem/ngay-cham" else (typed,)

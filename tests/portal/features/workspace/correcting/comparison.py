@@ -149,7 +149,12 @@ class Trial:
         )
         wanted = on_a_copy(self.empty, lambda: self._from_the_start(got["values"]))
         if "refused" in got:
-            is_right = "refused" in wanted or _elects_a_former_member(got["refused"], got["values"])
+            is_right = (
+                "refused" in wanted
+                or _elects_a_former_member(got["refused"], got["values"])
+                # A result that the clerk has just signed itself takes the authority's annulment, outside the tabs.
+                or f"{self.year.clerk.code} đã tự ký kết quả này" in got["refused"]
+            )
             return ("refused", []) if is_right else ("dead end", [got["refused"]])
         marks = got["marks"]
         if "refused" in wanted:
@@ -341,6 +346,9 @@ class _Correction:
                 for key, text in draft.items()
                 if key not in refused.year.texts_without_cell
             }
+        if later := re.findall(r"(\S+): Hãy giữ nguyên ô này", str(refused)):
+            self.sign(office, {key: text for key, text in draft.items() if key not in later})
+            return {key: draft[key] for key in later}
         closing = cells.get(_CLOSING)
         if refused.planner.waits_for_reopening and not refused.year.frame.closed:
             year.sign(year.authority, {_CLOSING: ""})
