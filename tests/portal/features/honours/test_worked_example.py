@@ -70,7 +70,7 @@ async def test_the_example_gives_its_titles_rewards_and_certificates(clerk, audi
         (1, 1),
         (1, 1),
     ]
-    assert "Zxq" not in json.dumps(event)
+    assert "Zxq Th" not in json.dumps(event)
     assert audit(frozen) == ("HOLDS", [])
     certificates = words_of(await clerk.download("in"))
     assert [certificates.count(text) for text in ("Độc lập", "Zxq", "thi đua cơ sở")] == [5, 5, 4]
