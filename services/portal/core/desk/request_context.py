@@ -45,7 +45,7 @@ POLICY: Final = (
     "base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
 )
 SANDBOX_TIME: Final = "gio-cua-so"
-EDIT_FIELD: Final = "sua"
+BACK_TO_FORM_FIELD: Final = "sua"
 """The form field that requests redisplay instead of validation; its value names the table to add rows to."""
 DRAFT_FIELD: Final = "ban-nhap"
 """The form field that marks the input as a stored draft; its value names the task for which it was typed."""

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 from fastapi import APIRouter, Request, Response
 
 from services.portal.core.desk.request_context import (
-    EDIT_FIELD,
+    BACK_TO_FORM_FIELD,
     ROOT,
     SANDBOX_TIME,
     DeskPages,
@@ -78,9 +78,9 @@ class _QueuePages(DeskPages):
             waiting = waiting_dossiers(request)
             if typed is None:
                 return self._render_form(request, waiting, {})
-            if typed.get(EDIT_FIELD) == _QUALIFY_ALL:
+            if typed.get(BACK_TO_FORM_FIELD) == _QUALIFY_ALL:
                 typed = preselect_verdict_for_complete_dossiers(waiting, typed)
-            if EDIT_FIELD in typed:
+            if BACK_TO_FORM_FIELD in typed:
                 return self._render_form(request, waiting, typed)
             return self._render_review(request, waiting, typed)
 
@@ -152,7 +152,7 @@ class _QueuePages(DeskPages):
             total=len(waiting),
             form_field=build_field,
             qualify_all=_QUALIFY_ALL[0],
-            is_again=EDIT_FIELD in typed,
+            is_again=BACK_TO_FORM_FIELD in typed,
             faults=faults,
             refusals={error.field: error.refusal for error in errors},
             wrong=[

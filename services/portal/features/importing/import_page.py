@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 from fastapi import APIRouter, Request, Response
 from pydantic import ValidationError
 
-from services.portal.core.desk.request_context import EDIT_FIELD, ROOT, DeskPages, read_form
+from services.portal.core.desk.request_context import BACK_TO_FORM_FIELD, ROOT, DeskPages, read_form
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.signing.batch_plan import EventBatchPlan
@@ -41,7 +41,7 @@ from services.portal.features.importing.year_imports import (
     YEAR_IMPORTS,
     reason_import_is_blocked,
 )
-from services.portal.features.workspace.routes import open_year, plan_draft, posted_draft
+from services.portal.features.workspace.routes import load_year_editor, plan_draft, posted_draft
 from thidua.client.validation import faults_in
 from thidua.contracts import units as u
 from thidua.deciding._rule_versions import AWARDS_IMPORTED_SINCE
@@ -138,7 +138,7 @@ class _ImportPages(DeskPages):
             state: dict[str, Any] = {"errors": errors, "field_errors": {}, "typed": typed}
             cluster = _submitted_text(typed, CLUSTER_SETTING)
             if cycle is not None:
-                year = open_year(request, self.live, cycle, posted_draft(typed))
+                year = load_year_editor(request, self.live, cycle, posted_draft(typed))
                 plan_draft(year)
                 obstacle = reason_import_is_blocked(year, self.kind)
                 # The other tabs are empty until the year can be opened.
@@ -155,7 +155,7 @@ class _ImportPages(DeskPages):
                 return self._render(request, "import_upload.html", obstacle=obstacle, **state)
             review = review_upload(parse_answers(typed), partial(_read, reader, grids))
             preview, seen = review.result, digest(sorted(review.confirmed.items()), cluster)
-            is_confirmed = EDIT_FIELD not in typed and typed.get(SEEN_FIELD) == (seen,)
+            is_confirmed = BACK_TO_FORM_FIELD not in typed and typed.get(SEEN_FIELD) == (seen,)
             if cycle is None and is_confirmed and not review.doubts:
                 values, state["field_errors"] = _parse_settings(preview, typed)
                 plan = EventBatchPlan(request)

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from fastapi import APIRouter, Request, Response
 
-from services.portal.core.desk.request_context import EDIT_FIELD, ROOT, DeskPages, read_form
+from services.portal.core.desk.request_context import BACK_TO_FORM_FIELD, ROOT, DeskPages, read_form
 from services.portal.core.rendering import parameters as given
 from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.signing.batch_review import render_batch_review
@@ -61,7 +61,7 @@ class _UpgradePages(DeskPages):
     async def submit(self, request: Request, code: given.Code) -> Response:
         """Render the page on which the user reviews and signs the events that activate the new decision rules."""
         typed = await read_form(request)
-        return await asyncio.to_thread(self._render, code, review=EDIT_FIELD not in typed)
+        return await asyncio.to_thread(self._render, code, review=BACK_TO_FORM_FIELD not in typed)
 
     def _render(self, code: str, *, review: bool) -> Response:
         with self.read_models.open_snapshot() as read:

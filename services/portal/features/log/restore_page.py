@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 from fastapi import APIRouter, Request, Response
 from pydantic import ValidationError
 
-from services.portal.core.desk.request_context import EDIT_FIELD, ROOT, DeskPages, read_form
+from services.portal.core.desk.request_context import BACK_TO_FORM_FIELD, ROOT, DeskPages, read_form
 from services.portal.core.rendering import parameters as given
 from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.signing.batch_review import render_batch_review
@@ -54,7 +54,7 @@ class _RestorePages(DeskPages):
         with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
             formatter, problem, is_reason_invalid = request.formatter, None, False
-            if restore is not None and _REASON_FIELD in typed and EDIT_FIELD not in typed:
+            if restore is not None and _REASON_FIELD in typed and BACK_TO_FORM_FIELD not in typed:
                 text = unicodedata.normalize("NFC", " ".join(reason.split()))
                 try:
                     data = LogRestored(position=restore.position, reason=text)

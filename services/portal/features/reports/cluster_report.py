@@ -24,7 +24,7 @@ from services.portal.features.movement.report_sentences import (
     recorded_or_typed,
 )
 from services.portal.features.reports.figures import (
-    ON_PAPER,
+    PAPER_REPORT_SUMMARY,
     ReportedFigure,
     collect_reported_figures,
     describe_missed_targets,
@@ -126,7 +126,10 @@ def _member_summaries(data: DocumentData, figures: list[ReportedFigure]) -> list
     lines += describe_units_on_target(data, figures)
     for unit in data.sort_as_listed({*data.units, *reports}):
         summary = reports.get(unit, {}).get("summary")
-        texts = (describe_missed_targets(data, figures, unit), summary != ON_PAPER and summary)
+        texts = (
+            describe_missed_targets(data, figures, unit),
+            summary != PAPER_REPORT_SUMMARY and summary,
+        )
         # A summary of several lines may be a numbered list, which starts on a line of its own.
         separator = "\n" if "\n" in (summary or "") else " "
         if text := separator.join(map(end_with_full_stop, filter(None, texts))):

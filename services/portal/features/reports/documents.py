@@ -23,7 +23,7 @@ from services.portal.features.movement.report_sentences import (
     describe_shortcomings,
     recorded_or_typed,
 )
-from services.portal.features.reports.figures import ON_PAPER, figure_name
+from services.portal.features.reports.figures import PAPER_REPORT_SUMMARY, figure_name
 from services.reporting.projections.pledge.pledge_queries import find_pledge, meets_target
 from services.reporting.projections.scoring.score_queries import list_reports
 
@@ -72,7 +72,7 @@ def _unit_report(data: DocumentData, kind: str) -> OfficialDocument:
         if kind == "yearly"
         else ((), (), ())
     )
-    summary = sent["summary"] if sent and sent["summary"] != ON_PAPER else None
+    summary = sent["summary"] if sent and sent["summary"] != PAPER_REPORT_SUMMARY else None
     typed = partial(typed_paragraphs, data)
     blocks: list[Block] = [
         *split_paragraphs(summary or data.details.text("ket-qua", "Kết quả thực hiện nhiệm vụ"))
@@ -122,7 +122,7 @@ def units_with_report_content(kind: str) -> Callable[[DocumentData], list[str]]:
         report["unit"]
         for report in list_reports(data.read, data.cycle)
         if (report["kind"], report["state"]) == (kind, "submitted")
-        and (report["figures"] or report["summary"] not in {ON_PAPER, None, ""})
+        and (report["figures"] or report["summary"] not in {PAPER_REPORT_SUMMARY, None, ""})
     ]
 
 

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from services.portal.core.documents.document_data import DocumentData
     from services.reporting.projections.pledge.pledge_queries import PledgeTarget
 
-ON_PAPER: Final = "Báo cáo được gửi bằng văn bản giấy."
+PAPER_REPORT_SUMMARY: Final = "Báo cáo được gửi bằng văn bản giấy."
 """The text of a recorded report without a file. A report without any content would count as not done."""
 _HUNDREDTH: Final = Decimal("0.01")
 

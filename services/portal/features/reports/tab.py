@@ -16,7 +16,7 @@ from services.portal.core.workspace.cells import (
 )
 from services.portal.core.workspace.facts import Fact, Fault
 from services.portal.core.workspace.tabs import Part, Tab
-from services.portal.features.reports.figures import ON_PAPER
+from services.portal.features.reports.figures import PAPER_REPORT_SUMMARY
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Deadlines
@@ -47,33 +47,35 @@ class _Report:
         )
         labels = [f"{year.formatter.name(unit)}, {title}: {label}" for label in _labels(year)]
         files: Sequence[Evidence] = data.evidence if data else ()
-        first, self._further = next(iter(files), None), files[1:]
+        first, self._other_files = next(iter(files), None), files[1:]
         self.day = year.action_cell(
             f"{key}/ngay", labels[0], unit, old, implied_by=(f"{key}/tep", f"{key}/tom-tat")
         )
         self.file = year.cell(
             f"{key}/tep", "file", labels[1], first, lock_reason, recorded_item=old
         )
-        is_bare = self.day.value and not (self.file.value or self._further or self._is_own)
+        is_paper_only = self.day.value and not (
+            self.file.value or self._other_files or self._is_own
+        )
         self.summary = year.cell(
             f"{key}/tom-tat",
             "text" if data and "\n" in (data.summary or "") else "line",
             labels[2],
-            data.summary if data and data.summary != ON_PAPER else None,
+            data.summary if data and data.summary != PAPER_REPORT_SUMMARY else None,
             lock_reason,
             recorded_item=old,
-            default=ON_PAPER if is_bare and not lock_reason else "",
+            default=PAPER_REPORT_SUMMARY if is_paper_only and not lock_reason else "",
         )
         self.cells = [self.day, self.file, self.summary]
 
     def facts(self) -> Iterator[Fact]:
         if not is_row_filled(*self.cells):
             return
-        evidence = (*([self.file.value] if self.file.value else []), *self._further)
-        is_bare = not evidence and not self._is_own
+        evidence = (*([self.file.value] if self.file.value else []), *self._other_files)
+        is_paper_only = not evidence and not self._is_own
         content = {
             "evidence": evidence,
-            "summary": self.summary.value or (ON_PAPER if is_bare else None),
+            "summary": self.summary.value or (PAPER_REPORT_SUMMARY if is_paper_only else None),
         }
         day, unit = self.day, self._item["unit"]
         yield Fact(

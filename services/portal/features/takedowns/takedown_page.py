@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from fastapi import APIRouter, Request, Response
 from pydantic import TypeAdapter, ValidationError
 
-from services.portal.core.desk.request_context import EDIT_FIELD, ROOT, DeskPages, read_form
+from services.portal.core.desk.request_context import BACK_TO_FORM_FIELD, ROOT, DeskPages, read_form
 from services.portal.core.desk.submissions import submissions_at_positions
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
@@ -93,7 +93,7 @@ class _TakedownPages(DeskPages):
         with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
             entry, t = _require_entry_of_own_authority(request, position), request.formatter.t
-            if EDIT_FIELD in typed or not _is_takedown_supported(request):
+            if BACK_TO_FORM_FIELD in typed or not _is_takedown_supported(request):
                 return self._render(request, entry, typed, {})
             ticked = typed.get("chon", ())
             chosen = [

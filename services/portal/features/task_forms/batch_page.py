@@ -12,7 +12,7 @@ from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.form_validation import input_field_specs
 from services.portal.core.desk.initial_values import initial_input
 from services.portal.core.desk.request_context import (
-    EDIT_FIELD,
+    BACK_TO_FORM_FIELD,
     ROOT,
     SANDBOX_TIME,
     DeskPages,
@@ -106,7 +106,7 @@ class _BatchPages(DeskPages):
             at = submission_time(context, typed)
             if isinstance(at, FieldError):
                 return self._render_form(context, group, typed, picked, (at,))
-            if EDIT_FIELD in typed:
+            if BACK_TO_FORM_FIELD in typed:
                 return self._render_form(context, group, typed, picked)
             if not picked:
                 empty_selection = FieldError(
@@ -173,7 +173,7 @@ class _BatchPages(DeskPages):
             code=context.code,
             title=event_title(group.tasks[0].offer.data.TYPE, self.language),
             group=group,
-            is_again=EDIT_FIELD in typed,
+            is_again=BACK_TO_FORM_FIELD in typed,
             tasks=[
                 (
                     task,

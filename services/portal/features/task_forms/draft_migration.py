@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.portal.core.desk.form_validation import input_field_specs
 from services.portal.core.desk.initial_values import initial_input
-from services.portal.core.desk.request_context import DRAFT_FIELD, EDIT_FIELD, SANDBOX_TIME
+from services.portal.core.desk.request_context import BACK_TO_FORM_FIELD, DRAFT_FIELD, SANDBOX_TIME
 from services.portal.core.desk.tasks import task_name
 from services.portal.core.forms.draft_changes import PREVIOUS_INPUT_FIELD
 from services.portal.core.forms.form_parsing import PENDING_FILE_PREFIX, file_names, row_keys
@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 LEFTOVERS_FIELD: Final = "con-lai"
 """The form field that carries the labelled texts that no longer fit, until the user discards them."""
 _CONTROL_FIELDS: Final = frozenset(
-    {EDIT_FIELD, PREVIOUS_INPUT_FIELD, SANDBOX_TIME, DRAFT_FIELD, LEFTOVERS_FIELD}
+    {BACK_TO_FORM_FIELD, PREVIOUS_INPUT_FIELD, SANDBOX_TIME, DRAFT_FIELD, LEFTOVERS_FIELD}
 )
 _VERSION_FIELDS: Final = ("rulebook", "ranking", "version")
 _NUMBERED_DOCUMENTS: Final = frozenset({RulebookAdoptedV5.word(), PledgeDraftedV3.word()})

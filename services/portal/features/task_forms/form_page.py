@@ -20,8 +20,8 @@ from services.portal.core.desk.initial_values import (
     with_unticked_rows,
 )
 from services.portal.core.desk.request_context import (
+    BACK_TO_FORM_FIELD,
     DRAFT_FIELD,
-    EDIT_FIELD,
     ROOT,
     SANDBOX_TIME,
     DeskPages,
@@ -184,7 +184,7 @@ class _FormPages(DeskPages):
                 typed = adapt_draft_to_form(desk_request, task, typed, typed_for)
                 # Nobody signs a migrated draft without having seen it in the form.
                 if typed_for != task.name or typed.get(LEFTOVERS_FIELD) != leftovers:
-                    typed = {**typed, EDIT_FIELD: ("",)}
+                    typed = {**typed, BACK_TO_FORM_FIELD: ("",)}
             typed = without_blank_findings(task, typed)
             # On a ballot with checkboxes, an unticked nominee counts as not chosen.
             is_slip = (
@@ -196,7 +196,7 @@ class _FormPages(DeskPages):
             at = submission_time(desk_request, typed)
             if isinstance(at, FieldError):
                 return self._render_form(desk_request, task, typed, (at,))
-            if EDIT_FIELD in typed:
+            if BACK_TO_FORM_FIELD in typed:
                 moved_from = typed_for if typed_for != task.name else ""
                 return self._render_form(desk_request, task, typed, moved_from=moved_from)
             return self._validate_and_render(desk_request, task, typed, at)
@@ -251,7 +251,7 @@ class _FormPages(DeskPages):
         errors = {fault.field: fault.en if english else fault.vi for fault in faults}
         start = initial_rules(desk_request.ledger, task, desk_request.now)
         notes = {name: word[english] for name, word in start.notes.items()} if start else {}
-        more = typed.get(EDIT_FIELD, ("",))[0]
+        more = typed.get(BACK_TO_FORM_FIELD, ("",))[0]
         writer = FormBuilder(
             english=english,
             names=names.option_lookup_for_task(task),
@@ -285,7 +285,7 @@ class _FormPages(DeskPages):
             now=desk_request.now,
             fields=fields,
             more=more,
-            is_again=EDIT_FIELD in typed,
+            is_again=BACK_TO_FORM_FIELD in typed,
             faults=errors,
             wrong=[(name, field_labels.get(name, ""), text) for name, text in errors.items()],
             problem=problem,

@@ -9,8 +9,8 @@ from fastapi import APIRouter, Query, Request, Response
 from fastapi.responses import RedirectResponse
 
 from services.portal.core.desk.request_context import (
+    BACK_TO_FORM_FIELD,
     DRAFT_FIELD,
-    EDIT_FIELD,
     ROOT,
     DeskPages,
     read_form,
@@ -83,7 +83,7 @@ class _FormerPages(DeskPages):
         lines = [
             (name, text)
             for name, texts in typed.items()
-            if name not in {EDIT_FIELD, DRAFT_FIELD}
+            if name not in {BACK_TO_FORM_FIELD, DRAFT_FIELD}
             for text in texts
             if text
         ]

@@ -10,7 +10,7 @@ from fastapi import APIRouter, Request, Response
 from fastapi.responses import HTMLResponse, RedirectResponse
 
 from services.portal.core.desk.request_context import (
-    EDIT_FIELD,
+    BACK_TO_FORM_FIELD,
     ROOT,
     DeskPages,
     DeskRequest,
@@ -131,7 +131,7 @@ class _YearPages(DeskPages):
         """Render the review of the posted draft, or lead back to the tab that it came from."""
         typed = await read_form(request, _MAX_DRAFT_BYTES)
         tab = next((tab.slug for tab in TABS if (tab.slug,) == typed.get("the")), scores.TAB.slug)
-        if EDIT_FIELD in typed:
+        if BACK_TO_FORM_FIELD in typed:
             return RedirectResponse(f"{request.url.path}/{tab}", 303)
         return await asyncio.to_thread(self._plan, code, cycle, posted_draft(typed), tab)
 
@@ -142,7 +142,7 @@ class _YearPages(DeskPages):
 
     def _plan(self, code: str, cycle: str, draft: Draft, tab: str | None) -> Response:
         with self.read_models.open_snapshot() as read:
-            year = open_year(self.build_request_context(code, read), self.live, cycle, draft)
+            year = load_year_editor(self.build_request_context(code, read), self.live, cycle, draft)
             planned = plan_draft(year)
             warn_of_outdated_papers(planned.planner)
             if tab is None:
@@ -163,7 +163,9 @@ class _YearPages(DeskPages):
         unit = code if task else query.get(UNIT_PARAMETER)
         require_found(next((one for one in TABS if one.slug == tab), None), tab)
         with self.read_models.open_snapshot() as read:
-            year = open_year(self.build_request_context(code, read), self.live, cycle, draft, unit)
+            year = load_year_editor(
+                self.build_request_context(code, read), self.live, cycle, draft, unit
+            )
             if unit is None and code in year.members and year.lock_reason(OFFICER):
                 year = YearEditor(year.request, self.live, cycle, draft, code)
             root, planned = f"{ROOT}/{code}/nam/{cycle}", plan_draft(year, tab)
@@ -187,7 +189,7 @@ class _YearPages(DeskPages):
             )
 
 
-def open_year(
+def load_year_editor(
     request: DeskRequest, live: LiveLedger, cycle: str, draft: Draft, unit: str | None = None
 ) -> YearEditor:
     """Return the editor of a year that is open, or that its authority could open."""

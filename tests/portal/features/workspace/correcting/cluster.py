@@ -11,7 +11,7 @@ from services.portal.core.rendering.formatting import Formatter
 from services.portal.core.workspace.draft import Change, parse_draft
 from services.portal.features.documents.catalogue import available_documents, build_document
 from services.portal.features.workspace.review import events_to_sign
-from services.portal.features.workspace.routes import open_year, plan_draft
+from services.portal.features.workspace.routes import load_year_editor, plan_draft
 from tests.clock import real_now
 from tests.portal.features.workspace.correcting import finished_year as finished
 from tests.portal.features.workspace.correcting.finished_year import CHAIR, RECORDER, UNITS
@@ -96,7 +96,7 @@ class Cluster:
             request = DeskRequest(
                 office.code, office.signer.source, ledger, real_now(), read, Formatter("vi", read)
             )
-            planned = plan_draft(open_year(request, self.site.ledger, CYCLE, changes, unit))
+            planned = plan_draft(load_year_editor(request, self.site.ledger, CYCLE, changes, unit))
             return planned, json.loads(events_to_sign(planned).body)
 
     def cells(self, office=None):
