@@ -14,11 +14,12 @@ from typing import TYPE_CHECKING, Final, TypeAlias
 from markupsafe import Markup, escape
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
+    from collections.abc import Iterable, Mapping
 
 Value: TypeAlias = int | Decimal | date
 Part: TypeAlias = "str | int | Sequence[Part] | None"
 """Text, a number, a fragment, or a list of them in order. ``None`` and an undefined expression are left out."""
+_Content: TypeAlias = "tuple[str, str | None, Value | None]"
 
 _NEW_LINE_ELEMENTS: Final = ("li", "p")
 
@@ -49,26 +50,15 @@ def figure(text: str, value: Value) -> Figure:
 
 def fragment(html: str, text: str | None, value: Value | None = None) -> Fragment:
     """Return a fragment of *html*, which must be escaped already."""
-    result = Fragment(html)
+    # A page makes thousands of these, so Markup's own constructor is skipped.
+    result = str.__new__(Fragment, html)
     result.text, result.value = text, value
     return result
 
 
 def join(*parts: Part) -> Fragment:
     """Return the parts one after the other, with nothing between them."""
-    html, texts, values = [], [], []
-    for part in _flatten(parts):
-        html.append(escape(part))
-        if isinstance(part, Markup):
-            text = part.text if isinstance(part, Fragment) else None
-        else:
-            # As in a browser, only an element starts a new line.
-            text = str(part).replace("\n", " ")
-        texts.append(text)
-        if text and not text.isspace():
-            values.append(part if isinstance(part, int) else getattr(part, "value", None))
-    whole = None if None in texts else "".join(filter(None, texts))
-    return fragment("".join(html), whole, values[0] if len(values) == 1 else None)
+    return fragment(*_concatenate(parts))
 
 
 def separated(parts: Iterable[Part], separator: Part = ", ") -> Fragment:
@@ -82,23 +72,21 @@ def element(name: str, *parts: Part, **attributes: object) -> Fragment:
 
     ``data_key`` stands for ``data-key``, and ``class_`` for ``class``.
     """
-    content = join(*parts)
-    text = content.text
+    html, text, value = _concatenate(parts)
     if text is not None and name in _NEW_LINE_ELEMENTS:
         text = f"\n{text}"
-    html = f"<{name}{_format_attributes(attributes)}>{content}</{name}>"
-    return fragment(html, text, content.value)
+    written = _format_attributes(attributes) if attributes else ""
+    return fragment(f"<{name}{written}>{html}</{name}>", text, value)
 
 
 def page_only(*parts: Part) -> Fragment:
     """Return parts that a page shows and a download leaves out."""
-    return fragment(join(*parts), "")
+    return fragment(_concatenate(parts)[0], "")
 
 
 def file_only(*parts: Part) -> Fragment:
     """Return parts that a download has and a page leaves out."""
-    content = join(*parts)
-    return fragment("", content.text, content.value)
+    return fragment("", *_concatenate(parts)[1:])
 
 
 def _format_attributes(attributes: Mapping[str, object]) -> str:
@@ -109,12 +97,33 @@ def _format_attributes(attributes: Mapping[str, object]) -> str:
     )
 
 
-def _flatten(parts: Sequence[Part]) -> Iterator[Part]:
+def _concatenate(parts: Sequence[Part]) -> _Content:
+    """Return the HTML and the text of all parts, and the value of the only part that has any text."""
+    if len(parts) == 1:
+        return _content_of(parts[0])
+    htmls, texts, values = [], [], []
     for part in parts:
-        if isinstance(part, list | tuple):
-            yield from _flatten(part)
-        elif part is not None:
-            yield part
+        html, text, value = _content_of(part)
+        htmls.append(html)
+        texts.append(text)
+        if text and not text.isspace():
+            values.append(value)
+    whole = None if None in texts else "".join(filter(None, texts))
+    return "".join(htmls), whole, values[0] if len(values) == 1 else None
+
+
+def _content_of(part: Part) -> _Content:
+    if isinstance(part, Fragment):
+        return part, part.text, part.value
+    if isinstance(part, (list, tuple)):
+        return _concatenate(part)
+    if isinstance(part, Markup):
+        return part, None, None
+    if part is None:
+        return "", "", None
+    value = part.value if isinstance(part, Figure) else part if isinstance(part, int) else None
+    # As in a browser, only an element starts a new line.
+    return escape(part), str(part).replace("\n", " "), value
 
 
 LINE_BREAK: Final = fragment("<br>", "\n")
