@@ -98,10 +98,12 @@ class PageTable:
 
     def page_rows(self) -> list[Fragment]:
         """Return the rows as a page shows them."""
-        return [
-            element("tr", [_page_cell(*pair) for pair in cells if pair[0].on_page], **attributes)
-            for cells, attributes in self._rows
-        ]
+        rows = []
+        for cells, attributes in self._rows:
+            # The space separates cells that a phone shows side by side in one line.
+            shown = [[_page_cell(column, cell), " "] for column, cell in cells if column.on_page]
+            rows.append(element("tr", shown, **attributes))
+        return rows
 
     def file_table(self) -> FileTable:
         """Return the table as it is downloaded."""
