@@ -122,7 +122,8 @@ class Planner:
         planned |= self._withdrawn_positions
         for cell in year.changed_cells:
             item = cell.recorded_item
-            if cell.is_copy and cell.text and cell.key not in stated:
+            is_new_copy = cell.is_copy and cell.text not in {"", cell.recorded_copy_text}
+            if is_new_copy and cell.key not in stated:
                 reason = year.t(
                     "không được ghi, vì nội dung mà ô này đi kèm đang để trống",
                     "this is not recorded, because the item that it belongs to is blank",
@@ -199,12 +200,17 @@ class Planner:
         year = self.year
         suggested = {cell.key: Change(cell.text, cell.recorded_text) for cell in year.changed_cells}
         # Once its source is recorded, a copy that has yet to follow looks as if it were set apart.
+        # While its source is withdrawn, one that is set apart looks as if it followed.
         copies = {
             key: Change(cell.text)
             for key, cell in year.cells.items()
             if cell.is_copy
             and not cell.lock_reason
-            and (cell.changes_with_source or cell.is_changed)
+            and (
+                cell.changes_with_source
+                or cell.is_changed
+                or (cell.is_set_apart and key in self._planned_texts)
+            )
         }
         return {
             **suggested,

@@ -337,3 +337,14 @@ async def test_a_unit_keeps_its_place_when_its_membership_is_corrected(tmp_path,
         assert [row["unit"] for row in (await office.api("board"))["rows"]] == listed
         grid = await office.values("diem")
         assert [key.split("/")[1] for key in grid if re.fullmatch(r"cum-cham/.*/1", key)] == listed
+
+
+async def test_a_date_that_is_set_apart_survives_an_interrupted_signing(tmp_path):
+    office, key = new_cluster(tmp_path), "giao-uoc/ngay-lap"
+    await office.sign(SET_UP | {"ky-giao-uoc/AA": day("20/2"), key: day("12/2")})
+    events, resumed = await office.plan({"giao-uoc/chu-de": "Kỷ cương"})
+    office.send(events[:1])
+
+    await office.sign(resumed)
+
+    assert (await office.values("giao-uoc"))[key] == day("12/02")

@@ -183,6 +183,11 @@ class Trial:
         clerk = self.year.clerk.code
         return (
             _only_a_loser_is_ineligible(refusal, view)
+            # The approval was withdrawn after the votes. A new year has one cell for it and for accepting the scores.
+            or (
+                "Hãy đánh dấu ô “Hội nghị đã thông qua" in refusal
+                and not view.get(f"cell {_APPROVAL}")
+            )
             # The chair signed the attendance before it knew of the new member.
             or (clerk == CHAIR and "tham gia sau ngày họp" in refusal)
             # A recorder cannot correct the closing. It closes reopened scoring again, which may follow the conference.
