@@ -12,6 +12,7 @@ from services.ballots.domain.nominations.eligibility import (
     apply_event_to_eligibility,
 )
 from services.pledges.domain.pledge.targets import cycle_with_targets
+from tests.pledges.pledge.test_signing import movement
 from tests.pledges.scenarios import (
     CHAIR,
     MINISTRY,
@@ -236,3 +237,9 @@ def test_a_revised_target_stays_revised_until_a_later_year_replaces_the_pledge()
     )
     accept(story, at, CHAIR, draft(2), NEXT)
     assert not any(isinstance(data, p.PledgeContinued) for data in story.due(NEXT))
+
+
+def test_only_a_movement_that_was_approved_is_corrected():
+    refusal = opened_year().when(AT, MINISTRY, movement(2021), correction="Sai")
+
+    assert_refused(refusal, Code.ITEM_UNKNOWN)

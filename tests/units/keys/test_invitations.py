@@ -118,3 +118,8 @@ def test_revoking_a_key_revokes_the_unused_invitations_that_it_issued(story):
     stolen = u.KeyRevoked(kid="LCA/van-thu", reason="Lộ khóa riêng")
     assert publish(story, AUTHORITY, "BVHTTDL/root", stolen) == Recorded()
     assert_refused(accept(story, "LCA/ke-gian", "LCA/moi-2"), Code.STATE_FORBIDS)
+
+
+def test_only_an_invitation_that_was_issued_is_revoked(story):
+    assert revoke(story, "LCA/moi-2").code is Code.REFERENCE_UNKNOWN
+    assert revoke(story) == Recorded()

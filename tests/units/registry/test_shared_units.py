@@ -124,3 +124,11 @@ def test_equal_cluster_codes_keep_their_own_names_and_terms():
 def test_only_a_registered_unit_is_shared():
     unknown = CONSENT.model_copy(update={"unit": "ZZZ"})
     assert_refused(two_authorities().when(AT, MINISTRY, unknown), Code.UNIT_UNKNOWN)
+
+
+def test_consent_names_another_authority_of_the_log_and_is_given_once():
+    unknown, own = (CONSENT.model_copy(update={"authority": x}) for x in ("BTP", year.AUTHORITY))
+
+    assert_refused(two_authorities().when(AT, UNIT, unknown), Code.REFERENCE_UNKNOWN)
+    assert_refused(two_authorities().when(AT, UNIT, own), Code.ALREADY_DONE)
+    assert_refused(shared().when(AT, UNIT, CONSENT), Code.ALREADY_DONE)

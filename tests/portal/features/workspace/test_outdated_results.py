@@ -60,3 +60,11 @@ async def test_annulling_a_consent_does_not_bring_back_the_marks_of_an_earlier_o
     await office.sign({f"{key}/BB": ""})
 
     assert [mark["unit"] for mark in await office.api("outdated")] == ["BB"]
+
+
+async def test_a_retyped_count_is_a_typing_error_only_if_the_winner_stays(office):
+    same, lost = [await office.post("", {"phieu/chair/0/co/DD": count}) for count in "31"]
+
+    assert 'name="ky/go-nham"' in same.text
+    assert lost.is_success
+    assert 'name="ky/go-nham"' not in lost.text
