@@ -99,7 +99,7 @@ def test_the_demo_tells_its_outcome_in_a_few_lines_of_one_language(outcome: dict
     assert len(en.splitlines()) < 10
 
 
-@pytest.mark.system
+# Not marked "system", so that make test plays one whole year through Redis and the real services.
 def test_a_year_with_other_units_rules_and_dates_plays_too(three_year: Sandbox) -> None:
     outcome = three_year.outcome()
     assert (outcome["chair"], outcome["deputy"], outcome["signatures"]) == ("SOB", "SOC", 3)
