@@ -327,10 +327,15 @@ def _is_saved(typed, cells, signed):
     if typed.key not in cells:
         title = signed.get(f"danh-hieu/{row}/ten")
         return not typed.text or (title is not None and not title.text)
-    # A chair's date of the scores is stored only in the claims, so it is theirs if they have their own.
-    claims = (cell for key, cell in signed.items() if key.startswith("ngay-de-nghi/") and cell.text)
-    sources = (typed, *claims) if typed.key == "diem/ngay-cham" else (typed,)
-    return any(_holds(cells[typed.key], source) for source in sources)
+    # Two values can be stored only in their copies, and are then theirs if those have their own:
+    # a chair's date of the scores, and the reason for points that nobody claimed.
+    prefix = {"diem/ngay-cham": "ngay-de-nghi/", f"ghi-chu/{rest}": f"ly-do-diem/{rest}"}.get(
+        typed.key
+    )
+    copies = (
+        cell for key, cell in signed.items() if prefix and key.startswith(prefix) and cell.text
+    )
+    return any(_holds(cells[typed.key], source) for source in (typed, *copies))
 
 
 def _holds(cell, typed):
