@@ -39,32 +39,22 @@ def parsed(path: Path) -> ast.Module:
     return ast.parse(path.read_text(encoding="utf-8"), filename=str(path), feature_version=(3, 11))
 
 
-def test_a_module_opens_with_a_sentence_and_has_a_specific_name(
-    subtests: pytest.Subtests,
-) -> None:
+def test_a_module_opens_with_a_sentence_and_has_a_specific_name() -> None:
     for path in SOURCES:
-        with subtests.test(path=place(path)):
-            opening = ast.get_docstring(parsed(path)) or ""
-            first = opening.split("\n\n")[0]
-            assert len(first.split()) >= 3
-            assert first.endswith((".", ":"))
-            assert not NAMELESS.intersection(path.stem.split("_"))
+        opening = ast.get_docstring(parsed(path)) or ""
+        first = opening.split("\n\n")[0]
+        assert len(first.split()) >= 3, place(path)
+        assert first.endswith((".", ":")), place(path)
+        assert not NAMELESS.intersection(path.stem.split("_")), place(path)
 
 
-def test_an_exception_from_a_rule_names_the_rule_and_the_reason(subtests: pytest.Subtests) -> None:
-    for path in [*SOURCES, *TESTS]:
-        with subtests.test(path=place(path)):
-            for number, line in enumerate(path.read_text(encoding="utf-8").splitlines(), 1):
-                if path == Path(__file__):
-                    continue
-                if "# noqa" in line:
-                    assert re.search(r"# noqa: [A-Z]+\d+(, [A-Z]+\d+)* - \w", line), (
-                        f"{number}: {line}"
-                    )
-                if "# type: ignore" in line:
-                    assert re.search(r"# type: ignore\[[a-z-]+(, ?[a-z-]+)*\]", line), (
-                        f"{number}: {line}"
-                    )
+def test_an_exception_from_a_rule_names_the_rule_and_the_reason() -> None:
+    for path in {*SOURCES, *TESTS} - {Path(__file__)}:
+        for number, line in enumerate(path.read_text(encoding="utf-8").splitlines(), 1):
+            if "# noqa" in line:
+                assert re.search(r"# noqa: [A-Z]+\d+(, [A-Z]+\d+)* - \w", line), (path, number)
+            if "# type: ignore" in line:
+                assert re.search(r"# type: ignore\[[a-z-]+(, ?[a-z-]+)*\]", line), (path, number)
 
 
 def is_platform_guard(node: ast.AST) -> bool:
@@ -140,14 +130,13 @@ ABOUT_THIS_YEAR = {
 """The tests that need the current year. Each must hold on 1 January and on 29 February too."""
 
 
-def test_no_test_takes_a_year_or_a_day_from_the_machines_clock(subtests: pytest.Subtests) -> None:
+def test_no_test_takes_a_year_or_a_day_from_the_machines_clock() -> None:
     for path in TESTS:
         name, text = place(path).removeprefix("tests/"), path.read_text(encoding="utf-8")
         if name not in CLOCK_READERS:
-            with subtests.test(path=name):
-                assert not READS_THE_CLOCK.search(text), "use tests.clock"
-                assert not TAKES_A_DAY_FROM_IT.search(text), "use a fixed date"
-                assert ("this_year()" in text) == (name in ABOUT_THIS_YEAR), "use LAST_YEAR"
+            assert not READS_THE_CLOCK.search(text), f"{name}: use tests.clock"
+            assert not TAKES_A_DAY_FROM_IT.search(text), f"{name}: use a fixed date"
+            assert ("this_year()" in text) == (name in ABOUT_THIS_YEAR), f"{name}: use LAST_YEAR"
 
 
 def test_no_domain_reads_a_clock_or_a_file_or_imports_dynamically() -> None:
