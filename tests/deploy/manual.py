@@ -47,6 +47,7 @@ NOT_RUN: Final = {
     "thidua keygen door.pem --kid services/door-2 --owner /services/door --origin ORIGIN": "for a door that runs outside Compose and thidua serve",
     "thidua key register": "a command's name; the authority runs it with its own key",
     "thidua explain": "a command's name; an auditor runs it on a copy of the archive",
+    "thidua verify": "a command's name; an auditor runs it on a copy of the archive",
     "docker compose down -v": "what nobody may do",
 }
 """The code spans of the manual that look like commands but are skipped, with the reasons."""
