@@ -333,7 +333,7 @@ class _Correction:
         try:
             self.year.sign(office, draft, self.random.random() if is_interrupted else None)
         except RefusedError as refused:
-            if re.search("đã bế mạc.* hoặc cơ quan chủ trì mới sửa được", str(refused)):
+            if "hoặc cơ quan chủ trì mới sửa được" in str(refused):
                 self.sign(self.year.authority, draft)
             else:
                 self.sign(office, self.remedy(office, draft, refused))
