@@ -83,10 +83,14 @@ class Cell:
     is_changed: bool = False
     is_assumed: bool = False
     """Whether its value, or the placeholder that stands for a blank, is neither the user's nor the log's."""
+    needs_event: bool = True
+    """False if its value takes effect although no fact lists it, as a template's does through what it suggests."""
     is_wide_only: bool = False
     is_copy: bool = False
     """Whether it takes the value of another cell, its source, while it is blank. The other fields are for copies."""
     source_label: str = ""
+    followed_key: str = ""
+    """The source's key, while the copy has its value."""
     recorded_copy_text: str = ""
     is_set_apart: bool = False
     """Whether it differs from its source in the log."""

@@ -264,6 +264,7 @@ class YearEditor:
         placeholder: str = "",
         is_required: bool = False,
         is_assumed: bool = False,
+        needs_event: bool = True,
     ) -> Cell:
         """
         Return the cell *key*, whose value in the log is *recorded*, with the draft's change if there is one.
@@ -286,6 +287,7 @@ class YearEditor:
             placeholder,
             lock_reason=lock_reason,
             recorded_item=recorded_item,
+            needs_event=needs_event,
         )
         self._errors.pop(key, None)
         change = self.draft.get(key)
@@ -357,6 +359,7 @@ class YearEditor:
             cell = replace(
                 cell,
                 value=value,
+                followed_key=source.key if value == source.value else "",
                 placeholder=cell.display(format_value(kind, value)),
                 is_assumed=not is_recorded,
                 changes_with_source=differs and (warns_if_locked or not lock_reason),

@@ -118,15 +118,19 @@ class Planner:
         if year.invalid_cells:
             return
         stated = {cell.key for fact in facts for cell in fact.cells}
+        # A copy is declared after its source, which can be a copy too.
+        for cell in reversed([*year.cells.values()]):
+            if cell.key in stated:
+                stated.add(cell.followed_key)
         planned = {fact.recorded_item.position for fact in facts if fact.recorded_item}
         planned |= self._withdrawn_positions
         for cell in year.changed_cells:
             item = cell.recorded_item
-            is_new_copy = cell.is_copy and cell.text not in {"", cell.recorded_copy_text}
-            if is_new_copy and cell.key not in stated:
+            is_typed = cell.key in year.draft and cell.text not in {"", cell.recorded_copy_text}
+            if is_typed and cell.needs_event and cell.key not in stated:
                 reason = year.t(
-                    "không được ghi, vì nội dung mà ô này đi kèm đang để trống",
-                    "this is not recorded, because the item that it belongs to is blank",
+                    "không được ghi, vì nội dung mà ô này đi kèm đang để trống, không còn nữa hoặc đã có giá trị riêng",
+                    "this is not recorded, because the item that it belongs to is blank, is gone or has a value of its own",
                 )
                 self.warnings.append(f"{cell.label}: {reason}.")
             elif item and item.position not in planned and cell.key not in year.unedited.cells:

@@ -288,7 +288,8 @@ class Session:
             [
                 self.presiding,
                 *([self.reason] if self.reason.key else []),
-                *([self._opened_on] if old else cells),
+                *([self._opened_on] if old or self._opened_on.text else []),
+                *([] if old else cells),
             ],
             b.ConferenceOpened,
             self.by,

@@ -89,7 +89,9 @@ class PledgeText:
         return cell
 
     def _imported(self, year: YearEditor) -> tuple[p.TargetV2, ...]:
-        cell = self._cell(year, IMPORTED_TARGETS, "data", year.t("Chỉ tiêu", "Targets"), None)
+        # The file may hold the targets that are recorded already.
+        label = year.t("Chỉ tiêu", "Targets")
+        cell = self._cell(year, IMPORTED_TARGETS, "data", label, None, needs_event=False)
         values = {"version": 1, "theme": cell.label, "text": cell.label, "targets": cell.value}
         draft = year.validate([cell], p.PledgeDraftedV3, values) if cell.value else None
         if draft is None:

@@ -157,7 +157,10 @@ class OrganisationCells:
     ) -> Cell:
         recorded, suggested = (None, value) if self._is_new else (value, None)
         lock = year.lock_reason(AUTHORITY)
-        return year.cell(key, kind, label, recorded, lock, suggested=suggested, **options)
+        # The usual organisation holds without being recorded.
+        return year.cell(
+            key, kind, label, recorded, lock, suggested=suggested, needs_event=False, **options
+        )
 
     def facts(self) -> Iterator[Fact | Fault]:
         begins = date(self._number, self._year_settings["first_month"], 1)
@@ -221,7 +224,9 @@ def _template_cell(year: YearEditor, *, is_offered: bool) -> Cell:
         likely = likely_template(
             year.registry.clusters[frame.cluster], year.formatter.full_name(frame.authority)
         )
-        return year.cell(_TEMPLATE, "choice", label, None, "", options=names, suggested=likely)
+        return year.cell(
+            _TEMPLATE, "choice", label, None, "", options=names, suggested=likely, needs_event=False
+        )
     if not year.request.code or year.regulation is None or _TEMPLATE in year.draft:
         return Cell()
     used = t(

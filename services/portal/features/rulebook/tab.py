@@ -72,7 +72,7 @@ def _opening(year: YearEditor, basis: Basis) -> Part:
         for data in statutory:
             yield Fact([basis.document], type(data), AUTHORITY, dict(data))
         if is_opened:
-            at = [cited] if old else [basis.document]
+            at = [cited] if old or cited.text else [basis.document]
             yield Fact(at, u.CycleOpened, AUTHORITY, {"basis": cited.value}, old)
 
     return Part("opening", facts)

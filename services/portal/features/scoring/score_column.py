@@ -381,7 +381,7 @@ class Adjustment:
             recorded_item=first,
             placeholder=usual if self.claim.value or self.given.value else "",
         )
-        self._reason = Cell(label=self.note.label, value=self.note.value or usual)
+        self._reason = replace(self.note, value=self.note.value or usual)
         self._given_reason = year.copied_cell(
             f"ly-do-diem/{key}",
             "line",

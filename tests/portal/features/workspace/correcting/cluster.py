@@ -77,7 +77,7 @@ class Cluster:
     def __init__(self, folder, clerk=AUTHORITY, version=NEWEST):
         folder.mkdir()
         self.folder, self.version = folder, version
-        self._cells, self._signed = {}, {}
+        self._cells, self._signed, self._unrecorded = {}, {}, {}
         self.was_warned = False
         """Whether a review has said that a locked value stays."""
         self.authority = new_cluster(folder, UNITS, version)
@@ -114,10 +114,9 @@ class Cluster:
         if answer["events"] is None:
             raise RefusedError(planned)
         events = answer["events"]
-        typed = {
-            key: cell
-            for key, cell in planned.year.cells.items()
-            if key in draft and not _is_declared_unrecorded(cell, planned)
+        typed = {key: cell for key, cell in planned.year.cells.items() if key in draft}
+        unrecorded = {
+            k: cell for k, cell in typed.items() if _is_declared_unrecorded(cell, planned)
         }
         self.was_warned |= any(
             cell.changes_with_source and cell.lock_reason for cell in planned.year.cells.values()
@@ -127,15 +126,23 @@ class Cluster:
             planned, answer = self.plan(office, parse_draft(answer["draft"]))
             assert answer["events"] is not None, f"not resumed: {RefusedError(planned)}"
         office.send(answer["events"])
-        self._signed |= typed
+        self._signed |= {key: cell for key, cell in typed.items() if key not in unrecorded}
+        self._unrecorded |= unrecorded
 
     def read_back(self):
-        """Check that the log has each value that was signed since the last call."""
+        """Check that the log has each value that was signed since the last call, and none that the review said it would drop."""
         signed, self._signed, cells = self._signed, {}, self.cells()
         lost = {
             key: cell.text for key, cell in signed.items() if not _is_saved(cell, cells, signed)
         }
         assert not lost, f"signed, but not saved: {lost}"
+        dropped, self._unrecorded = self._unrecorded, {}
+        kept = [
+            key
+            for key, cell in dropped.items()
+            if key in cells and key not in signed and _holds(cells[key], cell)
+        ]
+        assert not kept, f"saved, although the review said otherwise: {kept}"
 
     def enter(self, values):
         """Enter a year with these *values* from the start. Those that have no cell in it are left out."""
@@ -327,15 +334,10 @@ def _is_saved(typed, cells, signed):
     if typed.key not in cells:
         title = signed.get(f"danh-hieu/{row}/ten")
         return not typed.text or (title is not None and not title.text)
-    # Two values can be stored only in their copies, and are then theirs if those have their own:
-    # a chair's date of the scores, and the reason for points that nobody claimed.
-    prefix = {"diem/ngay-cham": "ngay-de-nghi/", f"ghi-chu/{rest}": f"ly-do-diem/{rest}"}.get(
-        typed.key
-    )
-    copies = (
-        cell for key, cell in signed.items() if prefix and key.startswith(prefix) and cell.text
-    )
-    return any(_holds(cells[typed.key], source) for source in (typed, *copies))
+    # A chair's date of the scores is stored only in the claims, so it is theirs if they have their own.
+    claims = (cell for key, cell in signed.items() if key.startswith("ngay-de-nghi/") and cell.text)
+    sources = (typed, *claims) if typed.key == "diem/ngay-cham" else (typed,)
+    return any(_holds(cells[typed.key], source) for source in sources)
 
 
 def _holds(cell, typed):

@@ -4,11 +4,13 @@ A correction gives the same year as the right value from the start.
 To be quick, the sweep signs several ordinary edits at once. With ``THIDUA_SWEEP=each``, it signs them one by one.
 """
 
+import asyncio
 import os
 import re
 
 import pytest
 
+from services.portal.features.workspace.routes import TABS
 from tests.portal.features.workspace.correcting.cluster import Cluster
 from tests.portal.features.workspace.correcting.comparison import Trial
 from tests.portal.features.workspace.correcting.edits import DECISIVE, ORDINARY, emptied
@@ -45,6 +47,22 @@ def test_every_kind_of_cell_has_an_edit(trial):
     shown = {kind(key) for key, cell in planned.year.cells.items() if not cell.lock_reason}
 
     assert shown - {kind(key) for edit in (*ORDINARY, *DECISIVE) for key in edit.draft} == set()
+
+
+def test_every_cell_that_a_user_types_is_on_its_tab(trial):
+    office, cells = trial.year.authority, trial.year.cells()
+    pages = "".join(
+        asyncio.run(office.tab(f"{slug}{query}"))
+        for slug in {tab.slug for tab in TABS}
+        for query in ("", "?don-vi=CC")
+    )
+    typed = {
+        kind(key)
+        for key, cell in cells.items()
+        if not (cell.lock_reason or cell.is_copy or cell.kind == "data")
+    }
+
+    assert typed - {kind(name) for name in re.findall(r'name="([^"]+)"', pages)} == set()
 
 
 def test_a_cell_that_the_authority_cannot_change_says_who_can(trial):
@@ -104,6 +122,41 @@ def test_a_sequence_of_edits_gives_the_same_year(trial, setting, tmp_path):
     for seed in seeds(2):
         drafts = random_drafts(trial, seed := f"{setting} {seed}")
         assert trial.check(drafts, seed)[1] == [], describe(drafts)
+
+
+NO_TIE = {f"phieu/{FLAG}/0/co/EE": "2"}
+
+
+@pytest.mark.parametrize(
+    ("cause", "key", "text"),
+    [
+        (NO_TIE, f"phieu/{FLAG}/2/chon/EE", "yes"),
+        (NO_TIE, f"phieu/{FLAG}/2/ly-do", "Có nhiều mô hình hơn"),
+        ({f"phieu/{FLAG}/2/chon/DD": ""}, f"phieu/{FLAG}/2/ly-do", "Có nhiều mô hình hơn"),
+        (emptied("phieu/deputy/0/co/"), "phieu/deputy/1/co/CC", "4"),
+        (emptied("phieu/chair/0/co/"), "phieu/chair/0/hinh-thuc", "paper"),
+        (
+            {"ly-do-diem/CC/sang-kien": "Đã công nhận", "tu-cham/CC/sang-kien": ""},
+            "ghi-chu/CC/sang-kien",
+            "Sáng kiến cấp cơ sở",
+        ),
+    ],
+)
+def test_the_review_names_a_value_that_another_edit_leaves_without_use(trial, cause, key, text):
+    planned, _ = trial.year.plan(trial.year.authority, cause | {key: text})
+
+    [warning] = planned.planner.warnings
+    assert warning.startswith(f"{planned.year.cells[key].label}: không được ghi")
+
+
+@pytest.mark.parametrize(
+    "draft", [{"diem/ngay-cham": day("18/11")}, {"giao-uoc/chuc-vu": "Phó Giám đốc"}]
+)
+def test_a_value_that_is_recorded_through_its_copies_gives_no_warning(trial, draft):
+    planned, answer = trial.year.plan(trial.year.authority, draft)
+
+    assert answer["events"]
+    assert planned.planner.warnings == []
 
 
 def test_a_recorder_is_told_which_signatures_its_edit_cannot_reach(tmp_path):
