@@ -231,6 +231,9 @@ def _is_same(mark, got, wanted):
         start = "ranking.rows"
     # A vote whose winner cannot take office has the same count.
     starts = (start, "officers") if kind == "ballot" else (start,)
+    if mark["cause"] == "attendance":
+        # A signed count with more slips than units could not have been held. The new year has another count.
+        starts += (f"ballots[{about}/1].issued",)
     one, other = (
         {k: v for k, v in x["view"].items() if k.startswith(starts)} for x in (got, wanted)
     )
