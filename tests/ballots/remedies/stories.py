@@ -9,11 +9,10 @@ from functools import cache
 from services.portal.core.documents.ballot_archives import BallotArchiveCache
 from services.portal.features.documents.filed_papers import FiledPapers
 from services.reporting.database import open_engine
-from services.reporting.projector import Projector
-from services.reporting.snapshot import read_snapshot
 from tests.ballots import conference_2020 as conf
 from tests.ballots import year_2020 as year
 from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept
+from tests.empty_read_models import snapshot_of, start_projector
 from tests.reporting.entries import Entries
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
@@ -76,10 +75,9 @@ def _entries(story):
 
 
 @contextmanager
-def projected(story, url="sqlite://"):
+def projected(story, url):
     engine = open_engine(url)
-    projector = Projector(engine)
-    projector.start()
+    projector = start_projector(engine)
     projector.apply(_entries(story))
     yield engine
     engine.dispose()
@@ -87,7 +85,7 @@ def projected(story, url="sqlite://"):
 
 @contextmanager
 def read_models(story):
-    with projected(story) as engine, read_snapshot(engine) as read:
+    with snapshot_of(_entries(story)) as read:
         log = cache(lambda: _entries(story))
         archive = BallotArchiveCache(
             lambda: len(log()), lambda after, until: iter(log()[after:until])

@@ -18,7 +18,6 @@ from services.portal.core.ledger.ledger import LiveLedger
 from services.portal.core.rendering.branding import Branding
 from services.portal.site import add_site
 from services.reporting.database import open_engine
-from services.reporting.projector import Projector
 from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key, plan_new_log
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import ScenarioPlayer
@@ -26,6 +25,7 @@ from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.audit.played import PureDoor
 from tests.clock import real_now
 from tests.conftest import SEED
+from tests.empty_read_models import start_projector
 from tests.portal.support.sitting import open_key
 from tests.shared.browser.door import PROBLEM, Answer, Served, body_of, respond
 from thidua.audit.authentic import Authenticity
@@ -125,8 +125,7 @@ class OpenDesk(Served):
         self._archive = Archive(folder / "archive", signer, lambda: Authenticity(origin))
         self._archive.start()
         engine = open_engine(f"sqlite:///{folder}/read.sqlite3")
-        self._projector = Projector(engine)
-        self._projector.start()
+        self._projector = start_projector(engine)
         self._projected_count = 0
         self._archive_and_project()
         self._site = FastAPI(docs_url=None, redoc_url=None)

@@ -15,7 +15,7 @@ from fastapi import FastAPI
 from services.archive.store import SealedLog
 from services.portal.site import add_site
 from services.reporting.database import open_engine
-from services.reporting.projector import Projector
+from tests.empty_read_models import start_projector
 from tests.reporting.archives import archive_in
 from tests.reporting.secret_ballot import counted, entries
 from tests.reporting.year import year_2020
@@ -54,8 +54,7 @@ def _site(archive: Path, sandbox: bool, voting_page: str) -> FastAPI:
 def followed(log: Entries, folder: Path) -> Iterator[Engine]:
     """Provide a database in *folder* into which *log* has been projected."""
     engine = open_engine(f"sqlite:///{folder}/read.sqlite3")
-    projector = Projector(engine)
-    projector.start()
+    projector = start_projector(engine)
     projector.apply(log.raw)
     try:
         yield engine

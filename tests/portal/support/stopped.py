@@ -13,12 +13,12 @@ import httpx
 from services.archive.store import SealedLog
 from services.portal.core.ledger.ledger import Ledger, LiveLedger
 from services.reporting.database import open_engine
-from services.reporting.projector import Projector
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.audit.played import PureDoor
 from tests.conftest import SEED
+from tests.empty_read_models import start_projector
 from tests.portal.support.sites import site_on
 from tests.reporting.archives import archive_in
 
@@ -75,8 +75,7 @@ def stopped_in(
     archive.seal(raw)
     archive.stop()
     engine = open_engine(f"sqlite:///{home}/read.sqlite3")
-    projector = Projector(engine)
-    projector.start()
+    projector = start_projector(engine)
     projector.apply(raw)
     return Stopped(lines[at], engine, home / "sealed")
 

@@ -23,7 +23,6 @@ from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.pledge.pledge_terms import Term
 from services.reporting.projections.registry.unit_queries import all_units
 from services.reporting.projections.rulebook.rules import awarding_bodies_by_title
-from services.reporting.projector import Projector
 from services.reporting.snapshot import read_snapshot
 from services.tools.auditing.chain import Explanation
 from services.tools.auditing.duties import compute_task_list, format_task_list
@@ -32,6 +31,7 @@ from services.tools.auditing.pledging import explain_pledge
 from services.tools.scenarios.demo import resolve_scenario_path
 from services.tools.scenarios.format import read_scenario
 from tests.audit.played import played, sealed
+from tests.empty_read_models import start_projector
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
 from thidua.contracts import ballots as b
@@ -160,8 +160,7 @@ def read_models(
     log: list[tuple[int, bytes]], tmp_path_factory: pytest.TempPathFactory
 ) -> Iterator[Engine]:
     engine = open_engine(f"sqlite:///{tmp_path_factory.mktemp('kind')}/read.sqlite3")
-    projector = Projector(engine)
-    projector.start()
+    projector = start_projector(engine)
     projector.apply(log)
     yield engine
     engine.dispose()

@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
-from contextlib import contextmanager
 from datetime import date, timedelta
 from decimal import Decimal
 
-from services.reporting.database import open_engine
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.scoring.score_queries import read_unit_scores
-from services.reporting.projector import Projector
-from services.reporting.snapshot import read_snapshot
 from services.units.queries import standings
+from tests.empty_read_models import snapshot_of
 from tests.reporting.entries import Entries
 from tests.units import scenarios
 from tests.units import year_2020 as year
@@ -143,15 +140,8 @@ def log_of(story):
     return log
 
 
-@contextmanager
 def read_models(story):
-    engine = open_engine("sqlite://")
-    projector = Projector(engine)
-    projector.start()
-    projector.apply(log_of(story).raw)
-    with read_snapshot(engine) as read:
-        yield read
-    engine.dispose()
+    return snapshot_of(log_of(story).raw)
 
 
 def close(story):
