@@ -118,7 +118,7 @@ endif
 test-failover: servers
 	@$(BIN)/python -m tests.failover $(ARGS)
 
-test-deploy: engine server
+test-deploy: engine servers
 	@$(BIN)/python -m tests.deploy $(ARGS)
 
 coverage: server

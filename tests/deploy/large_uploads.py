@@ -38,7 +38,7 @@ CYCLE: Final = f"{AUTHORITY}/BGPB/2020"
 FORM_PAGE: Final = "/en/nop-excel"
 IMPORT_PAGE: Final = f"/en/ban-lam-viec/{AUTHORITY}/nhap/don-vi"
 WRONG_SCORE: Final = "Điểm tự chấm"
-PREVIEW: Final = "How the file was read"
+PREVIEW: Final = 'id="tom-tat"'
 TOO_LARGE: Final = "is too large"
 TOO_COMPLEX: Final = "needs too much memory or time"
 BUSY: Final = "busy reading other files"
