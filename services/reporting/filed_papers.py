@@ -36,6 +36,11 @@ class PaperComparison(Protocol):
     ) -> list[OutdatedResult]:
         """Return the filed papers whose text the *planned* entries would change."""
 
+    def changed_before_filing(
+        self, read: ReadSnapshot, cycle: str, paper: FiledPaper, planned: Sequence[ProjectedEntry]
+    ) -> OutdatedResult | None:
+        """Return what the *planned* entries change in the draft of a *paper* that is filed after them."""
+
 
 def list_filed_papers(read: ReadSnapshot, cycle: str) -> list[FiledPaper]:
     """Return a year's filed papers."""

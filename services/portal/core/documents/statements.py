@@ -57,7 +57,9 @@ class Statements:
             if later.names.get(key, name) != name
         ]
         first, second = self._comparable_with(later), later._comparable_with(self)
-        for place in first | second:
+        # The rows of a table that is gone say all that matters of the sentences that introduced it.
+        gone = {(topic, "") for topic, row in first if row} - {(topic, "") for topic, _ in second}
+        for place in (one for one in first | second if one not in gone):
             topic, row = (_spell(part, self.names | later.names) for part in place)
             for old, new in _pairs(first.get(place, []), second.get(place, [])):
                 before, after = _changed_clauses(old, new)

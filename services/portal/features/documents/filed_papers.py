@@ -69,6 +69,17 @@ class FiledPapers:
                     found.append(_mark(paper, position, new))
         return found
 
+    def changed_before_filing(
+        self, read: ReadSnapshot, cycle: str, paper: FiledPaper, planned: Sequence[ProjectedEntry]
+    ) -> OutdatedResult | None:
+        """Return what the *planned* entries change in the draft of a *paper* that is filed after them."""
+        data = self._data(read, cycle)
+        if not planned or not (drafted := _statements(data, paper)).texts:
+            return None
+        versions = data_at_positions(data, [planned[-1].position], planned)
+        changes = tuple(one for _, then in versions for one in _changes(drafted, then, paper))
+        return _mark(paper, planned[-1].position, changes) if changes else None
+
     def _data(self, read: ReadSnapshot, cycle: str) -> DocumentData:
         return DocumentData(read, cycle, YEAR, Formatter("vi", read, cycle), self.archive)
 

@@ -5,13 +5,17 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from services.ballots import queries as ballots
+from services.reporting.filed_papers import FiledPaper
 from services.reporting.projected_entry import planned_entry
 from services.units import queries as units
+from thidua.contracts import ballots as b
 from thidua.contracts import scoring as s
 from thidua.contracts import service_of
 from thidua.deciding._rule_versions import RESULTS_RECOUNTED_SINCE
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator
+
     from services.portal.core.workspace.editor import YearEditor
     from services.portal.core.workspace.planner import Planner
     from thidua.contracts import units as u
@@ -68,6 +72,28 @@ def warn_of_outdated_papers(planner: Planner) -> None:
         f"{year.formatter.label('outdated result', paper.kind)} {words}. {paper.summary}."
         for paper in read.papers.outdated_by(read, year.cycle, planned)
     )
+    # No file is read, so one that is attached in the same draft counts as having its changes.
+    check = year.t(
+        "tệp vừa đính kèm phải có cả các thay đổi sau; nếu chưa có, hãy ký các thay đổi trước, rồi tải dự thảo mới",
+        "the attached file must include these changes; if it does not, sign them first and download a new draft",
+    )
+    attached = list(_attached_papers(planner, first))
+    for paper in attached:
+        earlier = planned[: attached[0].position - first]
+        if changed := read.papers.changed_before_filing(read, year.cycle, paper, earlier):
+            name = year.formatter.label("outdated result", paper.kind)
+            planner.warnings.append(f"{name}: {check}. {changed.summary}.")
+
+
+def _attached_papers(planner: Planner, first: int) -> Iterator[FiledPaper]:
+    """Yield the papers that get a new file in a plan whose entries begin at the position *first*."""
+    files = {cell.value.sha256 for cell in planner.changed if cell.kind == "file" and cell.value}
+    for position, event in enumerate(planner.batch.simulated, first):
+        match event.data:
+            case b.MinutesIssued(document=file, conference=name) if file in files:
+                yield FiledPaper("minutes", name, position, position)
+            case b.ClusterReportSubmitted(document=file) if file in files:
+                yield FiledPaper("cluster-report", None, position, position)
 
 
 def _rankings(year: YearEditor) -> list[u.RankingConsolidatedV3 | None]:

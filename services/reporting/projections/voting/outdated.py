@@ -153,7 +153,8 @@ class OutdatedResult:
     def summary(self) -> str:
         """The first changes, and the number of the others."""
         named, others = self.changes[:_MAX_NAMED], self.changes[_MAX_NAMED:]
-        return ". ".join(map(str, named)) + (f" (+{len(others)})" if others else "")
+        text = ". ".join(str(change).removesuffix(".") for change in named)
+        return text + (f" (+{len(others)})" if others else "")
 
 
 def outdated_results(read: ReadSnapshot, cycle: str) -> list[OutdatedResult]:

@@ -6,7 +6,7 @@ from services.portal.core.documents.statements import Statements
 from services.tools.auditing.explaining import explain
 from tests.audit.played import sealed
 from tests.portal.features.workspace.office import CYCLE, day, new_cluster, scores, text_of
-from tests.portal.features.workspace.test_year_end import DECIDED, FILE, YEAR
+from tests.portal.features.workspace.test_year_end import DECIDED, FILE, YEAR, votes
 from tests.portal.features.workspace.test_year_papers import paper
 from thidua.audit.verified_archive import hold
 
@@ -94,3 +94,34 @@ async def test_a_counting_record_prints_the_votes_against(office):
 
     [vote] = (x for x in await office.api("ballots") if x["about"] == "chair" and not x["annulled"])
     assert "Đơn vị DD 3 1 0" in await paper(office, f"bien-ban-kiem-phieu/{vote['ballot']}")
+
+
+async def test_the_review_names_the_changes_that_a_file_of_the_same_draft_must_include(tmp_path):
+    office, notice = new_cluster(tmp_path), "tệp vừa đính kèm phải có"
+    first = {"to-trinh/tep": FILE, "to-trinh/bien-ban": FILE, "to-trinh/ngay": day("28/11")}
+    again = dict.fromkeys(("to-trinh/tep", "to-trinh/bien-ban"), FILE.replace("ab", "cd"))
+
+    async def review(draft):
+        return text_of((await office.post("", draft)).raise_for_status().text)
+
+    assert notice not in await review(YEAR | DECIDED | first)
+    await office.sign(YEAR)
+    assert notice not in await review(DECIDED | first)
+    await office.sign(DECIDED)
+    for files in (first, again):
+        assert notice not in await review(files)
+        assert (await review(files | NAME)).count(notice) == 2
+        moved = await review(files | {"hoi-nghi/gio": "14:00"})
+        assert moved.count(notice) == 1
+        assert "→ 14 giờ" in moved
+        await office.sign(files)
+
+
+async def test_the_note_lists_only_the_counts_of_a_round_that_is_gone(tmp_path):
+    office = new_cluster(tmp_path)
+    await office.sign(YEAR | DECIDED | votes("chair", DD=2, CC=2) | votes("chair", 1, DD=3, CC=1))
+    await office.sign(votes("chair", DD=3, CC=1) | votes("chair", 1, DD="", CC=""))
+
+    note = await paper(office, NOTE)
+    assert "vòng 2, Đơn vị DD số phiếu tán thành 3/4" in note
+    assert "giơ tay" not in note
