@@ -5,7 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 from decimal import Decimal
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, Final
+from itertools import pairwise
+from typing import TYPE_CHECKING, Any, Final, get_args
 
 from pydantic import BaseModel, ValidationError
 from pydantic_core import to_json
@@ -26,6 +27,7 @@ from services.portal.core.workspace.recorded import RecordedYear
 from thidua.client.validation import faults_in
 from thidua.clock import local_day
 from thidua.contracts import Role
+from thidua.contracts.ballots import Office
 from thidua.contracts.base import next_year
 from thidua.deciding._recording_state import signer_code
 from thidua.deciding._rule_versions import TABS_EDITABLE_SINCE
@@ -540,10 +542,12 @@ class YearEditor:
         if cell := self.unedited.cells.get(key):
             return f"{cell.label}: {cell.display(text)}"
         titles = {one.code: one.name_vi for one in self.titles}
+        titles |= {office: self.formatter.label("office", office) for office in get_args(Office)}
         names = (
             self.formatter.name(part) if part in self.registry.units else titles.get(part, part)
-            for part in key.split("/")
-            if part in titles or not part.islower()
+            for previous, part in pairwise(key.split("/"))
+            # A number after a title is an index, which the user has never seen.
+            if part in titles or not (part.islower() or (previous in titles and part.isdigit()))
         )
         shown = "✓" if text == YES else "📎" if text.startswith(("{", "[")) else text
         return ": ".join(filter(None, (", ".join(names), shown)))

@@ -62,11 +62,12 @@ class Planner:
         self.warnings: list[str] = []
         self._planned_texts: dict[str, str] = {}
         """The text with which each cell enters a planned event."""
-        self._removed_cells: list[Cell] = []
+        self._removed_cells: dict[str, Cell] = {}
+        """The cells of the withdrawn items, with their recorded values."""
+        self._unrecorded_keys: set[str] = set()
         self.waits_for_reopening = False
         self.needs_newer_rules = False
         self._withdrawn_positions: set[int] = set()
-        self._removed_cell_keys: set[str] = set()
         self._wanted_facts: list[Fact] = []
         self._changes_for_resume: dict[str, Change] = {}
         """The plan removes these values from the log for a while, so the draft has to hold them."""
@@ -117,11 +118,7 @@ class Planner:
         year, facts = self.year, self._wanted_facts
         if year.invalid_cells:
             return
-        stated = {cell.key for fact in facts for cell in fact.cells}
-        # A copy is declared after its source, which can be a copy too.
-        for cell in reversed([*year.cells.values()]):
-            if cell.key in stated:
-                stated.add(cell.followed_key)
+        stated = self._stated_keys()
         planned = {fact.recorded_item.position for fact in facts if fact.recorded_item}
         planned |= self._withdrawn_positions
         for cell in year.changed_cells:
@@ -133,6 +130,7 @@ class Planner:
                     "this is not recorded, because the item that it belongs to is blank, is gone or has a value of its own",
                 )
                 self.warnings.append(f"{cell.label}: {reason}.")
+                self._unrecorded_keys.add(cell.key)
             elif item and item.position not in planned and cell.key not in year.unedited.cells:
                 # Only the draft brings this cell back, so there is no recorded fact to remove.
                 message = year.t(
@@ -181,12 +179,20 @@ class Planner:
         )
 
     @property
+    def changed(self) -> list[Cell]:
+        """The changed cells, without those whose values the plan does not record."""
+        return [cell for cell in self.year.changed_cells if cell.key not in self._unrecorded_keys]
+
+    @property
     def removed(self) -> list[Cell]:
         """The recorded values that go out of force because of a change elsewhere."""
+        cells, stated = self.year.cells, self._stated_keys()
+        others = {key for key, cell in cells.items() if key in stated and cell.value is not None}
+        others |= {cell.key for cell in self.changed}
         return [
             cell
-            for cell in self._removed_cells
-            if not self._changes_for_resume.get(cell.key, ("",))[0]
+            for key, cell in self._removed_cells.items()
+            if cell.recorded_text and not cell.is_copy and key not in others
         ]
 
     @property
@@ -224,13 +230,22 @@ class Planner:
             SIGNING_STARTED_KEY: Change(YES),
         }
 
+    def _stated_keys(self) -> set[str]:
+        """Return the keys of the cells that a wanted fact lists, and of those that they copy."""
+        stated = {cell.key for fact in self._wanted_facts for cell in fact.cells}
+        # A copy is declared after its source, which can be a copy too.
+        for cell in reversed([*self.year.cells.values()]):
+            if cell.key in stated:
+                stated.add(cell.followed_key)
+        return stated
+
     def _enter(self, fact: Fact) -> bool:
         """Publish a fact as a new item. If it replaces a recorded one, that supplies what the fact omits."""
         if not self.year.require(*fact.required_cells):
             return False
         for cell in fact.cells:
             if cell.key and (
-                cell.key in self._removed_cell_keys or fact.recorded_item or fact.lapses_in_batch
+                cell.key in self._removed_cells or fact.recorded_item or fact.lapses_in_batch
             ):
                 self._changes_for_resume[cell.key] = Change(format_value(cell.kind, cell.value))
         data = self._build(fact, fact.values)
@@ -275,15 +290,12 @@ class Planner:
         if self._warn_if_locked(fact):
             return True
         cells = [year.cells[cell.key] for cell in fact.cells if cell.key in year.cells]
-        self._removed_cell_keys |= {cell.key for cell in fact.cells}
+        self._removed_cells |= {cell.key: cell for cell in fact.cells}
         if not any(cell.is_changed for cell in cells):
             # The cause lies elsewhere, and a resumed draft would no longer see it.
             self._changes_for_resume |= {
                 cell.key: Change("") for cell in fact.cells if cell.key and not cell.lock_reason
             }
-            self._removed_cells += (
-                cell for cell in fact.cells if cell.recorded_text and not cell.is_copy
-            )
         is_gone = (
             fact.recorded_item is not None
             and fact.recorded_item.position in self._withdrawn_positions

@@ -178,7 +178,12 @@ def _notes(year: YearEditor, session: Session, approved: Cell | None) -> Iterato
             "Hội nghị đã thông qua bảng xếp hạng cũ; bảng mới cần được thông qua lại.",
             "The conference approved the old ranking; the new one needs its approval.",
         )
-    if approved.is_changed and approved.value and recorded.proposals:
+    staying = {
+        unit: kept
+        for unit, titles in recorded.proposals.items()
+        if (kept := [title for title in titles if title in state.proposals.get(unit, ())])
+    }
+    if approved.is_changed and approved.value and staying:
         rows = [
             Row(
                 formatter.name(unit),
@@ -187,7 +192,7 @@ def _notes(year: YearEditor, session: Session, approved: Cell | None) -> Iterato
                     Cell(", ".join(map(formatter.title_or_office_name, titles))),
                 ],
             )
-            for unit, titles in recorded.proposals.items()
+            for unit, titles in staying.items()
         ]
         labels = t("Đơn vị", "Unit"), t("Hạng mới", "New rank"), t("Đề nghị", "Proposed for")
         yield Table(

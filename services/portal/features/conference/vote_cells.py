@@ -259,8 +259,8 @@ class Count:
     def unplanned_faults(self) -> Iterator[Fault]:
         """Yield why an edited round that the rules no longer call for cannot keep its votes."""
         message = Word(
-            "Không ghi lại được vòng này theo quy chế và bảng xếp hạng hiện nay; muốn bỏ, hãy xóa hết số phiếu.",
-            "The present rules and ranking allow no such round. To remove it, clear all its votes.",
+            "Không ghi lại được vòng này theo kết quả vòng trước, quy chế và bảng xếp hạng hiện nay; muốn bỏ, hãy xóa hết số phiếu.",
+            "The earlier rounds, the rules and the ranking now allow no such round. To remove it, clear all its votes.",
         )
         if self.is_filled:
             yield Fault(self.edited[0], message)

@@ -64,7 +64,7 @@ def render_review(
     """Render the review, or the list of what must be put right first. *tab* is the one that the user came from."""
     year, planner, _ = planned
     request, path = year.request, f"nam/{year.cycle}"
-    entered = (cell for cell in year.changed_cells if cell.key in year.draft)
+    entered = (cell for cell in planner.changed if cell.key in year.draft)
     changes = _by_tab(year, [(cell, cell.display(cell.text)) for cell in entered])
     context: dict[str, Any] = {
         "cycle": year.cycle,

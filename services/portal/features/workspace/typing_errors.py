@@ -35,7 +35,7 @@ def plan_typing_error(ordinary: PlannedYear, tabs: Sequence[Tab]) -> PlannedYear
     is_stated = seen.is_resuming and state.typing_errors.statement_of(request.source, request.now)
     # Before the first result, no correction leaves a mark.
     has_results = state.considered.ranking is not None or bool(state.ballots)
-    if not is_stated and not (has_results and seen.changed_cells):
+    if not is_stated and not (has_results and ordinary.planner.changed):
         return None
     draft = {**seen.draft, TYPING_ERROR_KEY: Change(YES)}
     year = YearEditor(request, seen.live, seen.cycle, draft, seen.unit)
@@ -47,7 +47,7 @@ def plan_typing_error(ordinary: PlannedYear, tabs: Sequence[Tab]) -> PlannedYear
             for cell in seen.cells.values()
             if cell.changes_with_source and not cell.lock_reason
         )
-        values = [_mistyped(cell) for cell in (*seen.changed_cells, *moved)]
+        values = [_mistyped(cell) for cell in (*ordinary.planner.changed, *moved)]
         if not planner.add_statement(
             u.TypingErrorStated, original=planner.ask_for_original(), values=values
         ):

@@ -273,3 +273,19 @@ async def test_a_chair_is_told_who_can_enter_a_conference_that_precedes_a_new_me
     assert "Đơn vị FF tham gia sau ngày họp" in await office.unit("AA").obstacles(MET)
     await office.sign(DECIDED)
     assert ("CC", "co-bo") in await proposals(office)
+
+
+async def test_the_review_lists_as_staying_only_the_proposals_that_stay(office):
+    await office.sign(DECIDED)
+    draft = scores(DD=(10, 10)) | {"hoi-nghi/thong-qua": "yes"} | votes("bang-khen-bo", BB=1)
+
+    page = html.fromstring((await office.post("", draft)).text)
+
+    [table] = page.xpath("//table[.//th[contains(., 'Hạng mới')]]")
+    assert [x.text_content().strip() for x in table.xpath("tbody//th")] == ["Đơn vị CC"]
+
+
+async def test_a_value_of_a_round_that_is_no_longer_needed_is_named_by_its_vote(office):
+    draft = MET | votes("deputy", CC=3, BB=1) | votes("deputy", 1, CC=4)
+
+    assert "Cụm phó, Đơn vị CC: 4" in await office.obstacles(draft)

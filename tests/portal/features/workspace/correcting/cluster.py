@@ -118,6 +118,7 @@ class Cluster:
         unrecorded = {
             k: cell for k, cell in typed.items() if _is_declared_unrecorded(cell, planned)
         }
+        removed = {cell.key: cell for cell in planned.planner.removed}
         self.was_warned |= any(
             cell.changes_with_source and cell.lock_reason for cell in planned.year.cells.values()
         )
@@ -127,7 +128,7 @@ class Cluster:
             assert answer["events"] is not None, f"not resumed: {RefusedError(planned)}"
         office.send(answer["events"])
         self._signed |= {key: cell for key, cell in typed.items() if key not in unrecorded}
-        self._unrecorded |= unrecorded
+        self._unrecorded |= unrecorded | removed
 
     def read_back(self):
         """Check that the log has each value that was signed since the last call, and none that the review said it would drop."""

@@ -22,7 +22,7 @@ from tests.portal.features.workspace.correcting.finished_year import (
     VALUES,
 )
 from tests.portal.features.workspace.correcting.sequences import SETTINGS, describe, random_drafts
-from tests.portal.features.workspace.office import day
+from tests.portal.features.workspace.office import day, text_of
 from tests.seeds import seeds
 
 IS_ONE_BY_ONE = os.environ.get("THIDUA_SWEEP") == "each"
@@ -147,6 +147,28 @@ def test_the_review_names_a_value_that_another_edit_leaves_without_use(trial, ca
 
     [warning] = planned.planner.warnings
     assert warning.startswith(f"{planned.year.cells[key].label}: không được ghi")
+    assert key not in {cell.key for cell in planned.planner.changed}
+
+
+def test_the_review_lists_what_goes_with_an_item_even_if_the_draft_edits_it(trial):
+    draft = NO_TIE | {f"phieu/{FLAG}/2/ly-do": "Có nhiều mô hình hơn"}
+    planned, _ = trial.year.plan(trial.year.authority, draft)
+
+    assert {cell.key.removeprefix(f"phieu/{FLAG}/") for cell in planned.planner.removed} == {
+        "1/co/DD",
+        "1/co/EE",
+        "1/hinh-thuc",
+        "2/chon/DD",
+    }
+
+
+@pytest.mark.parametrize("draft", [{}, emptied(f"phieu/{FLAG}/1/co/")], ids=["held", "blank"])
+def test_only_the_revote_of_a_tie_is_shown_without_a_threshold(trial, draft):
+    page = text_of(asyncio.run(trial.year.authority.tab("hoi-nghi", draft)))
+
+    # The flag has two rounds, the chair one, and the deputy a second because nobody passed.
+    notes = re.findall("Cần đạt|không áp dụng tỷ lệ", page)
+    assert notes == ["Cần đạt", "không áp dụng tỷ lệ", *["Cần đạt"] * 3]
 
 
 @pytest.mark.parametrize(
