@@ -348,8 +348,16 @@ class Consent:
         }
         # The list is one agreement, so whoever may annul it replaces it. Anybody else adds to it.
         is_edited = any(cell.is_changed for cell in self.cells.values())
+        is_edited = is_edited or self._is_half_replaced(year)
         self._kept = [x for x in self.agreements if not is_edited or _result_lock(year, session, x)]
         self.is_changed = len(self._kept) < len(self.agreements)
+
+    def _is_half_replaced(self, year: YearEditor) -> bool:
+        """Return whether an interrupted batch has annulled the latest agreement, and not yet entered the new list."""
+        if not year.is_resuming or not any(cell.key in year.draft for cell in self.cells.values()):
+            return False
+        ever = [data for data in year.recorded.history(b.TitleAgreed) if data.title == self.about]
+        return bool(ever) and ever[-1] not in [old.data for old in self.agreements]
 
     def held_facts(self) -> Iterator[Fact]:
         for old in self._kept:

@@ -12,7 +12,7 @@ import pytest
 
 from services.portal.features.workspace.routes import TABS
 from tests.portal.features.workspace.correcting.cluster import Cluster
-from tests.portal.features.workspace.correcting.comparison import Trial
+from tests.portal.features.workspace.correcting.comparison import Trial, on_a_copy
 from tests.portal.features.workspace.correcting.edits import DECISIVE, ORDINARY, emptied
 from tests.portal.features.workspace.correcting.finished_year import (
     FLAG,
@@ -181,8 +181,30 @@ def test_a_value_that_is_recorded_through_its_copies_gives_no_warning(trial, dra
     assert planned.planner.warnings == []
 
 
-def test_a_recorder_is_told_which_signatures_its_edit_cannot_reach(tmp_path):
-    year = Cluster(tmp_path / "year", RECORDER)
+@pytest.fixture(scope="module")
+def recorded_year(tmp_path_factory):
+    year = Cluster(tmp_path_factory.mktemp("recorded") / "year", RECORDER)
     year.enter(VALUES)
-    year.sign(year.clerk, {"giao-uoc/chuc-vu": "Phó Giám đốc"})
-    assert year.was_warned
+    return year
+
+
+def test_a_recorder_is_told_which_signatures_its_edit_cannot_reach(recorded_year):
+    def edit():
+        recorded_year.sign(recorded_year.clerk, {"giao-uoc/chuc-vu": "Phó Giám đốc"})
+        return recorded_year.was_warned
+
+    assert on_a_copy(recorded_year, edit)
+
+
+@pytest.mark.parametrize("stop_after", [0, 0.2, 0.4, 0.6, 0.8])
+def test_removing_a_unit_from_a_consent_leaves_no_mark_wherever_it_is_interrupted(
+    recorded_year, stop_after
+):
+    year, key = recorded_year, f"thong-nhat/{MERIT}/AA"
+
+    def add_and_remove():
+        year.sign(year.clerk, {key: "yes"})
+        year.sign(year.authority, {key: ""}, stop_after)
+        return year.marks()
+
+    assert on_a_copy(year, add_and_remove) == []
