@@ -136,6 +136,8 @@ class Paragraph:
     shape: ClassVar[str] = "line"
     text: str
     label: str = ""
+    concludes_table: bool = False
+    """Whether it says what follows from the table above it."""
 
 
 @dataclass(frozen=True, slots=True)

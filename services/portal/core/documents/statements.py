@@ -22,6 +22,8 @@ _NUMBERED: Final = re.compile(r"\d\. ([^:]{1,30}): (.+)")
 _CLAUSE_END: Final = re.compile(r"[.,;:](?: |$)")
 _COMPUTED_COLUMNS: Final = frozenset({"TT", "Tỷ lệ"})
 _NOTHING: Final = "(không có)"
+_CONCLUSION: Final = "kết luận"
+"""The name under which the sentences that conclude a table count as one of its rows."""
 
 
 class Difference(NamedTuple):
@@ -57,9 +59,8 @@ class Statements:
             if later.names.get(key, name) != name
         ]
         first, second = self._comparable_with(later), later._comparable_with(self)
-        # The rows of a table that is gone say all that matters of the sentences that introduced it.
-        gone = {(topic, "") for topic, row in first if row} - {(topic, "") for topic, _ in second}
-        for place in (one for one in first | second if one not in gone):
+        implied = _implied_by_rows(first, second)
+        for place in (one for one in first | second if one not in implied):
             topic, row = (_spell(part, self.names | later.names) for part in place)
             for old, new in _pairs(first.get(place, []), second.get(place, [])):
                 before, after = _changed_clauses(old, new)
@@ -122,6 +123,8 @@ def _texts(paper: b.OfficialDocument) -> Iterator[tuple[str, str, str]]:
                 section = topic = block.text.partition(" ")[2]
             case b.Annex():
                 section = topic = block.title.capitalize()
+            case b.Paragraph(concludes_table=True):
+                yield topic, _CONCLUSION, block.text
             case b.Paragraph() if numbered := _NUMBERED.fullmatch(block.text):
                 yield numbered[1], "", numbered[2]
             case b.Paragraph():
@@ -162,6 +165,19 @@ def _rows(table: b.Table) -> Iterator[tuple[str, str]]:
             if n != named and column.heading not in _COMPUTED_COLUMNS
         )
         yield row[named], "; ".join(cells)
+
+
+def _implied_by_rows(
+    old: dict[tuple[str, str], list[str]], new: dict[tuple[str, str], list[str]]
+) -> set[tuple[str, str]]:
+    """Return the places of a changed table's introduction and conclusion, if they are gone. Its rows show why."""
+    prose = ("", _CONCLUSION)
+    changed = {
+        topic
+        for (topic, row), texts in old.items()
+        if row not in prose and new.get((topic, row)) != texts
+    }
+    return {(topic, row) for topic in changed for row in prose} - new.keys()
 
 
 def _pairs(old: list[str], new: list[str]) -> Iterator[tuple[str, str]]:

@@ -51,15 +51,13 @@ def describe_ballot(data: DocumentData, ballot: Ballot) -> list[Block]:
     if ballot.state == "void":
         blocks.append(no_result)
     elif ballot.state == "decided" and (ballot.tie or ballot.tie_by or ballot.next != "done"):
-        blocks.append(
-            Paragraph(
-                describe_ballot_outcome(
-                    ballot, data.formatter, data.unit_full_name, question_name(data, ballot)
-                )
-            )
+        outcome = describe_ballot_outcome(
+            ballot, data.formatter, data.unit_full_name, question_name(data, ballot)
         )
+        blocks.append(Paragraph(outcome, concludes_table=True))
     if ballot.tie is not None and ballot.tie.reason:
-        blocks.append(Paragraph(end_with_full_stop(f"Cách quyết định: {ballot.tie.reason}")))
+        reason = end_with_full_stop(f"Cách quyết định: {ballot.tie.reason}")
+        blocks.append(Paragraph(reason, concludes_table=True))
     return blocks
 
 

@@ -154,7 +154,7 @@ class OutdatedResult:
         """The first changes, and the number of the others."""
         named, others = self.changes[:_MAX_NAMED], self.changes[_MAX_NAMED:]
         text = ". ".join(str(change).removesuffix(".") for change in named)
-        return text + (f" (+{len(others)})" if others else "")
+        return text + (f" (và {len(others)} thay đổi khác)" if others else "")
 
 
 def outdated_results(read: ReadSnapshot, cycle: str) -> list[OutdatedResult]:

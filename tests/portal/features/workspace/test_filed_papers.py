@@ -125,3 +125,4 @@ async def test_the_note_lists_only_the_counts_of_a_round_that_is_gone(tmp_path):
     note = await paper(office, NOTE)
     assert "vòng 2, Đơn vị DD số phiếu tán thành 3/4" in note
     assert "giơ tay" not in note
+    assert "Tiếp theo" not in note
