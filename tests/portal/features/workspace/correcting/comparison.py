@@ -336,7 +336,12 @@ class _Correction:
         try:
             self.year.sign(office, draft, self.random.random() if is_interrupted else None)
         except RefusedError as refused:
-            if "hoặc cơ quan chủ trì mới sửa được" in str(refused):
+            # A table that the authority has just corrected has no new rows for its recorder.
+            is_taken_over = any(
+                key in self.year.cells() and key not in self.year.cells(office)
+                for key in refused.year.texts_without_cell
+            )
+            if is_taken_over or "hoặc cơ quan chủ trì mới sửa được" in str(refused):
                 self.sign(self.year.authority, draft)
             else:
                 self.sign(office, self.remedy(office, draft, refused))
