@@ -118,10 +118,20 @@ def test_every_address_that_its_pages_linked_to_still_answers(
     } == {}
 
 
+def above_their_columns(head: list[str]) -> list[str]:
+    """Correct the score grid's headings. Releases wrote its two rows end to end, so scores stood under other units' names."""
+    if head[:2] != ["", ""] or "Chuẩn" not in head:
+        return head
+    second_row = head.index("Tiêu chí")
+    units, labels = head[2:second_row], dict.fromkeys(head[second_row + 2 :])
+    return ["Tiêu chí", "Chuẩn", *(f"{unit}: {label}" for unit in units for label in labels)]
+
+
 @pytest.mark.redis
 @pytest.mark.parametrize("release", RELEASED[2:], indirect=True)  # 0.3.0 renumbered some tables
 def test_each_download_address_still_gives_the_same_table(release: str, system: System) -> None:
-    before = json.loads((RELEASES / release / "tables.json").read_text(encoding="utf-8"))
+    recorded = json.loads((RELEASES / release / "tables.json").read_text(encoding="utf-8"))
+    before = {address: above_their_columns(head) for address, head in recorded.items()}
 
     today = table_headings(system.url("reporting"), before)
 

@@ -23,8 +23,11 @@ class TabDownload:
     english: bool
 
     def file_table(self) -> FileTable:
-        """Return the table as it is downloaded, with all its rows of headings in one line."""
-        head = [file_text(join(one.text)) for row in self.table.headings for one in row]
+        """Return the table as it is downloaded, with the headings above each column joined into one."""
+        spread = ([one.text for one in row for _ in range(one.span)] for row in self.table.headings)
+        head = [
+            file_text(join(": ".join(filter(None, texts)))) for texts in zip(*spread, strict=True)
+        ]
         rows = [self._row(row) for row in self.table.rows]
         return FileTable(file_text(join(self.table.title)), head, rows)
 

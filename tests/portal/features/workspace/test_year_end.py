@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import csv
 import json
 
 import pytest
@@ -289,3 +290,11 @@ async def test_a_value_of_a_round_that_is_no_longer_needed_is_named_by_its_vote(
     draft = MET | votes("deputy", CC=3, BB=1) | votes("deputy", 1, CC=4)
 
     assert "Cụm phó, Đơn vị CC: 4" in await office.obstacles(draft)
+
+
+@pytest.mark.parametrize("choice", ["", "cum-cham", "BB"])
+async def test_a_downloaded_score_stands_under_its_units_name(office, choice):
+    file = await office.client.get(f"/nam/{CYCLE}/diem?don-vi={choice}&bang=diem.csv")
+
+    head, first, *_ = csv.reader(file.text.splitlines())
+    assert dict(zip(head, first, strict=True))["Đơn vị BB: Cụm chấm"] == YEAR["cum-cham/BB/1"]
