@@ -348,7 +348,7 @@ def _holds(cell, typed):
         return cell.value is not None and cell.value.sha256 == typed.value.sha256
     if typed.kind == "yes":
         # Another office sees a ticked act as its date.
-        return bool(cell.recorded_text)
+        return bool(cell.recorded_text or cell.recorded_copy_text)
     return typed.text == (cell.recorded_copy_text if cell.is_copy else cell.recorded_text)
 
 
