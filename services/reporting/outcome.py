@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import asdict
 from typing import TYPE_CHECKING, Any
 
-from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.log.timeline import count_entries_by_outcome
 from services.reporting.projections.officers.officers import read_officers

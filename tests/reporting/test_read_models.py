@@ -10,7 +10,7 @@ import pytest
 
 from services.reporting.database import create_bookkeeping_tables
 from services.reporting.outcome import read_cycle_outcome
-from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.conference.conferences import cluster_report, list_conferences
 from services.reporting.projections.dossiers import list_dossiers
 from services.reporting.projections.keys.keys import all_keys

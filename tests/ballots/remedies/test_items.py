@@ -7,7 +7,7 @@ from datetime import date
 
 import pytest
 
-from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.commendations import list_commendations
 from services.reporting.projections.conference.conferences import cluster_report, list_conferences
 from services.reporting.projections.dossiers import list_dossiers

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import date
 
-from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.awards.award_queries import read_awards
 from tests.ballots import year_2020 as year
 from tests.ballots.remedies.stories import CYCLE, LATER, answer, read_models
 from tests.ballots.remedies.test_version_3 import SUSPENDED, offered

@@ -14,7 +14,7 @@ from services.reporting.database import create_bookkeeping_tables, create_genera
 from services.reporting.projected_entry import ProjectedEntry
 from services.reporting.projection import ProjectionPlan
 from services.reporting.projections import ALL
-from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.recording.records import open_disputes
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.voting.ballots import ballots

@@ -12,7 +12,7 @@ from services.portal.core.documents.dates import to_day
 from services.portal.core.documents.details import Details
 from services.portal.core.documents.names import join_names
 from services.portal.core.documents.signers import title_issuer
-from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.conference.conferences import cluster_report
 from services.reporting.projections.log.timeline import last_arrival_time
 from services.reporting.projections.officers.leadership import ActingOfficers, acting_officers
@@ -39,7 +39,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.documents.ballot_archives import BallotArchiveCache
     from services.portal.core.rendering.formatting import Formatter
-    from services.reporting.projections.awards.awards import Award
+    from services.reporting.projections.awards.award_queries import Award
     from services.reporting.projections.pledge.pledge_queries import PledgeTarget
     from services.reporting.projections.registry.unit_queries import UnitNameLookup
     from services.reporting.projections.rulebook.rules import Rulebook

@@ -19,7 +19,7 @@ from services.reporting.projections.rulebook.rules import salaries
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import Block, OfficialDocument
     from services.portal.core.documents.document_data import DocumentData
-    from services.reporting.projections.awards.awards import Award
+    from services.reporting.projections.awards.award_queries import Award
 
 
 def decision_codes(data: DocumentData) -> list[str]:
@@ -40,7 +40,7 @@ def _awards_by_decision(data: DocumentData) -> dict[str, list[Award]]:
         if award.state != "refused":
             titles.setdefault(award.award, {}).setdefault(award.decision, []).append(award)
     return {
-        # The order of the proposals, which no correction changes, gives the certificates' numbers.
+        # A corrected decision moves in the log, so its recipients keep the order of the proposals.
         title if number == 1 else f"{title}-lan-{number}": sorted(awards, key=data.awards.index)
         for title, decisions in titles.items()
         for number, awards in enumerate(decisions.values(), 1)

@@ -45,7 +45,7 @@ from services.portal.core.documents.subjects import year_subject_if
 from services.portal.features.conference.minutes import proposing_conference
 from services.portal.features.reports.documents import target_results
 from services.portal.features.voting.counting_minutes import format_percentage
-from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.dossiers import dossiers, list_dossiers
 from services.reporting.projections.voting.ballot_queries import list_ballots
@@ -53,7 +53,7 @@ from services.reporting.projections.voting.ballot_queries import list_ballots
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import Block, OfficialDocument
     from services.portal.core.documents.document_data import DocumentData
-    from services.reporting.projections.awards.awards import Award
+    from services.reporting.projections.awards.award_queries import Award
     from services.reporting.projections.voting.ballot_queries import Ballot
 
 _YEARS_BACK: Final = 5

@@ -12,7 +12,7 @@ from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
-from services.reporting.projections.awards.awards import Awards, read_awards
+from services.reporting.projections.awards.award_queries import Awards, read_awards
 from services.reporting.projections.commendations import list_commendations
 from services.reporting.projections.rulebook.rules import awarding_bodies_by_title
 from services.reporting.projections.voting.outdated import outdated_results

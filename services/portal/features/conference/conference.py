@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.features.secret_ballots.secret_drafts import ELECTION_DRAFTED
 from services.portal.features.secret_ballots.secret_setup import ballot_setups
-from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.conference.conferences import Conference, list_conferences
 from services.reporting.projections.nominations import EligibilityResult, list_eligibility_results
 from services.reporting.projections.officers.leadership import ActingOfficers, acting_officers

@@ -40,7 +40,7 @@ from services.reporting.projections.voting.ballot_queries import list_ballots
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import Block, OfficialDocument
     from services.portal.core.documents.document_data import DocumentData
-    from services.reporting.projections.awards.awards import Award
+    from services.reporting.projections.awards.award_queries import Award
     from services.reporting.projections.conference.conferences import Conference
     from services.reporting.projections.voting.ballot_queries import Ballot
 

@@ -11,7 +11,7 @@ from services.portal.core.documents.legal_bases import decision_number
 from services.portal.core.documents.letterheads import issuing_place
 from services.portal.core.documents.signatures import issuer_signer
 from services.portal.features.commendations.documents import commended_person
-from services.reporting.projections.awards.awards import Award, read_awards
+from services.reporting.projections.awards.award_queries import Award, read_awards
 from services.reporting.projections.commendations import Commendation, list_commendations
 from services.reporting.projections.log.corrections import item_events
 from services.reporting.projections.year.cycles import all_cycles

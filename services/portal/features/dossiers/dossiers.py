@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.dossiers import list_dossiers
 from services.reporting.projections.rulebook.requirements import missing_required_documents
 from thidua.contracts import ballots as b
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from datetime import datetime
 
     from services.portal.core.desk.tasks import Task
-    from services.reporting.projections.awards.awards import Award
+    from services.reporting.projections.awards.award_queries import Award
     from services.reporting.projections.dossiers import Dossier, DossierDeadline
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import units as u

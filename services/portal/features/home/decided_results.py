@@ -11,7 +11,8 @@ from services.portal.core.rendering.navigation import DECIDED_RESULTS
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.rendering.paging import PageNumber, paginate
 from services.portal.features.home.home_page import CLUSTERS_PER_PAGE, YearFilter
-from services.reporting.projections.awards.awards import awards, read_awards
+from services.reporting.projections.awards.award_queries import read_awards
+from services.reporting.projections.awards.awards import awards
 from services.reporting.projections.scoring.ranking import find_ranking, rankings
 from services.reporting.projections.voting.outdated import outdated_results
 

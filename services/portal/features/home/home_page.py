@@ -11,7 +11,7 @@ from services.portal.core.rendering.page_route import TABLE_PARAMETER, PageRoute
 from services.portal.core.rendering.paging import PageNumber, paginate
 from services.portal.features.year.pending_sentences import late_reports, outstanding_steps
 from services.reporting.name_order import name_key
-from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.log.timeline import timeline_entries
 from services.reporting.projections.officers.officers import read_officers
 from services.reporting.projections.pledge.pledge_queries import find_pledge
@@ -25,7 +25,7 @@ from thidua.contracts.base import next_year
 if TYPE_CHECKING:
     from services.portal.core.routing import Site
     from services.reporting.progress import Board
-    from services.reporting.projections.awards.awards import Award
+    from services.reporting.projections.awards.award_queries import Award
     from services.reporting.projections.officers.officers import Officers
     from services.reporting.projections.pledge.pledge_queries import Pledge
     from services.reporting.projections.scoring.ranking import Ranking

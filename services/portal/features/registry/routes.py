@@ -17,7 +17,7 @@ from services.portal.core.rendering.paging import PageNumber, paginate
 from services.portal.core.routing import Feature
 from services.portal.features.registry.pickers import autocomplete_routes
 from services.portal.features.registry.registry_pages import registry_pages
-from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.awards.title_holders import current_title_holders
 from services.reporting.projections.officers.officers import officers_by_year
 from services.reporting.projections.registry.imported_awards import list_imported_awards
@@ -40,7 +40,7 @@ from services.reporting.snapshot import ReadSnapshot
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site
-    from services.reporting.projections.awards.awards import Award
+    from services.reporting.projections.awards.award_queries import Award
     from services.reporting.projections.registry.imported_awards import ImportedAward
 
 UNITS_PER_PAGE: Final = 100

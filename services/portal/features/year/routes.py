@@ -17,7 +17,7 @@ from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
 from services.portal.features.dossiers.routes import missing_documents_by_unit
 from services.portal.features.year.pending_sentences import late_reports, outstanding_steps
 from services.reporting.progress import Board
-from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.commendations import list_commendations
 from services.reporting.projections.dossiers import list_dossiers

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from services.reporting.columns import (
@@ -25,7 +24,6 @@ from thidua.contracts import ballots as b
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import BufferedRows, Row
-    from services.reporting.snapshot import ReadSnapshot
 
 proposals = define_table(
     "proposals",
@@ -329,111 +327,3 @@ def _record_revocation_or_downgrade(
         ended_at=entry.position,
         **columns,
     )
-
-
-@dataclass(frozen=True, slots=True)
-class Award:
-    """
-    The status of one title for one unit, from proposal to decision.
-
-    ``state`` is ``proposed``, ``decided``, ``refused``, ``revoked`` or ``downgraded``. ``reward`` is the
-    amount granted, in đồng, and ``paid`` is whether the award is still in force. ``order`` and ``votes`` are
-    ``None`` if the authority decided without a proposal. ``votes`` and ``ballot`` are ``None`` if the
-    conference agreed without a ballot.
-
-    ``decision``, ``decided_on`` and ``decision_position`` describe the award itself, and the ``ended_*``
-    fields its revocation or downgrade. For a refusal, ``decided_on`` is the date on which it was recorded.
-    ``document`` is the file of a superior's decision that was recorded without its council's counts.
-    """
-
-    unit: str
-    award: str
-    state: str
-    order: int | None
-    votes: int | None
-    ballot: str | None
-    against_ranking: bool | None
-    proposed: str | None
-    reward: int | None
-    paid: bool
-    decision: str | None
-    decided_on: str | None
-    reason: str | None
-    replaced_by: str | None
-    replaces: str | None
-    notified_on: str | None
-    proposal_position: int | None
-    decision_position: int | None
-    ended_by: str | None = None
-    ended_on: str | None = None
-    ended_position: int | None = None
-    document: str | None = None
-
-
-@dataclass(frozen=True, slots=True)
-class Awards:
-    """All proposals and awards of a cycle, with the total reward money of the awards still in force."""
-
-    cycle: str
-    rows: list[Award]
-    reward_total: int
-    council: list[dict[str, Any]]
-    state_titles: list[dict[str, Any]]
-
-
-def read_awards(read: ReadSnapshot, cycle: str) -> Awards:
-    """Return the proposals and awards of a cycle, in the order in which they were proposed."""
-    proposed = {(row["unit"], row["title"]): row for row in read.rows(proposals, cycle=cycle)}
-    decided = {(row["unit"], row["award"]): row for row in read.rows(awards, cycle=cycle)}
-    notice_dates = {row["unit"]: row["notified_on"] for row in read.rows(notices, cycle=cycle)}
-    balloted = {row["ballot"] for row in read.rows(ballots, cycle=cycle)}
-    annulled = sorted(
-        (row["position"], row["about"])
-        for row in read.rows(ballots, cycle=cycle)
-        if row["annulled"]
-    )
-    first_held = {title: position for position, title in reversed(annulled)}
-    results = []
-    for unit, title in {*proposed, *decided}:
-        proposal, award = proposed.get((unit, title)), decided.get((unit, title))
-        voted_proposal = proposal if proposal and proposal["ballot"] in balloted else None
-        state = award["state"] if award else "proposed"
-        results.append(
-            Award(
-                unit=unit,
-                award=title,
-                state=state,
-                order=proposal["order"] if proposal else None,
-                votes=voted_proposal["votes"] if voted_proposal else None,
-                ballot=voted_proposal["ballot"] if voted_proposal else None,
-                against_ranking=proposal["against_ranking"] if proposal else None,
-                proposed=proposal["rx"] if proposal else None,
-                reward=award["reward"] if award else None,
-                paid=state == "decided",
-                decision=award["decision"] if award else None,
-                decided_on=award["decided_on"] if award else None,
-                reason=award["reason"] if award else None,
-                replaced_by=award["replaced_by"] if award else None,
-                replaces=award["replaces"] if award else None,
-                notified_on=notice_dates.get(unit),
-                proposal_position=proposal["position"] if proposal else None,
-                decision_position=award["position"] if award else None,
-                ended_by=award["ended_by"] if award else None,
-                ended_on=award["ended_on"] if award else None,
-                ended_position=award["ended_at"] if award else None,
-                document=award.get("document") if award else None,
-            )
-        )
-    return Awards(
-        cycle=cycle,
-        rows=sorted(results, key=lambda award: _award_sort_key(award, first_held)),
-        reward_total=sum(result.reward or 0 for result in results if result.paid),
-        council=[dict(row) for row in read.rows(council_votes, cycle=cycle)],
-        state_titles=[dict(row) for row in read.rows(state_titles, cycle=cycle)],
-    )
-
-
-def _award_sort_key(award: Award, first_held: dict[str, int]) -> tuple[bool, int, int, str, str]:
-    """Return an award's place. A title whose vote was annulled and entered again keeps the place of that vote."""
-    place = award.proposal_position or award.decision_position or 0
-    return (award.order is None, first_held.get(award.award, place), place, award.award, award.unit)

@@ -65,6 +65,16 @@ async def test_a_year_with_its_conference_is_one_signature(tmp_path):
     assert "data-recorded" not in page
 
 
+async def test_a_corrected_consent_keeps_its_place_among_the_titles(office):
+    await office.sign({"khong-bo-phieu/co-bo": "yes", "khong-bo-phieu/bang-khen-bo": "yes"})
+    await office.sign(MET | {"thong-nhat/co-bo/CC": "yes", "thong-nhat/bang-khen-bo/BB": "yes"})
+    assert [row["unit"] for row in (await office.api("awards"))["rows"]] == ["CC", "BB"]
+
+    await office.sign({"thong-nhat/co-bo/CC": "", "thong-nhat/co-bo/AA": "yes"})
+
+    assert [row["unit"] for row in (await office.api("awards"))["rows"]] == ["AA", "BB"]
+
+
 async def test_a_further_round_appears_when_the_counts_need_it(office):
     tied = MET | votes("co-bo", CC=2, BB=2)
     assert "vòng 2" not in await office.tab("hoi-nghi", MET)

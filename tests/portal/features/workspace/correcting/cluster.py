@@ -3,6 +3,7 @@
 import asyncio
 import json
 import re
+from collections import Counter
 from dataclasses import replace
 
 from services.portal.core.desk.request_context import DeskRequest
@@ -234,6 +235,8 @@ class Cluster:
             cluster="K1", year=LAST_YEAR, basis=basis, organisation=organisation
         )
         self.authority.send([event(data) for data in (organised, *finished.REGISTRY)])
+        # The desk records no basis for the usual organisation, but this event has just done so.
+        self._unrecorded.pop("to-chuc/can-cu", None)
         if self.clerk is not self.authority:
             founding = self.authority.desk.founding
             door = Publisher(
@@ -372,10 +375,17 @@ def _flatten(value, path, into):
             if not _HISTORY.fullmatch(name):
                 _flatten(inner, f"{path}.{name}", into)
     elif isinstance(value, list) and value and isinstance(value[0], dict):
+        seen = Counter()
         for index, inner in enumerate(value):
             name = "/".join(str(inner[key]) for key in _NAMES if key in inner)
             if not inner.get("annulled"):
-                _flatten(inner, f"{path}[{name or index}]", into)
+                # Ballots are listed as they were entered, with the annulled ones among them.
+                if path != "ballots":
+                    into.setdefault(f"{path}, in order", []).append(name)
+                # Rows can share a name, and must not hide each other.
+                repeats = "'" * seen[name]
+                seen[name] += bool(name)
+                _flatten(inner, f"{path}[{name or index}{repeats}]", into)
     elif path.endswith(".among"):
         # Units with equal votes are recorded in the order of the ranking at that time.
         into[path] = sorted(value)

@@ -316,6 +316,14 @@ class _Correction:
                 and not any(map(key.startswith, _IMPORTS.values()))
             ):
                 self.values[key] = ""
+        self.merge_reasons()
+
+    def merge_reasons(self):
+        """A claim's reason goes with the claim. The cluster's own reason is then the only one of its row."""
+        for key, text in [*self.values.items()]:
+            table, _, row = key.partition("/")
+            if table == "ly-do-diem" and text and not self.values.get(f"tu-cham/{row}"):
+                self.values |= {f"ghi-chu/{row}": text, key: ""}
 
     def bring_copies_along(self, office, before):
         """Let the copies follow that another office's edit had to leave as they were."""

@@ -62,6 +62,10 @@ _NEW_ITEM = row("muc-diem/+0", ten="Chậm", loai="minus", **{"moi-lan": "2", "t
 # A year that is entered from the start has the class in a new row.
 _OTHER_CLASS = row("xep-loai/tot-1", ten="", tu="") | row("xep-loai/+0", ten="Giỏi", tu="10")
 _NEW_MEMBER = row("thanh-vien/+", tu=day("10/12")) | {"thanh-vien/+/don-vi": OUTSIDER}
+AA_ABOVE_BB = {"cum-cham/AA/1.1": "30", "cum-cham/AA/1.2": "30"}
+DD_ABOVE_CC = {"cum-cham/CC/1.1": "10", "cum-cham/CC/1.2": "10"}
+EQUAL_WINNERS = row(f"phieu/{FLAG}/0/co", DD="4", EE="2")
+OTHER_CHOICE = row(f"phieu/{FLAG}/2/chon", DD="", EE="yes")
 
 ORDINARY = [
     *cell("quy-che/can-cu", "Quyết định số 21/QĐ-UBND"),
@@ -241,7 +245,7 @@ DECISIVE = [
     *cell("hoi-nghi/thong-qua", ""),
     *cell("du-hop/EE", "absent"),
     *cell(f"phieu/{FLAG}/0/co/EE", "2"),
-    Edit({f"phieu/{FLAG}/2/chon/DD": "", f"phieu/{FLAG}/2/chon/EE": "yes"}),
+    *map(Edit, (AA_ABOVE_BB, DD_ABOVE_CC, EQUAL_WINNERS, OTHER_CHOICE)),
     Edit({"phieu/chair/0/co/DD": "1", "phieu/chair/0/co/EE": "4"}),
     Edit({f"thong-nhat/{MERIT}/BB": ""}),
     Edit(emptied("to-trinh/tep", "to-trinh/ngay", "ho-so/")),

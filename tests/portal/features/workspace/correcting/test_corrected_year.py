@@ -13,7 +13,14 @@ import pytest
 from services.portal.features.workspace.routes import TABS
 from tests.portal.features.workspace.correcting.cluster import Cluster
 from tests.portal.features.workspace.correcting.comparison import Trial, on_a_copy
-from tests.portal.features.workspace.correcting.edits import DECISIVE, ORDINARY, emptied
+from tests.portal.features.workspace.correcting.edits import (
+    AA_ABOVE_BB,
+    DD_ABOVE_CC,
+    DECISIVE,
+    EQUAL_WINNERS,
+    ORDINARY,
+    emptied,
+)
 from tests.portal.features.workspace.correcting.finished_year import (
     FLAG,
     MERIT,
@@ -86,8 +93,32 @@ def test_a_decisive_edit_gives_the_same_year_or_is_marked_or_rightly_refused(tri
     assert trial.check([edit.draft])[1] == []
 
 
+AA_LEVEL_WITH_BB = {
+    key.replace("BB", "AA"): text
+    for key, text in VALUES.items()
+    if key.startswith(("cum-cham/BB/", "bao-cao/yearly/BB/"))
+}
+
+
+@pytest.mark.parametrize(
+    "drafts",
+    [
+        [{f"thong-nhat/{MERIT}/AA": "yes"}, AA_ABOVE_BB],
+        [{f"thong-nhat/{MERIT}/AA": "yes"}, AA_LEVEL_WITH_BB],
+        [EQUAL_WINNERS, DD_ABOVE_CC],
+    ],
+    ids=["consent", "equal ranks", "equal votes"],
+)
+def test_proposals_are_listed_by_the_corrected_ranking(trial, drafts):
+    assert trial.check(drafts) == ("same", [])
+
+
+CLAIM = "BB/thuong-nhap-thay"
+ONLY_THE_CLUSTERS_REASON = {f"ly-do-diem/{CLAIM}": "Đã nhân rộng", f"tu-cham/{CLAIM}": ""}
 RARE = {
     "authority": [
+        [ONLY_THE_CLUSTERS_REASON, {f"tu-cham/{CLAIM}": "3"}],
+        [{"to-chuc/can-cu": "Quyết định số 7/QĐ-UBND"}, {f"khong-bo-phieu/{MERIT}": ""}],
         [{"lanh-dao/0": "BB", "lanh-dao/1": "AA"}, {"cum-cham/BB/tru-nhap-thay": "2"}],
         [{"cum-cham/CC/1.1": "20"}, {"diem/ngay-chot": day("5/12")}],
         [{"giao-uoc/chuc-vu": ""}, {"to-chuc/head_vi": "Chủ tịch"}],
