@@ -5,13 +5,14 @@ from __future__ import annotations
 from textwrap import shorten
 from typing import TYPE_CHECKING, Final
 
-from services.portal.core.workspace.cells import YES
+from services.portal.core.workspace.cells import YES, format_value
 from services.portal.core.workspace.draft import Change
 from services.portal.core.workspace.editor import TYPING_ERROR_KEY, YearEditor
 from services.portal.core.workspace.planner import Planner
 from services.portal.core.workspace.tabs import PlannedYear, Tab, plan_year
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
+from thidua.contracts.base import EvidenceV3
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -21,6 +22,7 @@ if TYPE_CHECKING:
 FILED_RIGHT_KEY: Final = "ky/ban-nop-dung"
 """The key of the statement that the filed papers have the right values."""
 _LABEL_LENGTH: Final = 300
+_HASH_LENGTH: Final = 8
 
 
 def is_ticked(year: YearEditor, key: str) -> bool:
@@ -62,7 +64,15 @@ def plan_typing_error(ordinary: PlannedYear, tabs: Sequence[Tab]) -> PlannedYear
 def _mistyped(cell: Cell) -> dict[str, str]:
     texts = {
         "label": shorten(cell.label, _LABEL_LENGTH, placeholder="…"),
-        "before": cell.display(cell.recorded_copy_text or cell.recorded_text),
-        "after": cell.display(cell.text) or cell.placeholder,
+        "before": _logged(cell, cell.recorded_copy_text or cell.recorded_text),
+        "after": _logged(cell, cell.text or format_value(cell.kind, cell.value))
+        or cell.placeholder,
     }
     return {name: text for name, text in texts.items() if text}
+
+
+def _logged(cell: Cell, text: str) -> str:
+    """Return a value as the log shows it. A file is identified by its hash, because its name could be a person's."""
+    if cell.kind == "file" and text:
+        return f"{cell.display(text)} {EvidenceV3.model_validate_json(text).sha256[:_HASH_LENGTH]}"
+    return cell.display(text)

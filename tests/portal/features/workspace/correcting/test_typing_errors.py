@@ -14,7 +14,7 @@ from tests.portal.features.workspace import office as offices
 from tests.portal.features.workspace.correcting.cluster import event
 from tests.portal.features.workspace.correcting.comparison import Trial, differences, on_a_copy
 from tests.portal.features.workspace.correcting.edits import DECISIVE, ORDINARY
-from tests.portal.features.workspace.correcting.finished_year import FLAG, MERIT
+from tests.portal.features.workspace.correcting.finished_year import FLAG, MERIT, file
 from tests.portal.features.workspace.correcting.sequences import SETTINGS
 from tests.portal.features.workspace.correcting.test_corrected_year import ROUNDS
 from tests.portal.features.workspace.office import CYCLE, new_cluster, text_of
@@ -59,11 +59,13 @@ def test_a_typing_error_in_any_cell_gives_the_year_that_never_had_it(trial, numb
 
     def correct():
         ballots = year.ballot_topics()
+        recorded = year.plan(office, draft | MISTYPED)[0].planner.changed
         year.sign(office, draft | MISTYPED, stop_after=0.5 if number % 2 else None)
         assert (year.marks(), year.ballot_topics()) == ([], ballots)
         assert asyncio.run(office.api("ranking"))["version"] == 1
         [error] = get(office, f"/v1/typing-errors?subject={CYCLE}").json()["data"]
         assert error["confirmed_at"]
+        assert {cell.label for cell in recorded} <= {value["label"] for value in error["values"]}
         minutes = get(office, f"/nam/{CYCLE}/van-ban/bien-ban-hoi-nghi/hoi-nghi-1")
         assert minutes.is_success
         assert (
@@ -89,6 +91,15 @@ def test_an_edit_that_changes_an_outcome_is_no_typing_error(trial):
     for edit in CHANGING:
         planned, _ = trial.year.plan(trial.year.authority, edit.draft | MISTYPED)
         assert not planned.year.is_typing_error, edit
+
+
+def test_the_log_tells_a_mistaken_file_from_the_right_one(trial):
+    _, answer = trial.year.plan(trial.year.authority, {"to-trinh/tep": file("d3")} | MISTYPED)
+
+    values = answer["events"][0]["data"]["values"]
+    assert {(value["before"], value["after"]) for value in values} == {
+        ("📎 b1b1b1b1", "📎 d3d3d3d3")
+    }
 
 
 def is_recorded(office, events):
