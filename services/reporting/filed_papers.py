@@ -37,9 +37,13 @@ class PaperComparison(Protocol):
         """Return the filed papers whose text the *planned* entries would change."""
 
     def changed_before_filing(
-        self, read: ReadSnapshot, cycle: str, paper: FiledPaper, planned: Sequence[ProjectedEntry]
-    ) -> OutdatedResult | None:
-        """Return what the *planned* entries change in the draft of a *paper* that is filed after them."""
+        self,
+        read: ReadSnapshot,
+        cycle: str,
+        papers: Sequence[FiledPaper],
+        planned: Sequence[ProjectedEntry],
+    ) -> list[OutdatedResult]:
+        """Return what the *planned* entries change in the drafts of *papers* that are filed after them."""
 
 
 def list_filed_papers(read: ReadSnapshot, cycle: str) -> list[FiledPaper]:

@@ -70,15 +70,23 @@ class FiledPapers:
         return found
 
     def changed_before_filing(
-        self, read: ReadSnapshot, cycle: str, paper: FiledPaper, planned: Sequence[ProjectedEntry]
-    ) -> OutdatedResult | None:
-        """Return what the *planned* entries change in the draft of a *paper* that is filed after them."""
+        self,
+        read: ReadSnapshot,
+        cycle: str,
+        papers: Sequence[FiledPaper],
+        planned: Sequence[ProjectedEntry],
+    ) -> list[OutdatedResult]:
+        """Return what the *planned* entries change in the drafts of *papers* that are filed after them."""
         data = self._data(read, cycle)
-        if not planned or not (drafted := _statements(data, paper)).texts:
-            return None
-        versions = data_at_positions(data, [planned[-1].position], planned)
-        changes = tuple(one for _, then in versions for one in _changes(drafted, then, paper))
-        return _mark(paper, planned[-1].position, changes) if changes else None
+        drafts = {x: draft for x in papers if planned and (draft := _statements(data, x)).texts}
+        if not drafts:
+            return []
+        return [
+            _mark(paper, position, changes)
+            for position, then in data_at_positions(data, [planned[-1].position], planned)
+            for paper, draft in drafts.items()
+            if (changes := _changes(draft, then, paper))
+        ]
 
     def _data(self, read: ReadSnapshot, cycle: str) -> DocumentData:
         return DocumentData(read, cycle, YEAR, Formatter("vi", read, cycle), self.archive)

@@ -77,12 +77,12 @@ def warn_of_outdated_papers(planner: Planner) -> None:
         "tệp vừa đính kèm phải có cả các thay đổi sau; nếu chưa có, hãy ký các thay đổi trước, rồi tải dự thảo mới",
         "the attached file must include these changes; if it does not, sign them first and download a new draft",
     )
-    attached = list(_attached_papers(planner, first))
-    for paper in attached:
+    if attached := list(_attached_papers(planner, first)):
         earlier = planned[: attached[0].position - first]
-        if changed := read.papers.changed_before_filing(read, year.cycle, paper, earlier):
-            name = year.formatter.label("outdated result", paper.kind)
-            planner.warnings.append(f"{name}: {check}. {changed.summary}.")
+        planner.warnings += (
+            f"{year.formatter.label('outdated result', paper.kind)}: {check}. {paper.summary}."
+            for paper in read.papers.changed_before_filing(read, year.cycle, attached, earlier)
+        )
 
 
 def _attached_papers(planner: Planner, first: int) -> Iterator[FiledPaper]:
