@@ -43,6 +43,8 @@ class NextVote(NamedTuple):
     places: int
     round: int = 1
     previous: str | None = None
+    tie: bool = False
+    """Whether the round is among tied units that all reached the threshold."""
 
 
 @dataclass(frozen=True)
@@ -79,7 +81,10 @@ def agenda_item(context: EventContext, question: Question, next_year: Frame) -> 
         return AgendaItem(question, for_year, ballots, sitting, open_tie=last)
     if last and last.ordered and (among := next_round_nominees(last, context)):
         candidates = tuple(map(Candidate, among))
-        further = NextVote(candidates, last.ordered.places, last.ordered.round, last.name)
+        ordered = last.ordered
+        further = NextVote(
+            candidates, ordered.places, ordered.round, last.name, ordered.reason == "tie"
+        )
         return AgendaItem(question, for_year, ballots, sitting, further)
     candidates = (
         _office_candidates(context, holders, for_year)

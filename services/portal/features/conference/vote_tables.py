@@ -37,17 +37,6 @@ def _ballot(year: YearEditor, session: Session, count: Count, name: str) -> Ball
     return next((one for one in held if one.name == name and one.state != "voided"), None)
 
 
-def _is_revote_of_tie(
-    year: YearEditor, session: Session, count: Count, ballot: Ballot | None
-) -> bool:
-    """Return whether a round is among units that all reached the threshold. It has no *ballot* until it is filled in."""
-    if ballot is not None:
-        return ballot.tie
-    vote = session.state(year).agenda_item(count.question).next_vote
-    previous = _ballot(year, session, count, vote.previous) if vote and vote.previous else None
-    return bool(previous and previous.ordered and previous.ordered.reason == "tie")
-
-
 def _nominees(
     year: YearEditor,
     session: Session,
@@ -105,11 +94,15 @@ def count_tables(
     is_public = count.is_live or (count.old is not None and count.old.data.ballot == name)
     link = year.t("Xem cuộc bỏ phiếu", "See the ballot"), year.public_url(f"bo-phieu/{name}")
     note = describe_threshold(count.question, year.formatter)
-    if _is_revote_of_tie(year, session, count, ballot):
+    vote = ballot or session.state(year).agenda_item(count.question).next_vote
+    if vote and vote.tie:
         note = year.t(
             "Vòng này không áp dụng tỷ lệ, chọn theo số phiếu",
             "No threshold applies in this round; the most votes win",
         )
+    if ballot and ballot.outcome and ballot.outcome.tie_by:
+        by = year.formatter.inline_label("tie", ballot.outcome.tie_by)
+        note += year.t(f". Bằng phiếu, phân định theo {by}", f". Equal in votes, decided by {by}")
     if outdated:
         note = f"⚠ {outdated}. {note}"
     return [

@@ -380,6 +380,9 @@ class Adjustment:
             own_lock if claim else lock and (own_lock if self.claim.key else lock),
             recorded_item=first,
             placeholder=usual if self.claim.value or self.given.value else "",
+            # A new claim takes the reason that the cluster gave for its points.
+            is_assumed=bool(given and not claim and self.claim.value)
+            and f"ghi-chu/{key}" not in year.draft,
         )
         self._reason = replace(self.note, value=self.note.value or usual)
         self._given_reason = year.copied_cell(

@@ -155,6 +155,28 @@ def test_a_sequence_of_edits_gives_the_same_year(trial, setting, tmp_path):
         assert trial.check(drafts, seed)[1] == [], describe(drafts)
 
 
+def test_the_review_shows_the_reason_that_a_new_claim_takes_from_the_cluster(trial):
+    year, claim = trial.year, {f"tu-cham/{CLAIM}": "3"}
+
+    def assumed_reasons():
+        year.sign(year.authority, ONLY_THE_CLUSTERS_REASON)
+        return [
+            [text for cell, text in planned.planner.assumptions if cell.key == f"ghi-chu/{CLAIM}"]
+            for draft in (claim, claim | {f"ghi-chu/{CLAIM}": "Mô hình mới"})
+            for planned, _ in [year.plan(year.authority, draft)]
+        ]
+
+    assert on_a_copy(year, assumed_reasons) == [["Đã nhân rộng"], []]
+
+
+def test_the_tab_says_when_the_ranking_broke_a_tie(trial):
+    by_rank = {f"phieu/{FLAG}/0/co/EE": "", f"phieu/{FLAG}/0/co/AA": "3"}
+    by_rank |= {f"phieu/{FLAG}/1/co/EE": "", f"phieu/{FLAG}/1/co/AA": "2"}
+    pages = (asyncio.run(trial.year.authority.tab("hoi-nghi", draft)) for draft in ({}, by_rank))
+
+    assert [page.count("Bằng phiếu, phân định theo") for page in pages] == [0, 1]
+
+
 NO_TIE = {f"phieu/{FLAG}/0/co/EE": "2"}
 
 
