@@ -79,6 +79,13 @@ def _on_officer_elected(entry: ProjectedEntry, data: b.Elected, rows: BufferedRo
     )
 
 
+@OFFICERS.on(b.OutcomeDecided, fills=False)
+def _on_count_retyped(entry: ProjectedEntry, data: b.OutcomeDecided, rows: BufferedRows) -> None:
+    """Restate the winners' votes. A mistyped count gets a new outcome, but no second election."""
+    for step in rows.where(officer_steps, elected_in=entry.subject, ballot=data.ballot):
+        rows.put(officer_steps, **{**step, "votes": data.votes[step["unit"]]})
+
+
 @OFFICERS.on(b.OfficerRecognised)
 def _on_officer_recognised(
     entry: ProjectedEntry, data: b.OfficerRecognised, rows: BufferedRows

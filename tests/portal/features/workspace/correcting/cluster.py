@@ -13,6 +13,7 @@ from services.portal.core.workspace.draft import Change, parse_draft
 from services.portal.features.documents.catalogue import available_documents, build_document
 from services.portal.features.workspace.review import events_to_sign
 from services.portal.features.workspace.routes import load_year_editor, plan_draft
+from services.reporting.projections.officers.officers import officer_steps
 from tests.clock import real_now
 from tests.portal.features.workspace.correcting import finished_year as finished
 from tests.portal.features.workspace.correcting.finished_year import CHAIR, RECORDER, UNITS
@@ -285,6 +286,8 @@ class Cluster:
         }
         annulled = {ballot["ballot"] for ballot in resources["ballots"] if ballot["annulled"]}
         with self.site.read_models.open_snapshot() as read:
+            for row in read.rows(officer_steps, elected_in=CYCLE):
+                _flatten(dict(row), f"elected[{row['office']}/{row['unit']}]", found)
             for kind, subjects in available_documents(read, _NO_HISTORY, CYCLE):
                 # Without its sources, a paper has no note on who recorded them.
                 plain = replace(kind, sources=None)
