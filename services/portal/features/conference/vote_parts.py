@@ -154,7 +154,9 @@ class Votes:
         """Yield the edited round if it could not be entered again, so that its cells do not vanish with their votes."""
         rounds = [step for step, _ in held.steps if isinstance(step, Count)]
         for count in rounds[number : number + 1]:
-            if count.is_changed:
+            # A round that nobody edited lapses with the earlier one, even if it follows a corrected attendance.
+            is_first_annulled = any(x is count for x, _ in held.steps[len(held.standing) :][:1])
+            if is_first_annulled or any(cell.is_changed for cell in count.edited):
                 tables = partial(count_tables, year, self._session, count, "", {})
                 yield Part(f"{held.question.about} unplanned", count.unplanned_faults, tables)
 

@@ -121,6 +121,7 @@ class PledgeText:
     def new_draft(self) -> Fact | None:
         """Return the next version of the pledge, if its text or date has changed or the first signatures need one."""
         old, targets, needs = self._old, list[dict[str, Any]](), list[Cell]()
+        dropped: set[str] = set()
         for known, cells in self.targets:
             values = {name: cell.value for name, cell in cells.items()}
             # An interrupted batch may have recorded a new row.
@@ -130,6 +131,8 @@ class PledgeText:
                 taken = {item["target"] for item in targets} | {x.target for x in self._listed}
                 targets.append({"target": free_name("ct", taken), **known, **values})
                 needs += cells.values()
+            elif known:
+                dropped |= {cell.key for cell in cells.values() if cell.text}
         content = {
             "theme": self.theme.value or self.theme.placeholder,
             "text": self.text.value or self.text.placeholder,
@@ -145,7 +148,7 @@ class PledgeText:
             return None
         values = content | {"version": self._version}
         return Fact(
-            [*self._cells, day],
+            [*(cell for cell in self._cells if cell.key not in dropped), day],
             p.PledgeDraftedV3,
             OFFICER,
             values,

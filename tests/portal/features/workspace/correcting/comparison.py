@@ -151,6 +151,7 @@ class Trial:
         if "refused" in got:
             is_right = (
                 "refused" in wanted
+                or _asks_to_remove_lapsed_rounds(got["refused"], wanted["view"])
                 or _elects_a_former_member(got["refused"], got["values"])
                 # A result that the clerk has just signed itself takes the authority's annulment, outside the tabs.
                 or f"{self.year.clerk.code} đã tự ký kết quả này" in got["refused"]
@@ -201,6 +202,15 @@ class Trial:
             return {"refused": str(refused)}
         self.empty.read_back()
         return {"view": self.empty.view()}
+
+
+def _asks_to_remove_lapsed_rounds(refusal, fresh):
+    """Return whether a refusal only asks the user to clear rounds that the *fresh* year does not have either."""
+    rounds = [
+        re.fullmatch(r"(phieu/[^/]+/\d+/)\S+: .*hãy xóa hết số phiếu\.", error)
+        for error in refusal.split(" | ")
+    ]
+    return all(rounds) and not any(key.startswith(f"cell {x[1]}") for x in rounds for key in fresh)
 
 
 def _elects_a_former_member(refusal, values):

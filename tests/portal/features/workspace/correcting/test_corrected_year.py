@@ -113,6 +113,22 @@ def test_proposals_are_listed_by_the_corrected_ranking(trial, drafts):
     assert trial.check(drafts) == ("same", [])
 
 
+def test_a_corrected_attendance_lets_a_needless_second_round_lapse(trial):
+    draft = {f"danh-hieu/{FLAG}/so-luong": "3", "du-hop/EE": "absent"}
+
+    assert trial.check([draft]) == ("same", [])
+
+
+def test_a_vote_that_the_rules_no_longer_allow_is_removed_only_by_clearing_it(trial):
+    draft = {"to-chuc/leadership": "rotation", "du-hop/EE": "absent"}
+    # Four voters can have given the flag's ten votes only for three places.
+    draft[f"danh-hieu/{FLAG}/so-luong"] = "3"
+    cleared = emptied("phieu/chair/0/co/", "phieu/deputy/0/co/")
+
+    assert trial.check([draft]) == ("refused", [])
+    assert trial.year.plan(trial.year.authority, draft | cleared)[1]["events"]
+
+
 CLAIM = "BB/thuong-nhap-thay"
 ONLY_THE_CLUSTERS_REASON = {f"ly-do-diem/{CLAIM}": "Đã nhân rộng", f"tu-cham/{CLAIM}": ""}
 RARE = {
@@ -186,6 +202,11 @@ NO_TIE = {f"phieu/{FLAG}/0/co/EE": "2"}
         (NO_TIE, f"phieu/{FLAG}/2/chon/EE", "yes"),
         (NO_TIE, f"phieu/{FLAG}/2/ly-do", "Có nhiều mô hình hơn"),
         ({f"phieu/{FLAG}/2/chon/DD": ""}, f"phieu/{FLAG}/2/ly-do", "Có nhiều mô hình hơn"),
+        (
+            {"chi-tieu/ct-1/name_vi": "", "chi-tieu/ct-1/value": ""},
+            "chi-tieu/ct-1/sense",
+            "at-most",
+        ),
         (emptied("phieu/deputy/0/co/"), "phieu/deputy/1/co/CC", "4"),
         (emptied("phieu/chair/0/co/"), "phieu/chair/0/hinh-thuc", "paper"),
         (
