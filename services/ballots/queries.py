@@ -108,7 +108,7 @@ class YearEndState:
         self._context = build_event_context(
             hypothetical_event("", subject, at, NOTHING), state.view(), at
         )
-        self._cycle = self._context.cycle
+        self._cycle, self._state, self._at = self._context.cycle, state, at
         self._next = state.cycle(next_year(subject, self._cycle.frame.year + 1)).frame
 
     @property
@@ -173,6 +173,16 @@ class YearEndState:
         for unit, title in self._context.active_proposals:
             titles[unit] = (*titles.get(unit, ()), title)
         return titles
+
+    def current_proposals(self) -> set[tuple[str, str]]:
+        """Return the unit and title of each proposal that the facts still give."""
+        results = results_by_facts(self._state.view(), self._cycle.frame.subject, self._at)
+        outdated = {key for key, result in results.items() if result.cause}
+        return {
+            (unit, title)
+            for unit, title in self._context.active_proposals
+            if ("proposal", title, unit) not in outdated
+        }
 
     @property
     def awards(self) -> Collection[tuple[str, str]]:

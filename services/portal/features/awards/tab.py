@@ -162,7 +162,11 @@ def _overtaken_proposals(year: YearEditor) -> Iterator[str]:
         ahead = [x for x in new if new[x] < new[unit] and old.get(x, old[unit]) >= old[unit]]
         for code in after.proposals.get(unit, ()):
             others = ", ".join(name(x) for x in ahead if code not in after.proposals.get(x, ()))
-            if others and code in before.proposals[unit]:
+            if (
+                others
+                and code in before.proposals[unit]
+                and (unit, code) in after.current_proposals()
+            ):
                 title = _title_name(year, code)
                 yield year.t(
                     f"{name(unit)} nay xếp hạng {new[unit]}, sau {others}, nhưng vẫn được đề nghị “{title}”. Muốn bình xét lại, cơ quan chủ trì phải hủy kết quả cũ.",

@@ -178,17 +178,20 @@ def _notes(year: YearEditor, session: Session, approved: Cell | None) -> Iterato
             "Hội nghị đã thông qua bảng xếp hạng cũ; bảng mới cần được thông qua lại.",
             "The conference approved the old ranking; the new one needs its approval.",
         )
+    if not (approved.is_changed and approved.value):
+        return
+    ranks, current = state.ranking.ranks, state.current_proposals()
     staying = {
         unit: kept
-        for unit, titles in recorded.proposals.items()
-        if (kept := [title for title in titles if title in state.proposals.get(unit, ())])
+        for unit in sorted(ranks, key=lambda unit: (ranks[unit], unit))
+        if (kept := [x for x in recorded.proposals.get(unit, ()) if (unit, x) in current])
     }
-    if approved.is_changed and approved.value and staying:
+    if staying:
         rows = [
             Row(
                 formatter.name(unit),
                 [
-                    number_cell(state.ranking.ranks.get(unit)),
+                    number_cell(ranks[unit]),
                     Cell(", ".join(map(formatter.title_or_office_name, titles))),
                 ],
             )

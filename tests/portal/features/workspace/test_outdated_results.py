@@ -4,7 +4,7 @@ import pytest
 from lxml import html
 
 from tests.portal.features.workspace.office import day, new_cluster, scores, text_of
-from tests.portal.features.workspace.test_year_end import DECIDED, MET, YEAR
+from tests.portal.features.workspace.test_year_end import DECIDED, FILE, MET, YEAR, votes
 
 
 @pytest.fixture
@@ -39,6 +39,23 @@ async def test_a_notice_gives_one_cause_and_one_step_and_folds_its_list(office):
     [notice] = page.xpath("//div[p/strong[contains(., 'Kết quả cần xem lại')]]")
     assert len(notice.xpath("p")) == 1
     assert len(notice.xpath("details[not(@open)]//li")) == len(marks)
+
+
+async def test_a_tie_that_a_score_overturns_is_the_next_step_before_any_paper(office):
+    await office.sign({"to-trinh/tep": FILE, "to-trinh/ngay": day("28/11")})
+    await office.sign({"quy-che/tan-thanh": "2/5"})
+    await office.sign(votes("co-bo", CC=2, BB="", DD=2) | votes("co-bo", 1, CC=2, DD=2))
+    draft = scores(DD=(60, 40)) | {"hoi-nghi/thong-qua": "yes"}
+
+    review = text_of((await office.post("", draft)).raise_for_status().text)
+    assert "vẫn được đề nghị “Cờ" not in review
+    assert "giữ nguyên Đơn vị Hạng mới Đề nghị Đơn vị BB 3 Bằng khen" in review
+
+    await office.sign(draft)
+    assert (await office.api("outdated"))[0]["kind"] == "cluster-report"
+    page = await office.tab("khen-thuong")
+    assert "hủy kết quả bình xét để ghi lại" in page
+    assert "Nộp bản mới" not in page
 
 
 async def test_adding_a_removed_title_again_clears_its_marks(office):
