@@ -529,8 +529,15 @@ class YearEditor:
     def texts_without_cell(self) -> dict[str, str]:
         """The draft's texts whose cells no longer exist, such as the points of a criterion that was removed."""
         # An error hides the cells that depend on it, and the recorded part of a batch has used its texts up.
-        if self.invalid_cells or self.is_resuming:
-            return {}
+        return {} if self.invalid_cells or self.is_resuming else self._unplaced_texts()
+
+    @property
+    def texts_lost_while_interrupted(self) -> dict[str, str]:
+        """The texts of a resumed draft that no longer have a cell, except those of new rows, which get other keys."""
+        texts = self._unplaced_texts() if self.is_resuming else {}
+        return {key: text for key, text in texts.items() if "/+" not in key}
+
+    def _unplaced_texts(self) -> dict[str, str]:
         return {
             key: change.typed
             for key, change in self.draft.items()

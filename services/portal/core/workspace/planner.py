@@ -138,6 +138,13 @@ class Planner:
                     "Leave this as it was and sign the other changes first. Then remove it.",
                 )
                 year.add_error([cell], message)
+        if lost := year.texts_lost_while_interrupted:
+            words = year.t(
+                "Các giá trị sau không còn ô nên lần ký này không ghi",
+                "These values no longer have a cell, so this signature does not record them",
+            )
+            named = "; ".join(year.describe_text_without_cell(*one) for one in lost.items())
+            self.warnings.append(f"{words}: {named}.")
 
     def check_dates(self) -> None:
         """Refuse a corrected date that is later than a step which depends on it. The judges check only the other direction."""

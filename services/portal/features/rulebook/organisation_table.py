@@ -227,10 +227,12 @@ def _template_cell(year: YearEditor, *, is_offered: bool) -> Cell:
         return year.cell(
             _TEMPLATE, "choice", label, None, "", options=names, suggested=likely, needs_event=False
         )
-    if not year.request.code or year.regulation is None or _TEMPLATE in year.draft:
+    # A resumed draft has used its choice. In any other draft, the choice comes too late.
+    is_too_late = _TEMPLATE in year.draft and not year.is_resuming
+    if not year.request.code or year.regulation is None or is_too_late:
         return Cell()
     used = t(
         "Mẫu chỉ gợi ý giá trị ban đầu. Cơ quan chủ trì sửa từng giá trị ở các ô của thẻ này.",
         "The template only suggested the first values. The authority changes each in its cell on this tab.",
     )
-    return year.cell(_TEMPLATE, "choice", label, None, used, options=names)
+    return year.declare(Cell("", "choice", _TEMPLATE, label, options=names, lock_reason=used))

@@ -75,6 +75,25 @@ async def test_a_corrected_consent_keeps_its_place_among_the_titles(office):
     assert [row["unit"] for row in (await office.api("awards"))["rows"]] == ["AA", "BB"]
 
 
+async def test_a_resumed_draft_names_the_votes_that_have_lost_their_cells(office):
+    events, draft = await office.plan(DECIDED)
+    office.send(events[:1])
+
+    await office.sign({"to-chuc/leadership": "rotation"})
+
+    review = text_of((await office.post("", draft)).raise_for_status().text)
+    assert "lần ký này không ghi: Cụm trưởng, Đơn vị DD: 4" in review
+
+
+async def test_an_interruption_alone_leaves_no_value_without_a_cell(tmp_path):
+    office = new_cluster(tmp_path)
+    events, draft = await office.plan(YEAR | DECIDED)
+
+    for event in events:
+        office.send([event])
+        assert "không còn ô" not in (await office.post("", draft)).raise_for_status().text
+
+
 async def test_a_further_round_appears_when_the_counts_need_it(office):
     tied = MET | votes("co-bo", CC=2, BB=2)
     assert "vòng 2" not in await office.tab("hoi-nghi", MET)
