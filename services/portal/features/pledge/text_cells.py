@@ -74,6 +74,8 @@ class PledgeText:
         self._day = year.declare(replace(day, lock_reason=day.lock_reason or self.lock_reason))
         self._listed = self._imported(year) or (draft.targets if draft else ())
         used = {key.split("/")[1] for key in year.draft if key.startswith("chi-tieu/+")}
+        drafts = year.recorded.history(p.PledgeDraftedV3) if used else []
+        self._former_names = {x.target: x.name_vi for one in drafts for x in one.targets}
         spare = sorted(used | {f"+{index:03}" for index in range(len(used) + _SPARE_ROWS)})
         self.targets = [self._target(year, item.target, dict(item)) for item in self._listed]
         if not self.lock_reason:
@@ -129,6 +131,8 @@ class PledgeText:
             is_filled = values["name_vi"] or values["value"] is not None
             if (is_filled or (not known and any(values.values()))) and not is_recorded:
                 taken = {item["target"] for item in targets} | {x.target for x in self._listed}
+                # Results refer to a target by its code, so a removed one does not pass it to another.
+                taken |= {x for x, name in self._former_names.items() if name != values["name_vi"]}
                 targets.append({"target": free_name("ct", taken), **known, **values})
                 needs += cells.values()
             elif known:

@@ -52,10 +52,8 @@ def row(key, **cells):
 _NEW_CRITERION = row("tieu-chi/+0", ma="4", ten="Chuyển đổi số", diem="10")
 _NEW_POINTS = each("cum-cham/*/4", "5") | {"tu-cham/CC/4": "5"}
 _NO_CRITERION = row("tieu-chi/1.2", ten="", diem="")
-_NO_TARGET = row("chi-tieu/ct-1", name_vi="", value="")
-_NEW_TARGET = row(
-    "chi-tieu/+000", name_vi="Số hội thi", sense="at-least", value="2", measure="cuộc"
-)
+NO_TARGET = row("chi-tieu/ct-1", name_vi="", value="")
+NEW_TARGET = row("chi-tieu/+000", name_vi="Số hội thi", sense="at-least", value="2", measure="cuộc")
 _NEW_TITLE = row("danh-hieu/+", ten="Giấy khen", cap="Cơ quan chủ trì")
 _NEW_TITLE |= row("danh-hieu/+1", ten="Kỷ niệm chương", cap="Cơ quan chủ trì")
 _NEW_ITEM = row("muc-diem/+0", ten="Chậm", loai="minus", **{"moi-lan": "2", "toi-da": "6"})
@@ -133,7 +131,7 @@ ORDINARY = [
     *cell("chi-tieu/ct-1/sense", "at-most"),
     *cell("chi-tieu/ct-1/value", "6"),
     *cell("chi-tieu/ct-1/measure", "sáng kiến"),
-    Edit(_NEW_TARGET, dict.fromkeys(_NEW_TARGET) | row("chi-tieu/ct-2", name_vi="", value="")),
+    Edit(NEW_TARGET, dict.fromkeys(NEW_TARGET) | row("chi-tieu/ct-2", name_vi="", value="")),
     *dated("bao-cao/yearly/CC/ngay", "5/11", "13/11"),
     *cell("bao-cao/yearly/CC/tep", file("d1"), ""),
     *cell("bao-cao/yearly/CC/tom-tat", "Vượt kế hoạch.", ""),
@@ -233,7 +231,7 @@ DECISIVE = [
     *cell("quy-che/diem-thong-nhat", ""),
     *cell("tieu-chi/1.2/diem", "28"),
     *dated("thanh-vien/DD/den", "30/12"),
-    Edit(_NO_TARGET, dict.fromkeys(_NO_TARGET) | recorded("giao-uoc/chi-tieu", "ket-qua/")),
+    Edit(NO_TARGET, dict.fromkeys(NO_TARGET) | recorded("giao-uoc/chi-tieu", "ket-qua/")),
     Edit(emptied("dang-ky/DD/")),
     *cell("ky-giao-uoc/DD", ""),
     Edit(emptied("bao-cao/yearly/AA/", "ket-qua/AA/")),

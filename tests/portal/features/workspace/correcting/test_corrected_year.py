@@ -18,6 +18,8 @@ from tests.portal.features.workspace.correcting.edits import (
     DD_ABOVE_CC,
     DECISIVE,
     EQUAL_WINNERS,
+    NEW_TARGET,
+    NO_TARGET,
     ORDINARY,
     emptied,
 )
@@ -129,6 +131,12 @@ def test_a_vote_that_the_rules_no_longer_allow_is_removed_only_by_clearing_it(tr
     assert trial.year.plan(trial.year.authority, draft | cleared)[1]["events"]
 
 
+def test_a_removed_targets_code_returns_only_with_that_target(trial):
+    removed = dict.fromkeys(NEW_TARGET) | {"chi-tieu/ct-2/name_vi": "", "chi-tieu/ct-2/value": ""}
+
+    assert trial.check([NO_TARGET, NEW_TARGET, removed, NEW_TARGET]) == ("same", [])
+
+
 CLAIM = "BB/thuong-nhap-thay"
 ONLY_THE_CLUSTERS_REASON = {f"ly-do-diem/{CLAIM}": "Đã nhân rộng", f"tu-cham/{CLAIM}": ""}
 RARE = {
@@ -203,7 +211,7 @@ NO_TIE = {f"phieu/{FLAG}/0/co/EE": "2"}
         (NO_TIE, f"phieu/{FLAG}/2/ly-do", "Có nhiều mô hình hơn"),
         ({f"phieu/{FLAG}/2/chon/DD": ""}, f"phieu/{FLAG}/2/ly-do", "Có nhiều mô hình hơn"),
         (
-            {"chi-tieu/ct-1/name_vi": "", "chi-tieu/ct-1/value": ""},
+            NO_TARGET,
             "chi-tieu/ct-1/sense",
             "at-most",
         ),
