@@ -87,5 +87,7 @@ def publishers_that_can_correct(entry: TimelineEntry) -> list[str]:
     ):
         return []
     represented = entry.record.unit if entry.record else None
-    codes = (entry.source.rpartition("/")[2], represented, entry.subject.partition("/")[0])
+    # A service opens the ballot of a recorded count, and has no desk.
+    publisher = None if entry.source.startswith("/services/") else entry.source.rpartition("/")[2]
+    codes = (publisher, represented, entry.subject.partition("/")[0])
     return [code for code in dict.fromkeys(codes) if code]

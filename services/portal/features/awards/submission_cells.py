@@ -10,6 +10,7 @@ from services.portal.core.workspace.editor import OFFICER
 from services.portal.core.workspace.facts import Fact, Fault
 from services.reporting.filed_papers import outdated_results_and_papers
 from thidua.contracts import ballots as b
+from thidua.refusals import Code
 from thidua.words.codes import Word
 from thidua.words.terms import BLOCK, CLUSTER
 
@@ -24,6 +25,10 @@ _COVER_NAME: Final = "Tờ trình chung"
 _SAME_FILE: Final = Word(
     "Đây là tệp đã gửi trước khi nội dung thay đổi. Hãy tải dự thảo mới, ký lại và đính kèm tệp đó.",
     "This is the file that was sent before its content changed. Download the new draft, sign it and attach that.",
+)
+_NOT_PROPOSED: Final = Word(
+    "Đơn vị này không còn được đề nghị. Hãy bỏ đánh dấu ô “Đã gửi” ở hồ sơ của đơn vị.",
+    "This unit is no longer proposed. Untick “Sent” in the row of its dossier.",
 )
 
 
@@ -233,4 +238,5 @@ class Dossier:
             self.day.value,
             cover.value and cover.value.sha256,
             required_cells=(sent,) if old else (sent, submission.file, submission.day),
+            refusal_advice=None if self.titles else (Code.DECISION_UNFOUNDED, _NOT_PROPOSED),
         )

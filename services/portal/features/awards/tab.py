@@ -178,8 +178,8 @@ def _submission_table(year: YearEditor, submission: Submission, minutes: list[Ce
     t, file = year.t, submission.file
     if is_outdated(year, "cluster-report"):
         warning = t(
-            "Nội dung tờ trình đã thay đổi sau khi gửi. Đính kèm tờ trình mới tại đây và ký thì hết cảnh báo.",
-            "What this submission states has changed. Attach the new submission here and sign to clear the warning.",
+            "Nội dung tờ trình đã thay đổi sau khi gửi. Hãy xử lý xong bảng xếp hạng, kết quả bình xét cần xem lại (nếu có), rồi đính kèm tờ trình mới tại đây và ký.",
+            "What this submission states has changed. Settle any outdated ranking or vote first. Then attach the new submission here and sign.",
         )
         file = replace(file, note=warning)
     is_drafted = _state(year.unedited).proposals

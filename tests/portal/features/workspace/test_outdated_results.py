@@ -3,8 +3,10 @@
 import pytest
 from lxml import html
 
-from tests.portal.features.workspace.office import day, new_cluster, scores, text_of
+from tests.portal.features.workspace.correcting.cluster import event
+from tests.portal.features.workspace.office import CYCLE, day, new_cluster, scores, text_of
 from tests.portal.features.workspace.test_year_end import DECIDED, FILE, MET, YEAR, votes
+from thidua.contracts import ballots as b
 
 
 @pytest.fixture
@@ -56,6 +58,29 @@ async def test_a_tie_that_a_score_overturns_is_the_next_step_before_any_paper(of
     page = await office.tab("khen-thuong")
     assert "hủy kết quả bình xét để ghi lại" in page
     assert "Nộp bản mới" not in page
+
+
+async def test_a_new_submission_says_to_remove_the_dossier_of_an_annulled_proposal(office):
+    await office.sign({"to-trinh/tep": FILE, "to-trinh/ngay": day("28/11")})
+    item = {"ballot": (await office.api("ballots"))[0]["ballot"]}
+    annulment = b.BallotEventWithdrawn(event="ballot-opened", item=item, reason="Ghi nhầm")
+    office.send([event(annulment, CYCLE)])
+    await office.sign(votes("co-bo", AA=3))
+    renewed = {"to-trinh/tep": FILE.replace("ab", "cd")}
+
+    assert "Hãy bỏ đánh dấu ô “Đã gửi”" in (await office.post("", renewed)).text
+
+    await office.sign(renewed | {"ho-so/CC/da-gui": ""})
+    assert await office.api("outdated") == []
+
+
+async def test_the_entry_of_a_vote_links_only_to_a_desk_that_exists(office):
+    position = (await office.api("ballots"))[0]["position"]
+
+    page = html.fromstring((await office.client.get(f"/su-kien/{position}")).text)
+
+    links = page.xpath("//a[contains(@href, '/sua-sai?')]/@href")
+    assert [link.split("/")[2] for link in links] == [office.code]
 
 
 async def test_adding_a_removed_title_again_clears_its_marks(office):

@@ -181,7 +181,7 @@ async def test_the_ranking_shows_no_self_score_for_a_unit_that_gave_none(tmp_pat
 
 async def test_a_submission_is_replaced_after_a_new_ranking(office):
     await office.sign(DECIDED | {"to-trinh/tep": FILE, "to-trinh/ngay": day("28/11")})
-    hint = "Đính kèm tờ trình mới tại đây"
+    hint = "đính kèm tờ trình mới tại đây"
     assert hint not in await office.tab("khen-thuong")
     await office.sign(scores(BB=(60, 40)))
     await office.sign({"hoi-nghi/thong-qua": "yes"})
