@@ -240,11 +240,21 @@ class Planner:
     def _stated_keys(self) -> set[str]:
         """Return the keys of the cells that a wanted fact lists, and of those that they copy."""
         stated = {cell.key for fact in self._wanted_facts for cell in fact.cells}
+        carried = {
+            x.key for fact in self._wanted_facts for x in fact.cells if self._carries(fact, x)
+        }
         # A copy is declared after its source, which can be a copy too.
         for cell in reversed([*self.year.cells.values()]):
-            if cell.key in stated:
-                stated.add(cell.followed_key)
-        return stated
+            if cell.key in carried:
+                carried.add(cell.followed_key)
+        return stated | carried
+
+    def _carries(self, fact: Fact, cell: Cell) -> bool:
+        """Return whether a fact's event holds a cell's value. The signer's own act bears the day of signing instead of a stated date."""
+        year = self.year
+        if cell.kind != "day" or cell.value in (year.today, *fact.values.values()):
+            return True
+        return year.actor_code(fact.actor, fact.day) != year.request.code
 
     def _enter(self, fact: Fact) -> bool:
         """Publish a fact as a new item. If it replaces a recorded one, that supplies what the fact omits."""

@@ -94,6 +94,16 @@ async def test_an_interruption_alone_leaves_no_value_without_a_cell(tmp_path):
         assert "không còn ô" not in (await office.post("", draft)).raise_for_status().text
 
 
+async def test_the_chair_is_told_that_its_own_scores_take_no_earlier_date(tmp_path):
+    office = new_cluster(tmp_path)
+    await office.sign(SET_UP | {"quy-che/diem-thong-nhat": "yes"})
+    draft = scores(BB=(50, 30)) | {"diem/ngay-cham": day("20/11")}
+
+    reviews = [await signer.post("", draft) for signer in (office.unit("AA"), office)]
+
+    assert [": không được ghi" in x.raise_for_status().text for x in reviews] == [True, False]
+
+
 async def test_a_further_round_appears_when_the_counts_need_it(office):
     tied = MET | votes("co-bo", CC=2, BB=2)
     assert "vòng 2" not in await office.tab("hoi-nghi", MET)
