@@ -80,6 +80,8 @@ class Cluster:
         folder.mkdir()
         self.folder, self.version = folder, version
         self._cells, self._signed, self._unrecorded = {}, {}, {}
+        self.declined = set()
+        """The keys of the typed values that, as a review has said, are not recorded."""
         self.was_warned = False
         """Whether a review has said that a locked value stays."""
         self.authority = new_cluster(folder, UNITS, version)
@@ -131,6 +133,7 @@ class Cluster:
         office.send(answer["events"])
         self._signed |= {key: cell for key, cell in typed.items() if key not in unrecorded}
         self._unrecorded |= unrecorded | removed
+        self.declined = (self.declined - typed.keys()) | unrecorded.keys()
 
     def read_back(self):
         """Check that the log has each value that was signed since the last call, and none that the review said it would drop."""

@@ -261,6 +261,10 @@ class _Correction:
     def run(self, drafts):
         year = self.year
         for draft in drafts:
+            # The user was told that these were not recorded, so they do not return with their item.
+            for key in year.declined:
+                self.values[key] = getattr(year.cells().get(key), "recorded_text", "")
+            year.declined = set()
             try:
                 self.edit(draft)
             except RefusedError as refused:

@@ -161,6 +161,10 @@ RARE = {
         ],
     ],
     "recorder": [
+        [
+            {f"tu-cham/{CLAIM}": "", f"ngay-de-nghi/{CLAIM}": day("17/11")},
+            {f"tu-cham/{CLAIM}": "3"},
+        ],
         [{"phieu/chair/0/khong/DD": "1"}, {"thong-nhat/bang-khen-bo/BB": ""}],
     ],
 }
