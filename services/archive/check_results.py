@@ -95,12 +95,13 @@ def check_result_from_report(
     for caveat in document["caveats"]:
         if caveat["severity"] == Severity.FAILURE:
             cases[caveat["check"]] += caveat["count"]
-    doubts = {
-        caveat["check"]: {"doubted_by": caveat["kid"].partition("/")[0]}
-        for caveat in document["caveats"]
-        if (caveat["kind"], caveat["severity"]) == ("other-history", Severity.WARNING)
-    }
-    details = doubts | {check: {"cases": count} for check, count in cases.items()}
+    details: dict[str, dict[str, Any]] = {check: {"cases": count} for check, count in cases.items()}
+    for caveat in document["caveats"]:
+        if unexplained := caveat.get("unexplained"):
+            detail = details.setdefault(caveat["check"], {})
+            detail["unexplained"] = unexplained
+            if caveat["severity"] == Severity.WARNING:
+                detail["doubted_by"] = min(unexplained)
     return VerificationRecord(
         at=at,
         position=document["size"],

@@ -67,6 +67,13 @@ _INTEGRITY_MESSAGES: Final[tuple[tuple[Kind, str, str, str], ...]] = (
         ),
     ),
 )
+_ROLLBACK_MESSAGE: Final = (
+    "{0} đã thấy những mục mà sổ không có (V11). Nếu máy chủ đã quay về bản chụp, cơ quan chủ trì cần ghi nhận việc "
+    "khôi phục trên bàn làm việc; nếu không, có thể sổ bị can thiệp hoặc phần mềm gửi bị lỗi / "
+    "{0} saw entries that the log lacks (V11). If the machine returned to a snapshot, the authority must record the "
+    "restore at its desk; if not, suspect tampering or a faulty client; "
+    "xem / see docs/backup.md#returning-to-a-snapshot"
+)
 _TASK_MESSAGES: Final = {
     "thidua_task_failing": "tác vụ {0} lỗi liên tiếp / the {0} task keeps failing",
     "thidua_task_overdue": "tác vụ {0} lỡ lượt chạy / the {0} task has missed its run",
@@ -436,6 +443,8 @@ def _integrity_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:
     each kind exist. That number is the subject, so that a further finding is a new problem.
     """
     named = (snapshot.archive or {}).get("problems", {})
+    if (signs := named.get("rollback")) and "V11" in named["failed_checks"]:
+        yield Problem("rollback", _ROLLBACK_MESSAGE.format(", ".join(signs["offices"])))
     for kind, name, metric, message in _INTEGRITY_MESSAGES:
         count = len(named.get(name, ())) if named else max(_values(snapshot, metric), default=0)
         if count:
@@ -551,15 +560,23 @@ def _backup_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:
         )
 
 
-def _warnings(snapshot: HealthSnapshot, commit_point: CommitPointStatus | None) -> Iterator[str]:
-    has_replicas = any(_values(snapshot, "thidua_redis_replicas"))
-    if has_replicas and commit_point == CommitPointStatus("off"):
-        yield REPLICAS_WARNING
-    for office in (snapshot.archive or {}).get("problems", {}).get("doubted_by", ()):
+def _checkpoint_warnings(problems: Mapping[str, Any]) -> Iterator[str]:
+    """Yield the warning about checkpoints that the log lacks, if they do not make V11 fail."""
+    if (signs := problems.get("rollback")) and "V11" not in problems["failed_checks"]:
+        yield _ROLLBACK_MESSAGE.format(", ".join(signs["offices"]))
+        return
+    for office in problems.get("doubted_by", ()):
         yield (
             f"{office} nêu một mã xác nhận không thuộc sổ (V11); đề nghị {office} kiểm tra phần mềm gửi / "
             f"{office} named a checkpoint that is not part of the log (V11); ask {office} to check its client"
         )
+
+
+def _warnings(snapshot: HealthSnapshot, commit_point: CommitPointStatus | None) -> Iterator[str]:
+    has_replicas = any(_values(snapshot, "thidua_redis_replicas"))
+    if has_replicas and commit_point == CommitPointStatus("off"):
+        yield REPLICAS_WARNING
+    yield from _checkpoint_warnings((snapshot.archive or {}).get("problems", {}))
     if (caretaker := snapshot.caretaker) is None:
         yield (
             "không thấy caretaker nên chưa biết có sao lưu và cảnh báo không / "

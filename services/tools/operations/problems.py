@@ -26,6 +26,7 @@ Kind = Literal[
     "redis-disk",
     "redis-memory",
     "restore",
+    "rollback",
     "self-check",
     "setting",
     "stream",
@@ -79,6 +80,10 @@ REMEDIES: Final[dict[Kind, str]] = {
         "Make a backup so that the log can be trimmed, or raise the memory limit."
     ),
     "restore": "Báo cho cơ quan chủ trì. / Contact the authority.",
+    "rollback": (
+        "Giữ một bản sao dữ liệu, hỏi người quản lý máy chủ rồi báo cho cơ quan chủ trì. / "
+        "Keep a copy of the data, ask whoever manages the machine, then contact the authority."
+    ),
     "self-check": (
         "Giữ một bản sao dữ liệu rồi tìm nguyên nhân. / Keep a copy of the data and find the cause."
     ),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from thidua.audit._caveats import Caveat, Severity
@@ -27,6 +28,18 @@ class _Claim(NamedTuple):
     office: str
 
 
+@dataclass(frozen=True, slots=True)
+class _OtherHistory(Caveat):
+    """
+    The finding about checkpoints that the log lacks.
+
+    ``unexplained`` maps the code of each office whose checkpoints no recorded restore accounts for to the last
+    position up to which its history can agree with this log.
+    """
+
+    unexplained: dict[str, int] = field(default_factory=dict, hash=False)
+
+
 class SeenReview:
     """
     The review of the checkpoints that publishers saw.
@@ -43,6 +56,9 @@ class SeenReview:
         self._count = 0
         # A restore that explains a key's shortest checkpoint explains its longer ones too.
         self._shortest: dict[str, _Claim] = {}
+        self._confirmed_sizes: dict[str, int] = {}
+        # Keyed by the office and the size of the last checkpoint of this log that its key had named before.
+        self._shared_at_most: dict[tuple[str, int], int] = {}
 
     def observe(self, event: Event) -> None:
         """Check the checkpoint that *event* names, if any, and discard it so that checkpoints do not accumulate."""
@@ -52,11 +68,13 @@ class SeenReview:
                 size < position and encode_base64url(self._tiles.root(size)) == root
             ):
                 self._last_consistent = seen
+                self._confirmed_sizes[event.kid] = size
                 self.passed += 1
             else:
                 self._count += 1
                 claim = _Claim(size, position, event.kid, event.source)
                 self._shortest[event.kid] = min(self._shortest.get(event.kid, claim), claim)
+                self._limit_shared_history(claim)
         self._authentic.seen.clear()
 
     def finish(
@@ -90,6 +108,33 @@ class SeenReview:
         else:
             vi += f"; đề nghị {who} kiểm tra phần mềm gửi và cung cấp biên nhận"
             en += f"; ask {who} to check its client and to provide its receipts"
-        return Caveat(
-            "other-history", "V11", first.position, vi, en, (), severity, first.kid, self._count
+        return _OtherHistory(
+            "other-history",
+            "V11",
+            first.position,
+            vi,
+            en,
+            severity=severity,
+            kid=first.kid,
+            count=self._count,
+            unexplained=self._find_unexplained(restores),
         )
+
+    def _limit_shared_history(self, claim: _Claim) -> None:
+        key = (claim.office.rpartition("/")[2], self._confirmed_sizes.get(claim.kid, 0))
+        # Neither the checkpoint's last entry nor the event that names it is in the shared part.
+        limit = min(claim.size, claim.position) - 1
+        self._shared_at_most[key] = min(self._shared_at_most.get(key, limit), limit)
+
+    def _find_unexplained(self, restores: Sequence[Restore]) -> dict[str, int]:
+        """
+        Return the offices that still indicate an unrecorded loss, as in ``_OtherHistory.unexplained``.
+
+        This is stricter than the verdict, so that one restore does not hide every later loss: a key that had
+        seen a restore's entry cannot have got its next checkpoint from the history that this restore lost.
+        """
+        unexplained: dict[str, int] = {}
+        for (office, confirmed), limit in self._shared_at_most.items():
+            if not any(r.kept <= limit and confirmed < r.position for r in restores):
+                unexplained[office] = min(unexplained.get(office, limit), limit)
+        return unexplained

@@ -11,7 +11,7 @@ from fastapi.responses import HTMLResponse
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
 from services.access.guard import READER
-from services.archive.integrity import read_integrity_problems
+from services.archive.integrity import RollbackSigns, read_integrity_problems
 from services.archive.restores import Restore, read_unannounced_restores
 from services.portal.core.rendering.branding import LOGO_URL, Branding
 from services.portal.core.rendering.downloads import PageDownloads, RenderedPage
@@ -131,6 +131,10 @@ class Renderer:
     def unannounced_restores(self) -> tuple[Restore, ...]:
         """Return the restores that the authority has yet to record, oldest first."""
         return read_unannounced_restores(self._archive.folder)
+
+    def rollback_signs(self) -> RollbackSigns | None:
+        """Return the signs of an unrecorded loss that the latest self-check found, if any."""
+        return read_integrity_problems(self._archive.folder).rollback
 
     def _latest_checkpoint(self) -> Checkpoint | None:
         """Return the latest checkpoint for the page footer, or ``None`` if the archive is unreadable."""

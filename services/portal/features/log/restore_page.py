@@ -1,8 +1,9 @@
-"""The page on which the authority records a restore of the log, prefilled with what the operator entered."""
+"""The page on which the authority records a restore of the log from a backup, or the machine's return to a snapshot."""
 
 from __future__ import annotations
 
 import asyncio
+import re
 import unicodedata
 from typing import TYPE_CHECKING, Final
 
@@ -13,6 +14,7 @@ from services.portal.core.desk.request_context import BACK_TO_FORM_FIELD, ROOT, 
 from services.portal.core.rendering import parameters as given
 from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.signing.batch_review import render_batch_review
+from services.reporting.projections.log.timeline import timeline_entries
 from thidua.contracts.units import LogRestored
 
 if TYPE_CHECKING:
@@ -23,6 +25,11 @@ if TYPE_CHECKING:
 
 _PATH: Final = "khoi-phuc"
 _REASON_FIELD: Final = "ly-do"
+_POSITION_FIELD: Final = "muc-so"
+_OVERRIDE_FIELD: Final = "van-dung"
+_ENTRIES_SHOWN: Final = 10
+_POSITION: Final = re.compile(r"[0-9]{1,15}|[0-9]{1,3}([., ][0-9]{3}){1,4}")
+"""A whole number, with or without the thousands separators that the pages print."""
 
 
 def restore_pages(
@@ -38,10 +45,15 @@ def restore_pages(
 
 
 class _RestorePages(DeskPages):
-    """The handlers, for one language, of the form that records the oldest restore from backup that the log does not mention yet."""
+    """
+    The handlers, for one language, of the form that records a loss.
+
+    A restore from backup supplies the position and the reason. A snapshot leaves no such record, so the authority
+    enters both.
+    """
 
     def show_form(self, code: given.Code) -> Response:
-        """Render the prefilled form."""
+        """Render the form."""
         return self._render(code, {})
 
     async def submit(self, request: Request, code: given.Code) -> Response:
@@ -50,27 +62,40 @@ class _RestorePages(DeskPages):
 
     def _render(self, code: str, typed: FormInput) -> Response:
         restore = next(iter(self.renderer.unannounced_restores()), None)
+        signs = self.renderer.rollback_signs()
         reason = typed.get(_REASON_FIELD, (restore.reason if restore else "",))[0]
+        position_text = typed.get(_POSITION_FIELD, ("",))[0].strip()
+        position = restore.position if restore else _parse_position(position_text)
         with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
-            formatter, problem, is_reason_invalid = request.formatter, None, False
-            if restore is not None and _REASON_FIELD in typed and BACK_TO_FORM_FIELD not in typed:
+            formatter = request.formatter
+            problem = None
+            errors: set[str] = set()
+            is_past_signs = signs is not None and position > signs.kept_at_most
+            if _REASON_FIELD in typed and BACK_TO_FORM_FIELD not in typed:
+                if restore is None and position > request.ledger.position:
+                    errors.add("position")
+                # A faulty client can name any checkpoint, so the authority may overrule the signs.
+                if is_past_signs and _OVERRIDE_FIELD not in typed:
+                    errors.add("signs")
                 text = unicodedata.normalize("NFC", " ".join(reason.split()))
+                data = None
                 try:
-                    data = LogRestored(position=restore.position, reason=text)
-                except ValidationError:
-                    is_reason_invalid = True
-                else:
+                    data = LogRestored(position=position, reason=text)
+                except ValidationError as error:
+                    errors.update(str(item["loc"][0]) for item in error.errors())
+                if data is not None and not errors:
                     plan = EventBatchPlan(request)
                     if (refused := plan.add(code, data)) is None:
                         title = formatter.t("Ghi nhận việc khôi phục sổ", "Record the restore")
-                        kept = {_REASON_FIELD: (text,)}
+                        kept = {_REASON_FIELD: (text,), _POSITION_FIELD: (position_text,)}
                         return render_batch_review(
                             self, request, plan, title=title, back=_PATH, typed=kept
                         )
                     problem = formatter.explain_refusal(
                         {"code": refused.code, "facts": refused.facts}
                     )
+            before = signs.kept_at_most + 1 if signs else None
             response = self.render_page(
                 "restore.html",
                 f"{ROOT}/{code}/{_PATH}",
@@ -80,8 +105,18 @@ class _RestorePages(DeskPages):
                 founder=request.ledger.root_authority,
                 restore=restore,
                 reason=reason,
-                is_reason_invalid=is_reason_invalid,
+                signs=signs,
+                position_text=position_text,
+                last_position=request.ledger.position,
+                is_past_signs=is_past_signs,
+                entries=timeline_entries(read, most=_ENTRIES_SHOWN, before=before),
+                errors=errors,
                 problem=problem,
             )
-            response.status_code = 422 if problem or is_reason_invalid else 200
+            response.status_code = 422 if problem or errors else 200
             return response
+
+
+def _parse_position(text: str) -> int:
+    """Return the typed position, or 0, which no entry has, if *text* is not a whole number."""
+    return int(re.sub(r"\D", "", text)) if _POSITION.fullmatch(text) else 0

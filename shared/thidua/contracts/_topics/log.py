@@ -67,6 +67,9 @@ class LogRestored(RegistryEvent):
             name="khôi phục nhật ký",
             vi="{who} khôi phục nhật ký đến vị trí {position}: {reason}",
             en="{who} restored the log up to position {position}: {reason}",
+            labels={
+                "position": FieldWords("Mục cuối cùng còn giữ được", "Last entry that survived")
+            },
             remedy=NoRemedy(
                 Bilingual(
                     "Đây là thông báo mất dữ liệu mà người kiểm tra phải luôn thấy được.",
