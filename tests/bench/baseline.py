@@ -19,6 +19,7 @@ COMMITS: Final = {
     "0.3.0": "4e461f1f",
     "0.4.0": "ee648e2b",
     "0.5.0": "4b40f478",
+    "0.6.0": "3192cd96",
 }
 _REPOSITORY: Final = Path(__file__).parents[2]
 _PREPARE: Final = """

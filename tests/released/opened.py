@@ -7,7 +7,7 @@ from pathlib import Path
 
 RELEASES = Path(__file__).parent
 FIRST = "0.1.0"
-JUDGE_VERSIONS = {FIRST: 1, "0.2.0": 2, "0.3.0": 3, "0.4.0": 4, "0.5.0": 5}
+JUDGE_VERSIONS = {FIRST: 1, "0.2.0": 2, "0.3.0": 3, "0.4.0": 4, "0.5.0": 5, "0.6.0": 6}
 """The judge version with which each release initialised its logs."""
 RELEASED = tuple(JUDGE_VERSIONS)
 

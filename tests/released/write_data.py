@@ -40,6 +40,7 @@ from tests.released.drafts import request_draft
 from tests.released.links import linked_addresses, table_headings
 from tests.released.mistakes import played_with_mistakes
 from tests.released.write_desk import record_decisions, record_desk
+from tests.released.write_details import record_details
 from tests.released.write_installation import record_installation
 from tests.shared.browser.script import Script
 from tests.shared.custody.desks import PASSPHRASE, voter
@@ -339,6 +340,13 @@ def decisions(folder: Path, target: Path) -> None:
     pack(packed, target / "decisions.tar.xz")
 
 
+def details(folder: Path, target: Path) -> None:
+    """Write the file of the papers' details."""
+    (packed := folder / "details").mkdir()
+    record_details(folder / "work", packed)
+    pack(packed, target / "details.tar.xz")
+
+
 def run(app: Any, *arguments: str) -> str:
     """Run a command that must succeed, and return its standard output."""
     result = CliRunner().invoke(app, arguments)
@@ -349,7 +357,7 @@ def run(app: Any, *arguments: str) -> str:
 
 WRITERS = {
     writer.__name__: writer
-    for writer in (system, custody, scenarios, secret_year, vault, keys, installation, desk, decisions)
+    for writer in (system, custody, scenarios, secret_year, vault, keys, installation, desk, decisions, details)
 }  # fmt: skip
 
 
