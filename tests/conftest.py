@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
     from services.tools.scenarios.sandbox import Sandbox
 
-pytest_plugins = ["thidua.testing.fixtures", "tests.buckets"]
+pytest_plugins = ["thidua.testing.fixtures", "tests.buckets", "tests.fixed_date"]
 
 configure_hypothesis()
 

@@ -33,6 +33,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from pathlib import Path
 
+pytestmark = pytest.mark.real_clock
+
 URLS = ("redis_url_door", "redis_url_operator", "database_url", "database_url_reader")
 SERVER = x509.Name.from_rfc4514_string("CN=localhost")
 

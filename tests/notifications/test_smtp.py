@@ -24,6 +24,8 @@ from thidua.contracts import units as u
 from thidua.errors import SettingsError
 from thidua.testing.story import local
 
+pytestmark = pytest.mark.real_clock
+
 MAIL = Mail("id", "lca@example.vn", "Thư", "Nội dung\n", local("2020-04-20 08:00"))
 
 

@@ -13,6 +13,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.fixed_date import START
+from thidua.clock import WallClock
 from thidua.contracts.base import Role
 from thidua.contracts.registry import CONTRACTS, SERVICES
 
@@ -137,6 +139,10 @@ def test_no_test_takes_a_year_or_a_day_from_the_machines_clock() -> None:
             assert not READS_THE_CLOCK.search(text), f"{name}: use tests.clock"
             assert not TAKES_A_DAY_FROM_IT.search(text), f"{name}: use a fixed date"
             assert ("this_year()" in text) == (name in ABOUT_THIS_YEAR), f"{name}: use LAST_YEAR"
+
+
+def test_the_product_sees_the_fixed_date_in_an_in_process_test() -> None:
+    assert WallClock().now().date() == START.date()
 
 
 def test_no_domain_reads_a_clock_or_a_file_or_imports_dynamically() -> None:

@@ -20,6 +20,8 @@ from thidua.contracts.units import EvidenceChecked
 from thidua.signing import parse_jws
 from thidua.testing.waiting import until
 
+pytestmark = pytest.mark.real_clock
+
 SIGNED = signed("Giám đốc")
 COMMAND = typer.Typer()
 COMMAND.command()(recheck)

@@ -39,6 +39,8 @@ if TYPE_CHECKING:
 
     from tests.door.stack import DoorStack
 
+pytestmark = pytest.mark.real_clock
+
 ONE = signed("Giám đốc")
 SEALED = stamped(stamped(plain(), "head", certify=True), "seal")
 RESULTS = {

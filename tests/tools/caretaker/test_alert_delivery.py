@@ -18,6 +18,8 @@ from tests.notifications.receivers import ROOTS, SECRET, SENDER, mail_server, we
 from thidua.clock import parse_instant
 from thidua.errors import SettingsError
 
+pytestmark = pytest.mark.real_clock
+
 ORIGIN = "thidua.test/p0"
 HALTED = "units position=7 ValueError: Nguyễn Thị Hoa at redis://units:hunter2@redis"
 
