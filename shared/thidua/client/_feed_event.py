@@ -16,7 +16,8 @@ from pydantic import (
     model_validator,
 )
 
-from thidua.contracts import CONTRACTS, EventData, upcast, wire_names
+from thidua.contracts import CONTRACTS, EventData, upcast
+from thidua.contracts._versions import all_wire_names
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -120,5 +121,5 @@ class _BrokerMessage(Protocol):
 
 def of_type(*contracts: type[EventData]) -> Callable[[_BrokerMessage], bool]:
     """Return a FastStream handler filter that accepts every version of the given event types."""
-    names = wire_names(*contracts)
+    names = all_wire_names(*contracts)
     return lambda message: json.loads(message.body).get("type") in names

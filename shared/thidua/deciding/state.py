@@ -8,7 +8,8 @@ from types import MappingProxyType
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from thidua._former_attributes import former_attributes
-from thidua.contracts import CONTRACTS, Event, EventData, wire_names
+from thidua.contracts import CONTRACTS, Event, EventData
+from thidua.contracts._versions import all_wire_names
 from thidua.contracts.units import ClockCorrected, InvitationIssued
 from thidua.deciding.evolve import HANDLED_EVENT_TYPES, evolve_registry
 from thidua.deciding.judge import Judge
@@ -41,7 +42,7 @@ def touching() -> set[type[EventData]]:
 def wanted(judge: Judge[Any]) -> frozenset[bytes]:
     """Return the names of all event types that can change the state used by the decision rules *judge*."""
     parsed = judge.parsed_event_types | HANDLED_EVENT_TYPES | touching() | {ClockCorrected}
-    return frozenset(name.encode() for name in wire_names(*parsed))
+    return frozenset(name.encode() for name in all_wire_names(*parsed))
 
 
 class CycleAtRestError(LookupError):
