@@ -149,7 +149,7 @@ def read_item(item: InboxItem) -> ReadItem:
     return ReadItem(item, parsed, envelope, event)
 
 
-@former_attributes(knowledge="state")
+@former_attributes(knowledge="state", draft="decide", owed="has_due_events")
 class BatchDecider(Generic[S]):
     """A batch processor that turns one service's inbox entries into log entries, using its state."""
 
@@ -462,9 +462,9 @@ class BatchDecider(Generic[S]):
         batch.links.setdefault(entry.kid, []).append(entry.hash)
 
     # Former names.
-    draft = decide
-    owed = has_due_events
     if TYPE_CHECKING:
+        draft = decide
+        owed = has_due_events
         knowledge: ServiceState[S]
 
 

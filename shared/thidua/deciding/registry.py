@@ -11,8 +11,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
 from functools import lru_cache
-from typing import Final, Literal, NamedTuple
+from typing import TYPE_CHECKING, Final, Literal, NamedTuple
 
+from thidua._former_attributes import former_attributes
 from thidua.clock import local_day
 from thidua.contracts import Role, wire_names
 from thidua.contracts import pledges as p
@@ -97,6 +98,7 @@ _RESTRICTED_KEY_EVENT_TYPES: Final = {
 }
 
 
+@former_attributes(may_say="may_sign")
 @dataclass(frozen=True)
 class Key:
     """A registered public key; ``status`` shows whether it may still sign, and ``use`` what it is for."""
@@ -123,7 +125,8 @@ class Key:
         return self.use == "sign" or wire_type in _RESTRICTED_KEY_EVENT_TYPES[self.use]
 
     # Former names.
-    may_say = may_sign
+    if TYPE_CHECKING:
+        may_say = may_sign
 
 
 @dataclass(frozen=True)

@@ -81,7 +81,12 @@ CHUNK_BYTES = 256_000
 """The maximum bytes of events per batch. A secret vote is 45 kB and takes 0.1 s, so other tasks wait 0.5 s at most."""
 
 
-@former_attributes(knowledge="state", drafting="decider", settled="deadlines_queued_through")
+@former_attributes(
+    knowledge="state",
+    drafting="decider",
+    settled="deadlines_queued_through",
+    answered="with_cycles_loaded",
+)
 class DecisionLoop(Generic[S]):
     """
     The loop in which one service reads queued events, accepts or refuses them, and appends the results to the log.
@@ -506,8 +511,8 @@ class DecisionLoop(Generic[S]):
         state.position = first + len(batch.entries) - 1
 
     # Former names.
-    answered = with_cycles_loaded
     if TYPE_CHECKING:
+        answered = with_cycles_loaded
         knowledge: ServiceState[S]
         drafting: BatchDecider[S]
         settled: int

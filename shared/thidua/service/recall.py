@@ -9,6 +9,7 @@ from __future__ import annotations
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Final, Generic, TypeVar
 
+from thidua._former_attributes import former_attributes
 from thidua.contracts.envelope import Envelope, FormError
 from thidua.contracts.units import ClockCorrected
 from thidua.deciding.log_index import Link, ServiceState, id_key
@@ -55,6 +56,7 @@ def _retry_if_archive_unreachable() -> Iterator[None]:
         raise NotRecalledError(str(error)) from None
 
 
+@former_attributes(answered="with_cycles_loaded")
 class HistoryLoader(Generic[S]):
     """The loader that reads finished cycles and old events from the log into a service's in-memory state."""
 
@@ -213,7 +215,8 @@ class HistoryLoader(Generic[S]):
             self._state.arrivals, self._has_arrivals = replayed.arrivals, True
 
     # Former names.
-    answered = with_cycles_loaded
+    if TYPE_CHECKING:
+        answered = with_cycles_loaded
 
 
 # Former names, which released programs import.
