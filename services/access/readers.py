@@ -85,10 +85,18 @@ def identify_reader(
     if key.status == "revoked" or key.has_expired(directory.now):
         return AccessDenial(Code.KEY_EXPIRED, {"kid": key.kid, "status": key.status})
     return (
-        check_unit_active(key.owner, directory.registries, local_day(directory.now))
+        check_office_key(key)
+        or check_unit_active(key.owner, directory.registries, local_day(directory.now))
         or check_client_token(key.owner, tokens, credentials.client_token)
         or Reader(key.kid, is_member=key.status == "active" and key.use != "accept")
     )
+
+
+def check_office_key(key: Key) -> AccessDenial | None:
+    """Deny access to a service's key: no service reads through the site, and a leaked one may be irrevocable."""
+    if key.owner.startswith("/services/"):
+        return AccessDenial(Code.SIGN_IN_REQUIRED, {})
+    return None
 
 
 def check_unit_active(owner: str, registries: Iterable[Registry], day: date) -> AccessDenial | None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 from typing import TYPE_CHECKING, Final
 
-from services.access.readers import AccessDenial
+from services.access.readers import AccessDenial, check_office_key
 from thidua.client.evidence import MOST_SECONDS
 from thidua.errors import SignatureError
 from thidua.refusals import Code
@@ -31,8 +31,8 @@ def check_statement(
     """
     Check a signed statement that authorises a request, and return the reason for denying it, if any.
 
-    *key* must be active and must have signed the statement for this log. The statement must be valid at the
-    Unix time *now*.
+    *key* must be an office's active key and must have signed the statement for this log. The statement must be
+    valid at the Unix time *now*.
     """
     if key.status != "active":
         return AccessDenial(Code.KEY_EXPIRED, {"kid": jws.kid, "status": key.status})
@@ -48,7 +48,7 @@ def check_statement(
     if not now - _SKEW_SECONDS <= statement.exp <= now + MOST_SECONDS + _SKEW_SECONDS:
         expected = f"{now} … {now + MOST_SECONDS}"
         return AccessDenial(Code.STATEMENT_EXPIRED, {"given": statement.exp, "expected": expected})
-    return None
+    return check_office_key(key)
 
 
 def check_request(statement: RequestStatement, request: str, body: bytes) -> AccessDenial | None:

@@ -1,6 +1,7 @@
 """The limits of sessions and read tokens, and a client that signs in when it is asked to."""
 
 import json
+from dataclasses import replace
 from datetime import UTC, date, datetime, timedelta
 
 import httpx
@@ -10,12 +11,15 @@ from starlette.responses import StreamingResponse
 from services.access.credentials import Credentials
 from services.access.guard import AccessConfiguration, AccessControlMiddleware
 from services.access.readers import KeyDirectory, Reader, identify_reader
+from services.access.statements import check_statement
 from thidua.client._access import MAX_SESSION_SECONDS, SESSION_TYPE, read_token_digest
+from thidua.client.evidence import RequestStatement
 from thidua.client.identity import Identity, UnsetError
+from thidua.contracts import SERVICES
 from thidua.deciding._read_tokens import ReadToken
 from thidua.deciding.registry import Invitation, Key, Registry
 from thidua.refusals import Code
-from thidua.signing import Algorithm, SigningKey, sign
+from thidua.signing import Algorithm, SigningKey, parse_jws, sign
 
 ORIGIN = "so.example.vn/p0"
 NOW = datetime(2026, 3, 1, 3, tzinfo=UTC)
@@ -53,6 +57,20 @@ def with_token(valid_to=None, *, is_revoked=False):
 def test_a_session_must_be_current_short_and_signed_for_this_purpose_and_log(changed):
     assert reader_of(session()) == Reader(KEY.kid)
     assert reader_of(session(**changed)).code is Code.SIGN_IN_REQUIRED
+
+
+@pytest.mark.parametrize("service", [*SERVICES, "door", "archive"])
+def test_a_services_key_opens_no_session_and_authorises_no_request(service):
+    key = replace(KEY, owner=f"/services/{service}")
+    assert reader_of(session(), Registry("BNV", keys={key.kid: key})).code is Code.SIGN_IN_REQUIRED
+
+    now = int(NOW.timestamp())
+    statement = RequestStatement(aud=ORIGIN, exp=now, request="GET /v1/drafts", hash="0" * 64)
+    jws = parse_jws(sign(statement.model_dump_json().encode(), SIGNER, KEY.kid))
+    assert check_statement(statement, jws, KEY, origin=ORIGIN, now=now) is None
+    assert (
+        check_statement(statement, jws, key, origin=ORIGIN, now=now).code is Code.SIGN_IN_REQUIRED
+    )
 
 
 def test_an_invitation_does_not_make_a_member():
