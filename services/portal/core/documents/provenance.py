@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from thidua.tlog.tiles import TileFolder
 
 SANDBOX_MARK: Final = "THỬ NGHIỆM – SỔ THỬ, không có giá trị"
-_MAX_PROPERTY_LENGTH: Final = 255
+MAX_PROPERTY_LENGTH: Final = 255
 """The longest text that an office file's property can hold."""
 
 
@@ -43,7 +43,7 @@ class Provenance:
         checkpoint = "vị trí này chưa có"
         if self.checkpoint is not None:
             checkpoint = f"{self.checkpoint.short} ({self.checkpoint.origin})"
-        return f"{entries} Mã xác nhận của sổ: {checkpoint}."[:_MAX_PROPERTY_LENGTH]
+        return f"{entries} Mã xác nhận của sổ: {checkpoint}."[:MAX_PROPERTY_LENGTH]
 
     def qr_image(self) -> io.BytesIO | None:
         """Return the checkpoint as a QR code in PNG format, or ``None`` if there is no checkpoint yet."""

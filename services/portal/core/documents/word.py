@@ -15,6 +15,7 @@ from docx.text.paragraph import Paragraph
 
 from services.portal.core.documents import blocks as a
 from services.portal.core.documents.packing import strip_timestamps, xml_safe
+from services.portal.core.documents.provenance import MAX_PROPERTY_LENGTH
 from services.portal.core.documents.word_template import WIDTH, blank_document, create_xml_element
 
 if TYPE_CHECKING:
@@ -52,7 +53,8 @@ class _WordWriter:
     def __init__(self, paper: a.OfficialDocument, footing: Provenance) -> None:
         self._word: Word = Document(io.BytesIO(blank_document()))
         about = self._word.core_properties
-        about.title, about.created, about.modified = xml_safe(paper.title), paper.made, paper.made
+        about.created = about.modified = paper.made
+        about.title = xml_safe(paper.title)[:MAX_PROPERTY_LENGTH]
         about.comments = xml_safe(footing.details(paper.source))
         self._add_header_and_footer(self._word.sections[0], footing, paper.remark)
 

@@ -40,7 +40,7 @@ def made(text: str = "Sở", *, sandbox: bool = False) -> bytes:
         a.Signatures((a.Signature((text,), 2), a.Signature((text,))), (text,)),
         a.Annex(text, text),
     )
-    return to_word(a.OfficialDocument(text[:100], MADE, blocks, text), Provenance(7, None, sandbox))
+    return to_word(a.OfficialDocument(text, MADE, blocks, text), Provenance(7, None, sandbox))
 
 
 def in_mm(length: Length | None) -> float:
@@ -222,3 +222,9 @@ def test_each_annex_numbers_its_own_pages() -> None:
     word = of_blocks(a.Title("A", "b"), a.Annex("B", "c"), a.Annex("C", "d")).word
     starts = [section._sectPr.xpath("w:pgNumType/@w:start") for section in word.sections]
     assert starts == [[], ["1"], ["1"]]
+
+
+def test_a_title_longer_than_a_files_property_is_shortened_there() -> None:
+    paper = a.OfficialDocument("ơ" * 300, MADE, (a.Paragraph("Hết"),))
+    word = read_word(to_word(paper, Provenance(7, None, False))).word
+    assert word.core_properties.title == "ơ" * 255
