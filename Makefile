@@ -202,7 +202,7 @@ status: engine
 	@docker compose -f deploy/compose.yaml run --rm --no-deps operator status --inside $(ARGS)
 
 down: engine
-	@docker compose -f deploy/compose.yaml --profile hosts --profile tls --profile monitoring down
+	@deploy/up --down
 
 clean:
 	@rm -rf $(VENV) .mypy_cache .ruff_cache .pytest_cache .hypothesis .import_linter_cache .coverage .coverage.* htmlcov

@@ -481,6 +481,8 @@ services:
     restart: "no"
     user: "0:0"
     cap_add: [CHOWN, DAC_OVERRIDE]
+    # The stores wait for this container, so they never start on the volumes of another installation.
+    entrypoint: [/deploy/check-keys, /archive, /secrets, python, -m, services]
     command: [provision, /secrets, --mounts, --backup-folder, /backups/scheduled, --backup-folder, /vault-backups]
     environment:
       # Empty keeps the name of an existing log, and gives a new log a random one.
@@ -495,6 +497,8 @@ services:
       - ${THIDUA_SECRETS:-./secrets}:/secrets
       - ${THIDUA_BACKUPS:-./backups}:/backups
       - ${THIDUA_VAULT_BACKUPS:-./vault-backups}:/vault-backups
+      - archive:/archive:ro
+      - .:/deploy:ro
     network_mode: none
     mem_limit: ${THIDUA_MEMORY:-512m}
     pids_limit: 64

@@ -22,6 +22,7 @@ case $* in
   *" config --format json")
     printf '  "%s": "%s",\n' name thidua file "$HERE/secrets/redis_url_operator" STORES_INTERNAL "${STORES_INTERNAL:-true}" \
       THIDUA_HOSTS "${THIDUA_HOSTS:-}" THIDUA_HOST_ADDRESS "${THIDUA_HOST_ADDRESS:-}" ;;
+  "volume ls --quiet") echo "${VOLUME:-}" ;;
   "network inspect "*" thidua_backend") echo true ;;
   *" ps --quiet $ELSEWHERE") ;;
   *" ps --quiet "*) echo 0a1b2c ;;
@@ -32,7 +33,11 @@ esac
 
 
 def up(
-    folder: Path, refused: str = "nothing of that", elsewhere: str = "none", **settings: str
+    folder: Path,
+    *options: str,
+    refused: str = "nothing of that",
+    elsewhere: str = "none",
+    **settings: str,
 ) -> tuple[subprocess.CompletedProcess[str], list[str]]:
     """``deploy/up`` with a Compose that refuses one command; what came of it, and what Compose was told."""
     (folder / "docker").write_text(DOCKER, encoding="utf-8")
@@ -49,7 +54,12 @@ def up(
         **settings,
     }
     done = subprocess.run(
-        [DEPLOY / "up"], env=given, capture_output=True, text=True, check=False, timeout=60
+        [DEPLOY / "up", *options],
+        env=given,
+        capture_output=True,
+        text=True,
+        check=False,
+        timeout=60,
     )
     return done, told.read_text(encoding="utf-8").splitlines()
 
@@ -111,3 +121,24 @@ def test_every_host_gets_the_same_override_and_only_the_first_sends_notification
     [start] = [line for line in lines if "--wait-timeout" in line]
     assert "compose.hosts.yaml" in start
     assert ("notifications=0" not in start) == notifies
+
+
+@pytest.mark.parametrize("options", [(), ("--down",)])
+@pytest.mark.parametrize(
+    ("volume", "is_refused"), [("thidua_archive", True), ("old_thidua_archive", False)]
+)
+def test_nothing_changes_if_the_projects_volume_fails_the_check_of_the_keys(
+    tmp_path: Path, options: tuple[str, ...], volume: str, is_refused: bool
+) -> None:
+    settings = tmp_path / "new-settings"
+    done, lines = up(
+        tmp_path,
+        *options,
+        refused="/archive /secrets",
+        VOLUME=volume,
+        THIDUA_ENV_FILE=str(settings),
+    )
+    changes = [line for line in lines if {"build", "up", "down"} & set(line.split())]
+    assert bool(done.returncode) == is_refused
+    assert bool(changes) != is_refused
+    assert settings.exists() == (not is_refused and not options)
