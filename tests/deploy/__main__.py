@@ -21,6 +21,8 @@ from tests.deploy.from_serve import prove_from_serve
 from tests.deploy.large_uploads import prove_large_uploads
 from tests.deploy.lost_machine import prove_lost_machine
 from tests.deploy.named_faults import prove_named_faults
+from tests.deploy.not_root import prove_not_root
+from tests.deploy.second_checkout import prove_second_checkout
 from tests.deploy.stack import Stack
 from tests.deploy.steps import Steps
 from tests.deploy.upgrading import prove_upgrade
@@ -37,7 +39,10 @@ NO_ENGINE: Final = (
 PARTS: Final[dict[str, Callable[[Stack, Steps], None]]] = {
     "year": prove_year,
     "named-faults": prove_named_faults,
-    "upgrade": partial(prove_upgrade, release="4b40f478"),
+    "second-checkout": prove_second_checkout,
+    "not-root": prove_not_root,
+    "upgrade": partial(prove_upgrade, release="3192cd96"),
+    "upgrade-from-0.5": partial(prove_upgrade, release="4b40f478"),
     "upgrade-from-0.4": partial(prove_upgrade, release="ee648e2b"),
     "upgrade-from-0.3": partial(prove_upgrade, release="4e461f1f"),
     "upgrade-from-0.2": partial(prove_upgrade, release="f8ba2268"),

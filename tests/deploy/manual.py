@@ -48,6 +48,8 @@ NOT_RUN: Final = {
     "thidua key register": "a command's name; the authority runs it with its own key",
     "thidua explain": "a command's name; an auditor runs it on a copy of the archive",
     "thidua verify": "a command's name; an auditor runs it on a copy of the archive",
+    "docker compose": "a command's name",
+    "sudo chcon -R -t container_file_t deploy": "it needs SELinux",
     "docker compose down -v": "what nobody may do",
 }
 """The code spans of the manual that look like commands but are skipped, with the reasons."""
@@ -98,10 +100,15 @@ def run_manual(
     return len(done)
 
 
+def find_command(words: str) -> str:
+    """Return the manual's only command that contains *words*."""
+    [text] = [command.text for command in commands() if words in command.text]
+    return text
+
+
 def run_block(stack: Stack, words: str) -> str:
     """Run the manual's only command that contains *words*, even if :func:`run_manual` skips it, and return its output."""
-    [text] = [command.text for command in commands() if words in command.text]
-    return type_in(stack, stack.folder, text)
+    return type_in(stack, stack.folder, find_command(words))
 
 
 def type_in(stack: Stack, scratch: Path, text: str) -> str:

@@ -1,0 +1,85 @@
+"""A clone in which the manual's commands run as printed, for an operator who may use Docker but is not root."""
+
+from __future__ import annotations
+
+import grp
+import os
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from tests.deploy.manual import ROOT
+from tests.deploy.registrar import register
+from tests.deploy.stack import get, run
+from thidua.signing import SigningKey
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from tests.deploy.stack import Stack
+
+COMPOSE: Final = "docker compose -f deploy/compose.yaml"
+NOBODY: Final = 65534
+FOLDER_SETTINGS: Final = (
+    "THIDUA_SECRETS",
+    "THIDUA_BACKUPS",
+    "THIDUA_BACKUP_KEYS",
+    "THIDUA_VAULT_BACKUPS",
+)
+
+
+@dataclass(slots=True)
+class Checkout:
+    """A clone with the project name, ports and images of *stack*, and with its secrets and backups in the default folders."""
+
+    stack: Stack
+    folder: Path
+
+    @classmethod
+    def clone(cls, stack: Stack, name: str, commit: str = "HEAD") -> Checkout:
+        """Check out *commit*, from which ``git pull`` leads to the last commit of this repository."""
+        folder = stack.folder / "clone" / name
+        # Hard links would give this repository's own files to the operator.
+        run("git", "clone", "--quiet", "--no-hardlinks", str(ROOT), str(folder))
+        git = ("git", "-C", str(folder))
+        run(*git, "branch", "newest")
+        run(*git, "switch", "--quiet", "--create", "installed", commit)
+        run(*git, "branch", "--set-upstream-to", "newest")
+        stack.write_settings(folder / "deploy")
+        lines = stack.settings.read_text(encoding="utf-8").splitlines(keepends=True)
+        settings = [line for line in lines if line.partition("=")[0] not in FOLDER_SETTINGS]
+        (folder / "deploy" / ".env").write_text("".join(settings), encoding="utf-8")
+        if os.geteuid() == 0:
+            run("chown", str(NOBODY), str(stack.folder), str(folder.parent))
+            run("chown", "-R", str(NOBODY), str(folder))
+        return cls(stack, folder)
+
+    def run(self, text: str) -> str:
+        """Run shell commands as the operator and return their output; raise ``StackError`` if one fails."""
+        environment = self.stack.environment()
+        del environment["THIDUA_ENV_FILE"]
+        home = self.folder.parent
+        user = []
+        if os.geteuid() == 0:
+            docker = grp.getgrnam("docker").gr_gid
+            user = ["setpriv", f"--reuid={NOBODY}", f"--regid={NOBODY}", f"--groups={docker}"]
+            environment["HOME"] = str(home)
+        # This sudo is root only among the clones, so the machine needs no rule for the operator.
+        sudo = (
+            "sudo() { docker run --rm --interactive --pull=never --network=none --user=0 "
+            f'--volume={home}:{home} --workdir="$PWD" --entrypoint=env {self.stack.image} "$@"; }}'
+        )
+        script = f"set -euo pipefail\n{sudo}\ncd {self.folder}\n{text}"
+        return run(*user, "bash", "-c", script, environment=environment, seconds=1200)
+
+    def register_unit(self, unit: str) -> None:
+        """Register a unit, to check that the write path works."""
+        pem = self.run("sudo cat deploy/secrets/founding/keys/root.pem")
+        register(self.stack, SigningKey.from_pem(pem.encode()), unit)
+
+    def entries(self) -> list[bytes]:
+        """Return every log entry as served by the reporting API."""
+        position = get(f"{self.stack.door_url}/v1/status").json()["position"]
+        return [
+            get(f"{self.stack.pages_url}/v1/entries/{number}").raise_for_status().content
+            for number in range(1, position + 1)
+        ]

@@ -1,0 +1,69 @@
+"""The manual's blocks for TLS, a new certificate and a new machine, on folders that Docker and sudo have given to root."""
+
+from __future__ import annotations
+
+import os
+import ssl
+from typing import TYPE_CHECKING, Final
+
+from tests.deploy.checkout import COMPOSE, Checkout
+from tests.deploy.manual import TLS, commands, find_command
+from tests.deploy.proof import require
+from thidua.service.embedded_redis import LOOPBACK
+from thidua.testing.waiting import wait_until
+
+if TYPE_CHECKING:
+    from tests.deploy.stack import Stack
+    from tests.deploy.steps import Steps
+
+NEW_CERTIFICATE: Final = (
+    "openssl req -x509 -newkey rsa:2048 -noenc -days 90 -subj /CN=localhost "
+    "-addext subjectAltName=DNS:localhost -keyout private.pem -out chain.pem"
+)
+
+
+def prove_not_root(stack: Stack, steps: Steps) -> None:
+    """Run the steps on *stack*, which has no containers yet."""
+    stack.setup = stack.setup.model_copy(update={"origin": "thidua.test/p0"})
+    old = Checkout.clone(stack, "old")
+    with steps.step("docker compose up leaves the folder of secrets to root"):
+        old.run("docker compose up --detach")
+        require((old.folder / "deploy" / "secrets").stat().st_uid == 0, "root does not own it")
+    with steps.step("the manual: TLS"):
+        old.run("echo COMPOSE_PROFILES=tls >> deploy/.env")
+        old.run(next(command.text for command in commands() if command.section == TLS))
+        stack.tls = True
+        self_signed = old.run("sudo cat deploy/secrets/tls/certificate.pem")
+        require(_served_certificate(stack) == self_signed, "another certificate is served")
+    with steps.step("the manual: a new certificate is served"):
+        _change_certificate(old)
+        old.register_unit("DVA")
+    with steps.step("the manual: a backup and a copy of the keys"):
+        entries = old.entries()
+        old.run(find_command("copy-keys /keys/khoa"))
+        old.run(find_command('backup "/backups/$d"'))
+    with steps.step("the manual: restored on a new machine") as notes:
+        old.run(f"{COMPOSE} down --volumes")
+        new = Checkout.clone(stack, "new")
+        new.run("sudo cp -a ../old/deploy/backup-keys/khoa KEYS")
+        new.run("sudo cp -a ../old/deploy/backups/????-??-?? BACKUP")
+        lines = find_command("sudo cp -a KEYS").splitlines()
+        new.run("\n".join(line for line in lines if not line.endswith("# only from a bucket")))
+        require(new.entries()[:-1] == entries, "the restored log differs")
+        new.register_unit("DVB")
+        notes.append(f"{len(entries)} entries, byte for byte")
+
+
+def _change_certificate(checkout: Checkout) -> None:
+    checkout.run(NEW_CERTIFICATE)
+    checkout.run(find_command("chain.pem"))
+    chain = checkout.folder / "chain.pem"
+    wanted = chain.read_text(encoding="ascii")
+    wait_until(lambda: _served_certificate(checkout.stack) == wanted, "the new certificate")
+    shown = checkout.run(find_command("-enddate"))
+    require(shown == checkout.run("openssl x509 -in chain.pem -noout -enddate"), shown)
+    os.environ["SSL_CERT_FILE"] = str(chain)
+
+
+def _served_certificate(stack: Stack) -> str:
+    return ssl.get_server_certificate((LOOPBACK, stack.ports["PAGES_TLS_PORT"]))
