@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Final
 
 from tests.deploy.checkout import COMPOSE, Checkout
@@ -33,13 +34,16 @@ def prove_upgrade(stack: Stack, steps: Steps, *, release: str) -> None:
             clone.run(f"{COMPOSE} exec caretaker thidua backups run")
         before = clone.entries()
     with steps.step("the manual: upgraded to this release") as notes:
-        clone.run(forward)
+        report = clone.run(forward)
         clone.run("git diff --quiet newest")
         require(clone.entries() == before, "the log has changed")
         clone.register_unit("DVB")
         notes.append(_status(clone))
     with steps.step("the manual: and back") as notes:
         before = clone.entries()
+        if re.search(r"read models .* unchanged", report):
+            back = re.sub(r".*# only if the read models changed\n", "", back)
+            notes.append("the read models were unchanged")
         clone.run(back.replace("RELEASE-COMMIT", release))
         require(clone.entries() == before, "the log has changed")
         clone.register_unit("DVC")
