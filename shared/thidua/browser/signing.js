@@ -1,9 +1,9 @@
 /** Signing keys, and the signing of events as compact JWS. A private key never leaves the browser. */
 
 import { need } from "./faults.js";
+import { ORDER } from "./p256.js";
 
 const HALF_ORDER = BigInt("0x7fffffff800000007fffffffffffffffde737d56d38bcf4279dce5617e3192a8");
-const ORDER = BigInt("0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551");
 export const MOST_TOKEN = 64_000;
 const RSA = { hash: "SHA-256" };
 const ALGORITHMS = {
