@@ -1,4 +1,4 @@
-/** Signing keys in this browser: stored encrypted copies, and the key that is currently unlocked. */
+/** Signing keys in this browser: stored encrypted copies, and the keys of the person who is signed in. */
 
 import { isSealed, readKeyFile, sealKeyFile } from "./pkcs8.js";
 import { openKey, publicHalfOf } from "./signing.js";
@@ -32,46 +32,68 @@ function startSession() {
   return begun;
 }
 
+const PUBLIC_FIELDS = ["kid", "source", "alg", "spki", "use", "proof", "status", "authority", "names", "offers", "codeId", "spkis", "shown"];
 // A key that is not yet registered keeps its proof, so that its registration slip can be printed again.
-const publicOf = ({ kid, source, alg, spki, use, proof }) => ({ kid, source, alg, spki, use, proof });
+const publicOf = (key) => Object.fromEntries(PUBLIC_FIELDS.map((name) => [name, key[name]]));
 
-async function currentUnlockedKey(root) {
-  if (!maySign()) return null;
+/** Return the code of the unit or authority that owns a key. */
+export const officeOf = ({ source }) => source.split("/")[2];
+/** Return whether a key may be used, as far as this browser knows. */
+export const isActive = ({ status = "active" }) => status === "active";
+/** Return the keys in a record of the store "open". Up to 0.6.0, the record was itself the only key. */
+const keysIn = (record) => record.keys ?? [{ ...publicOf(record), key: record.key }];
+const deskOffice = () => document.querySelector("meta[name=thidua-log]")?.dataset.office;
+
+/** Return the active key of `office`, or else another one. A signing key comes first, then an authority's, then the newest. */
+function chooseKey(keys, office) {
+  const preferences = [(key) => officeOf(key) === office, (key) => key.use !== "prepare", (key) => key.source.startsWith("/authorities/")];
+  let candidates = keys.filter(isActive);
+  for (const isPreferred of preferences) {
+    if (candidates.some(isPreferred)) candidates = candidates.filter(isPreferred);
+  }
+  return candidates.at(-1) ?? null;
+}
+
+/** Return the signed-in person's keys, whatever their status. */
+async function unlockedKeys(root) {
+  if (!maySign()) return [];
   await startSession();
   const open = await kept("open", root);
-  if (open === undefined) return null;
+  if (open === undefined) return [];
   if (Date.now() - open.used > IDLE_MS || open.used > Date.now()) {
     await closeKey(root);
-    return null;
+    return [];
   }
   sessionStorage.setItem(SESSION_MARKER, "1");
-  return open;
+  return keysIn(open);
 }
+
+const resetIdleTimer = (root) => renew("open", root, (record) => ({ ...record, used: Date.now() }));
 
 /**
  * Return the unlocked key and the stored encrypted copies for the log with the root key `root`.
  *
- * The result is `{ open, kept }`: the unlocked key or null, and a list. Each key is `{ kid, source, alg, spki, use }`.
+ * The result is `{ open, held, kept }`: the key that this page uses or null, all keys of the signed-in person, and the copies.
+ * Each key has at least `{ kid, source, alg, spki, use }`.
  */
 export async function keyState(root) {
-  const open = await currentUnlockedKey(root);
+  const held = (await unlockedKeys(root)).map(publicOf);
   const copies = (await everything("keys")).filter((one) => one.root === root);
-  return { open: open && publicOf(open), kept: copies.map(publicOf) };
+  return { open: chooseKey(held, deskOffice()), held, kept: copies.map(publicOf) };
 }
 
 /**
- * Return the unlocked signing key for this log, or unlock the stored copy `kid` with its passphrase; null if there is
- * none.
+ * Return the signed-in person's key for `office`, or unlock the stored key file `kid` with its passphrase; null if there is none.
+ *
+ * `office` defaults to the one whose desk is open. A person without its key gets another of hers, so check `source`.
  *
  * Throws a Fault with the path "passphrase" for a wrong passphrase. The returned key is not extractable.
  */
-export async function openStoredKey(root, { kid, passphrase } = {}) {
+export async function openStoredKey(root, { kid, passphrase, office = deskOffice() } = {}) {
   if (passphrase === undefined) {
-    const open = await currentUnlockedKey(root);
-    if (open === null) return null;
-    // Another key may have been unlocked in the meantime.
-    await renew("open", root, (now) => now.spki === open.spki && { ...now, used: Date.now() });
-    return { ...publicOf(open), key: open.key };
+    const open = chooseKey(await unlockedKeys(root), office);
+    if (open !== null) await resetIdleTimer(root);
+    return open;
   }
   const copy = await kept("keys", [root, kid]);
   return copy === undefined ? null : openKeyFile(root, copy.pem, passphrase, [copy]);
@@ -88,22 +110,53 @@ export const SHORTEST = 12;
  * Throws a Fault with the path "key" or "passphrase".
  */
 export async function openKeyFile(root, pem, passphrase, known) {
-  await startSession();
   const raw = await readKeyFile(pem, passphrase);
   const signer = await openKey(raw, Array.isArray(known) ? known : await known(await publicHalfOf(raw)));
   await keepCopy(root, signer, isSealed(pem) ? pem : await sealKeyFile(raw, passphrase));
   raw.fill(0);
-  sessionStorage.setItem(SESSION_MARKER, "1");
-  await keep("open", { root, ...publicOf(signer), key: signer.key, used: Date.now() });
-  notifyChange();
+  await holdKeys(root, [signer]);
   return { ...publicOf(signer), key: signer.key };
+}
+
+/** Sign a person in with her keys. They replace the keys that were unlocked, unless she is the same person. */
+export async function holdKeys(root, signers, { isSamePerson = false } = {}) {
+  const others = (await unlockedKeys(root)).filter((key) => isSamePerson && !signers.some(({ spki }) => spki === key.spki));
+  const keys = [...others, ...signers.map((signer) => ({ ...publicOf(signer), key: signer.key }))];
+  sessionStorage.setItem(SESSION_MARKER, "1");
+  await keep("open", { root, keys, used: Date.now() });
+  notifyChange();
+}
+
+/** Return whether a registration can sign, now or once it is confirmed. */
+export const isAlive = (key) => isActive(key) || key.status === "pending";
+
+/**
+ * Bring the unlocked keys and the stored copies up to date with the log; `lookUp` returns a public key's registrations.
+ *
+ * A copy gets the registration that stands for it as `shown`. No copy is deleted, because a restore can undo a revocation.
+ */
+export async function refreshKeys(root, lookUp) {
+  const { held, kept: copies } = await keyState(root);
+  const registrations = (await Promise.all(held.map(({ spki }) => lookUp(spki)))).flat();
+  const updated = (key) => ({ ...key, ...registrations.find(({ kid, spki }) => kid === key.kid && spki === key.spki) });
+  if (held.length > 0) await renew("open", root, (record) => ({ root, used: record.used, keys: keysIn(record).map(updated) }));
+  for (const copy of copies) {
+    const found = [];
+    for (const spki of copy.spkis ?? [copy.spki]) {
+      found.push(...(await lookUp(spki)));
+      if (found.some(isAlive)) break;
+    }
+    const shown = found.find(isAlive) ?? found[0];
+    if (JSON.stringify(shown) !== JSON.stringify(copy.shown)) await renew("keys", [root, copy.kid], (record) => ({ ...record, shown }));
+  }
+  notifyChange();
 }
 
 /** Store an encrypted key file in this browser, together with the key's public data. */
 export const keepCopy = (root, key, pem) => keep("keys", { root, ...publicOf(key), pem });
 
 /** Return the encrypted key file that this browser stores for a key. */
-export const storedKeyFile = async (root, kid) => (await kept("keys", [root, kid])).pem;
+export const storedKeyFile = async (root, kid) => (await kept("keys", [root, kid]))?.pem;
 
 /** Encrypt a key's stored copy with a new passphrase. Throws a Fault with the path "passphrase" if `current` is wrong. */
 export async function changePassphrase(root, kid, current, passphrase) {
@@ -113,26 +166,33 @@ export async function changePassphrase(root, kid, current, passphrase) {
   raw.fill(0);
 }
 
-/** Return a key unlocked in this browser, for any log, if it is listed in `known`; otherwise null. */
-export async function openAmong(known) {
+/** Return the keys unlocked in this browser, for any log, that are listed in `known`. */
+export async function allOpenAmong(known) {
+  const found = [];
   for (const { root } of await everything("open")) {
-    const open = await openStoredKey(root);
-    const registered = open && known.find(({ kid, spki }) => kid === open.kid && spki === open.spki);
-    if (registered) return { ...registered, key: open.key };
+    found.push(...listedKeys(await unlockedKeys(root), known));
+    await resetIdleTimer(root);
   }
-  return null;
+  return found;
 }
 
-/** Lock the unlocked key; its encrypted copy stays stored. */
+/** Return the first result of `allOpenAmong`, or null. */
+export const openAmong = async (known) => (await allOpenAmong(known))[0] ?? null;
+
+/** Return the entries of `known` whose private keys are among `keys`, each with that private key. */
+export const listedKeys = (keys, known) =>
+  keys.flatMap(({ spki, key }) => known.filter((entry) => entry.spki === spki).map((entry) => ({ ...entry, key })));
+
+/** Lock all unlocked keys; their encrypted copies stay stored. */
 export async function closeKey(root) {
   await remove("open", root);
   notifyChange();
 }
 
-/** Lock a key and delete its copy from this browser, so that only its file can unlock it again. */
+/** Delete the stored copy of a key file or a code, and lock its keys. */
 export async function forgetKey(root, kid) {
-  const open = await kept("open", root);
-  if (open?.kid === kid) await remove("open", root);
+  const isKept = (key) => (key.codeId ?? key.kid) !== kid;
+  await renew("open", root, (record) => ({ root, used: record.used, keys: keysIn(record).filter(isKept) }));
   await remove("keys", [root, kid]);
   notifyChange();
 }
