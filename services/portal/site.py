@@ -42,6 +42,7 @@ from services.portal.features.home import routes as home
 from services.portal.features.honours import routes as honours
 from services.portal.features.importing import routes as importing
 from services.portal.features.inspections import routes as inspections
+from services.portal.features.key_leaks import routes as key_leaks
 from services.portal.features.keys import routes as keys
 from services.portal.features.keys.access_pages import PortalAccessCallbacks
 from services.portal.features.log import routes as log
@@ -90,6 +91,7 @@ FEATURES: Final = (
     importing.FEATURE,
     inspections.FEATURE,
     keys.FEATURE,
+    key_leaks.FEATURE,
     log.FEATURE,
     mail.FEATURE,
     movement.FEATURE,

@@ -47,6 +47,7 @@ _START_PAGES: Final = (
 """The pages from which links are followed. A start page with a query is measured separately from its route."""
 _UNLINKED_PAGES: Final = (
     f"{ROOT}/{AUTHORITY}/phien-ban",
+    f"{ROOT}/{AUTHORITY}/khoa-bi-lo",
     f"{ROOT}/{AUTHORITY}/khoi-phuc",
     f"{ROOT}/{unit_code(0, 1)}/hoi-nghi/{_CYCLE}",
     f"{ROOT}/hoi-nghi/{_CYCLE}",

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
+from thidua.cli._key_leaks import leaked
 from thidua.cli.answers import (
     AsJson,
     Exit,
@@ -64,6 +65,7 @@ def write_new(path: Path, content: bytes) -> None:
 
 
 app.command("register")(register)
+app.command("leaked")(leaked)
 
 
 @app.command("rotate")

@@ -257,7 +257,8 @@ def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa
             return replace(registry, keys=keys)
         case u.KeyRevoked():
             old = registry.keys[data.kid]
-            keys = {**registry.keys, old.kid: replace(old, status="revoked")}
+            revoked = replace(old, status="revoked", suspect_from=data.suspect_from)
+            keys = {**registry.keys, old.kid: revoked}
             return _invitations.revoke_invitations_issued_by_key(
                 replace(registry, keys=keys), old.kid
             )

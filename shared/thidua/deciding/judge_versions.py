@@ -475,6 +475,12 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "A typing error that changes no outcome is corrected without approving the ranking again or annulling a vote.",
         ),
     ),
+    7: (
+        Change(
+            "Khóa đã thay hoặc đã thu hồi vẫn báo được là bị lộ.",
+            "A key that was already rotated or revoked can be reported as leaked.",
+        ),
+    ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""
 

@@ -110,6 +110,7 @@ class Key:
     status: Literal["active", "rotated", "revoked"] = "active"
     use: u.KeyUse | Literal["accept"] = "sign"
     expires: datetime | None = None
+    suspect_from: date | None = field(default=None, kw_only=True)
 
     def has_expired(self, now: datetime) -> bool:
         """Return whether the key has expired. Only the one-time key of an invitation can expire."""

@@ -138,6 +138,7 @@ async def test_every_path_of_the_openapi_document_is_asked_for_here(
     document = (await client.get("/v1/openapi.json")).json()
     assert set(document["paths"]) - set(resources(document).values()) == {
         "/v1/feed",
+        "/v1/key-leak",
         "/v1/asyncapi.json",
         "/v1/units/{code}/tasks",
         "/v1/units/{code}/calendar.ics",

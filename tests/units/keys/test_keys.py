@@ -274,6 +274,32 @@ def test_a_key_that_ended_is_not_rotated_and_not_revoked_again() -> None:
     assert_refused(late, Code.STATE_FORBIDS, needed="active")
 
 
+def leaked(kid, day):
+    return u.KeyRevoked(kid=kid, reason="Lộ khóa riêng", suspect_from=date(2020, 1, day))
+
+
+@pytest.mark.parametrize("version", [6, 7])
+def test_a_rotated_key_is_reported_as_leaked_from_version_7_even_if_one_key_remains(version):
+    story = scenarios.initial_scenario(version=version)
+    [root] = story.fold.registry(year.AUTHORITY).keys
+    assert signed_by(story, root, year.MINISTRY, rotated(root, "BVHTTDL/2")) == Recorded()
+
+    judgement = story.when(AT, year.MINISTRY, leaked(root, 3))
+
+    assert isinstance(judgement, Recorded) is (version == 7)
+    assert story.fold.registry(year.AUTHORITY).keys["BVHTTDL/2"].status == "active"
+
+
+def test_the_day_of_a_leak_is_added_later_and_only_moves_back():
+    story = with_key()
+    accept(story, AT, year.MINISTRY, revoked("LCA/2020-1"))
+    accept(story, AT, year.MINISTRY, leaked("LCA/2020-1", 4))
+    accept(story, AT, year.MINISTRY, leaked("LCA/2020-1", 3))
+
+    for data in (leaked("LCA/2020-1", 3), leaked("LCA/2020-1", 4), revoked("LCA/2020-1")):
+        assert_refused(story.when(AT, year.MINISTRY, data), Code.ALREADY_DONE)
+
+
 def test_a_key_is_revoked_by_its_owner_or_the_authority_and_nobody_else() -> None:
     story = with_key()
     accept(story, AT, year.MINISTRY, key("LCH/2020-1", "/units/LCH", SECOND))

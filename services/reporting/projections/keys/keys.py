@@ -100,11 +100,12 @@ def _on_key_rotated(entry: ProjectedEntry, data: u.KeyRotated, rows: BufferedRow
 
 @KEYS.on(u.KeyRevoked)
 def _on_key_revoked(entry: ProjectedEntry, data: u.KeyRevoked, rows: BufferedRows) -> None:
+    before = rows.get(keys, data.kid) or {"ended": None}
     rows.upsert(
         keys,
         data.kid,
         status="revoked",
-        ended=entry.rx,
+        ended=before["ended"] or entry.rx,
         reason=data.reason,
         suspect_from=format_log_time(data.suspect_from),
     )

@@ -15,6 +15,7 @@ from services.units.domain.topic import RegistryTopic
 from thidua.contracts import SERVICES, Role
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, role_required, state_fault
+from thidua.deciding._key_revocation import is_revocation_new
 from thidua.deciding._rule_versions import SERVICE_KEYS_IRREVOCABLE_SINCE
 from thidua.deciding.log_index import service_key_id
 from thidua.deciding.offers import HASH, TEXT, Offer, free_name
@@ -98,7 +99,7 @@ def validate_key_revoked_event(data: u.KeyRevoked, context: RegistryContext) -> 
         return Refused(
             Code.ROLE_REQUIRED, {"required": [authority, key.owner], "held": [context.event.source]}
         )
-    if key.status != "active":
+    if not is_revocation_new(key, data.suspect_from, context.version):
         return Refused(Code.ALREADY_DONE, {"what": Phrase.KEY_WITH_STATUS(data.kid, key.status)})
     # Such a service always signs with its first key, and auditors reject whatever a revoked key signs.
     if context.version >= SERVICE_KEYS_IRREVOCABLE_SINCE and data.kid in map(
@@ -112,7 +113,7 @@ def validate_key_revoked_event(data: u.KeyRevoked, context: RegistryContext) -> 
         if (other_key.status, other_key.use) == ("active", "sign")
     ]
     is_of_authority = key.owner.startswith("/authorities/") and key.use == "sign"
-    if is_of_authority and signing_key_owners.count(key.owner) == 1:
+    if is_of_authority and key.status == "active" and signing_key_owners.count(key.owner) == 1:
         facts = {
             "state": Phrase.LAST_KEY_OF(data.kid, key.owner),
             "needed": Phrase.ANOTHER_ACTIVE_KEY,

@@ -1,0 +1,1 @@
+"""The report of a leaked key, and what came from it."""
