@@ -5,8 +5,7 @@ x-hosts: &hosts
 
 services:
   redis:
-    init: true
-    entrypoint: [/etc/thidua-hosts/start-redis]
+    entrypoint: [/etc/thidua-redis/start, /etc/thidua-hosts/start-redis]
     environment: *hosts
     volumes: ["./hosts:/etc/thidua-hosts:ro", "${THIDUA_SECRETS:-./secrets}/mounts/replication:/run/replication:ro"]
     ports: ["${THIDUA_HOST_ADDRESS}:6379:6379"]

@@ -80,6 +80,9 @@ services:
     image: ${REDIS_IMAGE:-redis:8.8}
     scale: ${REDIS_CONTAINERS:-1}
     user: "999:999"
+    init: true
+    entrypoint: [/etc/thidua-redis/start]
+    working_dir: /data
     # Redis replies only after fsync and never evicts keys. Users and permissions are in the access list secret.
     command:
       - redis-server
@@ -108,7 +111,7 @@ services:
       - "yes"
       - --latency-monitor-threshold
       - "100"
-    volumes: ["redis-data:/data", "${THIDUA_SECRETS:-./secrets}/mounts/redis:/run/secrets:ro"]
+    volumes: ["redis-data:/data", "./redis:/etc/thidua-redis:ro", "${THIDUA_SECRETS:-./secrets}/mounts/redis:/run/secrets:ro"]
     depends_on: &provisioned
       provision: {condition: service_completed_successfully}
     networks: [backend]
@@ -203,7 +206,8 @@ services:
       dockerfile: deploy/Dockerfile
       target: thidua
       args: &built {BASE: "${PYTHON_IMAGE:-python:3.13-slim}", SOURCE: "${IMAGE_SOURCE:-}", LICENCE: "${IMAGE_LICENCE:-NOASSERTION}"}
-    entrypoint: [thidua]
+    # The services must not start on a log that has lost entries. Other commands in this container repair such a log.
+    entrypoint: [sh, -ec, '[ "$$2" != set-up ] || python -m services check-log; exec thidua "$$@"', init]
     command: [log, set-up, --home, /founding, --host, 0.0.0.0, --port, "8000", --public-url, "http://127.0.0.1:${PAGES_PORT:-8080}"]
     environment:
       <<: [*environment, *commit_point]
@@ -213,7 +217,10 @@ services:
       THIDUA_AUTHORITY_NAME_EN: ${THIDUA_AUTHORITY_NAME_EN:-}
       THIDUA_FOUNDED_AT: ${THIDUA_FOUNDED_AT:-}
       THIDUA_ACCESS: ${THIDUA_ACCESS:-}
-    volumes: ["${THIDUA_SECRETS:-./secrets}/founding:/founding", "${THIDUA_SECRETS:-./secrets}/mounts/init:/run/secrets:ro"]
+    volumes:
+      - archive:/archive:ro
+      - ${THIDUA_SECRETS:-./secrets}/founding:/founding
+      - ${THIDUA_SECRETS:-./secrets}/mounts/init:/run/secrets:ro
     networks: [backend, setup]
     depends_on:
       <<: *provisioned
@@ -393,6 +400,9 @@ services:
       - alerts:/alerts
       - archive:/archive:ro
       - evidence:/evidence:ro
+      # The status lists the damaged files that are kept in these two.
+      - damaged:/damaged:ro
+      - redis-data:/redis:ro
       # SQLite needs write access to lock these two databases.
       - notifications:/notifications
       - vault:/vault
@@ -474,7 +484,7 @@ services:
     pids_limit: 16
     healthcheck: {disable: true}
 
-  # Runs first at every start: creates the missing secrets, keeps existing ones, and fills each container's folder in secrets/mounts.
+  # Runs first at every start: checks for damaged files, creates the missing secrets, and fills each container's folder in secrets/mounts.
   provision:
     <<: *guarded
     image: ${THIDUA_IMAGE:-thidua:dev}
@@ -483,11 +493,12 @@ services:
     cap_add: [CHOWN, DAC_OVERRIDE]
     # The stores wait for this container, so they never start on the volumes of another installation.
     entrypoint: [/deploy/check-keys, /archive, /secrets, python, -m, services]
-    command: [provision, /secrets, --mounts, --backup-folder, /backups/scheduled, --backup-folder, /vault-backups]
+    command: [provision, /secrets, --check, --mounts, --backup-folder, /backups/scheduled, --backup-folder, /vault-backups]
     environment:
       # Empty keeps the name of an existing log, and gives a new log a random one.
       THIDUA_ORIGIN: ${THIDUA_ORIGIN:-}
       THIDUA_ACCESS: ${THIDUA_ACCESS:-}
+      THIDUA_INSIDE_COMPOSE: "true"
       REDIS_ADDRESS: ${REDIS_ADDRESS:-}
       POSTGRES_ADDRESS: ${POSTGRES_ADDRESS:-}
       STORES_INTERNAL: ${STORES_INTERNAL:-true}
@@ -497,7 +508,12 @@ services:
       - ${THIDUA_SECRETS:-./secrets}:/secrets
       - ${THIDUA_BACKUPS:-./backups}:/backups
       - ${THIDUA_VAULT_BACKUPS:-./vault-backups}:/vault-backups
-      - archive:/archive:ro
+      - archive:/archive
+      - damaged:/damaged
+      - evidence:/evidence
+      - notifications:/notifications
+      - redis-data:/redis
+      - vault:/vault
       - .:/deploy:ro
     network_mode: none
     mem_limit: ${THIDUA_MEMORY:-512m}
@@ -588,6 +604,11 @@ services:
       - ${THIDUA_SECRETS:-./secrets}:/secrets
       - ${THIDUA_BACKUPS:-./backups}:/backups
       - ${THIDUA_BACKUP_KEYS:-./backup-keys}:/keys
+      # For deploy/repair.
+      - damaged:/damaged
+      - redis-data:/redis
+      - vault:/vault
+      - ${THIDUA_VAULT_BACKUPS:-./vault-backups}:/vault-backups:ro
       - .:/deploy:ro
       # Verification rebuilds the read models here, on disk. `run --rm` removes this anonymous volume.
       - /var/tmp
@@ -639,6 +660,7 @@ volumes:
   notifications: {}
   alerts: {}
   vault: {}
+  damaged: {}
   prometheus-data: {}
 
 # Only the containers that are run manually mount single files, which exist by then.

@@ -14,6 +14,7 @@ import subprocess
 import sys
 import time
 from contextlib import suppress
+from functools import partial
 from importlib import import_module
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Final
@@ -142,6 +143,9 @@ def provision(
         list[Path] | None,
         typer.Option(help="A folder to give to the caretaker's user. May be repeated."),
     ] = None,
+    check: Annotated[
+        bool, typer.Option(help="First check the mounted volumes for damaged files.")
+    ] = False,
 ) -> None:
     """Tạo khóa và mật khẩu còn thiếu. / Create any missing keys and passwords, and write the Redis access list."""
     from services.access.mode import ACCESS, OPEN_UNDER_COMPOSE, parse_mode  # noqa: PLC0415 - not needed to run a service
@@ -154,6 +158,8 @@ def provision(
     from services.tools.operations.replication import Hosts  # noqa: PLC0415 - as above
     from services.tools.operations.store_address import postgres_address, redis_address  # noqa: PLC0415 - as above
 
+    if check:
+        _check_volumes()
     try:
         if origin:
             check_log_name(folder, origin)
@@ -179,6 +185,29 @@ def provision(
             typer.echo(
                 f"không chuẩn bị được thư mục / cannot prepare the folder: {error}", err=True
             )
+
+
+def _check_volumes() -> None:
+    from services.tools.operations.log_commands import exit_on_error  # noqa: PLC0415 - not needed to run a service
+    from services.tools.repair.start import check_files  # noqa: PLC0415 - as above
+    from services.tools.repair.stores import Stores  # noqa: PLC0415 - as above
+
+    with exit_on_error():
+        check_files(Stores.from_environment(os.environ), partial(typer.echo, err=True))
+
+
+@app.command(hidden=True)
+def check_log() -> None:
+    """Fail if Redis or the archive has lost entries. Compose runs this once Redis has started."""
+    from services.tools.operations.log_commands import exit_on_error  # noqa: PLC0415 - not needed to run a service
+    from services.tools.operations.redis_connection import RedisUnavailableError  # noqa: PLC0415 - as above
+    from services.tools.repair.lost_entries import check_log_length  # noqa: PLC0415 - as above
+    from services.tools.repair.start import repair_or_stop  # noqa: PLC0415 - as above
+    from services.tools.repair.stores import Stores  # noqa: PLC0415 - as above
+
+    # The set-up, which runs next, waits for Redis and explains why it does not answer.
+    with exit_on_error(), suppress(RedisUnavailableError):
+        repair_or_stop(Stores.from_environment(os.environ), [check_log_length], typer.echo)
 
 
 def _run_all_processes() -> int:

@@ -16,6 +16,7 @@ from services.tools.caretaker.alert_channels import (
     delivery_error,
 )
 from services.tools.caretaker.alerter import Alerter
+from services.tools.operations.damage import damage_warnings
 from services.tools.operations.health import (
     CARETAKER,
     REPLICAS_WARNING,
@@ -79,6 +80,7 @@ class HealthWatch:
             self._backups(self._now()),
             self._reaches_somebody,
             (*self._alerter.failing_recipients, *heartbeat),
+            tuple(damage_warnings(self._poller.installation)),
         )
 
     async def check(self) -> None:

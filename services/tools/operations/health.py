@@ -98,6 +98,8 @@ class CaretakerStatus:
     backups: BackupReport
     alerts_reach_somebody: bool
     failing_recipients: tuple[str, ...] = ()
+    damage: tuple[str, ...] = ()
+    """The warnings about damaged files that a start has found."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -583,6 +585,7 @@ def _warnings(snapshot: HealthSnapshot, commit_point: CommitPointStatus | None) 
             "the caretaker is not seen, so the state of backups and alerts is unknown"
         )
         return
+    yield from caretaker.damage
     yield from caretaker.backups.warnings.values()
     if not caretaker.alerts_reach_somebody:
         yield "có sự cố sẽ không ai được báo / nobody would be alerted: secrets/alerts.toml"

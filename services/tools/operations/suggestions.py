@@ -90,6 +90,12 @@ class Installation:
         words = [word.format(folder=folder, place=PLACE) for word in template.split()]
         return shlex.join([*prefix, *words])
 
+    def repair_command(self, *options: str) -> str:
+        """Return the line that runs ``thidua repair``. Under Compose a script also stops and starts Redis for it."""
+        if self.data is None:
+            return shlex.join(["deploy/repair", *options])
+        return shlex.join([self.program, "admin", "--data", self.data, "repair", *options])
+
 
 DIRECT: Final = Installation()
 

@@ -9,7 +9,7 @@ import signal
 import ssl
 import subprocess
 import sys
-from contextlib import ExitStack, suppress
+from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Final
 
@@ -17,16 +17,22 @@ import httpx
 import typer
 
 from services.access.mode import ACCESS, LABELS, Mode
+from services.tools.operations.damage import DamagedDataError
 from services.tools.operations.entry_points import SITE_NAME
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.health import HealthSnapshot, setting_problems
 from services.tools.operations.policy_file import prepare_paper_record
 from services.tools.operations.status import parse_metrics
 from services.tools.operations.suggestions import FOLDER, Installation
+from services.tools.repair.lost_entries import check_log_length
+from services.tools.repair.redis_files import check_redis_files
+from services.tools.repair.start import check_files, repair_or_stop
+from services.tools.repair.stores import Stores
 from services.tools.runtime.forking import FORK_SERVER
 from services.tools.runtime.processes import NOTIFICATIONS
 from services.tools.runtime.proxy import serve_proxy
 from services.tools.serve.access import choose_mode, settle_mode
+from services.tools.serve.children import kill_orphans
 from services.tools.serve.data_folder import DataFolder, FolderError, FolderInUseError
 from services.tools.serve.deployment import deployment
 from services.tools.serve.genesis import ensure_log
@@ -35,6 +41,7 @@ from services.tools.serve.settings import (
     has_notifications,
     operator_environment,
     read_settings,
+    repair_environment,
     service_environment,
 )
 from services.tools.serve.site_address import CERTIFICATE, KEY, LISTEN, PUBLIC_URL, site_address
@@ -43,7 +50,7 @@ from services.tools.serve.systemd import advice_lines, unit_for_this_user
 from services.tools.setup.commands import setup_link_lines
 from services.tools.setup.form import ask_in_browser
 from services.tools.setup.identity import AUTHORITY, FOUNDED_AT, NAME, ORIGIN
-from thidua.cli.answers import note
+from thidua.cli.answers import fail, note
 from thidua.service.embedded_redis import LOOPBACK, free_port
 from thidua.tlog.writing import write_whole
 
@@ -113,6 +120,10 @@ def serve(
             help="Do not start: print a systemd unit that runs this command at boot.",
         ),
     ] = False,
+    damage_exit_code: Annotated[
+        int,
+        typer.Option(min=1, max=255, help="The exit code if damaged files need the operator."),
+    ] = 1,
 ) -> None:
     """
     Chạy cả hệ thống trên một máy, có lưu dữ liệu. / Run the whole system on this machine and keep its data.
@@ -131,10 +142,15 @@ def serve(
     with suppress(KeyboardInterrupt), folder.lock_exclusively(), ExitStack() as stack:
         _print_status(f"Đang khởi động / starting: {folder.path}")
         FORK_SERVER.fork_from_this_process()
+        stack.enter_context(_exit_on_damage(damage_exit_code))
+        kill_orphans(folder.runtime_dir)
+        stores = Stores.from_environment(repair_environment(folder))
+        check_files(stores, _print_status)
         if access is not None:
             choose_mode(folder, access)
         address = site_address(read_settings(folder) | network, port)
         system = stack.enter_context(deployment(folder, _print_status))
+        repair_or_stop(stores, [check_log_length], _print_status)
         subject_header = (os.environ | read_settings(folder)).get("THIDUA_CLIENT_SUBJECT_HEADER")
         local_url = stack.enter_context(
             serve_proxy(
@@ -198,15 +214,39 @@ def _run_operator_command(
         try:
             stack.enter_context(folder.lock_exclusively())
         except FolderInUseError:
-            if not folder.addresses_file.exists():
+            if _is_repair(command) or not folder.addresses_file.exists():
                 raise
             addresses = json.loads(folder.addresses_file.read_bytes())
         else:
+            _prepare_for_redis(folder, command)
             _print_status(
                 "thidua serve không chạy; chỉ bật Redis / is not running; starting only Redis"
             )
             addresses = _process_urls(stack.enter_context(deployment(folder, _print_status)))
         raise typer.Exit(_run_thidua_command(command, operator_environment(folder, addresses)))
+
+
+def _is_repair(command: list[str]) -> bool:
+    return command[0] == "repair" and "--clear" not in command
+
+
+def _prepare_for_redis(folder: DataFolder, command: list[str]) -> None:
+    """Make sure that Redis can start on a stopped system for an operator's *command*."""
+    kill_orphans(folder.runtime_dir)
+    environment = repair_environment(folder)
+    if not _is_repair(command):
+        repair_or_stop(Stores.from_environment(environment), [check_redis_files], _print_status)
+    elif code := _run_thidua_command([*command, "--before-redis"], environment):
+        raise typer.Exit(code)
+
+
+@contextmanager
+def _exit_on_damage(code: int) -> Iterator[None]:
+    try:
+        yield
+    except DamagedDataError as error:
+        fail(error)
+        raise typer.Exit(code) from None
 
 
 def _print_unit(

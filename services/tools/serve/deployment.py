@@ -36,14 +36,13 @@ def deployment(folder: DataFolder, report: Callable[[str], None]) -> Iterator[Sy
     """
     Start the Redis server of the data *folder*, and yield the :class:`System` that manages its processes.
 
-    The caller must have locked the folder. The service processes are not started yet. Everything is stopped
-    on exit.
+    The caller must have locked the folder and killed its orphans. The service processes are not started yet.
+    Everything is stopped on exit.
     """
 
     def spawn_process(name: str, command: list[str], **options: Any) -> ForkedProcess:
         return fork(folder.runtime_dir / f"{name}.pid", name, command, **options)
 
-    kill_orphans(folder.runtime_dir)
     redis = _configure_redis(folder, ensure_server(report))
     system = System(folder.logs_dir, {}, redis, keys=folder.keys_dir / "keys", spawn=spawn_process)
     try:

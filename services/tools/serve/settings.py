@@ -67,7 +67,7 @@ def service_environment(folder: DataFolder) -> dict[str, str]:
         "THIDUA_HOME": str(folder.keys_dir),
         "THIDUA_CONFIGURATION": str(folder.settings_file) if folder.settings_file.exists() else "",
         "THIDUA_KEY_DIGESTS": key_digests(folder.keys_dir),
-        **_backup_folders(folder),
+        **_backup_folders(folder, read_settings(folder)),
     }
     if folder.genesis_record_file.exists():
         record = GenesisRecord.read(folder.keys_dir)
@@ -76,6 +76,20 @@ def service_environment(folder: DataFolder) -> dict[str, str]:
     unset = {f"{name}_FILE": "" for name in fixed}
     redis = {"THIDUA_REDIS_URL_FILE": str(folder.redis_url_file)}
     return defaults | files | read_settings(folder) | unset | fixed | redis
+
+
+def repair_environment(folder: DataFolder) -> dict[str, str]:
+    """Return the variables that locate the folder's files. Unlike the others, they need no intact key or record."""
+    try:
+        settings = read_settings(folder)
+    except FolderError:
+        settings = {}
+    intact = {name: value for name, value in settings.items() if "\0" not in value}
+    return {
+        "THIDUA_DATA": str(folder.path),
+        "THIDUA_REDIS_URL_FILE": str(folder.redis_url_file),
+        **_backup_folders(folder, intact),
+    }
 
 
 def commit_point_address(folder: DataFolder) -> BucketAddress | None:
@@ -100,7 +114,8 @@ def operator_environment(folder: DataFolder, addresses: Mapping[str, str]) -> di
         else ""
     )
     return service_environment(folder) | {
-        "THIDUA_PUBLIC_URL": site,
+        # A power cut may have left zeros, which no variable can hold.
+        "THIDUA_PUBLIC_URL": "" if "\0" in site else site,
         "THIDUA_SECRETS_DIR": str(folder.secrets_dir),
         "THIDUA_OPERATOR_URL_FILE": str(folder.redis_url_file),
         "THIDUA_URL": addresses["door"],
@@ -114,9 +129,9 @@ def format_process_urls(addresses: Mapping[str, str]) -> str:
     return " ".join(f"{name}={url}" for name, url in addresses.items())
 
 
-def _backup_folders(folder: DataFolder) -> dict[str, str]:
+def _backup_folders(folder: DataFolder, settings: dict[str, str]) -> dict[str, str]:
     """Return the folders of the scheduled backups. A relative path in the settings starts at the data folder."""
-    given = os.environ | read_settings(folder)
+    given = os.environ | settings
     defaults = {
         "THIDUA_BACKUP_DIR": folder.backups_dir,
         "THIDUA_VAULT_BACKUP_DIR": folder.vault_backups_dir,

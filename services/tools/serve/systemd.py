@@ -29,6 +29,7 @@ _OPTIONS: Final = {
 """The settings that ``thidua serve`` also takes as options."""
 _SYSTEM_PATH: Final = ("/usr/local/bin", "/usr/bin", "/bin")
 _FIRST_UNPRIVILEGED_PORT: Final = 1024
+_DAMAGE_EXIT_CODE: Final = os.EX_DATAERR
 _PROXY_VARIABLES: Final = {"http_proxy", "https_proxy", "all_proxy", "no_proxy"}
 _PROXY_FILE: Final = "/etc/default/thidua"
 _INSTALLATION: Final = (
@@ -62,6 +63,8 @@ EnvironmentFile=-{proxy_file}
 {capabilities}SyslogIdentifier=thidua
 Restart=always
 RestartSec=10
+# Khởi động lại không sửa được tệp hỏng. / Starting again does not repair damaged files.
+RestartPreventExitStatus={damage_exit_code}
 # thidua serve tự khởi động lại các tiến trình của mình, và dừng Redis sau cùng.
 # thidua serve restarts its own processes, and stops Redis last.
 OOMPolicy=continue
@@ -105,6 +108,7 @@ def unit_for_this_user(
             options[name] = str(file.absolute())
     command = [*thidua, "serve", f"--data={data}", *(() if port is None else [f"--port={port}"])]
     command += [f"{option}={options[name]}" for name, option in _OPTIONS.items() if name in options]
+    command.append(f"--damage-exit-code={_DAMAGE_EXIT_CODE}")
     return format_unit(command, data, _user_name(), _search_path(), address.port)
 
 
@@ -116,6 +120,7 @@ def format_unit(command: Sequence[str], data: Path, user: str, path: str, port: 
     is_privileged = 0 < port < _FIRST_UNPRIVILEGED_PORT
     return _UNIT.format(
         installation="\n".join(f"# {line}" for line in _INSTALLATION),
+        damage_exit_code=_DAMAGE_EXIT_CODE,
         proxy_file=_PROXY_FILE,
         data=_quote(str(data)),
         user=user.replace("%", "%%"),

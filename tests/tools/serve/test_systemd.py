@@ -57,6 +57,7 @@ def test_systemd_reads_the_users_folder_and_options_unchanged(tmp_path, monkeypa
         "--public-url=https://thidua.test",
         f"--certificate={tmp_path}/tls.pem",
         f"--key={tmp_path}/tls.pem",
+        "--damage-exit-code=65",
     ]
     assert {
         f"User: {getpass.getuser()}",

@@ -1,0 +1,94 @@
+"""Damaged files: how a start describes them, and the warnings that they leave in the status."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+
+from services.tools.operations.suggestions import FOLDER, with_commands
+from thidua.errors import StopError
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Sequence
+
+    from services.tools.operations.suggestions import Installation
+
+DAMAGED: Final = "damaged"
+"""The folder that keeps the files that a repair has replaced."""
+WARNINGS_FILE: Final = "warnings.txt"
+"""The file in that folder with the warnings of the latest start, one on each line."""
+NOTHING: Final = "không mất gì / nothing"
+
+
+@dataclass(frozen=True, slots=True)
+class Damage:
+    """
+    A missing or damaged file, and the function that repairs it.
+
+    ``loss`` tells the operator what the repair would lose. If it is ``None``, a start repairs the file without
+    asking. ``needs_keys`` means that the repair reads the operator's copy of the keys.
+    """
+
+    path: Path
+    repair: Callable[[], object]
+    loss: str | None = None
+    fault: str = ""
+    needs_keys: bool = False
+
+    def __str__(self) -> str:
+        state = "bị hỏng / is damaged" if self.path.exists() else "không còn / is missing"
+        return f"{self.path}: {self.fault or state}"
+
+
+class DamagedDataError(StopError):
+    """The system cannot start until the operator has repaired some files."""
+
+    def __init__(self, found: Sequence[Damage], installation: Installation) -> None:
+        lines = (f"{item}\n  Khi sửa sẽ mất / the repair loses: {item.loss}" for item in found)
+        super().__init__("\n".join(lines))
+        advice = "Tìm nguyên nhân, chạy lệnh sau rồi khởi động lại. / Find the cause, run this command, and start again."
+        options = []
+        if any(item.needs_keys for item in found):
+            place = " (deploy/backup-keys)" if installation.is_compose else ""
+            advice += f"\n{FOLDER}: bản sao khóa / your copy of the keys{place}"
+            options = ["--keys", f"/keys/{FOLDER}" if installation.is_compose else FOLDER]
+        self.remedy = with_commands(advice, installation.repair_command(*options))
+
+
+class NoIntactCopyError(StopError):
+    """A repair has found nothing to replace a damaged file with."""
+
+    remedy = (
+        "Hãy nêu bản sao khóa bằng --keys, hoặc bản sao lưu bằng --backup. Nếu không có: / "
+        "Name a copy of the keys with --keys, or a backup with --backup. If there is none: "
+        "docs/operations.md, Damaged files"
+    )
+
+    def __init__(self, path: Path) -> None:
+        super().__init__(
+            f"{path}: không thấy bản còn nguyên của sổ này / no intact copy from this log was found"
+        )
+
+
+def damage_folders(installation: Installation) -> list[Path]:
+    """Return the folders that keep damaged files. Redis's container can write only to its own volume."""
+    if installation.data:
+        return [Path(installation.data, DAMAGED)]
+    return [Path("/", DAMAGED), Path("/redis", DAMAGED)] if installation.is_compose else []
+
+
+def damage_warnings(installation: Installation) -> Iterator[str]:
+    """Yield the warnings of the latest start, and one for the damaged files that are kept."""
+    kept = []
+    for folder in damage_folders(installation):
+        with suppress(OSError):
+            kept += [str(path) for path in sorted(folder.iterdir()) if path.name != WARNINGS_FILE]
+            yield from (folder / WARNINGS_FILE).read_text("utf-8", "replace").splitlines()
+    if kept:
+        yield with_commands(
+            "đã thay tệp hỏng; hãy kiểm tra ổ đĩa rồi xóa bản giữ lại / "
+            f"damaged files were replaced; check the disk, then delete the kept copies: {', '.join(kept)}",
+            installation.repair_command("--clear"),
+        )

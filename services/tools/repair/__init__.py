@@ -1,0 +1,1 @@
+"""The check of the stored files before every start, and ``thidua repair``."""

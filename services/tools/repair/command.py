@@ -1,0 +1,80 @@
+"""``thidua repair``, which ``thidua admin`` and ``deploy/repair`` run twice: before Redis starts, and after."""
+
+from __future__ import annotations
+
+import os
+import shutil
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated
+
+import typer
+
+from services.tools.operations.damage import damage_folders
+from services.tools.operations.log_commands import exit_on_error
+from services.tools.operations.restore_log import validate_reason
+from services.tools.repair.databases import check_vault
+from services.tools.repair.lost_entries import REASON, check_log_length
+from services.tools.repair.redis_files import check_redis_files
+from services.tools.repair.start import CONFIGURATION, DATA, has_log, update_warnings
+from services.tools.repair.stores import Stores
+
+if TYPE_CHECKING:
+    from services.tools.repair.start import Check
+
+
+def repair(
+    *,
+    keys: Annotated[
+        Path | None, typer.Option(help="A copy of the keys.", exists=True, file_okay=False)
+    ] = None,
+    backup: Annotated[
+        Path | None,
+        typer.Option(help="A backup besides the scheduled ones.", exists=True, file_okay=False),
+    ] = None,
+    reason: Annotated[
+        str, typer.Option(help="The reason to record in the log if Redis has lost entries.")
+    ] = REASON,
+    clear: Annotated[
+        bool,
+        typer.Option("--clear", help="Instead, delete the kept files and renew the warnings."),
+    ] = False,
+    before_redis: Annotated[bool, typer.Option("--before-redis", hidden=True)] = False,
+) -> None:
+    """
+    Sửa các tệp hỏng khiến hệ thống không khởi động. / Repair the damaged files that stopped a start.
+
+    The start has said what this loses. The damaged files are kept.
+    """
+    environment = os.environ  # noqa: TID251 - this is the composition root
+    if not {"THIDUA_INSIDE_COMPOSE", "THIDUA_VAULT_BACKUP_DIR"} & environment.keys():
+        raise typer.BadParameter("hãy chạy / run: thidua admin repair, deploy/repair (Compose)")
+    stores = replace(Stores.from_environment(environment), keys_copy=keys, backup=backup)
+    with exit_on_error():
+        if clear:
+            _clear(stores)
+            return
+        if stores.is_running():
+            raise typer.BadParameter("hãy dừng hệ thống trước / stop the system first")
+        log_length = partial(check_log_length, reason=validate_reason(reason))
+        checks: list[Check] = [check_redis_files] if before_redis else []
+        if has_log(stores):
+            checks += CONFIGURATION if before_redis else [*DATA, log_length, check_vault]
+        for check in checks:
+            for damage in check(stores):
+                typer.echo(f"Đang sửa / repairing {damage}")
+                damage.repair()
+                if damage.loss:
+                    typer.echo(f"  Đã mất / lost: {damage.loss}")
+    if not before_redis:
+        typer.echo("Xong; hãy khởi động hệ thống. / Done; start the system.")
+
+
+def _clear(stores: Stores) -> None:
+    for parent in damage_folders(stores.installation):
+        for folder in filter(Path.is_dir, list(parent.glob("*"))):
+            shutil.rmtree(folder)
+            typer.echo(f"Đã xóa / deleted {folder}")
+    for warning in update_warnings(stores):
+        typer.echo(warning)

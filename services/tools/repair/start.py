@@ -1,0 +1,79 @@
+"""The checks of a start, which repairs what loses nothing and otherwise stops."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import TYPE_CHECKING, Final
+
+from services.tools.operations.damage import DAMAGED, WARNINGS_FILE, DamagedDataError
+from services.tools.operations.init import RECORD
+from services.tools.repair import archive_files, configuration, databases
+from services.tools.repair.inessential import check_usage_records, find_warnings
+from services.tools.repair.redis_files import check_redis_files
+from thidua.tlog.tiles import CHECKPOINT
+from thidua.tlog.writing import write_whole
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable
+
+    from services.tools.operations.damage import Damage
+    from services.tools.repair.stores import Stores
+
+    Check = Callable[[Stores], Iterable[Damage]]
+
+CONFIGURATION: Final = (
+    configuration.check_record,
+    configuration.check_secrets,
+    configuration.check_access_mode,
+    configuration.check_settings,
+)
+DATA: Final = (
+    archive_files.check_archive_state,
+    archive_files.check_archive,
+    databases.check_derived_databases,
+    databases.check_subscriptions,
+    check_usage_records,
+)
+
+
+def check_files(stores: Stores, report: Callable[[str], None]) -> None:
+    """Check every kind of file, which needs no Redis. Raise :class:`DamagedDataError` naming all that need the operator."""
+    checks: list[Check] = [check_redis_files]
+    if has_log(stores):
+        checks += CONFIGURATION
+        # A machine that awaits a restore has only the keys.
+        if stores.archive.public.exists():
+            checks += [*DATA, databases.check_vault]
+    repair_or_stop(stores, checks, report)
+    for warning in update_warnings(stores):
+        report(warning)
+
+
+def has_log(stores: Stores) -> bool:
+    return (stores.home / RECORD).exists() or (stores.archive.public / CHECKPOINT).exists()
+
+
+def repair_or_stop(stores: Stores, checks: Iterable[Check], report: Callable[[str], None]) -> None:
+    """Repair what *checks* find if that needs no consent, and raise :class:`DamagedDataError` for the rest."""
+    remaining = []
+    for check in checks:
+        for damage in check(stores):
+            if damage.loss is None:
+                report(f"Đang sửa / repairing {damage}")
+                damage.repair()
+            else:
+                remaining.append(damage)
+    if remaining:
+        raise DamagedDataError(remaining, stores.installation)
+
+
+def update_warnings(stores: Stores) -> list[str]:
+    """Return the warnings about inessential files, and store them for the status."""
+    warnings = list(find_warnings(stores))
+    path = stores.root / DAMAGED / WARNINGS_FILE
+    # The system must start on a full disk too.
+    with suppress(OSError):
+        path.unlink(missing_ok=True)
+        if warnings:
+            write_whole(path, "\n".join(warnings).encode())
+    return warnings
