@@ -146,14 +146,14 @@ export async function refreshKeys(root, lookUp) {
       found.push(...(await lookUp(spki)));
       if (found.some(isAlive)) break;
     }
-    const shown = found.find(isAlive) ?? found[0];
+    const shown = found.find(isAlive) ?? found[0] ?? copy.shown;
     if (JSON.stringify(shown) !== JSON.stringify(copy.shown)) await renew("keys", [root, copy.kid], (record) => ({ ...record, shown }));
   }
   notifyChange();
 }
 
 /** Store an encrypted key file in this browser, together with the key's public data. */
-export const keepCopy = (root, key, pem) => keep("keys", { root, ...publicOf(key), pem });
+export const keepCopy = (root, key, pem) => keep("keys", { root, ...publicOf(key), status: undefined, pem });
 
 /** Return the encrypted key file that this browser stores for a key. */
 export const storedKeyFile = async (root, kid) => (await kept("keys", [root, kid]))?.pem;

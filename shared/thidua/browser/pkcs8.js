@@ -3,7 +3,7 @@
 import { need } from "./faults.js";
 
 const FILE = "a private key, PKCS #8 in PEM";
-const PBKDF2_ITERATIONS = 600_000;
+export const PBKDF2_ITERATIONS = 600_000;
 const MAX_ITERATIONS = 10_000_000;
 const PBES2 = "2a864886f70d01050d";
 const PBKDF2 = "2a864886f70d01050c";
@@ -90,11 +90,12 @@ async function unseal(der, passphrase) {
   return raw;
 }
 
-async function deriveEncryptionKey(passphrase, { salt, rounds, hash, bits }, use) {
+/** Derive the key that a passphrase stands for, with PBKDF2. */
+export async function deriveEncryptionKey(passphrase, { salt, rounds, hash, bits, cipher = "AES-CBC" }, use) {
   const typed = new TextEncoder().encode(passphrase.normalize("NFC"));
   const from = await crypto.subtle.importKey("raw", typed, "PBKDF2", false, ["deriveKey"]);
   const how = { name: "PBKDF2", salt, iterations: rounds, hash };
-  return crypto.subtle.deriveKey(how, from, { name: "AES-CBC", length: bits }, false, [use]);
+  return crypto.subtle.deriveKey(how, from, { name: cipher, length: bits }, false, [use]);
 }
 
 /** Check the tag of the first DER element, and return its content and the remaining bytes. */

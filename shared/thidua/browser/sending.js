@@ -42,10 +42,10 @@ const NEEDS_KEY = {
   code: "SIGN_AGAIN",
   title_vi: "Cần ký lại: máy khác vừa dùng khóa này",
   detail_vi: "Sổ chưa ghi văn bản này.",
-  fix_vi: "Mở khóa rồi bấm ký lại; nội dung vẫn còn, không phải nhập lại.",
+  fix_vi: "Đăng nhập rồi bấm ký lại; nội dung vẫn còn, không phải nhập lại.",
   title_en: "Sign again: another machine has just used this key",
   detail_en: "The log has not recorded it.",
-  fix_en: "Unlock the key and sign again; you do not need to re-enter anything.",
+  fix_en: "Sign in and sign again; you do not need to re-enter anything.",
 };
 const LOST = {
   code: "LOST_IN_RESTORE",

@@ -56,7 +56,7 @@ class Somebody:
     def at_the_desk(self) -> None:
         """Look at what is to be done."""
         self.page.goto(f"{self.site}{DESK}")
-        expect(self.page.locator("#key a").first).to_contain_text("Khóa đang mở:")
+        expect(self.page.locator("#key a").first).to_contain_text("Đã đăng nhập:")
 
     def control(self, words: str, within: str = "main") -> Locator:
         """Locate the first visible link or button that starts with *words*."""
@@ -79,10 +79,10 @@ class Somebody:
 
     def sees_what_waits(self, picture: Path) -> None:
         """Open what the clerk has handed over."""
-        self.reads("to-sign", f"{CLERK} soạn")
+        self.reads("to-sign", "Văn thư soạn")
         screenshot(self.page, picture)
         self.goes_to("Xem", "#to-sign")
-        self.reads("came", f"Người soạn: {CLERK}")
+        self.reads("came", "Người soạn: Văn thư")
 
     def reads(self, id_: str, words: str) -> None:
         """Return when the words can be read there."""
@@ -122,7 +122,7 @@ def test_a_clerk_prepares_the_head_returns_it_once_and_signs(
     clerk.hands_over()
 
     head.page.goto(f"{box.site}{DESK}")
-    head.reads("unseen", "Mở khóa để xem")
+    head.reads("unseen", "Đăng nhập để xem")
     head.sits_down(box.system.folder / "keys" / "SLA.pem")
     expect(head.page.locator("#unseen")).to_be_hidden()
     head.sees_what_waits(tmp_path / "2-to-sign.png")

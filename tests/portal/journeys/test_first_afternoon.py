@@ -30,7 +30,6 @@ pytestmark = pytest.mark.page
 YEAR = this_year() - 1
 AIMS = {"last year": (35, 4), "correction": (5, 1), "second year": (5, 1)}
 """The most clicks and signatures for each task. Choosing a file or an option counts as a click."""
-PASSPHRASE = "bốn từ dễ nhớ"
 BASIS = f"Quyết định số 215/QĐ-UBND ngày 10/02/{YEAR}"
 SECOND_VERIFIER = Path(__file__).parents[3] / "shared" / "verifiers" / "verify.mjs"
 CODES = re.compile(r"co-bo|bang-khen|truong-hoc|[0-9a-f]{64}|thidua\.\w+\.")
@@ -78,13 +77,11 @@ class User:
         return self.main.get_by_label(field).first if isinstance(field, str) else field
 
     def make_key(self):
-        self.fill(self.page.locator("#first"), PASSPHRASE)
-        self.fill(self.page.locator("#second"), PASSPHRASE)
-        self.click("Tạo khóa")
+        expect(self.page.locator("#code-text")).to_be_visible()
+        self.look("first-key", audit=True)
+        self.click("Lưu mã")
+        self.click("Tham gia")
         expect(self.page.locator("#joined")).to_be_visible()
-        if self.page.locator("#must-save").is_visible():
-            self.look("first-key", audit=True)
-            self.click("Tải tệp khóa")
         self.click("Tiếp tục")
 
     def sign(self, screen, answer=None):

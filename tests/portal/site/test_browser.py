@@ -99,7 +99,7 @@ def test_a_unit_signs_the_pledge_and_is_told_what_comes_next(
     desks: Desks, page: Page, errors: list[str], tmp_path: Path
 ) -> None:
     desks.sit_down(page, "LCA")
-    expect(page.locator("#key a").first).to_have_text("Khóa đang mở: số 1")
+    expect(page.locator("#key a").first).to_have_text(re.compile(r"^Đã đăng nhập: Sở .+ – số 1$"))
     screenshot(page, tmp_path / "1-duties.png")
     open_form(page, "Ký giao ước")
     assert "cam kết" in page.locator("#noi-dung").inner_text()
@@ -210,7 +210,7 @@ def test_files_chosen_before_the_key_is_open_are_sent_once_it_is(
     page.goto(f"{desks.box.site}/ban-lam-viec/CBG")
     open_form(page, "Nộp báo cáo: Báo cáo năm")
     page.locator("#o-evidence").set_input_files(report)
-    expect(page.locator(".files .fault").first).to_contain_text("Mở khóa", use_inner_text=True)
+    expect(page.locator(".files .fault").first).to_contain_text("Đăng nhập", use_inner_text=True)
     page.locator("#form button.main").first.click()
     expect(page.locator("#told")).to_contain_text("chưa gửi")
     desks.open_key(page, "CBG")

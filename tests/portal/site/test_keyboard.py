@@ -76,7 +76,7 @@ def test_the_pledge_is_signed_by_keyboard_alone(page: Page, tmp_path: Path) -> N
         # The dialog that Enter opens here is the browser's own.
         page.locator("#file-key").set_input_files(desk.keys / "LCA.pem")
         opens_key(page)
-        goes_to(page, "Đóng khóa")
+        goes_to(page, "Đăng xuất")
         page.keyboard.press("Space")
         expect(page.locator("#sign")).to_be_disabled()
         assert not page.evaluate(HERE)["lost"]

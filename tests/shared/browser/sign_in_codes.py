@@ -8,7 +8,14 @@ from typing import Final
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.hashes import SHA256
 from cryptography.hazmat.primitives.kdf.hkdf import HKDF
-from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
+from cryptography.hazmat.primitives.serialization import (
+    Encoding,
+    NoEncryption,
+    PrivateFormat,
+    PublicFormat,
+)
+
+from thidua.signing import SigningKey
 
 ORDER: Final = ec.SECP256R1().group_order
 
@@ -26,6 +33,11 @@ def derive_key(code: str, root: str, number: int) -> ec.EllipticCurvePrivateKey:
     hkdf = HKDF(SHA256(), 48, root.encode(), f"thidua-sign-in-1 ES256 {number}".encode())
     scalar = int.from_bytes(hkdf.derive(secret_of(code))) % (ORDER - 1) + 1
     return ec.derive_private_key(scalar, ec.SECP256R1())
+
+
+def signing_key(code: str, root: str, number: int) -> SigningKey:
+    key = derive_key(code, root, number)
+    return SigningKey.from_pem(key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption()))
 
 
 def spki_of(key: ec.EllipticCurvePrivateKey) -> str:

@@ -8,6 +8,7 @@ import httpx
 import pytest
 from playwright.sync_api import expect
 
+from tests.portal.support.joining import save_code
 from tests.shared.browser.fixtures import browser
 from tests.tools.serve.running import Served, succeeded
 from thidua.testing.waiting import wait_until
@@ -16,12 +17,9 @@ __all__ = ["browser"]
 
 pytestmark = pytest.mark.page
 
-PASSPHRASE = "bốn từ dễ nhớ"
-
 
 def make_key(page):
-    page.locator("#first").fill(PASSPHRASE)
-    page.locator("#second").fill(PASSPHRASE)
+    save_code(page)
     page.locator("#join [type=submit]").click()
 
 
@@ -55,13 +53,9 @@ def test_the_console_link_leads_to_the_first_key_and_the_operator_replaces_a_los
         page.get_by_role("button", name="Tiếp tục").click()
         make_key(page)
         expect(page.locator("#joined")).to_be_visible()
-        expect(page.locator("#next")).to_be_hidden()
-        with page.expect_download() as download:
-            page.get_by_role("link", name="Tải tệp khóa").click()
-        assert "ENCRYPTED PRIVATE KEY" in download.value.path().read_text()
         expect(page.locator("#next")).to_be_visible()
         expect(page.locator("#next")).to_have_attribute("href", "/ban-lam-viec/SNVLC")
-        fingerprint = page.locator("#key-file code").inner_text()
+        fingerprint = page.locator("#onward code").inner_text()
         wait_until(lambda: f"key fingerprint: {fingerprint}" in served.output(), "the fingerprint")
 
         with httpx.Client(

@@ -15,6 +15,7 @@ from services.access.readers import KeyDirectory
 from services.portal.core.desk.request_context import ROOT, DeskPages
 from services.portal.core.rendering.errors import NotFoundError
 from services.portal.core.rendering.navigation import DECIDED_RESULTS, SIGN_IN
+from services.portal.features.keys.key_lookup import look_up_key
 from thidua.clock import WallClock, format_instant, local_day
 from thidua.contracts.units import ReadTokenIssued
 from thidua.errors import ThiduaError
@@ -47,14 +48,9 @@ def access_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveL
     def registered_key(spki: str) -> Response:
         """Return the registration of one public key, which its holder needs in order to sign a session."""
         ledger = live.latest_snapshot()
-        keys = [
-            {"source": key.owner}
-            | {name: getattr(key, name) for name in ("kid", "alg", "spki", "use", "status")}
-            for authority in ledger.authorities()
-            for key in ledger.registry(authority).keys.values()
-            if key.spki == spki and not key.owner.startswith("/services/")
-        ]
-        return JSONResponse({"keys": keys}, headers=_NO_STORE)
+        with read_models.open_snapshot() as read:
+            found = look_up_key(ledger, read, spki, ledger.now(WallClock().now()))
+        return JSONResponse(found, headers=_NO_STORE)
 
     return routes
 

@@ -24,6 +24,8 @@ if TYPE_CHECKING:
 PATH: Final = "/khoa"
 TEMPLATES: Final = {
     "": "keys.html",
+    "/them": "code_add.html",
+    "/thay-ma": "code_replace.html",
     "/moi": "key_new.html",
     "/dang-ky": "key_register.html",
     "/thu-hoi": "key_revoke.html",
@@ -106,7 +108,17 @@ class _KeyPages:
                 for key in ledger.registry(authority).keys.values()
                 if not key.owner.startswith("/services/")
             ]
-        body = {"keys": keys, "owners": [owner._asdict() for owner in owners]}
+        requested = [
+            invitation.requested
+            for authority in ledger.authorities()
+            for invitation in ledger.registry(authority).invitations.values()
+            if invitation.requested
+        ]
+        body = {
+            "keys": keys,
+            "requested": requested,
+            "owners": [owner._asdict() for owner in owners],
+        }
         return JSONResponse(body, headers={"cache-control": "no-store"})
 
     def _listed_owners(self, ledger: Ledger, formatter: Formatter) -> list[KeyOwner] | None:

@@ -7,13 +7,13 @@ import zxingcpp
 from playwright.sync_api import expect
 
 from services.tools.setup.link import InvitationLink
+from tests.portal.support.joining import issue, join
 from tests.portal.support.open_desk import AUTHORITY, ORIGIN, OpenDesk
 from tests.shared.browser.legible import legible
 from thidua.contracts import units as u
 
 pytestmark = pytest.mark.page
 
-PASSPHRASE = "bốn từ dễ nhớ"
 DRAWN_MODULES = """(svg) => {
   const { x, width } = svg.viewBox.baseVal;
   const centres = Array.from({ length: width }, (_, index) => x + index + 0.5);
@@ -33,19 +33,6 @@ def decode(rows, scale=3, **options):
 def desk(tmp_path):
     with OpenDesk(tmp_path) as running:
         yield running
-
-
-def join(page, link):
-    page.goto(link)
-    page.locator("#first").fill(PASSPHRASE)
-    page.locator("#second").fill(PASSPHRASE)
-    page.locator("#join [type=submit]").click()
-
-
-def issue(page, count):
-    page.locator("#invite [type=submit]").click()
-    expect(page.locator("#outcome")).to_contain_text(f"Đã lập {count}")
-    return page.locator(".invitation code").all_inner_texts()
 
 
 def test_units_join_by_link_and_a_successor_needs_the_inviters_confirmation(

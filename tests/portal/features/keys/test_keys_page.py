@@ -74,7 +74,8 @@ def opens(page: Page, desk: OpenDesk, kid: str) -> None:
     page.locator("#stored-kid").select_option(kid)
     page.locator("#stored-words").fill(WORDS)
     page.locator("#stored [type=submit]").first.click()
-    expect(page.locator("#open-name")).to_have_text(re.compile(f"^{kid}"))
+    expect(page.locator("#save")).to_have_attribute("download", f"khoa-{kid.replace('/', '-')}.pem")
+    expect(page.locator("#open")).to_be_visible()
 
 
 def registers(
@@ -90,7 +91,7 @@ def registers(
         page.locator("#stored-kid").select_option(key)
         page.locator("#stored-words").fill(WORDS)
         page.locator("#stored [type=submit]").first.click()
-        expect(page.locator("#own-key")).to_contain_text("Khóa đang mở")
+        expect(page.locator("#own-key")).to_contain_text("Đã đăng nhập")
     page.locator("#confirm [type=submit]").first.click()
     expect(page.locator("#outcome")).to_have_text(re.compile(r"[✓.]"))
     return page.locator("#outcome").inner_text()
@@ -116,9 +117,11 @@ def test_from_the_root_key_to_a_clerks_and_a_lost_key(page: Page, desk: OpenDesk
 
     visit(page, desk, "/thu-hoi")
     expect(page.locator("#revoke")).to_be_visible()
-    offered = page.evaluate("[...document.getElementById('kid').options].map((one) => one.value)")
-    assert offered == ["", "LCA/van-thu"]
-    page.locator("#kid").select_option("LCA/van-thu")
+    offered = page.locator("#revocable input").evaluate_all(
+        "(boxes) => boxes.map((box) => box.value)"
+    )
+    assert offered == ["LCA/giam-doc", "LCA/van-thu"]
+    page.get_by_label("Lào Cai – Văn thư").check()
     page.locator("#revoke [type=submit]").first.click()
     expect(page.locator("#outcome")).to_contain_text("✓")
     keys = desk.door._deciders["units"].state.fold.registry(AUTHORITY).keys
@@ -145,7 +148,7 @@ def test_what_was_signed_before_a_cut_line_is_told_on_the_desk_and_the_key_close
     expect(page.locator("#pending")).to_contain_text("đã ghi nhận")
     expect(page.locator("#key button").first).to_be_attached()
     page.locator("#key button").first.click()
-    expect(page.locator("#key")).to_contain_text("Chưa mở khóa")
+    expect(page.locator("#key")).to_contain_text("Chưa đăng nhập")
 
 
 def test_a_key_is_made_by_keyboard_alone(page: Page, desk: OpenDesk) -> None:
@@ -234,7 +237,7 @@ def test_a_changed_passphrase_opens_the_saved_file_and_unlocking_returns_to_the_
     authority = makes(page, desk, f"/authorities/{AUTHORITY}", "Văn phòng")
     desk.publish_event(authority.data_by(f"/authorities/{AUTHORITY}"))
     opens(page, desk, "BVHTTDL/van-phong")
-    page.get_by_text("Đổi câu mật khẩu", exact=True).click()
+    page.get_by_text("Đặt hoặc đổi câu mật khẩu", exact=True).click()
     for current, outcome in (("câu sai", "không đúng"), (WORDS, "Đã đổi")):
         for field, text in (("current", current), ("first", NEW_WORDS), ("second", NEW_WORDS)):
             page.locator(f"#{field}").fill(text)

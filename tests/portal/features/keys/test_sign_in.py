@@ -28,7 +28,7 @@ def test_a_key_or_a_read_token_signs_in_and_returns_to_the_page_asked_for(tmp_pa
         official.locator("#file-key").set_input_files(desk.keys / f"{AUTHORITY}.pem")
         official.locator("#file-words").fill(PASSPHRASE)
         official.locator("#file [type=submit]").click()
-        expect(official.locator("#own-key")).to_contain_text("Khóa đang mở")
+        expect(official.locator("#own-key")).to_contain_text("Đã đăng nhập")
         official.locator("#name").fill("Thanh tra Bộ")
         official.locator("#issue [type=submit]").click()
         expect(official.locator("#token")).to_be_visible()
@@ -44,7 +44,7 @@ def test_a_key_or_a_read_token_signs_in_and_returns_to_the_page_asked_for(tmp_pa
         # A session that has ended is renewed without a question while the key is unlocked.
         official.context.clear_cookies()
         official.reload()
-        expect(official.locator("#own-key")).to_contain_text("Khóa đang mở")
+        expect(official.locator("#own-key")).to_contain_text("Đã đăng nhập")
         official.once("dialog", lambda dialog: dialog.accept())
         official.get_by_role("button", name="Thu hồi").click()
         expect(official.locator("#outcome")).to_contain_text("Đã thu hồi")

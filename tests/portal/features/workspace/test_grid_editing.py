@@ -302,9 +302,9 @@ def test_an_ended_sign_in_is_renewed_or_asks_for_the_key_and_keeps_the_draft(
         cell(page, "cum-cham/AA/1").fill("50")
         expect(totals).to_contain_text("50")
 
-        page.get_by_role("button", name="Đóng khóa").press("Enter")
+        page.get_by_role("button", name="Đăng xuất").press("Enter")
         cell(page, "cum-cham/AA/2").fill("30")
-        expect(page.locator("#draft-state")).to_contain_text("hãy mở khóa ký")
+        expect(page.locator("#draft-state")).to_contain_text("hãy đăng nhập")
         page.locator("#stored-words").fill(PASSPHRASE)
         press(page, "Enter")
         expect(totals).to_contain_text("80")

@@ -9,7 +9,7 @@ const AGAIN_MS = 2000;
 const BUSY_STATUSES = [408, 429, 502, 503, 504];
 const AWAY = { code: "DOOR_AWAY", title_vi: "Mất kết nối với máy chủ", title_en: "No connection to the server" };
 const BUSY = { code: "BUSY", title_vi: "Máy chủ đang bận", title_en: "The server is busy" };
-const SIGNED_OUT = { code: "SIGNED_OUT", title_vi: "Phiên làm việc đã hết; hãy mở khóa ký", title_en: "Your session has ended; unlock your key" };
+const SIGNED_OUT = { code: "SIGNED_OUT", title_vi: "Phiên làm việc đã hết; hãy đăng nhập", title_en: "Your session has ended; sign in" };
 const RETRYING = document.documentElement.lang === "en" ? "This page tries again by itself." : "Trang tự thử lại và chạy tiếp khi được.";
 
 const unexplained = (status) => ({

@@ -33,9 +33,9 @@ function showProgress() {
 
 /** Return the reason why the unlocked key cannot sign this batch, or null. */
 function obstacle(key) {
-  if (key === null) return t("Hãy mở khóa ký trước.", "Unlock your key first.");
-  if (key.source !== source) return t("Khóa đang mở là của cơ quan khác.", "The unlocked key belongs to another unit.");
-  if (key.use === "prepare") return t("Khóa đang mở chỉ để soạn, không ký được.", "The unlocked key can prepare drafts but not sign.");
+  if (key === null) return t("Hãy đăng nhập trước.", "Sign in first.");
+  if (key.source !== source) return t("Anh chị đang đăng nhập cho cơ quan khác.", "You are signed in for another office.");
+  if (key.use === "prepare") return t("Khóa của anh chị chỉ để soạn, không ký được.", "Your key can prepare drafts but not sign.");
   return questionLeft();
 }
 

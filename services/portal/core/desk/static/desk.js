@@ -1,15 +1,18 @@
 /** The home screens: key status, drafts awaiting a signature, and signed events without a response yet. */
 
 import { draftOf, tidyDrafts } from "./drafts.js";
+import { showOffers } from "./key_offers.js";
 import { tellKey } from "./key_state.js";
+import { maySign, watchKey } from "./keys.js";
 import { tellPending } from "./pending.js";
 import "./reminders.js";
 import { watchWaitingDrafts } from "./waiting_drafts.js";
 import { remember } from "./who.js";
 
-const { code } = document.getElementById("key").dataset;
+const { code, root } = document.getElementById("key").dataset;
 remember(code, document.getElementById("pending").dataset.name);
 tellKey();
+if (maySign()) watchKey(root, showOffers);
 tellPending();
 watchWaitingDrafts();
 tidyDrafts();

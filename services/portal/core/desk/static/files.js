@@ -30,7 +30,7 @@ async function deleteRemoved(form, sha256) {
     return `${kept} ${english ? "Another draft still uses it." : "Một bản nháp khác còn dùng tệp này."}`;
   }
   const signer = await openStoredKey(root);
-  if (signer === null || signer.source !== source) return `${kept} ${english ? "The key is locked." : "Khóa đang đóng."}`;
+  if (signer === null || signer.source !== source) return `${kept} ${english ? "You are not signed in." : "Chưa đăng nhập."}`;
   try {
     await deleteFile({ door: "", origin }, sha256, signer);
     return "";

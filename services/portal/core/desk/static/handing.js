@@ -2,6 +2,7 @@
 
 import { draftOf, dropDraft, idOf, keepDraft, keepHandover, withoutControlFields } from "./drafts.js";
 import { putDraft, waitingDraft } from "./handed.js";
+import { postOf } from "./key_names.js";
 import { askKey } from "./key_state.js";
 import { openStoredKey, watchKey } from "./keys.js";
 import { linkRefusal, momentOf, sentences } from "./problems.js";
@@ -26,7 +27,7 @@ function show({ open }) {
   document.getElementById("hand-over").classList.toggle("main", open?.use === "prepare");
   if (handed === undefined) return;
   const words = handed.reason === undefined ? prepared : returned;
-  authorNote.textContent = `${words.replace("{kid}", handed.by)} ${momentOf(handed.at)}${handed.reason ? `: ${handed.reason}` : "."}`;
+  authorNote.textContent = `${words.replace("{kid}", postOf(handed.by))} ${momentOf(handed.at)}${handed.reason ? `: ${handed.reason}` : "."}`;
 }
 
 /** Store the draft at the door; after a conflict, the next attempt replaces the other person's version. */
@@ -89,6 +90,6 @@ export async function isNewest(signer) {
     throw error;
   });
   if (now === null || now.version <= handed.version) return true;
-  report(`${newer.replace("{kid}", now.by)} ${momentOf(now.at)}.`, true);
+  report(`${newer.replace("{kid}", postOf(now.by))} ${momentOf(now.at)}.`, true);
   return false;
 }

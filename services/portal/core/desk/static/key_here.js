@@ -1,7 +1,7 @@
 /** Key status on key pages that need the user's own key, with in-place unlocking so that the input is preserved. */
 
-import { keyLabel } from "./key_names.js";
-import { attendOpening, offerKeys } from "./key_opening.js";
+import { holderLabel } from "./key_names.js";
+import { attendOpening, isOfThisDesk } from "./key_opening.js";
 import { at, tell, words } from "./key_parts.js";
 
 attendOpening({
@@ -10,8 +10,7 @@ attendOpening({
 });
 
 /** Show the key state reported by `watchKey`. */
-export function showOwnKey({ open, kept }) {
-  at("own-key").textContent = open === null ? words.closed : `${words.open}: ${keyLabel(open.kid)} ✓`;
-  at("closed").hidden = open !== null;
-  offerKeys(kept, ({ kid }) => kid);
+export function showOwnKey({ open }) {
+  at("own-key").textContent = open === null ? words.closed : `${words.open}: ${holderLabel(open)} ✓`;
+  at("closed").hidden = isOfThisDesk(open);
 }

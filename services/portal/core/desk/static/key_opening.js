@@ -1,30 +1,52 @@
-/** The two ways to unlock a key on any signing page: from this browser's stored copy or from the key file. */
+/** Signing in on any page that signs: with a code, with this browser's stored copy, or with a key file. */
 
-import { askUntilAnswered } from "./asking.js";
-import { keyState, openKeyFile, openStoredKey, SHORTEST } from "./keys.js";
+import { storedCode } from "./code_copies.js";
+import { findKeys, registrationsOf, signInWithCode, typingError, whyUseless } from "./code_keys.js";
+import { offerDemoKeys } from "./demo_sign_in.js";
+import { checkCode } from "./key_line.js";
+import { holderLabel } from "./key_names.js";
+import { isActive, isAlive, keyState, officeOf, openKeyFile, openStoredKey, SHORTEST, watchKey } from "./keys.js";
 import { isSealed } from "./pkcs8.js";
 import { sentences } from "./problems.js";
-import { signIn } from "./signed_in.js";
+import { looksLikeCode } from "./sign_in_code.js";
+import { office, origin, refreshSignIn, root, signIn, signOut } from "./signed_in.js";
 
+const CONFIRMATION_POLL_MS = 5000;
 const at = (id) => document.getElementById(id);
+const element = (name, given) => Object.assign(document.createElement(name), given);
+const isShort = (passphrase) => passphrase.normalize("NFC").length < SHORTEST;
 
-/** List the stored keys in `kept`, labelled by `called`; if there are none, ask for a key file. */
-export function offerKeys(kept, called) {
-  at("stored").hidden = kept.length === 0;
-  at("no-key").hidden = kept.length > 0;
-  if (kept.length === 0) at("by-file").open = true;
-  const options = kept.map((one) => Object.assign(document.createElement("option"), { value: one.kid, textContent: called(one) }));
-  at("stored-kid").replaceChildren(...options);
+/** Return whether a key belongs to the office whose desk is open; on other pages, every key does. */
+export const isOfThisDesk = (key) => key !== null && (office === "" || officeOf(key) === office);
+
+function offerCopies(kept) {
+  // A code may have gained this office's key on another device.
+  const copies = kept.filter((copy) => isAlive(copy.shown ?? {}) && (copy.codeId ? copy.shown : isOfThisDesk(copy)));
+  const chosen = at("stored-kid").value;
+  const label = (copy) => holderLabel(copy.shown ?? copy) + (copy.codeId ? "" : ` (${at("closed").dataset.file})`);
+  at("stored-kid").replaceChildren(...copies.map((copy) => new Option(label(copy), copy.kid, false, copy.kid === chosen)));
+  at("stored").hidden = copies.length === 0;
+}
+
+async function showUnconfirmed(held) {
+  const notices = await Promise.all(held.filter(({ status }) => status === "pending").map(async (key) => {
+    const code = await checkCode({ ...key, origin, owner: key.source });
+    const { text, close } = at("unconfirmed").dataset;
+    const notice = element("div", { className: "notice info" });
+    notice.append(element("p", { textContent: `${holderLabel(key)}: ${text}` }), element("p", { className: "check-code", textContent: code }));
+    // The key starts to work in this browser once it is confirmed, so its holder must be able to leave first.
+    if (!held.some(isActive)) notice.append(element("button", { type: "button", textContent: close, onclick: signOut }));
+    return notice;
+  }));
+  at("unconfirmed").replaceChildren(...notices);
 }
 
 /**
- * Set up both unlock forms. `say(text, isWrong)` shows a message, and `opened` is called once a key is unlocked
- * and, in a members-only installation, the user is signed in.
+ * Set up the sign-in forms. `say(text, isWrong)` shows a message, and `opened` is called once a key is unlocked
+ * and, in a members-only installation, the session has begun. The result resolves once the keys' statuses are current.
  */
 export function attendOpening({ say, opened }) {
-  const { root, lookup, ...words } = at("closed").dataset;
-  const registrations = async (spki) => (await askUntilAnswered(`${lookup}/${spki}`, say)).keys;
-  const faults = { passphrase: words.wrongPassphrase, key: words.noKey };
+  const words = at("closed").dataset;
 
   const attend = (id, work) =>
     at(id).addEventListener("submit", async (event) => {
@@ -34,45 +56,95 @@ export function attendOpening({ say, opened }) {
       button.disabled = true;
       say("");
       try {
-        const wrong = await work(at(id).elements);
-        if (wrong) say(wrong, true);
-        else await signIn().then(opened);
+        const wrong = await work();
+        if (wrong) return say(wrong, true);
+        for (const form of at("closed").querySelectorAll("form")) form.reset();
+        showFilePassphrase();
+        await signIn();
+        if ((await keyState(root)).open === null) at("unconfirmed").focus();
+        else await opened();
       } catch (error) {
         // Treat an unreadable file, such as one on a removed USB stick, as an invalid key.
-        const path = error instanceof DOMException ? "key" : error.path;
-        say(faults[path] ?? sentences(error), true);
+        const isBadFile = id === "file" && (error instanceof DOMException || error.path === "key");
+        say(isBadFile ? words.noKey : typingError(error) ?? sentences(error), true);
       } finally {
         button.disabled = false;
       }
     });
 
-  /** Return the reason why the log would refuse this key's signatures, if there is one. */
-  const useless = (key) => (key === undefined ? words.unregistered : key.status === "active" ? "" : words.ended);
+  async function useCode(code, passphrase = "") {
+    if (passphrase !== "" && isShort(passphrase)) return words.short;
+    const found = await findKeys(code, say);
+    return whyUseless(found) || signInWithCode(found, { passphrase });
+  }
 
-  attend("stored", async ({ "stored-kid": kid, "stored-words": typed }) => {
-    const copy = (await keyState(root)).kept.find((key) => key.kid === kid.value);
-    const wrong = useless((await registrations(copy?.spki)).find((key) => key.kid === kid.value));
+  /** Return the reason why the log would refuse a key file's signatures, if there is one. */
+  function useless(key) {
+    if (key === undefined || key.status === "pending") return words.unregistered;
+    return isActive(key) ? "" : words.ended;
+  }
+
+  attend("by-code", () => useCode(at("sign-in-code").value, at("code-words").value));
+
+  attend("stored", async () => {
+    const kid = at("stored-kid").value;
+    const passphrase = at("stored-words").value;
+    const copy = (await keyState(root)).kept.find((key) => key.kid === kid);
+    // A password manager may fill this field with the code.
+    if (copy?.codeId) return useCode(looksLikeCode(passphrase) ? passphrase : await storedCode(root, [kid], passphrase));
+    const wrong = useless((await registrationsOf(copy?.spki, say)).find((key) => key.kid === kid));
     if (wrong) return wrong;
-    await openStoredKey(root, { kid: kid.value, passphrase: typed.value });
-    typed.value = "";
+    await openStoredKey(root, { kid, passphrase });
+    return refreshSignIn();
+  });
+
+  attend("file", async () => {
+    const [chosen] = at("file-key").files;
+    if (chosen === undefined) return words.noFile;
+    const pem = await chosen.text();
+    const passphrase = at("file-words").value;
+    // The stored copy is only as secure as its passphrase.
+    if (!isSealed(pem) && isShort(passphrase)) return words.setWords;
+    if (passphrase === "") return words.noWords;
+    let registrations = [];
+    try {
+      await openKeyFile(root, pem, passphrase, async (spki) => {
+        registrations = await registrationsOf(spki, say);
+        return registrations.filter(isActive);
+      });
+    } catch (error) {
+      if (error.expected === "a registered key") return useless(registrations[0]);
+      throw error;
+    }
     return "";
   });
 
-  attend("file", async ({ "file-key": file, "file-words": typed }) => {
-    const [chosen] = file.files;
-    if (chosen === undefined) return words.noFile;
-    const pem = await chosen.text();
-    // The stored copy is only as secure as its passphrase.
-    if (!isSealed(pem) && typed.value.normalize("NFC").length < SHORTEST) return words.setWords;
-    if (typed.value === "") return words.noWords;
-    const known = async (spki) => (await registrations(spki)).filter((key) => useless(key) === "");
-    try {
-      await openKeyFile(root, pem, typed.value, known);
-    } catch (error) {
-      if (error.expected === "a registered key") return words.unregistered;
-      throw error;
-    }
-    at("file").reset();
-    return "";
+  attendFields();
+  offerDemoKeys(at("demo-keys"), { say, opened });
+  watchKey(root, ({ open, held, kept }) => {
+    at("demo-keys").hidden = isOfThisDesk(open);
+    offerCopies(kept);
+    showUnconfirmed(held);
+  });
+  setInterval(() => at("unconfirmed").hasChildNodes() && refreshSignIn(), CONFIRMATION_POLL_MS);
+  return refreshSignIn();
+}
+
+function showFilePassphrase() {
+  for (const part of at("file").querySelectorAll("[data-needs-file]")) part.hidden = at("file-key").files.length === 0;
+}
+
+function attendFields() {
+  at("file-key").addEventListener("change", showFilePassphrase);
+  showFilePassphrase();
+  at("show-code").addEventListener("change", ({ target }) => {
+    at("sign-in-code").type = target.checked ? "text" : "password";
+  });
+  at("by-code").addEventListener("reset", () => {
+    at("sign-in-code").type = "password";
+  });
+  at("code-words").form.addEventListener("submit", (event) => {
+    event.preventDefault();
+    at("by-code").querySelector("[type=submit]").click();
   });
 }

@@ -20,6 +20,12 @@ if (!maySign()) {
 /** Fetch the possible key owners and all registered keys: `{ kid, source, alg, spki, use, status, authority, name }`. */
 export const registered = () => askUntilAnswered(list, (text) => tell("outcome", text, text !== ""));
 
+/** Fetch the key ids that are taken, including those of keys that await confirmation. */
+export async function usedKids() {
+  const { keys, requested } = await registered();
+  return [...keys.map(({ kid }) => kid), ...requested];
+}
+
 /** Show a status message in an element and focus it. */
 export function tell(id, text, wrong = false) {
   const node = at(id);

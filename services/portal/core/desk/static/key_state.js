@@ -1,8 +1,8 @@
 /** The key status on every desk page: the unlocked key and its owner, or a form to unlock one in place. */
 
-import { keyLabel } from "./key_names.js";
-import { attendOpening, offerKeys } from "./key_opening.js";
-import { maySign, watchKey } from "./keys.js";
+import { officeName, postOf } from "./key_names.js";
+import { attendOpening, isOfThisDesk } from "./key_opening.js";
+import { isActive, maySign, officeOf, watchKey } from "./keys.js";
 import { needsSignIn, signIn, signOut } from "./signed_in.js";
 
 const WRONG_MS = 5 * 60_000;
@@ -45,18 +45,23 @@ function resume() {
 /** Expand the forms for unlocking a key. */
 export function askKey() {
   opening.hidden = false;
-  opening.querySelector("form:not([hidden]) :is(input, select)").focus();
+  opening.querySelector("form:not([hidden]) :is(input, select):not([hidden])").focus();
+}
+
+/** Return links to the desks of the signed-in person's other offices. */
+function deskLinks(desks, held) {
+  const names = new Map(held.filter((key) => isActive(key) && !isOfThisDesk(key)).map((key) => [officeOf(key), officeName(key)]));
+  return [...names].flatMap(([code, name]) => [" ", element("a", { href: `${desks}/${code}`, className: "button small", textContent: `${name} →` })]);
 }
 
 /** Call `changed` with the unlocked key, if it belongs to this unit, now and on every change. */
 export function tellKey(changed = () => {}) {
-  const { code, root, keys, open, closed, other, close, unlock, ask, insecure, clock } = shown.dataset;
+  const { name, desks, root, keys, open, closed, other, close, unlock, ask, insecure, clock } = shown.dataset;
   if (!maySign()) {
     // In a secure context the browser is too old, which browser_check.js reports.
     shown.textContent = isSecureContext ? "" : insecure;
     return;
   }
-  const ofHere = ({ source }) => code === "" || source.endsWith(`/${code}`);
   const button = (textContent, work) => {
     const made = element("button", { type: "button", textContent });
     made.addEventListener("click", work);
@@ -65,20 +70,25 @@ export function tellKey(changed = () => {}) {
   addEventListener("submit", holdFormIfSignedOut, true);
   addEventListener("thidua-signed-out", askToSignIn);
   attendOpening({ say, opened: resume });
-  watchKey(root, ({ open: key, kept }) => {
+  const link = element("a");
+  const otherDesks = element("span");
+  let lastKid;
+  watchKey(root, ({ open: key, held }) => {
+    const mine = isOfThisDesk(key);
+    link.href = mine ? keys : `${keys}?ve=${encodeURIComponent(location.pathname + location.search)}`;
+    link.textContent = key === null ? closed : mine ? `${open}: ${name || officeName(key)} – ${postOf(key.kid)}` : other;
+    if (desks) otherDesks.replaceChildren(...deskLinks(desks, held));
+    // A look-up that adds only details must not close the form or restart the page's work.
+    if (lastKid === (key?.kid ?? null)) return;
+    lastKid = key?.kid ?? null;
     if (key !== null) signIn();
-    const mine = key !== null && ofHere(key);
-    const link = element("a", { href: mine ? keys : `${keys}?ve=${encodeURIComponent(location.pathname + location.search)}` });
-    link.textContent = key === null ? closed : mine ? `${open}: ${keyLabel(key.kid)}` : other;
     const does = [];
     if (key !== null) does.push(button(close, signOut));
     if (!mine && !ask) does.push(button(unlock, askKey));
     // The focused element is about to be hidden; keep keyboard users at the same place.
     const hadFocus = [shown, opening].some((one) => one.contains(document.activeElement));
-    shown.replaceChildren(link, mine ? " ✓ " : " ", ...does);
+    shown.replaceChildren(link, mine ? " ✓ " : " ", ...does, otherDesks);
     shown.className = mine ? "open" : "";
-    // Keys of different offices can have the same name, so a page without an office lists their ids.
-    offerKeys(kept.filter(ofHere), ({ kid }) => (code === "" ? kid : keyLabel(kid)));
     opening.hidden = mine || !ask;
     if (hadFocus && !opening.contains(document.activeElement)) link.focus();
     changed(mine ? key : null);

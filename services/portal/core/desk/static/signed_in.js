@@ -1,9 +1,24 @@
 /** Keeps the user of a members-only installation signed in while a key is unlocked. */
 
-import { closeKey, openStoredKey } from "./keys.js";
+import { closeKey, openStoredKey, refreshKeys } from "./keys.js";
 import { endSession, isSignedOut, renewSession } from "./session.js";
 
-const { origin, root, membersOnly } = document.querySelector("meta[name=thidua-log]").dataset;
+/** The log, and the code of the office whose desk is open or "". */
+export const { origin, root, office, membersOnly } = document.querySelector("meta[name=thidua-log]").dataset;
+
+/** Return a public key's registrations, including those that await confirmation or were declined; `get` fetches JSON. */
+export async function lookUpKey(spki, get) {
+  const { keys, requests } = await get(`/dang-nhap/khoa/${spki}`);
+  return [...keys.map((key) => (key.unit_ended && key.status === "active" ? { ...key, status: "ended" } : key)), ...requests];
+}
+
+/** Learn which of this browser's keys were confirmed, replaced or revoked. Without an answer, they stay as they are. */
+export async function refreshSignIn() {
+  const get = async (address) => (await fetch(address, { cache: "no-store" })).json();
+  const answers = {};
+  // The next page asks again, and the door refuses an ended key in any case.
+  await refreshKeys(root, (spki) => (answers[spki] ??= lookUpKey(spki, get))).catch(() => {});
+}
 
 /** Return whether the server would ask for a sign-in. */
 export const needsSignIn = () => membersOnly !== undefined && isSignedOut();
@@ -18,11 +33,12 @@ export async function signIn() {
 export async function signInAgain() {
   if (membersOnly === undefined) return false;
   endSession();
+  await refreshSignIn();
   await signIn();
   return !isSignedOut();
 }
 
-/** Lock the key and end the session. */
+/** Lock the keys and end the session. */
 export async function signOut() {
   endSession();
   await closeKey(root);

@@ -96,7 +96,7 @@ export async function openStored(control) {
 }
 
 function askForKey(control) {
-  report(t("Hãy mở khóa rồi bấm lại: chỉ cơ quan liên quan mới xem được tệp. ", "Open your key and try again: only the offices concerned may see the file. "));
+  report(t("Hãy đăng nhập rồi bấm lại: chỉ cơ quan liên quan mới xem được tệp. ", "Sign in and try again: only the offices concerned may see the file. "));
   if (control.href && control.href !== location.href) {
     // A new tab keeps the form that the user may be filling in.
     const help = t("Cách xin quyền xem", "How to get access");

@@ -3,6 +3,7 @@
 import { draftOf, dropDraft, formsWithDraft, keepHandover, postDraft, withoutControlFields } from "./drafts.js";
 import { Unanswered } from "./faults.js";
 import { removeDraft, waitingDraft, waitingDrafts } from "./handed.js";
+import { postOf } from "./key_names.js";
 import { openStoredKey, watchKey } from "./keys.js";
 import { linkRefusal, momentOf, sentences } from "./problems.js";
 
@@ -40,7 +41,7 @@ function listItem(signer, draft) {
     linkRefusal(outcome, error);
     outcome.focus();
   }));
-  const words = section.dataset[draft.reason ? "returned" : "prepared"].replace("{kid}", draft.by);
+  const words = section.dataset[draft.reason ? "returned" : "prepared"].replace("{kid}", postOf(draft.by));
   const item = element("li", {}, element("strong", { textContent: draft.title }), element("span", { textContent: `${words} ${momentOf(draft.at)}${draft.reason ? `: ${draft.reason}` : ""}` }));
   if (draft.key !== "active") item.append(element("span", { className: "fault", textContent: ended }));
   if (taskMarker !== null) {

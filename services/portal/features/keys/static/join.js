@@ -1,18 +1,16 @@
-/** The invitee's page: make a personal key and register it with the link's one-time key. Opening it changes nothing. */
+/** The invitee's page: derive a key from a sign-in code and register it with the link's one-time key. Opening it changes nothing. */
 
+import { askOwnCode, chosenCode, finishCode, keyFields, nameCode } from "./code_form.js";
 import { Refused } from "./faults.js";
 import { oneTimeSigner, referenceOf, secretOf } from "./invitation_link.js";
-import { offerKeyFile, passphraseError } from "./key_file.js";
-import { checkCode, possession } from "./key_line.js";
-import { freeKid, slugOf } from "./key_names.js";
+import { checkCode } from "./key_line.js";
+import { freeKid, holderLabel, slugOf } from "./key_names.js";
 import { at, onSubmit, showFieldError, tell, tellFault, time, words } from "./key_parts.js";
-import { forgetKey, keepCopy, keyState, openStoredKey, storedKeyFile } from "./keys.js";
-import { sealKeyFile } from "./pkcs8.js";
+import { isAlive, keyState } from "./keys.js";
 import { momentOf } from "./problems.js";
 import { signAndSend } from "./sending.js";
 import { openSession } from "./session.js";
-import { needsSignIn, signIn } from "./signed_in.js";
-import { makeKey, openKey } from "./signing.js";
+import { needsSignIn, refreshSignIn, signIn } from "./signed_in.js";
 
 const ACCEPTED = "thidua.units.invitation-accepted.v1";
 const POLL_MS = 2000;
@@ -21,7 +19,7 @@ const LOOKUPS = 4;
 
 const secret = secretOf(location.hash);
 const pause = () => new Promise((resolve) => setTimeout(resolve, POLL_MS));
-/** The key made on this page and its event, kept so that a retry sends the same event. */
+/** The chosen code and the event that registers its key, kept so that a retry sends the same event. */
 let attempt = null;
 
 /** Fetch the invitation, waiting while the server is unavailable; return null if the log has none for this link. */
@@ -38,34 +36,15 @@ async function findInvitation() {
 
 function showOnly(id) {
   for (const name of ["ready", "join", "waiting", "joined"]) at(name).hidden = name !== id;
-  at("key-file").hidden = id !== "waiting" && id !== "joined";
-  at("next").hidden = id !== "joined";
-  if (id === "joined" && invitation.must_save) insistOnSaving();
+  at("onward").hidden = id !== "joined";
 }
 
-/** Offer no way onward, and ask before the page is left, until the key file has been downloaded. */
-function insistOnSaving() {
-  const askBeforeLeaving = (event) => event.preventDefault();
-  const show = (isSaved) => {
-    at("next").hidden = !isSaved;
-    at("must-save").hidden = isSaved;
-    at("save").classList.toggle("main", !isSaved);
-  };
-  show(false);
-  addEventListener("beforeunload", askBeforeLeaving);
-  at("save").addEventListener("click", () => {
-    removeEventListener("beforeunload", askBeforeLeaving);
-    show(true);
-  });
-}
-
-/** Show the state of a key that this browser made; `passphrase` unlocks the key once it is valid. */
-async function showOwnKey(key, isPending, passphrase) {
+/** Show the state of a key that this browser holds. */
+async function showOwnKey(key, isPending) {
   tell("outcome", "");
-  offerKeyFile(at("save"), key.kid, await storedKeyFile(invitation.root, key.kid));
   if (isPending) {
     // The code comes from this browser's key. If somebody else used the link, theirs must not be read out.
-    at("check-code").textContent = await checkCode({ ...key, origin: invitation.origin, owner: key.source });
+    at("check-code").textContent = await checkCode({ ...key, origin: invitation.origin, owner: invitation.owner });
     showOnly("waiting");
     at("waiting").focus();
     let status = "pending";
@@ -75,7 +54,7 @@ async function showOwnKey(key, isPending, passphrase) {
     }
     if (status !== "used") return showEnded(words.declined);
   }
-  if (passphrase !== undefined) await openStoredKey(invitation.root, { kid: key.kid, passphrase });
+  await refreshSignIn();
   await signIn();
   showOnly("joined");
   return at("joined").focus();
@@ -86,36 +65,58 @@ function showEnded(message) {
   tell("outcome", message, true);
 }
 
+/** Show the form; `signedIn` is a key of the person who is signed in, if somebody is. */
+function showForm(signedIn) {
+  nameCode(invitation.name);
+  if (signedIn !== undefined && at("whose").hidden) {
+    at("signed-in").textContent = holderLabel(signedIn);
+    // Firefox restores a choice when the page is reloaded.
+    for (const radio of at("join").elements.whose) radio.checked = false;
+    at("whose").hidden = false;
+    at("code-form").hidden = true;
+    at("whose").addEventListener("change", ({ target }) => {
+      askOwnCode(target.value === "same" && signedIn.codeId !== undefined);
+      at("code-form").hidden = false;
+    });
+  }
+  showOnly("join");
+}
+
 async function showInvitation() {
   if (invitation === null) return showEnded(words.unknown);
   at("invitee").textContent = invitation.name;
   at("next").href = invitation.next;
-  if (invitation.status === "open") return showOnly("join");
-  const own = (await keyState(invitation.root)).kept.find(({ spki }) => spki === invitation.request?.spki);
-  if (own !== undefined && invitation.status !== "revoked") return showOwnKey(own, invitation.status === "pending");
+  await refreshSignIn();
+  const { open, held, kept } = await keyState(invitation.root);
+  if (invitation.status === "open") return showForm(open ?? held.find(isAlive));
+  const own = [...held, ...kept].find(({ spki }) => spki !== undefined && spki === invitation.request?.spki);
+  if (own !== undefined && isAlive(own.shown ?? own)) return showOwnKey(own, invitation.status === "pending");
+  at("to-sign-in").hidden = false;
   const status = invitation.status === "pending" ? "used" : invitation.status;
   return showEnded(words[status].replace("{time}", momentOf(invitation.used ?? invitation.expires)));
 }
 
-/** Make a key, store its encrypted copy before anything is sent, and return it with the event that registers it. */
-async function prepare(name, passphrase) {
-  const { origin, root, owner, use, authority } = invitation;
-  const storedKids = (await keyState(root)).kept.map(({ kid }) => kid);
-  const kid = freeKid(owner.split("/")[2], name, [...invitation.used_kids, ...storedKids]);
-  const { raw, alg, spki } = await makeKey();
-  const proof = await possession(origin, await openKey(raw, [{ kid, alg, spki }]));
-  const key = { kid, source: owner, alg, spki, use, proof };
-  await keepCopy(root, key, await sealKeyFile(raw, passphrase));
-  raw.fill(0);
-  const data = { invitation: invitation.kid, kid, alg, spki, proof, use, pending: invitation.needs_confirmation };
-  return { key, passphrase, event: { id: crypto.randomUUID(), type: ACCEPTED, subject: authority, time, data } };
+/** Return the chosen code with the event that registers its next key, or null if the form shows an error. */
+async function prepare(name) {
+  const chosen = await chosenCode(1);
+  if (chosen === null) return null;
+  const { owner, use, authority } = invitation;
+  const kid = freeKid(owner.split("/")[2], name, invitation.used_kids);
+  const data = { invitation: invitation.kid, kid, ...(await keyFields(chosen.free[0], kid)), use, pending: invitation.needs_confirmation };
+  return { chosen, event: { id: crypto.randomUUID(), type: ACCEPTED, subject: authority, time, data } };
+}
+
+function firstError({ whose, name }) {
+  if (!at("whose").hidden && whose.value === "") return [whose[0], words.noHolder];
+  return slugOf(name.value) === "" ? [name, words.badName] : null;
 }
 
 onSubmit("join", async (fields) => {
-  if (showFieldError(slugOf(fields.name.value) === "" ? [fields.name, words.badName] : passphraseError(fields))) return;
+  if (showFieldError(firstError(fields))) return;
   tell("outcome", words.making);
   try {
-    attempt ??= await prepare(fields.name.value, fields.first.value);
+    attempt ??= await prepare(fields.name.value);
+    if (attempt === null) return;
     const request = { door: "", origin: invitation.origin, event: attempt.event, called: document.querySelector("h1").textContent };
     const signer = await oneTimeSigner(secret, invitation);
     // The one-time key's session permits only the door's lookups for this event.
@@ -124,7 +125,6 @@ onSubmit("join", async (fields) => {
   } catch (error) {
     const isRefused = error instanceof Refused && attempt !== null;
     if (isRefused) {
-      await forgetKey(invitation.root, attempt.key.kid);
       attempt = null;
       invitation = await findInvitation();
     }
@@ -132,8 +132,10 @@ onSubmit("join", async (fields) => {
     if (isRefused) await showInvitation();
     return;
   }
-  at("join").reset();
-  await showOwnKey(attempt.key, attempt.event.data.pending, attempt.passphrase);
+  const { data } = attempt.event;
+  await finishCode(attempt.chosen, data.spki, fields.whose.value === "same");
+  attempt = null;
+  await showOwnKey(data, data.pending);
 });
 
 // Opening another link in this tab changes only the fragment.

@@ -36,7 +36,7 @@ onSubmit("ask", async ({ line }) => {
 onSubmit("confirm", async ({ heard }) => {
   const letters = heard.value.toUpperCase().replace(/[^A-Z]/g, "");
   if (letters !== asked.code.replaceAll("-", "")) return tell("outcome", words.otherCode, true);
-  const signer = await openStoredKey(root);
+  const signer = await openStoredKey(root, { office: asked.owner.split("/")[2] });
   if (signer === null) return tell("outcome", words.closed, true);
   // A further authority gets its first key from the log's first authority, and then keeps its own.
   const authority = signer.source === asked.owner && asked.owner.startsWith("/authorities/") ? asked.owner.split("/")[2] : asked.authority;

@@ -1,43 +1,74 @@
-/** Revocation of a lost, copied or surrendered key, by another key of its owner or by the authority. */
+/** Revocation of lost, copied or surrendered keys, by a key of their owner or by the authority. */
 
 import { showOwnKey } from "./key_here.js";
-import { at, onSubmit, option, origin, registered, root, tell, tellFault, time, words } from "./key_parts.js";
-import { openStoredKey, watchKey } from "./keys.js";
-import { signAndSend } from "./sending.js";
+import { holderLabel, slugOf } from "./key_names.js";
+import { at, onSubmit, registered, root, tell, words } from "./key_parts.js";
+import { isActive, officeOf, watchKey } from "./keys.js";
+import { withOwnKey } from "./registry_signing.js";
+import { refreshSignIn } from "./signed_in.js";
 
-const REVOKED = "thidua.units.key-revoked.v1";
-let id = crypto.randomUUID();
-let keys = [];
+/** The number of keys from which the list gets a search field. */
+const LONG_LIST = 15;
+const element = (name, given) => Object.assign(document.createElement(name), given);
+const rows = (await registered()).keys.filter(isActive).map(newRow);
+/** The user's own signing keys. */
+let own = [];
 
-/** List the keys that the holder of the unlocked key `open` may revoke. */
-async function offer({ open }) {
-  keys = (await registered()).keys.filter(({ status }) => status === "active");
-  const mine = open === null ? [] : keys.filter(({ source, authority }) =>
-    source === open.source || open.source === `/authorities/${authority}`);
-  const others = mine.filter(({ kid }) => kid !== open?.kid);
-  at("revoke").hidden = others.length === 0;
-  at("nobody").hidden = others.length > 0;
-  at("kid").replaceChildren(option("", words.choose), ...others.map(({ kid, name, use }) =>
-    option(kid, `${kid} – ${name}${use === "prepare" ? ` (${words.prepares})` : ""}`)));
+function newRow(key) {
+  const box = element("input", { type: "checkbox", value: key.kid });
+  const note = element("small");
+  const text = element("span");
+  text.append(holderLabel(key), " ", note);
+  const label = element("label", { className: "pick" });
+  label.append(box, " ", text);
+  return { key, box, note, label, isRevoked: false };
 }
 
-onSubmit("revoke", async ({ kid, reason, since }) => {
-  if (kid.value === "") return tell("outcome", words.noChoice, true);
-  const signer = await openStoredKey(root);
-  if (signer === null) return tell("outcome", words.closed, true);
-  const { authority } = keys.find((one) => one.kid === kid.value);
-  const data = { kid: kid.value, reason: reason.value, ...(since.value ? { suspect_from: since.value } : {}) };
-  tell("outcome", words.signing);
-  try {
-    const event = { id, type: REVOKED, subject: authority, time, data };
-    const receipt = await signAndSend({ door: "", origin, event, called: document.querySelector("h1").textContent }, signer);
-    id = crypto.randomUUID();
-    tell("outcome", `${words.done.replace("{kid}", kid.value)} ${receipt.position}.`);
-    kid.selectedOptions[0].remove();
-  } catch (error) {
-    tellFault("outcome", error);
+const isOwn = ({ kid }) => own.some((key) => key.kid === kid);
+/** Return the user's key that may revoke `key`, preferably one of the same office. */
+const revokerOf = (key) => own.find(({ source }) => source === key.source) ?? own.find(({ source }) => source === `/authorities/${key.authority}`);
+const revocable = () => rows.filter(({ key, isRevoked }) => !isRevoked && revokerOf(key));
+
+function offer({ open, held }) {
+  const leaks = at("leaks").querySelector("a");
+  at("leaks").hidden = open === null;
+  if (open !== null) leaks.href = `${leaks.dataset.desk}/${officeOf(open)}/khoa-bi-lo`;
+  own = held.filter((key) => isActive(key) && key.use !== "prepare");
+  const offered = revocable();
+  for (const { key, note } of offered) {
+    note.textContent = `(${[key.kid, key.use === "prepare" && words.prepares, isOwn(key) && words.own].filter(Boolean).join(", ")})`;
   }
-  return undefined;
+  at("revocable").replaceChildren(...offered.map(({ label }) => label));
+  at("search").parentElement.hidden = offered.length < LONG_LIST;
+  at("revoke").hidden = offered.length === 0;
+  at("nobody").hidden = offered.length > 0;
+}
+
+at("search").addEventListener("input", ({ target }) => {
+  const wanted = target.value.split(/\s+/).map(slugOf);
+  for (const { box, label } of rows) {
+    const text = label.textContent.split(/\s+/).map(slugOf).join(" ");
+    label.hidden = !box.checked && !wanted.every((word) => text.includes(word));
+  }
+});
+// Enter would submit the form, and so revoke what is ticked.
+at("search").addEventListener("keydown", (event) => event.key === "Enter" && event.preventDefault());
+
+onSubmit("revoke", async ({ reason, since }) => {
+  // A revoked key signs nothing more, so the user's own keys go last, in the order in which she got them.
+  const place = ({ key }) => own.findIndex(({ kid }) => kid === key.kid);
+  const ticked = revocable().filter(({ box }) => box.checked).sort((first, second) => place(first) - place(second));
+  if (ticked.length === 0) return tell("outcome", words.noChoice, true);
+  if (ticked.some(({ key }) => isOwn(key)) && !confirm(words.ownQuestion)) return undefined;
+  for (const row of ticked) {
+    const { kid, authority } = row.key;
+    const data = { kid, reason: reason.value, ...(since.value ? { suspect_from: since.value } : {}) };
+    if (!(await withOwnKey(revokerOf(row.key).source, (publish) => publish("key-revoked.v1", authority, data)))) return undefined;
+    row.isRevoked = true;
+    row.label.remove();
+  }
+  await refreshSignIn();
+  return tell("outcome", `${words.done} ${ticked.map(({ key }) => holderLabel(key)).join("; ")}.`);
 });
 
 await watchKey(root, showOwnKey);

@@ -1,6 +1,7 @@
 /** The sign-in page, which is also shown in place of any page that needs a session. */
 
-import { attendOpening, offerKeys } from "./key_opening.js";
+import { holderLabel } from "./key_names.js";
+import { attendOpening } from "./key_opening.js";
 import { at, onSubmit, origin, root, tell, words } from "./key_parts.js";
 import { keyState, openStoredKey, watchKey } from "./keys.js";
 import { linkRefusal, sentences } from "./problems.js";
@@ -22,7 +23,6 @@ async function confirmAccess(home) {
   const problem = await response?.json().catch(() => null);
   if (response?.status === 401) endSession();
   if (problem?.code === "CLIENT_UNPROVEN") at("client").open = true;
-  offerKeys((await keyState(root)).kept, ({ kid }) => kid);
   at("closed").hidden = false;
   tell("outcome", problem ? sentences({ problem }) : words.away, true);
   return linkRefusal(at("outcome"), { problem });
@@ -54,16 +54,19 @@ at("sign-out")?.addEventListener("click", async () => {
 });
 
 if (at("closed") !== null) {
-  attendOpening({ say: (text, isWrong) => tell("outcome", text, isWrong), opened: signInWithKey });
+  const refreshed = attendOpening({ say: (text, isWrong) => tell("outcome", text, isWrong), opened: signInWithKey });
   onSubmit("read-token", async (fields) => {
     useReadToken(fields.token.value.trim());
     await confirmAccess(words.home);
   });
-  const { open, kept } = await keyState(root);
-  offerKeys(kept, ({ kid }) => kid);
+  // The session may have ended because one of the person's keys was revoked; another one then takes over.
+  await refreshed;
+  const { open } = await keyState(root);
   at("closed").hidden = open !== null;
   // The key may also be unlocked in another browser tab.
   await watchKey(root, (state) => state.open !== null && signInWithKey());
   await signingIn;
 }
+const reader = (await keyState(root)).held.find(({ kid }) => kid === at("reader")?.textContent);
+if (reader !== undefined) at("reader").textContent = holderLabel(reader);
 at("ready").hidden = true;

@@ -234,7 +234,7 @@ async function upload(input) {
   try {
     if (await draft.upload(input, { kind: "typing", place })) await refresh();
     else {
-      tell(state, t("Hãy mở khóa ký rồi chọn lại tệp.", "Unlock your key, then choose the file again."));
+      tell(state, t("Hãy đăng nhập rồi chọn lại tệp.", "Sign in, then choose the file again."));
       askKey();
     }
   } catch (error) {
