@@ -82,6 +82,7 @@ def find_setup(fold: Folded[Cycle], clock: datetime, subject: str, name: str) ->
         },
         authority=_authority_name(fold, registry),
         cluster=_cluster_and_year(registry, subject),
+        root_spki=next((key.spki for key in fold.registry(fold.root_authority).keys.values()), ""),
     )
 
 

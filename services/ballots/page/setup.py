@@ -106,12 +106,15 @@ class BallotSetup:
     """The authority's name."""
     cluster: str
     """The cluster's name with the year."""
+    root_spki: str
+    """The log's first public key, which the page needs to derive the keys of a sign-in code."""
 
     def to_json_dict(self, *, origin: str, sandbox: bool, door_url: str) -> dict[str, Any]:
         """Return the JSON object that the voting page reads."""
         return {
             "version": VERSION,
             "origin": origin,
+            "root": self.root_spki,
             "sandbox": sandbox,
             "subject": self.subject,
             "authority": self.authority,

@@ -202,6 +202,7 @@ def desk(
         keys=registered,
         authority="Bộ Văn hóa, Thể thao và Du lịch",
         cluster="Cụm Biên giới phía Bắc, năm 2020",
+        root_spki="goc",
     )
     document = replace(setup, **changed).to_json_dict(origin=ORIGIN, sandbox=False, door_url="")
     return Desk(held, keys, document)

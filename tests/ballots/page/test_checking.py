@@ -91,6 +91,8 @@ def test_who_comes_back_after_the_closing_confirms_by_keyboard_with_tracker_and_
         expect(page.locator("#found")).to_be_visible()
         expect(page.locator("#found-title")).to_be_focused()
         page.keyboard.press("Tab")
+        expect(page.locator("#check-key-code")).to_be_focused()
+        page.keyboard.press("Tab")
         expect(page.locator("#check-key")).to_be_focused()
         page.locator("#check-key").set_input_files(key_file(house, "HGI", tmp_path))
         page.keyboard.press("Tab")

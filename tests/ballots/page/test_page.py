@@ -14,6 +14,7 @@ from tests.ballots.page.test_script import CHANGES
 from tests.shared.browser.axe import barriers
 from tests.shared.browser.door import sealed
 from tests.shared.browser.legible import legible
+from tests.shared.browser.sign_in_codes import code_of, signing_key
 from tests.shared.voting.making import appoint, chance
 from thidua.refusals import Code, problem
 from thidua.signing import Algorithm, SigningKey
@@ -555,6 +556,32 @@ def test_a_unit_votes_with_a_key_under_a_passphrase(page: Page, tmp_path: Path) 
         assert len(house.events) == 1
 
 
+def test_a_sign_in_code_signs_with_the_key_of_the_unit_that_votes(
+    page: Page, tmp_path: Path
+) -> None:
+    code = code_of(bytes(range(16)))
+    with desk(on_each(NAMES[:1])) as house:
+        for number, listed in enumerate(reversed(house.setup["keys"])):
+            key = signing_key(code, house.setup["root"], number)
+            house.keys[listed["kid"]] = key
+            listed.update(alg="ES256", spki=key.verifying_key.spki)
+        choose(page, house, "q0-0")
+        page.locator("#code").fill(house.held.texts[0])
+        expect(page.locator("#ready")).to_be_visible()
+        for wrong, message in (
+            (f"9{code[1:]}", "Nhóm thứ 1"),
+            (code_of(bytes(16)), "không có khóa ký"),
+        ):
+            page.locator("#key-code").fill(wrong)
+            page.locator("#send").click()
+            expect(page.locator("#key-wrong")).to_contain_text(message)
+        legible(page, tmp_path / "vote.png")
+        page.locator("#key-code").fill(code)
+        cast(page)
+        assert [row["unit"] for row in house.setup["roll"] if row["votes"]] == ["LCA"]
+        expect(page.locator("#key-code")).to_have_value("")
+
+
 def test_a_key_that_is_open_in_this_browser_needs_no_file(page: Page) -> None:
     with desk(on_each(NAMES[:1])) as house:
         page.goto(house.url)
@@ -570,7 +597,7 @@ def test_a_key_that_is_open_in_this_browser_needs_no_file(page: Page) -> None:
             f"import('/bo-phieu/keys.js').then((keys) => keys.openKeyFile(...{json.dumps(given)})).then(() => 0)"
         )
         choose(page, house, "q0-0")
-        expect(page.locator("#confirm [role=status]").first).to_contain_text("LCA/ban-phieu")
+        expect(page.locator("#confirm [role=status]").first).to_contain_text("Lào Cai")
         page.locator("#code").fill(house.held.texts[0])
         expect(page.locator("#ready")).to_be_visible()
         cast(page)
@@ -750,6 +777,8 @@ def test_a_vote_is_cast_by_keyboard_alone_in_the_order_that_is_read(
         expect(page.locator("#code")).to_be_focused()
         page.keyboard.insert_text(house.held.texts[0])
         expect(page.locator("#ready")).to_be_visible()
+        page.keyboard.press("Tab")
+        expect(page.locator("#key-code")).to_be_focused()
         page.keyboard.press("Tab")
         expect(page.locator("#key")).to_be_focused()
         page.locator("#key").set_input_files(key_file(house, "LCA", tmp_path))

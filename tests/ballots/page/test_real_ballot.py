@@ -18,7 +18,8 @@ from services.tools.scenarios.sandbox import Sandbox
 from services.tools.scenarios.voters import SimulatedTrustees, Voters
 from tests.ballots.secret_ballots.phieu_kin import draft
 from tests.conftest import SEED
-from tests.portal.features.keys.test_invitation_pages import PASSPHRASE, issue, join
+from tests.portal.support.joining import issue, join
+from tests.portal.support.sitting import PASSPHRASE
 from tests.shared.browser.actions import screenshot
 from tests.shared.browser.threads import browser_sandbox
 from thidua.client.door_client import DoorClient
@@ -197,6 +198,8 @@ def registered(page: Page, conference: Conference, key: Path) -> str:
     expect(page.locator("#list")).to_be_visible()
     page.locator("#running a").first.click()
     expect(page.locator("#register")).to_be_visible()
+    setup = page.evaluate("fetch(`/bo-phieu/cuoc.json${location.search}`).then((r) => r.json())")
+    assert setup["root"] == conference.box.founding.root.verifying_key.spki
     expect(page.locator("#sandbox")).to_be_visible()
     assert "Cờ thi đua" in page.locator("#name").inner_text()
     page.locator("#enrol-key").set_input_files(key)

@@ -79,7 +79,7 @@ export function casting(setup, encrypting, fetchSetup, check) {
       if (at("code-wrong").childNodes.length === 0) mark("code", WRONG.credential);
       return at("code").focus();
     }
-    const key = await chosenKey("key", setup.keys, prepared.member.unit, WRONG.otherUnit);
+    const key = await chosenKey("key", setup, prepared.member.unit, WRONG.otherUnit);
     if (key === null) return null;
     say("Đang bỏ phiếu…", "Casting the vote…");
     try {
@@ -121,7 +121,7 @@ export function casting(setup, encrypting, fetchSetup, check) {
     mark("code");
     prepare();
   });
-  keyField("key", setup.keys);
+  keyField("key", setup);
   at("challenge").addEventListener("click", open);
   at("back").addEventListener("click", () => {
     clear();

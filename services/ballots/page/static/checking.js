@@ -81,7 +81,7 @@ export function checking(setup, fetchSetup, fetchBox) {
   async function affirm() {
     clear();
     const voted = signer?.unit === found.unit ? signer : null;
-    const own = voted ?? (await chosenKey("check-key", setup.keys, found.unit, WRONG.notYours));
+    const own = voted ?? (await chosenKey("check-key", setup, found.unit, WRONG.notYours));
     if (own === null) return null;
     say("Đang gửi xác nhận…", "Sending the confirmation…");
     try {
@@ -125,7 +125,7 @@ export function checking(setup, fetchSetup, fetchBox) {
     mark("sought");
     forget();
   });
-  keyField("check-key", setup.keys);
+  keyField("check-key", setup);
   at("check-back").hidden = setup.state !== "open";
   at("check-back").addEventListener("click", () => {
     clear();

@@ -2,7 +2,7 @@
 
 import { Refused } from "./faults.js";
 import { chosenKey, keyField } from "./keyfile.js";
-import { clear, mark, onSubmit, refusal, say, show } from "./screens.js";
+import { clear, onSubmit, refusal, say, show } from "./screens.js";
 import { signAndSend } from "./sending.js";
 import { at, both, made, tell } from "./words.js";
 
@@ -21,7 +21,7 @@ export function registering(setup, encrypting) {
   let event = null;
 
   async function makeCode() {
-    signer = await chosenKey("enrol-key", setup.keys);
+    signer = await chosenKey("enrol-key", setup);
     if (signer === null) return null;
     credential = await encrypting.ask("register", { uuid: setup.election.uuid, member: signer.unit });
     at("made-code").textContent = credential.code;
@@ -63,7 +63,7 @@ export function registering(setup, encrypting) {
     }
   }
 
-  keyField("enrol-key", setup.keys);
+  keyField("enrol-key", setup);
   onSubmit("enrol", "enrol-send", step);
   show("register");
 }

@@ -8,7 +8,7 @@ import { readTrustees } from "./trustees.js";
 
 const SETUP_FIELDS = [
   "version", "origin", "sandbox", "subject", "ballot", "matter", "state", "clock", "closes", "repeat", "door", "election",
-  "trustees", "fingerprint", "roll", "keys", "authority", "cluster",
+  "trustees", "fingerprint", "roll", "keys", "authority", "cluster", "root",
 ];
 const ALGORITHMS = ["ES256", "EdDSA", "RS256", "PS256"];
 /** The error path used when the election's public key does not match its trustees' keys. */
@@ -21,7 +21,7 @@ export async function readSetup(document) {
   integer(read.version, "setup/version", 2, 2);
   need(typeof read.sandbox === "boolean", "setup/sandbox", "true or false", kindOf(read.sandbox));
   for (const name of ["vi", "en"]) string(members(read.matter, "setup/matter", ["vi", "en"])[name], `setup/matter/${name}`);
-  for (const name of ["origin", "subject", "ballot", "door", "authority", "cluster"]) string(read[name], `setup/${name}`);
+  for (const name of ["origin", "subject", "ballot", "door", "authority", "cluster", "root"]) string(read[name], `setup/${name}`);
   oneOf(read.state, "setup/state", ["registering", "open", "closed"]);
   oneOf(read.repeat, "setup/repeat", ["first", "last"]);
   const closes = readTimestamp(read.closes, "setup/closes");

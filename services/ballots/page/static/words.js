@@ -61,7 +61,11 @@ export const WRONG = {
     "Đơn vị đã bỏ phiếu; theo quy chế phiếu không được thay.",
     "The unit has voted, and by the rulebook its vote cannot be replaced.",
   ],
-  noKey: ["Hãy mở khóa ký trên bàn làm việc, hoặc chọn tệp khóa của đơn vị.", "Unlock your key on the desk, or choose your unit's key file."],
+  noKey: ["Hãy nhập mã đăng nhập, hoặc chọn tệp khóa của đơn vị.", "Enter your sign-in code, or choose your unit's key file."],
+  signInCode: ["Mã đăng nhập gồm 8 nhóm, mỗi nhóm 6 chữ số; đó không phải mã phiếu.", "A sign-in code has 8 groups of 6 digits; it is not the voting code."],
+  signInGroup: (number) => [`Nhóm thứ ${number} của mã đăng nhập bị gõ sai.`, `Group ${number} of the sign-in code is mistyped.`],
+  signInUnknown: ["Mã đăng nhập này không có khóa ký còn hiệu lực của đơn vị nào trong danh sách.", "This sign-in code has no valid signing key of a unit on the voter roll."],
+  whichUnit: ["Anh chị ký cho nhiều đơn vị. Hãy chọn một.", "You sign for several units. Choose one."],
   passphrase: ["Sai câu mật khẩu của tệp khóa. Hãy gõ lại.", "Wrong passphrase for this key file. Type it again."],
   key: [
     "Tệp không phải khóa ký (PKCS #8 PEM) của một đơn vị trong danh sách.",
