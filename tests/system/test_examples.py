@@ -79,6 +79,12 @@ def run(command, folder=None, *, fails=False):
     return done.stderr if fails else done.stdout
 
 
+def test_the_demo_offers_the_keys_of_its_offices_and_of_no_service(demo):
+    script = httpx.get(f"{demo.after('the desk')}/tep/demo_keys.js").text
+    offices = re.findall(r'"office": "(\w+)", "pem": "-----BEGIN', script)
+    assert sorted(offices) == ["BVHTTDL", "CBG", "DBN", "HGI", "LCA", "LCH", "LSN", "SLA"]
+
+
 def test_the_subscriber_prints_the_year_and_then_a_report_that_is_recorded_once(demo, tmp_path):
     output = tmp_path / "output"
     kinds = ("report submitted", "vote cast", "chair elected", "pledge signed")

@@ -156,11 +156,13 @@ def serve_proxy(
     host: str = LOOPBACK,
     tls: tuple[Path, Path] | None = None,
     subject_header: str | None = None,
+    *,
+    wrap: Callable[[ASGIApp], ASGIApp] | None = None,
 ) -> Iterator[str]:
     """
     Serve on *port* of *host* in a background thread, and yield the site's URL.
 
-    *tls* is a certificate file and its key file.
+    *tls* is a certificate file and its key file, and *wrap* adds middleware.
     Raises ``PortTakenError`` or ``PortForbiddenError`` if the port cannot be used.
     """
     try:
@@ -173,8 +175,9 @@ def serve_proxy(
         raise AddressUnavailableError(host) from None
     limits = httpx.Limits(max_connections=None)
     client = httpx.AsyncClient(limits=limits, timeout=None, trust_env=False)  # noqa: S113 - each process enforces its own timeouts
+    app = create_proxy_app(address, client, is_tls=tls is not None, subject_header=subject_header)
     config = uvicorn.Config(
-        create_proxy_app(address, client, is_tls=tls is not None, subject_header=subject_header),
+        wrap(app) if wrap else app,
         ssl_certfile=tls[0] if tls else None,
         ssl_keyfile=tls[1] if tls else None,
         lifespan="off",

@@ -9,6 +9,7 @@ import sys
 import tempfile
 import threading
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 from typing import Annotated, Any, Final
 
@@ -104,6 +105,7 @@ def _run(
     # These imports take seconds, so they come after the first progress message.
     from services.tools.operations.private_redis import PrivateRedis  # noqa: PLC0415 - see above
     from services.tools.runtime.forking import FORK_SERVER  # noqa: PLC0415 - see above
+    from services.tools.scenarios.demo_keys import with_demo_keys  # noqa: PLC0415 - see above
     from services.tools.scenarios.format import read_scenario, split_scenario_at_day_or_line  # noqa: PLC0415 - see above
     from services.tools.scenarios.mail_preview import ENVIRONMENT, start_preview  # noqa: PLC0415 - see above
     from services.tools.scenarios.practice import create_subscriber  # noqa: PLC0415 - see above
@@ -126,8 +128,10 @@ def _run(
     FORK_SERVER.fork_from_this_process()
     binary = ensure_server(progress.say)
     server = PrivateRedis(folder / "valkey", binary, users=folder / "redis_users.acl")
+    offices = [scenario.setup.authority.code, *scenario.setup.publishers]
+    wrap = partial(with_demo_keys, folder / "keys", offices)
     with sandbox(
-        year, folder, port=port, say=progress.say, settings=ENVIRONMENT, server=server
+        year, folder, port=port, say=progress.say, settings=ENVIRONMENT, server=server, wrap=wrap
     ) as box:
         box.system.watch(lambda: box.play(progress.report_lines_played))
         progress.say("Kiểm tra lại sổ và số liệu / checking the log and the figures once more")

@@ -37,6 +37,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
     from pathlib import Path
 
+    from starlette.types import ASGIApp
+
     from services.tools.scenarios.format import Scenario
     from thidua.deciding.genesis import Founding
 
@@ -153,12 +155,13 @@ def sandbox(
     say: Callable[[str], None] = lambda _text: None,
     settings: Mapping[str, str] | None = None,
     server: RedisServer | None = None,
+    wrap: Callable[[ASGIApp], ASGIApp] | None = None,
 ) -> Iterator[Sandbox]:
     """
     Run a complete local system with a new test log for a scenario, and stop it on exit.
 
     The log is stored in *server*, by default a new one without a password. If *port* is given (0 for any free
-    port), the web pages and the door are also served on that port as one site. The callback *say*
+    port), the web pages and the door are also served on that port as one site, to which *wrap* adds middleware. The callback *say*
     receives progress messages, and *settings* are further environment variables for the processes.
     """
     say("Khởi động kho dữ liệu, lập sổ / starting the store, initialising the log")
@@ -176,7 +179,9 @@ def sandbox(
     system = System(folder, environment, valkey, say=say)
     with (
         system,
-        nullcontext("") if port is None else serve_proxy(port, system.upstream_url) as site,
+        nullcontext("")
+        if port is None
+        else serve_proxy(port, system.upstream_url, wrap=wrap) as site,
     ):
         asyncio.run(write_genesis_entries(founding, valkey.url))
         system.start()

@@ -1,0 +1,50 @@
+"""The demo's visitors sign without a key file, and nothing else serves a private key."""
+
+import re
+from pathlib import Path
+
+import httpx
+import pytest
+from playwright.sync_api import expect
+
+import services
+from services.tools.scenarios.demo_keys import with_demo_keys
+from tests.portal.support.joining import sign_at_desk
+from tests.portal.support.open_desk import AUTHORITY, OpenDesk
+from tests.tools.serve.running import NAME, Served
+from thidua.testing.waiting import PATIENCE
+
+
+class DemoDesk(OpenDesk):
+    async def app(self, scope, receive, send):
+        await with_demo_keys(self.keys, [AUTHORITY, "LCA"], super().app)(scope, receive, send)
+
+
+@pytest.mark.page
+def test_a_visitor_chooses_an_office_and_signs(tmp_path, page):
+    with DemoDesk(tmp_path, lambda line: "participation-registered" in line.type) as desk:
+        for office, name in (("LCA", "Sở VHTTDL Lào Cai"), (AUTHORITY, "Bộ")):
+            page.goto(desk.url(f"/ban-lam-viec/{office}"))
+            page.get_by_role("button", name=f"Làm việc với tư cách {name}").click()
+            expect(page.locator("#key.open")).to_contain_text(name)
+            sign_at_desk(page, desk.url(""), office)
+
+
+@pytest.mark.system
+def test_a_served_sandbox_offers_no_key(tmp_path):
+    with Served(tmp_path) as served:
+        served.start("--origin", "sandbox/thu", "--authority", AUTHORITY, "--name", NAME)
+        with httpx.Client(base_url=served.url, timeout=PATIENCE) as client:
+            assert client.get("/v1/status").json()["sandbox"]
+            for path in ("demo_keys.js", "2/demo_keys.js"):
+                assert client.get(f"/ban-lam-viec/tep/{path}").text.endswith("DEMO_KEYS = [];\n")
+
+
+def test_only_the_demo_command_can_replace_the_empty_list():
+    """Compose runs the same services as ``serve``, behind the proxy that ``deploy/`` configures."""
+    root = Path(services.__file__).parents[1]
+    deployment = (path for path in root.glob("deploy/**/*") if path.is_file())
+    files = [*root.glob("services/**/*.py"), *deployment]
+    users = {path for path in files if re.search(rb"(?i)demo_keys", path.read_bytes())}
+    scenarios = root / "services" / "tools" / "scenarios"
+    assert users == {scenarios / "demo.py", scenarios / "demo_keys.py"}
