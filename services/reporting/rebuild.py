@@ -50,6 +50,11 @@ BATCH_SIZE = 1000
 class NoPreviousGenerationError(StopError):
     """An error raised when there is no previous set of read-model tables to roll back to."""
 
+    remedy = (
+        "Số liệu vẫn như trước. Nếu đang quay về bản cũ, hãy làm tiếp bước sau. / "
+        "The read models are unchanged. If you are returning to an earlier release, continue with the next step."
+    )
+
     def __init__(self) -> None:
         super().__init__(
             "không có số liệu cũ nào cần dùng lại / no earlier generation is kept, so there is nothing to undo"
