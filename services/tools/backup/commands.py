@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import os
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, nullcontext
+from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
 
@@ -26,6 +27,7 @@ from services.tools.backup.create import (
     check_folders_separate,
     create_backup,
 )
+from services.tools.backup.encrypted_keys import open_keys_copy
 from services.tools.backup.key_checks import (
     CheckedKeys,
     check_keys,
@@ -266,21 +268,27 @@ def _print_waiting_message(archive: Path) -> None:
 def _verify_backup(
     folder: Path, keys: Path | None, policy: Path | None, home: Path, *, as_json: bool
 ) -> None:
-    genesis_folder = home if keys is None else find_genesis_folder(keys)
-    trust_policy = load_trust_policy(policy, genesis_folder, folder)
-    try:
-        checked = verify_backup(folder, trust_policy)
-    except VERIFICATION_ERRORS:
-        record_verification(folder, "fails", WallClock().now())
-        raise
-    record_verification(folder, "whole", WallClock().now())
-    signatures = checked.restoration.rejudging.counts.signatures
-    checked_keys = None
-    # A backup can also be checked by somebody who has only the public keys.
-    if keys is not None or os.access(home / "keys", os.R_OK):
-        checked_keys = check_keys(keys, home, checked.restoration, trust_policy)
-        now_ms = WallClock().now_ms()
-        checked_keys.add_final_entries(checked.restoration, checked.beyond, _TRIAL_REASON, now_ms)
+    with nullcontext() if keys is None else open_keys_copy(keys) as plain:
+        genesis_folder = home if plain is None else find_genesis_folder(plain)
+        trust_policy = load_trust_policy(policy, genesis_folder, folder)
+        try:
+            checked = verify_backup(folder, trust_policy)
+        except VERIFICATION_ERRORS:
+            record_verification(folder, "fails", WallClock().now())
+            raise
+        record_verification(folder, "whole", WallClock().now())
+        signatures = checked.restoration.rejudging.counts.signatures
+        checked_keys = None
+        # A backup can also be checked by somebody who has only the public keys.
+        if plain is not None or os.access(home / "keys", os.R_OK):
+            checked_keys = check_keys(plain, home, checked.restoration, trust_policy)
+            now_ms = WallClock().now_ms()
+            checked_keys.add_final_entries(
+                checked.restoration, checked.beyond, _TRIAL_REASON, now_ms
+            )
+    if checked_keys and keys and plain != keys:
+        # Name the encrypted copy, because the plain one is gone.
+        checked_keys = replace(checked_keys, folder=keys)
     manifest = checked.manifest
     document = {
         "folder": str(folder),

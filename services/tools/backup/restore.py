@@ -33,6 +33,7 @@ from services.tools.backup.committed_restore import (
     without_logged_events,
 )
 from services.tools.backup.create import LATER_ENTRIES_COMMITTED
+from services.tools.backup.encrypted_keys import open_keys_copy
 from services.tools.backup.evidence_copy import EVIDENCE
 from services.tools.backup.key_checks import (
     CheckedKeys,
@@ -190,9 +191,10 @@ def run_restore(
     """Restore an empty system from a *backup*, from the commit point, or from both, and print the result."""
     if backup is not None or accept_loss:
         reason = validate_reason(reason)
-    genesis_folder = home if keys is None else find_genesis_folder(keys)
-    trust_policy = load_trust_policy(policy, genesis_folder, backup or settings.archive_dir)
     with ExitStack() as stack:
+        keys = None if keys is None else stack.enter_context(open_keys_copy(keys))
+        genesis_folder = home if keys is None else find_genesis_folder(keys)
+        trust_policy = load_trust_policy(policy, genesis_folder, backup or settings.archive_dir)
         commit_point = stack.enter_context(configured_commit_point(trust_policy.log.name))
         is_closed = commit_point is not None and commit_point.is_closed()
         if is_closed and not accept_loss:

@@ -13,6 +13,7 @@ import typer
 
 from services.tools.backup.bucket_copy import BackupBucket, BackupNotInBucketError
 from services.tools.backup.create import back_up_keys, check_folders_separate
+from services.tools.backup.encrypted_keys import open_keys_copy, write_encrypted_copy
 from services.tools.backup.manifest import (
     InvalidBackupError,
     Manifest,
@@ -193,15 +194,27 @@ def copy_keys(
         ),
     ] = None,
     home: Home = HOME,
+    *,
+    encrypt: Annotated[
+        bool,
+        typer.Option("--encrypt", help="Ask for a passphrase, and encrypt the copy (OpenPGP)."),
+    ] = False,
 ) -> None:
-    """Sao khóa ra một thư mục mới để cất ở nơi khác. / Copy the keys, unencrypted, to a new folder to take off the machine."""
+    """Sao khóa ra một thư mục mới để cất ở nơi khác. / Copy the keys to a new folder to take off the machine."""
     _refuse_placeholder(folder)
     with exit_on_error():
         for other in (BackupScheduleSettings.from_environment().backup_dir, secrets or home):
             if other is not None:
                 check_folders_separate(other, folder)
-        manifest = back_up_keys(secrets or home, folder, GenesisRecord.read(home).origin)
+        write_copy = write_encrypted_copy if encrypt else back_up_keys
+        manifest = write_copy(secrets or home, folder, GenesisRecord.read(home).origin)
     typer.echo(f"{folder}: {len(manifest.files)} tệp / files")
+    if encrypt:
+        note("Mất câu mật khẩu là mất bản sao này. / Without the passphrase, this copy is lost.")
+    else:
+        note(
+            "Bản sao không mã hóa; muốn mã hóa, thêm / the copy is not encrypted; for that, add --encrypt"
+        )
     installation = Installation.from_environment(os.environ)  # noqa: TID251 - describes this process
     name = os.path.relpath(folder, "/keys") if installation.is_compose else str(folder.absolute())
     confirm = installation.command(Suggestion.CONFIRM_KEYS, name)
@@ -224,6 +237,7 @@ def confirm_copy(
     Ghi nhận đã cất bản sao lưu hoặc khóa ở ngoài máy. / Record that a backup or the keys are stored off this machine.
 
     The folder is checked against its manifest. Where it is stored cannot be checked: that is your statement.
+    An encrypted copy of the keys is decrypted, which proves that you know its passphrase.
     """
     if not place.strip():
         raise typer.BadParameter("không được để trống / must not be empty", param_hint="--place")
@@ -238,7 +252,8 @@ def confirm_copy(
         GenesisRecord.read(home)
         identifier = log_identifier(home) or ""
         copies = read_record(Copies, path, identifier) or Copies(log=identifier)
-        copy = _check_copy(folder, home, identifier, place.strip())
+        with open_keys_copy(folder) as plain:
+            copy = _check_copy(plain, home, identifier, place.strip(), shown_as=folder)
         if isinstance(copy, KeysCopy):
             copies = copies.model_copy(update={"keys": copy})
         elif copies.backup is None or not copy.made < copies.backup.made <= WallClock().now():
@@ -273,7 +288,9 @@ async def _run_when_free(scheduler: BackupScheduler, task: Task) -> Failure | No
             await asyncio.sleep(1)
 
 
-def _check_copy(folder: Path, home: Path, identifier: str, place: str) -> BackupCopy | KeysCopy:
+def _check_copy(
+    folder: Path, home: Path, identifier: str, place: str, *, shown_as: Path
+) -> BackupCopy | KeysCopy:
     """Check that *folder* is an intact backup of this log, or an intact copy of all its keys and secrets."""
     backup = None
     with suppress(InvalidBackupError):
@@ -283,7 +300,7 @@ def _check_copy(folder: Path, home: Path, identifier: str, place: str) -> Backup
     same_content = (Path(file.path) for file in files if file.sha256 == identifier)
     if (record := next((path for path in same_content if path.name == RECORD), None)) is None:
         raise CopyRejectedError(
-            folder, f"không có {RECORD} của sổ này / does not contain this log's {RECORD}"
+            shown_as, f"không có {RECORD} của sổ này / does not contain this log's {RECORD}"
         )
     if backup is not None:
         return BackupCopy(made=parse_instant(backup.made), place=place)
@@ -314,7 +331,7 @@ def _check_copy(folder: Path, home: Path, identifier: str, place: str) -> Backup
         return copy
     again = Installation.from_environment(os.environ).command(Suggestion.COPY_KEYS)  # noqa: TID251 - describes this process
     raise CopyRejectedError(
-        folder, with_commands(f"{fault}; hãy sao lại khóa / copy the keys again:", again)
+        shown_as, with_commands(f"{fault}; hãy sao lại khóa / copy the keys again:", again)
     )
 
 
