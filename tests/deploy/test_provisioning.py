@@ -128,7 +128,7 @@ def test_the_access_mode_chosen_at_set_up_reaches_every_guard_and_no_setting_ope
 
     assert modes_after_start(None) == {"public"}
     store_mode(tmp_path / "founding", "members")
-    (tmp_path / "founding" / "founded.json").write_text("{}")
+    (tmp_path / "founding" / "founded.json").write_text('{"root_spki": "MFkw"}')
     assert modes_after_start(None) == modes_after_start("public") == {"members"}
     store_mode(tmp_path / "founding", "public")
     assert (tmp_path / "mounts" / "web" / "access").read_text() == "public"
@@ -195,6 +195,10 @@ def test_the_root_keys_public_half_is_given_to_the_archive_whether_or_not_the_ke
     (tmp_path / "founding/founded.json").write_text(json.dumps({"root_spki": spki}))
     root.unlink()
     (tmp_path / "root_spki").unlink()
+    SecretsFolder(tmp_path, owned=False).create_missing_secrets()
+    assert (tmp_path / "root_spki").read_text() == spki
+    # Nor does it change when another key takes the place of the first.
+    root.write_bytes((root.parent / "door.pem").read_bytes())
     SecretsFolder(tmp_path, owned=False).create_missing_secrets()
     assert (tmp_path / "root_spki").read_text() == spki
 

@@ -32,6 +32,11 @@ _INACTIVE_ROOT_KEY: Final = (
     "root.pem không còn là khóa gốc có hiệu lực nên không ký được log-restored / "
     "root.pem is not the active root key, so it cannot sign log-restored"
 )
+_FORMER_ROOT_KEY: Final = (
+    "trong bản này, khóa gốc cũ còn hiệu lực: sau khi khôi phục, hãy thay lại khóa gốc / "
+    "a former root key is active in this log: after the restore, replace it again; "
+    "xem / see docs/security.md#replacing-the-root-key"
+)
 
 
 class DoorKeyMismatchError(KeyMismatchError):
@@ -101,6 +106,8 @@ def check_keys(
     root = restoration.load_root_key(folder / "root.pem")
     if root is None and (folder / "root.pem").exists():
         warnings.append(_INACTIVE_ROOT_KEY)
+    if root is not None and root.verifying_key.spki != public_key_in(folder / "root.pem"):
+        warnings.append(_FORMER_ROOT_KEY)
     names = (*(f"{service}.pem" for service in SIGNING_SERVICES), CHECKPOINT_KEY)
     missing = tuple(name for name in names if not (folder / name).exists())
     return CheckedKeys(folder, root, missing, tuple(warnings))

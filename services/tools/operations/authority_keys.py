@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from services.tools.operations.judge_version import publisher_with_root_key
+from services.tools.operations.root_key import find_pages_url, publisher_with_root_key
 from thidua.cli.key_registering import confirm
 from thidua.client.door_client import DoorClient
 from thidua.client.identity import DEFAULT_URL
@@ -81,7 +81,7 @@ def authority_keys(
     Register two keys, so that one can revoke the other. Keys that are already registered are skipped, so the
     command can be repeated.
     """
-    publisher = publisher_with_root_key(home, root_key)
+    publisher = publisher_with_root_key(home, root_key, find_pages_url(url))
     requests = [KeyRequest.read(line, publisher.origin) for line in lines]
     for request in requests:
         if request.key.owner != publisher.source:

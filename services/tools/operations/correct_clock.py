@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from services.tools.operations.judge_version import publisher_with_root_key
+from services.tools.operations.root_key import find_pages_url, publisher_with_root_key
 from thidua.client.door_client import DoorClient
 from thidua.client.identity import DEFAULT_URL
 from thidua.clock import WallClock, format_instant
@@ -67,7 +67,7 @@ def correct_clock(
             err=True,
         )
         return
-    publisher = publisher_with_root_key(home, root_key)
+    publisher = publisher_with_root_key(home, root_key, find_pages_url(url))
     with closing(DoorClient(url)) as door:
         door.sign_in(publisher)
         publisher.heads["units"] = door.head(publisher.kid, "units")

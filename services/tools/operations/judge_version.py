@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import typer
 
-from services.tools.operations.founding_record import GenesisRecord
+from services.tools.operations.root_key import find_pages_url, publisher_with_root_key
 from thidua.cli.answers import Exit
 from thidua.client.door_client import DoorClient, Publisher
-from thidua.client.identity import DEFAULT_URL, read_key
+from thidua.client.identity import DEFAULT_URL
 from thidua.contracts import SERVICES
 from thidua.contracts.units import JudgeActivatedV2
 from thidua.deciding.judge_versions import CHANGES, NEWEST
@@ -66,7 +66,7 @@ def judge_version(
     Without --yes, only the changes are listed. Notify auditors first: an older release cannot replay entries
     written after the switch. The switch cannot be undone.
     """
-    publisher = publisher_with_root_key(home, root_key)
+    publisher = publisher_with_root_key(home, root_key, find_pages_url(url))
     with closing(DoorClient(url)) as door:
         door.sign_in(publisher)
         publisher.heads[UNITS] = door.head(publisher.kid, UNITS)
@@ -86,13 +86,6 @@ def judge_version(
             raise typer.Exit(Exit.GOOD)
         done = [_activate_versions(door, publisher, service, number) for service, number in steps]
     typer.echo(json.dumps({"activated": done}))
-
-
-def publisher_with_root_key(home: Path, root_key: Path | None) -> Publisher:
-    """Return an event publisher that signs with the root key, on behalf of the authority that owns the log."""
-    record = GenesisRecord.read(home)
-    key = read_key(root_key or home / "keys" / "root.pem")
-    return Publisher(record.origin, f"/authorities/{record.authority}", record.root_kid, key)
 
 
 def _inactive_rule_versions(

@@ -49,8 +49,8 @@ def secret_digests(home: Path, secrets: Path) -> frozenset[str]:
     """
     if home.name != "founding" or not secrets.is_dir():
         return frozenset()
-    # The root key may be taken off the machine.
-    keys = sorted(set((home / "keys").glob("*.pem")) - {home / "keys" / "root.pem"})
+    # The root key and its predecessors may be taken off the machine.
+    keys = sorted(set((home / "keys").glob("*.pem")) - set((home / "keys").glob("root*.pem")))
     secret = b"".join(key.read_bytes() for key in keys)
     return frozenset(
         f"{quote(os.fsencode(path.name))}={hmac.digest(secret, content, 'sha256').hex()}"

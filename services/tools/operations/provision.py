@@ -424,11 +424,12 @@ class SecretsFolder:
         # Files that were copied from a backup of the keys belong to root, and the caretaker reads the record.
         for path in (*keys.glob("*.pem"), *home.glob(RECORD), *home.glob(POLICY_FILE)):
             self._chown(path, APPLICATION_UID)
-        if (keys / "root.pem").exists():
+        # Verification starts from the first root key, which root.pem no longer holds once it is replaced.
+        if (home / RECORD).exists():
+            self._write_if_changed("root_spki", APPLICATION_UID, GenesisRecord.read(home).root_spki)
+        else:
             root = SigningKey.from_pem((keys / "root.pem").read_bytes())
             self._write_if_changed("root_spki", APPLICATION_UID, root.verifying_key.spki)
-        elif (home / RECORD).exists():
-            self._write_if_changed("root_spki", APPLICATION_UID, GenesisRecord.read(home).root_spki)
 
     def _role_password(self, name: str, store: StoreAddress, role: str) -> str:
         """

@@ -21,9 +21,10 @@ import typer
 
 from services.tools.operations.door_key_files import DoorKeyFiles, public_key_in
 from services.tools.operations.founding_record import GenesisRecord
-from services.tools.operations.judge_version import UNITS, publisher_with_root_key
+from services.tools.operations.judge_version import UNITS
 from services.tools.operations.log_commands import HOME, Home, RedisUrl, run_with_log
 from services.tools.operations.restore_log import LogToRestore, verify_for_restore
+from services.tools.operations.root_key import find_pages_url, publisher_with_root_key
 from services.tools.operations.suggestions import Installation, Suggestion
 from thidua.cli.answers import AsJson, show
 from thidua.client.door_client import DoorClient
@@ -119,7 +120,7 @@ def replace_door_key(
     """
     of_form("kid", kid)
     record, files = GenesisRecord.read(home), DoorKeyFiles(home / "keys")
-    root = publisher_with_root_key(home, root_key) if yes else None
+    root = publisher_with_root_key(home, root_key, find_pages_url(url)) if yes else None
     log = verify_for_restore(archive, record.policy())
     keys = _read_keys(log, redis_url)
     _check_name(kid, keys, files)

@@ -71,6 +71,17 @@ class KeyMismatchError(StopError):
         super().__init__(f"{path}: không phải khóa của sổ / is not the log's key of {expected}")
 
 
+class RootKeyMismatchError(KeyMismatchError):
+    """Neither the root key nor a former one is in the log."""
+
+    remedy = (
+        "Nếu khóa gốc được thay sau bản sao lưu này, hãy đặt khóa cũ bên cạnh với tên root-1.pem, hoặc khôi phục mà không có root.pem; "
+        "nếu không, dùng thư mục khóa của chính sổ này. / "
+        "If the root key was replaced after this backup, put the old one beside it as root-1.pem, or restore without root.pem; "
+        "otherwise use the key folder that belongs to this log."
+    )
+
+
 def validate_reason(reason: str) -> str:
     """Return the operator's *reason* for the restore, stripped of whitespace. Raise :class:`NotRestoredError` if invalid."""
     try:
@@ -151,18 +162,23 @@ class LogToRestore:
 
     def load_root_key(self, path: Path) -> SigningKey | None:
         """
-        Load the root key, or return ``None`` if the file is missing or the key has been revoked or replaced.
+        Load the root key that is active at the end of this log, or return ``None`` if no file holds it.
 
-        Raises :class:`KeyMismatchError` if the log never had this key.
+        The log may end before the key in *path* was registered, so the former keys beside it, such as
+        ``root-1.pem``, are tried too. Raises :class:`RootKeyMismatchError` if the log never had any of them.
         """
         if not path.exists():
             return None
-        keys, spki = self.registered_keys(), public_key_in(path)
-        if all(key.spki != spki for key in keys.values()):
-            raise KeyMismatchError(path, self._root[1])
-        root = keys[self._root[1]]
-        is_usable = (root.spki, root.status) == (spki, "active")
-        return SigningKey.from_pem(path.read_bytes()) if is_usable else None
+        authority, first_kid = self._root
+        keys = {key.spki: key for key in self.registered_keys().values()}
+        files = (path, *sorted(path.parent.glob("root-*.pem")))
+        known = {file: keys[spki] for file in files if (spki := public_key_in(file) or "") in keys}
+        if not known:
+            raise RootKeyMismatchError(path, first_kid)
+        for file, key in known.items():
+            if (key.owner, key.status, key.use) == (f"/authorities/{authority}", "active", "sign"):
+                return SigningKey.from_pem(file.read_bytes())
+        return None
 
     def add_missing_derived_events(self, keys: Path) -> None:
         """
@@ -194,7 +210,9 @@ class LogToRestore:
         if root is None:
             self.unannounced = Restore(self.kept.position, reason)
             return
-        authority, kid = self._root
+        authority, _ = self._root
+        spki = root.verifying_key.spki
+        kid = next(key.kid for key in self.registered_keys().values() if key.spki == spki)
         head = self.rejudging.authentic.head("units", kid)
         publisher = Publisher(self.origin, f"/authorities/{authority}", kid, root, {"units": head})
         # In a sandbox, use the log's own time, so that its clock does not move past the events still to be

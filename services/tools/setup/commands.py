@@ -19,8 +19,8 @@ from services.tools.operations.init import (
     existing_log_name,
     init,
 )
-from services.tools.operations.judge_version import publisher_with_root_key
 from services.tools.operations.policy_file import prepare_paper_record
+from services.tools.operations.root_key import publisher_with_root_key
 from services.tools.setup.first_entries import initialise_log
 from services.tools.setup.identity import (
     AUTHORITY,
@@ -177,7 +177,7 @@ def invite(
     confirmation: by that key's holder in the browser, or with --confirm, which then offers to revoke the
     older keys.
     """
-    publisher = publisher_with_root_key(home, root_key)
+    publisher = publisher_with_root_key(home, root_key, pages_url)
     authority = publisher.source.rpartition("/")[2]
     invitations = _read_invitations(
         f"{pages_url.rstrip('/')}/ban-lam-viec/{authority}/moi.json", publisher
@@ -189,6 +189,8 @@ def invite(
             key, older = _key_with_check_code(invitations, publisher.origin, confirm)
             _publish(door, publisher, key)
             typer.echo(f"{key.kid}: đã có hiệu lực / is now valid")
+            # The pages leave out only the first root key.
+            older = [kid for kid in older if kid != publisher.kid]
             revoke = revoke or [kid for kid in older if _offer_to_revoke(kid)]
         for kid in revoke or ():
             _publish(door, publisher, KeyRevoked(kid=kid, reason=_REPLACED))

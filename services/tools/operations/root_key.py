@@ -1,0 +1,80 @@
+"""The key with which the operator signs for the authority: the log's first key, or one that has taken its place."""
+
+from __future__ import annotations
+
+import os
+from typing import TYPE_CHECKING, Any
+
+import httpx
+
+from services.tools.operations.founding_record import GenesisRecord
+from services.tools.operations.suggestions import Installation
+from thidua._network import Transport
+from thidua.client.door_client import Publisher
+from thidua.client.identity import read_key
+from thidua.errors import RejectError, RetryError
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+
+class RootKeyInactiveError(RejectError):
+    """The file does not hold an active signing key of the authority that owns the log."""
+
+    remedy = (
+        "Hãy dùng tệp của khóa gốc hiện tại. / Use the file of the current root key. "
+        "Xem / see docs/security.md#replacing-the-root-key"
+    )
+
+    def __init__(self, path: Path, authority: str) -> None:
+        super().__init__(
+            f"{path}: không phải khóa ký còn hiệu lực của / is not an active signing key of {authority}"
+        )
+
+
+class KeyLookupError(RetryError):
+    """The pages did not say under which name a key is registered."""
+
+    remedy = (
+        "Hãy khởi động hệ thống, hoặc ghi địa chỉ trang web vào THIDUA_PAGES_URL. / "
+        "Start the system, or set THIDUA_PAGES_URL to the address of the pages."
+    )
+
+    def __init__(self, url: str) -> None:
+        super().__init__(f"{url}: không tra được tên khóa gốc / cannot look up the root key's name")
+
+
+def publisher_with_root_key(home: Path, root_key: Path | None, pages_url: str) -> Publisher:
+    """
+    Return an event publisher that signs with the root key, on behalf of the authority that owns the log.
+
+    The genesis record names only the first root key, so the pages are asked for the name of any other.
+    """
+    record = GenesisRecord.read(home)
+    path = root_key or home / "keys" / "root.pem"
+    key = read_key(path)
+    source = f"/authorities/{record.authority}"
+    if key.verifying_key.spki == record.root_spki:
+        return Publisher(record.origin, source, record.root_kid, key)
+    for found in _fetch_registrations(pages_url, key.verifying_key.spki):
+        if (found["source"], found["status"], found["use"]) == (source, "active", "sign"):
+            return Publisher(record.origin, source, found["kid"], key)
+    raise RootKeyInactiveError(path, record.authority)
+
+
+def find_pages_url(door_url: str) -> str:
+    """Return the address of this installation's pages. If it names none, *door_url* is taken to be that of the whole site."""
+    environment = os.environ  # noqa: TID251 - describes this process
+    if url := environment.get("THIDUA_PAGES_URL"):
+        return url
+    return "http://web:8000" if Installation.from_environment(environment).is_compose else door_url
+
+
+def _fetch_registrations(pages_url: str, spki: str) -> list[dict[str, Any]]:
+    # This route is open on a members-only site too, where signing in needs the key's name.
+    url = f"{pages_url.rstrip('/')}/dang-nhap/khoa/{spki}"
+    try:
+        with httpx.Client(timeout=30, transport=Transport()) as http:
+            return list(http.get(url).raise_for_status().json()["keys"])
+    except (httpx.HTTPError, ValueError, KeyError):
+        raise KeyLookupError(pages_url) from None
