@@ -158,6 +158,12 @@ groups:
         annotations:
           summary: "{{ $value }} mục để riêng / entries are left out of the read models"
 
+      - alert: AuthorityKeyChanged
+        expr: time() - max by (kid, change) (thidua_authority_key_change_timestamp_seconds) < 3600
+        labels: {urgency: now}
+        annotations:
+          summary: "Khóa của cơ quan chủ trì thay đổi / an authority's key was {{ $labels.change }}: {{ $labels.kid }}"
+
       - alert: RefusalsSurge
         expr: >-
           sum(increase(thidua_refused_total[10m])) > 50 and

@@ -6,8 +6,10 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.exc import SQLAlchemyError
 
+from services.reporting.projections.keys.keys import list_authority_key_changes
 from services.reporting.projections.log.parked import parked
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
+from thidua.clock import parse_instant
 from thidua.service.metrics import Figures, Metrics
 
 if TYPE_CHECKING:
@@ -24,10 +26,17 @@ class ReadModelMetrics(Figures):
         self._read_model_position = self.gauge(
             "read_model_position", "position of the read models that are served"
         )
+        self._key_changes = self.gauge(
+            "authority_key_change_timestamp_seconds",
+            "when a key of an authority was added, replaced or revoked",
+            "authority",
+            "kid",
+            "change",
+        )
 
     def refresh_from_database(self, engine: Engine) -> None:
         """
-        Update the gauges for the read models' log position and the number of entries that they had to skip.
+        Update the gauges for the read models' log position, the entries that they had to skip, and the authorities' keys.
 
         This call blocks while it queries the database.
         """
@@ -35,6 +44,8 @@ class ReadModelMetrics(Figures):
             with read_snapshot(engine) as read:
                 self._read_model_position.set(read.position)
                 self._parked.set(read.count(parked))
+                for *labels, time in list_authority_key_changes(read):
+                    self._key_changes.labels(*labels).set(parse_instant(time).timestamp())
         except (SQLAlchemyError, NoReadModelsError):
             self._database_up.set(0)
         else:

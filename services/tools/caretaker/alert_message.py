@@ -19,6 +19,7 @@ _HEADLINES: Final = {
     "problem": "CẦN XỬ LÝ / NEEDS ATTENTION",
     "reminder": "CHƯA KHẮC PHỤC / STILL NEEDS ATTENTION",
     "recovery": "ĐÃ BÌNH THƯỜNG / RECOVERED",
+    "notice": "KHÓA CỦA CƠ QUAN CHỦ TRÌ THAY ĐỔI / AN AUTHORITY'S KEYS CHANGED",
     "test": "CẢNH BÁO THỬ / TEST ALERT",
 }
 
@@ -64,9 +65,13 @@ class AlertMessage:
         yield f"Lúc / at: {_local_time(self.at)} (UTC+7)"
         if self.alert.kind == "test":
             yield "\nCảnh báo sẽ được gửi đến đây; không cần làm gì. / Alerts will arrive here; no action is needed."
-        if self.alert.open:
+        if self.alert.kind == "notice":
+            yield "\nThay đổi / changes:"
+            yield from (f"- {change.summary}" for change in self.alert.open.values())
+        elif self.alert.open:
             yield "\nSự cố / problems:"
             yield from map(_describe, self.alert.open.values())
+        if self.alert.open:
             yield "\nViệc cần làm / what to do:"
             remedies = dict.fromkeys(incident.remedy for incident in self.alert.open.values())
             yield from (f"- {remedy}" for remedy in remedies)

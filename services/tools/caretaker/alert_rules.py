@@ -38,13 +38,19 @@ class RecipientState:
     known: Incidents = field(default_factory=dict)
     unsent: Incidents = field(default_factory=dict)
     delivered_at: datetime | None = None
+    noticed: frozenset[str] = frozenset()
+    """The keys of the changes of which it has been told."""
 
 
 @dataclass(frozen=True, slots=True)
 class Alert:
-    """A message to one recipient: all open incidents, and those that have ended since its last message."""
+    """
+    A message to one recipient: all open incidents, and those that have ended since its last message.
 
-    kind: Literal["problem", "reminder", "recovery", "test"]
+    A notice instead lists changes, which are reported once and do not end.
+    """
+
+    kind: Literal["problem", "reminder", "recovery", "notice", "test"]
     open: Incidents = field(default_factory=dict)
     ended: Incidents = field(default_factory=dict)
 
@@ -93,12 +99,22 @@ def next_alert(
     return None
 
 
-def after_delivery(alert: Alert, now: datetime) -> RecipientState:
-    return RecipientState(known=alert.open, delivered_at=now)
+def next_notice(state: RecipientState, changes: Mapping[str, Incident]) -> Alert | None:
+    """Return the notice of the changes of which a recipient has not been told, if any."""
+    new = {key: change for key, change in changes.items() if key not in state.noticed}
+    return Alert("notice", new) if new else None
+
+
+def after_delivery(state: RecipientState, alert: Alert, now: datetime) -> RecipientState:
+    if alert.kind == "notice":
+        return replace(state, noticed=state.noticed.union(alert.open))
+    return RecipientState(known=alert.open, delivered_at=now, noticed=state.noticed)
 
 
 def after_failure(state: RecipientState, alert: Alert) -> RecipientState:
     """Remember the undelivered incidents, so that the recipient hears of them even if they end first."""
+    if alert.kind == "notice":
+        return state
     new = {key: incident for key, incident in alert.open.items() if key not in state.known}
     return replace(state, unsent=state.unsent | new)
 

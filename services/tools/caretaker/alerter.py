@@ -16,12 +16,14 @@ from services.tools.caretaker.alert_channels import Recipient, delivery_error
 from services.tools.caretaker.alert_message import AlertMessage
 from services.tools.caretaker.alert_rules import (
     Alert,
+    Incident,
     Incidents,
     RecipientState,
     after_delivery,
     after_failure,
     confirmed,
     next_alert,
+    next_notice,
     track_incidents,
 )
 from services.tools.operations.suggestions import DIRECT, Installation
@@ -77,6 +79,7 @@ class Alerter:
             for recipient in (_LOG, *recipients)
         }
         self._failures: dict[str, _Failure] = {}
+        self._changes: Incidents = {}
 
     @property
     def failing_recipients(self) -> tuple[str, ...]:
@@ -89,8 +92,12 @@ class Alerter:
         known = {key for item in self._recipients for key in self._states[item.id].known}
         return bool(confirmed(self._incidents).keys() - known)
 
-    async def update(self, problems: Iterable[Problem], now: datetime) -> None:
-        """Take the result of one check, and send the alerts that are due."""
+    async def update(
+        self, problems: Iterable[Problem], now: datetime, changes: Iterable[Problem] = ()
+    ) -> None:
+        """Take the result of one check, and send the alerts that are due. Each of the *changes* is sent once, without a grace period."""
+        for change in changes:
+            self._changes.setdefault(change.key, Incident(change.summary, change.remedy, now))
         grace = timedelta(seconds=self._configuration.grace_seconds)
         self._incidents = track_incidents(self._incidents, problems, now, grace)
         await asyncio.gather(*(self._deliver(item, now) for item in (_LOG, *self._recipients)))
@@ -102,7 +109,9 @@ class Alerter:
     async def _deliver(self, recipient: Recipient, now: datetime) -> None:
         state, failure = self._states[recipient.id], self._failures.get(recipient.id)
         reminder = timedelta(hours=self._configuration.reminder_hours)
-        if (alert := next_alert(state, self._incidents, now, reminder)) is None:
+        alert = next_alert(state, self._incidents, now, reminder)
+        alert = alert or next_notice(state, self._changes)
+        if alert is None:
             return
         self._states[recipient.id] = after_failure(state, alert)
         if failure and abs(now - failure.at) < min(retry_delay(failure.count), LONGEST_RETRY):
@@ -115,7 +124,7 @@ class Alerter:
             log.error("alert_not_delivered", recipient=recipient.name, reason=reason)
         else:
             self._failures.pop(recipient.id, None)
-            self._states[recipient.id] = after_delivery(alert, now)
+            self._states[recipient.id] = after_delivery(state, alert, now)
             if recipient is not _LOG:
                 log.info("alert_delivered", recipient=recipient.name, kind=alert.kind)
 
@@ -151,6 +160,10 @@ def _read_state(path: Path) -> _StoredState:
 
 
 async def _write_to_log(message: AlertMessage) -> None:
+    if message.alert.kind == "notice":
+        # A key may be named after its holder.
+        log.warning("authority_keys_changed", changes=len(message.alert.open))
+        return
     for key, incident in message.alert.open.items():
         log.error("needs_attention", problem=key, summary=incident.summary)
     for key in message.alert.ended:

@@ -23,6 +23,7 @@ from services.tools.operations.health import (
     CaretakerStatus,
     assess_health,
 )
+from services.tools.operations.key_changes import recent_key_changes
 from services.tools.operations.status import HealthPoller, create_poller, parse_metrics
 from thidua.errors import SettingsError
 
@@ -93,7 +94,7 @@ class HealthWatch:
         if REPLICAS_WARNING in report.warnings and not self._has_warned_of_replicas:
             self._has_warned_of_replicas = True
             log.warning("replicas_without_commit_point", summary=REPLICAS_WARNING)
-        await self._alerter.update(report.problems, self._now())
+        await self._alerter.update(report.problems, self._now(), recent_key_changes(snapshot))
         # Silence is the last way to report a problem that reached no recipient.
         if not self._alerter.has_unreported_incident:
             await self._send_heartbeat()

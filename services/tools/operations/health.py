@@ -15,6 +15,7 @@ from typing import Any, Final, Literal
 from services.access.mode import Mode
 from services.tools.operations.backup_marker import BackupMarker
 from services.tools.operations.backup_report import BackupReport
+from services.tools.operations.key_changes import recent_key_changes
 from services.tools.operations.problems import Kind, Problem
 from services.tools.operations.suggestions import DIRECT, Installation, Suggestion, with_commands
 from thidua.service._optional_settings import FEATURES
@@ -575,6 +576,8 @@ def _checkpoint_warnings(problems: Mapping[str, Any]) -> Iterator[str]:
 
 
 def _warnings(snapshot: HealthSnapshot, commit_point: CommitPointStatus | None) -> Iterator[str]:
+    if changes := recent_key_changes(snapshot):
+        yield "\n      ".join([*map(str, changes), changes[0].remedy])
     has_replicas = any(_values(snapshot, "thidua_redis_replicas"))
     if has_replicas and commit_point == CommitPointStatus("off"):
         yield REPLICAS_WARNING

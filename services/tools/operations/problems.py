@@ -20,6 +20,7 @@ Kind = Literal[
     "evidence",
     "gate",
     "halted",
+    "key-change",
     "parked",
     "process",
     "redis",
@@ -70,6 +71,10 @@ REMEDIES: Final[dict[Kind, str]] = {
     "halted": (
         "Đọc nhật ký, khắc phục nguyên nhân rồi khởi động lại tiến trình đó. / "
         "Read that process's log, fix the cause, then restart it."
+    ),
+    "key-change": (
+        "Gọi điện hỏi cơ quan chủ trì có thực hiện thay đổi này không; nếu không, xem / "
+        "Ask the authority by telephone whether it made this change; if not, see docs/security.md"
     ),
     "parked": "Gửi lý do cho người phát triển. / Send the reasons to the developers.",
     "process": _READ_LOG,

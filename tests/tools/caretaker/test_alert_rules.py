@@ -150,3 +150,21 @@ async def test_a_damaged_state_file_only_repeats_the_alert(watch):
     (watch.folder / STATE_FILE).write_text('{"incidents": [')
     watch.restart()
     assert await watch.run(5, REDIS) == [("problem", ["redis"], [])]
+
+
+async def test_a_change_of_keys_reaches_each_recipient_once_and_has_no_recovery(watch):
+    added = Problem("key-change", "BNV has the new key BNV/2", "BNV/2:added")
+    revoked = Problem("key-change", "BNV/1 was revoked", "BNV/1:revoked")
+    await watch.run(4, REDIS)
+    watch.second.take()
+    watch.second.error = OSError("unreachable")
+    await watch.alerter.update([REDIS], watch.now, [added])
+    assert added.summary in watch.first.messages[0].text
+    assert watch.first.take() == [("notice", [added.key], [])]
+
+    watch.second.error = None
+    watch.restart()
+    await watch.alerter.update([REDIS], watch.now, [added, revoked])
+    assert watch.first.take() == [("notice", [revoked.key], [])]
+    assert watch.second.take() == [("notice", [added.key, revoked.key], [])]
+    assert await watch.run(10) == [("recovery", [], ["redis"])]

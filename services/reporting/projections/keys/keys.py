@@ -21,6 +21,8 @@ from services.reporting.projection import Projection
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator
+
     from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
@@ -153,6 +155,20 @@ class RegisteredKey:
     use: str
     position: int
     chains: list[dict[str, Any]]
+
+
+def list_authority_key_changes(read: ReadSnapshot) -> Iterator[tuple[str, str, str, str]]:
+    """Yield the authority, the key, the kind and the time of each change to an authority's keys after the log's first entry."""
+    for row in read.rows(keys):
+        # A key whose registration was parked has no owner.
+        kind, _, authority = (row["owner"] or "").rpartition("/")
+        if kind != "/authorities":
+            continue
+        if row["position"] > 1:
+            yield authority, row["kid"], "added", row["since"]
+        if row["ended"]:
+            change = "replaced" if row["replaced_by"] else "revoked"
+            yield authority, row["kid"], change, row["ended"]
 
 
 def all_keys(read: ReadSnapshot) -> list[RegisteredKey]:

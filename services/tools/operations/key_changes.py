@@ -1,0 +1,39 @@
+"""The recent changes to the authorities' keys, which the status lists and the caretaker announces."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+from typing import TYPE_CHECKING, Final
+
+from services.tools.operations.problems import Problem
+from thidua.clock import LOCAL
+
+if TYPE_CHECKING:
+    from services.tools.operations.health import HealthSnapshot
+
+RECENT: Final = timedelta(days=7)
+_METRIC: Final = "thidua_authority_key_change_timestamp_seconds"
+_MESSAGES: Final = {
+    "added": "{authority} có khóa mới {kid} / {authority} has the new key {kid}",
+    "replaced": "khóa {kid} của {authority} đã được thay / the key {kid} of {authority} was replaced",
+    "revoked": "khóa {kid} của {authority} đã bị thu hồi / the key {kid} of {authority} was revoked",
+}
+
+
+def recent_key_changes(snapshot: HealthSnapshot) -> list[Problem]:
+    """Return the changes, oldest first. They come from the metrics, which need no sign-in on a members-only site."""
+    found = {
+        (seconds, label)
+        for figures in snapshot.figures.values()
+        for (metric, label), seconds in figures.items()
+        if metric == _METRIC and snapshot.now - seconds < RECENT.total_seconds()
+    }
+    return [_describe(seconds, label) for seconds, label in sorted(found)]
+
+
+def _describe(seconds: float, label: str) -> Problem:
+    authority, change, kid = label.split("\t")
+    moment = datetime.fromtimestamp(seconds, LOCAL)
+    summary = f"{moment:%H:%M %d/%m/%Y}: {_MESSAGES[change].format(authority=authority, kid=kid)}"
+    # With the time, a change that is repeated after a restore is a new one.
+    return Problem("key-change", summary, f"{kid}:{change}:{seconds:.0f}")
