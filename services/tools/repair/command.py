@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import shutil
+from contextlib import ExitStack
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -11,6 +12,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from services.tools.backup.encrypted_keys import open_keys_copy
 from services.tools.operations.damage import damage_folders
 from services.tools.operations.log_commands import exit_on_error
 from services.tools.operations.restore_log import validate_reason
@@ -50,13 +52,16 @@ def repair(
     environment = os.environ  # noqa: TID251 - this is the composition root
     if not {"THIDUA_INSIDE_COMPOSE", "THIDUA_VAULT_BACKUP_DIR"} & environment.keys():
         raise typer.BadParameter("hãy chạy / run: thidua admin repair, deploy/repair (Compose)")
-    stores = replace(Stores.from_environment(environment), keys_copy=keys, backup=backup)
-    with exit_on_error():
+    stores = replace(Stores.from_environment(environment), backup=backup)
+    with exit_on_error(), ExitStack() as stack:
         if clear:
             _clear(stores)
             return
         if stores.is_running():
             raise typer.BadParameter("hãy dừng hệ thống trước / stop the system first")
+        # Only the first run reads the keys, so a passphrase is asked for once.
+        if keys is not None and before_redis:
+            stores = replace(stores, keys_copy=stack.enter_context(open_keys_copy(keys)))
         log_length = partial(check_log_length, reason=validate_reason(reason))
         checks: list[Check] = [check_redis_files] if before_redis else []
         if has_log(stores):
