@@ -242,6 +242,10 @@ class YearEndState:
         """Return the documents that the authority requires in an application (dossier) for the given award titles."""
         return self._context.required_documents(titles)
 
+    def count_signer(self, ballot: str) -> str | None:
+        """Return the source that first signed a ballot's finished count."""
+        return self._cycle.typing_errors.count_signers.get(ballot)
+
     def unused_name(self, stem: str) -> str:
         """Return an unused name for a conference or a ballot."""
         cycle = self._cycle

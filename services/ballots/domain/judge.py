@@ -114,6 +114,9 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
         and _is_dossier_of_unit_or_predecessor(event, registry, day)
     ):
         roles |= {Role.MEMBER}
+    if event.onbehalfof is None and cycle.typing_errors.is_own_count(event, version):
+        # Another unit may have taken over the conference since.
+        roles |= {Role.PRESIDING}
     context = replace(context, roles=roles)
     judgement = _check_publisher(context) or _run_validation_rule(context)
     presiding = _presiding_unit(event, cycle)

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from services.ballots.domain.event_context import EventContext, check_scoring_closed
 from services.ballots.domain.nominations.eligibility_rules import is_eligible_by_facts
 from services.ballots.domain.recheck.comparison import published_results, results_by_facts
+from services.ballots.domain.taken_names import has_title_taken_a_name, has_unit_taken_a_name
 from services.ballots.domain.topic import Topic
 from thidua.contracts import Event, EventData, Role
 from thidua.contracts import ballots as b
@@ -17,6 +18,7 @@ from thidua.contracts import classes as c
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, role_required, state_fault
+from thidua.deciding._rule_versions import OWN_COUNT_RETYPED_SINCE, TAKEN_NAME_NO_TYPING_ERROR_SINCE
 from thidua.deciding._steps import StepKey, Steps, removed_key, step_key, with_step
 from thidua.deciding._typing_errors import STATEMENT_LASTS
 from thidua.deciding.frozen import omit, replace
@@ -66,11 +68,22 @@ class TypingErrors:
     steps: Steps = field(default_factory=dict)
     items: Mapping[StepKey, EventData] = field(default_factory=dict)
     is_ranking_outdated: bool = False
+    count_signers: Mapping[str, str] = field(default_factory=dict)
+    """Who first signed each ballot's count."""
 
     def statement_of(self, source: str, rx: datetime) -> Statement | None:
         """Return the statement under which *source* is correcting at *rx*, if any."""
         statement = self.statements.get(source)
         return statement if statement and rx <= statement.rx + STATEMENT_LASTS else None
+
+    def is_own_count(self, event: Event, version: int) -> bool:
+        """Return whether *event* corrects a count that its signer recorded, and may therefore retype."""
+        return (
+            version >= OWN_COUNT_RETYPED_SINCE
+            and event.correction is not None
+            and isinstance(event.data, b.VoteRecorded)
+            and self.count_signers.get(event.data.ballot) == (event.signer or event.source)
+        )
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -91,6 +104,11 @@ def _decide(data: b.TypingErrorConfirmed, context: EventContext) -> Judgement:
         return refusal
     then, members = statement.then, members_since(registry, cycle.frame, date.min)
     rules_then = next((old for rx, old in registry.recent_rules if rx >= statement.rx), registry)
+    if context.version >= TAKEN_NAME_NO_TYPING_ERROR_SINCE and (
+        has_unit_taken_a_name(registry, cycle.frame, statement.rx)
+        or has_title_taken_a_name(registry, cycle.frame, rules_then)
+    ):
+        return state_fault(Phrase.NAME_TAKEN, Phrase.ORDINARY_CORRECTION)
     marked = {
         key: then.rechecks.found.get(key, one) for key, one in published_results(then).items()
     }
@@ -180,6 +198,8 @@ def _evolve(cycle: Cycle, event: Event) -> Cycle:
             kept = replace(kept, statements={**kept.statements, event.source: statement})
         case b.TypingErrorConfirmed():
             kept = replace(kept, statements=omit(kept.statements, event.source))
+        case b.VoteRecorded(ballot=ballot):
+            kept = replace(kept, count_signers={ballot: event.source, **kept.count_signers})
         case u.RankingRechecked(units=units):
             kept = replace(kept, is_ranking_outdated=bool(units))
         case u.RankingConsolidatedV3():
@@ -200,6 +220,7 @@ TOPIC: Final = Topic[b.TypingErrorConfirmed](
     follows=(
         *(u.TypingErrorStated, u.RankingRechecked, u.RankingConsolidatedV3),
         *(u.CycleEventWithdrawn, p.PledgeEventWithdrawn),
+        b.VoteRecorded,
         *_DATED,
         *_KEPT,
     ),

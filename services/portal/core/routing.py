@@ -103,6 +103,7 @@ class Site:
                 cycle=cycle,
                 source=f"/v1/cycles/{cycle}{source}",
                 of_year=of_year,
+                shows_results=shows_results,
                 recording=record_summary(read, cycle),
                 outdated=outdated_results_and_papers(read, cycle) if shows_results else [],
                 **load_context(read),

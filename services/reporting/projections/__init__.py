@@ -32,6 +32,7 @@ from services.reporting.projections.pledge.pledge_terms import PLEDGE_TERMS
 from services.reporting.projections.pledge.pledges import PLEDGES
 from services.reporting.projections.recording.offices import OFFICES
 from services.reporting.projections.recording.records import RECORDS
+from services.reporting.projections.registry.changed_names import NAME_VERSIONS
 from services.reporting.projections.registry.imported_awards import IMPORTED_AWARDS
 from services.reporting.projections.registry.letterheads import LETTERHEADS
 from services.reporting.projections.registry.organisations import ORGANISATIONS
@@ -100,6 +101,7 @@ ALL: tuple[Projection, ...] = (
     UNIT_KINDS,
     CORRECTIONS,
     TYPING_ERRORS,
+    NAME_VERSIONS,
     OFFICES,
     RECORDS,
     TAKEDOWNS,

@@ -9,6 +9,7 @@ from services.reporting.projections.log.corrections import (
     recorded_item_key,
     replaces_earlier_event_of_same_type,
 )
+from services.reporting.projections.registry.changed_names import changed_names
 from services.reporting.projections.voting.outdated import outdated_results
 from thidua.contracts import ballots as b
 from thidua.contracts import service_of
@@ -145,4 +146,20 @@ def flag_outdated_results(read: ReadSnapshot, facts: CycleEvents, chain: Explana
                 result.position,
                 f"{what.vi}{name}: {cause.vi} (mục {result.since}){changes}",
                 f"{what.en}{name}: {cause.en} (entry {result.since}){changes}",
+            )
+
+
+def note_changed_names(read: ReadSnapshot, facts: CycleEvents, chain: Explanation) -> None:
+    """Add each name that changed after the year's first result, beside its former one."""
+    by_position = {recorded.position: recorded for recorded in facts.history}
+    for change in changed_names(read, facts.cycle):
+        if recorded := by_position.get(change.position):
+            chain.add_event(
+                recorded, "đổi tên sau khi có kết quả", "a name changed after the results"
+            )
+            chain.add_note(
+                "change",
+                recorded,
+                f"{change.name} (trước là {change.former})",
+                f"{change.name} (formerly {change.former})",
             )

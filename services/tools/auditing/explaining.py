@@ -19,6 +19,7 @@ from services.tools.auditing.corrections import (
     explain_corrections,
     explain_superseded_events,
     flag_outdated_results,
+    note_changed_names,
 )
 from services.tools.auditing.facts import CycleEvents, collect_cycle_events
 from services.tools.auditing.names import (
@@ -176,6 +177,7 @@ def _annotate_entries(
     with replay_read_models(archive.pages, until) as read:
         read.papers = FiledPapers(BallotArchiveCache(lambda: archive.size, archive.entries))
         flag_outdated_results(read, facts, chain)
+        note_changed_names(read, facts, chain)
         for record in open_disputes(read, facts.cycle):
             chain.add_outdated_result(
                 record.position,

@@ -34,6 +34,7 @@ from thidua.deciding._recording_state import (
 )
 from thidua.deciding._rule_versions import (
     AUTHORITY_CORRECTS_ANY_RECORD_SINCE,
+    CORRECTED_DATE_KEEPS_STEP_ORDER_SINCE,
     RECORD_NEEDS_STORED_FILE_SINCE,
     STATED_DATES_KEEP_STEP_ORDER_SINCE,
     UPHELD_DISPUTE_WITHDRAWS_RECORD_SINCE,
@@ -41,6 +42,7 @@ from thidua.deciding._rule_versions import (
 from thidua.deciding._steps import (
     ABOUT_THE_YEAR,
     latest_prerequisite,
+    passed_step,
     removed_key,
     step_key,
     with_step,
@@ -207,6 +209,9 @@ def _validate_with_on_behalf_rules(
     judgement = inner.judge(acted, view, event.effective)
     if isinstance(judgement, Refused):
         return judgement
+    # Last, because the type's own rule may ask to withdraw the later step, as by reopening the scoring.
+    if refusal := _check_corrected_date(event, view, frame):
+        return refusal
     return Recorded(tuple(replace(derived, stated=event.stated) for derived in judgement.follows))
 
 
@@ -328,6 +333,17 @@ def _check_stated_date(event: Event, view: View[Any], frame: Frame) -> Refused |
         expected = Phrase.DAY_OF_STEP_OR_LATER(*latest)
     if expected is None:
         return None
+    return Refused(Code.DATE_INVALID, {"given": str(event.day), "expected": expected})
+
+
+def _check_corrected_date(event: Event, view: View[Any], frame: Frame) -> Refused | None:
+    """Refuse a corrected date that passes a step which depends on the event."""
+    if event.correction is None or view.version < CORRECTED_DATE_KEEPS_STEP_ORDER_SINCE:
+        return None
+    passed = passed_step(frame.recording.steps, event)
+    if passed is None:
+        return None
+    expected = Phrase.DAY_OF_STEP_OR_EARLIER(passed.later_day, passed.later[0])
     return Refused(Code.DATE_INVALID, {"given": str(event.day), "expected": expected})
 
 

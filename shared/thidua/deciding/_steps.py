@@ -161,7 +161,35 @@ def steps_out_of_order(steps: Steps) -> set[tuple[StepKey, StepKey]]:
         for key, step in steps.items()
         if step.is_dated_by_record and key[0] in DEPENDS_ON
         for other, earlier in steps.items()
-        if other[0] in DEPENDS_ON[key[0]]
-        and step.day < earlier.day
-        and all(dict(key[1]).get(name, value) == value for name, value in other[1])
+        if step.day < earlier.day and _depends_on(key, other)
     }
+
+
+class PassedStep(NamedTuple):
+    """A *later* step, and the *earlier* one on which it depends but whose date has passed it."""
+
+    later_day: date
+    later: StepKey
+    earlier_day: date
+    earlier: StepKey
+
+
+def passed_step(steps: Steps, event: Event) -> PassedStep | None:
+    """Return the first step that the correction *event* passes, by its own date or by an act that moves with it."""
+    after = with_step(steps, event)
+    moved = [key for key, step in steps.items() if key in after and after[key].day > step.day]
+    passed = (
+        PassedStep(step.day, later, after[earlier].day, earlier)
+        for earlier in moved
+        for later, step in after.items()
+        if step.is_dated_by_record
+        and steps[earlier].day <= step.day < after[earlier].day
+        and _depends_on(later, earlier)
+    )
+    return min(passed, default=None)
+
+
+def _depends_on(later: StepKey, earlier: StepKey) -> bool:
+    return earlier[0] in DEPENDS_ON.get(later[0], ()) and all(
+        dict(later[1]).get(name, value) == value for name, value in earlier[1]
+    )

@@ -15,6 +15,7 @@ from thidua.contracts import recording as r
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import _invitations
+from thidua.deciding._name_changes import name_changes
 from thidua.deciding._read_tokens import ReadToken
 from thidua.deciding._recording_state import apply_permission_change
 from thidua.deciding._typing_errors import STATEMENT_LASTS
@@ -151,6 +152,8 @@ def _undo_officer_status_change(frame: Frame, office: str, unit: str, status: st
 def evolve_registry(registry: Registry, event: Event) -> Registry:
     """Return *registry* after applying *event*; unrelated events leave it unchanged."""
     after = _registry_after(registry, event)
+    if changes := tuple(name_changes(registry, after, event)):
+        after = replace(after, name_changes=registry.name_changes + changes)
     rules = {x: getattr(registry, x) for x in ("regulations", "group_regulations", "organisations")}
     if all(getattr(after, name) is value for name, value in rules.items()):
         return after

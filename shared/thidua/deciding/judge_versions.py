@@ -480,6 +480,18 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "Khóa đã thay hoặc đã thu hồi vẫn báo được là bị lộ.",
             "A key that was already rotated or revoked can be reported as leaked.",
         ),
+        Change(
+            "Khi năm thi đua còn mở, đơn vị tự sửa được số phiếu mình đã ký mà gõ nhầm, nếu kết quả không đổi, kể cả theo số liệu hiện tại.",
+            "While the year is open, an office can retype a count that it signed, if the outcome stays the same, also under the present facts.",
+        ),
+        Change(
+            "Lấy tên của đơn vị hoặc danh hiệu khác trong năm không được coi là lỗi đánh máy.",
+            "Taking the name of another unit or title of the year is never a typing error.",
+        ),
+        Change(
+            "Ngày được đính chính không được muộn hơn ngày của bước tiếp theo.",
+            "A corrected date cannot pass a later step that depends on it.",
+        ),
     ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""

@@ -20,6 +20,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.organisation import UNSAID, Organisation
 from thidua.contracts.rulebook import TitleV3
+from thidua.deciding._name_changes import NameChange
 from thidua.deciding._read_tokens import ReadToken
 from thidua.deciding._recording_state import RecordingPermissions
 from thidua.deciding._rule_versions import CHAIR_SUCCESSION_SINCE, MEMBERS_OF_THE_CYCLE_YEAR_SINCE
@@ -241,6 +242,7 @@ class Registry:
         default=(), repr=False, compare=False
     )
     """The time of each recent change of the regulations or organisations, with a registry of only those before it."""
+    name_changes: tuple[NameChange, ...] = field(default=(), repr=False, compare=False)
 
     def _honours_in_force(self) -> list[u.HonoursDecidedV2]:
         """Return the decisions on staff titles, ordered by office, year and running number."""

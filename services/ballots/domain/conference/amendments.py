@@ -8,14 +8,17 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from services.ballots.domain.recheck.comparison import recount_all
 from services.ballots.domain.recheck.recount import retyped_count
 from services.ballots.domain.voting.counting import check_count_totals
-from services.ballots.domain.voting.recorded_votes import check_voters, check_voting_method
+from services.ballots.domain.voting.recorded_votes import MODES, check_voters, check_voting_method
 from thidua.contracts import Role
 from thidua.contracts import ballots as b
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
+from thidua.deciding._rule_versions import RETYPED_COUNT_RECOUNTED_SINCE
 from thidua.deciding._steps import step_key, steps_out_of_order, with_step
 from thidua.deciding.corrections import unknown_item_refusal
+from thidua.deciding.frozen import replace
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 
@@ -34,8 +37,11 @@ def judge_correction(item: Events, context: EventContext) -> Judgement:
     is_record = step.is_dated_by_record and step.signed is None
     if event.onbehalfof is not None and not is_record:
         return Refused(Code.SUBMITTED_BY_UNIT, {"unit": conference.presiding or ""})
-    # Only the record of an opening can name another presiding unit.
-    may_differ = event.onbehalfof is not None and isinstance(item, b.ConferenceOpened)
+    # The record of an opening can name another presiding unit, and a count stays with the unit that signed it.
+    if event.onbehalfof is not None:
+        may_differ = isinstance(item, b.ConferenceOpened)
+    else:
+        may_differ = cycle.typing_errors.is_own_count(event, context.version)
     if event.unit != conference.presiding and not may_differ:
         facts = {"required": [Phrase.PRESIDING], "held": sorted(context.roles)}
         return Refused(Code.ROLE_REQUIRED, facts)
@@ -66,12 +72,13 @@ def _judge_count(item: b.VoteRecorded, context: EventContext) -> Judgement:
 
 
 def _may_retype(item: b.VoteRecorded, recorded: b.VoteRecorded, context: EventContext) -> bool:
-    """Return whether the authority, which alone may undo a vote, is correcting a typing error about the same question."""
+    """Return whether the authority or the count's own signer is correcting a typing error about the same question."""
     event, cycle = context.event, context.cycle
     question = {"conference", "about", "for_year", "previous"}
+    is_authority = event.signer == f"/authorities/{cycle.frame.authority}"
     return (
-        event.signer == f"/authorities/{cycle.frame.authority}"
-        and cycle.typing_errors.statement_of(event.signer, event.rx) is not None
+        (is_authority or cycle.typing_errors.is_own_count(event, context.version))
+        and cycle.typing_errors.statement_of(event.signer or event.source, event.rx) is not None
         and item.model_dump(include=question) == recorded.model_dump(include=question)
         and item.marks.keys() == recorded.marks.keys()
     )
@@ -87,9 +94,46 @@ def _judge_retyped_count(item: b.VoteRecorded, context: EventContext) -> Judgeme
     ):
         return refusal
     figures = retyped_count(item, context)
-    if figures is None:
+    if figures is None or not _keeps_present_outcome(item, *figures, context):
         return state_fault(Phrase.OUTCOME_CHANGED, Phrase.ORDINARY_CORRECTION)
     return Recorded(tuple(DerivedEvent(data, cycle.frame.subject) for data in figures))
+
+
+def _keeps_present_outcome(
+    item: b.VoteRecorded, tally: b.TallyPublished, outcome: b.OutcomeDecided, context: EventContext
+) -> bool:
+    """
+    Return whether the retyped count also gives the same result under the facts that were corrected since the vote.
+
+    This cannot wait for the confirmation, because a correction stays in force when that is refused.
+    """
+    if context.version < RETYPED_COUNT_RECOUNTED_SINCE:
+        return True
+    event = context.event
+    cycle = context.cycle
+    name = item.ballot
+    rechecks = replace(
+        cycle.rechecks,
+        counts={**cycle.rechecks.counts, name: item},
+        occasions={
+            **cycle.rechecks.occasions,
+            name: replace(cycle.rechecks.occasions[name], tally=tally),
+        },
+    )
+    ballot = replace(cycle.ballots[name], mode=MODES[item.method], outcome=outcome)
+    retyped = replace(cycle, rechecks=rechecks, ballots={**cycle.ballots, name: ballot})
+    before = recount_all(context)[name]
+    after = recount_all(replace(context, cycle=retyped))[name]
+    if before.cause == after.cause:
+        orders = [
+            {unit: one.order for unit, one in recount.proposals.items()}
+            for recount in (before, after)
+        ]
+        return orders[0] == orders[1]
+    # An earlier correction under the same statement, such as that of the attendance, may have marked the vote.
+    statement = cycle.typing_errors.statement_of(event.signer or event.source, event.rx)
+    mark = statement.then.rechecks.found.get(("ballot", name, None)) if statement else None
+    return after.cause is None and (mark is None or mark.cause is None)
 
 
 def _check_moved_acts(context: EventContext) -> Refused | None:

@@ -86,7 +86,7 @@ def results_by_facts(
     A result that differs has a cause and keeps its published figures.
     """
     context = build_event_context(hypothetical_event("", subject, rx, NOTHING), view, rx)
-    recounts, results = _recounts(context), published_results(context.cycle)
+    recounts, results = recount_all(context), published_results(context.cycle)
     lapsed = _proposals_without_basis(context, recounts)
     for key, published in results.items():
         kind, name, unit = key
@@ -108,7 +108,7 @@ def _current(key: ResultKey) -> b.ResultRechecked:
     return b.ResultRechecked.model_validate(dict(zip(("kind", "name", "unit"), key, strict=True)))
 
 
-def _recounts(context: EventContext) -> dict[str, Recount]:
+def recount_all(context: EventContext) -> dict[str, Recount]:
     cycle, recounts = context.cycle, dict[str, Recount]()
     for name, occasion in cycle.rechecks.occasions.items():
         opening = occasion.opening

@@ -28,6 +28,7 @@ from services.portal.core.rendering.navigation import REFUSAL_CATALOGUE
 from services.portal.core.rendering.office_years import name_office_year
 from services.reporting.projections.log.timeline_sentences import publisher_display_name
 from services.reporting.projections.recording.records import Record, read_paper_records
+from services.reporting.projections.registry.changed_names import ChangedName, changed_names
 from services.reporting.projections.registry.organisations import (
     read_cluster_terminology,
     read_shared_terminology,
@@ -174,6 +175,10 @@ class Formatter:
                 cause = self.label("outdated cause", result.cause)
                 return f"{self.t('Cần xem lại', 'Outdated')}: {cause}"
         return ""
+
+    def changed_names(self, cycle: str) -> list[ChangedName]:
+        """Return the names that changed after a year's first result."""
+        return changed_names(self._read, cycle) if self._read else []
 
     def inline_label(self, kind: str, code: str) -> str:
         """Return the display label of a status or other stored value, without its leading symbol, for use in a sentence."""

@@ -14,24 +14,23 @@ from pydantic_core import to_json
 
 from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.workspace.cells import YES, format_value
+from services.portal.core.workspace.date_order import WaitingDate, find_waiting_date
 from services.portal.core.workspace.draft import Change, Draft
 from services.portal.core.workspace.editor import AUTHORITY, OFFICER, SIGNING_STARTED_KEY
 from services.portal.core.workspace.facts import AskedInReview, Fact, Fault
 from thidua.contracts import Scope, service_of
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-from thidua.contracts._declared import BY_WORD
 from thidua.contracts.base import EvidenceV3
 from thidua.contracts.recording import RecordingGranted
 from thidua.contracts.remedies import REMEDIES, Remedy, withdrawn_event_type
 from thidua.contracts.withdrawal import Withdrawal
-from thidua.deciding._steps import step_key, steps_out_of_order
+from thidua.deciding._steps import step_key
 from thidua.deciding._upheld import withdrawal_of
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.offers import hypothetical_event
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-from thidua.words.events import event_name
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -65,6 +64,7 @@ class Planner:
         self._removed_cells: dict[str, Cell] = {}
         """The cells of the withdrawn items, with their recorded values."""
         self._unrecorded_keys: set[str] = set()
+        self.waiting_dates: list[WaitingDate] = []
         self.waits_for_reopening = False
         self.needs_newer_rules = False
         self._withdrawn_positions: set[int] = set()
@@ -145,34 +145,6 @@ class Planner:
             )
             named = "; ".join(year.describe_text_without_cell(*one) for one in lost.items())
             self.warnings.append(f"{words}: {named}.")
-
-    def check_dates(self) -> None:
-        """Refuse a corrected date that is later than a step which depends on it. The judges check only the other direction."""
-        year = self.year
-        dates = [cell for cell in year.changed_cells if cell.kind == "day" and cell.recorded_text]
-        if not dates or year.invalid_cells:
-            return
-        for service, fold in year.request.ledger.folds.items():
-            before, after = (
-                state.cycle(year.cycle).frame.recording.steps
-                for state in (fold, year.ledger.folds[service])
-            )
-            for later, earlier in sorted(steps_out_of_order(after) - steps_out_of_order(before)):
-                if earlier in before:
-                    first, last = after[earlier].day, after[later].day
-                    cells = [cell for cell in dates if cell.value in {first, last}] or dates
-                    names = [
-                        event_name(BY_WORD[word].TYPE, year.formatter.language)
-                        for word, _ in (later, earlier)
-                    ]
-                    days = [format_value("day", day) for day in (last, first)]
-                    year.add_error(
-                        cells[:1],
-                        year.t(
-                            f"Ngày {names[0]} ({days[0]}) không thể trước ngày {names[1]} ({days[1]}); hãy sửa cả hai ngày.",
-                            f"“{names[0]}” ({days[0]}) cannot precede “{names[1]}” ({days[1]}); correct both dates.",
-                        ),
-                    )
 
     def refuse_under_older_rules(self, cells: Sequence[Cell]) -> bool:
         """Refuse a change that only the newest judge version can record or mark. Return ``False``."""
@@ -413,7 +385,43 @@ class Planner:
             self._note_planned_texts(
                 fact.cells, is_dated_today="stated" in attributes and day is None
             )
-            return True
+            return self._plan_waiting_dates()
+        is_redated = (
+            is_correction
+            and fact.day
+            and "stated" in attributes
+            and refused.code is Code.DATE_INVALID
+        )
+        if is_redated and old and (waiting := find_waiting_date(year, fact, data, actor)):
+            return self._postpone(waiting, old)
+        return self._explain_refusal(fact, data, refused, is_correction=is_correction)
+
+    def _postpone(self, waiting: WaitingDate, old: RecordedItem) -> bool:
+        """Let a corrected date wait for a later step. The rest of the correction comes now, because that step may rest on it."""
+        fact = waiting.fact
+        if waiting.data != old.data or waiting.actor != old.event.unit:
+            undated = fact._replace(day=waiting.recorded_day)
+            if not self._plan_event(undated, waiting.data, is_correction=True):
+                return False
+        self.waiting_dates.append(waiting)
+        return True
+
+    def _plan_waiting_dates(self) -> bool:
+        """Plan the corrected dates that the latest event has made room for."""
+        ready = []
+        waiting = []
+        for one in self.waiting_dates:
+            if still := one.still_waiting(self.year):
+                waiting.append(still)
+            else:
+                ready.append(one)
+        self.waiting_dates = waiting
+        return all(self._plan_event(one.fact, one.data, is_correction=True) for one in ready)
+
+    def _explain_refusal(
+        self, fact: Fact, data: EventData, refused: Refused, *, is_correction: bool
+    ) -> bool:
+        year = self.year
         year.refused_events.append(data)
         if refused.code is Code.TYPE_UNKNOWN:
             self.needs_newer_rules = True

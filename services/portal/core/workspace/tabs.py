@@ -6,6 +6,7 @@ from types import MappingProxyType
 from typing import TYPE_CHECKING, NamedTuple
 
 from services.portal.core.workspace.cells import Heading, Row, Table
+from services.portal.core.workspace.date_order import check_dates
 from services.portal.core.workspace.planner import Planner
 
 if TYPE_CHECKING:
@@ -102,7 +103,7 @@ def plan_year(
         planner.plan(recorded.get((slug, part.name), []), year.compute_facts(part.facts))
         parts.append((slug, part))
     planner.check_unplanned_edits()
-    planner.check_dates()
+    check_dates(year, planner.waiting_dates)
     return PlannedYear(year, planner, parts)
 
 

@@ -8,6 +8,7 @@ from services.portal.core.workspace.cells import Cell
 from services.portal.core.workspace.editor import AUTHORITY
 from services.portal.core.workspace.facts import Fact, Fault
 from thidua.contracts import ballots as b
+from thidua.deciding._rule_versions import OWN_COUNT_RETYPED_SINCE
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -36,11 +37,31 @@ def _result_lock(year: YearEditor, session: Session, old: RecordedItem | None) -
     """Return who can change a result. Once it is recorded, that takes an annulment."""
     if old and old.signer and year.is_editable:
         name = year.formatter.name(old.signer)
+        if isinstance(old.data, b.VoteRecorded):
+            when = year.t("khi năm thi đua còn mở", "while the year is open")
+            if year.judge_version < OWN_COUNT_RETYPED_SINCE:
+                when = year.t(
+                    "sau khi cơ quan chủ trì chuyển sang bộ quy tắc mới",
+                    "once the authority has activated the new rules",
+                )
+            return year.t(
+                f"{name} đã tự ký kết quả này, và tự sửa được lỗi đánh máy {when}. Muốn đổi kết quả, cơ quan chủ trì hủy ở mục Sửa sai sót.",
+                f"{name} signed this result itself, and can correct a typing error {when}. For another outcome, the authority annuls it on the corrections page.",
+            )
         return year.t(
             f"{name} đã tự ký kết quả này. Muốn sửa, cơ quan chủ trì hủy kết quả ở mục Sửa sai sót, rồi Cụm ghi lại.",
             f"{name} signed this result itself. The authority annuls it on the corrections page, and the cluster then enters it again.",
         )
     return year.lock_reason(AUTHORITY) if old else session.lock_reason
+
+
+def _is_own_count(year: YearEditor, session: Session, old: RecordedItem | None) -> bool:
+    """Return whether the signer is a unit that recorded this count itself, and so may retype but not annul it."""
+    if old is None or year.is_authority or not year.is_editable or year.frame.closed:
+        return False
+    if year.judge_version < OWN_COUNT_RETYPED_SINCE or old.signer not in {None, year.request.code}:
+        return False
+    return session.state(year).count_signer(old.data.ballot) == year.request.source
 
 
 class Count:
@@ -60,13 +81,16 @@ class Count:
         t, data = year.t, old and old.data
         self._session, self.question, self.old, self.is_live = session, question, old, is_live
         """A round *is_live* if the members voted in the system, so that it has no cells."""
-        self.is_retyped = year.is_typing_error
+        self._is_own = _is_own_count(year, session, old)
+        self._needs_statement = self._is_own and not year.is_typing_error
+        self.is_retyped = year.is_typing_error or self._is_own
         """Whether a recorded count is corrected in place."""
         self.title = question_title(year, question.about)
         self.title += f", {t('vòng', 'round')} {number + 1}" if number else ""
         self.units = list(dict.fromkeys(units))
         self.cells: list[Cell] = []
-        self._key, self._lock = f"phieu/{question.about}/{number}", _result_lock(year, session, old)
+        self._key = f"phieu/{question.about}/{number}"
+        self._lock = "" if self._is_own else _result_lock(year, session, old)
         self.marks: dict[str, tuple[Cell, Cell]] = {}
         self.details: dict[str, Cell] = {}
         if not is_live:
@@ -114,16 +138,21 @@ class Count:
             options=methods,
             suggested=None if data else [*methods][-1],
         )
-        details["issued"] = year.copied_cell(
-            f"{self._key}/phat-ra",
-            "whole",
-            f"{self.title}: {t('Số đơn vị biểu quyết', 'Units that voted')}",
-            data and data.issued,
-            self._lock,
-            Cell(label=t("theo điểm danh", "as many as attended"), value=self._attending),
-            recorded_item=self.old,
-        )
-        self.cells.append(details["issued"])
+        voted = t("Số đơn vị biểu quyết", "Units that voted")
+        if self._is_own:
+            # If it followed the attendance, correcting that would always have to be a typing error.
+            details["issued"] = self._cell(year, "phat-ra", "whole", voted, data and data.issued)
+        else:
+            details["issued"] = year.copied_cell(
+                f"{self._key}/phat-ra",
+                "whole",
+                f"{self.title}: {voted}",
+                data and data.issued,
+                self._lock,
+                Cell(label=t("theo điểm danh", "as many as attended"), value=self._attending),
+                recorded_item=self.old,
+            )
+            self.cells.append(details["issued"])
         if details["method"].value != "paper":
             return
         details["record"] = self._cell(
@@ -191,11 +220,19 @@ class Count:
         """Yield the round as it stands in the log. Unless it was mistyped, only the number of its counting record can change."""
         if self.old is None:
             yield Fact([], b.BallotOpened, AUTHORITY, {"ballot": ballot.name})
+        elif self._needs_statement and self.is_changed:
+            message = Word(
+                "Số phiếu đã ký chỉ tự sửa được khi gõ nhầm và kết quả không đổi: chọn “Tôi gõ nhầm” ở bước xem lại. Nếu kết quả đổi, hãy đề nghị cơ quan chủ trì hủy cuộc bỏ phiếu.",
+                "You can change a signed count only as a typing error with the same outcome: choose “I mistyped this” in the review. For another outcome, ask the authority to annul the vote.",
+            )
+            yield Fault(self.edited[0], message)
         elif self.is_retyped and self.is_changed:
             for fact in self.facts(ballot.name, self.old.data.for_year, ballot.previous):
                 if isinstance(fact, Fact):
                     yield fact._replace(
-                        recorded_item=self.old, values={"record": None, **fact.values}
+                        actor=self.old.signer or fact.actor,
+                        recorded_item=self.old,
+                        values={"record": None, **fact.values},
                     )
                 else:
                     yield fact

@@ -337,3 +337,22 @@ async def test_a_downloaded_score_stands_under_its_units_name(office, choice):
 
     head, first, *_ = csv.reader(file.text.splitlines())
     assert dict(zip(head, first, strict=True))["Đơn vị BB: Cụm chấm"] == YEAR["cum-cham/BB/1"]
+
+
+@pytest.mark.parametrize("judge_version", [6, 7])
+async def test_a_conference_moves_past_its_submission_only_together_with_it(
+    tmp_path, judge_version
+):
+    office = new_cluster(tmp_path, judge_version=judge_version)
+    await office.sign(YEAR | DECIDED | {"to-trinh/tep": FILE, "to-trinh/ngay": day("28/11")})
+    moved = {"hoi-nghi/ngay": day("29/11")}
+    assert "hãy sửa cả hai ngày" in await office.obstacles(moved)
+
+    events, _ = await office.plan(moved | {"to-trinh/ngay": day("30/11")})
+    office.send(events)
+
+    stated = {event["type"].split(".")[2]: event["stated"][5:] for event in events}
+    assert (
+        stated.items()
+        >= {"conference-opened": "11-29", "cluster-report-submitted": "11-30"}.items()
+    )

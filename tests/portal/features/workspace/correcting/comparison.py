@@ -130,7 +130,9 @@ class Trial:
         assert not self.year.marks()
         ours, theirs = self.year.cells(), self.year.cells(self.year.clerk)
         self.fixed = {
-            key for key, cell in ours.items() if cell.lock_reason and theirs[key].lock_reason
+            key
+            for key, cell in ours.items()
+            if cell.lock_reason and not _is_ordinarily_editable(theirs[key])
         }
         """The cells that no office can simply edit, such as a vote that the chair signed."""
         if clerk == CHAIR:
@@ -304,7 +306,7 @@ class _Correction:
         for_authority = {
             k: v
             for k, v in typed.items()
-            if k in before and (k not in clerks or clerks[k].lock_reason)
+            if k in before and (k not in clerks or not _is_ordinarily_editable(clerks[k]))
         }
         # A cell that an edit brings up belongs to the same office. So do the signatures that the authority recorded.
         rows = tuple(f"{key.rpartition('/')[0]}/" for key in for_authority)
@@ -411,3 +413,11 @@ class _Correction:
         draft |= self.new_file("to-trinh/bien-ban") if "minutes" in kinds else {}
         draft |= self.new_file(_SUBMISSION) if "cluster-report" in kinds else {}
         self.edit(draft)
+
+
+def _is_ordinarily_editable(cell):
+    """Return whether a unit can change a cell without stating a typing error."""
+    is_count = (
+        cell.key.startswith("phieu/") and cell.recorded_item and not cell.key.endswith("/bien-ban")
+    )
+    return not (cell.lock_reason or is_count)

@@ -229,3 +229,36 @@ async def test_an_older_log_has_no_typing_errors(tmp_path):
     await office.sign({"cum-cham/DD/1": "41"} | MISTYPED)
 
     assert (await office.api("ranking"))["version"] == 2
+
+
+async def test_the_chair_retypes_its_own_count_with_one_signature(tmp_path):
+    office = new_cluster(tmp_path)
+    await office.sign(YEAR)
+    chair = office.unit("AA")
+    await chair.sign(DECIDED)
+    assert 'data-key="ky/go-nham"' in (await chair.post("", {"phieu/chair/0/co/DD": "3"})).text
+    assert "hủy cuộc bỏ phiếu" in await chair.obstacles({"phieu/chair/0/co/DD": "1"} | MISTYPED)
+
+    signed = await chair.sign({"phieu/chair/0/co/DD": "3"} | MISTYPED)
+
+    assert signed == ["typing-error-stated", "vote-recorded", "typing-error-confirmed"]
+    assert (await chair.values("hoi-nghi"))["phieu/chair/0/co/DD"] == "3"
+
+
+async def test_swapped_names_are_an_ordinary_correction_that_the_results_show(office, tmp_path):
+    paths = ("/", "/ket-qua", f"/nam/{CYCLE}/xep-hang", f"/nam/{CYCLE}/khen-thuong")
+    for path in paths:
+        assert "trước là" not in (await office.client.get(path)).text
+    swap = {"thanh-vien/BB/ten": "Đơn vị CC", "thanh-vien/CC/ten": "Đơn vị BB"}
+    assert "Tôi gõ nhầm" not in (await office.post("", swap)).text
+
+    await office.sign(swap | {"danh-hieu/co-bo/ten": "Cờ mới"})
+
+    for path in paths:
+        text = text_of((await office.client.get(path)).text)
+        assert "Đơn vị BB (trước là Đơn vị CC)" in text, path
+        assert "Cờ mới (trước là Cờ" in text
+    log = list(enumerate(office.desk.door.raw, 1))
+    archive, policy, _ = sealed(office.desk.founding, log, tmp_path, tmp_path / "copy")
+    chain = explain(hold(archive, policy), ["ranking", CYCLE, "CC"])
+    assert "Đơn vị BB (formerly Đơn vị CC)" in [note.words.en for note in chain.notes]
