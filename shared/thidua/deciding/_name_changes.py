@@ -27,7 +27,7 @@ def name_changes(before: Registry, after: Registry, event: Event) -> Iterator[Na
     """Yield the changes of names that *event* made between two states of a registry."""
     data = event.data
     match withdrawn_event_data(data) if isinstance(data, u.RegistryEventWithdrawn) else data:
-        case u.UnitRegistered(unit=code) | u.UnitRenamed(unit=code):
+        case u.UnitRegisteredV2(unit=code) | u.UnitRenamedV2(unit=code):
             names = unit_names(before, code)
             if names and names != unit_names(after, code):
                 yield NameChange(event.rx, code, names)

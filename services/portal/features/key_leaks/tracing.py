@@ -9,7 +9,7 @@ from services.reporting.projections.log.timeline import timeline
 from thidua.client._key_leak import Credential, KeyLeak
 from thidua.clock import format_instant, local_day
 from thidua.contracts import units as u
-from thidua.contracts._versions import all_wire_names
+from thidua.contracts import wire_names
 from thidua.deciding._key_revocation import is_revocation_new
 from thidua.deciding.judge_versions import NEWEST
 
@@ -21,8 +21,8 @@ if TYPE_CHECKING:
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import Event
 
-_GRANTING_TYPES: Final = all_wire_names(
-    u.KeyRegistered, u.KeyRotated, u.InvitationIssued, u.InvitationAccepted, u.ReadTokenIssued
+_GRANTING_TYPES: Final = wire_names(
+    u.KeyRegisteredV2, u.KeyRotated, u.InvitationIssued, u.InvitationAccepted, u.ReadTokenIssued
 )
 
 
@@ -80,7 +80,7 @@ def _credential_from(event: Event, position: int, ledger: Ledger, since: date) -
     )
     match event.data:
         case (
-            u.KeyRegistered(kid=kid, spki=spki)
+            u.KeyRegisteredV2(kid=kid, spki=spki)
             | u.KeyRotated(new_kid=kid, spki=spki)
             | u.InvitationAccepted(kid=kid, spki=spki)
         ):

@@ -18,7 +18,7 @@ from services.reporting.projections.log.timeline import timeline
 from services.reporting.projections.registry.units import memberships
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-from thidua.contracts._versions import all_wire_names
+from thidua.contracts import wire_names
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator
@@ -53,7 +53,7 @@ NAME_VERSIONS = Projection(
     "name_versions", "Các lần ghi tên", "Versions of names", 1, name_versions
 )
 
-_RESULT_TYPES: Final = all_wire_names(u.RankingConsolidated, b.OutcomeDecided, b.AwardDecided)
+_RESULT_TYPES: Final = wire_names(u.RankingConsolidatedV3, b.OutcomeDecided, b.AwardDecidedV2)
 _Naming = u.UnitRegisteredV2 | u.UnitRenamedV2 | u.RegulationIssuedV4
 
 
