@@ -36,7 +36,7 @@ if TYPE_CHECKING:
     from services.tools.operations.health import Figures, HealthSnapshot
 
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.asyncio(loop_scope="module"), pytest.mark.real_clock]
 
 
 class Shop:

@@ -559,7 +559,7 @@ _ROWS: Final = (
         vi=(
             "Cần đăng nhập",
             "Nội dung này chỉ dành cho thành viên. Chưa đăng nhập, hoặc phiên làm việc đã hết hạn.",
-            "Mở khóa ký ở trang Đăng nhập. Phần mềm gửi phiên đã ký hoặc mã xem trong “Thidua-Access”.",
+            "Hãy vào trang Đăng nhập. Phần mềm gửi phiên đã ký hoặc mã xem trong “Thidua-Access”.",
         ),
         en=(
             "Sign in first",
