@@ -564,7 +564,7 @@ _ROWS: Final = (
         en=(
             "Sign in first",
             "This is for members only. You are not signed in, or your session has expired.",
-            "Unlock your key on the sign-in page. A program sends a signed session or a read token in “Thidua-Access”.",
+            "Go to the sign-in page. A program sends a signed session or a read token in “Thidua-Access”.",
         ),
     ),
     _define_refusal(
