@@ -20,7 +20,7 @@ PASSWORD = "mat-khau"
 @pytest.fixture(scope="session")
 def running(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Running]:
     folder = tmp_path_factory.mktemp("publishers")
-    with one_unit(folder, Running) as house:
+    with one_unit(folder, Running, THIDUA_ACCESS="members") as house:
         house.must("access-granted", {"unit": "LCA", "basis": "QĐ 2"})
         for name in [*(sample.name for sample in SAMPLES), "csharp"]:
             house.register(f"LCA/{name}", f"{name}.pem")

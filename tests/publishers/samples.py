@@ -58,7 +58,12 @@ class Running(OneUnit):
     environment: dict[str, str] = field(default_factory=dict)
 
     def run(
-        self, sample: Sample, delegate: str, data_at: str | None = None, **changed: str
+        self,
+        sample: Sample,
+        delegate: str,
+        data_at: str | None = None,
+        event_id: str = "",
+        **changed: str,
     ) -> subprocess.CompletedProcess[str]:
         """Run a sample to publish LCA's appointment of *delegate*, or the data in the file *data_at*; return the process."""
         for program in (sample.command[0], *PROGRAMS.get(sample.name, ())):
@@ -77,7 +82,13 @@ class Running(OneUnit):
             **changed,
         }
         return subprocess.run(
-            [*self._command_for(sample), APPOINTED, AUTHORITY, data_at or str(data)],
+            [
+                *self._command_for(sample),
+                APPOINTED,
+                AUTHORITY,
+                data_at or str(data),
+                *filter(None, [event_id]),
+            ],
             cwd=ROOT,
             env=environment,
             capture_output=True,

@@ -14,9 +14,10 @@ import pytest
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, utils
 
-from tests.clock import real_now
+from tests.clock import real_now, unix_time
 from tests.publishers.samples import APPOINTED, CSHARP, appointed
 from tests.system.one_unit import AUTHORITY, ORIGIN
+from thidua.signing import SigningKey, sign
 
 if TYPE_CHECKING:
     from tests.publishers.samples import Running
@@ -41,11 +42,16 @@ def text(name: str, **values: object) -> str:
 def test_its_steps_make_an_event_that_is_recorded(running: Running, number: int) -> None:
     url = running.environment["THIDUA_URL"]
     kid, source = "LCA/csharp", "/units/LCA"
+    claims = text("session", expires=unix_time(600), origin=ORIGIN)
+    signer = SigningKey.from_pem((running.folder / "csharp.pem").read_bytes())
+    session = sign(claims.encode(), signer, kid, "thidua-session+jws")
     # Step 1.
-    head = httpx.get(f"{url}/v1/keys/{kid}/head?service=units").json()["heads"]["units"]
+    head = httpx.get(
+        f"{url}/v1/keys/{kid}/head?service=units", headers={"thidua-access": session}
+    ).json()["heads"]["units"]
     seq, prev = head["seq"] + 1, head["hash"] or b64u(sha256(b"").digest())
     # Step 2.
-    header = text("header", kid=kid)
+    header = text("header", kid=kid, kind="thidua-event+jws")
     payload = text(
         "payload",
         id=uuid.uuid4(),

@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import json
 import re
+import unicodedata
+from concurrent.futures import ThreadPoolExecutor
 from typing import TYPE_CHECKING, Final
 
+import httpx
 import pytest
 
-from tests.publishers.samples import SAMPLES, Sample
+from tests.publishers.samples import SAMPLES, Sample, appointed
 from thidua.service.embedded_redis import free_port
 
 if TYPE_CHECKING:
@@ -16,6 +20,7 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.long
 
 OVER_HTTP: Final = [sample for sample in SAMPLES if sample.name != "redis"]
+REPEATABLE: Final = [sample for sample in SAMPLES if sample.name in {"php", "python"}]
 SEVERAL: Final = 6
 """Half of all ES256 signatures have the large s: one that is not mended shows among so many."""
 
@@ -50,7 +55,9 @@ def test_a_sample_says_in_vietnamese_why_an_event_was_refused(
     running: Running, sample: Sample
 ) -> None:
     assert running.run(sample, f"{sample.name}-twice").returncode == 0
-    done = running.run(sample, f"{sample.name}-twice")
+    done = running.run(
+        sample, f"{sample.name}-twice", event_id="again" if sample in REPEATABLE else ""
+    )
     assert done.returncode == 3, done.stdout + done.stderr
     assert "BỊ TỪ CHỐI" in done.stdout
     assert "ALREADY_DONE" in done.stdout or "Cách sửa: Không cần gửi lại" in done.stdout
@@ -131,3 +138,39 @@ def test_a_sample_does_not_call_a_receipt_false_if_it_cannot_use_the_doors_key(
     assert "ĐÃ GHI NHẬN" in output
     assert "CHƯA KIỂM ĐƯỢC" in output
     assert "KHÔNG ĐÚNG" not in output
+
+
+def test_the_samples_run_against_a_members_only_site(running):
+    assert httpx.get(f"{running.door.url}/v1/keys/LCA/php/head").status_code == 401
+
+
+@pytest.mark.parametrize("sample", OVER_HTTP, ids=named)
+def test_a_sample_takes_an_id_that_no_other_content_can_use(running, sample):
+    event_id = f"bao-cao/{sample.name}:1"
+    assert running.run(sample, f"{sample.name}-id", event_id=event_id).returncode == 0
+    other = running.run(sample, f"{sample.name}-other", event_id=event_id)
+    assert other.returncode == 3
+    assert event_id in other.stdout
+
+
+@pytest.mark.parametrize("sample", REPEATABLE, ids=named)
+def test_four_parallel_runs_record_four_events_and_repeating_them_records_none(running, sample):
+    def publish(number):
+        done = running.run(sample, f"{sample.name}-worker-{number}")
+        assert done.returncode == 0, done.stdout + done.stderr
+        return running.position(done)
+
+    with ThreadPoolExecutor(4) as workers:
+        positions = list(workers.map(publish, range(4)))
+        assert len(set(positions)) == 4
+        assert list(workers.map(publish, range(4))) == positions
+
+
+@pytest.mark.parametrize("sample", REPEATABLE, ids=named)
+def test_decomposed_vietnamese_is_the_same_event_as_composed(running, sample, tmp_path):
+    delegate = f"{sample.name}-nfd"
+    data = tmp_path / "data.json"
+    data.write_text(json.dumps(json.loads(unicodedata.normalize("NFD", appointed(delegate)))))
+    decomposed = running.run(sample, delegate, str(data))
+    assert decomposed.returncode == 0, decomposed.stdout + decomposed.stderr
+    assert running.position(running.run(sample, delegate)) == running.position(decomposed)

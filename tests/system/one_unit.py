@@ -56,7 +56,7 @@ T = TypeVar("T", bound=OneUnit)
 
 
 @contextmanager
-def one_unit(folder: Path, kind: type[T]) -> Iterator[T]:
+def one_unit(folder: Path, kind: type[T], **settings: str) -> Iterator[T]:
     """Run a log with LCA registered and yield it as an instance of *kind*."""
     founding = plan_new_log(
         folder,
@@ -68,12 +68,13 @@ def one_unit(folder: Path, kind: type[T]) -> Iterator[T]:
     )
     valkey = RedisServer(folder / "redis")
     valkey.start()
-    environment = {"THIDUA_ORIGIN": ORIGIN, "THIDUA_REDIS_URL": valkey.url}
+    environment = {"THIDUA_ORIGIN": ORIGIN, "THIDUA_REDIS_URL": valkey.url, **settings}
     with System(folder, environment, valkey) as system:
         asyncio.run(write_genesis_entries(founding, valkey.url))
         system.start("door", "units")
         authority = Publisher(ORIGIN, f"/authorities/{AUTHORITY}", founding.root_kid, founding.root)
         with closing(DoorClient(system.url("door"))) as door:
+            door.sign_in(authority)
             authority.heads["units"] = door.head(founding.root_kid, "units")
             running = kind(system, founding, folder, authority, door)
             unit = {"unit": "LCA", "name_vi": "Sở VHTTDL Lào Cai", "short_vi": "Lào Cai"}

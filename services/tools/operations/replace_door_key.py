@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import typer
+from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat, load_der_public_key
 
 from services.tools.operations.door_key_files import DoorKeyFiles, public_key_in
 from services.tools.operations.founding_record import GenesisRecord
@@ -35,6 +36,7 @@ from thidua.clock import parse_instant
 from thidua.contracts.units import KeyRevoked
 from thidua.deciding.log_index import service_source
 from thidua.errors import RejectError
+from thidua.signing.base64url import decode_base64url
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -239,4 +241,7 @@ def _format_installed(key: Key, unused: str, installation: Installation) -> Iter
     yield f"  {installation.command(Suggestion.RUN_BACKUPS)}"
     yield "3. Gửi khóa công khai cho các phần mềm / give programs the public key:"
     yield f"  {key.spki}"
+    yield "   dạng PEM, cho các mẫu / as PEM, for the samples (THIDUA_DOOR_KEY):"
+    public = load_der_public_key(decode_base64url(key.spki))
+    yield public.public_bytes(Encoding.PEM, PublicFormat.SubjectPublicKeyInfo).decode().rstrip()
     yield f"Muốn thay cả khóa này, chạy lệnh với {unused}. / To replace this key too, run the command with {unused}."

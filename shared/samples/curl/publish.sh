@@ -1,13 +1,15 @@
 #!/usr/bin/env bash
 # Gửi một sự kiện đã ký lên cổng tiếp nhận bằng bash, curl và openssl 3. / Publish one signed event with bash, curl and openssl 3.
 #
-#     bash publish.sh TYPE SUBJECT DATA.json
+#     bash publish.sh TYPE SUBJECT DATA.json [ID]
 #
 # THIDUA_URL, THIDUA_ORIGIN, THIDUA_KEY (PEM), THIDUA_KID, THIDUA_SOURCE, THIDUA_DOOR_KEY (PEM): docs/other-languages.md.
 # Kết thúc / exit: 0 đã ghi / recorded, 3 bị từ chối / refused, 1 chưa vào sổ / not in the log.
+# Mẫu này không tự chống gửi trùng, không thử lại khi tiến trình khác dùng cùng khóa, không chuẩn hóa chữ về NFC.
+# It does not recognise a repeated run, retry when another worker uses the key, or normalise text to NFC.
 set -euo pipefail
 export LC_ALL=C
-[ $# -eq 3 ] || { echo "Cách dùng / usage: publish.sh TYPE SUBJECT DATA.json" >&2 && exit 1; }
+[ $# -eq 3 ] || [ $# -eq 4 ] || { echo "Cách dùng / usage: publish.sh TYPE SUBJECT DATA.json [ID]" >&2 && exit 1; }
 missing=
 for name in THIDUA_URL THIDUA_ORIGIN THIDUA_KEY THIDUA_KID THIDUA_SOURCE THIDUA_DOOR_KEY; do
   [ -n "${!name:-}" ] || missing+=" $name"
@@ -17,6 +19,8 @@ for file in "$3" "$THIDUA_KEY" "$THIDUA_DOOR_KEY"; do
   [ -r "$file" ] || { echo "KHÔNG ĐỌC ĐƯỢC / cannot read: $file" >&2 && exit 1; }
 done
 type=$1 subject=$2 data=$(cat "$3")
+id=${4:-$(cat /proc/sys/kernel/random/uuid)}
+[[ $id =~ ^[A-Za-z0-9._:/-]{1,64}$ ]] || { echo "ID gồm 1–64 ký tự / ID has 1 to 64 of A-Za-z0-9._:/-" >&2 && exit 1; }
 service=$(cut -d. -f2 <<<"$type")
 url=${THIDUA_URL%/}
 work=$(mktemp -d)
@@ -28,7 +32,27 @@ sha256u() { openssl dgst -sha256 -binary | b64u; }
 # Print a field of a JSON response. Use jq instead if it is installed.
 member() { sed -En "s/.*\"$1\": ?(\"([^\"]*)\"|([0-9]+)).*/\2\3/p;q" <<<"$2"; }
 
-ask() { curl -sS "$@" || { echo "KHÔNG NỐI ĐƯỢC cổng tiếp nhận $url" >&2 && exit 1; }; }
+# Print the compact JWS of an event or a session on standard input. The argument is its kind.
+sign() {
+  printf '%s.%s' "$(printf '{"alg":"ES256","kid":"%s","typ":"%s"}' "$THIDUA_KID" "$1" | b64u)" "$(b64u)" >"$work/input"
+  # openssl writes DER with two numbers r and s; JOSE requires 32 bytes for each. Only the smaller of s and n - s is
+  # accepted. Signatures are random and half of them qualify, so sign again until one does.
+  half=7FFFFFFF800000007FFFFFFFFFFFFFFFDE737D56D38BCF4279DCE5617E3192A8
+  for _ in {1..64}; do
+    openssl dgst -sha256 -sign "$THIDUA_KEY" -out "$work/der" "$work/input"
+    read -r r s < <(openssl asn1parse -inform DER -in "$work/der" | sed -n 's/.*INTEGER *://p' | xargs)
+    r=$(printf '%64s' "$r" | tr ' ' 0) s=$(printf '%64s' "$s" | tr ' ' 0)
+    [[ $s > $half ]] || break
+  done
+  signature=$(printf '%b' "$(sed 's/../\\x&/g' <<<"$r$s")" | b64u)
+  printf '%s.%s' "$(cat "$work/input")" "$signature"
+}
+
+# A members-only site asks for a session, and a public one ignores it. A file keeps it out of the list of processes.
+printf 'Thidua-Access: ' >"$work/session"
+printf '{"aud":"%s","exp":%d}' "$THIDUA_ORIGIN" "$(($(date +%s) + 600))" | sign thidua-session+jws >>"$work/session"
+
+ask() { curl -sS -H "@$work/session" "$@" || { echo "KHÔNG NỐI ĐƯỢC cổng tiếp nhận $url" >&2 && exit 1; }; }
 not_in_the_log() {
   local title
   title=$(member title_vi "$1")
@@ -44,23 +68,10 @@ prev=$(member hash "$head")
 [ -n "$prev" ] || prev=$(printf '' | sha256u)
 
 printf '{"specversion":"1.0","id":"%s","source":"%s","type":"%s","subject":"%s","time":"%s","datacontenttype":"application/json","aud":"%s","seq":%d,"prev":"%s","data":%s}' \
-  "$(cat /proc/sys/kernel/random/uuid)" "$THIDUA_SOURCE" "$type" "$subject" "$(date -u +%Y-%m-%dT%H:%M:%SZ)" \
+  "$id" "$THIDUA_SOURCE" "$type" "$subject" "$(date -u +%Y-%m-%dT%H:%M:%SZ)" \
   "$THIDUA_ORIGIN" "$((seq + 1))" "$prev" "$data" >"$work/event"
-printf '%s.%s' "$(printf '{"alg":"ES256","kid":"%s","typ":"thidua-event+jws"}' "$THIDUA_KID" | b64u)" \
-  "$(b64u <"$work/event")" >"$work/input"
-hash=$(sha256u <"$work/input")
-
-# openssl writes DER with two numbers r and s; JOSE requires 32 bytes for each. Only the smaller of s and n - s is
-# accepted. Signatures are random and half of them qualify, so sign again until one does.
-half=7FFFFFFF800000007FFFFFFFFFFFFFFFDE737D56D38BCF4279DCE5617E3192A8
-for _ in {1..64}; do
-  openssl dgst -sha256 -sign "$THIDUA_KEY" -out "$work/der" "$work/input"
-  read -r r s < <(openssl asn1parse -inform DER -in "$work/der" | sed -n 's/.*INTEGER *://p' | xargs)
-  r=$(printf '%64s' "$r" | tr ' ' 0) s=$(printf '%64s' "$s" | tr ' ' 0)
-  [[ $s > $half ]] || break
-done
-signature=$(printf '%b' "$(sed 's/../\\x&/g' <<<"$r$s")" | b64u)
-printf '%s.%s' "$(cat "$work/input")" "$signature" >"$work/jws"
+sign thidua-event+jws <"$work/event" >"$work/jws"
+hash=$(printf '%s' "$(cut -d. -f1-2 "$work/jws")" | sha256u)
 
 told=$(ask -H 'Content-Type: application/jose' -H 'Prefer: wait=10' --data-binary "@$work/jws" "$url/v1/events")
 position=$(member position "$told") outcome=$(member outcome "$told")

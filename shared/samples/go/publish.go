@@ -1,9 +1,11 @@
 // Gửi một sự kiện đã ký lên cổng tiếp nhận, chỉ cần thư viện chuẩn của Go. / Publish one signed event using only Go's standard library.
 //
-//	go run publish.go TYPE SUBJECT DATA.json
+//	go run publish.go TYPE SUBJECT DATA.json [ID]
 //
 // THIDUA_URL, THIDUA_ORIGIN, THIDUA_KEY (PEM), THIDUA_KID, THIDUA_SOURCE, THIDUA_DOOR_KEY (PEM): docs/other-languages.md.
 // Kết thúc / exit: 0 đã ghi / recorded, 3 bị từ chối / refused, 1 chưa vào sổ / not in the log.
+// Mẫu này không tự chống gửi trùng, không thử lại khi tiến trình khác dùng cùng khóa, không chuẩn hóa chữ về NFC.
+// It does not recognise a repeated run, retry when another worker uses the key, or normalise text to NFC.
 package main
 
 import (
@@ -61,6 +63,9 @@ func pemOf(name string) []byte {
 // Send a request and return the response body, even for an error: it explains the fix in Vietnamese.
 func ask(method, path, body string) []byte {
 	request := must(http.NewRequest(method, strings.TrimSuffix(env("URL"), "/")+path, strings.NewReader(body)))
+	// A members-only site asks for a session, and a public one ignores it.
+	session, _ := sign(object{"aud": env("ORIGIN"), "exp": time.Now().Unix() + 600}, "thidua-session+jws")
+	request.Header.Set("Thidua-Access", session)
 	if body != "" {
 		request.Header.Set("Content-Type", "application/jose")
 		request.Header.Set("Prefer", "wait=10")
@@ -110,6 +115,13 @@ func es256(input string) string {
 	return b64u.EncodeToString(signature)
 }
 
+// Sign an event or a session; return the compact JWS and its hash.
+func sign(content object, kind string) (jws, hash string) {
+	header := object{"alg": "ES256", "kid": env("KID"), "typ": kind}
+	input := b64u.EncodeToString(must(json.Marshal(header))) + "." + b64u.EncodeToString(must(json.Marshal(content)))
+	return input + "." + es256(input), sha256u(input)
+}
+
 // Check that the server's signed receipt matches the response.
 func receiptHolds(told object, hash string) bool {
 	parts := strings.Split(string(ask("GET", "/v1/receipts/"+hash+"?signed=true", "")), ".")
@@ -133,8 +145,8 @@ func receiptHolds(told object, hash string) bool {
 }
 
 func main() {
-	if len(os.Args) != 4 {
-		fail("Cách dùng / usage: publish.go TYPE SUBJECT DATA.json")
+	if len(os.Args) != 4 && len(os.Args) != 5 {
+		fail("Cách dùng / usage: publish.go TYPE SUBJECT DATA.json [ID]")
 	}
 	missing := []string{}
 	for _, name := range []string{"URL", "ORIGIN", "KEY", "KID", "SOURCE", "DOOR_KEY"} {
@@ -168,11 +180,12 @@ func main() {
 		"time": time.Now().UTC().Format(time.RFC3339), "datacontenttype": "application/json",
 		"aud": env("ORIGIN"), "seq": seq + 1, "prev": prev, "data": data,
 	}
-	header := object{"alg": "ES256", "kid": env("KID"), "typ": "thidua-event+jws"}
-	input := b64u.EncodeToString(must(json.Marshal(header))) + "." + b64u.EncodeToString(must(json.Marshal(event)))
-	hash := sha256u(input)
+	if len(os.Args) == 5 {
+		event["id"] = os.Args[4]
+	}
+	jws, hash := sign(event, "thidua-event+jws")
 
-	told := read(ask("POST", "/v1/events", input+"."+es256(input)))
+	told := read(ask("POST", "/v1/events", jws))
 	if told["position"] == nil {
 		notInTheLog(told)
 	}

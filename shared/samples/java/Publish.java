@@ -1,9 +1,11 @@
 // Gửi một sự kiện đã ký lên cổng tiếp nhận bằng JDK 17, không cần thư viện. / Publish one signed event using only JDK 17.
 //
-//     java Publish.java TYPE SUBJECT DATA.json
+//     java Publish.java TYPE SUBJECT DATA.json [ID]
 //
 // THIDUA_URL, THIDUA_ORIGIN, THIDUA_KEY (PEM), THIDUA_KID, THIDUA_SOURCE, THIDUA_DOOR_KEY (PEM): docs/other-languages.md.
 // Kết thúc / exit: 0 đã ghi / recorded, 3 bị từ chối / refused, 1 chưa vào sổ / not in the log.
+// Mẫu này không tự chống gửi trùng, không thử lại khi tiến trình khác dùng cùng khóa, không chuẩn hóa chữ về NFC.
+// It does not recognise a repeated run, retry when another worker uses the key, or normalise text to NFC.
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -57,6 +59,10 @@ public class Publish {
     /** Send a request and return the response body, even for an error: it explains the fix in Vietnamese. */
     static String ask(String path, String body) throws Exception {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(env("URL").replaceAll("/$", "") + path));
+        // A members-only site asks for a session, and a public one ignores it.
+        String session = """
+            {"aud":"%s","exp":%s}""".formatted(env("ORIGIN"), Instant.now().getEpochSecond() + 600);
+        request.header("Thidua-Access", sign(session, "thidua-session+jws"));
         if (body != null)
             request.header("Content-Type", "application/jose").header("Prefer", "wait=10")
                 .POST(HttpRequest.BodyPublishers.ofString(body));
@@ -87,6 +93,14 @@ public class Publish {
         int length = Math.min(low.length, 32);
         System.arraycopy(low, low.length - length, raw, 64 - length, length);
         return raw;
+    }
+
+    /** Sign an event or a session, and return the compact JWS. */
+    static String sign(String content, String kind) throws Exception {
+        String header = """
+            {"alg":"ES256","kid":"%s","typ":"%s"}""".formatted(env("KID"), kind);
+        String input = b64u(header.getBytes(UTF_8)) + "." + b64u(content.getBytes(UTF_8));
+        return input + "." + b64u(es256(input));
     }
 
     /** Check that the server's signed receipt matches the response. */
@@ -125,11 +139,13 @@ public class Publish {
     }
 
     static void publish(String[] args) throws Exception {
-        if (args.length != 3) throw new Exception("Cách dùng / usage: Publish.java TYPE SUBJECT DATA.json");
+        if (args.length != 3 && args.length != 4) throw new Exception("Cách dùng / usage: Publish.java TYPE SUBJECT DATA.json [ID]");
         List<String> missing = Stream.of("URL", "ORIGIN", "KEY", "KID", "SOURCE", "DOOR_KEY")
             .filter(name -> env(name) == null || env(name).isEmpty()).map(name -> "THIDUA_" + name).toList();
         if (!missing.isEmpty()) throw new Exception("CHƯA ĐẶT / not set: " + String.join(", ", missing));
         String type = args[0], subject = args[1], data = Files.readString(Path.of(args[2]));
+        String id = args.length == 4 ? args[3] : UUID.randomUUID().toString();
+        if (!id.matches("[A-Za-z0-9._:/-]{1,64}")) throw new Exception("ID gồm 1–64 ký tự / ID has 1 to 64 of A-Za-z0-9._:/-");
         String service = type.split("\\.")[1];
         String head = ask("/v1/keys/" + env("KID") + "/head?service=" + service, null);
         if (member("seq", head).isEmpty()) notInTheLog(head);
@@ -137,14 +153,12 @@ public class Publish {
         String event = """
             {"specversion":"1.0","id":"%s","source":"%s","type":"%s","subject":"%s","time":"%s",\
             "datacontenttype":"application/json","aud":"%s","seq":%d,"prev":"%s","data":%s}""".formatted(
-            UUID.randomUUID(), env("SOURCE"), type, subject, Instant.now().truncatedTo(ChronoUnit.SECONDS),
+            id, env("SOURCE"), type, subject, Instant.now().truncatedTo(ChronoUnit.SECONDS),
             env("ORIGIN"), Long.parseLong(member("seq", head)) + 1, prev, data);
-        String header = """
-            {"alg":"ES256","kid":"%s","typ":"thidua-event+jws"}""".formatted(env("KID"));
-        String input = b64u(header.getBytes(UTF_8)) + "." + b64u(event.getBytes(UTF_8));
-        String hash = sha256u(input);
+        String jws = sign(event, "thidua-event+jws");
+        String hash = sha256u(jws.substring(0, jws.lastIndexOf('.')));
 
-        String told = ask("/v1/events", input + "." + b64u(es256(input)));
+        String told = ask("/v1/events", jws);
         String position = member("position", told);
         boolean recorded = member("outcome", told).equals("recorded");
         if (position.isEmpty()) notInTheLog(told);

@@ -1,9 +1,11 @@
 // Gửi một sự kiện đã ký lên cổng tiếp nhận bằng Node 20, không cần gói nào. / Publish one signed event using only Node 20.
 //
-//     node publish.mjs TYPE SUBJECT DATA.json
+//     node publish.mjs TYPE SUBJECT DATA.json [ID]
 //
 // THIDUA_URL, THIDUA_ORIGIN, THIDUA_KEY (PEM), THIDUA_KID, THIDUA_SOURCE, THIDUA_DOOR_KEY (PEM): docs/other-languages.md.
 // Kết thúc / exit: 0 đã ghi / recorded, 3 bị từ chối / refused, 1 chưa vào sổ / not in the log.
+// Mẫu này không tự chống gửi trùng, không thử lại khi tiến trình khác dùng cùng khóa, không chuẩn hóa chữ về NFC.
+// It does not recognise a repeated run, retry when another worker uses the key, or normalise text to NFC.
 import { createHash, createPublicKey, randomUUID, sign, verify } from "node:crypto";
 import { readFileSync } from "node:fs";
 
@@ -13,11 +15,11 @@ process.on("uncaughtException", (fault) => {
   console.error(`LỖI / error: ${fault.message}`);
   process.exit(1);
 });
-if (process.argv.length !== 5) throw new Error("Cách dùng / usage: publish.mjs TYPE SUBJECT DATA.json");
+if (![5, 6].includes(process.argv.length)) throw new Error("Cách dùng / usage: publish.mjs TYPE SUBJECT DATA.json [ID]");
 const needed = { THIDUA_URL, THIDUA_ORIGIN, THIDUA_KEY, THIDUA_KID, THIDUA_SOURCE, THIDUA_DOOR_KEY };
 const missing = Object.keys(needed).filter((name) => !needed[name]);
 if (missing.length) throw new Error(`CHƯA ĐẶT / not set: ${missing.join(", ")}`);
-const [type, subject, file] = process.argv.slice(2);
+const [type, subject, file, id = randomUUID()] = process.argv.slice(2);
 const service = type.split(".")[1];
 
 const b64u = (raw) => Buffer.from(raw).toString("base64url");
@@ -25,9 +27,12 @@ const sha256u = (raw) => createHash("sha256").update(raw).digest("base64url");
 const unjson = (part) => JSON.parse(Buffer.from(part, "base64url"));
 
 // Send a request and return the response body, even for an error: it explains the fix in Vietnamese.
-async function ask(path, options) {
+async function ask(path, options = {}) {
+  // A members-only site asks for a session, and a public one ignores it.
+  const session = signed({ aud: THIDUA_ORIGIN, exp: Math.floor(Date.now() / 1000) + 600 }, "thidua-session+jws");
+  const headers = { ...options.headers, "Thidua-Access": session.jws };
   try {
-    return await (await fetch(THIDUA_URL.replace(/\/$/, "") + path, options)).text();
+    return await (await fetch(THIDUA_URL.replace(/\/$/, "") + path, { ...options, headers })).text();
   } catch (error) {
     console.error(`KHÔNG NỐI ĐƯỢC cổng tiếp nhận ${THIDUA_URL}: ${error.cause ?? error}`);
     process.exit(1);
@@ -49,6 +54,12 @@ function es256(input) {
   return Buffer.concat([raw.subarray(0, 32), Buffer.from(low, "hex")]);
 }
 
+// Sign an event or a session; return the compact JWS and its hash.
+function signed(content, typ) {
+  const input = `${b64u(JSON.stringify({ alg: "ES256", kid: THIDUA_KID, typ }))}.${b64u(JSON.stringify(content))}`;
+  return { jws: `${input}.${b64u(es256(Buffer.from(input)))}`, hash: sha256u(input) };
+}
+
 // Check that the server's signed receipt matches the response.
 async function receiptHolds(told, hash) {
   const [header, payload, signature] = (await ask(`/v1/receipts/${hash}?signed=true`)).split(".");
@@ -68,7 +79,7 @@ const asked = JSON.parse(await ask(`/v1/keys/${THIDUA_KID}/head?service=${servic
 const head = asked.heads?.[service] ?? notInTheLog(asked);
 const event = {
   specversion: "1.0",
-  id: randomUUID(),
+  id,
   source: THIDUA_SOURCE,
   type,
   subject,
@@ -79,10 +90,7 @@ const event = {
   prev: head.hash ?? sha256u(""),
   data: JSON.parse(readFileSync(file, "utf8")),
 };
-const header = { alg: "ES256", kid: THIDUA_KID, typ: "thidua-event+jws" };
-const input = `${b64u(JSON.stringify(header))}.${b64u(JSON.stringify(event))}`;
-const hash = sha256u(input);
-const body = `${input}.${b64u(es256(Buffer.from(input)))}`;
+const { jws: body, hash } = signed(event, "thidua-event+jws");
 const headers = { "Content-Type": "application/jose", Prefer: "wait=10" };
 const told = JSON.parse(await ask("/v1/events", { method: "POST", headers, body }));
 

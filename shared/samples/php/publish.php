@@ -1,11 +1,13 @@
 <?php
 /*
- * Gửi một sự kiện đã ký lên cổng tiếp nhận bằng PHP 8 (openssl, sodium có sẵn). / Publish one signed event with stock PHP 8.
+ * Gửi một sự kiện đã ký lên cổng tiếp nhận bằng PHP 8 (openssl, sodium, intl). / Publish one signed event with PHP 8 (openssl, sodium, intl).
  *
- *     php publish.php TYPE SUBJECT DATA.json
+ *     php publish.php TYPE SUBJECT DATA.json [ID]
  *
  * THIDUA_URL, THIDUA_ORIGIN, THIDUA_KEY (PEM), THIDUA_KID, THIDUA_SOURCE, THIDUA_DOOR_KEY (PEM): docs/other-languages.md.
  * Kết thúc / exit: 0 đã ghi / recorded, 3 bị từ chối / refused, 1 chưa vào sổ / not in the log.
+ * Chạy lại không ghi thêm; muốn gửi lại cùng nội dung, hãy đặt ID mới.
+ * Running it again records nothing more; to send the same content anew, give a new ID.
  */
 declare(strict_types=1);
 
@@ -16,6 +18,9 @@ function json(mixed $value): string { return json_encode($value, JSON_UNESCAPED_
 
 /** Send a request and return the response body, even for an error: it explains the fix in Vietnamese. */
 function ask(string $path, ?string $body = null, array $headers = []): string {
+    // A members-only site asks for a session, and a public one ignores it.
+    [$session] = sign(['aud' => getenv('THIDUA_ORIGIN'), 'exp' => time() + 600], 'thidua-session+jws');
+    $headers[] = "Thidua-Access: $session";
     $http = ['method' => $body === null ? 'GET' : 'POST', 'header' => $headers, 'content' => $body ?? '',
         'ignore_errors' => true, 'timeout' => 30];
     $url = rtrim(getenv('THIDUA_URL'), '/') . $path;
@@ -55,11 +60,46 @@ function jose(string $der): string {
     return $r . $s;
 }
 
+/** Sign an event or a session; return the compact JWS and its hash. */
+function sign(array $content, string $kind): array {
+    $input = b64u(json(['alg' => 'ES256', 'kid' => getenv('THIDUA_KID'), 'typ' => $kind])) . '.' . b64u(json($content));
+    $key = openssl_pkey_get_private(file_get_contents(getenv('THIDUA_KEY')));
+    if (!$key || (openssl_pkey_get_details($key)['ec']['curve_name'] ?? '') !== 'prime256v1') {
+        throw new Exception('THIDUA_KEY không phải khóa ES256 / is no private key for ES256');
+    }
+    openssl_sign($input, $der, $key, OPENSSL_ALGO_SHA256);
+    return [$input . '.' . b64u(jose($der)), sha256u($input)];
+}
+
+/** Compose Vietnamese letters (NFC) in every text, because the log refuses decomposed ones. */
+function normalised(mixed $value): mixed {
+    if (is_object($value)) return (object) normalised((array) $value);
+    if (is_array($value)) return array_combine(array_map('normalised', array_keys($value)), array_map('normalised', $value));
+    if (!is_string($value)) return $value;
+    if (class_exists('Normalizer')) return Normalizer::normalize($value);
+    return preg_match('/\p{M}/u', $value) ? throw new Exception('Chữ tổ hợp cần php-intl / decomposed text needs php-intl') : $value;
+}
+
+/** Send the event as the next of the key's chain; return the response and the event's hash. */
+function send(array $event): array {
+    $service = explode('.', $event['type'])[1];
+    for ($attempt = 0; $attempt < 10; $attempt++) {
+        usleep(random_int(0, 200_000 * $attempt));
+        $asked = json_decode(ask('/v1/keys/' . getenv('THIDUA_KID') . "/head?service=$service"), true);
+        $head = $asked['heads'][$service] ?? not_in_the_log($asked);
+        [$jws, $hash] = sign($event + ['seq' => $head['seq'] + 1, 'prev' => $head['hash'] ?? sha256u('')], 'thidua-event+jws');
+        $told = json_decode(ask('/v1/events', $jws, ['Content-Type: application/jose', 'Prefer: wait=10']), true);
+        // These two mean that another worker has moved the chain.
+        if (!in_array($told['code'] ?? '', ['CHAIN_FORK', 'CHAIN_EXPECTED'], true)) break;
+    }
+    return [$told, $hash];
+}
+
 /** Check that the server's signed receipt matches the response. */
 function receipt_holds(array $told, string $hash): bool {
     [$header, $payload, $signature] = explode('.', ask("/v1/receipts/$hash?signed=true")) + ['', '', ''];
     // An Ed25519 public key's DER is 12 fixed bytes, followed by the 32 bytes of the key itself.
-    $der = base64_decode(preg_replace('/-----[^-]+-----|\s/', '', file_get_contents(getenv('THIDUA_DOOR_KEY'))));
+    $der = unb64u(preg_replace('/-----[A-Z ]+-----|\s/', '', file_get_contents(getenv('THIDUA_DOOR_KEY'))));
     if (!str_starts_with(base64_encode($der), 'MCowBQYDK2VwAyEA')) {
         fwrite(STDERR, "CHƯA KIỂM ĐƯỢC biên nhận: mẫu này chỉ kiểm khóa cổng Ed25519; hãy dùng thidua receipt check\n");
         exit(1);
@@ -81,33 +121,32 @@ set_exception_handler(function (Throwable $fault): void {
     fwrite(STDERR, "LỖI / error: {$fault->getMessage()}\n");
     exit(1);
 });
-if ($argc !== 4) throw new Exception('Cách dùng / usage: publish.php TYPE SUBJECT DATA.json');
+if ($argc !== 4 && $argc !== 5) throw new Exception('Cách dùng / usage: publish.php TYPE SUBJECT DATA.json [ID]');
 $needed = ['THIDUA_URL', 'THIDUA_ORIGIN', 'THIDUA_KEY', 'THIDUA_KID', 'THIDUA_SOURCE', 'THIDUA_DOOR_KEY'];
 $missing = array_filter($needed, fn(string $name) => !getenv($name));
 if ($missing) throw new Exception('CHƯA ĐẶT / not set: ' . implode(', ', $missing));
 [, $type, $subject, $file] = $argv;
-$service = explode('.', $type)[1];
-$kid = getenv('THIDUA_KID');
-$asked = json_decode(ask("/v1/keys/$kid/head?service=$service"), true);
-$head = $asked['heads'][$service] ?? not_in_the_log($asked);
-$event = json([
+$data = normalised(json_decode(file_get_contents($file), false, 64, JSON_THROW_ON_ERROR));
+[$told, $hash] = send([
     'specversion' => '1.0',
-    'id' => bin2hex(random_bytes(16)), // any text that this source never uses again
+    // The log records each ID of a source once, so an ID that follows from the content makes a repeat harmless.
+    'id' => $argv[4] ?? hash('sha256', json([$type, $subject, $data])),
     'source' => getenv('THIDUA_SOURCE'),
     'type' => $type,
     'subject' => $subject,
     'time' => gmdate('Y-m-d\TH:i:s\Z'),
     'datacontenttype' => 'application/json',
     'aud' => getenv('THIDUA_ORIGIN'),
-    'seq' => $head['seq'] + 1,
-    'prev' => $head['hash'] ?? sha256u(''),
-    'data' => json_decode(file_get_contents($file), false, 64, JSON_THROW_ON_ERROR),
+    'data' => $data,
 ]);
-$input = b64u(json(['alg' => 'ES256', 'kid' => $kid, 'typ' => 'thidua-event+jws'])) . '.' . b64u($event);
-$hash = sha256u($input);
-openssl_sign($input, $der, openssl_pkey_get_private(file_get_contents(getenv('THIDUA_KEY'))), OPENSSL_ALGO_SHA256);
-
-$told = json_decode(ask('/v1/events', $input . '.' . b64u(jose($der)), ['Content-Type: application/jose', 'Prefer: wait=10']), true);
+if (($told['code'] ?? '') === 'DUPLICATE_ID') {
+    $original = json_decode(ask("/v1/receipts/$hash?original=true"), true);
+    if (($original['outcome'] ?? '') === 'recorded') {
+        echo "ĐÃ GỬI TRƯỚC ĐÓ, không ghi thêm. Muốn gửi lại cùng nội dung, hãy đặt ID mới.\n";
+        $told = $original;
+        $hash = $original['hash'];
+    }
+}
 if (!isset($told['position'])) not_in_the_log($told);
 if ($told['outcome'] === 'recorded') {
     echo "ĐÃ GHI NHẬN tại vị trí {$told['position']}, lúc {$told['rx']}.\n";
