@@ -19,7 +19,7 @@ SLOW := $(shell grep ^tests tests/slow.txt)
 SEEDS ?= $(shell od -An -N3 -tu4 /dev/urandom)
 LONG_RUNS := THIDUA_RULES=300 THIDUA_SWEEP=each THIDUA_MUTATIONS=300 THIDUA_ACTIVATIONS=all THIDUA_TEST_INPUTS=200000 THIDUA_TEST_DOOR_EXAMPLES=150 THIDUA_TEST_DOOR_LOGS=3
 LONG_TESTS := tests/released/test_data.py tests/rules tests/publishers tests/audit/foreign tests/ballots/kills tests/portal/journeys \
-  tests/system/test_judge_activation.py tests/door/test_mutations.py tests/door/test_openapi.py tests/door/test_accepted_events_verify.py tests/portal/features/corrections/test_remedies.py \
+  tests/system/test_judge_activation.py tests/system/test_examples.py tests/door/test_mutations.py tests/door/test_openapi.py tests/door/test_accepted_events_verify.py tests/portal/features/corrections/test_remedies.py \
   tests/portal/features/workspace/correcting tests/shared/voting/test_belenios_tool.py tests/tools/serve/test_serve.py tests/tools/serve/test_alarm.py \
   tests/tools/serve/test_door_key.py tests/tools/serve/test_procedures.py
 
@@ -96,7 +96,7 @@ test-search: servers
 
 # With ARGS, only the selected pytest tests run. The crash tests mostly wait, so they come first, while CI runs the browser tests.
 test-system: servers
-	@$(call require,belenios-tool,belenios-tool); $(call require,nginx,nginx-light); $(call require,npm,npm); $(call require,pdfsig,poppler-utils)
+	@$(call require,belenios-tool,belenios-tool); $(call require,nginx,nginx-light); $(call require,npm,npm); $(call require,pdfsig,poppler-utils); $(call require,gpg,gpg)
 ifeq ($(ARGS),)
 	@$(MAKE) check-scripts
 	@$(BIN)/python -m tests.faults --short

@@ -2,7 +2,6 @@
 
 import io
 import json
-import shutil
 import subprocess
 import tarfile
 from unicodedata import normalize
@@ -63,7 +62,7 @@ def test_a_short_or_mistyped_passphrase_writes_nothing(run, tmp_path, typed):
     assert [path.name for path in tmp_path.iterdir()] == ["home"]
 
 
-@pytest.mark.skipif(not shutil.which("gpg"), reason="needs the Debian package gpg")
+@pytest.mark.foreign
 def test_gnupg_opens_the_copy(copy, tmp_path):
     options = ["--homedir", tmp_path, "--no-autostart", "--batch", "--passphrase", PASSPHRASE]
     packed = subprocess.check_output(["gpg", *options, "--decrypt", copy])
