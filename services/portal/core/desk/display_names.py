@@ -39,6 +39,7 @@ from thidua.contracts._declared import ABOUT, BY_WORD
 from thidua.contracts.rulebook import Holder
 from thidua.contracts.units import CycleOpened, PaperAttached, ProtestResolvedV2, ScoreProtestedV3
 from thidua.deciding.registry import Frame, regulation_in_force
+from thidua.words._instructions import instruction
 from thidua.words._years import SCHOOL, joint_span
 from thidua.words.codes import WORDS
 from thidua.words.events import event_name
@@ -454,7 +455,7 @@ def task_title(task: Task, names: DisplayNames) -> str:
         return f"{label}: {t(event_name(kind.TYPE, 'vi'), event_name(kind.TYPE, 'en'))}"
     language = "en" if names._formatter.english else "vi"
     data = task.offer.data
-    action = event_name(data.TYPE, language)
+    action = instruction(data.TYPE, language)
     if (
         task.event_name in RESUBMISSION_TITLES
         and position_of_replaced_submission(names._read, task) is not None
