@@ -7,6 +7,7 @@ import shlex
 import socket
 import subprocess
 import sys
+from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from urllib.parse import urlsplit
@@ -38,19 +39,24 @@ class Demo:
         return re.search(rf"{label}:\s+(.+)", self.printed, re.IGNORECASE)[1]
 
     def feed(self, event_type):
-        url = f"{self.after('open in a browser')}/v1/feed"
+        url = f"{self.after('for programs')}/v1/feed"
         return httpx.get(url, params={"type": event_type}, trust_env=False).json()["events"]
 
 
 @pytest.fixture(scope="module")
 def demo(tmp_path_factory):
-    folder = tmp_path_factory.mktemp("demo")
+    with running_demo(tmp_path_factory.mktemp("demo")) as running:
+        yield running
+
+
+@contextmanager
+def running_demo(folder, *options):
     output = folder / "output"
     environment = ENVIRONMENT | {"TMPDIR": str(folder)}
     with (
         output.open("w") as file,
         subprocess.Popen(
-            ["thidua", "demo", "--port", "0"], env=environment, stdout=file, stderr=file
+            ["thidua", "demo", "--port", "0", *options], env=environment, stdout=file, stderr=file
         ) as process,
     ):
         try:
@@ -80,7 +86,7 @@ def run(command, folder=None, *, fails=False):
 
 
 def test_the_demo_offers_the_keys_of_its_offices_and_of_no_service(demo):
-    script = httpx.get(f"{demo.after('the desk')}/tep/demo_keys.js").text
+    script = httpx.get(f"{demo.after('for programs')}/ban-lam-viec/tep/demo_keys.js").text
     offices = re.findall(r'"office": "(\w+)", "pem": "-----BEGIN', script)
     assert sorted(offices) == ["BVHTTDL", "CBG", "DBN", "HGI", "LCA", "LCH", "LSN", "SLA"]
 
@@ -100,7 +106,7 @@ def test_the_subscriber_prints_the_year_and_then_a_report_that_is_recorded_once(
     command = ["env", *shlex.split(demo.after("subscribe to events"))]
     with (
         output.open("w") as file,
-        subprocess.Popen(command, stdout=file, stderr=file) as subscriber,
+        subprocess.Popen(command, env=ENVIRONMENT, stdout=file, stderr=file) as subscriber,
     ):
         try:
             wait_until(lambda: len(received()) >= len(year), output.read_text)
@@ -182,7 +188,7 @@ def test_the_readme_leads_an_auditor_to_the_explanation_of_second_place(demo):
         "FINGERPRINT",
         Path(copy).name,
     ]
-    assert (site, fingerprint) == (demo.after("open in a browser"), demo.after("key fingerprint"))
+    assert (site, fingerprint) == (demo.after("for programs"), demo.after("key fingerprint"))
     printed = run(audit)
     assert "V13 ✓" in printed
     assert "as of position" in printed
@@ -209,9 +215,29 @@ def test_the_publishing_steps_work_in_the_units_folder(demo):
     commands = [line for line in steps.splitlines() if line.startswith(STEPS)]
     assert len(commands) == 5
     send = demo.after("try one event")
-    _, folder, _, _, *arguments = shlex.split(send)
+    _, folder, _, _, *arguments = shlex.split(send.strip("()"))
     assert shlex.join(["thidua", *arguments]) in commands
     for command in commands:
         run(command, folder)
     [shown] = re.findall(r"```json\n(.*?)```", steps, re.DOTALL)
     assert json.loads(Path(folder, "report.json").read_text(encoding="utf-8")) == json.loads(shown)
+
+
+def test_the_demo_links_to_pages_in_its_language_and_says_why_it_refused(demo):
+    for label in ("open in a browser", "the desk", "staff titles"):
+        assert '<html lang="en"' in httpx.get(demo.after(label), follow_redirects=True).text
+    assert demo.after("refused as the scenario intends").count(";") == 1
+
+
+@pytest.mark.long
+def test_one_demo_is_enough_to_practise_the_four_events(tmp_path):
+    section = PAGE.read_text(encoding="utf-8").partition("## Practise the four events")[2]
+    options = re.search(r"`thidua demo (.+?)`", section)[1].split()
+    kinds = ("vote-cast", "chair-elected", "report-submitted", "pledge-signed")
+    with running_demo(tmp_path, *options) as demo:
+        expected = [len(demo.feed(kind)) + 1 for kind in kinds]
+        for command in section.split("```")[1].strip().splitlines():
+            if command == "thidua event send draft.json":
+                wait_until(lambda: demo.feed("chair-elected"), "the election")
+            run(command, shlex.split(demo.after("try one event"))[1])
+        wait_until(lambda: [len(demo.feed(kind)) for kind in kinds] == expected, "the four events")

@@ -17,6 +17,7 @@ from thidua.client.identity import read_key
 from thidua.clock import LOCAL
 from thidua.contracts import wire_names
 from thidua.contracts.units import RegulationIssuedV4, UnitRegisteredV2
+from thidua.refusals import CATALOGUE
 from thidua.tlog._key_fingerprint import key_fingerprint
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy, write_policy
@@ -37,7 +38,7 @@ SHOWN: Final = 5
 def describe_outcome(outcome: dict[str, Any], year: Scenario, language: Language) -> str:
     """Describe the year's results in a few lines, with the names that the scenario gives to units and titles."""
     t = language.choose
-    names = _names_in(year)
+    names = _names_in(year, language)
 
     def named(*codes: str | None) -> str:
         return ", ".join(names.get(code, code) for code in codes if code) or "–"
@@ -76,16 +77,21 @@ def describe_outcome(outcome: dict[str, Any], year: Scenario, language: Language
             f"The log has {entries} entries, {refused} refused. Figures rebuilt from it: {'equal' if is_equal else 'NOT EQUAL'}.",
         ),
     ]
+    if intended := dict.fromkeys(CATALOGUE[line.expect] for line in year.lines if line.expect):
+        reasons = "; ".join(t(refusal.title_vi, refusal.title_en) for refusal in intended)
+        lines.append(f"{t('Kịch bản cố ý gửi sai', 'Refused as the scenario intends')}: {reasons}.")
     return "\n".join(lines)
 
 
-def _names_in(year: Scenario) -> dict[str, str]:
+def _names_in(year: Scenario, language: Language) -> dict[str, str]:
     names = {}
     for line in year.lines:
         if line.type in wire_names(UnitRegisteredV2):
             names[line.data["unit"]] = line.data.get("short_vi") or line.data["name_vi"]
         elif line.type in wire_names(RegulationIssuedV4):
-            names |= {title["code"]: title["name_vi"] for title in line.data.get("titles", ())}
+            names |= {
+                title["code"]: title[f"name_{language}"] for title in line.data.get("titles", ())
+            }
     return names
 
 
@@ -120,26 +126,32 @@ def describe_next_steps(
 ) -> str:
     """Return the addresses and sample commands for exploring the running demo."""
     # `make demo` runs the virtual environment's executable, which is not on PATH.
-    program = which("thidua") or Path(sys.argv[0]).absolute()
+    program = Path(sys.executable).with_name("thidua")
+    if not program.exists():
+        program = Path(sys.argv[0]).absolute()
     archive, policy = folder / "archive" / PUBLIC, write_trust_policy(box, folder)
     fingerprint = key_fingerprint(_trusted_keys(box, folder))
     authority = box.scenario.setup.authority.code
-    send = submit = explain = "–"
+    send = submit = explain = ""
+    subscribe = _example("subscriber.py")
     cycle = latest_cycle(box.scenario)
     if cycle and (unit_folder := create_practice_folder(box, folder, cycle)):
-        send = f"{_command('cd', unit_folder)} && {_command(program, 'event', 'send', EVENT)}"
+        # A subshell leaves the user in the folder to which the other commands are relative.
+        from_anywhere = program.name if _is_on_path(program) else program
+        send = (
+            f"({_command('cd', unit_folder)} && {_command(from_anywhere, 'event', 'send', EVENT)})"
+        )
         submit = _example("submit_report.py", unit_folder, cycle)
     for second in outcome["ranking"][1:2]:
         result = ("ranking", box.scenario.first_cycle, second["unit"])
-        explain = _command(program, "explain", archive, *result, "--policy", policy)
+        explain = _command(_shortened(program), "explain", archive, *result, "--policy", policy)
     t = language.choose
+    pages = box.site + t("", "/en")
     steps = {
-        t("Mở bằng trình duyệt", "Open in a browser"): box.site,
+        t("Mở bằng trình duyệt", "Open in a browser"): pages,
         t("  Cho phần mềm", "  For programs"): box.site,
-        t("  Bàn làm việc", "  The desk"): f"{box.site}/ban-lam-viec",
-        t(
-            "  Khen thưởng cá nhân", "  Staff titles"
-        ): f"{box.site}/ban-lam-viec/{authority}/ca-nhan",
+        t("  Bàn làm việc", "  The desk"): f"{pages}/ban-lam-viec",
+        t("  Khen thưởng cá nhân", "  Staff titles"): f"{pages}/ban-lam-viec/{authority}/ca-nhan",
         t("  Thư báo trong năm", "  The year's mails"): f"{box.site}{PREVIEW_PATH}",
         t("  Khóa của từng bên", "  Everybody's keys"): f"{folder / 'keys'}",
         t("  Mã nhận dạng sổ", "  Key fingerprint"): fingerprint,
@@ -148,9 +160,7 @@ def describe_next_steps(
         t("Vì sao xếp thứ hai", "Why second"): explain,
         t("Gửi thử một sự kiện", "Try one event"): send,
         t("Nộp báo cáo", "Submit a report"): submit,
-        t(
-            "Nhận sự kiện", "Subscribe to events"
-        ): f"REDIS_URL={stream_url} {_example('subscriber.py')}",
+        t("Nhận sự kiện", "Subscribe to events"): f"REDIS_URL={stream_url} {subscribe}".rstrip(),
         t("Chép, kiểm tra và phát lại sổ", "Copy, verify and replay the log"): _example(
             "audit_log.py", box.site, fingerprint, folder / "audit"
         ),
@@ -159,8 +169,9 @@ def describe_next_steps(
         [
             "",
             *(f"{label + ':':<23}{value}" for label, value in steps.items()),
-            t("Chạy ở cửa sổ khác:", "In another terminal:"),
-            *(f"  {label}: {command}" for label, command in commands.items()),
+            t("Chạy ở cửa sổ khác, trong cùng thư mục:", "In another terminal, in the same folder:")
+            + f" export THIDUA_LANGUAGE={language}",
+            *(f"  {label}: {command}" for label, command in commands.items() if command),
             t(
                 f"Ctrl-C để dừng; khi đó thư mục này bị xóa cùng sổ và khóa: {folder}",
                 f"Ctrl-C to stop; stopping deletes this folder, with its log and keys: {folder}",
@@ -170,11 +181,24 @@ def describe_next_steps(
 
 
 def _example(name: str, *arguments: str | Path) -> str:
-    """Return the command that runs an example. The wheels have none, so their users keep a copy in the working folder."""
-    path = Path("examples", name)
-    in_checkout = Path(SOURCE_ROOT, path)
-    script = in_checkout if in_checkout.exists() else path.absolute()
-    return _command(sys.executable, script, *arguments)
+    """Return the command that runs an example, or nothing if there is no copy of it. The wheels have none."""
+    paths = (Path(root, "examples", name) for root in (SOURCE_ROOT, Path.cwd()))
+    script = next((path for path in paths if path.exists()), None)
+    if script is None:
+        return ""
+    return _command(_shortened(Path(sys.executable)), _shortened(script), *arguments)
+
+
+def _shortened(path: Path) -> str:
+    """Return the shortest way to name a program or a file from the working folder."""
+    if _is_on_path(path):
+        return path.name
+    is_below = Path.cwd() in path.parent.parents
+    return str(path.relative_to(Path.cwd()) if is_below else path)
+
+
+def _is_on_path(program: Path) -> bool:
+    return which(program.name) == str(program)
 
 
 def _command(*words: str | Path) -> str:
