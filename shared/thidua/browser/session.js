@@ -10,7 +10,8 @@ const CLIENT_TOKEN_SECONDS = 365 * 24 * 3600;
 /** The stored `{ kid, at }` of the session; `at` is by the local clock, which may be wrong. */
 const LATEST = "thidua/session";
 
-function setCookie(name, value, attributes = "") {
+/** Set a cookie for the whole site, or remove it if `value` is empty. */
+export function setCookie(name, value, attributes = "") {
   const secure = location.protocol === "https:" ? "; secure" : "";
   document.cookie = `${name}=${value}; path=/; samesite=lax${secure}${value === "" ? "; max-age=0" : attributes}`;
 }

@@ -30,6 +30,7 @@ from thidua.contracts._topics.keys import InvitationAccepted as InvitationAccept
 from thidua.contracts._topics.keys import InvitationIssued as InvitationIssued
 from thidua.contracts._topics.keys import InvitationRevoked as InvitationRevoked
 from thidua.contracts._topics.keys import KeyHead as KeyHead
+from thidua.contracts._topics.keys import KeyOfficeNamed as KeyOfficeNamed
 from thidua.contracts._topics.keys import KeyRegistered as KeyRegistered
 from thidua.contracts._topics.keys import KeyRegisteredV2 as KeyRegisteredV2
 from thidua.contracts._topics.keys import KeyRevoked as KeyRevoked
@@ -214,6 +215,7 @@ UnitsRegistryEvent = (
     | UnitRenamedV2
     | LetterheadSet
     | RecordingOfficeNamed
+    | KeyOfficeNamed
     | UnitMerged
     | UnitSplit
     | UnitDissolved

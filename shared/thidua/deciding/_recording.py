@@ -150,8 +150,10 @@ def name_identity(name: str) -> tuple[str, ...]:
     )
 
 
-def units_of_office(registry: Registry, codes: Iterable[str]) -> list[str]:
-    """Return those of the units *codes* that are the office which keeps the records with the authority's key."""
+def units_of_office(registry: Registry, codes: Iterable[str], kid: str = "") -> list[str]:
+    """Return those of the units *codes* that are the office which keeps the records with the authority's key *kid*."""
+    if unit := registry.key_offices.get(kid):
+        return [unit] if unit in codes else []
     if not registry.offices:
         return []
     office = registry.offices[-1]
@@ -281,7 +283,7 @@ def _check_source_file(event: Event, frame: Frame, view: View[Any]) -> Refused |
     own = (
         sorted(concerned & {signer_code(event.source)})
         if event.source.startswith("/units/")
-        else units_of_office(view.registry(event.subject), concerned)
+        else units_of_office(view.registry(event.subject), concerned, event.kid)
     )
     if not own:
         return None

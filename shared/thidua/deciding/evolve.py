@@ -15,6 +15,7 @@ from thidua.contracts import recording as r
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import _invitations
+from thidua.deciding._key_offices import key_office_changes
 from thidua.deciding._name_changes import name_changes
 from thidua.deciding._read_tokens import ReadToken
 from thidua.deciding._recording_state import apply_permission_change
@@ -152,6 +153,8 @@ def _undo_officer_status_change(frame: Frame, office: str, unit: str, status: st
 def evolve_registry(registry: Registry, event: Event) -> Registry:
     """Return *registry* after applying *event*; unrelated events leave it unchanged."""
     after = _registry_after(registry, event)
+    if named := key_office_changes(event.data, event.source, event.kid, after.key_offices.get):
+        after = replace(after, key_offices={**after.key_offices, **named})
     if changes := tuple(name_changes(registry, after, event)):
         after = replace(after, name_changes=registry.name_changes + changes)
     rules = {x: getattr(registry, x) for x in ("regulations", "group_regulations", "organisations")}

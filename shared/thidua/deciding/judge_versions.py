@@ -481,6 +481,10 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "A key that was already rotated or revoked can be reported as leaked.",
         ),
         Change(
+            "Bàn giao được vai trò thư ký: nội dung nhập thay mang tên đơn vị giữ khóa đã ký, kể cả khi hai thư ký cùng làm việc.",
+            "The secretary's role can be passed on: a record is credited to the office whose key signed it, also while two secretaries overlap.",
+        ),
+        Change(
             "Khi năm thi đua còn mở, đơn vị tự sửa được số phiếu mình đã ký mà gõ nhầm, nếu kết quả không đổi, kể cả theo số liệu hiện tại.",
             "While the year is open, an office can retype a count that it signed, if the outcome stays the same, also under the present facts.",
         ),

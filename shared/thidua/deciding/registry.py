@@ -243,6 +243,8 @@ class Registry:
     )
     """The time of each recent change of the regulations or organisations, with a registry of only those before it."""
     name_changes: tuple[NameChange, ...] = field(default=(), repr=False, compare=False)
+    key_offices: Mapping[str, str | None] = field(default_factory=dict)
+    """The unit that holds each of the authority's keys and invitations. The others belong to the last of ``offices``."""
 
     def _honours_in_force(self) -> list[u.HonoursDecidedV2]:
         """Return the decisions on staff titles, ordered by office, year and running number."""

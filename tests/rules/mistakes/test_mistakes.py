@@ -47,6 +47,7 @@ EXCLUDED: Final[dict[tuple[object, ...], str]] = {
     (u.KeyRegisteredV2,): _KEYS,
     (u.KeyRotated,): _KEYS,
     (u.KeyRevoked,): _KEYS,
+    (u.KeyOfficeNamed,): _KEYS,
     (u.InvitationIssued,): _KEYS,
     (u.InvitationAccepted,): _KEYS,
     (u.InvitationRevoked,): _KEYS,

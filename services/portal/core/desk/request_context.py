@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from base64 import b64encode
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from hashlib import sha256
 from pathlib import Path
@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 from urllib.parse import parse_qsl
 
 from services.portal.core.desk.display_names import DisplayNames
+from services.portal.core.desk.held_keys import held_authority_kid
 from services.portal.core.desk.represented_tasks import tasks_for_same_unit
 from services.portal.core.desk.task_cells import find_cell, task_path
 from services.portal.core.desk.tasks import available_tasks, cached_task_scope, publisher_source_uri
@@ -119,6 +120,8 @@ class DeskPages:
         """Return the request context for a unit or authority code; an unknown code results in a 404."""
         ledger = self.live.latest_snapshot()
         source = require_found(publisher_source_uri(ledger, code), code)
+        if source.startswith("/authorities/"):
+            ledger = replace(ledger, signing_kid=held_authority_kid(ledger.registry(code)))
         now = ledger.now(self.clock.now())
         formatter = Formatter(self.language, read, cluster=ledger.latest_cluster_of_unit(code))
         return DeskRequest(code, source, ledger, now, read, formatter)

@@ -59,6 +59,7 @@ def try_event(
     """
     stated = attributes.get("stated")
     event = _unsigned_event(source, subject, data, at, "tried")._replace(
+        kid=ledger.signing_kid,
         correction=attributes.get("correction"),
         onbehalfof=attributes.get("onbehalfof"),
         document=attributes.get("document"),

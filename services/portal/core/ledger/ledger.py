@@ -66,6 +66,8 @@ class Ledger:
     position: int
     clock: datetime
     folds: Mapping[str, Folded[Any]]
+    signing_kid: str = ""
+    """The key that signs the events of a dry run on this snapshot, if it is known."""
 
     @property
     def root_authority(self) -> str:
@@ -151,7 +153,7 @@ class Ledger:
         folds = {service: fold.copy() for service, fold in self.folds.items()}
         for event in events:
             _apply_to_all_services(folds.values(), event)
-        return Ledger(self.position, self.clock, folds)
+        return Ledger(self.position, self.clock, folds, self.signing_kid)
 
 
 def empty_ledger(judges: Sequence[Judge[Any]]) -> Ledger:

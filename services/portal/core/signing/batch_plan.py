@@ -163,7 +163,12 @@ class EventBatchPlan:
             }
             return Refused(Code.TOO_LARGE, sizes)
         try:
-            event = as_event(read_envelope(payload), event_hash=event_hash, kid="", rx=self.at)
+            event = as_event(
+                read_envelope(payload),
+                event_hash=event_hash,
+                kid=self.ledger.signing_kid,
+                rx=self.at,
+            )
         except FormError as error:
             return Refused(Code(error.code), error.facts)
         service = service_of(event.type) or ""

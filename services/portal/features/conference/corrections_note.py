@@ -39,7 +39,8 @@ from services.reporting.projections.log.corrections import (
     list_corrections,
     list_replacements,
 )
-from services.reporting.projections.recording.offices import find_office
+from services.reporting.projections.log.timeline import timeline
+from services.reporting.projections.recording.offices import credited_office
 from services.reporting.projections.scoring.ranking import rankings
 from services.reporting.projections.typing_errors import list_typing_errors, typing_error_positions
 from thidua.contracts.ballots import ConferenceClosed
@@ -125,7 +126,10 @@ def _authors_and_reasons(data: DocumentData, changes: list[_Change]) -> Iterator
 def _describe(data: DocumentData, cause: Replacement) -> str:
     """Say when and by whom a change was made. The authority's key stands for the office that kept the records with it."""
     is_authority = cause.source == f"/authorities/{data.authority}"
-    office = is_authority and find_office(data.read, data.authority, cause.position).name_vi
+    entry = data.read.first(timeline, position=cause.position) if is_authority else None
+    office = (
+        credited_office(data.read, data.authority, entry["kid"], cause.position) if entry else None
+    )
     author = office or data.formatter.source_name(cause.source)
     return f"Nội dung do {author} đính chính {format_date(cause.rx)}."
 

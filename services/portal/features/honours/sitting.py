@@ -225,7 +225,7 @@ class Sitting:
             code: unit.names[-1].name_vi
             for code, unit in registry.directly_registered_units.items()
         }
-        keeper = units_of_office(registry, units)
+        keeper = units_of_office(registry, units, self.request.ledger.signing_kid)
         own = (
             registry.offices[-1].name_vi
             if registry.offices and not keeper

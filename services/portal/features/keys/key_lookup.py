@@ -73,7 +73,9 @@ def _offers(ledger: Ledger, read: ReadSnapshot, key: Key, day: date) -> dict[str
         registry = ledger.registry(code)
         own_units = registry.directly_registered_units
         units = [
-            unit for unit in units_of_office(registry, own_units) if own_units[unit].exists(day)
+            unit
+            for unit in units_of_office(registry, own_units, key.kid)
+            if own_units[unit].exists(day)
         ]
         if len(units) == 1:
             offers["unit"] = _office(read, f"/units/{units[0]}")

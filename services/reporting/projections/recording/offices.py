@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from operator import itemgetter
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -9,6 +10,7 @@ from services.reporting.columns import code_column, define_table, position_colum
 from services.reporting.projection import Projection
 from services.reporting.projections.registry.units import unit_names
 from thidua.contracts import units as u
+from thidua.deciding._key_offices import KEY_OFFICE_EVENTS, key_office_changes
 from thidua.deciding._recording import is_same_name
 
 if TYPE_CHECKING:
@@ -30,8 +32,19 @@ recording_offices = define_table(
     text_column("symbol", "ký hiệu văn bản của cụm", "symbol of the cluster's documents"),
     text_column("authority_symbol", "ký hiệu văn bản của cơ quan chủ trì", "symbol of the authority's documents"),
 )  # fmt: skip
+key_offices = define_table(
+    "key_offices",
+    "Đơn vị giữ từng khóa của cơ quan chủ trì",
+    "Units that hold an authority's keys",
+    position_column(key=True),
+    code_column("authority", index=True),
+    code_column("kid"),
+    code_column("unit", "đơn vị giữ khóa từ mục này", "the unit that holds the key from this entry on"),
+)  # fmt: skip
 
-OFFICES = Projection("offices", "Cơ quan giữ sổ", "Recording offices", 1, recording_offices)
+OFFICES = Projection(
+    "offices", "Cơ quan giữ sổ", "Recording offices", 2, recording_offices, key_offices
+)
 
 
 def _latest(rows: BufferedRows, authority: str) -> Row | None:
@@ -56,8 +69,22 @@ def _on_withdrawn(entry: ProjectedEntry, _item: EventData, rows: BufferedRows) -
         rows.delete(recording_offices, office["position"])
 
 
-def is_office_among(rows: BufferedRows, authority: str, units: set[str]) -> bool:
-    """Return whether the authority's current office is one of *units*, by the judges' rule."""
+def _unit_of_key(rows: BufferedRows, authority: str, kid: str) -> str | None:
+    named = rows.where(key_offices, authority=authority, kid=kid)
+    return named[-1]["unit"] if named else None
+
+
+@OFFICES.on(*KEY_OFFICE_EVENTS, fills=False)
+def _on_key_event(entry: ProjectedEntry, data: EventData, rows: BufferedRows) -> None:
+    unit_of = partial(_unit_of_key, rows, entry.subject)
+    for kid, unit in key_office_changes(data, entry.source, entry.kid, unit_of).items():
+        rows.put(key_offices, position=entry.position, authority=entry.subject, kid=kid, unit=unit)
+
+
+def is_office_among(rows: BufferedRows, authority: str, kid: str, units: set[str]) -> bool:
+    """Return whether the office that holds the authority's key *kid* is one of *units*, by the judges' rule."""
+    if holder := _unit_of_key(rows, authority, kid):
+        return holder in units
     office = _latest(rows, authority)
     if office is None or office["unit"]:
         return office is not None and office["unit"] in units
@@ -84,3 +111,22 @@ def find_office(read: ReadSnapshot, authority: str, position: int | None = None)
     named = read.rows(recording_offices, authority=authority)
     earlier = [row for row in named if position is None or row["position"] < position] or named[:1]
     return Office(*(earlier[-1][name] for name in Office._fields)) if earlier else Office()
+
+
+def credited_office(read: ReadSnapshot, authority: str, kid: str, position: int) -> str | None:
+    """Return the name of the office that held the authority's key *kid* at a log position, if one is named."""
+    default = find_office(read, authority, position).name_vi
+    holders = [
+        row["unit"]
+        for row in read.rows(key_offices, authority=authority)
+        if row["kid"] == kid and row["position"] < position
+    ]
+    if not holders or holders[-1] is None:
+        return default
+    names = sorted(read.rows(unit_names, unit=holders[-1]), key=itemgetter("valid_from"))
+    spellings = (name[column] for name in names for column in ("name_vi", "short_vi"))
+    # One office must not appear under two spellings.
+    if default and any(is_same_name(default, spelling) for spelling in spellings):
+        return default
+    known = [name for name in names if name["position"] < position] or names[:1]
+    return str(known[-1]["name_vi"] if known else holders[-1])

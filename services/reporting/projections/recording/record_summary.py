@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy import select
 
 from services.reporting.projections.log.timeline import timeline
-from services.reporting.projections.recording.offices import find_office
+from services.reporting.projections.recording.offices import credited_office
 from services.reporting.projections.recording.records import open_disputes, paper_records
 
 if TYPE_CHECKING:
@@ -21,7 +21,7 @@ class RecordSummary:
     A summary of the events entered on units' behalf in a cycle: who entered them, and which units have an open dispute.
 
     ``is_everything`` is true if no other unit signed any event itself. ``offices`` names, by the authority's
-    code, the office that last used its key.
+    code, the offices that used its keys.
     """
 
     recorders: list[str]
@@ -35,8 +35,11 @@ def record_summary(read: ReadSnapshot, cycle: str) -> RecordSummary | None:
     rows = read.rows(paper_records, subject=cycle)
     if not rows:
         return None
-    last = {row["recorder"]: row["position"] for row in rows}
-    recorders = sorted(last)
+    recorders = sorted({row["recorder"] for row in rows})
+    offices: dict[str, list[str]] = {}
+    for row in rows:
+        if name := credited_office(read, row["recorder"], row["kid"], row["position"]):
+            offices.setdefault(row["recorder"], []).append(name)
     columns = read.table(timeline).c
     signed_by_others = select(columns.position).where(
         columns.subject == cycle,
@@ -49,5 +52,5 @@ def record_summary(read: ReadSnapshot, cycle: str) -> RecordSummary | None:
         sorted({record.unit or "" for record in open_disputes(read, cycle)}),
         any(row["unit"] for row in rows)
         and read.connection.execute(signed_by_others.limit(1)).first() is None,
-        {code: name for code, at in last.items() if (name := find_office(read, code, at).name_vi)},
+        {code: ", ".join(dict.fromkeys(names)) for code, names in offices.items()},
     )

@@ -18,7 +18,7 @@ from services.reporting.columns import (
 )
 from services.reporting.projection import Projection
 from services.reporting.projections.log.corrections import latest_event_per_item, recorded_item_key
-from services.reporting.projections.recording.offices import find_office, is_office_among
+from services.reporting.projections.recording.offices import credited_office, is_office_among
 from thidua.contracts import pledges as p
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
@@ -48,6 +48,7 @@ paper_records = define_table(
     boolean_column("own_unit", "có liên quan đến chính bên nhập không", "whether it concerns the recorder's own unit"),
     timestamp_column("rx"),
     event_hash_column(),
+    code_column("kid"),
     appended=True,
 )  # fmt: skip
 record_responses = define_table(
@@ -76,7 +77,7 @@ recorded_items = define_table(
 )
 
 RECORDS = Projection(
-    "records", "Nhập thay", "Records from paper", 2, paper_records, record_responses, recorded_items
+    "records", "Nhập thay", "Records from paper", 3, paper_records, record_responses, recorded_items
 )
 
 _PLEDGE_ANSWERS: Final = (p.PledgeSigned.word(), p.PledgeDeclined.word())
@@ -104,7 +105,8 @@ def _store_paper_record_details(
     is_about_itself = (
         is_event_about_unit(data, recorder)
         if entry.source.startswith("/units/")
-        else entry.onbehalfof is not None and is_office_among(rows, recorder, units_concerned(data))
+        else entry.onbehalfof is not None
+        and is_office_among(rows, recorder, entry.kid, units_concerned(data))
     )
     rows.put(
         paper_records,
@@ -117,6 +119,7 @@ def _store_paper_record_details(
         own_unit=is_about_itself,
         rx=entry.rx,
         hash=entry.hash,
+        kid=entry.kid,
     )
 
 
@@ -211,11 +214,7 @@ def read_paper_records(read: ReadSnapshot, subject: str) -> dict[int, Record]:
 
 def paper_records_at_positions(read: ReadSnapshot, positions: Collection[int]) -> dict[int, Record]:
     """Return those log entries at *positions* that were entered from paper documents, keyed by position."""
-    names = [column.name for column in paper_records.columns]
-    found = read.values(paper_records, *names, position=set(positions)) if positions else []
-    return _records_with_responses(
-        read, [dict(zip(names, values, strict=True)) for values in found]
-    )
+    return _records_with_responses(read, read.preload(paper_records, "position", positions))
 
 
 def open_disputes(read: ReadSnapshot, cycle: str) -> list[Record]:
@@ -250,10 +249,10 @@ def _records_with_responses(read: ReadSnapshot, rows: Iterable[Row]) -> dict[int
     for row in rows:
         history = tuple(responses.get(row["hash"], ()))
         records[row["position"]] = Record(
-            **row,
+            **{name: value for name, value in row.items() if name != "kid"},
             is_file=is_file_hash(row["document"]),
             state=history[-1].state if history else "recorded",
             responses=history,
-            office=find_office(read, row["recorder"], row["position"]).name_vi,
+            office=credited_office(read, row["recorder"], row["kid"], row["position"]),
         )
     return records

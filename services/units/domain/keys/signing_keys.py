@@ -31,6 +31,7 @@ _Events = (
     u.KeyRegisteredV2
     | u.KeyRotated
     | u.KeyRevoked
+    | u.KeyOfficeNamed
     | u.ReadTokenIssued
     | u.ReadTokenRevoked
     | u.DelegateAppointed
@@ -50,6 +51,8 @@ def _decide(data: _Events, context: RegistryContext) -> Judgement:
             return validate_key_rotated_event(data, context)
         case u.KeyRevoked():
             return validate_key_revoked_event(data, context)
+        case u.KeyOfficeNamed():
+            return validate_key_office_named_event(data, context)
         case u.ReadTokenIssued():
             return validate_read_token_issued_event(data, context)
         case u.ReadTokenRevoked():
@@ -119,6 +122,18 @@ def validate_key_revoked_event(data: u.KeyRevoked, context: RegistryContext) -> 
             "needed": Phrase.ANOTHER_ACTIVE_KEY,
         }
         return Refused(Code.STATE_FORBIDS, facts)
+    return Recorded()
+
+
+def validate_key_office_named_event(data: u.KeyOfficeNamed, context: RegistryContext) -> Judgement:
+    """Validate the office of a key, which must be an active key or an unused invitation of the authority itself."""
+    key = context.registry.event_key(data.kid)
+    if key is None or key.owner != context.event.source:
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.KEY, "given": data.kid})
+    if key.status != "active":
+        return state_fault(Phrase.KEY_WITH_STATUS(data.kid, key.status), Phrase.ACTIVE)
+    if data.unit is not None and data.unit not in context.registry.units:
+        return Refused(Code.UNIT_UNKNOWN, {"given": data.unit, "date": str(context.day)})
     return Recorded()
 
 

@@ -222,6 +222,38 @@ class InvitationRevoked(RegistryEvent):
         )
 
 
+class KeyOfficeNamed(RegistryEvent):
+    """
+    The unit whose secretary holds one of the authority's keys, or is invited to one.
+
+    What *kid* signs from now on is credited to *unit*, and so is what the keys that later come from it sign. A
+    key without a unit belongs to the office of ``recording-office-named``.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.key-office-named.v1"
+    SINCE: ClassVar[int] = 7
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
+    kid: Kid
+    unit: Code | None = None
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="ghi đơn vị giữ khóa",
+            vi="{who} ghi đơn vị giữ khóa {kid}",
+            en="{who} named the office that holds the key {kid}",
+            remedy=Remedy(
+                superseded_by=(cls,),
+                until=ANY_TIME,
+                effect=Bilingual(
+                    "Các nội dung đã ký vẫn mang tên đơn vị giữ khóa lúc ký.",
+                    "Earlier entries stay credited to the office that held the key then.",
+                ),
+            ),
+            is_task=False,
+        )
+
+
 class ReadTokenIssued(RegistryEvent):
     """
     An auditor or a program may read a members-only installation, until the end of *valid_to* if that is given.

@@ -1,7 +1,7 @@
 /** Keeps the user of a members-only installation signed in while a key is unlocked. */
 
-import { closeKey, openStoredKey, refreshKeys } from "./keys.js";
-import { endSession, isSignedOut, renewSession } from "./session.js";
+import { closeKey, isActive, keyState, openStoredKey, refreshKeys } from "./keys.js";
+import { endSession, isSignedOut, renewSession, setCookie } from "./session.js";
 
 /** The log, and the code of the office whose desk is open or "". */
 export const { origin, root, office, membersOnly } = document.querySelector("meta[name=thidua-log]").dataset;
@@ -23,8 +23,16 @@ export async function refreshSignIn() {
 /** Return whether the server would ask for a sign-in. */
 export const needsSignIn = () => membersOnly !== undefined && isSignedOut();
 
+/** Tell the server's dry runs which of an authority's keys will sign. Key ids are public. */
+async function nameHeldKeys() {
+  const { held } = await keyState(root);
+  const kids = held.filter((key) => isActive(key) && key.source.startsWith("/authorities/")).map(({ kid }) => kid);
+  setCookie("thidua_keys", kids.join(":"));
+}
+
 /** Start or renew the session with the unlocked key, if there is one. */
 export async function signIn() {
+  await nameHeldKeys();
   const signer = membersOnly === undefined ? null : await openStoredKey(root);
   if (signer !== null) await renewSession(origin, signer);
 }
@@ -42,4 +50,5 @@ export async function signInAgain() {
 export async function signOut() {
   endSession();
   await closeKey(root);
+  await nameHeldKeys();
 }
