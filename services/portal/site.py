@@ -14,6 +14,7 @@ from starlette.datastructures import MutableHeaders
 from services.access.guard import PUBLIC, AccessConfiguration, AccessControlMiddleware
 from services.archive.event_source import EventSource
 from services.portal.core.api_responses import ERROR_RESPONSES, publish_problem_schema
+from services.portal.core.desk.held_keys import capture_held_keys
 from services.portal.core.desk.scripts import script_routes
 from services.portal.core.documents.ballot_archives import BallotArchiveCache
 from services.portal.core.history_cache import ReadModelProvider, capture_as_of_parameter
@@ -37,6 +38,7 @@ from services.portal.features.dossiers import routes as dossiers
 from services.portal.features.evidence import routes as evidence
 from services.portal.features.excel import routes as excel
 from services.portal.features.feed.feed import add_feed
+from services.portal.features.hand_over import routes as hand_over
 from services.portal.features.help import routes as help_pages
 from services.portal.features.home import routes as home
 from services.portal.features.honours import routes as honours
@@ -86,6 +88,7 @@ FEATURES: Final = (
     documents.FEATURE,
     dossiers.FEATURE,
     evidence.FEATURE,
+    hand_over.FEATURE,
     help_pages.FEATURE,
     honours.FEATURE,
     importing.FEATURE,
@@ -221,7 +224,10 @@ def _add_desk(app: FastAPI, site: Site) -> None:
     include(script_routes(SCRIPT_FOLDERS))
     for feature in FEATURES:
         for build in feature.desk:
-            include(build(site.read_models, site.renderer, site.live))
+            include(
+                build(site.read_models, site.renderer, site.live),
+                dependencies=[Depends(capture_held_keys)],
+            )
 
 
 class _SecurityHeaders:

@@ -29,6 +29,8 @@ from services.portal.features.home.idle_chores import idle_chores
 from services.portal.features.home.next_year_setup import next_year_checklist
 from services.portal.features.home.progress_cells import ProgressCells
 from services.portal.features.log.judge_upgrade import pending_rule_changes
+from services.portal.features.officers.hand_over import HandOver, hand_overs
+from services.portal.features.officers.secretaries import former_secretaries
 from services.portal.features.registry.registry_tables import SearchText, cluster_members
 from services.reporting.filed_papers import outdated_results_and_papers
 from services.reporting.projections.keys.invitations import find_invitations
@@ -47,6 +49,8 @@ if TYPE_CHECKING:
 
 _RECENT_EVENTS_SHOWN: Final = 20
 _CLUSTERS_PER_PAGE: Final = 12
+_MAX_HAND_OVERS_AT_HOME: Final = 3
+"""An authority with more clusters finds each hand-over on its cluster's Progress tab."""
 
 YearFilter = Annotated[int | None, Query(alias="nam", ge=1900, le=9998)]
 
@@ -122,6 +126,13 @@ class _HomePages(DeskPages):
                 cycle=cycle,
                 tabs_at=path,
                 view=view,
+                hand_over=HandOver(request, cycle),
+                hand_overs=[
+                    one
+                    for one in hand_overs(request, [cycle.rpartition("/")[0]])
+                    if cycle in {one.cycle, one.before.subject}
+                ],
+                former_secretaries=former_secretaries(request, registry.authority),
                 # The page has its own notice, with links, for a ranking that is reopened or outdated.
                 outdated=[
                     one
@@ -138,6 +149,7 @@ class _HomePages(DeskPages):
         self, request: DeskRequest, year: int | None, state: StateFilter, page: int
     ) -> Response:
         code, registry_tasks = request.code, request.tasks(request.now, request.code)
+        clusters = [f"{code}/{cluster}" for cluster in request.ledger.registry(code).clusters]
         return self._render(
             "authority_home.html",
             f"{ROOT}/{code}",
@@ -145,6 +157,10 @@ class _HomePages(DeskPages):
             registry=request.ledger.registry(code),
             overview=cluster_overview(request, year, state, page, self._overdue_cache),
             state=state,
+            hand_overs=hand_overs(request, clusters)
+            if len(clusters) <= _MAX_HAND_OVERS_AT_HOME
+            else [],
+            former_secretaries=former_secretaries(request, code),
             idle=[kind.word() for kind in idle_chores(request)],
             registry_tasks=_tasks_with_titles(request, registry_tasks),
             # A single cluster opens its next year in one step, on that year's Rules tab.
@@ -175,6 +191,15 @@ class _HomePages(DeskPages):
             request,
             **({"cluster": views[0].cycle} if len({cycle[:-5] for cycle in shown}) == 1 else {}),
             views=views,
+            hand_overs=hand_overs(
+                request, (cycle.rpartition("/")[0] for cycle in subjects if "/" in cycle)
+            ),
+            former_secretaries=[
+                former
+                for authority in subjects
+                if "/" not in authority
+                for former in former_secretaries(request, authority)
+            ],
             urgent=most_urgent_task(views),
             other_cycles=[cycle for cycle in subjects if "/" in cycle and cycle not in shown],
             registry_tasks=_tasks_with_titles(request, registry_tasks),

@@ -16,6 +16,8 @@ from services.portal.core.desk.request_context import ROOT, DeskPages
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.core.rendering.page_route import request_address
 from services.portal.core.rendering.paging import PageNumber, paginate
+from services.portal.features.officers.hand_over import latest_hand_over
+from services.portal.features.officers.secretaries import has_secretary
 from services.portal.features.registry.registry_tables import matching_units
 from services.reporting.projections.keys.invitations import find_invitations, invitations
 from services.reporting.projections.registry.unit_queries import get_name_lookup
@@ -29,6 +31,7 @@ if TYPE_CHECKING:
     from services.portal.core.ledger.ledger import Ledger, LiveLedger
     from services.portal.core.rendering.renderer import Renderer
     from services.reporting.projections.keys.invitations import Invitation
+    from services.reporting.snapshot import ReadSnapshot
 
 JOIN_PATH: Final = "/tham-gia"
 SETUP_PATH: Final = "/cai-dat"
@@ -122,9 +125,23 @@ class _InvitationPages(DeskPages):
                 # Nobody but the operator could replace this key.
                 "must_save": code in ledger.authorities() and not has_other_key,
                 "used_kids": [kid for kid in used_kids if kid.startswith(f"{code}/")],
-                "next": f"{formatter.root}{ROOT}/{code}",
+                "next": f"{formatter.root}{ROOT}/{self._first_page(read, ledger, invitation)}",
             }
         return JSONResponse(body, headers=_NO_STORE)
+
+    def _first_page(self, read: ReadSnapshot, ledger: Ledger, invitation: Invitation) -> str:
+        """Return where an invitee begins, below the desks' root. A secretary whose unit is unknown begins with the hand-over."""
+        code = invitation.owner.rpartition("/")[2]
+        registry = ledger.registry(invitation.authority)
+        if code != registry.authority or not has_secretary(registry):
+            return code
+        latest = latest_hand_over(self.build_request_context(code, read))
+        if latest is None:
+            return code
+        if unit := registry.key_offices.get(invitation.kid):
+            return f"{code}/nam/{latest.cycle}" if unit == latest.chair else code
+        is_in_doubt = registry.key_offices or latest.is_under_way or latest.can_pass_role
+        return f"{latest.path}?moi=1" if is_in_doubt else code
 
     def show_invite_page(
         self,
@@ -158,6 +175,7 @@ class _InvitationPages(DeskPages):
                 inviter=request.source,
                 authority=authority,
                 clusters=clusters,
+                key_offices=ledger.registry(authority).key_offices,
                 chosen_cluster=cluster,
                 invitees=[invitees[source] for source in listed],
                 waiting=[invitees[source] for source in waiting],

@@ -27,6 +27,7 @@ from services.portal.core.workspace.editor import OFFICER, TYPING_ERROR_KEY, Yea
 from services.portal.core.workspace.tabs import PlannedYear, plan_year
 from services.portal.features.awards import tab as awards
 from services.portal.features.conference import tab as conference
+from services.portal.features.officers.unopened_year import render_unopened_year
 from services.portal.features.pledge import tab as pledge
 from services.portal.features.reports import tab as reports
 from services.portal.features.rulebook import tab as rules
@@ -163,9 +164,10 @@ class _YearPages(DeskPages):
         unit = code if task else query.get(UNIT_PARAMETER)
         require_found(next((one for one in TABS if one.slug == tab), None), tab)
         with self.read_models.open_snapshot() as read:
-            year = load_year_editor(
-                self.build_request_context(code, read), self.live, cycle, draft, unit
-            )
+            request = self.build_request_context(code, read)
+            if response := render_unopened_year(self, request, cycle, tab):
+                return response
+            year = load_year_editor(request, self.live, cycle, draft, unit)
             if unit is None and code in year.members and year.lock_reason(OFFICER):
                 year = YearEditor(year.request, self.live, cycle, draft, code)
             root, planned = f"{ROOT}/{code}/nam/{cycle}", plan_draft(year, tab)

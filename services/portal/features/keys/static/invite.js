@@ -1,37 +1,18 @@
 /** The inviter's page: issue invitations and print their slips, revoke them, and confirm keys that await confirmation. */
 
 import { newOneTimeKey } from "./invitation_link.js";
+import { addSlip } from "./invitation_slip.js";
 import { showOwnKey } from "./key_here.js";
 import { checkCode, possession } from "./key_line.js";
 import { at, onSubmit, origin, root, tell, time, words } from "./key_parts.js";
 import { watchKey } from "./keys.js";
-import { momentOf } from "./problems.js";
-import { drawQrCode } from "./qr_code.js";
 import { withOwnKey } from "./registry_signing.js";
 
-const VALID_MS = 7 * 24 * 3600 * 1000;
 const ALREADY_ENDED = "STATE_FORBIDS";
 
 async function revoke(publish, element) {
   await publish("invitation-revoked.v1", element.dataset.authority, { invitation: element.dataset.invitation });
   element.closest("[data-status]").remove();
-}
-
-function addSlip(name, link) {
-  const slip = at("slip").content.cloneNode(true);
-  const part = (selector) => slip.querySelector(selector);
-  part("h3").textContent = name;
-  part("code").textContent = link;
-  part("time").textContent = momentOf((time ? Date.parse(time) : Date.now()) + VALID_MS);
-  drawQrCode(part("svg"), link);
-  const [address, copy] = [part("code"), part("button")];
-  copy.addEventListener("click", async () => {
-    getSelection().selectAllChildren(address);
-    // Without clipboard access the link stays selected for copying by hand.
-    copy.textContent = await navigator.clipboard.writeText(link).then(() => words.copied, () => words.selected);
-  });
-  at("slips").append(slip);
-  at("slips").hidden = false;
 }
 
 onSubmit("invite", async ({ use }) => {
@@ -51,7 +32,7 @@ onSubmit("invite", async ({ use }) => {
       const oneTime = await newOneTimeKey(owner.split("/")[2]);
       const { kid, alg, spki, link } = oneTime;
       await publish("invitation-issued.v1", words.authority, { kid, owner, alg, spki, proof: await possession(origin, oneTime), use: use.value });
-      addSlip(box.dataset.name, link);
+      addSlip(box.dataset.name, link, time);
       box.checked = false;
     }
   });

@@ -10,12 +10,14 @@ import { refreshSignIn } from "./signed_in.js";
 /** The number of keys from which the list gets a search field. */
 const LONG_LIST = 15;
 const element = (name, given) => Object.assign(document.createElement(name), given);
+/** The keys of a former secretary, if the reminder after a hand-over led here. */
+const handedOver = new URLSearchParams(location.search).get("ban-giao")?.split(":") ?? [];
 const rows = (await registered()).keys.filter(isActive).map(newRow);
 /** The user's own signing keys. */
 let own = [];
 
 function newRow(key) {
-  const box = element("input", { type: "checkbox", value: key.kid });
+  const box = element("input", { type: "checkbox", value: key.kid, checked: handedOver.includes(key.kid) });
   const note = element("small");
   const text = element("span");
   text.append(holderLabel(key), " ", note);
@@ -71,6 +73,7 @@ onSubmit("revoke", async ({ reason, since }) => {
   return tell("outcome", `${words.done} ${ticked.map(({ key }) => holderLabel(key)).join("; ")}.`);
 });
 
+if (handedOver.length > 0) at("revoke").elements.reason.value = "Đã bàn giao vai trò thư ký";
 await watchKey(root, showOwnKey);
 await watchKey(root, offer);
 at("ready").hidden = true;

@@ -1,0 +1,155 @@
+"""How far a cluster's hand-over to the chair of a new year has come."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from functools import cached_property
+from typing import TYPE_CHECKING, Final
+
+from services.portal.features.officers.secretaries import has_secretary, secretary_keys
+from services.reporting.projections.conference.conferences import list_conferences
+from services.reporting.projections.keys.invitations import find_invitations
+from thidua.clock import local_day
+from thidua.deciding.registry import cycle_date_range, more_deputies, regulation_in_force
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from services.portal.core.desk.request_context import DeskRequest
+    from services.reporting.projections.keys.invitations import Invitation
+    from thidua.deciding.registry import Officer
+
+PATH: Final = "ban-giao"
+_ANNOUNCED_FOR: Final = timedelta(days=90)
+"""How long into a year that has its rules the desks still mention the hand-over, whose other steps are optional."""
+
+
+class HandOver:
+    """The hand-over with which the year *cycle* begins."""
+
+    def __init__(self, request: DeskRequest, cycle: str) -> None:
+        self._request = request
+        self.cycle = cycle
+        self.frame = request.ledger.shared_cycle_state(cycle)
+        self.before = request.ledger.shared_cycle_state(self.frame.before)
+        self.registry = request.ledger.registry(self.frame.authority)
+        self._regulation = regulation_in_force(self.registry, self.frame)
+
+    @property
+    def path(self) -> str:
+        """The address of the authority's page, below the desks' root."""
+        return f"{self.frame.authority}/{PATH}/{self.cycle}"
+
+    @cached_property
+    def officers(self) -> list[tuple[str, Officer]]:
+        """The offices that are filled, each with its holder."""
+        frame = self.frame
+        version = self._request.ledger.folds["ballots"].version()
+        further = more_deputies(self.registry, frame, local_day(self._request.now), version)
+        seats = [("chair", frame.chair), ("deputy", frame.deputy)]
+        seats += [("deputy", holder) for holder in frame.further if holder.unit in further]
+        return [
+            (office, holder) for office, holder in seats if holder and holder.status != "refused"
+        ]
+
+    @property
+    def chair(self) -> str | None:
+        return next((holder.unit for office, holder in self.officers if office == "chair"), None)
+
+    @property
+    def unrecognised(self) -> list[tuple[str, Officer]]:
+        return [(office, holder) for office, holder in self.officers if holder.status == "elected"]
+
+    def is_elected(self, unit: str) -> bool:
+        return any(
+            step.unit == unit and step.status == "elected" for _, step in self.frame.appointments
+        )
+
+    @property
+    def is_set_up(self) -> bool:
+        return self.frame.opened and self._regulation is not None
+
+    @property
+    def has_new_chair(self) -> bool:
+        return self.chair not in {None, self.before.chair and self.before.chair.unit}
+
+    @property
+    def awaits_recognition(self) -> bool:
+        """Whether the regulation keeps the former chair acting until the authority recognises the new one."""
+        regulation = self._regulation or regulation_in_force(self.registry, self.before)
+        return (
+            regulation is not None
+            and regulation.acting == "outgoing"
+            and self.has_new_chair
+            and "chair" in dict(self.unrecognised)
+        )
+
+    @property
+    def chair_records(self) -> bool:
+        """Whether the chair may record for other units."""
+        return self.chair in self.frame.recording.recorders
+
+    @cached_property
+    def key_holders(self) -> dict[str, str]:
+        """The unit that holds each of the authority's keys, where a secretary does."""
+        return secretary_keys(self._request, self.frame.authority)
+
+    @property
+    def can_pass_role(self) -> bool:
+        """Whether a secretary holds the authority's key, and the chair's unit does not."""
+        return has_secretary(self.registry) and self.chair not in self.key_holders.values()
+
+    @cached_property
+    def invitations(self) -> list[Invitation]:
+        """The chair's invitations to a key of the authority that are unused or await confirmation."""
+        if self.chair is None or not self.registry.key_offices:
+            return []
+        owner = f"/authorities/{self.frame.authority}"
+        return [
+            invitation
+            for invitation in find_invitations(self._request.read, self._request.now, owner=owner)
+            if invitation.status in {"open", "pending"}
+            and self.registry.key_offices.get(invitation.kid) == self.chair
+        ]
+
+    @property
+    def is_under_way(self) -> bool:
+        """Whether the desks announce the hand-over."""
+        today = local_day(self._request.now)
+        first, last = cycle_date_range(self.registry, self.frame)
+        if not self.before.opened or self.frame.closed or today > last:
+            return False
+        if self.is_set_up and self.frame.rulebook is not None and today > first + _ANNOUNCED_FOR:
+            return False
+        if self.has_new_chair or any(self.is_elected(holder.unit) for _, holder in self.officers):
+            return True
+        conferences = list_conferences(self._request.read, self.before.subject)
+        leadership = self.registry.organised(self.frame.cluster, self.frame.year).leadership
+        has_met = self.before.closed or any(one.state == "closed" for one in conferences)
+        return leadership != "vote" and has_met
+
+
+def hand_overs(request: DeskRequest, clusters: Iterable[str]) -> list[HandOver]:
+    """Return the hand-overs that are under way in *clusters*, each given as ``<authority>/<cluster>``."""
+    latest = {
+        cluster: one
+        for cluster in dict.fromkeys(clusters)
+        for one in _recent(request, cluster)
+        if one.is_under_way
+    }
+    return list(latest.values())
+
+
+def latest_hand_over(request: DeskRequest) -> HandOver | None:
+    """Return the latest hand-over of an authority's only cluster, even if the desks no longer announce it."""
+    [cluster] = request.ledger.registry(request.code).clusters
+    for one in reversed(_recent(request, f"{request.code}/{cluster}")):
+        if one.before.opened and (one.chair or one.is_under_way):
+            return one
+    return None
+
+
+def _recent(request: DeskRequest, cluster: str) -> list[HandOver]:
+    # A school year that is still running may have last year's number.
+    year = local_day(request.now).year
+    return [HandOver(request, f"{cluster}/{number}") for number in (year - 1, year, year + 1)]

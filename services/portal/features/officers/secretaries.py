@@ -1,0 +1,78 @@
+"""The units whose secretaries hold an authority's keys."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
+
+from services.reporting.projections.keys.keys import keys
+from services.reporting.projections.year.cycles import cycles
+from thidua.deciding._recording import units_of_office
+
+if TYPE_CHECKING:
+    from services.portal.core.desk.request_context import DeskRequest
+    from thidua.deciding.registry import Registry
+
+
+class FormerSecretary(NamedTuple):
+    """A *unit* that still holds the authority's keys *kids*, although it has closed its last year, *cycle*."""
+
+    authority: str
+    unit: str
+    successor: str
+    cycle: str
+    kids: list[str]
+
+
+def unit_of_key(registry: Registry, kid: str) -> str | None:
+    """Return the unit to which the records of an authority's key are credited, if it is one unit."""
+    units = units_of_office(registry, registry.units, kid)
+    return units[0] if len(units) == 1 else None
+
+
+def has_secretary(registry: Registry) -> bool:
+    """Return whether the authority has one cluster, and a unit keeps the records with its key."""
+    return len(registry.clusters) == 1 and unit_of_key(registry, "") is not None
+
+
+def secretary_keys(request: DeskRequest, authority: str) -> dict[str, str]:
+    """Return the unit that holds each active key of the authority. The root key is the server's, and is left out."""
+    registry = request.ledger.registry(authority)
+    if not has_secretary(registry):
+        return {}
+    owner = f"/authorities/{authority}"
+    rows = {row["kid"]: row for row in request.read.rows(keys, owner=owner)}
+    root = next((kid for kid, row in rows.items() if row["spki"] == request.ledger.root_spki), None)
+    while root in rows and rows[root]["replaced_by"]:
+        root = rows[root]["replaced_by"]
+    return {
+        kid: unit
+        for kid, key in registry.keys.items()
+        if key.owner == owner and key.status == "active" and kid != root
+        if (unit := unit_of_key(registry, kid))
+    }
+
+
+def former_secretaries(request: DeskRequest, authority: str) -> list[FormerSecretary]:
+    """Return the units whose keys to the authority should now be revoked."""
+    holders = secretary_keys(request, authority)
+    units = set(holders.values())
+    if len(units) <= 1:
+        return []
+    successor = last_year = ""
+    for (cycle,) in sorted(request.read.values(cycles, "cycle", authority=authority)):
+        frame = request.ledger.shared_cycle_state(cycle)
+        if (
+            frame.chair
+            and frame.chair.status != "refused"
+            and frame.chair.unit in units - {successor}
+        ):
+            successor = frame.chair.unit
+            last_year = frame.before
+    if not successor or not request.ledger.shared_cycle_state(last_year).closed:
+        return []
+    return [
+        FormerSecretary(
+            authority, unit, successor, last_year, [kid for kid in holders if holders[kid] == unit]
+        )
+        for unit in sorted(units - {successor})
+    ]

@@ -1,0 +1,160 @@
+"""The hand-over to next year's chair, and the office to which each secretary's records are credited."""
+
+import html
+import json
+import re
+
+import pytest
+
+from services.portal.core.desk.held_keys import HELD_KEYS_COOKIE
+from services.portal.core.rendering.navigation import CYCLE_PAGES
+from services.tools.setup.link import InvitationLink
+from tests.clock import LAST_YEAR
+from tests.portal.features.hand_over.elected import NEXT, after_conference
+from tests.portal.features.workspace.office import CYCLE, Office, day, text_of
+from tests.portal.support.open_desk import AUTHORITY, ORIGIN
+from thidua.client.door_client import Publisher
+from thidua.client.key_request import KeyRequest
+from thidua.contracts import units as u
+from thidua.signing import Algorithm, SigningKey
+
+SOURCE = f"/authorities/{AUTHORITY}"
+PAGE = f"{AUTHORITY}/ban-giao/{NEXT}"
+GRANT = {"ban-giao/nhap-thay": "yes"}
+NEW_YEAR = day("1/1", LAST_YEAR + 1)
+
+
+async def read(office, path, prefix=""):
+    response = await office.client.get(f"{prefix}/ban-lam-viec/{path}")
+    assert response.status_code == 200, path
+    return text_of(response.text)
+
+
+async def hand_over(office, typed):
+    response = await office.client.post(f"/ban-lam-viec/{PAGE}", data=typed)
+    assert response.status_code == 200, text_of(response.text)
+    events = json.loads(html.unescape(re.search('data-events="([^"]*)"', response.text)[1]))
+    office.send(events)
+    return [event["type"].split(".")[2] for event in events]
+
+
+def secretary(authority, name):
+    """Return a person with a key of the authority that the operator has confirmed."""
+    key = SigningKey.generate(Algorithm.EDDSA)
+    kid = f"{AUTHORITY}/{name}"
+    request = KeyRequest.of(key, origin=ORIGIN, owner=SOURCE, kid=kid, use="sign")
+    authority.desk.publish_event(request.data_by(SOURCE))
+    office = Office(authority.desk, Publisher(ORIGIN, SOURCE, kid, key))
+    office.client.cookies.set(HELD_KEYS_COOKIE, kid)
+    return office
+
+
+def report(unit):
+    return {f"bao-cao/yearly/{unit}/ngay": NEW_YEAR}
+
+
+def invitation():
+    return InvitationLink().to_invitation_event(ORIGIN, AUTHORITY)
+
+
+async def test_an_election_tells_the_chair_who_opens_her_year_and_one_batch_does_it(tmp_path):
+    authority = await after_conference(tmp_path, office="Văn phòng Bộ")
+    chair = authority.unit("CC")
+    desk = await read(chair, "CC")
+    assert "Đơn vị CC được bầu làm Cụm trưởng" in desk
+    assert "Du lịch mở năm thi đua" in desk
+    assert "Bàn giao" not in await read(chair, "DD")
+    # The Documents tab needs no open year.
+    for tab in CYCLE_PAGES.keys() - {"/van-ban"}:
+        assert "Nơi mở năm là Bộ Văn hóa" in await read(chair, f"CC/nam/{NEXT}{tab}"), tab
+    assert "secretary" not in await read(authority, PAGE, "/en")
+
+    role = {"ban-giao/thu-ky": "yes", "giay-moi": invitation().model_dump_json()}
+    events = await hand_over(authority, GRANT | role)
+    assert events[-2:] == ["cycle-opened", "recording-granted"]
+    assert await chair.sign(report("DD"), NEXT) == ["report-submitted"]
+    assert "rulebook-adopted" in await chair.sign(
+        {"quy-che/nhu-nam-truoc": "yes", "quy-che/ngay": NEW_YEAR}, NEXT
+    )
+
+    decision = {"ban-giao/quyet-dinh": "Số 9/QĐ-B"}
+    for wrong in ("", "hôm qua", day("1/1", LAST_YEAR + 3)):
+        typed = decision | {"ban-giao/ngay": wrong}
+        response = await authority.client.post(f"/ban-lam-viec/{PAGE}", data=typed)
+        assert response.status_code == 422
+        assert 'value="Số 9/QĐ-B"' in response.text
+    typed = decision | {"ban-giao/ngay": NEW_YEAR}
+    assert await hand_over(authority, typed) == ["officer-recognised"]
+    assert await hand_over(authority, GRANT | typed) == []
+
+
+async def test_two_secretaries_overlap_until_the_old_year_is_closed(tmp_path):
+    authority = await after_conference(tmp_path)
+    former = secretary(authority, "cu")
+    link = invitation()
+    authority.desk.publish_event(link)
+    found = await authority.client.get(f"/tham-gia/{link.kid.rpartition('-')[2]}.json")
+    assert found.json()["next"] == f"/ban-lam-viec/{PAGE}?moi=1"
+    successor = secretary(authority, "moi")
+    assert "recording-granted" not in await hand_over(successor, {"ban-giao/don-vi": "CC"})
+
+    for office, own, other in ((former, "AA", "CC"), (successor, "CC", "AA")):
+        assert f"Đơn vị {own} là bên nhập" in await office.obstacles(report(own), NEXT)
+        await office.plan(report(other), NEXT)
+    await former.sign(report("CC"), NEXT)
+    await successor.sign(report("AA"), NEXT)
+    page = text_of((await former.client.get(f"/nam/{NEXT}/nhap-thay")).text)
+    assert "do Đơn vị AA, Đơn vị CC nhập từ văn bản giấy" in page
+    assert "liên quan đến chính bên nhập" not in page
+    page = text_of((await former.client.get(f"/nam/{CYCLE}/nhap-thay")).text)
+    assert "do Đơn vị AA nhập từ văn bản giấy" in page
+
+    async def reminded():
+        desks = (AUTHORITY, "AA", "BB", "CC")
+        return [code for code in desks if "Đơn vị AA vẫn giữ khóa" in await read(former, code)]
+
+    assert await reminded() == []
+    former.send([{"type": u.CycleClosed.TYPE, "subject": CYCLE, "data": {}}])
+    assert await reminded() == [AUTHORITY, "AA", "CC"]
+    authority.desk.publish_event(u.KeyRevoked(kid=former.signer.kid, reason="Đã bàn giao"))
+    assert await reminded() == []
+
+
+async def test_a_rotating_chair_is_named_and_invited_in_the_same_batch(tmp_path):
+    authority = await after_conference(tmp_path, None, more={"to-chuc/leadership": "rotation"})
+    former = secretary(authority, "cu")
+    assert "Mở trang bàn giao" in await read(former, "AA")
+    assert (await former.client.post(f"/ban-lam-viec/{PAGE}", data=GRANT)).status_code == 422
+    role = {"ban-giao/thu-ky": "yes", "giay-moi": invitation().model_dump_json()}
+    events = await hand_over(former, GRANT | role | {"lanh-dao/0": "BB"})
+    assert {"officer-carried-over", "recording-granted", "invitation-issued"} <= set(events)
+    desk = await read(former, "BB")
+    assert "Đơn vị BB được cử làm Cụm trưởng" in desk
+    assert "Đơn vị BB mở giấy mời" in desk
+    role["giay-moi"] = invitation().model_dump_json()
+    assert await hand_over(former, role) == [
+        "invitation-revoked",
+        "invitation-issued",
+        "key-office-named",
+    ]
+
+
+@pytest.mark.parametrize("reason", ["re-elected", "two clusters", "older rules"])
+async def test_the_year_is_handed_over_where_the_role_cannot_be(tmp_path, reason):
+    chair = "AA" if reason == "re-elected" else "CC"
+    authority = await after_conference(
+        tmp_path, chair, judge_version=6 if reason == "older rules" else 7
+    )
+    if reason == "two clusters":
+        cluster = {
+            "cluster": "K2",
+            "name_vi": "Cụm số 2",
+            "valid_from": "2020-01-01",
+            "basis": "QĐ 2",
+        }
+        authority.send([{"type": u.ClusterFormed.TYPE, "subject": AUTHORITY, "data": cluster}])
+    former = secretary(authority, "cu")
+    page = await read(former, PAGE)
+    assert "Chuyển vai trò thư ký" not in page
+    assert ("Áp dụng quy tắc mới" in page) is (reason == "older rules")
+    assert (await hand_over(former, GRANT))[-2:] == ["cycle-opened", "recording-granted"]
