@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 PATH: Final = "ban-giao"
 _ANNOUNCED_FOR: Final = timedelta(days=90)
-"""How long into a year that has its rules the desks still mention the hand-over, whose other steps are optional."""
+"""How long into the new year the desks mention a hand-over of which only optional steps can be left."""
 
 
 class HandOver:
@@ -110,6 +110,7 @@ class HandOver:
             for invitation in find_invitations(self._request.read, self._request.now, owner=owner)
             if invitation.status in {"open", "pending"}
             and self.registry.key_offices.get(invitation.kid) == self.chair
+            and self.registry.key_offices.get(invitation.issued_with) != self.chair
         ]
 
     @property
@@ -119,7 +120,11 @@ class HandOver:
         first, last = cycle_date_range(self.registry, self.frame)
         if not self.before.opened or self.frame.closed or today > last:
             return False
-        if self.is_set_up and self.frame.rulebook is not None and today > first + _ANNOUNCED_FOR:
+        if (
+            self.before.closed
+            and self.frame.rulebook is not None
+            and today > first + _ANNOUNCED_FOR
+        ):
             return False
         if self.has_new_chair or any(self.is_elected(holder.unit) for _, holder in self.officers):
             return True

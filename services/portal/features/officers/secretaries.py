@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from operator import itemgetter
 from typing import TYPE_CHECKING, NamedTuple
 
 from services.reporting.projections.keys.keys import keys
@@ -35,21 +36,23 @@ def has_secretary(registry: Registry) -> bool:
 
 
 def secretary_keys(request: DeskRequest, authority: str) -> dict[str, str]:
-    """Return the unit that holds each active key of the authority. The root key is the server's, and is left out."""
+    """Return the unit that holds each active key of the authority, in the order of joining. The root key is the server's, and is left out."""
     registry = request.ledger.registry(authority)
     if not has_secretary(registry):
         return {}
     owner = f"/authorities/{authority}"
     rows = {row["kid"]: row for row in request.read.rows(keys, owner=owner)}
-    root = next((kid for kid, row in rows.items() if row["spki"] == request.ledger.root_spki), None)
-    while root in rows and rows[root]["replaced_by"]:
-        root = rows[root]["replaced_by"]
-    return {
-        kid: unit
-        for kid, key in registry.keys.items()
-        if key.owner == owner and key.status == "active" and kid != root
-        if (unit := unit_of_key(registry, kid))
-    }
+    holders = {}
+    for first in sorted(rows.values(), key=itemgetter("position")):
+        if first["replaces"] or first["spki"] == request.ledger.root_spki:
+            continue
+        kid = first["kid"]
+        while rows[kid]["replaced_by"]:
+            kid = rows[kid]["replaced_by"]
+        is_active = kid in registry.keys and registry.keys[kid].status == "active"
+        if is_active and (unit := unit_of_key(registry, kid)):
+            holders[kid] = unit
+    return holders
 
 
 def former_secretaries(request: DeskRequest, authority: str) -> list[FormerSecretary]:
@@ -70,9 +73,12 @@ def former_secretaries(request: DeskRequest, authority: str) -> list[FormerSecre
             last_year = frame.before
     if not successor or not request.ledger.shared_cycle_state(last_year).closed:
         return []
+    # Whoever joined after the chair's unit did not hand over to it.
+    joined = list(holders.values())
+    latest = max(place for place, unit in enumerate(joined) if unit == successor)
     return [
         FormerSecretary(
             authority, unit, successor, last_year, [kid for kid in holders if holders[kid] == unit]
         )
-        for unit in sorted(units - {successor})
+        for unit in sorted(set(joined[:latest]) - {successor})
     ]

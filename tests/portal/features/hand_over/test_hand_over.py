@@ -158,3 +158,12 @@ async def test_the_year_is_handed_over_where_the_role_cannot_be(tmp_path, reason
     assert "Chuyển vai trò thư ký" not in page
     assert ("Áp dụng quy tắc mới" in page) is (reason == "older rules")
     assert (await hand_over(former, GRANT))[-2:] == ["cycle-opened", "recording-granted"]
+
+
+async def test_a_year_that_is_already_open_changes_its_recorder(tmp_path):
+    authority = await after_conference(tmp_path, office="Văn phòng Bộ")
+    await authority.sign({"quy-che/nhap-thay": "AA"}, NEXT)
+    assert "Cụm trưởng cần được sự cho phép của Bộ" in await read(authority, "CC")
+    assert await hand_over(authority, {}) == []
+    assert await hand_over(authority, GRANT) == ["recording-ended", "recording-granted"]
+    assert await authority.unit("CC").sign(report("DD"), NEXT) == ["report-submitted"]
