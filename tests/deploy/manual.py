@@ -22,7 +22,9 @@ if TYPE_CHECKING:
     from tests.deploy.stack import Stack
 
 ROOT: Final = DEPLOY.parent
-MANUAL: Final = [ROOT / "docs" / f"{page}.md" for page in ("deployment", "operations", "backup")]
+MANUAL: Final = [
+    ROOT / "docs" / f"{page}.md" for page in ("deployment", "operations", "backup", "security")
+]
 TLS: Final = "TLS"
 BACKUP: Final = "Backup"
 LOST: Final = "When data is lost"
@@ -48,6 +50,7 @@ NOT_RUN: Final = {
     "thidua key register": "a command's name; the authority runs it with its own key",
     "thidua explain": "a command's name; an auditor runs it on a copy of the archive",
     "thidua verify": "a command's name; an auditor runs it on a copy of the archive",
+    "thidua log invite --revoke KEY": "it needs a stolen key",
     "docker compose": "a command's name",
     "sudo chcon -R -t container_file_t deploy": "it needs SELinux",
     "docker compose down -v": "what nobody may do",

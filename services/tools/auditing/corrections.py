@@ -14,6 +14,7 @@ from services.reporting.projections.voting.outdated import outdated_results
 from thidua.contracts import ballots as b
 from thidua.contracts import service_of
 from thidua.contracts import units as u
+from thidua.contracts.units import CycleOpened
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.words.codes import WORDS
 
@@ -151,6 +152,8 @@ def flag_outdated_results(read: ReadSnapshot, facts: CycleEvents, chain: Explana
 
 def note_changed_names(read: ReadSnapshot, facts: CycleEvents, chain: Explanation) -> None:
     """Add each name that changed after the year's first result, beside its former one."""
+    if not any(isinstance(recorded.data, CycleOpened) for recorded in facts.history):
+        return
     by_position = {recorded.position: recorded for recorded in facts.history}
     for change in changed_names(read, facts.cycle):
         if recorded := by_position.get(change.position):
