@@ -17,7 +17,14 @@ from services.ballots.domain.nominations.eligibility import (
 from services.ballots.domain.recheck import circumstances, comparison
 from services.ballots.domain.secret_ballots import drafting, elections, secret_voting, trustees
 from services.ballots.domain.topic import Topic
-from services.ballots.domain.voting import ballot, counting, lifecycle, recorded_votes, roll_call
+from services.ballots.domain.voting import (
+    ballot,
+    counting,
+    early_closing,
+    lifecycle,
+    recorded_votes,
+    roll_call,
+)
 from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
 from thidua.contracts.remedies import withdrawn_event_data
@@ -63,6 +70,7 @@ TOPICS: Final[tuple[Topic[Any], ...]] = (
     drafting.TOPIC,
     trustees.TOPIC,
     roll_call.TOPIC,
+    early_closing.TOPIC,
     secret_voting.TOPIC,
     recorded_votes.TOPIC,
     officers.TOPIC,

@@ -71,6 +71,7 @@ from thidua.contracts._topics.voting import OutcomeDecided as OutcomeDecided
 from thidua.contracts._topics.voting import ProposalRecorded as ProposalRecorded
 from thidua.contracts._topics.voting import ResultRechecked as ResultRechecked
 from thidua.contracts._topics.voting import RevoteOrdered as RevoteOrdered
+from thidua.contracts._topics.voting import RollCallClosed as RollCallClosed
 from thidua.contracts._topics.voting import RollFrozen as RollFrozen
 from thidua.contracts._topics.voting import SlipsIssued as SlipsIssued
 from thidua.contracts._topics.voting import TallyPublished as TallyPublished
@@ -138,6 +139,7 @@ BallotsEvent = (
     | VoteCast
     | VoteCorrected
     | HandsRecorded
+    | RollCallClosed
     | WrittenOpinionReceived
     | SlipsIssued
     | BoxSealed

@@ -477,6 +477,10 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
     ),
     7: (
         Change(
+            "Khi mọi đơn vị dự họp đã biểu quyết, đơn vị chủ trì được kết thúc trước giờ, sau ý kiến cuối cùng 30 giây.",
+            "Once everybody present has answered a roll call, the presiding unit can close it, 30 seconds after the last vote.",
+        ),
+        Change(
             "Khóa đã thay hoặc đã thu hồi vẫn báo được là bị lộ.",
             "A key that was already rotated or revoked can be reported as leaked.",
         ),

@@ -62,6 +62,7 @@ EXCLUDED: Final[dict[tuple[object, ...], str]] = {
     (u.PaperAttached,): "It names an event by its hash, which changes when that step is repeated. No result depends on it.",
     (b.BallotVoided,): "The next vote is refused, so the mistake is noticed at once. The remedy is an ordinary new ballot.",
     (b.ConferenceTakenOver,): "It has no value to get wrong, and a duplicate is refused. The right officer takes over again.",
+    (b.RollCallClosed,): "It has no value to get wrong, and an early or repeated one is refused. Without it, the timer gives the same result.",
     (b.VoteRecorded,): "Only its record's number and scan can be corrected, which the sweep of the year's cells does.",
     (b.TieDecided,): "It needs a tie in both votes and ranking, which an extra line cannot produce in a shipped year.",
     (b.ProceedingsRecorded,): "It holds only free text, on which no result depends. A later one replaces it.",

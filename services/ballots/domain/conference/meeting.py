@@ -56,6 +56,7 @@ class Conference:
     minuted_at: datetime | None = None
     starts: datetime | None = None
     resumed: bool = False
+    remote: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -274,6 +275,7 @@ def evolve(cycle: Cycle, event: Event) -> Cycle:
                 state="open",
                 presiding=event.unit,
                 attending=frozenset(),
+                remote=frozenset(),
                 resumed=cycle.conferences[name].state == "adjourned",
             )
             return cycle.with_conference(opened)
@@ -283,7 +285,9 @@ def evolve(cycle: Cycle, event: Event) -> Cycle:
             return cycle.with_conference(replace(cycle.conferences[name], presiding=event.unit))
         case b.AttendanceRecorded(conference=name, present=present, remote=remote):
             attending = frozenset((*present, *remote))
-            return cycle.with_conference(replace(cycle.conferences[name], attending=attending))
+            return cycle.with_conference(
+                replace(cycle.conferences[name], attending=attending, remote=frozenset(remote))
+            )
         case b.CountingBoardElected(conference=name, members=members):
             return cycle.with_conference(replace(cycle.conferences[name], board=members))
         case b.ScoresAccepted(conference=name, ranking=ranking):
@@ -310,7 +314,7 @@ def undo(cycle: Cycle, item: Events) -> Cycle | None:
         case b.ConferenceClosed() if conference.state == "closed":
             earlier = replace(conference, state="open")
         case b.AttendanceRecorded() if conference.attending:
-            earlier = replace(conference, attending=frozenset())
+            earlier = replace(conference, attending=frozenset(), remote=frozenset())
         case b.CountingBoardElected() if conference.board:
             earlier = replace(conference, board=())
         case b.ScoresAccepted(ranking=ranking) if conference.accepted == ranking:

@@ -75,6 +75,7 @@ class Ballot:
     disputed: frozenset[tuple[int, str]] = frozenset()
     ranking: int | None = None
     revision: int = 0
+    last_vote_at: datetime | None = field(default=None, compare=False)
 
     @property
     def quorum(self) -> int:

@@ -168,8 +168,7 @@ def _close_if_all_voted(
     """
     Return the events that close a ballot early because everyone has voted and votes cannot be changed.
 
-    A ballot with a recorded show of hands stays open until its closing time, so that members can correct the
-    record.
+    A ballot with a recorded show of hands stays open, so that members can correct the record.
     """
     conference = cycle.conferences.get(ballot.conference or "")
     expected = ballot.roll if conference is None else ballot.roll & conference.attending
@@ -245,7 +244,8 @@ def _check_no_duplicates(units: tuple[str, ...]) -> Refused | None:
 
 def evolve(cycle: Cycle, event: Event) -> Cycle:
     data = cast("Events", event.data)
-    return cycle.with_ballot(_apply_vote(cycle.ballots[data.ballot], data, event.unit or ""))
+    ballot = _apply_vote(cycle.ballots[data.ballot], data, event.unit or "")
+    return cycle.with_ballot(replace(ballot, last_vote_at=event.rx))
 
 
 def _apply_vote(ballot: Ballot, data: Events, publisher: str) -> Ballot:

@@ -299,6 +299,37 @@ class HandsRecorded(EventData):
         )
 
 
+class RollCallClosed(EventData):
+    """
+    The presiding unit closes a conference's roll call before its closing time.
+
+    Every attending unit must have answered, and one that attends remotely must have signed its own vote. Thirty
+    seconds must have passed since the last vote or record of hands.
+    """
+
+    TYPE: ClassVar[str] = "thidua.ballots.roll-call-closed.v1"
+    SINCE: ClassVar[int] = 7
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.PRESIDING,)
+    ballot: Slug
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="kết thúc biểu quyết trước giờ",
+            vi="{who} kết thúc biểu quyết về {ballot} khi mọi đơn vị dự họp đã có ý kiến",
+            en="{who} closed the roll call {ballot} after everybody present had answered",
+            remedy=Remedy(
+                key=("ballot",),
+                superseded_by=(BallotOpened,),
+                until=Bilingual(
+                    "Cơ quan chủ trì hủy kết quả để bỏ phiếu lại, đến khi kết thúc năm thi đua.",
+                    "Until the year is closed, the authority can annul the ballot so that it can be held again.",
+                ),
+                effect=_RESULT_FALLS,
+            ),
+        )
+
+
 class WrittenOpinionReceived(EventData):
     """
     An absent member's written opinion on a ballot; *document* is the hash of the scan.
