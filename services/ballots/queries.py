@@ -21,6 +21,7 @@ from services.ballots.domain.voting.agenda import (
     candidates_for_award_title,
 )
 from services.ballots.domain.voting.ballot import Ballot
+from services.ballots.domain.voting.early_closing import earliest_closing, units_awaited
 from services.ballots.domain.voting.opening import voter_roll
 from thidua.contracts.ballots import ConferenceOpened, Divergence
 from thidua.contracts.base import next_year
@@ -49,8 +50,11 @@ __all__ = [
     "NextVote",
     "YearEndState",
     "commendation_titles",
+    "earliest_closing",
+    "has_unclosed_conference",
     "results_that_differ",
     "reward_amount",
+    "units_awaited",
 ]
 
 
@@ -99,6 +103,10 @@ def commendation_titles(
     """Return the codes of the award titles that can still be proposed or granted for an ad hoc *commendation*."""
     context = build_event_context(hypothetical_event("", subject, now, NOTHING), state.view(), now)
     return available_titles(context, commendation)
+
+
+def has_unclosed_conference(state: Folded[Cycle], subject: str) -> bool:
+    return any(one.state != "closed" for one in state.cycle(subject).conferences.values())
 
 
 class YearEndState:
@@ -233,6 +241,25 @@ class YearEndState:
     def agenda_item(self, question: Question) -> AgendaItem:
         """Return the ballots held so far on an award title or office (*question*), and the vote or tie decision that may follow."""
         return agenda_item(self._context, question, self._next)
+
+    def ballots_at(self, conference: Conference) -> list[Ballot]:
+        """Return the ballots of a conference, in the order of their opening."""
+        return [one for one in self._cycle.ballots.values() if one.conference == conference.name]
+
+    def nominees(self, about: str, for_year: int | None = None) -> set[str]:
+        """Return the units that are nominated for a title, or for an office in *for_year*."""
+        wanted = (about, for_year or self._cycle.frame.year)
+        return {
+            unit for what, unit, year in self._cycle.decisions.nominations if (what, year) == wanted
+        }
+
+    def has_secret_draft(self, about: str) -> bool:
+        """Return whether a secret ballot on a title or office is being prepared."""
+        return any(
+            election.draft.about == about and not election.is_voided
+            for name, election in self._cycle.elections.items()
+            if name not in self._cycle.ballots
+        )
 
     def candidates(self, title: str) -> tuple[Candidate, ...]:
         """Return the candidates for the award *title*, in the order of the ranking."""

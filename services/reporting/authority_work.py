@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.reporting.projections.awards.awards import awards, notices, proposals
 from services.reporting.projections.commendations import commendations
+from services.reporting.projections.conference.conferences import conferences
 from services.reporting.projections.dossiers import dossiers
 from services.reporting.projections.officers.officers import officer_steps
 from services.reporting.projections.recording.records import record_responses
@@ -32,8 +33,9 @@ def count_pending_authority_tasks(
     Count the items that wait for the authority by cycle and kind, with a fixed number of queries.
 
     The kinds are ``receive`` and ``appraise`` (dossiers), ``decide`` (proposals), ``notify`` (units),
-    ``commend`` (ad hoc proposals), ``recognise`` (elected officers), ``appoint`` (a missing chair) and
-    ``answer`` (disputes over events entered on a unit's behalf). Nothing waits in a closed cycle.
+    ``commend`` (ad hoc proposals), ``recognise`` (elected officers), ``appoint`` (a missing chair),
+    ``next-year`` (a convened conference needs the next year for its pledge) and ``answer`` (disputes over
+    events entered on a unit's behalf). Nothing waits in a closed cycle.
     """
     running = [cycle for cycle in cycles if not cycle.closed]
     subjects = {cycle.cycle for cycle in running}
@@ -42,10 +44,23 @@ def count_pending_authority_tasks(
         *_unanswered_disputes(read, subjects),
         *_pending_award_tasks(read, subjects),
         *_pending_officer_tasks(read, running),
+        *_years_to_open(read, cycles),
     )
     for subject, kind in items:
         work[subject][kind] += 1
     return dict(work)
+
+
+def _years_to_open(read: ReadSnapshot, cycles: Sequence[Cycle]) -> Iterator[tuple[str, str]]:
+    opened = {cycle.cycle for cycle in cycles if cycle.opened}
+    latest = {
+        cycle.cycle
+        for cycle in cycles
+        if not cycle.closed and next_year(cycle.cycle, cycle.year + 1) not in opened
+    }
+    states = read.values(conferences, "cycle", "state", cycle=latest)
+    convened = {cycle for cycle, state in states if state != "closed"}
+    return ((cycle, "next-year") for cycle in convened)
 
 
 def _unanswered_disputes(read: ReadSnapshot, subjects: set[str]) -> Iterator[tuple[str, str]]:

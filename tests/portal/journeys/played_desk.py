@@ -199,6 +199,12 @@ class Seated:
         ).inner_text()
         self.click(back)
 
+    def takes_step(self, button: str) -> None:
+        """Sign the step on the conference's screen, and wait for the next one."""
+        self.click(button, "#step", leaves=False)
+        expect(self.page.locator("#live[aria-busy]")).to_have_count(0)
+        assert self.page.locator("#step .fault").all_inner_texts() == []
+
     def votes(self) -> None:
         """Sign the vote with its one button, then go back to the conference."""
         self.click("Ký và nộp", leaves=False)

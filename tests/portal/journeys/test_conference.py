@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import datetime, timedelta
+from datetime import datetime
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
@@ -60,25 +60,15 @@ def test_a_deputy_named_that_morning_leads_a_conference_that_decides_a_tie(
 
         desk.decides(DEPUTY, desk.cycle, MORNING)
         deputy.sit_down()
-        deputy.click("Khai mạc hội nghị")
         deputy.types("chair_absent", "Cụm trưởng đi công tác")
-        deputy.signs()
-
-        deputy.click("Điểm danh")
-        deputy.ticks("absent", "PTO")
-        deputy.signs()
+        deputy.page.locator('[name="attends/PTO"]').select_option("absent")
+        deputy.takes_step("Ký và khai mạc")
         assert "Có mặt 2/3" in deputy.stage
+        deputy.takes_step("Ký thông qua")
 
-        deputy.goes_on("Thông qua kết quả chấm điểm")
-        deputy.goes_on("Thông qua xếp hạng")
-
-        hour = MORNING
-        for opened in ("Mở bỏ phiếu: Cờ", "Mở bỏ phiếu: Cờ"):
-            deputy.click(opened)
-            if hour == MORNING:
-                deputy.ticks("nominees", "PTO")
-            deputy.ticks("mode", "roll-call")
-            deputy.signs()
+        deputy.ticks("unit/PTO", "yes")
+        for _ in ("first round", "second round"):
+            deputy.takes_step("Ký và mở biểu quyết")
             for one in (deputy, other):
                 one.looks()
                 one.click("Biểu quyết")
@@ -86,18 +76,16 @@ def test_a_deputy_named_that_morning_leads_a_conference_that_decides_a_tie(
                 one.ticks("marks/LCI", "yes")
                 one.votes()
             assert "Mọi đơn vị có mặt đã bỏ phiếu" in other.stage
-            hour += timedelta(minutes=10)
-            desk.decides(u.ClockAdvanced(to=hour), desk.authority, hour)
+            deputy.looks()
+            deputy.takes_step("Ký và công bố kết quả")
             # The page tells by itself what has happened.
             expect(other.page.locator("#stage")).to_contain_text("Kết quả", use_inner_text=True)
-            deputy.looks()
 
         assert "hội nghị quyết định" in deputy.stage
-        deputy.click("Quyết định")
-        deputy.ticks("chosen", "TNN")
-        deputy.types("reason", "Biểu quyết giơ tay")
-        deputy.signs()
+        deputy.ticks("unit/TNN", "yes")
+        deputy.takes_step("Ký kết quả phân định")
         assert "✓ Thái Nguyên" in deputy.stage
-        deputy.goes_on("Bế mạc")
+        deputy.click("Bế mạc", "#programme")
+        deputy.takes_step("Ký và bế mạc")
         assert "đã bế mạc" in deputy.stage
         assert "còn biên bản" in deputy.page.locator("#noi-dung").inner_text()

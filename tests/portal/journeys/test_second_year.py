@@ -94,9 +94,7 @@ def agree(chair: Seated) -> None:
 
 def vote(desk: PlayedDesk, deputy: Seated, other: Seated, until: datetime) -> None:
     """Whoever is there agrees to both nominees."""
-    deputy.click("Mở bỏ phiếu: Bằng khen")
-    deputy.ticks("mode", "roll-call")
-    deputy.signs()
+    deputy.takes_step("Ký và mở biểu quyết")
     for one in (deputy, other):
         one.looks()
         one.click("Biểu quyết: Bằng khen")
@@ -127,15 +125,12 @@ def test_a_second_year_begins_from_the_first_and_its_deputy_sees_it_through_a_ti
         desk.comes(MORNING)
 
         deputy.sit_down(YEAR)
-        deputy.click("Khai mạc hội nghị")
         deputy.types("chair_absent", "Cụm trưởng đi công tác")
-        deputy.signs()
-        deputy.click("Điểm danh")
-        deputy.ticks("absent", "SOB")
-        deputy.signs()
+        deputy.page.locator('[name="attends/SOB"]').select_option("absent")
+        deputy.takes_step("Ký và khai mạc")
         assert "Có mặt 2/3, đủ số để biểu quyết" in deputy.stage
-        deputy.goes_on("Thông qua kết quả chấm điểm")
-        deputy.goes_on("Thông qua xếp hạng")
+        deputy.takes_step("Ký thông qua")
+        deputy.click("Để sau")
         other.sit_down(YEAR)
 
         vote(desk, deputy, other, MORNING + timedelta(minutes=20))
@@ -143,7 +138,8 @@ def test_a_second_year_begins_from_the_first_and_its_deputy_sees_it_through_a_ti
         vote(desk, deputy, other, MORNING + timedelta(minutes=40))
         assert "✓ SOA" in deputy.stage
         assert "xếp hạng" in deputy.stage
-        deputy.goes_on("Bế mạc")
+        deputy.click("Bế mạc", "#programme")
+        deputy.takes_step("Ký và bế mạc")
         assert "đã bế mạc" in deputy.stage
 
         open_cycle(authority)

@@ -12,8 +12,11 @@ from cryptography.hazmat.primitives.serialization import (
 )
 
 if TYPE_CHECKING:
+    from collections.abc import Iterable
+
     from playwright.sync_api import Page
 
+    from thidua.client.door_client import Publisher
     from thidua.signing import SigningKey
 
 PASSPHRASE: Final = "mot cum tu du dai"
@@ -31,3 +34,17 @@ def open_key(page: Page, root: str, signer: SigningKey, kid: str, source: str) -
         "import('/ban-lam-viec/tep/keys.js').then((keys) => "
         f"keys.openKeyFile({root!r}, {sealed.decode()!r}, {PASSPHRASE!r}, [{known!r}]).then(() => true))"
     )
+
+
+def open_keys(page: Page, root: str, publishers: Iterable[Publisher]) -> None:
+    """Unlock the keys of one person's offices together, as her sign-in code does."""
+    for publisher in publishers:
+        open_key(page, root, publisher.key, publisher.kid, publisher.source)
+        page.evaluate(
+            """async (root) => {
+              const keys = await import("/ban-lam-viec/tep/keys.js");
+              window.unlocked = [...(window.unlocked ?? []), await keys.openStoredKey(root)];
+              await keys.holdKeys(root, window.unlocked);
+            }""",
+            root,
+        )

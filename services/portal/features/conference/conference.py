@@ -306,25 +306,3 @@ def shorten_names(names: Mapping[str, str]) -> dict[str, str]:
             break
         shared += 1
     return {code: " ".join(name.split()[shared:]) for code, name in names.items()}
-
-
-def next_required_task(
-    tasks_by_step: Mapping[str, list[Task]], view: ConferenceView
-) -> Task | None:
-    """
-    Return the next required task of a conference.
-
-    A task for the open ballot comes first. Otherwise the tasks follow the order of the agenda.
-    """
-    open_now = (
-        view.current_ballot.ballot.about
-        if view.current_ballot and view.current_ballot.ballot.state == "open"
-        else ""
-    )
-    matters = (item.about for item in view.matters)
-    order = ("opening", "attendance", "scores", *matters, "consent", "pledge", "closing")
-    for step in (open_now, *order):
-        owed = [item for item in tasks_by_step.get(step, ()) if item.offer.is_required]
-        if owed:
-            return owed[0]
-    return None

@@ -2,28 +2,31 @@
 
 from __future__ import annotations
 
+import asyncio
 from typing import TYPE_CHECKING, Annotated, Final
 
-from fastapi import APIRouter, Header, Request, Response
-from fastapi.responses import HTMLResponse
+from fastapi import APIRouter, Header, Query, Request, Response
+from fastapi.responses import HTMLResponse, JSONResponse
 
 from services.portal.core.desk.display_names import task_title
-from services.portal.core.desk.request_context import POLICY, ROOT, DeskPages
+from services.portal.core.desk.request_context import POLICY, ROOT, DeskPages, read_form
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import request_address
 from services.portal.core.rendering.qr_codes import qr_code
+from services.portal.core.workspace.draft import Change, Draft
 from services.portal.features.conference.conference import (
     ballot_counts_match,
     conference_view,
     counting_board_successors,
     group_by_step,
-    members_without_keys,
-    next_required_task,
     shorten_names,
 )
+from services.portal.features.conference.steps.agenda import Agenda
+from services.portal.features.conference.steps.step import Screen, plan_step
 from services.reporting.projections.year.cycles import find_cycle
 from thidua.clock import local_day
+from thidua.contracts.ballots import RollCallClosed
 from thidua.contracts.units import ClockAdvanced
 
 if TYPE_CHECKING:
@@ -34,6 +37,9 @@ if TYPE_CHECKING:
 
 PATH: Final = "/{code}/hoi-nghi/{authority}/{cluster}/{year}"
 _JOIN: Final = "/hoi-nghi"
+
+StartItem = Annotated[str, Query(alias="muc")]
+"""The item from which the presiding unit continues the agenda."""
 
 
 def conference_pages(
@@ -47,6 +53,7 @@ def conference_pages(
             f"{prefix}{ROOT}{_JOIN}/{{authority}}/{{cluster}}/{{year}}", page.show_join_page
         )
         routes.add_api_route(f"{prefix}{ROOT}{PATH}", page.show)
+        routes.add_api_route(f"{prefix}{ROOT}{PATH}", page.plan, methods=["POST"])
     return routes
 
 
@@ -64,11 +71,29 @@ class _ConferencePage(DeskPages):
                 "conference_join.html", path, read, ledger, cycle=cycle, members=members
             )
 
+    async def plan(
+        self, request: Request, code: given.Code, cycle: given.Cycle, start: StartItem = ""
+    ) -> Response:
+        """Return the events of the posted step for the browser to sign."""
+        typed = await read_form(request)
+        posted = {
+            key: Change(texts[0].replace("\r\n", "\n").strip()) for key, texts in typed.items()
+        }
+        return await asyncio.to_thread(self._plan, code, cycle, start, posted)
+
+    def _plan(self, code: str, cycle: str, start: str, posted: Draft) -> Response:
+        with self.read_models.open_snapshot() as read:
+            require_found(find_cycle(read, cycle), cycle)
+            screen = Screen(self.build_request_context(code, read), self.live, cycle, posted)
+            answer = plan_step(screen, Agenda(screen, start).step)
+        return JSONResponse(answer, headers={"cache-control": "no-store"})
+
     def show(
         self,
         request: Request,
         code: given.Code,
         cycle: given.Cycle,
+        start: StartItem = "",
         if_none_match: Annotated[str | None, Header()] = None,
     ) -> Response:
         """
@@ -78,7 +103,7 @@ class _ConferencePage(DeskPages):
         """
         with self.read_models.open_snapshot() as read:
             tag = f'"{self.live.latest_snapshot().position}-{read.position}"'
-            headers = {"etag": tag, "cache-control": "no-cache"}
+            headers = {"etag": tag, "cache-control": "no-store"}
             # A compressing proxy turns the ETag into a weak one.
             if if_none_match is not None and if_none_match.removeprefix("W/") == tag:
                 # Browsers update the cached headers from a 304 response, including the content security
@@ -99,7 +124,7 @@ class _ConferencePage(DeskPages):
             )
             view = conference_view(read, cycle, members)
             tasks_by_step = group_by_step(desk_request.tasks(desk_request.now, cycle), cycle, view)
-            first = next_required_task(tasks_by_step, view)
+            screen = Screen(desk_request, self.live, cycle)
 
             def with_title(task: Task) -> tuple[Task, str]:
                 return task, task_title(task, desk_request.display_names(task))
@@ -129,14 +154,18 @@ class _ConferencePage(DeskPages):
                     desk_request.formatter.t("Mã QR của địa chỉ này", "QR code of this address"),
                 ),
                 agree=ballot_counts_match,
-                keyless=members_without_keys(desk_request.ledger, of_year.authority, members),
+                keyless=screen.keyless,
                 took_over=counting_board_successors(registry, view, local_day(desk_request.now)),
                 brief=shorten_names({unit: desk_request.formatter.name(unit) for unit in members}),
                 steps={
                     step: [with_title(step_task) for step_task in step_tasks]
                     for step, step_tasks in tasks_by_step.items()
                 },
-                first=None if first is None else with_title(first),
+                agenda=Agenda(screen, start),
+                signer=desk_request.source,
+                shown_position=min(desk_request.ledger.position, read.position),
+                can_close_early=screen.year.judge_version >= RollCallClosed.SINCE,
+                founder=desk_request.ledger.root_authority,
                 now=desk_request.now,
                 clock=next(
                     (

@@ -114,11 +114,13 @@ async def test_before_it_opens_the_chair_is_led_to_open_it_and_the_deputy_may(
 ) -> None:
     async with visiting(chair_opens) as visitor:
         chair = (await visitor.get(f"/LCH/{CONFERENCE}")).text
-        assert first(chair) == "Khai mạc hội nghị"
-        assert "Cụm trưởng vắng thì Sở VHTTDL Lào Cai" in chair
+        assert first(chair) == "Ký và khai mạc"
+        assert 'name="chair_absent"' not in chair
         deputy = (await visitor.get(f"/LCA/{CONFERENCE}")).text
-        assert first(deputy) == ""
-        assert "/conference-opened." in deputy
+        assert 'name="chair_absent"' in deputy
+        member = (await visitor.get(f"/SLA/{CONFERENCE}")).text
+        assert first(member) == ""
+        assert "Cụm trưởng vắng thì Sở VHTTDL Lào Cai" in member
 
 
 def test_members_without_a_signing_key_are_named_before_they_are_to_vote(

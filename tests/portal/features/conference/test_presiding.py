@@ -83,8 +83,8 @@ async def test_when_all_have_voted_the_hour_is_told_and_how_a_sandbox_gets_there
 ) -> None:
     async with visiting(late_vote) as visitor:
         chair = (await visitor.get(f"/LCH/{CONFERENCE}")).text
-        assert "đã bỏ phiếu; có kết quả lúc 21/11/2020 09:48" in words(chair)
-        assert "Đang chờ: giờ đóng" in words(chair)
+        assert "đóng lúc 21/11/2020 09:48" in stage(chair)
+        assert first(chair) == "Ký và công bố kết quả"
         # What was decided before stays in view.
         assert "Bằng khen của Bộ trưởng: ✓ Sơn La 7/7" in words(chair)
         ministry = (await visitor.get(f"/BVHTTDL/{CONFERENCE}")).text

@@ -1,0 +1,111 @@
+/** The main button of the conference's screen, which signs all events of a step and then shows the next step. */
+
+import { BatchSender } from "./batch_sending.js";
+import { askKey, tellKey } from "./key_state.js";
+import { openStoredKey } from "./keys.js";
+import { refresh, whilePaused } from "./live.js";
+import { linkRefusal, sentences } from "./problems.js";
+
+const TICK_MS = 250;
+const CATCH_UP_MS = 15_000;
+const t = (vietnamese, english) => (document.documentElement.lang === "en" ? english : vietnamese);
+const place = document.getElementById("live");
+const { origin, root, source } = place.dataset;
+const readyAt = new WeakMap();
+let isSending = false;
+
+function report(textContent, className = "") {
+  const status = document.getElementById("step-status");
+  return status && Object.assign(status, { textContent, className });
+}
+
+function updateButton() {
+  const button = place.querySelector("button#first");
+  if (button === null) return;
+  const { form } = button;
+  if (!readyAt.has(form)) readyAt.set(form, Date.now() + form.dataset.wait * 1000);
+  const seconds = Math.ceil((readyAt.get(form) - Date.now()) / 1000);
+  button.disabled = isSending || seconds > 0;
+  document.getElementById("countdown").textContent = seconds > 0 ? ` (${seconds})` : "";
+}
+
+async function plan(form) {
+  try {
+    const response = await fetch(location.href, { method: "POST", body: new URLSearchParams(new FormData(form)) });
+    if (response.ok) return await response.json();
+  } catch {
+    // Reported like any other missing answer.
+  }
+  return { error: t("Máy chủ chưa trả lời nên chưa ký gì. Hãy bấm lại.", "The server did not answer, so nothing was signed. Press again.") };
+}
+
+/** Sign and send a step. Return the log position that it reached, or why it stopped. */
+async function send(form) {
+  const key = await openStoredKey(root);
+  if (key?.source !== source) {
+    askKey();
+    return { error: t("Hãy đăng nhập cho cơ quan này rồi bấm lại.", "Sign in for this office, and press again.") };
+  }
+  if (key.use === "prepare") return { error: t("Khóa của anh chị chỉ để soạn, không ký được.", "Your key can prepare drafts but not sign.") };
+  const planned = await plan(form);
+  if (planned.error) return planned;
+  const sender = new BatchSender(origin, planned.events);
+  try {
+    await sender.send(key, () => {});
+    return { position: Math.max(0, ...sender.positions) };
+  } catch (failure) {
+    // The next plan starts from the log, so it has only the events that are missing.
+    const interrupted = t("Máy chủ chưa trả lời. Khi có mạng, hãy bấm lại nếu bước này vẫn còn.", "The server did not answer. Once it does, press again if this step is still shown.");
+    return { error: failure.problem?.code === "DOOR_AWAY" ? interrupted : sentences(failure), failure };
+  }
+}
+
+async function takeStep(form) {
+  report(t("Đang ký và nộp…", "Signing and sending…"));
+  const { position = 0, error, field, failure } = await whilePaused(() => send(form));
+  const until = Date.now() + CATCH_UP_MS;
+  while ((await refresh()) < position && Date.now() < until) await new Promise((resolve) => setTimeout(resolve, TICK_MS));
+  const status = report(error ?? "", error ? "fault" : "");
+  if (status && failure) linkRefusal(status, failure);
+  const control = field && document.getElementById("step")?.elements.namedItem(field);
+  if (control) {
+    control.parentElement.hidden = false;
+    control.focus();
+  } else if (!error) {
+    document.getElementById("step-title")?.focus({ preventScroll: true });
+    scrollTo(0, 0);
+  }
+}
+
+/** Raise every hand of a group for one nominee, or lower them if all are raised. */
+function toggleHands(button) {
+  const controls = [...button.closest("tbody").querySelectorAll(`[data-nominee="${button.dataset.all}"] > *`)];
+  const raises = !controls.every((control) => control.checked ?? control.value === "yes");
+  for (const control of controls) {
+    if (control.type === "checkbox") control.checked = raises;
+    else control.value = raises ? "yes" : "";
+  }
+}
+
+place.addEventListener("click", async ({ target, detail }) => {
+  const button = target.closest("button");
+  if (button?.dataset.all) toggleHands(button);
+  // The second click of a double click could land on the next step's button.
+  if (button?.id !== "first" || isSending || detail > 1) return;
+  isSending = true;
+  place.setAttribute("aria-busy", "true");
+  updateButton();
+  try {
+    await takeStep(button.form);
+  } finally {
+    isSending = false;
+    place.removeAttribute("aria-busy");
+    updateButton();
+  }
+});
+// The Enter key in a field signs nothing.
+place.addEventListener("submit", (event) => event.preventDefault());
+place.addEventListener("thidua-refreshed", updateButton);
+tellKey();
+updateButton();
+setInterval(updateButton, TICK_MS);

@@ -1,0 +1,167 @@
+"""The order of a conference's items, and the choice of the visitor's next step."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from services.portal.features.conference.conference import OFFICES
+from services.portal.features.conference.steps import meeting, next_year, questions
+from services.portal.features.conference.steps.running_ballot import ballot_step
+from services.portal.features.conference.vote_cells import question_title
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+    from services.portal.features.conference.steps.step import Screen, Step
+    from thidua.contracts.rulebook import Question
+
+# A title's code has no capital letter, so it cannot be one of these.
+_OPENING: Final = "Opening"
+_RANKING: Final = "Ranking"
+_PLEDGE: Final = "Pledge"
+_CLOSING: Final = "Closing"
+
+
+class Item(NamedTuple):
+    """An item of the agenda. *step* builds the presiding unit's step from the title, if the item can be taken up."""
+
+    key: str
+    title: str
+    is_done: bool
+    step: Callable[[Screen, str], Step] | None = None
+
+    @property
+    def is_available(self) -> bool:
+        return self.step is not None and not self.is_done
+
+
+class Agenda:
+    """
+    The items of a conference, and the visitor's next ``step``.
+
+    The ``current`` item is the first that is available from the one named *start* on, so postponing an item
+    needs no entry in the log.
+    """
+
+    def __init__(self, screen: Screen, start: str = "") -> None:
+        self._screen = screen
+        self.items = [*self._items()]
+        self.current: Item | None = None
+        self.following: Item | None = None
+        """The item to which the presiding unit can go on without finishing the current one."""
+        self.can_reorder = False
+        self.step = self._choose_step(start)
+        self.awaits_next_year = next_year.awaits_next_year(screen.request.ledger, screen.year.cycle)
+        if self.awaits_next_year and screen.year.is_authority:
+            self.step = next_year.year_opening_step(screen)
+
+    def _items(self) -> Iterator[Item]:
+        screen = self._screen
+        t = screen.t
+        state = screen.state
+        conference = screen.conference
+        rulebook = screen.year.frame.rulebook
+        quorum = rulebook.voting.quorum.needed(len(state.voters)) if rulebook else 1
+        is_quorate = (
+            conference.state == "open" and len(conference.attending & state.voters) >= quorum
+        )
+        is_closed = conference.state == "closed"
+        yield Item(
+            _OPENING, t("Khai mạc, điểm danh", "Opening and attendance"), is_quorate or is_closed
+        )
+        is_accepted = state.ranking is not None and conference.accepted == state.ranking.version
+        is_approved = is_accepted and conference.accepted == state.approved_ranking_version
+        yield Item(
+            _RANKING,
+            t("Thông qua xếp hạng", "Approval of the ranking"),
+            is_approved,
+            meeting.ranking_step,
+        )
+        asked = rulebook.voting.questions if rulebook else ()
+        titles = [
+            *(self._vote(x) for x in asked if x.about not in (*OFFICES, *state.consensus_titles)),
+            *map(self._consent, state.consensus_titles),
+        ]
+        yield from (item if is_accepted else item._replace(step=None) for item in titles)
+        yield from (self._vote(question) for question in asked if question.about in OFFICES)
+        title = (
+            f"{t('Giao ước năm', 'Pledge of')} {screen.year.formatter.year(screen.next_year.year)}"
+        )
+        yield Item(
+            _PLEDGE, title, next_year.is_pledge_signed(screen), next_year.awaited_pledge_step
+        )
+        yield Item(_CLOSING, t("Bế mạc", "Closing"), is_closed, self._closing_step)
+
+    def _vote(self, question: Question) -> Item:
+        voting = self._screen.state.agenda_item(question)
+        item = Item(
+            question.about, question_title(self._screen.year, question.about), is_done=False
+        )
+        if any(ballot.is_in_progress for ballot in voting.ballots):
+            return item
+        if voting.open_tie and voting.open_tie.tied:
+            return item._replace(step=partial(questions.tie_step, tie=voting.open_tie.tied))
+        vote = voting.next_vote
+        is_held = any(ballot.outcome for ballot in voting.ballots)
+        # A title's places may stay free, but a vacant office is voted on again.
+        if vote is None or (is_held and vote.previous is None and voting.for_year is None):
+            return item._replace(is_done=True)
+        if not vote.places or not questions.eligible_units(vote.candidates):
+            return item
+        return item._replace(step=partial(questions.vote_step, item=voting, vote=vote))
+
+    def _consent(self, about: str) -> Item:
+        state = self._screen.state
+        is_agreed = any(about in titles for titles in state.proposals.values())
+        item = Item(about, question_title(self._screen.year, about), is_agreed)
+        if not questions.eligible_units(state.candidates(about)):
+            return item
+        return item._replace(step=partial(questions.consent_step, about=about))
+
+    def _closing_step(self, screen: Screen, title: str) -> Step:
+        unfinished = [item.title for item in self.items[:-1] if not item.is_done]
+        return meeting.closing_step(screen, title, unfinished)
+
+    def _choose_step(self, start: str) -> Step | None:
+        screen = self._screen
+        by_key = {item.key: item for item in self.items}
+        if screen.conference.state == "closed":
+            pledge = by_key[_PLEDGE].title
+            return meeting.minutes_step(screen) or next_year.own_pledge_step(screen, pledge)
+        if screen.year.frame.closed:
+            return None
+        held = screen.state.ballots_at(screen.conference)
+        if running := [ballot for ballot in held if ballot.is_in_progress]:
+            self.current = by_key.get(running[-1].about)
+            return ballot_step(screen, running[-1])
+        if not by_key[_OPENING].is_done:
+            self.current = by_key[_OPENING]
+            return self._opening_step(self.current.title)
+        if not start and held and by_key[_RANKING].is_done:
+            # The unfinished items before the latest ballot were postponed.
+            start = held[-1].about
+        first = [*by_key].index(start) if start in by_key else 0
+        self.current, *later = (item for item in self.items[first:] if item.is_available)
+        self.can_reorder = screen.presides
+        self.following = later[0] if later and screen.presides else None
+        return self._item_step(self.current, by_key[_PLEDGE])
+
+    def _opening_step(self, title: str) -> Step:
+        screen = self._screen
+        if screen.presides:
+            return meeting.attendance_step(screen)
+        if screen.conference.state != "open" and screen.code in screen.state.officers:
+            return meeting.opening_step(screen, title)
+        return meeting.step_of_another(screen, title)
+
+    def _item_step(self, item: Item, pledge: Item) -> Step:
+        screen = self._screen
+        # A member can sign between any two votes, because the item before the pledge may be postponed.
+        if (item is pledge or not screen.presides) and (
+            own := next_year.own_pledge_step(screen, pledge.title)
+        ):
+            return own
+        if item.step and (screen.presides or item is pledge):
+            return item.step(screen, item.title)
+        return meeting.step_of_another(screen, item.title)

@@ -1,0 +1,194 @@
+"""The steps of next year's pledge: the authority opens that year, its chair presents the text, and the members sign."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, cast
+
+from services.ballots import queries as ballots
+from services.pledges import queries as pledges
+from services.portal.core.workspace.tabs import Link
+from services.portal.features.conference.steps.meeting import links_to_presiding
+from services.portal.features.conference.steps.step import Step
+from services.portal.features.pledge.text_cells import TEXT_ON_PAPER
+from thidua.contracts import pledges as p
+from thidua.contracts import units as u
+from thidua.contracts.base import next_year
+
+if TYPE_CHECKING:
+    from services.portal.core.ledger.ledger import Ledger
+    from services.portal.core.workspace.cells import Cell
+    from services.portal.core.workspace.facts import Fact
+    from services.portal.features.conference.steps.step import Screen
+
+
+def awaits_next_year(ledger: Ledger, cycle: str) -> bool:
+    """Return whether a cycle's conference is convened or in session while the following year is not open."""
+    frame = ledger.shared_cycle_state(cycle)
+    if frame.closed or not ballots.has_unclosed_conference(ledger.folds["ballots"], cycle):
+        return False
+    return not ledger.shared_cycle_state(next_year(cycle, frame.year + 1)).opened
+
+
+def year_opening_step(screen: Screen) -> Step:
+    """Open the next year and nothing more. Its Rules tab would also name the chair, whom the conference has yet to elect."""
+    t = screen.t
+    note = t(
+        "Hội nghị cần năm này được mở để ký giao ước. Lãnh đạo và quy chế của năm mới được ghi sau.",
+        "The conference needs this year to be open to sign its pledge. Its officers and rules are entered later.",
+    )
+    return Step(
+        name="next year",
+        title=f"{t('Mở năm', 'Open')} {screen.year.formatter.year(screen.next_year.year)}",
+        notes=[note],
+        button=t("Ký và mở năm", "Sign and open the year"),
+        facts=[screen.act(u.CycleOpened)],
+        is_next_year=True,
+        other_links=links_to_presiding(screen),
+    )
+
+
+def is_pledge_signed(screen: Screen) -> bool:
+    state = screen.request.ledger.folds["pledges"]
+    cycle = screen.next_year.subject
+    if not screen.next_year.opened:
+        return pledges.has_pledge(state, cycle)
+    return not pledges.units_yet_to_sign(state, cycle, screen.request.now)
+
+
+def own_pledge_step(screen: Screen, title: str) -> Step | None:
+    """Return the step in which the visitor presents or signs the pledge, if it can now."""
+    frame = screen.next_year
+    if not frame.opened or not _has_chair(screen):
+        return None
+    state = screen.request.ledger.folds["pledges"]
+    if not pledges.has_pledge(state, frame.subject):
+        tasks = screen.tasks(p.PledgeDraftedV3, frame.subject)
+        return (
+            _drafting_step(screen, title, cast("p.PledgeDraftedV3", tasks[0].offer.data))
+            if tasks
+            else None
+        )
+    signing = screen.tasks(p.PledgeSigned, frame.subject)
+    if not signing:
+        return None
+    draft = pledges.latest_draft(state, frame.subject)
+    if draft is None:
+        # The pledge continues from an earlier year, and its form shows that text.
+        return Step(title=title, link=screen.links(signing)[0])
+    role, signed = _signature(screen, draft.version)
+    return Step(
+        name=f"pledge {draft.version}",
+        title=title,
+        fields=[role],
+        details={"pledge": draft, "targets": pledges.targets_in_force(state, frame.subject)},
+        button=screen.t("Ký giao ước", "Sign the pledge"),
+        facts=[signed],
+        is_next_year=True,
+        other_links=screen.links(screen.tasks(p.PledgeDeclined, frame.subject)),
+    )
+
+
+def _has_chair(screen: Screen) -> bool:
+    chair = screen.next_year.chair
+    return chair is not None and chair.status != "refused"
+
+
+def _signature(screen: Screen, version: int) -> tuple[Cell, Fact]:
+    frame = screen.next_year
+    usual = screen.year.registry.organised(frame.cluster, frame.year).head_vi
+    role = screen.cell("role", "line", screen.t("Chức vụ người ký", "Office of the signer"), usual)
+    return role, screen.act(
+        p.PledgeSigned, role, unit=screen.code, version=version, signer_role=role.value
+    )
+
+
+def _tab_link(screen: Screen, label: str) -> Link:
+    return Link(label, screen.year.desk_url(f"nam/{screen.next_year.subject}/giao-uoc"))
+
+
+def _drafting_step(screen: Screen, title: str, offered: p.PledgeDraftedV3) -> Step:
+    """Present the pledge, which starts from this year's, and sign it as the first unit."""
+    t = screen.t
+    frame = screen.next_year
+    earlier = pledges.latest_draft(screen.request.ledger.folds["pledges"], screen.year.cycle)
+    year = screen.year.registry.terms(frame.cluster, frame.year).year(frame.year)
+    theme = screen.cell("theme", "line", t("Chủ đề", "Theme"), f"Giao ước thi đua năm {year}")
+    wording = earlier.text if earlier and earlier.text != TEXT_ON_PAPER else None
+    text = screen.cell("text", "text", t("Nội dung", "Text"), wording)
+    targets = offered.targets if earlier else ()
+    keeps = screen.cell(
+        "targets", "yes", t("Giữ các chỉ tiêu này", "Keep these targets"), bool(targets)
+    )
+    drafted = screen.act(
+        type(offered),
+        theme,
+        text,
+        version=offered.version,
+        theme=theme.value,
+        text=text.value,
+        targets=targets if keeps.value else (),
+    )
+    role, signed = _signature(screen, offered.version)
+    copied = t(
+        "Nội dung điền sẵn lấy từ giao ước của năm đang tổng kết.",
+        "The suggested content is that of the year under review.",
+    )
+    return Step(
+        name=f"pledge draft {earlier.version if earlier else 0}",
+        title=title,
+        notes=[copied] if wording or targets else [],
+        fields=[*([keeps] if targets else []), theme, role, text],
+        details={"targets": targets},
+        button=t("Ký và mời các đơn vị ký", "Sign and ask the units to sign"),
+        facts=[drafted, signed],
+        is_next_year=True,
+        other_links=[_tab_link(screen, t("Soạn chỉ tiêu mới", "Enter new targets"))],
+    )
+
+
+def awaited_pledge_step(screen: Screen, title: str) -> Step:
+    """Say whom the pledge is waiting for."""
+    t = screen.t
+    request = screen.request
+    frame = screen.next_year
+    state = request.ledger.folds["pledges"]
+    authority = screen.name(screen.authority)
+    if not frame.opened:
+        waits = t("cần mở năm mới thì mới ký được giao ước.", "has to open that year first.")
+        return Step(title=title, notes=[f"{authority} {waits}"])
+    if not _has_chair(screen):
+        waits = t(
+            "Năm mới cần có Cụm trưởng trước, do hội nghị bầu hoặc theo phân công của",
+            "That year first needs its chair, elected by the conference or named by",
+        )
+        return Step(
+            title=title, notes=[f"{waits} {authority}."], other_links=links_to_presiding(screen)
+        )
+    if pledges.has_pledge(state, frame.subject):
+        awaited = pledges.units_yet_to_sign(state, frame.subject, request.now)
+        label = t("Chưa ký", "Still to sign")
+    else:
+        awaited = ballots.YearEndState(
+            request.ledger.folds["ballots"], frame.subject, request.now
+        ).officers
+        label = t(
+            "Đơn vị đưa bản giao ước ra ký, trên máy của mình",
+            "To present the text, on its own device",
+        )
+    notes = [f"{label}: {screen.names(awaited)}."]
+    recorders = dict.fromkeys((screen.authority, *frame.recording.recorders))
+    if set(awaited).intersection(screen.keyless):
+        on_paper = t(
+            "Đơn vị chưa có khóa ký thì ký trên giấy. Bên ghi vào sổ",
+            "Units without a key sign on paper, which is recorded by",
+        )
+        notes.append(f"{on_paper}: {', '.join(map(screen.name, recorders))}.")
+    link = _tab_link(screen, t("Ghi giao ước đã ký trên giấy", "Record signatures from paper"))
+    links = [link] if screen.code in recorders else []
+    draft = pledges.latest_draft(state, frame.subject)
+    return Step(
+        title=title,
+        notes=notes,
+        details={"pledge": draft, "targets": draft.targets} if draft else {},
+        other_links=[*links, *links_to_presiding(screen)],
+    )

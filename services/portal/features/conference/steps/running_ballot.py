@@ -1,0 +1,170 @@
+"""The steps while a ballot runs: one's own vote or count, the hands of units without phones, and the early closing."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from services.ballots import queries as ballots
+from services.portal.core.workspace.facts import Fault
+from services.portal.features.conference.steps.meeting import step_of_another
+from services.portal.features.conference.steps.step import Step
+from thidua.contracts import ballots as b
+from thidua.words.codes import Word
+
+if TYPE_CHECKING:
+    from collections.abc import Collection
+
+    from services.portal.core.workspace.cells import Cell
+    from services.portal.features.conference.steps.step import Screen
+
+_FURTHER_HANDS: Final = "Ghi bổ sung đơn vị chưa biểu quyết"
+_NO_HANDS: Final = Word(
+    "Hãy đánh dấu ý kiến của ít nhất một đơn vị.", "Mark at least one unit's answer."
+)
+
+
+class _HandRow(NamedTuple):
+    """One unit's hands, by nominee. A blank row is not recorded, so that the unit can still vote."""
+
+    unit: str
+    cells: dict[str, Cell]
+    abstains: Cell
+
+    @property
+    def marks(self) -> dict[str, str]:
+        return {nominee: cell.text for nominee, cell in self.cells.items() if cell.value}
+
+
+def ballot_step(screen: Screen, ballot: ballots.Ballot) -> Step | None:
+    """Return the visitor's step in a ballot that has no result yet."""
+    if ballot.mode != "roll-call":
+        return _own_task(screen, ballot)
+    t = screen.t
+    awaited = ballots.units_awaited(ballot, screen.conference)
+    unrecorded = awaited - ballot.by_hand
+    allows_hands = ballot.about in screen.year.frame.rulebooks[ballot.rulebook].by_hands
+    if screen.presides and allows_hands and unrecorded:
+        return _hands_step(screen, ballot, unrecorded)
+    if own := _own_task(screen, ballot):
+        return own
+    if not awaited:
+        return _closing_step(screen, ballot)
+    notes = []
+    links = []
+    if awaited & ballot.by_hand:
+        notes.append(_remote_note(screen))
+    if screen.code in awaited:
+        tasks = screen.tasks(b.VoteCorrected, ballot=ballot.name)
+        links = screen.links(tasks, t("Tự ký biểu quyết", "Sign your own vote"))
+    return Step(
+        title=f"{t('Đang chờ', 'Waiting for')}: {screen.names(awaited)}",
+        notes=notes,
+        link=next(iter(links), None),
+    )
+
+
+def _remote_note(screen: Screen) -> str:
+    return screen.t(
+        "Đơn vị dự trực tuyến phải tự ký biểu quyết thì mới kết thúc trước giờ được.",
+        "The vote can close early only if the remote units sign their own votes.",
+    )
+
+
+def _own_task(screen: Screen, ballot: ballots.Ballot) -> Step | None:
+    request = screen.request
+    links = screen.links(
+        task
+        for task in request.tasks(request.now, screen.year.cycle)
+        if task.offer.is_required and getattr(task.offer.data, "ballot", None) == ballot.name
+    )
+    title = f"{screen.t('Việc của', 'For')} {screen.name(screen.code)}"
+    return Step(title=title, link=links[0]) if links else None
+
+
+def _hand_row(screen: Screen, ballot: ballots.Ballot, unit: str) -> _HandRow:
+    t = screen.t
+    answers = {"yes": t("✓ Có", "✓ Yes"), "no": t("✗ Không", "✗ No")}
+    cells = {
+        nominee: screen.cell(
+            f"hand/{unit}/{nominee}",
+            "yes" if ballot.question.form == "choose" else "choice",
+            f"{screen.name(unit)}: {screen.name(nominee)}",
+            options=answers,
+        )
+        for nominee in ballot.nominees
+        if nominee != unit or ballot.rules.self_vote
+    }
+    label = f"{screen.name(unit)}: {t('không giơ tay', 'no hand raised')}"
+    return _HandRow(unit, cells, screen.cell(f"abstains/{unit}", "yes", label))
+
+
+def _hands_step(screen: Screen, ballot: ballots.Ballot, units: Collection[str]) -> Step:
+    t = screen.t
+    rows = [_hand_row(screen, ballot, unit) for unit in screen.year.formatter.sort_as_listed(units)]
+    entered = {row.unit: row.marks for row in rows if row.marks or row.abstains.value}
+    faults = [] if entered else [Fault(rows[0].abstains, _NO_HANDS)]
+    for row in rows:
+        if row.marks and row.abstains.value:
+            name = screen.name(row.unit)
+            message = Word(
+                f"{name}: hãy bỏ ô “Không giơ tay” hoặc bỏ các ô khác.",
+                f"{name}: clear either “No hand” or the other boxes.",
+            )
+            faults.append(Fault(row.abstains, message))
+    # A record replaces the whole earlier one, so it repeats the hands in force.
+    votes = {unit: ballot.votes[unit] for unit in sorted(ballot.by_hand)} | entered
+    hands: dict[str, dict[str, list[str]]] = {"yes": {}, "no": {}}
+    for unit, marks in votes.items():
+        for nominee, answer in marks.items():
+            hands[answer].setdefault(nominee, []).append(unit)
+    reason = _FURTHER_HANDS if ballot.by_hand else None
+    recorded = screen.act(
+        b.HandsRecorded, ballot=ballot.name, voters=[*votes], reason=reason, **hands
+    )
+    by_hand = {screen.code, *screen.keyless}
+    groups = {
+        t("Giơ tay", "By hand"): [row for row in rows if row.unit in by_hand],
+        t("Đang chờ tự ký", "Yet to sign"): [
+            row for row in rows if row.unit not in by_hand
+        ],
+    }
+    notes = [f"{t('Lý do ghi thêm', 'Reason for a further record')}: {reason}."] if reason else []
+    if screen.conference.remote.intersection(units):
+        notes.append(_remote_note(screen))
+    return Step(
+        name=f"hands {ballot.name}",
+        title=t("Ghi ý kiến của đơn vị không dùng điện thoại", "Hands of the units without phones"),
+        notes=notes,
+        details={"hands": groups, "nominees": ballot.nominees},
+        button=t("Ký ý kiến giơ tay", "Sign the show of hands"),
+        facts=[*faults, recorded],
+        other_links=screen.links(screen.tasks(b.VoteCast, ballot=ballot.name), t("Biểu quyết bằng khóa của đơn vị mình", "Vote with your own key")),
+    )
+
+
+def _closing_step(screen: Screen, ballot: ballots.Ballot) -> Step:
+    t = screen.t
+    ledger = screen.request.ledger
+    earliest = ballots.earliest_closing(ballot)
+    if earliest and ledger.is_sandbox:
+        # The forms of a sandbox state its time in whole minutes.
+        earliest = earliest.replace(second=0, microsecond=0) + timedelta(minutes=1)
+    is_too_late = earliest is None or (ballot.closes is not None and earliest >= ballot.closes)
+    if is_too_late or screen.year.judge_version < b.RollCallClosed.SINCE:
+        return Step(title=t("Đang chờ: giờ đóng", "Waiting for the closing time"))
+    title = t("Kết thúc biểu quyết", "Close the vote")
+    if not screen.presides:
+        return step_of_another(screen, title)
+    note = t(
+        "Mọi đơn vị dự họp đã có ý kiến. Các đơn vị có 30 giây để xem lại ý kiến của mình.",
+        "Everybody present has answered. The units have 30 seconds to check their answers.",
+    )
+    return Step(
+        name=f"close {ballot.name}",
+        title=title,
+        notes=[note],
+        button=t("Ký và công bố kết quả", "Sign and show the result"),
+        facts=[screen.act(b.RollCallClosed, ballot=ballot.name)],
+        not_before=earliest,
+    )

@@ -1,0 +1,166 @@
+"""A step of the conference's screen, the request from which it is built, and the events that take it."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any, Final
+
+from services.ballots import queries as ballots
+from services.portal.core.desk.display_names import task_title
+from services.portal.core.forms.personal_data import find_personal_data_in_text
+from services.portal.core.signing.batch_review import envelopes_for_browser
+from services.portal.core.workspace.cells import NO_OPTIONS
+from services.portal.core.workspace.editor import YearEditor
+from services.portal.core.workspace.facts import Fact
+from services.portal.core.workspace.planner import Planner
+from services.portal.core.workspace.tabs import Link
+from services.portal.features.conference.conference import members_without_keys
+from thidua.contracts.base import next_year
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping, Sequence
+    from datetime import datetime
+
+    from services.portal.core.desk.request_context import DeskRequest
+    from services.portal.core.desk.tasks import Task
+    from services.portal.core.ledger.ledger import LiveLedger
+    from services.portal.core.workspace.cells import Cell, Kind
+    from services.portal.core.workspace.draft import Draft
+    from services.portal.core.workspace.facts import Fault
+    from thidua.contracts import EventData
+
+_STEP_FIELD: Final = "step"
+_NOT_PERSONAL_FIELD: Final = "not-personal"
+
+
+@dataclass(frozen=True, kw_only=True)
+class Step:
+    """What the visitor does next. Its main button signs the ``facts`` or follows ``link``; without either, it only informs."""
+
+    title: str
+    notes: Sequence[str] = ()
+    name: str = ""
+    """Identifies the step and what it assumes, so that a form which the log has overtaken is not signed."""
+    fields: Sequence[Cell] = ()
+    units: Sequence[Cell] = ()
+    """A cell for each unit, under the heading ``legend``."""
+    legend: str = ""
+    details: Mapping[str, Any] = field(default_factory=dict)
+    """The ``ranking``, ``hands`` or ``pledge`` that the template shows."""
+    button: str = ""
+    facts: Sequence[Fact | Fault] = ()
+    is_next_year: bool = False
+    not_before: datetime | None = None
+    link: Link | None = None
+    other_links: Sequence[Link] = ()
+
+
+class Screen:
+    """One visitor's request for the screen. Its cells hold the *posted* values, or else the suggested ones."""
+
+    def __init__(
+        self, request: DeskRequest, live: LiveLedger, cycle: str, posted: Draft | None = None
+    ) -> None:
+        self.request = request
+        self.code = request.code
+        self.year = YearEditor(request, live, cycle, posted or {})
+        if posted is None:
+            self.year.create_unedited()
+        self.t = self.year.t
+        self.authority = self.year.frame.authority
+        self.next_year = request.ledger.shared_cycle_state(
+            next_year(cycle, self.year.frame.year + 1)
+        )
+        self.state = ballots.YearEndState(request.ledger.folds["ballots"], cycle, request.now)
+        self.conference = self.state.conference or ballots.Conference(
+            self.state.unused_name("hoi-nghi")
+        )
+        self.presides = self.conference.state == "open" and self.conference.presiding == self.code
+        self.keyless = members_without_keys(request.ledger, self.authority, self.state.members)
+
+    def name(self, code: str) -> str:
+        return self.year.formatter.name(code)
+
+    def names(self, units: Iterable[str]) -> str:
+        return ", ".join(map(self.name, self.year.formatter.sort_as_listed(units)))
+
+    def cell(
+        self,
+        key: str,
+        kind: Kind,
+        label: str,
+        suggested: object = None,
+        options: Mapping[str, str] = NO_OPTIONS,
+    ) -> Cell:
+        return self.year.cell(key, kind, label, None, "", suggested=suggested, options=options)
+
+    def act(self, kind: type[EventData], /, *required: Cell, **values: object) -> Fact:
+        """Return the visitor's own act, for which the *required* cells must be filled."""
+        return Fact(required, kind, self.code, values, required_cells=required)
+
+    def tasks(self, kind: type[EventData], cycle: str = "", /, **values: object) -> list[Task]:
+        """Return the visitor's tasks of a type whose events have these *values*."""
+        return [
+            task
+            for task in self.request.tasks(self.request.now, cycle or self.year.cycle)
+            if task.event_name == kind.word() and values.items() <= dict(task.offer.data).items()
+        ]
+
+    def links(self, tasks: Iterable[Task], label: str = "") -> list[Link]:
+        """Return the links to the tasks' forms."""
+        return [
+            Link(
+                label or task_title(task, self.request.display_names(task)),
+                self.year.desk_url(task.name),
+            )
+            for task in tasks
+        ]
+
+
+def plan_step(screen: Screen, step: Step | None) -> dict[str, Any]:
+    """Return the ``events`` of the posted step for the browser to sign, or an ``error`` and the ``field`` that it concerns."""
+    year = screen.year
+    shown = screen.cell(_STEP_FIELD, "line", "")
+    if step is None or not step.button or shown.value != step.name:
+        message = screen.t(
+            "Hội nghị vừa có thay đổi nên chưa ký gì. Hãy xem lại màn hình rồi bấm lại.",
+            "The conference has moved on, so nothing was signed. Check the screen and press again.",
+        )
+        return {"error": message}
+    if error := _first_error(year) or _ask_about_personal_data(screen, step):
+        return error
+    if step.is_next_year:
+        year = YearEditor(screen.request, year.live, screen.next_year.subject, {})
+        for cell in screen.year.cells.values():
+            year.declare(cell)
+    planner = Planner(year)
+    if step.not_before and year.ledger.is_sandbox:
+        # A sandbox's clock advances only with its events.
+        planner.batch.at = max(planner.batch.at, step.not_before)
+    for fact in step.facts:
+        # A refusal concerns the whole step, and not the first of its cells.
+        planner.plan([], [fact._replace(cells=[shown]) if isinstance(fact, Fact) else fact])
+        if error := _first_error(year):
+            return error
+    return {"events": envelopes_for_browser(planner.batch)}
+
+
+def _first_error(year: YearEditor) -> dict[str, str] | None:
+    for cell in year.cells.values():
+        if error := year.error_of(cell):
+            is_named = cell.label and cell.kind not in {"yes", "choice"}
+            text = f"{cell.label}: {error.text}" if is_named else error.text
+            return {"error": text, "field": cell.key}
+    return None
+
+
+def _ask_about_personal_data(screen: Screen, step: Step) -> dict[str, str] | None:
+    texts = [cell.text for cell in step.fields if cell.kind in {"line", "text"}]
+    found = ", ".join(match for text in texts for match in find_personal_data_in_text(text))
+    if not found or _NOT_PERSONAL_FIELD in screen.year.draft:
+        return None
+    question = screen.t(
+        "có phải dữ liệu của một người? Ký xong thì không xóa được, nên hãy thay bằng chức vụ.",
+        "is this a person's data? Once signed it cannot be deleted, so write an office instead.",
+    )
+    return {"error": f"“{found}”: {question}", "field": _NOT_PERSONAL_FIELD}

@@ -1,0 +1,68 @@
+"""A ranked cluster of five units before its conference, and its screen as used over HTTP."""
+
+import html
+import re
+
+from tests.clock import LAST_YEAR
+from tests.portal.features.workspace.office import CYCLE, RANKED, new_cluster, scores, text_of
+from tests.portal.support.html import Page
+from tests.portal.support.open_desk import AUTHORITY
+
+UNITS = ("AA", "BB", "CC", "DD", "EE")
+PLEDGE = {
+    "giao-uoc/noi-dung": "Các đơn vị đoàn kết, hoàn thành tốt nhiệm vụ được giao.",
+    "chi-tieu/+000/name_vi": "Hồ sơ giải quyết đúng hạn",
+    "chi-tieu/+000/sense": "at-least",
+    "chi-tieu/+000/value": "95",
+    "chi-tieu/+000/measure": "%",
+}
+
+
+async def ranked_cluster(folder, year=LAST_YEAR, **options):
+    """Return the authority. AA is the chair, BB the deputy, and CC ranks first."""
+    authority = new_cluster(folder, UNITS, **options)
+    draft = RANKED | scores(EE=(45, 30)) | PLEDGE | {"khong-bo-phieu/bang-khen-bo": "yes"}
+    dated = {key: text.replace(f"/{LAST_YEAR}", f"/{year}") for key, text in draft.items()}
+    await authority.sign(dated, f"{AUTHORITY}/K1/{year}")
+    return authority
+
+
+def _path(office, item):
+    return f"/ban-lam-viec/{office.code}/hoi-nghi/{CYCLE}?muc={item}"
+
+
+async def _step_markup(office, item, language=""):
+    page = (await office.client.get(language + _path(office, item))).text
+    assert Page.read(page).faults == []
+    return page.partition('id="next-step"')[2].partition('id="programme"')[0]
+
+
+async def shown(office, item=""):
+    """Return the text of the step and of the notices below it."""
+    return text_of(await _step_markup(office, item))
+
+
+async def form(office, item="", language=""):
+    """Return what a browser would post for the untouched step."""
+    markup = await _step_markup(office, item, language)
+    patterns = (
+        r'<input type="(?:text|hidden)"[^>]*? name="([^"]+)"[^>]*? value="([^"]*)"',
+        r'name="([^"]+)"[^>]*? value="(yes)" checked',
+        r'<select[^>]*? name="([^"]+)"(?:(?!</select>).)*?value="([^"]+)" selected',
+        r'<textarea[^>]*? name="([^"]+)"[^>]*>([^<]*)',
+    )
+    found = (pair for pattern in patterns for pair in re.findall(pattern, markup, re.DOTALL))
+    return {name: html.unescape(text) for name, text in found}
+
+
+async def plan(office, changes=None, item="", language=""):
+    posted = await form(office, item, language) | (changes or {})
+    return (await office.client.post(language + _path(office, item), data=posted)).json()
+
+
+async def take(office, changes=None, item=""):
+    """Sign the step, and return its events' data by short name."""
+    answer = await plan(office, changes, item)
+    assert "error" not in answer, answer
+    office.send(answer["events"])
+    return {event["type"].split(".")[2]: event["data"] for event in answer["events"]}
