@@ -149,3 +149,19 @@ def test_on_a_phone_the_criterion_stays_beside_the_cell_that_is_edited(page, des
 
         name = cell(page, key).locator("xpath=ancestor::tr/th").bounding_box()
         assert 0 <= name["x"] < name["x"] + name["width"] <= cell(page, key).bounding_box()["x"] + 1
+
+
+def test_what_is_typed_before_the_script_arrives_joins_the_draft(page, desk):
+    put_in_draft(page, {"cum-cham/AA/2": "30", "cum-cham/BB/2": "31"})
+    held = []
+    page.route("**/year_tab.js", lambda route: held.append(route))  # noqa: PLW0108 - Playwright sets attributes on it
+    with page.expect_request("**/year_tab.js"):
+        page.reload(wait_until="commit")
+    cell(page, "cum-cham/AA/2").fill("35")
+    cell(page, "cum-cham/CC/2").fill("36")
+
+    held[0].continue_()
+
+    for unit, points in (("BB", "31"), ("AA", "35"), ("CC", "36")):
+        expect(cell(page, f"cum-cham/{unit}/2")).to_have_value(points)
+    expect(page.locator("#draft-state")).to_contain_text("3 thay đổi")

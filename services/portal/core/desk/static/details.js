@@ -119,3 +119,4 @@ document.getElementById("forget-details").addEventListener("click", () => {
 });
 addEventListener("storage", show);
 show();
+for (const field of fields()) field.dispatchEvent(new Event("thidua-listening"));

@@ -20,14 +20,7 @@ const language = document.documentElement.lang;
 
 const currentFields = () => [...new FormData(form)].filter(([, text]) => typeof text === "string");
 
-/**
- * The fields filled in before this script loaded; after a dropped connection it loads late, from a numbered URL.
- *
- * Back navigation also fills in fields, but in that case the draft is more complete.
- */
-const isLate = /\/tep\/\d+\//.test(import.meta.url);
 const isTouched = (field) => field.type !== "hidden" && (field.checked !== field.defaultChecked || (field.defaultValue ?? field.value) !== field.value);
-const touched = new Set(isLate ? [...form.elements].filter(isTouched).map(({ name }) => name) : []);
 
 /** Return whether this form can show every text of a draft. Hidden fields identify table rows, so they must be equal. */
 function fits(fields) {
@@ -45,7 +38,7 @@ function fillIn(fields) {
   for (const [name, text] of fields) texts.set(name, [...(texts.get(name) ?? []), text]);
   showFiles(form, texts);
   for (const field of form.elements) {
-    if (!field.name || field.type === "hidden" || field.localName === "button" || touched.has(field.name)) continue;
+    if (!field.name || field.type === "hidden" || field.localName === "button") continue;
     const typed = texts.get(field.name);
     if (field.type === "checkbox" || field.type === "radio") field.checked = typed?.includes(field.value) ?? false;
     else if (typed !== undefined) field.value = typed.shift() ?? "";
@@ -95,7 +88,7 @@ if (errorSummary !== null) errorSummary.focus();
 else if (migration === null) restore();
 // The page may have come from the old form's address; its next submission belongs to the current one.
 if (migration !== null) history.replaceState(null, "", draft.split("/").pop());
-if (touched.size > 0 || isMoved) save();
+if (isMoved) save();
 document.querySelector("#leftovers button")?.addEventListener("click", () => {
   document.getElementById("leftovers").remove();
   save();
@@ -136,6 +129,7 @@ function showTotal() {
 }
 form.addEventListener("input", showTotal);
 showTotal();
+form.dispatchEvent(new Event("thidua-listening"));
 const uploadWaitingFiles = attendFiles(form, save);
 attendHanding(currentFields);
 tellKey((key) => key !== null && uploadWaitingFiles());

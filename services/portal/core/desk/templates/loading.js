@@ -1,5 +1,6 @@
 /**
- * An inline script, which a dropped connection cannot lose, that retries scripts that failed to load.
+ * An inline script, which a dropped connection cannot lose, that retries scripts that failed to load and
+ * keeps what the user enters meanwhile.
  *
  * Browsers may cache a failed load; a different URL makes them refetch the script and all its imports.
  */
@@ -35,6 +36,18 @@
     lost.clear();
   }
 
+  const entered = new WeakMap();
+  document.addEventListener("input", ({ target }) => {
+    if (target.type === "radio") for (const other of document.getElementsByName(target.name)) entered.delete(other);
+    if (target.type !== "password") entered.set(target, ["checkbox", "radio"].includes(target.type) ? { checked: target.checked } : { value: target.value });
+  }, true);
+  // A script sends this to a field or a container once it listens there. It may have filled in a draft by then.
+  document.addEventListener("thidua-listening", ({ target }) => {
+    for (const field of [target, ...target.querySelectorAll("input, select, textarea")].filter((one) => entered.has(one))) {
+      if (field.type !== "file") Object.assign(field, entered.get(field));
+      for (const name of ["input", "change"]) field.dispatchEvent(new Event(name, { bubbles: true }));
+    }
+  }, true);
   document.addEventListener("error", ({ target }) => {
     if (!isOurs(target)) return;
     for (const all of [waiting, lost]) all.add(nameOf(target));

@@ -23,3 +23,4 @@ addEventListener("drop", (event) => {
   upload.submit();
 });
 file.addEventListener("change", () => upload.submit());
+file.dispatchEvent(new Event("thidua-listening"));

@@ -29,6 +29,10 @@ function swap(groups, key, entry) {
 
 export const t = (vietnamese, english) => (document.documentElement.lang === "en" ? english : vietnamese);
 
+const fileNameKey = (sha256) => `thidua/file-name/${sha256}`;
+/** Return the name under which a file was chosen in this browser tab, or null. */
+export const chosenFileName = (sha256) => sessionStorage.getItem(fileNameKey(sha256));
+
 export class YearDraft {
   /** `dataset` is that of the element on which the template has described the year. */
   constructor(dataset) {
@@ -153,6 +157,7 @@ export class YearDraft {
     // A file's own name may identify a person, and the log is permanent.
     const name = `${sha256.slice(0, 8)}.${file.name.split(".").pop().toLowerCase()}`;
     this.change([[input.name, JSON.stringify({ sha256, bytes, name }), input.dataset.recorded]], { step });
+    sessionStorage.setItem(fileNameKey(sha256), file.name);
     return true;
   }
 }

@@ -5,7 +5,7 @@ import { Unanswered } from "./faults.js";
 import { askKey, tellKey } from "./key_state.js";
 import { linkRefusal, sentences } from "./problems.js";
 import { controlIn, enter, hasCaret, replaceCells, revealErrors, textOf, updateCells, valueOf } from "./year_cells.js";
-import { YearDraft, t } from "./year_draft.js";
+import { YearDraft, chosenFileName, t } from "./year_draft.js";
 import { Grid } from "./year_grid.js";
 
 const TYPING_PAUSE_MS = 400;
@@ -112,6 +112,13 @@ function show(fresh) {
   return true;
 }
 
+function showFileNames() {
+  for (const place of tables.querySelectorAll("[data-file-hash]")) {
+    const name = chosenFileName(place.dataset.fileHash);
+    if (name !== null) place.textContent = name;
+  }
+}
+
 /** Say which pasted texts were not taken. A sum or a locked value may be pasted over itself. */
 function report({ skipped, unread }) {
   const number = (text) => Number(text.replace(",", ".") || NaN);
@@ -157,6 +164,7 @@ async function refresh() {
   if (retractUnread(fresh)) await refresh();
   else if (show(fresh)) {
     showState(page.getElementById("draft-state").dataset);
+    showFileNames();
     // The draft may change the kind of year, and so its name.
     const [title, freshTitle] = [document, page].map((one) => one.querySelector(".year-title"));
     if (title.textContent !== freshTitle.textContent) title.replaceWith(freshTitle);
@@ -297,6 +305,8 @@ tellKey();
 addFillButtons();
 if (draft.steps.isReviewed) revealErrors(tables);
 showState(state.dataset);
+showFileNames();
+tables.dispatchEvent(new Event("thidua-listening"));
 (draft.text === "{}" ? Promise.resolve() : refresh()).then(() => {
   reserveEdges();
   if (location.hash !== "") showCells([decodeURIComponent(location.hash.slice(1))]);

@@ -11,7 +11,7 @@ let isSending = false;
 function offer() {
   const isEmpty = toReview.disabled;
   sign.hidden = !isEmpty && review().dataset.fingerprint === "";
-  sign.disabled = isSending || isEmpty;
+  sign.disabled = isSending || isEmpty || tables.hasAttribute("aria-busy");
   toReview.hidden = !sign.hidden;
 }
 
