@@ -33,6 +33,7 @@ __all__ = [
     "Standings",
     "UnitPoints",
     "available_actions_in_scope",
+    "classes_by_unit",
     "counted_scores",
     "cross_check_plan",
     "cross_check_teams_by_unit",
@@ -129,6 +130,16 @@ def prescribed_points(
 def published_ranking(state: Folded[Cycle], subject: str) -> RankingConsolidatedV3 | None:
     """Return the cycle's latest ranking, even if scoring was reopened since."""
     return state.cycle(subject).ranking
+
+
+def classes_by_unit(state: Folded[Cycle], subject: str) -> dict[str, str]:
+    """Return each unit's performance class, by a decision or else by its published total."""
+    cycle = state.cycle(subject)
+    ranking = published_ranking(state, subject)
+    if cycle.classes is None or ranking is None:
+        return dict(cycle.classed)
+    reached = {row.unit: name for row in ranking.rows if (name := cycle.classes.reached(row.total))}
+    return {**reached, **cycle.classed}
 
 
 def is_ranking_outdated(state: Folded[Cycle], subject: str, at: datetime) -> bool:

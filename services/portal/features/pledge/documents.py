@@ -250,7 +250,9 @@ def _signature_field(data: DocumentData, unit: str, signature: PledgeSignature |
     position = signature.position or 0
     if paper_records_at_positions(data.read, [position]):
         return Signature(roles, name=name)
-    return Signature(roles, hand=f"(đã ký số {format_date(signature.rx)})", name=name)
+    # The unit's key is no official digital signature, and need not be held by its head.
+    day = data.formatter.format_date(signature.rx)
+    return Signature(roles, hand=f"(đã xác nhận trên Sổ thi đua {day})", name=name)
 
 
 def _revisions_annex(data: DocumentData, agreed: Pledge) -> list[Block]:

@@ -47,7 +47,7 @@ _POINT_COLUMNS: Final = {
 _AGREED_COLUMN: Final = {"base": Column("Điểm chấm", 17, figures=True)}
 _COMPUTED: Final = "Tính theo ngày nộp báo cáo hoặc số liệu"
 _NO_REASON: Final = ("Điểm thưởng", "Điểm trừ", "Bonus points", "Minus points")
-"""The labels of the grid's rows, which are recorded as the reason if none is typed."""
+"""What is recorded as the reason if none is typed. Up to release 0.6.0, the English desk recorded its own words."""
 _UNBROKEN_TIES: Final = (None, "conference", "lots", "equal")
 
 

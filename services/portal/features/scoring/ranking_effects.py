@@ -82,3 +82,18 @@ def ranking_effects(year: YearEditor) -> Iterator[Table]:
             note,
         )
     )
+
+
+def class_effects(year: YearEditor) -> Iterator[Table]:
+    """Yield the units whose class the draft changes, through their points or the classes' thresholds."""
+    t = year.t
+    before = units.classes_by_unit(year.request.ledger.folds["units"], year.cycle)
+    after = units.classes_by_unit(year.ledger.folds["units"], year.cycle)
+    rows = [
+        Row(year.formatter.name(unit), [Cell(before.get(unit, "–")), Cell(after.get(unit, "–"))])
+        for unit in after | before
+        if before.get(unit) != after.get(unit)
+    ]
+    if rows:
+        labels = t("Đơn vị", "Unit"), t("Hiện nay", "Now"), t("Sau khi ký", "After signing")
+        yield Table(t("Xếp loại thay đổi", "Classes that change"), rows, [[*map(Heading, labels)]])

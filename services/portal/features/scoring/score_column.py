@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from services.portal.core.desk.task_cells import BONUS, MINUS
 from services.portal.core.workspace.cells import Cell, format_value, stored_file
 from services.portal.core.workspace.editor import ANSWER_LENGTH, OFFICER
 from services.portal.core.workspace.facts import AskedInReview, Fact, Fault
@@ -369,9 +370,10 @@ class Adjustment:
             files = claim.data.evidence if claim else ()
             self.evidence = _Evidence(year, unit, row.name, row.label, files, claim)
         first, why = claim or given, t("lý do", "reason")
-        # An item's name can be too short for a reason.
+        # An item's name can be too short for a reason, and a general row's is in the page's language.
         general = "Điểm thưởng" if row.kind == "bonus" else "Điểm trừ"
-        usual = row.label if len(row.label) >= ANSWER_LENGTH.start else general
+        is_named = row.name not in {BONUS, MINUS} and len(row.label) >= ANSWER_LENGTH.start
+        usual = row.label if is_named else general
         self.note = year.cell(
             f"ghi-chu/{key}",
             "line",

@@ -150,7 +150,14 @@ def score_grid(
         if len(penalties) > 1 and item is penalties[0]:
             rows.append(row(t("Phần điểm trừ", "Minus"), None, _minus_cells, style="section"))
         most = table.bonus_cap if item.name == BONUS and not has_heading else item.maximum
-        rows.append(row(item.label, most, partial(_adjustment_cells, item.name), item.name))
+        hint = (
+            t("Chỉ ghi điểm ngoài các mục trên", "Only for points outside the items above")
+            if _is_beside_items(table, item)
+            else ""
+        )
+        rows.append(
+            row(item.label, most, partial(_adjustment_cells, item.name), item.name, hint=hint)
+        )
     earlier = find_ranking(year.request.read, year.frame.before)
     last_year = {line.unit: f" ({line.rank})" for line in earlier.rows} if earlier else {}
     is_final = (
@@ -171,6 +178,7 @@ def score_grid(
                 number_cell(one.line.total if one.line else None),
             ),
             style="total",
+            hint=_excess_hint(year, table, adjustments, shown[0]) if is_single else "",
         ),
         row(
             rank,
@@ -250,6 +258,9 @@ def self_score_page(
         elif line.code in column.lines:
             rows.append(Row(name, [_criterion_cells(year, table, line, one)[0]], hint=hint))
     for item in (item for item in adjustments if item.name in column.own):
+        cells = (column.own[item.name], column.notes[item.name])
+        if _is_beside_items(table, item) and not any(x.text or x.key in year.draft for x in cells):
+            continue
         names[item.name] = item.label
         most = table.bonus_cap if item.name == BONUS else item.maximum
         rows.append(Row(item.label, [column.own[item.name]], hint=limit(most)))
@@ -266,11 +277,34 @@ def self_score_page(
         if cell and (cell.text or not cell.lock_reason)
     ]
     link = t("Nhập từ tệp", "Import a file"), year.desk_url(f"nhap/diem/{year.cycle}")
-    rows.append(Row(t("Tổng", "Total"), [total], "total"))
+    rows.append(
+        Row(t("Tổng", "Total"), [total], "total", _excess_hint(year, table, adjustments, one))
+    )
     return [
         Table(t("Tự chấm điểm", "Self-score"), rows, links=[link]),
         Table(t("Thuyết minh, minh chứng", "Notes and evidence"), remarks, is_folded=True),
     ]
+
+
+def _is_beside_items(table: ScoringTableV5, row: AdjustmentRow) -> bool:
+    """Return whether a row is the general one of a kind for which the table lists its own items."""
+    kinds = {item.kind for item in table.adjustments.values()}
+    return row.name in {BONUS, MINUS} and row.kind in kinds
+
+
+def _excess_hint(
+    year: YearEditor, table: ScoringTableV5, adjustments: list[AdjustmentRow], one: _Points
+) -> str:
+    """Return a warning if a self-score exceeds the table's total, which a bonus may rightly cause."""
+    score = _self_score(table, adjustments, one)
+    if score.total is None or score.total <= table.total:
+        return ""
+    most = _text(table.total)
+    bonus = _text(score.bonus)
+    return year.t(
+        f"⚠ Tự chấm vượt thang điểm {most}, trong đó có {bonus} điểm thưởng đề nghị.",
+        f"⚠ The self-score exceeds the scale of {most}; it includes {bonus} claimed bonus points.",
+    )
 
 
 def _hint(year: YearEditor, line: CriterionV3, *, is_single: bool) -> str:

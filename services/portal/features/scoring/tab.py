@@ -11,7 +11,7 @@ from services.portal.core.workspace.cells import Cell, Heading, Row, Table, fiel
 from services.portal.core.workspace.editor import AUTHORITY, OFFICER
 from services.portal.core.workspace.facts import Fact, Fault
 from services.portal.core.workspace.tabs import Link, Part, Tab
-from services.portal.features.scoring.ranking_effects import ranking_effects
+from services.portal.features.scoring.ranking_effects import class_effects, ranking_effects
 from services.portal.features.scoring.score_column import Adjustment, AdjustmentRow, ScoreColumn
 from services.portal.features.scoring.score_grid import (
     EVERY_COLUMN,
@@ -169,6 +169,7 @@ def _notes(year: YearEditor, columns: list[ScoreColumn]) -> Iterator[Note]:
     if units.published_ranking(year.ledger.folds["units"], year.cycle) is not None:
         yield Link(year.t("Bảng xếp hạng", "Ranking"), year.public_url("xep-hang"))
     yield from ranking_effects(year)
+    yield from class_effects(year)
     # Only the unit can change a sheet that it signed.
     for cell, message in (fault for column in columns for fault in column.sheet.misfits()):
         if cell.lock_reason and year.frame.rulebook != year.unedited.frame.rulebook:

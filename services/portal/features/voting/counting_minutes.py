@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import TYPE_CHECKING, Any, Literal
 
+from services.portal.core.documents.meetings import held_at
 from services.reporting.projections.conference.conferences import Conference, list_conferences
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
@@ -150,10 +151,10 @@ def ballot_time(ballot: Ballot, conference: Conference | None) -> str:
     Return the time to print as a ballot's date.
 
     If the ballot was entered afterwards from its final count, its own time is unknown and the conference's
-    start is used.
+    start is used. An adjourned conference sat on several days, so its ballots keep their own.
     """
-    if ballot.recorded is not None and conference is not None and conference.starts:
-        return conference.starts
+    if ballot.recorded is not None and conference and conference.starts and not conference.resumes:
+        return held_at(conference) or conference.starts
     return ballot.decided or ballot.closed or ballot.opened
 
 

@@ -70,7 +70,7 @@ def _opening_blocks(data: DocumentData, minutes: CountingMinutes) -> tuple[Block
     about = f"{_voting_procedure_name(minutes)}: {data.formatter.title_or_office_name(ballot.about)} năm {data.formatter.year(ballot.for_year or data.year)}"
     if ballot.round and ballot.round > 1:
         about += f", vòng {ballot.round}"
-    counted = data.as_of_date(ballot.decided or ballot.closed or ballot.opened, minutes.rulebook)
+    counted = data.as_of_date(ballot_time(ballot, minutes.conference), minutes.rulebook)
     number = record_number((ballot.recorded and ballot.recorded.record) or "")
     return cluster_document_opening(counted, "BB", "BIÊN BẢN", about, dated=True, number=number)
 
@@ -398,9 +398,7 @@ class _MinutesBodyBuilder:
 
     def _add_signatures(self) -> None:
         self._add_blocks(
-            Paragraph(
-                "Biên bản được lập ngay sau khi có kết quả, đã đọc lại cho những người có tên trên cùng nghe và ký./."
-            ),
+            Paragraph("Biên bản đã được đọc lại cho những người có tên trên cùng nghe và ký./."),
             *signature_block(*self.signers),
         )
 

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from textwrap import shorten
 from typing import TYPE_CHECKING, Final
 
+from services.portal.core.rendering.formatting import Formatter
 from services.portal.core.workspace.cells import YES, format_value
 from services.portal.core.workspace.draft import Change
 from services.portal.core.workspace.editor import TYPING_ERROR_KEY, YearEditor
@@ -44,12 +46,7 @@ def plan_typing_error(ordinary: PlannedYear, tabs: Sequence[Tab]) -> PlannedYear
     year.is_typing_error = True
     planner = Planner(year)
     if not is_stated:
-        moved = (
-            cell
-            for cell in seen.cells.values()
-            if cell.changes_with_source and not cell.lock_reason
-        )
-        values = [_mistyped(cell) for cell in (*ordinary.planner.changed, *moved)]
+        values = _mistyped_values(ordinary, tabs)
         if not planner.add_statement(
             u.TypingErrorStated, original=planner.ask_for_original(), values=values
         ):
@@ -59,6 +56,18 @@ def plan_typing_error(ordinary: PlannedYear, tabs: Sequence[Tab]) -> PlannedYear
         b.TypingErrorConfirmed, filed_originals_right=is_ticked(year, FILED_RIGHT_KEY)
     )
     return planned if is_confirmed else None
+
+
+def _mistyped_values(planned: PlannedYear, tabs: Sequence[Tab]) -> list[dict[str, str]]:
+    """Return the changed values with their labels, in Vietnamese whatever the page's language, because they are signed."""
+    seen = planned.year
+    if seen.formatter.english:
+        formatter = Formatter("vi", seen.request.read)
+        request = replace(seen.request, formatter=formatter, _names_by_subject={})
+        planned = plan_year(YearEditor(request, seen.live, seen.cycle, seen.draft, seen.unit), tabs)
+    cells = planned.year.cells.values()
+    moved = (cell for cell in cells if cell.changes_with_source and not cell.lock_reason)
+    return [_mistyped(cell) for cell in (*planned.planner.changed, *moved)]
 
 
 def _mistyped(cell: Cell) -> dict[str, str]:

@@ -222,11 +222,15 @@ def test_a_record_names_its_recorder_and_is_not_the_units_signature(
     read: ReadSnapshot, tmp_path: Path
 ) -> None:
     own = document(read, "giao-uoc")
-    assert (own.text.count("đã ký số"), own.foot[0].count("nhập thay")) == (7, 0)
+    assert "ký số" not in own.text
+    assert (own.text.count("đã xác nhận trên Sổ"), own.foot[0].count("nhập thay")) == (7, 0)
     (tmp_path / "keys").mkdir()
     log = played(recorded_year(tmp_path, p.TargetRevised.word()), tmp_path / "keys")[1]
     for recorded in snapshot(log):
         pledge = document(recorded, "giao-uoc")
-        assert (pledge.text.count("ký số"), pledge.foot[0].count("nhập thay")) == (0, 1)
+        assert (pledge.text.count("đã xác nhận trên Sổ"), pledge.foot[0].count("nhập thay")) == (
+            0,
+            1,
+        )
         [foot, *_] = document(recorded, "dang-ky", "LCA").foot
         assert "Lào Cai do Bộ Văn hóa, Thể thao và Du lịch nhập thay." in foot
