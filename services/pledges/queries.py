@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from services.pledges.domain import JUDGE
 from services.pledges.domain.context import pledge_members
+from services.pledges.domain.pledge.signing import check_pledge_in_force
 from services.pledges.domain.pledge.targets import cycle_with_targets
 from thidua.clock import local_day
 
@@ -20,6 +21,7 @@ __all__ = [
     "JUDGE",
     "has_pledge",
     "latest_draft",
+    "may_report_results",
     "next_version",
     "targets_in_force",
     "units_yet_to_sign",
@@ -63,3 +65,11 @@ def units_yet_to_sign(state: Folded[Cycle], subject: str, at: datetime) -> tuple
     cycle, view = state.cycle(subject), state.view()
     members = pledge_members(view.registry(subject), cycle.frame, local_day(at), view.version)
     return tuple(unit for unit in members if unit not in cycle.responded_units)
+
+
+def may_report_results(state: Folded[Cycle], subject: str, unit: str, at: datetime) -> bool:
+    """Return whether a unit has signed a pledge that is in force."""
+    cycle = state.cycle(subject)
+    view = state.view()
+    refusal = check_pledge_in_force(cycle, view.registry(subject), at, view.version)
+    return refusal is None and unit in cycle.signed

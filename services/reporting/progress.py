@@ -35,6 +35,7 @@ STEPS: Final = (
 )
 """The steps that each unit completes during a year, in order."""
 PERIOD_REPORT: Final = "period-report"
+TARGET_RESULTS: Final = "target-results"
 OUTSTANDING: Final = frozenset({"open", "missed"})
 REMINDER_PERIOD: Final = timedelta(days=14)
 """A step is due from this long before its deadline; earlier reminders would be ignored."""
@@ -72,6 +73,8 @@ class BoardRow:
     suspended: bool
     cells: list[Cell]
     periods: list[Cell] = field(default_factory=list)
+    awaited_results: list[str] = field(default_factory=list)
+    """The codes of the pledge's targets for which the unit should now give a result."""
 
     def cell(self, step: str) -> Cell:
         """Return the unit's status for one of the standard steps of the year, such as the yearly report."""
@@ -164,6 +167,10 @@ class CycleRecords:
     former: Collection[str] = ()
     required: Collection[str] = ()
     is_closed: bool = False
+    targets: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    """The units to which each target of the pledge is limited, if any."""
+    results: Collection[tuple[str, str]] = ()
+    """The unit and target of each reported result."""
 
     @property
     def is_settled(self) -> bool:
@@ -216,9 +223,11 @@ def cycle_progress(records: CycleRecords, today: date) -> Board:
         cells, reports = (
             [_waive_if_needless(records, unit, cell) for cell in each] for each in (cells, reports)
         )
-        rows.append(BoardRow(unit, unit in records.suspended, cells, reports))
+        awaited = _awaited_results(records, unit, schedules)
+        rows.append(BoardRow(unit, unit in records.suspended, cells, reports, awaited))
     pending = [
         *_pending_unit_steps(rows),
+        *_pending_results(rows),
         *_pending_shortcomings(records, today),
         *_pending_cluster_steps(records, schedules),
     ]
@@ -367,6 +376,33 @@ def _pending_unit_steps(rows: Sequence[BoardRow]) -> Iterator[PendingStep]:
         for unit, cell in column
         if cell.state in OUTSTANDING
     )
+
+
+def _awaited_results(
+    records: CycleRecords, unit: str, schedules: Mapping[str, _StepSchedule]
+) -> list[str]:
+    """Return a signatory's targets without a result, from the time of its yearly report until the cluster's."""
+    reached = records.milestones
+    answer = records.steps.get((unit, "pledge"))
+    if answer is None or not answer["said"]["signed"] or unit in records.former:
+        return []
+    is_in_force = schedules["pledge-sent"].is_overdue or any(
+        name in reached for name in ("pledge-concluded", "pledge-sent", "pledge-continued")
+    )
+    is_due = schedules["report"].is_due or (unit, "report") in records.steps
+    if not (is_in_force and is_due) or records.is_closed or "cluster-report" in reached:
+        return []
+    return [
+        target
+        for target, units in records.targets.items()
+        if (not units or unit in units) and (unit, target) not in records.results
+    ]
+
+
+def _pending_results(rows: Sequence[BoardRow]) -> Iterator[PendingStep]:
+    if units := [row.unit for row in rows if row.awaited_results]:
+        # No rule sets a deadline for results, so they are never overdue.
+        yield PendingStep(TARGET_RESULTS, None, units, overdue=False, due=True)
 
 
 def _pending_shortcomings(records: CycleRecords, today: date) -> Iterator[PendingStep]:

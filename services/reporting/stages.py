@@ -78,6 +78,11 @@ def cycle_stages(
         is_reached = any(name in milestones for name in stage.ended_by)
         is_passed = code == "pledge" and "ranking" in milestones
         has_ended = is_reached or (is_settled and (is_passed or code in _ENDED_BY_UNITS))
+        if code == "awards" and closed and not is_reached:
+            # A year can close without a notice of the decisions, or without any proposal.
+            is_reached = "award" in milestones
+            has_proposals = any(cell.due or cell.position for cell in cells)
+            has_ended = is_reached or ("conference-closed" in milestones and not has_proposals)
         # Without a cross-check, the scoring belongs to the stage of the reports.
         if code == "reports" and "cross-check" in unused:
             has_ended = has_ended and "ranking" in milestones

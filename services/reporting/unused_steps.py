@@ -38,5 +38,8 @@ def unused_steps(read: ReadSnapshot, board: Board) -> frozenset[str]:
 
 def is_unsent_report(cell: Cell, unused: Collection[str]) -> bool:
     """Return whether a unit left out a report that the year no longer waits for."""
+    if cell.step == "half-year-report" and cell.until is None:
+        # Without a deadline, no rule asked for it.
+        return False
     is_report = cell.step in {"half-year-report", "report", PERIOD_REPORT}
     return is_report and cell.state == "not-needed" and cell.step not in unused

@@ -147,3 +147,15 @@ def test_the_cluster_report_is_awaited_until_the_year_is_closed(deadlines):
 
     assert pending(board(), "cluster-report")
     assert pending(board(is_closed=True), "cluster-report") == []
+
+
+@pytest.mark.parametrize(
+    ("proposed", "reached", "state"),
+    [({"AA"}, {"award"}, "done"), ({"AA"}, set(), "gap"), (set(), set(), "skipped")],
+)
+def test_a_closed_year_ends_its_awards_without_a_notice(proposed, reached, state):
+    board = progress("2021-01-15", proposed=proposed, is_closed=True)
+    assert cycle_stages(board, {"conference-closed", *reached}, closed=True)[-1] == (
+        "awards",
+        state,
+    )

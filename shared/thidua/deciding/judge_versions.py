@@ -489,6 +489,10 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "The secretary's role can be passed on: a record is credited to the office whose key signed it, also while two secretaries overlap.",
         ),
         Change(
+            "Giao ước có thể có chỉ tiêu chỉ xét đạt hoặc không đạt; chỉ tiêu này không nhận số liệu khác.",
+            "A pledge can have pass/fail targets, which take no other figure.",
+        ),
+        Change(
             "Khi năm thi đua còn mở, đơn vị tự sửa được số phiếu mình đã ký mà gõ nhầm, nếu kết quả không đổi, kể cả theo số liệu hiện tại.",
             "While the year is open, an office can retype a count that it signed, if the outcome stays the same, also under the present facts.",
         ),

@@ -10,6 +10,7 @@ from typing import Any, Final, cast
 from thidua.contracts import EventData
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
+from thidua.contracts._pass_fail import is_pass_fail
 from thidua.excel import columns as c
 from thidua.excel import records
 from thidua.excel.columns import Column
@@ -184,6 +185,8 @@ def looked_at(form: Form, key: str, rules: Rules, values: Values) -> str | Decim
     goal = next((item for item in rules.targets if item.code == values.get("target")), None)
     if goal is None:
         return None
+    if is_pass_fail(goal):
+        return "Đạt ghi 1, không đạt ghi 0"
     sign = "≥" if goal.sense == "at-least" else "≤"
     return f"{sign} {display_number(goal.value)} {goal.measure}"
 

@@ -38,6 +38,7 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         "pledge-sent": ("Gửi giao ước về cơ quan chủ trì", "Pledge sent to the authority"),
         "cluster-report": ("Gửi báo cáo của cụm", "The cluster's report"),
         "period-report": ("Báo cáo định kỳ", "Periodic report"),
+        "target-results": ("Kết quả chỉ tiêu giao ước", "Results for the pledge's targets"),
         "shortcoming": ("Khắc phục sau kiểm tra", "Correction after an inspection"),
     },
     "stage": {
@@ -439,6 +440,7 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         "sum": ("tổng kết quả các năm", "the sum of all years"),
         "last": ("kết quả năm cuối", "the result of the last year"),
     },
+    "pass-fail": {"1": ("Đạt", "Pass"), "0": ("Không đạt", "Fail")},
     "sense": {"at-least": ("ít nhất", "at least"), "at-most": ("không quá", "at most")},
     "ground": {
         "self": ("tự chấm", "self-score"),

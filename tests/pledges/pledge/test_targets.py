@@ -18,14 +18,17 @@ from tests.pledges.scenarios import (
     assert_refused,
     concluded,
     declined,
+    draft,
     merged,
     opened,
+    opened_year,
     result,
     revision,
 )
 from tests.units import year_2020 as year
 from thidua.contracts import EventData
 from thidua.contracts import pledges as p
+from thidua.contracts._pass_fail import PASS_FAIL
 from thidua.contracts.base import Deadline
 from thidua.contracts.rulebook import Deadlines
 from thidua.refusals import Code
@@ -188,3 +191,18 @@ def test_a_result_is_of_the_year_and_never_replaces_a_newer_one(day: date) -> No
 def test_the_authority_reports_no_results() -> None:
     judgement = concluded().when("2020-11-02 08:00", MINISTRY, result("SLA"))
     assert_refused(judgement, Code.ROLE_REQUIRED, required=["member"])
+
+
+def test_a_pass_fail_target_takes_only_a_verdict_and_no_revision() -> None:
+    story = opened_year()
+    target = p.Target.model_validate({"target": "an-toan", "name_vi": "An toàn", **PASS_FAIL})
+    accept(story, "2020-03-20 08:30", CHAIR, draft(1, target))
+    story.due(at="2020-03-20 08:30")
+    answer(story, UNITS)
+    at = "2020-11-02 09:00"
+    for figure in ("2", "0.5", "-1"):
+        refused = story.when(at, "/units/LCA", result("LCA", "an-toan", figure))
+        assert_refused(refused, Code.STATE_FORBIDS)
+    assert_refused(story.when(at, CHAIR, revision(name="an-toan")), Code.STATE_FORBIDS)
+    for verdict in ("0", "1"):
+        accept(story, at, "/units/LCA", result("LCA", "an-toan", verdict))

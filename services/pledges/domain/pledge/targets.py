@@ -19,9 +19,13 @@ from services.pledges.domain.topic import Topic
 from thidua.clock import local_day
 from thidua.contracts import Event, EventData
 from thidua.contracts import pledges as p
+from thidua.contracts._pass_fail import FAILED, PASSED, is_pass_fail
 from thidua.contracts.base import next_year
 from thidua.deciding import Judgement, Recorded, Refused, View, state_fault
-from thidua.deciding._rule_versions import OLDER_TARGET_RESULT_REFUSED_SINCE
+from thidua.deciding._rule_versions import (
+    OLDER_TARGET_RESULT_REFUSED_SINCE,
+    PASS_FAIL_TARGETS_SINCE,
+)
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import Registry
@@ -90,6 +94,8 @@ def validate_target_revision(
         return refusal
     if data.target not in cycle.targets:
         return Refused(Code.TARGET_UNKNOWN, {"target": data.target})
+    if version >= PASS_FAIL_TARGETS_SINCE and is_pass_fail(cycle.targets[data.target]):
+        return state_fault(Phrase.TARGET_IS_PASS_FAIL, Phrase.NUMERIC_TARGET)
     non_signatories = sorted(set(data.noticed) - set(cycle.signed))
     if non_signatories:
         return Refused(Code.NOT_ON_ROLL, {"unit": ", ".join(non_signatories)})
@@ -115,6 +121,9 @@ def validate_target_result(
         return Refused(Code.TARGET_UNKNOWN, {"target": data.target})
     if data.unit not in cycle.signed:
         return state_fault(Phrase.UNIT_HAS_NOT_SIGNED(data.unit), p.PledgeSigned.word())
+    needs_verdict = version >= PASS_FAIL_TARGETS_SINCE and is_pass_fail(target)
+    if needs_verdict and data.value not in {PASSED, FAILED}:
+        return state_fault(Phrase.TARGET_IS_PASS_FAIL, Phrase.PASS_OR_FAIL)
     return (
         check_date_not_in_future(data.as_of, rx)
         or _check_result_date(data, cycle, version)

@@ -41,6 +41,7 @@ from services.reporting.projections.voting.outdated import outdated_results
 from services.reporting.projections.year.cycles import find_cycle
 from thidua.clock import LOCAL, format_instant, parse_instant, parse_rfc3339
 from thidua.contracts import CONTRACTS
+from thidua.contracts._pass_fail import PASSED, is_pass_fail_limit
 from thidua.refusals import CATALOGUE, Code
 from thidua.text import display_date, display_number
 from thidua.words._years import YearKind, joint_name, joint_span
@@ -453,8 +454,14 @@ class Formatter:
             return text
         return join(text, ", ", self.format_date(on))
 
+    def pass_or_fail(self, result: Decimal | str) -> str:
+        """Format the result for a pass/fail target."""
+        return self.label("pass-fail", "1" if Decimal(result) >= PASSED else "0")
+
     def format_pledge_target(self, sense: str, value: str, measure: str) -> str:
         """Format a pledge target, such as ``ít nhất 80%`` or ``giảm không quá 30%``."""
+        if is_pass_fail_limit(sense, value, measure):
+            return self.pass_or_fail(value)
         number, comparison = Decimal(value), self.label("sense", sense)
         if number < 0:
             comparison = {

@@ -51,6 +51,8 @@ class Fact(NamedTuple):
     """What to say in place of one kind of refusal, if the tab offers a shorter way out."""
     lapses_in_batch: bool = False
     """True if the batch itself makes it lapse, so that an interrupted draft must remember to enter it again."""
+    since: int = 1
+    """The judge version that these values need, if their event type is older."""
 
     @property
     def key(self) -> Hashable:

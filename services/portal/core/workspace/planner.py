@@ -336,6 +336,9 @@ class Planner:
         )
 
     def _build(self, fact: Fact, values: Any) -> Any:
+        if self.year.judge_version < fact.since:
+            self._ask_for_newer_rules(fact)
+            return None
         given = {
             name: self._answer(value) if isinstance(value, AskedInReview) else value
             for name, value in values.items()
@@ -424,15 +427,18 @@ class Planner:
         year = self.year
         year.refused_events.append(data)
         if refused.code is Code.TYPE_UNKNOWN:
-            self.needs_newer_rules = True
-            message = year.t(
-                "Cơ quan chủ trì cần chuyển sổ sang bộ quy tắc mới thì mới ghi được nội dung này.",
-                "The authority has to activate the new rules before this can be recorded.",
-            )
-            return year.add_error(fact.cells, message)
+            return self._ask_for_newer_rules(fact)
         if is_correction and refused.code is Code.ALREADY_DONE and year.judge_version < NEWEST:
             return self.refuse_under_older_rules(fact.cells)
         return self._refuse(fact, data, refused)
+
+    def _ask_for_newer_rules(self, fact: Fact) -> bool:
+        self.needs_newer_rules = True
+        message = self.year.t(
+            "Cơ quan chủ trì cần chuyển sổ sang bộ quy tắc mới thì mới ghi được nội dung này.",
+            "The authority has to activate the new rules before this can be recorded.",
+        )
+        return self.year.add_error(fact.cells, message)
 
     def _note_planned_texts(self, cells: Sequence[Cell], *, is_dated_today: bool) -> None:
         blank = {

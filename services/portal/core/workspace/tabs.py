@@ -74,7 +74,7 @@ class PlannedYear(NamedTuple):
     def task_page(self, slug: str, name: str) -> list[Table]:
         """Return the tables of one of the signer's own tasks, or none if the tab has no such task."""
         pages = (part.pages for tab, part in self.parts if tab == slug)
-        return next((one[name]() for one in pages if name in one), [])
+        return [table for one in pages if name in one for table in one[name]()]
 
     def notes(self) -> list[Note]:
         return [*(note for _, part in self.parts for note in part.notes()), *self.planner.warnings]

@@ -207,7 +207,7 @@ def _officer_drafts(
     # A list without a year of its own applies from the year of its date.
     dated = (int(year) for text in titles for year in re.findall(r"(?:năm |/)(20\d\d)\b", text))
     stated = next(filter(None, map(years_in, titles)), None)
-    year = stated[0] if stated else max(dated, default=_start_date(context, reading).year)
+    year = stated[0] if stated else max(dated, default=_current_year(context, reading))
     kind = next((one.kind.by_start for text in titles for one in periods_in(text)), CALENDAR)
     if any(unit.office for unit in reading.units):
         problem = Problem("Cụm trưởng, Cụm phó của năm", "The chair and the deputy are those of")
@@ -237,6 +237,14 @@ def _officer_drafts(
             f"The chair and the deputy will be filled in when you open {kind.span(year)} on this computer.",
         )
     return drafts
+
+
+def _current_year(context: ImportContext, reading: units.ParsedUnits) -> int:
+    """Return the year that is under way in the list's first cluster. A school year may have begun last autumn."""
+    today = context.today
+    cluster = next((unit.cluster for unit in reading.units if unit.cluster), "")
+    first_month = context.registry.organised(cluster, today.year).first_month
+    return today.year if today.month >= first_month else today.year - 1
 
 
 def _start_date(context: ImportContext, reading: units.ParsedUnits) -> date:

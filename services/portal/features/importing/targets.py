@@ -17,6 +17,7 @@ from services.portal.core.tables.tables import find_tables, text_around
 from services.portal.core.tables.unit_names import UnitMatcher
 from services.portal.core.tables.values import unknown_words
 from services.portal.features.importing.target_scopes import UNIT, Scopes
+from thidua.contracts._pass_fail import PASS_FAIL, means_pass
 from thidua.contracts.pledges import TargetV2
 from thidua.excel.faults import quoted
 from thidua.excel.wording import comparable
@@ -222,7 +223,8 @@ def read_targets(
                 continue
             for of, cell in _values(row, owners):
                 with account.asking():
-                    target = _read_target(row, cell, full_name, len(targets) + 1)
+                    read = _read_pass_fail if full_name and means_pass(cell.text) else _read_target
+                    target = read(row, cell, full_name, len(targets) + 1)
                     targets.append(target.model_copy(update={"of": of}))
     for cell in text_around(tables):
         _check_remark(account, cell)
@@ -281,10 +283,15 @@ def _is_detail(parts: tuple[str, ...], above: tuple[str, ...]) -> bool:
     )
 
 
-def _read_target(row: Row, cell: Cell, name: str, number: int) -> TargetV2:
-    name_cell = row.take(NAME)._replace(text=name)
+def _take_name_and_value(row: Row, value: Cell, name: str) -> Cell:
+    """Mark a target's cells as read, and return that of its name."""
     dashes = (dash for spec in _BOUNDS for dash in row.cells(spec) if not dash.text.strip("-–—"))
-    row.table.account.use(cell, *dashes)
+    row.table.account.use(value, *dashes)
+    return row.take(NAME)._replace(text=name)
+
+
+def _read_target(row: Row, cell: Cell, name: str, number: int) -> TargetV2:
+    name_cell = _take_name_and_value(row, cell, name)
     match = _VALUE.fullmatch(_LIMIT.sub(" ", cell.parse_name()).strip())
     value = cell._replace(text=match["number"]).parse_number(_FIGURE_DIGITS) if match else None
     if match is None or value is None:
@@ -360,6 +367,19 @@ def _read_target(row: Row, cell: Cell, name: str, number: int) -> TargetV2:
         value=value,
         sense=sense,
     )
+
+
+def _read_pass_fail(row: Row, cell: Cell, full_name: str, number: int) -> TargetV2:
+    """Return the target of a row that says "Đạt". A real measure stays unexplained, and so becomes a question."""
+    account = row.table.account
+    name = _take_name_and_value(row, cell, full_name)
+    measure = row.cell(MEASURE)
+    if means_pass(measure.text) or not measure.text.strip("-–—"):
+        account.use(measure)
+    if name.text != _numbered_name(row)[1]:
+        account.note_reading(row.cell(NAME).text, name.text)
+    text = account.tidy_name(name._replace(text=name.parse_name(_MAX_NAME)))
+    return TargetV2.model_validate({"target": f"chi-tieu-{number}", "name_vi": text, **PASS_FAIL})
 
 
 def _value_cell(row: Row) -> Cell:

@@ -32,6 +32,7 @@ from services.portal.features.rulebook.rulebook_cells import IMPORTED_TABLE
 from services.portal.features.scoring.score_column import AGREED, OWN
 from services.portal.features.workspace.routes import plan_draft
 from services.units import queries as units
+from thidua.contracts._pass_fail import is_pass_fail
 from thidua.contracts.rulebook import ScoringTableV5
 from thidua.deciding._points import is_measured
 from thidua.excel.rules import Named
@@ -507,8 +508,8 @@ def _reuse_existing_codes(
     names = [comparable(target.name_vi) for target in earlier]
     has_scopes = any(target.of for target in imported) or len(set(names)) < len(names)
 
-    def key(target: TargetV2) -> tuple[str, tuple[str, ...]]:
-        return comparable(target.name_vi), target.of if has_scopes else ()
+    def key(target: TargetV2) -> tuple[str, bool, tuple[str, ...]]:
+        return comparable(target.name_vi), is_pass_fail(target), target.of if has_scopes else ()
 
     old = {key(target): target for target in earlier}
     used = {target.target for target in earlier}

@@ -13,7 +13,8 @@ from services.portal.core.desk.task_cells import task_path
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.features.home.cycle_view import CycleView
-from services.reporting.progress import OUTSTANDING
+from services.portal.features.year.step_tasks import task_for_results
+from services.reporting.progress import OUTSTANDING, TARGET_RESULTS
 from services.reporting.projections.year.cycles import find_cycle
 from thidua.contracts.ballots import ClusterReportSubmitted
 from thidua.contracts.pledges import ShortcomingMended
@@ -84,6 +85,8 @@ class _MailPages(DeskPages):
 
 def _find_tasks_by_name(view: CycleView, name: str) -> list[Task]:
     event, row = _EVENT_BY_STEP.get(name, name), view.own_progress_row
+    if name == TARGET_RESULTS and row and (results := task_for_results(view.tasks, row)):
+        return [results]
     cells = [cell for cell in (*row.cells, *row.periods) if cell.step == event] if row else []
     if not cells:
         return [task for task in view.tasks if task.event_name == event]

@@ -6,10 +6,12 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final
 
 from services.pledges import queries as pledges
-from services.portal.core.workspace.cells import Cell, Heading, Kind, Row, Table
+from services.portal.core.workspace.cells import Cell, Heading, Kind, Row, Table, format_value
 from services.portal.core.workspace.editor import OFFICER
 from services.portal.core.workspace.facts import Fact
 from thidua.contracts import pledges as p
+from thidua.contracts._pass_fail import PASS_FAIL, means_pass
+from thidua.deciding._rule_versions import PASS_FAIL_TARGETS_SINCE
 from thidua.deciding.offers import free_name
 
 if TYPE_CHECKING:
@@ -21,6 +23,7 @@ if TYPE_CHECKING:
 IMPORTED_TARGETS: Final = "giao-uoc/chi-tieu"
 """The cell that holds imported targets: the JSON list of ``TargetV2``. Keys below ``chi-tieu/`` edit its rows."""
 _SPARE_ROWS: Final = 2
+_PASS: Final = "pass-fail"  # noqa: S105 - an option of the Limit column
 
 TEXT_ON_PAPER: Final = "Theo bản giao ước đã ký."
 """What is recorded as the text of a pledge if none is typed."""
@@ -74,7 +77,8 @@ class PledgeText:
         self._day = year.declare(replace(day, lock_reason=day.lock_reason or self.lock_reason))
         self._listed = self._imported(year) or (draft.targets if draft else ())
         used = {key.split("/")[1] for key in year.draft if key.startswith("chi-tieu/+")}
-        drafts = year.recorded.history(p.PledgeDraftedV3) if used else []
+        is_edited = any(key.startswith("chi-tieu/") for key in year.draft)
+        drafts = year.recorded.history(p.PledgeDraftedV3) if is_edited else []
         self._former_names = {x.target: x.name_vi for one in drafts for x in one.targets}
         spare = sorted(used | {f"+{index:03}" for index in range(len(used) + _SPARE_ROWS)})
         self.targets = [self._target(year, item.target, dict(item)) for item in self._listed]
@@ -107,18 +111,41 @@ class PledgeText:
         self, year: YearEditor, key: str, old: dict[str, Any]
     ) -> tuple[dict[str, Any], dict[str, Cell]]:
         t = year.t
-        senses = {"at-least": t("ít nhất", "at least"), "at-most": t("không quá", "at most")}
-        return old, {
+        senses = {
+            "at-least": t("ít nhất", "at least"),
+            "at-most": t("không quá", "at most"),
+            _PASS: t("đạt/không đạt", "pass/fail"),
+        }
+        shown = {"name_vi": old["name_vi"], "sense": _PASS} if _is_pass_fail(old) else dict(old)
+        columns = _columns(year)
+        figure = year.draft.get(f"chi-tieu/{key}/value")
+        is_worded = figure is not None and means_pass(figure.typed)
+        if is_worded:
+            columns["value"] = ("line", columns["value"][1])
+            shown["value"] = format_value("number", shown.get("value")) or None
+        cells = {
             name: self._cell(
                 year,
                 f"chi-tieu/{key}/{name}",
                 kind,
                 f"{old.get('name_vi', t('Chỉ tiêu mới', 'New target'))}: {label}",
-                old.get(name),
+                shown.get(name),
                 options=senses if name == "sense" else {},
+                suggested=_PASS if name == "sense" and is_worded else None,
             )
-            for name, (kind, label) in _columns(year).items()
+            for name, (kind, label) in columns.items()
         }
+        if cells["sense"].value == _PASS:
+            message = t(
+                "Chỉ tiêu đạt/không đạt không có số liệu và đơn vị tính: hãy xóa trống ô này.",
+                "A pass/fail target has no figure or measure, so empty this cell.",
+            )
+            for name in ["measure"] if is_worded else ["value", "measure"]:
+                if cells[name].text:
+                    year.add_error([cells[name]], message)
+        elif is_worded:
+            year.add_error([cells["sense"]], t("Hãy chọn “đạt/không đạt”.", "Choose “pass/fail”."))
+        return old, cells
 
     def new_draft(self) -> Fact | None:
         """Return the next version of the pledge, if its text or date has changed or the first signatures need one."""
@@ -126,15 +153,21 @@ class PledgeText:
         dropped: set[str] = set()
         for known, cells in self.targets:
             values = {name: cell.value for name, cell in cells.items()}
+            is_filled = values["name_vi"] or values["value"] is not None
+            if values["sense"] == _PASS:
+                values |= PASS_FAIL
             # An interrupted batch may have recorded a new row.
             is_recorded = not known and any(values.items() <= dict(x).items() for x in self._listed)
-            is_filled = values["name_vi"] or values["value"] is not None
             if (is_filled or (not known and any(values.values()))) and not is_recorded:
                 taken = {item["target"] for item in targets} | {x.target for x in self._listed}
                 # Results refer to a target by its code, so a removed one does not pass it to another.
                 taken |= {x for x, name in self._former_names.items() if name != values["name_vi"]}
-                targets.append({"target": free_name("ct", taken), **known, **values})
-                needs += cells.values()
+                target = known | values
+                # A reported figure is no verdict, nor the reverse.
+                if not known or _is_pass_fail(known) != _is_pass_fail(values):
+                    target["target"] = free_name("ct", taken)
+                targets.append(target)
+                needs += [cells["name_vi"]] if _is_pass_fail(values) else cells.values()
             elif known:
                 dropped |= {cell.key for cell in cells.values() if cell.text}
         content = {
@@ -159,7 +192,12 @@ class PledgeText:
             old,
             day.value,
             required_cells=needs,
+            since=PASS_FAIL_TARGETS_SINCE if any(map(_is_pass_fail, targets)) else 1,
         )
+
+
+def _is_pass_fail(values: Mapping[str, Any]) -> bool:
+    return PASS_FAIL.items() <= values.items()
 
 
 def _columns(year: YearEditor) -> dict[str, tuple[Kind, str]]:
@@ -182,7 +220,7 @@ def target_table(year: YearEditor, text: PledgeText) -> Table:
         rows.append(Row("", list(cells.values())))
     link = t("Nhập từ tệp", "Import a file"), year.desk_url(f"nhap/chi-tieu/{year.cycle}")
     return Table(
-        t("Chỉ tiêu bằng số, nếu có", "Numeric targets, if any"),
+        t("Chỉ tiêu, nếu có", "Targets, if any"),
         rows,
         [[Heading(label) for _, label in _columns(year).values()]],
         links=[] if text.lock_reason else [link],

@@ -134,6 +134,8 @@ def _half_year_end_date(data: DocumentData) -> date:
 
 def _format_result(data: DocumentData, target: PledgeTarget, result: TargetResult) -> str:
     """Format a target's result with its unit of measure and, for a multi-year target, the cumulative total."""
+    if target.is_pass_fail:
+        return data.formatter.pass_or_fail(result.value)
     measure = target.measure if target.measure == "%" else f" {target.measure}"
     text = f"{data.formatter.number(result.value)}{measure}"
     return (

@@ -37,9 +37,14 @@ class ReportedFigure:
         """Whether the figure is a percentage, which cannot be added up."""
         return self.target is not None and "%" in self.target.measure
 
+    @property
+    def is_pass_fail(self) -> bool:
+        """Whether the values are verdicts, which have no total."""
+        return self.target is not None and self.target.is_pass_fail
+
     def sum_or_mean(self, values: Collection[Decimal]) -> Decimal | None:
         """Return the sum of *values*, or their mean if the figure is a rate."""
-        if not values:
+        if not values or self.is_pass_fail:
             return None
         total = sum(values, Decimal(0))
         return (total / len(values)).quantize(_HUNDREDTH, ROUND_HALF_UP) if self.is_rate else total
@@ -100,7 +105,7 @@ def _year_figures(
 
 def summary_table(data: DocumentData, figures: list[ReportedFigure]) -> list[Block]:
     """Return the table with one row for each figure of the whole cluster, and a note on how it is computed."""
-    compares = any(figure.previous for figure in figures)
+    compares = any(figure.previous and not figure.is_pass_fail for figure in figures)
     rows = []
     for number, figure in enumerate(figures, 1):
         target = figure.target
@@ -131,16 +136,21 @@ def summary_table(data: DocumentData, figures: list[ReportedFigure]) -> list[Blo
         Column("Số đơn vị đạt", 18 if compares else 24, figures=True),
     )
     note = data.apply_cluster_terms("Số liệu toàn Cụm là tổng của các đơn vị đã báo cáo.")
-    if any(figure.is_rate for figure in figures):
+    if all(figure.is_rate or figure.is_pass_fail for figure in figures):
+        note = data.apply_cluster_terms("Tỷ lệ toàn Cụm là số bình quân của các đơn vị đã báo cáo.")
+    elif any(figure.is_rate for figure in figures):
         note += " Tỷ lệ phần trăm là số bình quân của các đơn vị."  # fmt: skip
     if any(f.previous and f.previous.keys() != f.values.keys() for f in figures):
         note += " Mức tăng, giảm chỉ tính các đơn vị có số liệu cả hai năm."
     table = Table("Kết quả từng chỉ tiêu", columns, tuple(rows), is_introduced=True)
-    return [table, Paragraph(note)] if any(figure.values for figure in figures) else [table]
+    has_totals = any(figure.values and not figure.is_pass_fail for figure in figures)
+    return [table, Paragraph(note)] if has_totals else [table]
 
 
 def detail_table(data: DocumentData, figure: ReportedFigure) -> Table:
     """Return the table of one figure with a row for each unit."""
+    if figure.is_pass_fail:
+        return _verdict_table(data, figure)
 
     def comparison_cells(
         now: Decimal | None, before: Decimal | None, change: Decimal | None
@@ -187,6 +197,17 @@ def detail_table(data: DocumentData, figure: ReportedFigure) -> Table:
     return Table(_figure_heading(figure), columns, tuple(rows), has_total=True)
 
 
+def _verdict_table(data: DocumentData, figure: ReportedFigure) -> Table:
+    expected = (figure.target and figure.target.of) or data.units
+    verdicts = {unit: data.formatter.pass_or_fail(value) for unit, value in figure.values.items()}
+    rows = tuple(
+        (f"{number}", data.unit_full_name(unit), verdicts.get(unit, "Chưa báo cáo"))
+        for number, unit in enumerate(data.sort_as_listed({*expected, *verdicts}), 1)
+    )
+    columns = (Column("TT", 11, figures=True), Column("Đơn vị", 115), Column("Kết quả", 34))
+    return Table(figure.name, columns, rows)
+
+
 def describe_missed_targets(data: DocumentData, figures: list[ReportedFigure], unit: str) -> str:
     """Say how many of the targets with a result *unit* met, and name the others. Return nothing if it missed none."""
     reported = [figure for figure in figures if figure.target and unit in figure.values]
@@ -231,7 +252,7 @@ def _is_target_met(data: DocumentData, figure: ReportedFigure, unit: str) -> boo
 
 
 def _figure_heading(figure: ReportedFigure) -> str:
-    measure = figure.target.measure if figure.target else ""
+    measure = figure.target.measure if figure.target and not figure.is_pass_fail else ""
     is_said = not measure or f" {measure} ".casefold() in f" {figure.name} ".casefold()
     return figure.name if is_said else f"{figure.name} ({measure})"
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from decimal import Decimal
 from typing import TYPE_CHECKING, Final
 
 from services.pledges import queries as pledges
@@ -19,6 +20,7 @@ from services.portal.core.workspace.tabs import Part, Tab
 from services.portal.features.reports.figures import PAPER_REPORT_SUMMARY
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
+from thidua.contracts._pass_fail import FAILED, PASSED, is_pass_fail
 from thidua.contracts.rulebook import Deadlines
 from thidua.words.codes import Word
 
@@ -93,7 +95,7 @@ class _Result:
     """A unit's result for one target. It bears the date of the unit's yearly report, and is removed with that."""
 
     def __init__(
-        self, year: YearEditor, unit: str, target: str, name: str | None, reported: Cell
+        self, year: YearEditor, unit: str, target: str, pledged: p.Target | None, reported: Cell
     ) -> None:
         self._item, self._today, self._last = (
             {"unit": unit, "target": target},
@@ -102,15 +104,21 @@ class _Result:
         )
         old, key = year.recorded.find(p.TargetResultReportedV2, **self._item), f"{unit}/{target}"
         label, lock_reason = (
-            f"{year.formatter.name(unit)}: {name or target}",
+            f"{year.formatter.name(unit)}: {pledged.name_vi if pledged else target}",
             year.lock_reason(unit, old),
         )
         recorded = old and old.data.value
-        self.value = (
-            year.cell(f"ket-qua/{key}", "number", label, recorded, lock_reason, recorded_item=old)
-            if name
-            else year.orphaned_cell(f"ket-qua/{key}", "number", label, recorded, lock_reason, old)
-        )
+        name = f"ket-qua/{key}"
+        if pledged is None:
+            self.value = year.orphaned_cell(name, "number", label, recorded, lock_reason, old)
+        elif is_pass_fail(pledged) and recorded in {None, PASSED, FAILED}:
+            verdicts = {str(one): year.formatter.pass_or_fail(one) for one in (PASSED, FAILED)}
+            chosen = format_value("number", recorded) or None
+            self.value = year.cell(
+                name, "choice", label, chosen, lock_reason, recorded_item=old, options=verdicts
+            )
+        else:
+            self.value = year.cell(name, "number", label, recorded, lock_reason, recorded_item=old)
         label = f"{label}, {year.t('ngày báo cáo', 'reported on')}"
         self._day = year.date_cell(f"ngay-ket-qua/{key}", label, unit, old, reported)
 
@@ -124,7 +132,10 @@ class _Result:
                 "Enter the date of the unit's yearly report first.",
             )
             yield Fault(value, message)
-        values = self._item | {"value": value.value, "as_of": min(day or self._today, self._last)}
+        values = self._item | {
+            "value": Decimal(value.value),
+            "as_of": min(day or self._today, self._last),
+        }
         unit = self._item["unit"]
         yield Fact(
             [value, self._day], p.TargetResultReportedV2, unit, values, value.recorded_item, day
@@ -201,16 +212,16 @@ def _report_page(year: YearEditor, title: str, deadline: Deadline | None, own: _
 
 def _result_parts(year: YearEditor, reports: Mapping[str, _Report]) -> Iterator[Part]:
     targets = pledges.targets_in_force(year.ledger.folds["pledges"], year.cycle)
-    names: dict[tuple[str, str], str | None] = {
+    pledged: dict[tuple[str, str], p.Target | None] = {
         (old.data.unit, old.data.target): None
         for old in year.recorded.all(p.TargetResultReportedV2)
         if old.data.unit in reports
     }
     for target in targets:
-        names |= {(unit, target.target): target.name_vi for unit in target.of or reports}
+        pledged |= {(unit, target.target): target for unit in target.of or reports}
     results = {
-        (unit, target): _Result(year, unit, target, name, reports[unit].day)
-        for (unit, target), name in names.items()
+        (unit, name): _Result(year, unit, name, target, reports[unit].day)
+        for (unit, name), target in pledged.items()
         if unit in reports
     }
     yield from (Part(result.value.key, result.facts) for result in results.values())
@@ -222,7 +233,12 @@ def _result_parts(year: YearEditor, reports: Mapping[str, _Report]) -> Iterator[
         for target in targets
         if (code, target.target) in results and code in (target.of or reports)
     ]:
-        yield Part(pages={"ket-qua": lambda: [Table(_result_title(year), own)]})
+        pages = ["ket-qua"]
+        if pledges.may_report_results(
+            year.ledger.folds["pledges"], year.cycle, code, year.request.now
+        ):
+            pages.append("nop-yearly")
+        yield Part(pages=dict.fromkeys(pages, lambda: [Table(_result_title(year), own)]))
 
 
 def _result_title(year: YearEditor) -> str:
@@ -231,7 +247,7 @@ def _result_title(year: YearEditor) -> str:
 
 def _target_row(year: YearEditor, target: p.Target, cells: Sequence[Cell]) -> Row:
     hint = year.formatter.format_pledge_target(target.sense, str(target.value), target.measure)
-    return Row(target.name_vi, cells, hint=hint)
+    return Row(target.name_vi, cells, hint="" if is_pass_fail(target) else hint)
 
 
 def _result_table(

@@ -39,12 +39,21 @@ def task_for_step(cycle_tasks: Iterable[Task], unit: str, cell: Cell) -> Task | 
     return None
 
 
+def task_for_results(cycle_tasks: Iterable[Task], row: BoardRow) -> Task | None:
+    """Return the task of a unit's first awaited result, whose page also has the others."""
+    for task in cycle_tasks:
+        data = task.offer.data
+        if isinstance(data, p.TargetResultReportedV2) and data.target in row.awaited_results:
+            return task
+    return None
+
+
 def with_due_steps_required(cycle_tasks: Iterable[Task], row: BoardRow) -> list[Task]:
     """
     Return a unit's tasks in a cycle, marking as required those whose step is due.
 
-    This is needed because the decision rules treat two such tasks as optional: a half-year report that has no
-    deadline, and a report that replaces an empty one.
+    This is needed because the decision rules treat some such tasks as optional: a half-year report that has no
+    deadline, a report that replaces an empty one, and the results for the pledge's targets.
     """
     listed = list(cycle_tasks)
     due = [
@@ -52,6 +61,9 @@ def with_due_steps_required(cycle_tasks: Iterable[Task], row: BoardRow) -> list[
         for cell in row.cells
         if cell.due and cell.state in OUTSTANDING
     ]
+    # The page of the yearly report asks for the results too.
+    if row.cell("report").state not in OUTSTANDING:
+        due.append(task_for_results(listed, row))
     return [
         replace(task, offer=replace(task.offer, is_required=True), is_due=True)
         if any(task is other for other in due)

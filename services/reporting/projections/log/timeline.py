@@ -41,7 +41,7 @@ from services.reporting.projections.log.timeline_sentences import (
     describe_recorded_entry,
     describe_refused_entry,
 )
-from services.reporting.projections.pledge.pledge_queries import target_names
+from services.reporting.projections.pledge.pledge_queries import pass_fail_targets, target_names
 from services.reporting.projections.pledge.pledges import drafts
 from services.reporting.projections.recording.records import Record, paper_records_at_positions
 from services.reporting.projections.registry.imported_awards import imported_awards
@@ -384,6 +384,7 @@ class _CycleDisplayNames(NamedTuple):
     ballots: Mapping[str, str]
     targets: Mapping[str, str]
     terms: Terms
+    pass_fail: frozenset[str] = frozenset()
 
 
 def _describe_row(
@@ -403,6 +404,7 @@ def _describe_row(
                 ballot_names(read, subject, english=english),
                 target_names(read, subject),
                 read_cluster_terminology(read, subject),
+                frozenset(pass_fail_targets(read, subject)),
             )
         year_names = years.get((subject, language), default_names)
         if row["outcome"] == "recorded":

@@ -18,7 +18,7 @@ from thidua.words.codes import WORDS
 from thidua.words.events import EVENTS, event_name
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Collection, Mapping
 
     from services.reporting.projections.registry.unit_queries import UnitNameLookup
     from services.reporting.rows import Row
@@ -63,12 +63,13 @@ def describe_recorded_entry(
     ballots: Mapping[str, str],
     targets: Mapping[str, str],
     terms: Terms,
+    pass_fail: Collection[str],
     language: str,
 ) -> str:
     """
     Describe a recorded entry in one sentence, in ``vi`` or ``en``.
 
-    *titles*, *ballots* and *targets* map codes to display names.
+    *titles*, *ballots* and *targets* map codes to display names. *pass_fail* has the codes of the pass/fail targets.
     """
     templates = EVENTS.get(row["type"])
     if templates is None:
@@ -85,6 +86,10 @@ def describe_recorded_entry(
         formatted[name] = joint_name(kinds, facts[name], english=language == "en")
     if ballot_name := ballots.get(formatted.get("ballot", "")):
         formatted["ballot"] = f"“{ballot_name}”"
+    if formatted.get("target") in pass_fail:
+        figure = str(facts.get("value")).removesuffix(".0")
+        if verdict := WORDS["pass-fail"].get(figure):
+            formatted["value"] = verdict.en if language == "en" else verdict.vi
     if target := targets.get(formatted.get("target", "")):
         formatted["target"] = target
     withdrawn = (row["facts"] or {}).get("event", "")

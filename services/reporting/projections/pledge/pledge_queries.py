@@ -18,6 +18,7 @@ from services.reporting.projections.pledge.pledges import (
     signatures,
 )
 from services.reporting.projections.rulebook.rules import days_late
+from thidua.contracts._pass_fail import is_pass_fail, is_pass_fail_limit
 from thidua.contracts.base import format_points, next_year
 
 if TYPE_CHECKING:
@@ -77,6 +78,11 @@ class PledgeTarget:
     results: list[TargetResult]
     years: str = "each"
     ahead: bool = False
+
+    @property
+    def is_pass_fail(self) -> bool:
+        """Whether the results are verdicts instead of figures."""
+        return is_pass_fail(self)
 
 
 @dataclass(frozen=True, slots=True)
@@ -256,3 +262,13 @@ def target_names(read: ReadSnapshot, cycle: str) -> dict[str, str]:
     """Return the names of a cycle's pledge targets, by target code."""
     draft_rows = sorted(read.rows(drafts, cycle=cycle), key=lambda row: row["version"])
     return {target["target"]: target["name_vi"] for row in draft_rows for target in row["targets"]}
+
+
+def pass_fail_targets(read: ReadSnapshot, cycle: str) -> set[str]:
+    """Return the codes of a cycle's pass/fail targets, in any version of its pledge."""
+    return {
+        target["target"]
+        for row in read.rows(drafts, cycle=cycle)
+        for target in row["targets"]
+        if is_pass_fail_limit(target["sense"], target["value"], target["measure"])
+    }

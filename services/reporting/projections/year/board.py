@@ -10,6 +10,8 @@ from services.reporting.projections import inspections
 from services.reporting.projections.awards.awards import proposals
 from services.reporting.projections.evidence.signed_papers import signed_papers
 from services.reporting.projections.log.timeline import last_arrival_time
+from services.reporting.projections.pledge.pledges import drafts
+from services.reporting.projections.pledge.pledges import results as target_results
 from services.reporting.projections.registry.organisations import find_cluster_organisation
 from services.reporting.projections.registry.unit_queries import (
     get_name_lookup,
@@ -51,7 +53,7 @@ def read_progress_boards(
     """Return the progress boards of several cycles, with one query per table however many there are."""
     for table in (
         steps, milestones, suspensions, proposals, extensions, teams, period_reports,
-        inspections.inspections, inspections.remedies, rulebooks, cycle_rows,
+        inspections.inspections, inspections.remedies, rulebooks, cycle_rows, drafts,
     ):  # fmt: skip
         read.preload(table, "cycle", cycles)
     clusters = [cycle.split("/")[1] for cycle in cycles]
@@ -59,10 +61,12 @@ def read_progress_boards(
     read.preload(units, "unit", codes)
     read.preload(unit_names, "unit", codes)
     moment, empty = now or last_arrival_time(read), _empty_report_positions(read, cycles)
+    given = _given_results(read, cycles)
     results = []
     for cycle in cycles:
         today = local_day(moment) if moment else date(int(cycle.rpartition("/")[2]), 1, 1)
-        results.append(cycle_progress(_load_cycle_records(read, cycle, today, empty), today))
+        records = _load_cycle_records(read, cycle, today, empty, given[cycle])
+        results.append(cycle_progress(records, today))
     return results
 
 
@@ -80,8 +84,26 @@ def _empty_report_positions(read: ReadSnapshot, cycles: Sequence[str]) -> set[in
     return {position for event, position in empty if (event,) not in signed}
 
 
+def _given_results(read: ReadSnapshot, cycles: Sequence[str]) -> dict[str, set[tuple[str, str]]]:
+    """Return each cycle's units and targets that have a result. A figure of the yearly report counts, as in the cluster's report."""
+    given: dict[str, set[tuple[str, str]]] = {cycle: set() for cycle in cycles}
+    results = read.values(target_results, "cycle", "unit", "target", cycle=set(cycles))
+    for cycle, unit, target in results:
+        given[cycle].add((unit, target))
+    yearly = read.values(
+        reports, "cycle", "unit", "figures", cycle=set(cycles), kind="yearly", state="submitted"
+    )
+    for cycle, unit, figures in yearly:
+        given[cycle].update((unit, target) for target in figures or ())
+    return given
+
+
 def _load_cycle_records(
-    read: ReadSnapshot, cycle: str, today: date, empty: Collection[int]
+    read: ReadSnapshot,
+    cycle: str,
+    today: date,
+    empty: Collection[int],
+    results: Collection[tuple[str, str]],
 ) -> CycleRecords:
     authority, cluster, digits = cycle.split("/")
     year, rules = int(digits), cycle_regulation(read, cycle)
@@ -98,6 +120,7 @@ def _load_cycle_records(
     reached = reached_milestones(read, cycle)
     is_closed = any(row["closed"] for row in read.rows(cycle_rows, cycle=cycle))
     book = find_rulebook(read, cycle) if is_closed or "ranking" in reached else None
+    pledge = max(read.rows(drafts, cycle=cycle), key=lambda row: row["version"], default=None)
     return CycleRecords(
         cycle,
         members=get_name_lookup(read).sort_as_listed(codes, cycle),
@@ -129,6 +152,8 @@ def _load_cycle_records(
             if book and getattr(book.rules.requirements, step)
         ],
         is_closed=is_closed,
+        targets={one["target"]: one["of"] for one in pledge["targets"]} if pledge else {},
+        results=results,
     )
 
 

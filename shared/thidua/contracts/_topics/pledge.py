@@ -67,7 +67,8 @@ class TargetV2(Target):
     A measurable target of the pledge, with a value of up to 15 digits.
 
     For a multi-year pledge, *years* selects the result that is compared with the value: that of ``each``
-    year, the ``sum`` of all years, or that of the ``last`` year.
+    year, the ``sum`` of all years, or that of the ``last`` year. A target of at least 1 in the measure
+    ``đạt/không đạt`` is pass/fail, and its result is 1 or 0.
     """
 
     value: Figure
@@ -367,4 +368,12 @@ class TargetResultReportedV2(TargetResultReported):
                 "Báo cáo lại được bất cứ lúc nào trong năm; số liệu của ngày mới hơn thay số liệu cũ.",
                 "It can be reported again at any time of the year; figures of a later day replace earlier ones.",
             ),
+            labels={
+                "value": FieldWords(
+                    "Số liệu",
+                    "Figure",
+                    "Ví dụ 1250 hoặc 12,5. Chỉ tiêu đạt/không đạt: ghi 1 nếu đạt, 0 nếu không.",
+                    "Such as 1250 or 12.5. For a pass/fail target, 1 is a pass and 0 a fail.",
+                )
+            },
         )

@@ -126,7 +126,8 @@ async def test_the_chair_opens_a_report_from_its_cell_and_previews_the_ranking(t
     home = await seed_screen(tmp_path_factory, chair_closes, f"{DESK}/LCH")
     ranking = home.text.partition("Nếu khóa chấm điểm lúc này")[2]
     assert ranking.index("Lào Cai") < ranking.index("Lai Châu") < ranking.index("Lạng Sơn")
-    assert ALL_DONE in home.text
+    # The reports have a figure for only one of the four targets.
+    assert "Đang chờ Kết quả chỉ tiêu giao ước" in home.text
     _, yearly = home.links(
         "✓ Mở", "//table[contains(@class, 'progress')]//tr[contains(th, 'Sơn La')]"
     )

@@ -108,7 +108,9 @@ async def test_progress_omits_unused_steps_but_no_missing_report(office):
     page = await progress(office)
     assert texts(page, "//thead//th")[1:4] == ["Báo cáo sáu tháng", "Báo cáo năm", "Tự chấm điểm"]
     assert len(page.xpath("//ol[@class='stages']/li")) == 4
-    assert texts(page, "//tr[contains(th, 'BB')]/td")[0] == "Không nộp"
+    # No deadline asked for the half-year report.
+    assert texts(page, "//tr[contains(th, 'BB')]/td")[0] == "–"
+    assert "Quá hạn" in texts(page, "//tr[contains(th, 'AA')]/td")[1]
     download = await office.client.get(f"/ban-lam-viec/{office.code}/nam/{CYCLE}?bang=1.csv")
     assert "Đơn vị,Đăng ký,Ký giao ước,Báo cáo sáu tháng" in download.text
 

@@ -209,3 +209,20 @@ async def test_the_totals_after_an_import_are_the_previews(office):
     assert "tổng sẽ là 85, còn theo tệp là 80" in text
     await office.sign(changes)
     assert await office.ranking() == ["AA 85", "BB 70"]
+
+
+async def test_a_target_that_says_pass_is_imported_as_pass_fail(office):
+    await office.sign(SET_UP)
+    rows = "TT | Chỉ tiêu | Đơn vị tính | Mức phấn đấu\n1 | Tốt nghiệp | % | 98\n2 | Trường an toàn | | Đạt"
+    _, changes = await import_into(office, "chi-tieu", xlsx(rows_of(rows)))
+    assert [x["measure"] for x in json.loads(changes["giao-uoc/chi-tieu"])] == [
+        "%",
+        "đạt/không đạt",
+    ]
+
+
+async def test_the_officers_of_a_first_list_without_a_year_are_those_of_this_year(office):
+    rows = "TT | Tên đơn vị | Cụm | Ghi chú\n1 | Đơn vị AA | Cụm số 1 | Cụm trưởng\n2 | Đơn vị BB | Cụm số 1 | Cụm phó"
+    path = f"/ban-lam-viec/{office.code}/nhap/don-vi"
+    text, _ = await upload(office.client, path, xlsx(rows_of(rows)))
+    assert f"khi bạn mở năm {LAST_YEAR + 1}" in text

@@ -53,6 +53,9 @@ _NEW_CRITERION = row("tieu-chi/+0", ma="4", ten="Chuyển đổi số", diem="10
 _NEW_POINTS = each("cum-cham/*/4", "5") | {"tu-cham/CC/4": "5"}
 _NO_CRITERION = row("tieu-chi/1.2", ten="", diem="")
 NO_TARGET = row("chi-tieu/ct-1", name_vi="", value="")
+NEW_PASS_FAIL = row(
+    "chi-tieu/+000", name_vi="Cơ quan văn hóa", sense="pass-fail", value="", measure=""
+)
 NEW_TARGET = row("chi-tieu/+000", name_vi="Số hội thi", sense="at-least", value="2", measure="cuộc")
 _NEW_TITLE = row("danh-hieu/+", ten="Giấy khen", cap="Cơ quan chủ trì")
 _NEW_TITLE |= row("danh-hieu/+1", ten="Kỷ niệm chương", cap="Cơ quan chủ trì")
@@ -131,6 +134,7 @@ ORDINARY = [
     *cell("chi-tieu/ct-1/sense", "at-most"),
     *cell("chi-tieu/ct-1/value", "6"),
     *cell("chi-tieu/ct-1/measure", "sáng kiến"),
+    Edit(NEW_PASS_FAIL, dict.fromkeys(NEW_PASS_FAIL) | row("chi-tieu/ct-2", name_vi="", value="")),
     Edit(NEW_TARGET, dict.fromkeys(NEW_TARGET) | row("chi-tieu/ct-2", name_vi="", value="")),
     *dated("bao-cao/yearly/CC/ngay", "5/11", "13/11"),
     *cell("bao-cao/yearly/CC/tep", file("d1"), ""),
