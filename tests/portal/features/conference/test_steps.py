@@ -108,7 +108,7 @@ async def test_a_postponed_pledge_is_signed_after_the_closing(authority):
     await take(chair)
     assert "để hội nghị ký giao ước" in await desk()
     assert "cần mở năm mới" in await shown(chair, "Pledge")
-    assert [*await take(authority)] == ["cycle-opened"]
+    assert await take(authority) == {"cycle-opened": {"basis": "Quyết định số 12/QĐ-UBND"}}
     assert "để hội nghị ký giao ước" not in await desk()
     assert "cần có Cụm trưởng trước" in await shown(chair, "Pledge")
     await take(chair, item="chair")

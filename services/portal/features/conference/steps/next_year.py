@@ -13,6 +13,7 @@ from services.portal.features.pledge.text_cells import TEXT_ON_PAPER
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.base import next_year
+from thidua.deciding.registry import regulation_in_force
 
 if TYPE_CHECKING:
     from services.portal.core.ledger.ledger import Ledger
@@ -36,12 +37,18 @@ def year_opening_step(screen: Screen) -> Step:
         "Hội nghị cần năm này được mở để ký giao ước. Lãnh đạo và quy chế của năm mới được ghi sau.",
         "The conference needs this year to be open to sign its pledge. Its officers and rules are entered later.",
     )
+    regulation = (
+        regulation_in_force(screen.year.registry, screen.next_year) or screen.year.regulation
+    )
+    label = t("Văn bản căn cứ", "Legal basis")
+    basis = screen.cell("basis", "line", label, regulation and regulation.basis)
     return Step(
         name="next year",
         title=f"{t('Mở năm', 'Open')} {screen.year.formatter.year(screen.next_year.year)}",
         notes=[note],
         button=t("Ký và mở năm", "Sign and open the year"),
-        facts=[screen.act(u.CycleOpened)],
+        fields=[basis],
+        facts=[screen.act(u.CycleOpened, basis, basis=basis.value)],
         is_next_year=True,
         other_links=links_to_presiding(screen),
     )
