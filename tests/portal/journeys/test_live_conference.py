@@ -1,0 +1,173 @@
+"""
+Five units hold a live conference, sign next year's pledge and hand over, using only the links on the pages.
+
+Set ``THIDUA_SCREENSHOTS`` to a folder to save a picture of each screen.
+"""
+
+import asyncio
+import re
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+import time_machine
+from playwright.sync_api import expect
+
+from tests.clock import real_now, this_year
+from tests.portal.features.conference.hall import ranked_cluster
+from tests.portal.features.hand_over.test_hand_over import secretary
+from tests.portal.journeys import hand_over
+from tests.portal.journeys.test_first_afternoon import POLLING
+from tests.portal.support.sitting import open_keys
+from tests.shared.browser.axe import barriers
+from thidua.contracts import units as u
+
+pytestmark = pytest.mark.page
+
+PROJECTOR = {"width": 1280, "height": 720}
+PHONE = {"width": 360, "height": 740}
+CHECKING_SECONDS = 30
+
+
+class Attendee(hand_over.Clerk):
+    """A person at the desk of the first of the *offices* whose keys she holds."""
+
+    def __init__(self, page, size, *offices):
+        super().__init__(page)
+        desk = offices[0].desk
+        page.set_viewport_size(size)
+        page.clock.install()
+        page.goto(desk.url(f"/ban-lam-viec/{offices[0].code}"))
+        open_keys(page, desk.founding.root.verifying_key.spki, [one.signer for one in offices])
+        self.step = page.locator("#step")
+        self.stage = page.locator("#stage")
+
+    def sees(self, text):
+        """Let the screen update itself now, and wait until it has *text*."""
+        self.page.clock.fast_forward(3000)
+        expect(self.page.locator(".floor")).to_contain_text(text, use_inner_text=True)
+
+    def signs(self, button):
+        expect(self.page.locator(".floor .main")).to_have_count(1)
+        self.look(button)
+        assert self.page.evaluate("document.documentElement.scrollWidth <= innerWidth")
+        self.press(self.step.get_by_role("button", name=button))
+        self.signatures += 1
+        expect(self.page.locator("#live[aria-busy]")).to_have_count(0)
+        assert self.step.locator(".fault").all_inner_texts() == []
+
+    def spent(self):
+        """Return the clicks and signatures since the last call."""
+        effort = self.clicks, self.signatures
+        self.clicks = self.signatures = 0
+        return effort
+
+
+def vote(chair, phones, clock, winner):
+    """The *phones* vote while the chair marks the hands of the other units."""
+    chair.signs("Ký và mở biểu quyết")
+    groups = chair.step.get_by_role("button", name=f"Tất cả tán thành Đơn vị {winner}")
+    chair.press(groups.first)
+    if not phones:
+        chair.press(groups.last)
+        assert barriers(chair.page) == []
+    chair.look(f"hands-{chair.signatures}")
+    for phone in phones:
+        phone.sees("Việc của")
+        phone.look("phone")
+        phone.go(re.compile("^Biểu quyết"))
+        phone.press(phone.page.locator(f'[name="marks/{winner}"][value=yes]'))
+        phone.press(phone.page.locator("#sign"))
+        expect(phone.page.locator("#receipt")).to_be_visible()
+        phone.go("Về hội nghị")
+    chair.sees(f"Đã bỏ phiếu {len(phones)}/5")
+    chair.signs("Ký ý kiến giơ tay")
+    expect(chair.page.locator("#hands li")).to_have_count(5 - len(phones))
+    expect(chair.step.get_by_role("button")).to_be_disabled()
+    clock.shift(CHECKING_SECONDS)
+    chair.page.clock.fast_forward(CHECKING_SECONDS * 1000)
+    chair.signs("Ký và công bố kết quả")
+    expect(chair.stage).to_contain_text(f"✓ {winner} 5/5")
+    return chair.spent()
+
+
+def decide_awards_and_officers(chair, phones, clock):
+    chair.go("Màn hình hội nghị")
+    chair.spent()
+    chair.signs("Ký và khai mạc")
+    for phone, unit in zip(phones, ("CC", "DD"), strict=True):
+        phone.page.goto(chair.page.locator(".join a").get_attribute("href"))
+        phone.go(f"Đơn vị {unit}")
+        phone.sees("Đơn vị AA chủ trì và ký bước này")
+    chair.signs("Ký thông qua điểm và xếp hạng")
+    assert vote(chair, phones, clock, "CC") == (6, 5)
+    chair.press(chair.step.get_by_label("Đơn vị BB"))
+    chair.signs("Ký đề nghị")
+    assert chair.spent() == (2, 1)
+    expect(chair.step).to_contain_text("Bầu Cụm trưởng")
+    assert vote(chair, phones, clock, "CC") == (4, 3)
+    expect(chair.step).to_contain_text("Bầu Cụm phó")
+    assert vote(chair, (), clock, "BB") == (5, 3)
+
+
+def open_next_year(chair, authority):
+    chair.sees("cần mở năm mới")
+    chair.look("pledge-waits")
+    if authority is chair:
+        chair.go(f"mở năm {this_year()}")
+        chair.signs("Ký và mở năm")
+        chair.go("Điều hành với tư cách Đơn vị AA")
+    else:
+        authority.page.reload()
+        authority.go("cụm cần xử lý")
+        authority.look("authority-is-asked")
+        authority.go("để hội nghị ký giao ước")
+        authority.signs("Ký và mở năm")
+
+
+def sign_pledge_and_close(chair, elected, member):
+    chair.sees("trên máy của mình: Đơn vị")
+    elected.sees("Hồ sơ giải quyết đúng hạn")
+    elected.signs("Ký và mời các đơn vị ký")
+    for person in (member, chair):
+        person.sees("Các đơn vị đoàn kết")
+        person.signs("Ký giao ước")
+    chair.sees("Chưa ký: Đơn vị BB, Đơn vị EE")
+    chair.go("chuyển sang: Bế mạc")
+    chair.signs("Ký và bế mạc")
+    expect(chair.stage).to_contain_text(f"Cụm trưởng {this_year()}: ✓ CC")
+    expect(chair.stage).to_contain_text("Bằng khen của Bộ trưởng: ✓ BB")
+    chair.look("closed")
+
+
+@pytest.mark.parametrize("keeper", [pytest.param("authority", marks=pytest.mark.long), "secretary"])
+def test_a_live_conference_elects_a_chair_who_then_records_a_paper_report(
+    keeper, new_page, errors, tmp_path, record_property
+):
+    # Playwright occupies this thread's event loop.
+    with ThreadPoolExecutor() as thread:
+        office = thread.submit(asyncio.run, ranked_cluster(tmp_path, this_year() - 1)).result()
+    office = secretary(office, "van-thu")
+    units = {unit: office.unit(unit) for unit in ("AA", "CC", "DD")}
+    with time_machine.travel(real_now().timestamp()) as clock, office.desk as desk:
+        if keeper == "secretary":
+            desk.publish_event(u.RecordingOfficeNamed(name_vi="Đơn vị AA"))
+            chair = authority = Attendee(new_page(), PROJECTOR, units["AA"], office)
+        else:
+            chair = Attendee(new_page(), PROJECTOR, units["AA"])
+            authority = Attendee(new_page(), PROJECTOR, office)
+        elected, member = (Attendee(new_page(), PHONE, units[unit]) for unit in ("CC", "DD"))
+
+        decide_awards_and_officers(chair, (elected, member), clock)
+        open_next_year(chair, authority)
+        sign_pledge_and_close(chair, elected, member)
+
+        if keeper == "secretary":
+            effort = hand_over.hand_over_by_secretary(authority.page, elected.page)
+        else:
+            effort = hand_over.hand_over_by_authority(authority.page, elected.page)
+        record_property("clicks and signatures of the hand-over", effort)
+        hand_over.record_paper_report(elected.page, "EE", f"1/1/{this_year()}", "Đơn vị CC")
+        # An open conference screen would keep polling the stopped server.
+        for person in (chair, member):
+            person.page.goto("about:blank")
+    errors[:] = [error for error in errors if not POLLING.search(error)]
