@@ -11,10 +11,10 @@ import pytest
 from services.tools.auditing.explaining import RESULTS, NoSuchResultError, explain
 from services.tools.auditing.facts import collect_cycle_events
 from services.tools.auditing.output import format_explanation
-from services.tools.language import Language
 from tests.audit.copies import Copy
 from tests.audit.played import played, sealed
 from tests.conftest import THREE
+from thidua._language import Language
 from thidua.audit.verified_archive import hold
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p

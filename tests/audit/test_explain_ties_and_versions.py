@@ -16,7 +16,6 @@ from services.tools.auditing.explaining import explain
 from services.tools.auditing.facts import collect_cycle_events
 from services.tools.auditing.output import format_explanation
 from services.tools.auditing.scoring import explain_ranking
-from services.tools.language import Language
 from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.audit.played import PureDoor
@@ -28,6 +27,7 @@ from tests.audit.test_explain_corrections import (
     first,
     until,
 )
+from thidua._language import Language
 from thidua.contracts import ballots as b
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u

@@ -122,7 +122,7 @@ def commands() -> dict[str, Command]:
 
 
 def options(command: Command) -> set[str]:
-    return {"--help"} | {
+    return {"--help", "--language"} | {
         name for one in command.params for name in (*one.opts, *one.secondary_opts)
     }
 

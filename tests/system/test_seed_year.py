@@ -9,12 +9,12 @@ import pytest
 from services.reporting.database import open_engine
 from services.reporting.outcome import read_cycle_outcome
 from services.reporting.projector import Projector
-from services.tools.language import Language
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.results import describe_outcome
 from services.tools.scenarios.sandbox import JUDGES
 from tests.audit.played import played
 from tests.conftest import SEED
+from thidua._language import Language
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import NotFollowingError, Rejudging
 from thidua.log import Entry, read_entry

@@ -2,7 +2,7 @@
 
 import pytest
 
-from services.tools.language import Language
+from thidua.cli._terminal import preferred_language
 
 
 @pytest.mark.parametrize(
@@ -17,12 +17,4 @@ from services.tools.language import Language
 def test_the_locale_of_messages_chooses_the_language(environment, language, monkeypatch):
     for name in ("LC_ALL", "LC_MESSAGES", "LANG"):
         monkeypatch.setenv(name, environment.get(name, ""))
-    assert Language.of_locale() == language
-
-
-def test_half_of_a_message_keeps_its_values():
-    assert [one.half_of("Chờ / waiting: door") for one in Language] == [
-        "Chờ: door",
-        "waiting: door",
-    ]
-    assert Language.VI.half_of("a / b / c") == "a / b / c"
+    assert preferred_language() == language

@@ -38,8 +38,9 @@ from services.tools.auditing.replaying import (
     replay_read_models,
     rows_by_primary_key,
 )
-from services.tools.language import Language, LanguageOption
+from services.tools.language import LanguageOption
 from services.tools.operations.redis_connection import open_full_log_reader
+from thidua._language import both
 from thidua.audit.comparing import compare
 from thidua.audit.log_position import BeyondError, MomentError, position_before, read_moment
 from thidua.audit.verified_archive import NEWEST, HeldFolder, hold
@@ -51,6 +52,8 @@ from thidua.cli._archive_source import (
     TrustAnchor,
     open_archive,
 )
+from thidua.cli._help import command_help
+from thidua.cli._terminal import preferred_language
 from thidua.cli.answers import MachineFaultError
 from thidua.client._receipt_files import read_receipt_files
 from thidua.clock import WallClock
@@ -69,23 +72,50 @@ EXIT_NOT_CHECKED = 9
 PAGE_SIZE = 1000
 
 Folder = Annotated[
-    Path, typer.Argument(help="Folder with a copy of the archive.", show_default=False)
+    Path,
+    typer.Argument(
+        help=both("Thư mục chứa bản sao kho lưu.", "Folder with a copy of the archive."),
+        show_default=False,
+    ),
 ]
 PolicyFile = Annotated[
     Path,
     typer.Option(
-        help="Trust policy file, obtained through a separate channel: log key, witnesses, root key."
+        help=both(
+            "Tệp chính sách, nhận bằng đường khác: khóa của sổ, nhân chứng, khóa gốc.",
+            "Trust policy file, obtained through a separate channel: log key, witnesses, root key.",
+        )
     ),
 ]
 At = Annotated[
     str,
-    typer.Option(help="Position, day, time, 'checkpoint', or a saved checkpoint file."),
+    typer.Option(
+        help=both(
+            "Vị trí, ngày, thời điểm, 'checkpoint', hoặc tệp mã xác nhận đã lưu.",
+            "Position, day, time, 'checkpoint', or a saved checkpoint file.",
+        )
+    ),
 ]
-Json = Annotated[bool, typer.Option("--json", help="Print one JSON object.")]
-FolderOrNone = Annotated[Path | None, typer.Argument(help="The archive's folder.")]
-PolicyOrNone = Annotated[Path | None, typer.Option(help="Policy file; needed with a folder.")]
+Json = Annotated[
+    bool, typer.Option("--json", help=both("In một đối tượng JSON.", "Print one JSON object."))
+]
+FolderOrNone = Annotated[
+    Path | None, typer.Argument(help=both("Thư mục kho lưu.", "The archive's folder."))
+]
+PolicyOrNone = Annotated[
+    Path | None,
+    typer.Option(
+        help=both("Tệp chính sách; cần khi đọc từ thư mục.", "Policy file; needed with a folder.")
+    ),
+]
 Redis = Annotated[
-    str | None, typer.Option(help="Read the log from Redis instead; nothing is verified.")
+    str | None,
+    typer.Option(
+        help=both(
+            "Đọc sổ từ Redis thay cho kho lưu; không kiểm tra gì.",
+            "Read the log from Redis instead; nothing is verified.",
+        )
+    ),
 ]
 
 
@@ -126,21 +156,40 @@ def _print_result(document: dict[str, Any], text: str, *, as_json: bool) -> None
     typer.echo(json.dumps(document, ensure_ascii=False, indent=1) if as_json else text)
 
 
+@command_help(
+    """
+    Dựng lại số liệu từ sổ, đến một thời điểm.
+
+    In mã băm của các bảng số liệu. Lấy tệp chính sách bằng `thidua archive policy`. Mã thoát 4: kiểm tra
+    không đạt hoặc khác mã băm đã công bố ở vị trí đó; 9: có mã băm không so được và không do bản phát hành
+    nào đã biết công bố.
+    """,
+    examples=[
+        "thidua replay copy --policy policy.txt",
+        "thidua replay copy --policy policy.txt --at 2020-11-21",
+    ],
+)
 def replay(
     folder: FolderOrNone = None,
     policy: PolicyOrNone = None,
     redis: Redis = None,
     at: At = NEWEST,
     model: Annotated[
-        str | None, typer.Option(help="Print the rows of one read model instead.")
+        str | None,
+        typer.Option(
+            help=both(
+                "Chỉ in các dòng của một bảng số liệu.", "Print the rows of one read model instead."
+            )
+        ),
     ] = None,
     as_json: Json = False,
 ) -> None:
     """
-    Phát lại nhật ký đến một thời điểm. / Replay the log up to a given point and print the read models' fingerprints.
+    Rebuild the figures from the log, up to a given point.
 
-    Exits with 4 if verification fails or the fingerprints published for that position differ, and with 9 if
-    some cannot be compared and were not published by a known release.
+    Prints the read models' fingerprints. `thidua archive policy` gives the policy file. Exits with 4 if
+    verification fails or the fingerprints published for that position differ, and with 9 if some cannot be
+    compared and were not published by a known release.
     """
     with _exit_on_error():
         document: dict[str, Any]
@@ -187,17 +236,33 @@ def replay(
             raise typer.Exit(EXIT_NOT_CHECKED)
 
 
+@command_help(
+    """
+    So hai bản sao, hoặc hai thời điểm của một sổ.
+
+    Nếu hai bản khác nhau, lệnh thoát với mã 4 và in hai mã xác nhận đã ký làm bằng chứng.
+    """
+)
 def diff(
     folder: Folder,
     policy: PolicyFile,
-    other: Annotated[Path | None, typer.Argument(help="The other copy's folder.")] = None,
+    other: Annotated[
+        Path | None,
+        typer.Argument(help=both("Thư mục của bản sao thứ hai.", "The other copy's folder.")),
+    ] = None,
     between: Annotated[
-        tuple[str, str] | None, typer.Option(help="Two positions or times in the same folder.")
+        tuple[str, str] | None,
+        typer.Option(
+            help=both(
+                "Hai vị trí hoặc thời điểm trong cùng một thư mục.",
+                "Two positions or times in the same folder.",
+            )
+        ),
     ] = None,
     as_json: Json = False,
 ) -> None:
     """
-    So hai bản sao, hoặc hai thời điểm của một sổ. / Compare two copies of a log, or one log at two points.
+    Compare two copies of a log, or one log at two points.
 
     Exits with 4 if two copies diverge, and prints both signed checkpoints, which together prove it.
     """
@@ -234,11 +299,31 @@ def diff(
         raise typer.Exit(EXIT_FAILS)
 
 
+@command_help(
+    """
+    Giải thích một kết quả từ các sự kiện đã ký.
+
+    Mã thoát 0: chuỗi đầy đủ và mọi số tính lại đều khớp với sổ; 4: không khớp; 9: kết quả phụ thuộc vào điều
+    chưa kiểm được.
+    """,
+    examples=["thidua explain copy ranking BVHTTDL/BGPB/2020 LCA --policy policy.txt"],
+)
 def explain_result(
     folder: Annotated[
-        str, typer.Argument(help="The archive: a folder, a ZIP file, or the address of the site.")
+        str,
+        typer.Argument(
+            help=both(
+                "Kho lưu: thư mục, tệp ZIP hoặc địa chỉ trang web.",
+                "The archive: a folder, a ZIP file, or the address of the site.",
+            )
+        ),
     ],
-    result: Annotated[list[str], typer.Argument(help=RESULTS)],
+    result: Annotated[
+        list[str],
+        typer.Argument(
+            help=both("Kết quả cần giải thích", "The result to explain") + f": {RESULTS}"
+        ),
+    ],
     policy: PolicyOption = None,
     at: At = NEWEST,
     as_json: Json = False,
@@ -248,13 +333,16 @@ def explain_result(
     receipts: Annotated[
         list[Path] | None,
         typer.Option(
-            help="File of countersigned receipts. Other receipts are checked only by thidua verify."
+            help=both(
+                "Tệp biên nhận đã ký xác nhận. Các biên nhận khác chỉ được kiểm bằng thidua verify.",
+                "File of countersigned receipts. Other receipts are checked only by thidua verify.",
+            )
         ),
     ] = None,
     language: LanguageOption = None,
 ) -> None:
     """
-    Giải thích một kết quả từ các sự kiện đã ký. / Explain a result by listing the signed events it depends on.
+    Explain a result by the signed events it depends on.
 
     Exits with 0 only if the chain is complete and every recomputed figure equals the recorded one; otherwise
     with 4. Exits with 9 if the result depends on something that could not be checked.
@@ -266,7 +354,7 @@ def explain_result(
         archive = hold(copy, trusted)
         chain = explain(archive, result, archive.position(at), read_receipt_files(receipts or ()))
     document = {**chain.to_json_dict(), "checkpoint": archive.checkpoint.note}
-    language = language or Language.of_locale()
+    language = language or preferred_language()
     text = output.format_explanation(chain, archive.checkpoint, language)
     _print_result(document, text, as_json=as_json)
     if chain.findings:
@@ -275,8 +363,21 @@ def explain_result(
         raise typer.Exit(EXIT_NOT_CHECKED)
 
 
+@command_help(
+    """
+    Liệt kê việc phải làm, thời hạn và việc có thể làm.
+
+    Danh sách của đơn vị được lập theo chính các quy tắc xét, nên sự kiện nào trong đó cũng được ghi nhận nếu
+    gửi lúc này. Sổ thử dùng đồng hồ của sổ.
+    """
+)
 def duties(
-    source: Annotated[str, typer.Argument(help="Code of a unit, or of an authority.")],
+    source: Annotated[
+        str,
+        typer.Argument(
+            help=both("Mã đơn vị hoặc mã cơ quan chủ trì.", "Code of a unit, or of an authority.")
+        ),
+    ],
     folder: FolderOrNone = None,
     policy: PolicyOrNone = None,
     redis: Redis = None,
@@ -284,7 +385,7 @@ def duties(
     as_json: Json = False,
 ) -> None:
     """
-    Việc phải làm, đến khi nào, và việc có thể làm của một đơn vị. / List a unit's tasks, deadlines and available actions.
+    List a unit's tasks, deadlines and available actions.
 
     The list comes from the judges (deciders), so every listed event would be accepted now. A sandbox uses the
     log's own clock.
@@ -307,17 +408,27 @@ def duties(
     )
 
 
+@command_help("Xuất sự kiện và số liệu ra tệp, kèm từ điển.")
 def export_folder(
     folder: Folder,
     policy: PolicyFile,
-    to: Annotated[Path, typer.Option(help="An empty folder to write to.")],
+    to: Annotated[
+        Path, typer.Option(help=both("Thư mục trống để ghi tệp.", "An empty folder to write to."))
+    ],
     formats: Annotated[
-        str, typer.Option("--format", help="Comma-separated list of jsonl, csv, xlsx, parquet.")
+        str,
+        typer.Option(
+            "--format",
+            help=both(
+                "Các định dạng, cách nhau bằng dấu phẩy: jsonl, csv, xlsx, parquet.",
+                "Comma-separated list of jsonl, csv, xlsx, parquet.",
+            ),
+        ),
     ] = ",".join(DEFAULT_FORMATS),
     at: At = NEWEST,
     as_json: Json = False,
 ) -> None:
-    """Xuất sự kiện và số liệu ra tệp, kèm từ điển. / Export events and read models to files, with a data dictionary."""
+    """Export events and read models, with a data dictionary."""
     with _exit_on_error():
         archive = _open_archive(folder, policy)
         exported = export(
@@ -332,19 +443,36 @@ def export_folder(
     _print_result(document, output.format_export(exported, to), as_json=as_json)
 
 
+@command_help("Lập lại biên bản kiểm phiếu từ bản sao kho lưu.")
 def minutes(
     folder: Folder,
-    cycle: Annotated[str, typer.Argument(help="The cycle: BVHTTDL/BGPB/2020.", show_default=False)],
-    ballot: Annotated[str, typer.Argument(help="The ballot: phieu-1.", show_default=False)],
+    cycle: Annotated[
+        str,
+        typer.Argument(
+            help=both("Năm thi đua: BVHTTDL/BGPB/2020.", "The cycle: BVHTTDL/BGPB/2020."),
+            show_default=False,
+        ),
+    ],
+    ballot: Annotated[
+        str,
+        typer.Argument(
+            help=both("Cuộc bỏ phiếu: phieu-1.", "The ballot: phieu-1."), show_default=False
+        ),
+    ],
     policy: PolicyFile,
     at: At = NEWEST,
     docx: Annotated[
         Path | None,
-        typer.Option(help="Also write them as a Word file to complete and sign; a new file."),
+        typer.Option(
+            help=both(
+                "Ghi thêm ra một tệp Word mới để hoàn thiện và ký.",
+                "Also write them as a Word file to complete and sign; a new file.",
+            )
+        ),
     ] = None,
     as_json: Json = False,
 ) -> None:
-    """Lập lại biên bản kiểm phiếu từ bản sao kho lưu. / Regenerate a ballot's counting minutes to check a printed copy."""
+    """Regenerate a ballot's counting minutes from the archive."""
     with _exit_on_error():
         archive = _open_archive(folder, policy)
         generated = generate_minutes(archive, cycle, ballot, archive.position(at))
@@ -359,26 +487,54 @@ def minutes(
     _print_result(document, text, as_json=as_json)
 
 
+@command_help("Lập các văn bản của năm (Word, Excel) từ bản sao kho lưu.")
 def paper(  # noqa: PLR0917 - one parameter for each option
     folder: Folder,
-    cycle: Annotated[str, typer.Argument(help="The cycle: BVHTTDL/BGPB/2020.", show_default=False)],
+    cycle: Annotated[
+        str,
+        typer.Argument(
+            help=both("Năm thi đua: BVHTTDL/BGPB/2020.", "The cycle: BVHTTDL/BGPB/2020."),
+            show_default=False,
+        ),
+    ],
     policy: PolicyFile,
-    into: Annotated[Path, typer.Option(help="A folder for the files; none is overwritten.")],
-    kind: Annotated[str | None, typer.Argument(help="One kind: giao-uoc, to-trinh.")] = None,
+    into: Annotated[
+        Path,
+        typer.Option(
+            help=both(
+                "Thư mục để ghi tệp; không ghi đè tệp nào.",
+                "A folder for the files; none is overwritten.",
+            )
+        ),
+    ],
+    kind: Annotated[
+        str | None,
+        typer.Argument(
+            help=both("Một loại văn bản: giao-uoc, to-trinh.", "One kind: giao-uoc, to-trinh.")
+        ),
+    ] = None,
     evidence: Annotated[
         Path | None,
         typer.Option(
-            help="Write each proposed unit's dossier instead, with its files from this folder."
+            help=both(
+                "Chỉ lập hồ sơ của từng đơn vị được đề nghị, kèm tệp lấy từ thư mục này.",
+                "Write each proposed unit's dossier instead, with its files from this folder.",
+            )
         ),
     ] = None,
     at: At = NEWEST,
     as_json: Json = False,
     details: Annotated[
         Path | None,
-        typer.Option(help="Names, numbers and dates: the JSON file saved from the Documents tab."),
+        typer.Option(
+            help=both(
+                "Họ tên, số và ngày văn bản: tệp JSON lưu từ thẻ Văn bản.",
+                "Names, numbers and dates: the JSON file saved from the Documents tab.",
+            )
+        ),
     ] = None,
 ) -> None:
-    """Lập các văn bản của năm (Word, Excel) từ bản sao kho lưu. / Generate the year's documents (Word, Excel) for signing."""
+    """Generate the year's documents (Word, Excel) for signing."""
     with _exit_on_error():
         if evidence is not None and (kind is not None or not evidence.is_dir()):
             raise _UsageError(

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from services.tools.auditing.dossiers import GeneratedDossier
     from services.tools.auditing.exporting import ExportResult
     from services.tools.auditing.replaying import RowChange
-    from services.tools.language import Language
+    from thidua._language import Language
     from thidua.audit._caveats import Caveat
     from thidua.audit.comparing import Compared
     from thidua.tlog.notes import Checkpoint

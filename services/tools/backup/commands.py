@@ -46,6 +46,8 @@ from services.tools.operations.log_commands import (
     load_trust_policy,
 )
 from services.tools.operations.redis_connection import ANSWER_SECONDS
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import AsJson, show
 from thidua.clock import WallClock
 from thidua.log import Names
@@ -67,16 +69,38 @@ _NOT_RECORDED = (
     "Redis did not record this backup, so the log will not be trimmed up to it."
 )
 
-Target = Annotated[Path, typer.Argument(help="Folder of the backup.", show_default=False)]
+Target = Annotated[
+    Path,
+    typer.Argument(
+        help=both("Thư mục của bản sao lưu.", "Folder of the backup."), show_default=False
+    ),
+]
 ArchiveDir = Annotated[
-    Path | None, typer.Option(help="The archive's folder. Default: THIDUA_ARCHIVE_DIR.")
+    Path | None,
+    typer.Option(
+        help=both(
+            "Thư mục kho lưu. Mặc định: THIDUA_ARCHIVE_DIR.",
+            "The archive's folder. Default: THIDUA_ARCHIVE_DIR.",
+        )
+    ),
 ]
 DatabaseUrl = Annotated[
     str | None,
-    typer.Option(help="URL of the read-model database. Default: THIDUA_DATABASE_URL or its _FILE."),
+    typer.Option(
+        help=both(
+            "Địa chỉ cơ sở dữ liệu. Mặc định: THIDUA_DATABASE_URL hoặc biến _FILE tương ứng.",
+            "URL of the read-model database. Default: THIDUA_DATABASE_URL or its _FILE.",
+        )
+    ),
 ]
 EvidenceDir = Annotated[
-    Path | None, typer.Option(help="The folder of evidence files. Default: THIDUA_EVIDENCE_FOLDER.")
+    Path | None,
+    typer.Option(
+        help=both(
+            "Thư mục tệp kiểm chứng. Mặc định: THIDUA_EVIDENCE_FOLDER.",
+            "The folder of evidence files. Default: THIDUA_EVIDENCE_FOLDER.",
+        )
+    ),
 ]
 
 
@@ -114,29 +138,58 @@ class BackupSettings(EvidenceStoreSettings):
         return open_engine(self.database_url.get_secret_value())
 
 
+@command_help(
+    """
+    Sao lưu hệ thống đang chạy, hoặc kiểm tra bản sao lưu.
+
+    Với `thidua serve`, chạy qua `thidua admin` như trong ví dụ. Với Compose, chạy `make backup`. Thư mục phải
+    chưa có và chỉ xuất hiện khi đã ghi xong. Bản sao lưu không chứa khóa: dùng --keys để chép khóa ra nơi
+    khác. --check kiểm tra bản sao lưu và khóa như khi khôi phục, không ghi gì vào sổ.
+    """,
+    examples=[
+        "thidua admin --data thidua-data backup backup-1 --keys keys-1",
+        "thidua admin --data thidua-data backup backup-1 --keys keys-1 --check",
+    ],
+)
 def backup(
     folder: Target,
     *,
     check_only: Annotated[
-        bool, typer.Option("--check", help="Verify an existing backup instead of creating one.")
+        bool,
+        typer.Option(
+            "--check",
+            help=both(
+                "Kiểm tra bản sao lưu đã có, không tạo bản mới.",
+                "Verify an existing backup instead of creating one.",
+            ),
+        ),
     ] = False,
     keys: Annotated[
         Path | None,
         typer.Option(
-            help="Copy the keys to this new folder, which must be outside the backup. With --check: the copy to test in place of HOME's keys."
+            help=both(
+                "Chép khóa vào thư mục mới này, nằm ngoài bản sao lưu. Với --check: bản sao khóa cần kiểm thay cho khóa trong HOME.",
+                "Copy the keys to this new folder, which must be outside the backup. With --check: the copy to test in place of HOME's keys.",
+            )
         ),
     ] = None,
     secrets: Annotated[
         Path | None,
         typer.Option(
-            help="Folder of keys and passwords, such as deploy/secrets. Default: HOME.",
+            help=both(
+                "Thư mục khóa và mật khẩu, như deploy/secrets. Mặc định: HOME.",
+                "Folder of keys and passwords, such as deploy/secrets. Default: HOME.",
+            ),
             envvar="THIDUA_SECRETS_DIR",
         ),
     ] = None,
     configuration: Annotated[
         list[Path] | None,
         typer.Option(
-            help="A settings file without secrets to include, such as .env. May be repeated.",
+            help=both(
+                "Tệp thiết lập không chứa bí mật cần sao lưu kèm, như .env. Có thể nêu nhiều lần.",
+                "A settings file without secrets to include, such as .env. May be repeated.",
+            ),
             envvar="THIDUA_CONFIGURATION",
         ),
     ] = None,
@@ -149,8 +202,9 @@ def backup(
     as_json: AsJson = False,
 ) -> None:
     """
-    Sao lưu cả hệ thống khi đang chạy, hoặc kiểm một bản. / Back up the whole running system, or check a backup.
+    Back up the whole running system, or check a backup.
 
+    With `thidua serve`, run it through `thidua admin`, as in the examples. With Compose, run `make backup`.
     The folder must not exist yet and is created atomically. Keys are never included: use --keys to copy them
     elsewhere. --check applies the tests of restore to the backup and the keys, and writes nothing to the log.
     """

@@ -33,6 +33,8 @@ from services.tools.operations.log_commands import (
     run_with_log,
 )
 from services.tools.operations.restore_log import LogToRestore, running_services
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import AsJson, Exit, show
 from thidua.errors import SettingsError
 
@@ -46,12 +48,23 @@ if TYPE_CHECKING:
 
 app = typer.Typer(
     name="commit-point",
-    help="Kiểm điểm chốt, khôi phục từ đó, hoặc thôi dùng. / Check the commit point, restore from it, or stop using it.",
+    help=both(
+        "Kiểm điểm chốt, khôi phục từ đó, hoặc thôi dùng.",
+        "Check the commit point, restore from it, or disable it.",
+    ),
     no_args_is_help=True,
 )
 
 
 @app.command()
+@command_help(
+    """
+    Kiểm điểm chốt có đủ để khôi phục không.
+
+    Lệnh thử việc ghi có điều kiện của kho S3, kiểm tra từng mục, so với kho lưu trên máy nếu có, và tìm từng
+    tệp kiểm chứng. Không cần dừng các dịch vụ.
+    """
+)
 def check(
     *,
     archive: ArchiveDir = None,
@@ -60,7 +73,7 @@ def check(
     as_json: AsJson = False,
 ) -> None:
     """
-    Kiểm điểm chốt có đủ để khôi phục không. / Check that the commit point is enough to restore the system.
+    Check that the commit point is enough for a restore.
 
     This tests the bucket's conditional writes, verifies every entry, compares the entries with the local
     archive if there is one, and looks for every evidence file. The services may be running.
@@ -94,6 +107,14 @@ def check(
 
 
 @app.command()
+@command_help(
+    """
+    Khôi phục hệ thống trống từ điểm chốt và khóa.
+
+    Lệnh kiểm tra từng mục và hỏi nhân chứng trước. Nếu không đạt thì không ghi gì (mã thoát 4). Sổ không có
+    thêm mục nào, trừ khi chấp nhận mất mục; khi đó cần --reason.
+    """
+)
 def restore(
     *,
     keys: KeysFolder = None,
@@ -109,7 +130,7 @@ def restore(
     as_json: AsJson = False,
 ) -> None:
     """
-    Khôi phục hệ thống trống từ điểm chốt và khóa. / Restore an empty system from the commit point and the keys.
+    Restore an empty system from the commit point and keys.
 
     Every entry is verified and the witnesses are queried first. If verification fails, nothing is written
     (exit 4). No entry is added to the log, unless a loss is accepted, which needs --reason.
@@ -137,6 +158,15 @@ def restore(
 
 
 @app.command()
+@command_help(
+    """
+    Thôi dùng điểm chốt.
+
+    Sau đó dịch vụ không có thiết lập này lại ghi được. Hãy dừng các dịch vụ trước. Các mục Redis còn thiếu và
+    tệp kiểm chứng được chép từ kho S3, rồi thư mục ở đó được đánh dấu đã đóng. Nếu kho đã mất, chạy lệnh mà
+    không đặt THIDUA_COMMIT_POINT_URL.
+    """
+)
 def disable(
     *,
     archive: ArchiveDir = None,
@@ -147,10 +177,11 @@ def disable(
     as_json: AsJson = False,
 ) -> None:
     """
-    Thôi dùng điểm chốt. / Stop using the commit point, so that services without the setting may write again.
+    Stop using the commit point.
 
-    Stop the services first. The entries that Redis lacks and the evidence files are copied from the bucket,
-    whose folder is then marked as closed. If the bucket is lost, run this without THIDUA_COMMIT_POINT_URL.
+    Services without the setting may then write again. Stop the services first. The entries that Redis lacks
+    and the evidence files are copied from the bucket, whose folder is then marked as closed. If the bucket is
+    lost, run this without THIDUA_COMMIT_POINT_URL.
     """
     with exit_on_error():
         settings = BackupSettings.with_overrides(

@@ -21,6 +21,8 @@ from services.tools.operations.init import POLICY_FILE, RECORD
 from services.tools.operations.log_commands import HOME, Home, RedisUrl, exit_on_error
 from services.tools.operations.redis_connection import ANSWER_SECONDS
 from services.tools.operations.restore_log import running_services
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import AsJson, Exit, show
 from thidua.clock import WallClock
 from thidua.contracts import SERVICES
@@ -85,12 +87,24 @@ class LogContents:
         return None
 
 
+@command_help(
+    """
+    Bỏ sổ khởi tạo nhầm, hoặc sổ thử, để lập sổ khác.
+
+    Sổ thật chỉ bị xóa khi chưa có gì ngoài các mục khởi tạo. Khóa và founded.json được chuyển vào
+    HOME/discarded. Bản ở điểm chốt cũng bị xóa.
+    """
+)
 def discard(
     *,
     yes: Annotated[
         bool,
         typer.Option(
-            "--yes", help="Delete the log. Without this flag, only show what it contains."
+            "--yes",
+            help=both(
+                "Xóa sổ. Không có tùy chọn này thì chỉ cho xem sổ có gì.",
+                "Delete the log. Without this flag, only show what it contains.",
+            ),
         ),
     ] = False,
     archive: ArchiveDir = None,
@@ -101,7 +115,7 @@ def discard(
     as_json: AsJson = False,
 ) -> None:
     """
-    Bỏ sổ khởi tạo nhầm, hoặc sổ thử, để lập sổ khác. / Delete a wrongly initialised log, or a sandbox.
+    Delete a wrongly initialised log, or a sandbox.
 
     A production log is deleted only if it contains nothing but its genesis entries. Its keys and founded.json
     are moved to HOME/discarded. Its copy in the commit point is deleted too.

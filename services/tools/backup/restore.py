@@ -85,6 +85,8 @@ from services.tools.operations.restore_log import (
     validate_reason,
 )
 from services.tools.operations.restore_log import restore as write_log
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import AsJson, note, show
 from thidua.clock import WallClock
 from thidua.log import Names
@@ -102,23 +104,39 @@ if TYPE_CHECKING:
 Reason = Annotated[
     str,
     typer.Option(
-        help="The reason for restoring; it is recorded in the log if entries may be lost."
+        help=both(
+            "Lý do khôi phục; được ghi vào sổ nếu có thể mất mục.",
+            "The reason for restoring; it is recorded in the log if entries may be lost.",
+        )
     ),
 ]
 AcceptLoss = Annotated[
     bool,
     typer.Option(
         "--accept-loss",
-        help="Continue even if later entries may exist (by the witnesses, or after commit-point disable); they are then lost permanently.",
+        help=both(
+            "Vẫn làm dù có thể còn các mục sau đó (theo nhân chứng, hoặc sau commit-point disable); các mục ấy sẽ mất hẳn.",
+            "Continue even if later entries may exist (by the witnesses, or after commit-point disable); they are then lost permanently.",
+        ),
     ),
 ]
 KeysFolder = Annotated[
     Path | None,
-    typer.Option(help="The folder from backup --keys or backups copy-keys, to copy to HOME."),
+    typer.Option(
+        help=both(
+            "Thư mục do backup --keys hoặc backups copy-keys tạo, để chép vào HOME.",
+            "The folder from backup --keys or backups copy-keys, to copy to HOME.",
+        )
+    ),
 ]
 Access = Annotated[
     Mode | None,
-    typer.Option(help="Who may read the log. Default: as in the backup, or else members only."),
+    typer.Option(
+        help=both(
+            "Ai được xem sổ. Mặc định: như trong bản sao lưu, nếu không rõ thì chỉ thành viên.",
+            "Who may read the log. Default: as in the backup, or else members only.",
+        )
+    ),
 ]
 _OPEN = f"thidua serve --access public; Compose: {OPEN_UNDER_COMPOSE}"
 _NO_SNAPSHOT = RedisSnapshot(
@@ -126,6 +144,18 @@ _NO_SNAPSHOT = RedisSnapshot(
 )
 
 
+@command_help(
+    """
+    Khôi phục một bản sao lưu vào hệ thống trống.
+
+    Lệnh kiểm tra bản sao lưu và hỏi nhân chứng trước. Nếu không đạt thì không ghi gì (mã thoát 4). Nếu có
+    điểm chốt, các mục sau bản sao lưu được đọc từ đó.
+    """,
+    examples=[
+        'thidua admin --data new-data restore backup-1 --keys keys-1 --reason "…"',
+        "thidua serve --data new-data",
+    ],
+)
 def restore(
     folder: Target,
     *,
@@ -133,7 +163,10 @@ def restore(
     verify: Annotated[
         bool,
         typer.Option(
-            help="Rebuild every read model and compare it with the backup's fingerprints."
+            help=both(
+                "Dựng lại mọi bảng số liệu và so với mã băm trong bản sao lưu.",
+                "Rebuild every read model and compare it with the backup's fingerprints.",
+            )
         ),
     ] = True,
     accept_loss: AcceptLoss = False,
@@ -148,7 +181,7 @@ def restore(
     as_json: AsJson = False,
 ) -> None:
     """
-    Khôi phục một bản sao lưu vào hệ thống trống. / Restore a backup into an empty system.
+    Restore a backup into an empty system.
 
     The backup is verified and the witnesses are queried first. If verification fails, nothing is written
     (exit 4). With a commit point, the entries after the backup are read from there.

@@ -37,6 +37,8 @@ from services.tools.operations.log_commands import (
 from services.tools.operations.redis_connection import ANSWER_SECONDS
 from services.tools.operations.restore_log import CLIENT_NAME_PREFIX
 from services.tools.operations.suggestions import Installation
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import AsJson, show
 from thidua.clock import WallClock
 from thidua.errors import RejectError, StopError
@@ -90,13 +92,30 @@ class BuildResult:
     live: bool = False
 
 
+@command_help(
+    """
+    Nâng cấp: sao lưu, kiểm sổ, dựng số liệu mới.
+
+    Chạy lệnh bằng bản phát hành mới khi bản cũ đang chạy; lệnh không đổi gì mà bản cũ đang dùng.
+    """
+)
 def upgrade(
     folder: Annotated[
-        Path | None, typer.Argument(help="Folder of the backup.", show_default=False)
+        Path | None,
+        typer.Argument(
+            help=both("Thư mục của bản sao lưu.", "Folder of the backup."), show_default=False
+        ),
     ] = None,
     *,
     back: Annotated[
-        bool, typer.Option("--back", help="Switch back to the previous release's read models.")
+        bool,
+        typer.Option(
+            "--back",
+            help=both(
+                "Quay về các bảng số liệu của bản phát hành trước.",
+                "Switch back to the previous release's read models.",
+            ),
+        ),
     ] = False,
     archive: ArchiveDir = None,
     evidence: EvidenceDir = None,
@@ -107,7 +126,7 @@ def upgrade(
     as_json: AsJson = False,
 ) -> None:
     """
-    Nâng cấp: sao lưu, kiểm sổ bằng bản mới, dựng số liệu bên cạnh. / Upgrade: back up, replay the log, build new read models.
+    Upgrade: back up, replay the log, build new read models.
 
     Run this from the new release while the old one is running; it changes nothing that the old release uses.
     """

@@ -20,6 +20,8 @@ from services.tools.caretaker.alert_channels import (
 from services.tools.caretaker.alert_message import AlertMessage
 from services.tools.caretaker.alert_rules import Alert
 from services.tools.caretaker.alert_settings import AlertSettings, InvalidAlertsError
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import Exit, note
 from thidua.clock import WallClock, format_instant
 from thidua.errors import SettingsError
@@ -28,13 +30,28 @@ if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
 app = typer.Typer(
-    no_args_is_help=True, help="Cảnh báo cho người vận hành. / Alerts for the operator."
+    no_args_is_help=True,
+    help=both(
+        "Gửi thử và xác nhận cảnh báo cho người vận hành.",
+        "Test and acknowledge the operator's alerts.",
+    ),
 )
 
 
 @app.command("test")
+@command_help(
+    """
+    Gửi cảnh báo thử đến mọi nơi nhận.
+
+    Mã thoát 1 nếu có nơi không gửi được.
+    """
+)
 def send_test_alert() -> None:
-    """Gửi cảnh báo thử đến mọi nơi nhận. / Send a test alert to every recipient; exit 1 if a delivery fails."""
+    """
+    Send a test alert to every recipient.
+
+    Exit 1 if a delivery fails.
+    """
     try:
         deliveries = _test_deliveries()
     except SettingsError as error:
@@ -44,25 +61,44 @@ def send_test_alert() -> None:
 
 
 @app.command("acknowledge")
+@command_help(
+    """
+    Xác nhận đã xem xét lỗi V11.
+
+    Sau đó lỗi này không gây cảnh báo nữa. Không có tùy chọn thì lệnh chỉ in lỗi. Nếu có thêm sự kiện nêu sai
+    mã xác nhận, hệ thống lại cảnh báo.
+    """
+)
 def acknowledge_finding(
     archive: Annotated[
         Path,
         typer.Option(
-            help="The archive's own folder.",
+            help=both("Thư mục gốc của kho lưu.", "The archive's own folder."),
             envvar="THIDUA_ARCHIVE_DIR",
             exists=True,
             file_okay=False,
         ),
     ],
     cases: Annotated[
-        int | None, typer.Option(help="The number of events that you investigated.")
+        int | None,
+        typer.Option(
+            help=both("Số sự kiện đã xem xét.", "The number of events that you investigated.")
+        ),
     ] = None,
-    reason: Annotated[str, typer.Option(help="What you found; kept with the archive.")] = "",
+    reason: Annotated[
+        str,
+        typer.Option(
+            help=both(
+                "Kết quả xem xét; được giữ cùng kho lưu.", "What you found; kept with the archive."
+            )
+        ),
+    ] = "",
 ) -> None:
     """
-    Xác nhận đã xem xét lỗi V11. / Acknowledge an investigated failure of check V11, so that it no longer alerts.
+    Acknowledge an investigated failure of check V11.
 
-    Without options, show the finding. A further event with a wrong checkpoint alerts again.
+    It then no longer alerts. Without options, show the finding. A further event with a wrong checkpoint
+    alerts again.
     """
     checks = read_checks(archive)
     if not checks or (finding := find_wrong_checkpoints(checks[0])) is None:

@@ -55,6 +55,8 @@ from services.tools.operations.suggestions import (
     Suggestion,
     with_commands,
 )
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import AsJson, Exit, note, show
 from thidua.clock import WallClock, parse_instant
 from thidua.errors import RejectError, SettingsError
@@ -70,7 +72,10 @@ LATEST: Final = "latest"
 
 app = typer.Typer(
     no_args_is_help=True,
-    help="Sao lưu tự động và bản sao ở ngoài máy. / Manage scheduled backups and their copies off the machine.",
+    help=both(
+        "Quản lý sao lưu tự động và bản sao ở ngoài máy.",
+        "Manage scheduled backups and copies off the machine.",
+    ),
 )
 
 
@@ -90,8 +95,15 @@ class BackupChoiceError(RejectError):
 
 
 @app.command()
+@command_help(
+    """
+    Sao lưu ngay, không chờ đến giờ.
+
+    Mã thoát 1 nếu có việc không thành công.
+    """
+)
 def run() -> None:
-    """Sao lưu ngay, không chờ đến giờ. / Run the scheduled backups now; exit 1 if one fails."""
+    """Run the scheduled backups now; exit 1 if one fails."""
     with exit_on_error():
         settings = BackupScheduleSettings.from_environment()
         folder = settings.require_backup_dir()
@@ -115,8 +127,9 @@ def run() -> None:
 
 
 @app.command("list")
+@command_help("Liệt kê các bản sao lưu trên máy và trong kho S3.")
 def list_all(as_json: AsJson = False) -> None:
-    """Liệt kê các bản sao lưu trên máy và trong kho S3. / List the scheduled backups on this machine and in the bucket."""
+    """List the scheduled backups, here and in the bucket."""
     with exit_on_error():
         settings = BackupScheduleSettings.from_environment()
         folder, rows = settings.backup_dir, []
@@ -141,11 +154,23 @@ def list_all(as_json: AsJson = False) -> None:
 
 
 @app.command()
+@command_help("Tải một bản sao lưu từ kho S3 về để khôi phục.")
 def fetch(
-    name: Annotated[str, typer.Argument(help=f"A name from `backups list`, or {LATEST}.")],
-    folder: Annotated[Path, typer.Argument(help="New folder for the backup.")],
+    name: Annotated[
+        str,
+        typer.Argument(
+            help=both(
+                f"Một tên trong `backups list`, hoặc {LATEST}.",
+                f"A name from `backups list`, or {LATEST}.",
+            )
+        ),
+    ],
+    folder: Annotated[
+        Path,
+        typer.Argument(help=both("Thư mục mới cho bản sao lưu.", "New folder for the backup.")),
+    ],
 ) -> None:
-    """Tải một bản sao lưu từ kho S3 về để khôi phục. / Download a backup from the bucket, for `thidua restore`."""
+    """Download a backup from the bucket, to restore it."""
     with exit_on_error():
         address = BackupScheduleSettings.from_environment().require_bucket_address()
         with closing(BackupBucket(address)) as bucket:
@@ -160,12 +185,27 @@ def fetch(
 
 
 @app.command("delete-series")
+@command_help("Xóa khỏi kho S3 các bản sao lưu của máy đã ngừng dùng.")
 def delete_series(
-    series: Annotated[str, typer.Argument(help="The last 8 characters of the backups' names.")],
+    series: Annotated[
+        str,
+        typer.Argument(
+            help=both(
+                "8 ký tự cuối trong tên các bản sao lưu.",
+                "The last 8 characters of the backups' names.",
+            )
+        ),
+    ],
     *,
-    yes: Annotated[bool, typer.Option("--yes", help="Delete; otherwise only list.")] = False,
+    yes: Annotated[
+        bool,
+        typer.Option(
+            "--yes",
+            help=both("Xóa thật; nếu không thì chỉ liệt kê.", "Delete; otherwise only list."),
+        ),
+    ] = False,
 ) -> None:
-    """Xóa khỏi kho S3 các bản sao lưu của một máy đã ngừng dùng. / Delete a retired machine's backups from the bucket."""
+    """Delete a retired machine's backups from the bucket."""
     with exit_on_error():
         address = BackupScheduleSettings.from_environment().require_bucket_address()
         with closing(BackupBucket(address)) as bucket:
@@ -185,22 +225,40 @@ def delete_series(
 
 
 @app.command("copy-keys")
+@command_help("Sao khóa ra một thư mục mới để cất ở nơi khác.")
 def copy_keys(
-    folder: Annotated[Path, typer.Argument(help="New folder, separate from all backups.")],
+    folder: Annotated[
+        Path,
+        typer.Argument(
+            help=both(
+                "Thư mục mới, tách khỏi mọi bản sao lưu.", "New folder, separate from all backups."
+            )
+        ),
+    ],
     secrets: Annotated[
         Path | None,
         typer.Option(
-            help="Folder of keys and passwords. Default: HOME.", envvar="THIDUA_SECRETS_DIR"
+            help=both(
+                "Thư mục khóa và mật khẩu. Mặc định: HOME.",
+                "Folder of keys and passwords. Default: HOME.",
+            ),
+            envvar="THIDUA_SECRETS_DIR",
         ),
     ] = None,
     home: Home = HOME,
     *,
     encrypt: Annotated[
         bool,
-        typer.Option("--encrypt", help="Ask for a passphrase, and encrypt the copy (OpenPGP)."),
+        typer.Option(
+            "--encrypt",
+            help=both(
+                "Hỏi câu mật khẩu và mã hóa bản sao (OpenPGP).",
+                "Ask for a passphrase, and encrypt the copy (OpenPGP).",
+            ),
+        ),
     ] = False,
 ) -> None:
-    """Sao khóa ra một thư mục mới để cất ở nơi khác. / Copy the keys to a new folder to take off the machine."""
+    """Copy the keys to a new folder to take off the machine."""
     _refuse_placeholder(folder)
     with exit_on_error():
         for other in (BackupScheduleSettings.from_environment().backup_dir, secrets or home):
@@ -225,16 +283,37 @@ def copy_keys(
 
 
 @app.command("confirm-copy")
+@command_help(
+    """
+    Ghi nhận đã cất bản sao lưu hoặc khóa ở ngoài máy.
+
+    Thư mục được đối chiếu với bản kê của nó. Nơi cất là do bạn khai, lệnh không kiểm tra được. Bản sao khóa
+    có mã hóa sẽ được giải mã để chắc rằng bạn biết câu mật khẩu.
+    """
+)
 def confirm_copy(
     folder: Annotated[
         Path,
-        typer.Argument(help="The copy of a backup or of the keys, or the folder that was copied."),
+        typer.Argument(
+            help=both(
+                "Bản chép của bản sao lưu hoặc của khóa, hoặc thư mục đã được chép.",
+                "The copy of a backup or of the keys, or the folder that was copied.",
+            )
+        ),
     ],
-    place: Annotated[str, typer.Option(help="Where the copy is stored, for whoever must find it.")],
+    place: Annotated[
+        str,
+        typer.Option(
+            help=both(
+                "Nơi cất bản chép, để người cần có thể tìm thấy.",
+                "Where the copy is stored, for whoever must find it.",
+            )
+        ),
+    ],
     home: Home = HOME,
 ) -> None:
     """
-    Ghi nhận đã cất bản sao lưu hoặc khóa ở ngoài máy. / Record that a backup or the keys are stored off this machine.
+    Record that a backup or the keys are stored elsewhere.
 
     The folder is checked against its manifest. Where it is stored cannot be checked: that is your statement.
     An encrypted copy of the keys is decrypted, which proves that you know its passphrase.

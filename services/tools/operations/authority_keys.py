@@ -10,6 +10,8 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from services.tools.operations.root_key import find_pages_url, publisher_with_root_key
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.key_registering import confirm
 from thidua.client.door_client import DoorClient
 from thidua.client.identity import DEFAULT_URL
@@ -48,34 +50,63 @@ class WrongKeyOwnerError(RejectError):
         )
 
 
+@command_help(
+    """
+    Dùng khóa gốc đăng ký khóa cho cơ quan chủ trì.
+
+    Cán bộ tạo khóa trong trình duyệt rồi gửi dòng đề nghị cho bạn; khóa gốc không rời máy này. Hãy đăng ký
+    hai khóa để khóa này thu hồi được khóa kia. Khóa đã đăng ký được bỏ qua, nên có thể chạy lại lệnh.
+    """
+)
 def authority_keys(
     lines: Annotated[
         list[str],
         typer.Argument(
-            help="The request line from each key slip, in quotes. Register at least two."
+            help=both(
+                "Dòng đề nghị trên từng phiếu khóa, đặt trong ngoặc kép. Đăng ký ít nhất hai khóa.",
+                "The request line from each key slip, in quotes. Register at least two.",
+            )
         ),
     ],
     *,
     compared: Annotated[
         bool,
-        typer.Option("--compared", help="Confirm that the check codes were compared, and submit."),
+        typer.Option(
+            "--compared",
+            help=both(
+                "Xác nhận đã đối chiếu mã kiểm tra và gửi.",
+                "Confirm that the check codes were compared, and submit.",
+            ),
+        ),
     ] = False,
     home: Annotated[
         Path,
         typer.Option(
-            help="The log's home folder, with founded.json and the keys.",
+            help=both(
+                "Thư mục của sổ, chứa founded.json và các khóa.",
+                "The log's home folder, with founded.json and the keys.",
+            ),
             envvar="THIDUA_HOME",
         ),
     ] = Path("thidua-home"),
     root_key: Annotated[
-        Path | None, typer.Option(help="The authority's root key. Default: HOME/keys/root.pem.")
+        Path | None,
+        typer.Option(
+            help=both(
+                "Khóa gốc của cơ quan chủ trì. Mặc định: HOME/keys/root.pem.",
+                "The authority's root key. Default: HOME/keys/root.pem.",
+            )
+        ),
     ] = None,
     url: Annotated[
-        str, typer.Option(help="The door's address.", envvar="THIDUA_URL")
+        str,
+        typer.Option(
+            help=both("Địa chỉ cổng tiếp nhận.", "The door's address."), envvar="THIDUA_URL"
+        ),
     ] = DEFAULT_URL,
 ) -> None:
     """
-    Đăng ký khóa cho người của cơ quan chủ trì, bằng khóa gốc. / Register keys for the authority's staff with the root key.
+    Register the authority's staff keys with the root key.
 
     Staff create their keys in the browser and send you the request lines; the root key stays on this machine.
     Register two keys, so that one can revoke the other. Keys that are already registered are skipped, so the

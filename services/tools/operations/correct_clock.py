@@ -10,6 +10,8 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from services.tools.operations.root_key import find_pages_url, publisher_with_root_key
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.client.door_client import DoorClient
 from thidua.client.identity import DEFAULT_URL
 from thidua.clock import WallClock, format_instant
@@ -30,30 +32,64 @@ class ClockNotCorrectedError(RejectError):
         )
 
 
+@command_help(
+    """
+    Báo đồng hồ máy chủ đã đúng lại.
+
+    Thời điểm nhận trong sổ không bao giờ lùi. Vì vậy, sau khi đồng hồ chạy nhanh, sự kiện mới vẫn mang ngày
+    tương lai và bị tính là muộn. Lệnh này cho thời điểm nhận theo lại đồng hồ. Chỉ dùng được khi đồng hồ nhảy
+    từ một tuần trở lên và tuần trước đó không có sự kiện nào.
+    """
+)
 def correct_clock(
     reason: Annotated[
-        str, typer.Argument(help="What happened; it is recorded in the log permanently.")
+        str,
+        typer.Argument(
+            help=both(
+                "Sự việc đã xảy ra; được ghi vĩnh viễn vào sổ.",
+                "What happened; it is recorded in the log permanently.",
+            )
+        ),
     ],
     *,
     yes: Annotated[
-        bool, typer.Option("--yes", help="Confirm that the time shown is correct, and submit.")
+        bool,
+        typer.Option(
+            "--yes",
+            help=both(
+                "Xác nhận giờ đang hiển thị là đúng và gửi.",
+                "Confirm that the time shown is correct, and submit.",
+            ),
+        ),
     ] = False,
     home: Annotated[
         Path,
         typer.Option(
-            help="The log's home folder, with founded.json and the keys.",
+            help=both(
+                "Thư mục của sổ, chứa founded.json và các khóa.",
+                "The log's home folder, with founded.json and the keys.",
+            ),
             envvar="THIDUA_HOME",
         ),
     ] = Path("thidua-home"),
     root_key: Annotated[
-        Path | None, typer.Option(help="The authority's root key. Default: HOME/keys/root.pem.")
+        Path | None,
+        typer.Option(
+            help=both(
+                "Khóa gốc của cơ quan chủ trì. Mặc định: HOME/keys/root.pem.",
+                "The authority's root key. Default: HOME/keys/root.pem.",
+            )
+        ),
     ] = None,
     url: Annotated[
-        str, typer.Option(help="The door's address.", envvar="THIDUA_URL")
+        str,
+        typer.Option(
+            help=both("Địa chỉ cổng tiếp nhận.", "The door's address."), envvar="THIDUA_URL"
+        ),
     ] = DEFAULT_URL,
 ) -> None:
     """
-    Báo đồng hồ máy chủ đã đúng lại. / Record that the server's clock is correct again after running days ahead.
+    Record that the server's clock is correct again.
 
     Arrival times in the log never go backwards. After the clock has run ahead, new events therefore keep
     getting the future date and count as late. This command makes arrival times follow the clock again. It

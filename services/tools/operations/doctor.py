@@ -14,6 +14,8 @@ import typer
 
 from services.tools.operations.health import assess_health
 from services.tools.operations.status import create_poller, format_report
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import SCHEMA_VERSION, note
 from thidua.errors import RejectError
 
@@ -97,18 +99,41 @@ def write_bundle(path: Path, members: Mapping[str, str]) -> None:
             out.writestr(zipfile.ZipInfo(name, DATE), text.encode())
 
 
+@command_help(
+    """
+    Gói thông tin cho người hỗ trợ, không có bí mật.
+
+    Gói không chứa khóa, mật khẩu hay dữ liệu sự kiện. Nội dung được liệt kê trước khi ghi tệp.
+    """
+)
 def doctor(
-    out: Annotated[Path, typer.Option(help="The file to write.")] = Path("thidua-doctor.zip"),
+    out: Annotated[Path, typer.Option(help=both("Tệp cần ghi.", "The file to write."))] = Path(
+        "thidua-doctor.zip"
+    ),
     dry_run: Annotated[
-        bool, typer.Option("--dry-run", help="List the contents without writing the file.")
+        bool,
+        typer.Option(
+            "--dry-run",
+            help=both(
+                "Chỉ liệt kê nội dung, không ghi tệp.",
+                "List the contents without writing the file.",
+            ),
+        ),
     ] = False,
     inside: Annotated[
-        bool, typer.Option("--inside", help="Run inside a Compose container.")
+        bool,
+        typer.Option(
+            "--inside",
+            help=both("Chạy bên trong container của Compose.", "Run inside a Compose container."),
+        ),
     ] = False,
     at: Annotated[
         list[str] | None,
         typer.Option(
-            help="The address of a process, as NAME=URL. May be repeated.",
+            help=both(
+                "Địa chỉ một tiến trình, dạng TÊN=URL. Có thể nêu nhiều lần.",
+                "The address of a process, as NAME=URL. May be repeated.",
+            ),
             metavar="NAME=URL",
             envvar="THIDUA_PROCESS_URLS",
         ),
@@ -116,9 +141,9 @@ def doctor(
     profiles: Annotated[str, typer.Option(envvar="COMPOSE_PROFILES", hidden=True)] = "",
 ) -> None:
     """
-    Gói thông tin cho người hỗ trợ, không có bí mật. / Write a support bundle that contains no keys, passwords or event data.
+    Write a support bundle without secrets.
 
-    The contents are listed before the file is written.
+    It contains no keys, passwords or event data. The contents are listed before the file is written.
     """
     poller, expected = create_poller(at or (), inside=inside, profiles=profiles)
     members = build_support_bundle(poller.take_snapshot(), expected)

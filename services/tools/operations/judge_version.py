@@ -10,6 +10,8 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 import typer
 
 from services.tools.operations.root_key import find_pages_url, publisher_with_root_key
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import Exit
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.identity import DEFAULT_URL
@@ -36,32 +38,65 @@ class VersionNotActivatedError(RejectError):
         )
 
 
+@command_help(
+    """
+    Chuyển sổ sang phiên bản xét mới.
+
+    Không có --yes thì chỉ liệt kê các thay đổi. Hãy báo trước cho người kiểm tra: bản phát hành cũ không xét
+    lại được các mục ghi sau khi chuyển. Đã chuyển thì không quay lại được.
+    """
+)
 def judge_version(
     version: Annotated[
         int,
-        typer.Argument(min=1, max=NEWEST, help="The version to activate. Default: the newest."),
+        typer.Argument(
+            min=1,
+            max=NEWEST,
+            help=both(
+                "Phiên bản cần áp dụng. Mặc định: mới nhất.",
+                "The version to activate. Default: the newest.",
+            ),
+        ),
     ] = NEWEST,
     *,
     yes: Annotated[
         bool,
-        typer.Option("--yes", help="Confirm that auditors were asked to update, and submit."),
+        typer.Option(
+            "--yes",
+            help=both(
+                "Xác nhận đã đề nghị người kiểm tra cập nhật phần mềm và gửi.",
+                "Confirm that auditors were asked to update, and submit.",
+            ),
+        ),
     ] = False,
     home: Annotated[
         Path,
         typer.Option(
-            help="The log's home folder, with founded.json and the keys.",
+            help=both(
+                "Thư mục của sổ, chứa founded.json và các khóa.",
+                "The log's home folder, with founded.json and the keys.",
+            ),
             envvar="THIDUA_HOME",
         ),
     ] = Path("thidua-home"),
     root_key: Annotated[
-        Path | None, typer.Option(help="The authority's root key. Default: HOME/keys/root.pem.")
+        Path | None,
+        typer.Option(
+            help=both(
+                "Khóa gốc của cơ quan chủ trì. Mặc định: HOME/keys/root.pem.",
+                "The authority's root key. Default: HOME/keys/root.pem.",
+            )
+        ),
     ] = None,
     url: Annotated[
-        str, typer.Option(help="The door's address.", envvar="THIDUA_URL")
+        str,
+        typer.Option(
+            help=both("Địa chỉ cổng tiếp nhận.", "The door's address."), envvar="THIDUA_URL"
+        ),
     ] = DEFAULT_URL,
 ) -> None:
     """
-    Chuyển sổ sang phiên bản xét mới. / Switch a running log to a newer judge version.
+    Switch a running log to a newer judge version.
 
     Without --yes, only the changes are listed. Notify auditors first: an older release cannot replay entries
     written after the switch. The switch cannot be undone.

@@ -39,9 +39,11 @@ from services.tools.operations.restore_log import (
     verify_for_restore,
 )
 from services.tools.operations.trim_log import verify_and_get_trim_limits
+from thidua._language import both
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import NotFollowingError
 from thidua.audit.verifying import policy_in
+from thidua.cli._help import command_help
 from thidua.cli.answers import Exit, MachineFaultError
 from thidua.cli.verify import EXIT_FAILS
 from thidua.clock import WallClock, format_ms
@@ -58,17 +60,35 @@ from thidua.tlog.policy import Policy
 app = typer.Typer()
 """The commands of ``thidua log`` that need no set-up code; ``setup.log_app`` adds the others."""
 
-Archive = Annotated[Path, typer.Argument(help="The archive's folder.", show_default=False)]
+Archive = Annotated[
+    Path, typer.Argument(help=both("Thư mục kho lưu.", "The archive's folder."), show_default=False)
+]
 RedisUrl = Annotated[
-    str | None, typer.Option(help="URL of Redis. Default: THIDUA_REDIS_URL or its _FILE.")
+    str | None,
+    typer.Option(
+        help=both(
+            "Địa chỉ Redis. Mặc định: THIDUA_REDIS_URL hoặc biến _FILE tương ứng.",
+            "URL of Redis. Default: THIDUA_REDIS_URL or its _FILE.",
+        )
+    ),
 ]
 PolicyFile = Annotated[
-    Path | None, typer.Option(help="Policy with log key, witnesses and quorum, and root key.")
+    Path | None,
+    typer.Option(
+        help=both(
+            "Tệp chính sách: khóa của sổ, nhân chứng, số nhân chứng cần có và khóa gốc.",
+            "Policy with log key, witnesses and quorum, and root key.",
+        )
+    ),
 ]
 Home = Annotated[
     Path,
     typer.Option(
-        help="The log's home folder, with founded.json and the keys.", envvar="THIDUA_HOME"
+        help=both(
+            "Thư mục của sổ, chứa founded.json và các khóa.",
+            "The log's home folder, with founded.json and the keys.",
+        ),
+        envvar="THIDUA_HOME",
     ),
 ]
 HOME = Path("thidua-home")
@@ -89,21 +109,39 @@ def load_trust_policy(policy: Path | None, home: Path, archive: Path) -> Policy:
 
 
 @app.command("restore")
+@command_help(
+    """
+    Khôi phục sổ từ kho lưu vào Redis trống.
+
+    Toàn bộ kho lưu được kiểm tra trước. Nếu có điểm chốt, các mục sau đó được đọc từ điểm chốt và không mất
+    gì. Sổ mở lại để ghi sau khi được so với kho lưu.
+    """
+)
 def restore_log(
     archive: Archive,
-    reason: Annotated[str, typer.Option(help="Why the log was lost; it is recorded in the log.")],
+    reason: Annotated[
+        str,
+        typer.Option(
+            help=both(
+                "Lý do mất sổ; được ghi vào sổ.", "Why the log was lost; it is recorded in the log."
+            )
+        ),
+    ],
     redis_url: RedisUrl = None,
     policy: PolicyFile = None,
     home: Home = HOME,
     root_key: Annotated[
         Path | None,
         typer.Option(
-            help="The authority's root key, to sign log-restored. Default: HOME/keys/root.pem."
+            help=both(
+                "Khóa gốc của cơ quan chủ trì, để ký log-restored. Mặc định: HOME/keys/root.pem.",
+                "The authority's root key, to sign log-restored. Default: HOME/keys/root.pem.",
+            )
         ),
     ] = None,
 ) -> None:
     """
-    Khôi phục sổ từ kho lưu vào Redis trống. / Restore the log from its archive into an empty Redis.
+    Restore the log from its archive into an empty Redis.
 
     The whole archive is verified first. With a commit point, the later entries are read from there, and
     nothing is lost. The log opens for writing once reporting has compared it with the archive.
@@ -181,19 +219,46 @@ def _restore_from_commit_point(
 
 
 @app.command("trim")
+@command_help(
+    """
+    Cắt khỏi Redis phần đã niêm phong và sao lưu.
+
+    Dịch vụ khởi động sau đó cần THIDUA_ARCHIVE_URL hoặc THIDUA_ARCHIVE_DIR để đọc phần đã cắt.
+    """
+)
 def trim_log(
     archive: Archive,
     to: Annotated[
-        int | None, typer.Option(min=1, help="Last position to trim.", show_default=False)
+        int | None,
+        typer.Option(
+            min=1,
+            help=both("Vị trí cuối cùng cần cắt.", "Last position to trim."),
+            show_default=False,
+        ),
     ] = None,
-    sealed: Annotated[bool, typer.Option("--sealed", help="Trim all that may be trimmed.")] = False,
+    sealed: Annotated[
+        bool,
+        typer.Option(
+            "--sealed", help=both("Cắt hết phần được phép cắt.", "Trim all that may be trimmed.")
+        ),
+    ] = False,
     backup: Annotated[
-        Path | None, typer.Option(help="A copy of the archive; it is verified.")
+        Path | None,
+        typer.Option(
+            help=both(
+                "Một bản sao kho lưu; bản này sẽ được kiểm tra.",
+                "A copy of the archive; it is verified.",
+            )
+        ),
     ] = None,
     backup_position: Annotated[
         int | None,
         typer.Option(
-            min=1, help="Declare that the log is backed up elsewhere up to this position."
+            min=1,
+            help=both(
+                "Khai rằng sổ đã được sao lưu ở nơi khác đến vị trí này.",
+                "Declare that the log is backed up elsewhere up to this position.",
+            ),
         ),
     ] = None,
     redis_url: RedisUrl = None,
@@ -201,7 +266,7 @@ def trim_log(
     home: Home = HOME,
 ) -> None:
     """
-    Cắt khỏi Redis phần đã niêm phong và sao lưu. / Trim from Redis what is sealed and backed up.
+    Trim from Redis what is sealed and backed up.
 
     Services started later need THIDUA_ARCHIVE_URL or THIDUA_ARCHIVE_DIR to read the trimmed part.
     """
@@ -228,20 +293,40 @@ def trim_log(
 
 
 @app.command("lift-alarm")
+@command_help(
+    """
+    Gỡ cảnh báo của kho lưu sau khi đã xem xét.
+
+    Không gỡ được nếu lỗi vẫn còn hoặc có tiến trình đang ghi kho lưu. Sổ mở lại sau lần so kế tiếp với kho
+    lưu.
+    """
+)
 def lift_alarm(
     archive: Annotated[
         Path,
-        typer.Argument(help="The archive's own folder, THIDUA_ARCHIVE_DIR.", show_default=False),
+        typer.Argument(
+            help=both(
+                "Thư mục gốc của kho lưu, THIDUA_ARCHIVE_DIR.",
+                "The archive's own folder, THIDUA_ARCHIVE_DIR.",
+            ),
+            show_default=False,
+        ),
     ],
     reason: Annotated[
-        str, typer.Option(help="What was found and fixed; stored permanently with the archive.")
+        str,
+        typer.Option(
+            help=both(
+                "Điều đã phát hiện và khắc phục; được giữ vĩnh viễn cùng kho lưu.",
+                "What was found and fixed; stored permanently with the archive.",
+            )
+        ),
     ],
     redis_url: RedisUrl = None,
     policy: PolicyFile = None,
     home: Home = HOME,
 ) -> None:
     """
-    Gỡ cảnh báo của kho lưu sau khi đã xem xét. / Lift the archive's alarm after investigating it.
+    Lift the archive's alarm after investigating it.
 
     Fails if the fault persists or a process is writing to the archive. The log reopens after its next
     comparison with the archive.

@@ -18,6 +18,8 @@ from services.notifications.report import DeliveryReport, delivery_report
 from services.notifications.settings import NotificationSettings
 from services.notifications.smtp import Mail, is_address
 from services.notifications.store import FILE, Store, addresses
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import AsJson, Exit, show
 from thidua.clock import WallClock
 from thidua.errors import SettingsError
@@ -25,7 +27,9 @@ from thidua.errors import SettingsError
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-app = typer.Typer(no_args_is_help=True, help="Thư báo và webhook. / E-mail and webhooks.")
+app = typer.Typer(
+    no_args_is_help=True, help=both("Quản lý thư báo và webhook.", "Manage e-mail and webhooks.")
+)
 
 
 @contextmanager
@@ -39,8 +43,19 @@ def _open_store() -> Iterator[tuple[NotificationSettings, Store]]:
 
 
 @app.command()
+@command_help(
+    """
+    Tình trạng gửi thư và webhook.
+
+    Mã thoát 1 nếu có nơi đang không gửi được.
+    """
+)
 def status(as_json: AsJson = False) -> None:
-    """Tình trạng gửi thư và webhook. / Show the state of mails and webhooks; exit 1 if a delivery is failing."""
+    """
+    Show the state of mails and webhooks.
+
+    Exit 1 if a delivery is failing.
+    """
     with _open_store() as (settings, store):
         report = delivery_report(store, settings.endpoints())
     sealed = SealedLog(settings.archive_dir).position
@@ -50,8 +65,9 @@ def status(as_json: AsJson = False) -> None:
 
 
 @app.command()
+@command_help("Gửi lại ngay những gì đang chờ.")
 def retry() -> None:
-    """Gửi lại ngay những gì đang chờ. / Retry failed mails and delayed or suspended endpoints now."""
+    """Retry failed mails and delayed or suspended endpoints."""
     with _open_store() as (settings, store):
         count = retry_now(store)
         resumed = sum(reset_endpoint(store, name) for name in settings.endpoints())
@@ -59,13 +75,28 @@ def retry() -> None:
 
 
 @app.command()
+@command_help("Gửi lại webhook từ một vị trí, hoặc bỏ qua đến đó.")
 def replay(
-    endpoint: Annotated[str, typer.Argument(help="The endpoint's name in the webhooks file.")],
+    endpoint: Annotated[
+        str,
+        typer.Argument(
+            help=both(
+                "Tên nơi nhận trong tệp webhook.", "The endpoint's name in the webhooks file."
+            )
+        ),
+    ],
     after: Annotated[
-        int, typer.Option(min=0, help="Continue after this log position; 0 sends everything.")
+        int,
+        typer.Option(
+            min=0,
+            help=both(
+                "Gửi tiếp từ sau vị trí này; 0 là gửi tất cả.",
+                "Continue after this log position; 0 sends everything.",
+            ),
+        ),
     ],
 ) -> None:
-    """Gửi webhook từ một vị trí. / Send an endpoint its events again from a position, or skip ahead to one."""
+    """Resend an endpoint's events from a position, or skip to it."""
     with _open_store() as (settings, store):
         sealed = SealedLog(settings.archive_dir).position
         if after > sealed:
@@ -76,8 +107,21 @@ def replay(
 
 
 @app.command()
-def erase(address: Annotated[str, typer.Argument(help="The mail address.")]) -> None:
-    """Xóa một địa chỉ ở mọi đơn vị. / Erase an address for every unit; exit 1 if it is not stored."""
+@command_help(
+    """
+    Xóa một địa chỉ ở mọi đơn vị.
+
+    Mã thoát 1 nếu không có địa chỉ đó.
+    """
+)
+def erase(
+    address: Annotated[str, typer.Argument(help=both("Địa chỉ thư điện tử.", "The mail address."))],
+) -> None:
+    """
+    Erase an address for every unit.
+
+    Exit 1 if it is not stored.
+    """
     with _open_store() as (_, store):
         count = erase_addresses(store, func.lower(addresses.c.address) == address.strip().lower())
     typer.echo(f"đã xóa / erased: {count}")
@@ -85,8 +129,11 @@ def erase(address: Annotated[str, typer.Argument(help="The mail address.")]) -> 
 
 
 @app.command("test-mail")
-def send_test_mail(address: Annotated[str, typer.Argument(help="The recipient.")]) -> None:
-    """Gửi một thư thử. / Send one mail directly, to check the mail server's settings."""
+@command_help("Gửi một thư thử để kiểm tra thiết lập máy chủ thư.")
+def send_test_mail(
+    address: Annotated[str, typer.Argument(help=both("Người nhận.", "The recipient."))],
+) -> None:
+    """Send one mail to check the mail server's settings."""
     settings = NotificationSettings.from_environment()
     if (sender := settings.smtp_sender()) is None:
         raise SettingsError("THIDUA_SMTP_URL", "chưa đặt / is not set")

@@ -10,24 +10,37 @@ import typer
 
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import POLICY_FILE
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.errors import ThiduaError
 from thidua.tlog._key_fingerprint import key_fingerprint
 from thidua.tlog.policy import write_policy
 from thidua.tlog.writing import write_whole
 
 
+@command_help(
+    """
+    In mã nhận dạng sổ và tệp chính sách.
+
+    Dùng cho biên bản lập sổ. Chính sách cũng được lưu vào HOME/policy.txt nếu chưa có tệp đó.
+    """
+)
 def show_policy(
     home: Annotated[
         Path,
         typer.Option(
-            help="The log's home folder, with founded.json and the keys.", envvar="THIDUA_HOME"
+            help=both(
+                "Thư mục của sổ, chứa founded.json và các khóa.",
+                "The log's home folder, with founded.json and the keys.",
+            ),
+            envvar="THIDUA_HOME",
         ),
     ] = Path("thidua-home"),
 ) -> None:
     """
-    In mã nhận dạng sổ và tệp chính sách. / Print the key fingerprint and the policy, for the paper record.
+    Print the key fingerprint and the policy.
 
-    The policy is also saved as HOME/policy.txt, unless that file exists.
+    Both are for the paper record. The policy is also saved as HOME/policy.txt, unless that file exists.
     """
     policy = GenesisRecord.read(home).policy()
     typer.echo("\n".join([*prepare_paper_record(home), "", write_policy(policy)]), nl=False)

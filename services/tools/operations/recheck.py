@@ -9,26 +9,38 @@ from typing import Annotated, Final
 import typer
 
 from services.door.evidence.recheck import PdfRecheckRequest
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import Exit
 
 _POLL_SECONDS: Final = 0.5
 
 
+@command_help(
+    """
+    Kiểm tra lại chữ ký số trong các tệp đã lưu.
+
+    Mã thoát 0: xong; 3: sổ cần phiên bản xét 3; 7: chưa xong hoặc có tệp bị bỏ qua.
+    """
+)
 def recheck(
     evidence: Annotated[
         Path,
         typer.Option(
-            help="The folder of evidence files.",
+            help=both("Thư mục tệp kiểm chứng.", "The folder of evidence files."),
             envvar="THIDUA_EVIDENCE_FOLDER",
             exists=True,
             file_okay=False,
             writable=True,
         ),
     ],
-    wait: Annotated[int, typer.Option(min=0, help="Seconds to wait for the result.")] = 600,
+    wait: Annotated[
+        int,
+        typer.Option(min=0, help=both("Số giây chờ kết quả.", "Seconds to wait for the result.")),
+    ] = 600,
 ) -> None:
     """
-    Kiểm tra lại chữ ký số trong các tệp đã lưu. / Validate the digital signatures of stored PDFs again.
+    Validate the digital signatures of stored PDFs again.
 
     Exit 0: finished; 3: the log needs judge version 3; 7: not finished yet, or some files were skipped.
     """

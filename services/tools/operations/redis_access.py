@@ -27,6 +27,8 @@ from services.tools.operations.provision import (
     write_private_file,
 )
 from services.tools.operations.redis_connection import open_full_log_reader, run_with_redis
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.errors import RejectError, StopError
 from thidua.log import Names
 from thidua.log.names import parse_stream_id
@@ -274,21 +276,35 @@ def _log_position_from_stream_id(stream_id: bytes) -> int:
 
 app = typer.Typer(
     no_args_is_help=True,
-    help="Quyền gửi và nhận thẳng qua Redis. / Manage direct publishing to Redis, and subscribers.",
+    help=both(
+        "Quản lý quyền gửi và nhận thẳng qua Redis.",
+        "Manage direct publishing to Redis, and subscribers.",
+    ),
 )
 
 _Publisher = Annotated[
     str,
-    typer.Argument(help="Code of the unit, such as LCA.", metavar="PUBLISHER"),
+    typer.Argument(
+        help=both("Mã đơn vị, như LCA.", "Code of the unit, such as LCA."), metavar="PUBLISHER"
+    ),
 ]
 _Subscriber = Annotated[
-    str, typer.Argument(help="Name of the receiving system, such as so-noi-vu.", metavar="NAME")
+    str,
+    typer.Argument(
+        help=both(
+            "Tên hệ thống nhận, như so-noi-vu.", "Name of the receiving system, such as so-noi-vu."
+        ),
+        metavar="NAME",
+    ),
 ]
 _UrlFile = Annotated[
     Path,
     typer.Option(
         "--redis-url-file",
-        help="File with the operator's URL, redis://operator:…@host:6379/0.",
+        help=both(
+            "Tệp chứa địa chỉ của người vận hành, redis://operator:…@host:6379/0.",
+            "File with the operator's URL, redis://operator:…@host:6379/0.",
+        ),
         envvar="THIDUA_OPERATOR_URL_FILE",
     ),
 ]
@@ -296,27 +312,39 @@ _AccessListFile = Annotated[
     Path | None,
     typer.Option(
         "--access-list",
-        help="The ACL file that Redis reads at startup, if Redis cannot write it.",
+        help=both(
+            "Tệp ACL mà Redis đọc khi khởi động, nếu Redis không tự ghi được.",
+            "The ACL file that Redis reads at startup, if Redis cannot write it.",
+        ),
         envvar="THIDUA_ACCESS_LIST",
     ),
 ]
 
 
 @app.command()
+@command_help(
+    """
+    Mở quyền gửi thẳng sau khi sổ đã ghi access-granted.
+
+    Mật khẩu được ghi vào tệp, không in ra.
+    """
+)
 def grant(
     publisher: _Publisher,
     redis_url_file: _UrlFile,
     password_file: Annotated[
         Path | None,
         typer.Option(
-            help="Owner-only file for the password; an existing file is reused. "
-            "Default: redis_password_<PUBLISHER>."
+            help=both(
+                "Tệp mật khẩu, chỉ chủ tệp đọc được; tệp đã có được dùng lại. Mặc định: redis_password_<PUBLISHER>.",
+                "Owner-only file for the password; an existing file is reused. Default: redis_password_<PUBLISHER>.",
+            )
         ),
     ] = None,
     access_list: _AccessListFile = None,
 ) -> None:
     """
-    Mở quyền gửi thẳng sau khi sổ đã ghi access-granted. / Give Redis access to a unit that the log has granted it.
+    Give Redis access to a unit that the log has granted it.
 
     The password is written to a file and never printed.
     """
@@ -338,10 +366,11 @@ def grant(
 
 
 @app.command()
+@command_help("Cắt quyền gửi thẳng ngay lập tức.")
 def revoke(
     publisher: _Publisher, redis_url_file: _UrlFile, access_list: _AccessListFile = None
 ) -> None:
-    """Cắt quyền gửi thẳng ngay lập tức. / Revoke a unit's Redis access immediately, regardless of the log."""
+    """Revoke a unit's Redis access now, regardless of the log."""
 
     async def revoke_access(access: RedisAccessManager) -> None:
         if await access.revoke(publisher):
@@ -356,20 +385,30 @@ def revoke(
 
 
 @app.command()
+@command_help(
+    """
+    Cấp luồng sự kiện riêng cho một hệ thống tin cậy.
+
+    Hệ thống đó nhận mọi sự kiện đã ghi, kể cả khi sổ chỉ dành cho thành viên. Mật khẩu được ghi vào tệp,
+    không in ra.
+    """
+)
 def subscribe(
     subscriber: _Subscriber,
     redis_url_file: _UrlFile,
     password_file: Annotated[
         Path | None,
         typer.Option(
-            help="Owner-only file for the password; an existing file is reused. "
-            "Default: redis_password_subscriber-<NAME>."
+            help=both(
+                "Tệp mật khẩu, chỉ chủ tệp đọc được; tệp đã có được dùng lại. Mặc định: redis_password_subscriber-<NAME>.",
+                "Owner-only file for the password; an existing file is reused. Default: redis_password_subscriber-<NAME>.",
+            )
         ),
     ] = None,
     access_list: _AccessListFile = None,
 ) -> None:
     """
-    Cấp luồng sự kiện riêng cho một hệ thống tin cậy. / Give a trusted system its own event stream and consumer group.
+    Give a trusted system its own stream and consumer group.
 
     The system receives every accepted event, also in a members-only installation. The password is written to
     a file and never printed.
@@ -391,10 +430,11 @@ def subscribe(
 
 
 @app.command()
+@command_help("Cắt quyền nhận và xóa luồng của một hệ thống.")
 def unsubscribe(
     subscriber: _Subscriber, redis_url_file: _UrlFile, access_list: _AccessListFile = None
 ) -> None:
-    """Cắt quyền nhận và xóa luồng của một hệ thống. / Delete a subscriber's Redis user and its stream."""
+    """Delete a subscriber's Redis user and its stream."""
     check_subscriber_name(subscriber)
     _run_with_access_manager(
         redis_url_file, access_list, lambda access: access.unsubscribe(subscriber)
@@ -403,8 +443,19 @@ def unsubscribe(
 
 
 @app.command("list")
+@command_help(
+    """
+    Ai có quyền trong sổ, ai vào được Redis.
+
+    In kèm vị trí mà từng hệ thống nhận đã đọc đến.
+    """
+)
 def list_access(redis_url_file: _UrlFile) -> None:
-    """Ai có quyền trong sổ, ai vào được Redis. / List who has access according to the log and in Redis, and how far subscribers have read."""
+    """
+    List who has access in the log and in Redis.
+
+    Also shows how far subscribers have read.
+    """
 
     async def print_access(access: RedisAccessManager) -> None:
         granted, let_in = (

@@ -27,6 +27,8 @@ from services.tools.operations.log_commands import HOME, Home, RedisUrl, run_wit
 from services.tools.operations.restore_log import LogToRestore, verify_for_restore
 from services.tools.operations.root_key import find_pages_url, publisher_with_root_key
 from services.tools.operations.suggestions import Installation, Suggestion
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import AsJson, show
 from thidua.client.door_client import DoorClient
 from thidua.client.identity import DEFAULT_URL, of_form
@@ -83,42 +85,78 @@ class _Unsigned:
     revocations: tuple[KeyRevoked, ...] = ()
 
 
+@command_help(
+    """
+    Thay khóa của cổng tiếp nhận.
+
+    Lệnh tạo khóa Ed25519 và in những gì cơ quan chủ trì cần ký để đăng ký khóa đó và thu hồi các khóa khác
+    của cổng. Ký xong, hoặc khi bị gián đoạn, hãy chạy lại: khóa được cài khi sổ đã ghi nhận.
+    """
+)
 def replace_door_key(
     kid: Annotated[
         str,
         typer.Argument(
-            help="The new key's name, such as services/door-2. Give the same name to continue.",
+            help=both(
+                "Tên khóa mới, như services/door-2. Nêu lại đúng tên đó để làm tiếp.",
+                "The new key's name, such as services/door-2. Give the same name to continue.",
+            ),
             show_default=False,
         ),
     ],
     *,
     yes: Annotated[
-        bool, typer.Option("--yes", help="Sign the authority's events with the root key.")
+        bool,
+        typer.Option(
+            "--yes",
+            help=both(
+                "Ký các sự kiện của cơ quan chủ trì bằng khóa gốc.",
+                "Sign the authority's events with the root key.",
+            ),
+        ),
     ] = False,
     suspect_from: Annotated[
         datetime | None,
         typer.Option(
-            formats=["%Y-%m-%d"], help="The day from which others may have used the old key."
+            formats=["%Y-%m-%d"],
+            help=both(
+                "Ngày mà từ đó người khác có thể đã dùng khóa cũ.",
+                "The day from which others may have used the old key.",
+            ),
         ),
     ] = None,
     home: Home = HOME,
     root_key: Annotated[
-        Path | None, typer.Option(help="The authority's root key. Default: HOME/keys/root.pem.")
+        Path | None,
+        typer.Option(
+            help=both(
+                "Khóa gốc của cơ quan chủ trì. Mặc định: HOME/keys/root.pem.",
+                "The authority's root key. Default: HOME/keys/root.pem.",
+            )
+        ),
     ] = None,
     url: Annotated[
-        str, typer.Option(help="The door's address, for --yes.", envvar="THIDUA_URL")
+        str,
+        typer.Option(
+            help=both("Địa chỉ cổng tiếp nhận, dùng với --yes.", "The door's address, for --yes."),
+            envvar="THIDUA_URL",
+        ),
     ] = DEFAULT_URL,
     archive: Annotated[
-        Path, typer.Option(help="The archive's folder.", envvar="THIDUA_ARCHIVE_DIR")
+        Path,
+        typer.Option(
+            help=both("Thư mục kho lưu.", "The archive's folder."), envvar="THIDUA_ARCHIVE_DIR"
+        ),
     ] = Path("thidua-archive"),
     redis_url: RedisUrl = None,
     as_json: AsJson = False,
 ) -> None:
     """
-    Thay khóa của cổng tiếp nhận. / Replace the door's key.
+    Replace the door's key.
 
-    Makes an Ed25519 key, and prints what the authority must sign to register it and to revoke the door's other
-    keys. Run it again afterwards, or after an interruption: it installs the key once the log has recorded it.
+    Makes an Ed25519 key, and prints what the authority must sign to register it and to revoke the door's
+    other keys. Run it again afterwards, or after an interruption: it installs the key once the log has
+    recorded it.
     """
     of_form("kid", kid)
     record, files = GenesisRecord.read(home), DoorKeyFiles(home / "keys")

@@ -36,6 +36,8 @@ from services.tools.operations.health import (
 )
 from services.tools.operations.parked import fetch_parked_entries, read_parked_entries
 from services.tools.operations.suggestions import DIRECT, Installation
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import AsJson, Exit, note, show
 from thidua.clock import WallClock, parse_instant, to_ms
 from thidua.service.embedded_redis import LOOPBACK
@@ -230,16 +232,36 @@ def format_report(report: HealthReport) -> Iterator[str]:
     yield f"sao lưu / backup              {hours}{_describe_backup(report.backup)}"
 
 
+@command_help(
+    """
+    Xem tình trạng hệ thống.
+
+    Mã thoát 1 nếu cần người xem. Với Compose, chạy `make status` để hỏi mọi tiến trình. Mặc định lệnh hỏi các
+    cổng trên máy này, nơi Compose chỉ mở cổng tiếp nhận và trang web.
+
+    Với `thidua serve`, chạy `thidua admin --data DIR status` để có địa chỉ của mọi tiến trình.
+    """,
+    examples=["thidua admin --data thidua-data status"],
+)
 def status(
     as_json: AsJson = False,
     inside: Annotated[
         bool,
-        typer.Option("--inside", help="Run inside a Compose container and query every process."),
+        typer.Option(
+            "--inside",
+            help=both(
+                "Chạy bên trong container của Compose và hỏi mọi tiến trình.",
+                "Run inside a Compose container and query every process.",
+            ),
+        ),
     ] = False,
     at: Annotated[
         list[str] | None,
         typer.Option(
-            help="The address of a process or of the site, as NAME=URL. May be repeated.",
+            help=both(
+                "Địa chỉ một tiến trình hoặc trang web, dạng TÊN=URL. Có thể nêu nhiều lần.",
+                "The address of a process or of the site, as NAME=URL. May be repeated.",
+            ),
             metavar="NAME=URL",
             envvar="THIDUA_PROCESS_URLS",
         ),
@@ -247,22 +269,30 @@ def status(
     backup_marker: Annotated[
         Path | None,
         typer.Option(
-            help="last-backup.json in the backups folder, or a file that each backup touches."
+            help=both(
+                "Tệp last-backup.json trong thư mục sao lưu, hoặc tệp được cập nhật sau mỗi lần sao lưu.",
+                "last-backup.json in the backups folder, or a file that each backup touches.",
+            )
         ),
     ] = None,
     seconds: Annotated[
         float,
         typer.Option(
-            min=0, max=60, help="Seconds between the two samples that detect stuck processes."
+            min=0,
+            max=60,
+            help=both(
+                "Số giây giữa hai lần đo để phát hiện tiến trình bị đứng.",
+                "Seconds between the two samples that detect stuck processes.",
+            ),
         ),
     ] = 2.0,
     profiles: Annotated[str, typer.Option(envvar="COMPOSE_PROFILES", hidden=True)] = "",
 ) -> None:
     """
-    Mọi thứ có ổn không, trên một màn hình. / Show the system's health; exit 1 if it needs attention.
+    Show the system's health.
 
-    With Compose, run `make status` to query every process. By default this command queries the local ports,
-    on which Compose publishes only the door and the pages.
+    Exit 1 if it needs attention. With Compose, run `make status` to query every process. By default this
+    command queries the local ports, on which Compose publishes only the door and the pages.
 
     With `thidua serve`, run `thidua admin --data DIR status`, which supplies the address of every process.
     """
@@ -349,33 +379,52 @@ def parse_process_url(text: str) -> tuple[str, str]:
 
 parked = typer.Typer(
     no_args_is_help=True,
-    help="Mục mà số liệu để xem phải để riêng. / Entries that the read models had to leave out.",
+    help=both(
+        "Xem các mục chưa đưa được vào bảng số liệu.",
+        "Show entries that the read models had to leave out.",
+    ),
 )
 
 
 @parked.callback()
 def _describe_parked_commands() -> None:
-    """Mục mà số liệu để xem phải để riêng. / Entries that the read models had to leave out."""
+    """Keep ``list`` as a subcommand; Typer would otherwise collapse a group with one command."""
 
 
 @parked.command("list")
+@command_help(
+    """
+    Liệt kê các mục để riêng và lý do.
+
+    Mã thoát 1 nếu có. Các mục này vẫn ở trong sổ. Bản phát hành đọc được chúng sẽ dựng lại số liệu và đưa
+    chúng vào.
+    """
+)
 def parked_list(
     as_json: AsJson = False,
     reporting: Annotated[
-        str, typer.Option(help="Address of the pages.", envvar="THIDUA_PAGES_URL")
+        str,
+        typer.Option(
+            help=both("Địa chỉ trang web.", "Address of the pages."), envvar="THIDUA_PAGES_URL"
+        ),
     ] = f"http://{LOOPBACK}:{PORTS[PAGES]}",
     *,
     from_database: Annotated[
         bool,
         typer.Option(
-            "--from-database", help="Read THIDUA_DATABASE_URL instead, which needs no sign-in."
+            "--from-database",
+            help=both(
+                "Đọc thẳng từ THIDUA_DATABASE_URL, không cần đăng nhập.",
+                "Read THIDUA_DATABASE_URL instead, which needs no sign-in.",
+            ),
         ),
     ] = False,
 ) -> None:
     """
-    Những mục để riêng và lý do; mã thoát 1 khi có. / List parked entries and the reasons; exit 1 if there are any.
+    List parked entries and the reasons.
 
-    Parked entries remain in the log. A release that can read them rebuilds the read models and includes them.
+    Exit 1 if there are any. Parked entries remain in the log. A release that can read them rebuilds the read
+    models and includes them.
     """
     entries = read_parked_entries() if from_database else fetch_parked_entries(reporting, TIMEOUT)
     lines = [f"{entry['position']}\t{entry['reason']}" for entry in entries]

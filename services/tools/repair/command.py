@@ -21,31 +21,61 @@ from services.tools.repair.lost_entries import REASON, check_log_length
 from services.tools.repair.redis_files import check_redis_files
 from services.tools.repair.start import CONFIGURATION, DATA, has_log, update_warnings
 from services.tools.repair.stores import Stores
+from thidua._language import both
+from thidua.cli._help import command_help
 
 if TYPE_CHECKING:
     from services.tools.repair.start import Check
 
 
+@command_help(
+    """
+    Sửa các tệp hỏng khiến hệ thống không khởi động.
+
+    Lúc khởi động, hệ thống đã báo việc sửa sẽ làm mất gì. Các tệp hỏng được giữ lại.
+    """
+)
 def repair(
     *,
     keys: Annotated[
-        Path | None, typer.Option(help="A copy of the keys.", exists=True, file_okay=False)
+        Path | None,
+        typer.Option(
+            help=both("Một bản sao khóa.", "A copy of the keys."), exists=True, file_okay=False
+        ),
     ] = None,
     backup: Annotated[
         Path | None,
-        typer.Option(help="A backup besides the scheduled ones.", exists=True, file_okay=False),
+        typer.Option(
+            help=both(
+                "Một bản sao lưu ngoài các bản tự động.", "A backup besides the scheduled ones."
+            ),
+            exists=True,
+            file_okay=False,
+        ),
     ] = None,
     reason: Annotated[
-        str, typer.Option(help="The reason to record in the log if Redis has lost entries.")
+        str,
+        typer.Option(
+            help=both(
+                "Lý do ghi vào sổ nếu Redis đã mất mục.",
+                "The reason to record in the log if Redis has lost entries.",
+            )
+        ),
     ] = REASON,
     clear: Annotated[
         bool,
-        typer.Option("--clear", help="Instead, delete the kept files and renew the warnings."),
+        typer.Option(
+            "--clear",
+            help=both(
+                "Chỉ xóa các tệp hỏng đã giữ lại và cập nhật cảnh báo.",
+                "Instead, delete the kept files and renew the warnings.",
+            ),
+        ),
     ] = False,
     before_redis: Annotated[bool, typer.Option("--before-redis", hidden=True)] = False,
 ) -> None:
     """
-    Sửa các tệp hỏng khiến hệ thống không khởi động. / Repair the damaged files that stopped a start.
+    Repair the damaged files that stopped a start.
 
     The start has said what this loses. The damaged files are kept.
     """

@@ -15,46 +15,81 @@ from typing import Annotated, Any, Final
 
 import typer
 
-from services.tools.language import Language, LanguageOption
+from services.tools.language import LanguageOption
 from services.tools.scenarios.progress import Progress
+from thidua._language import both
+from thidua.cli._help import command_help
+from thidua.cli._terminal import preferred_language
 from thidua.errors import ThiduaError
 from thidua.service.garbage_collection import collect_seldom
 
 SEED: Final = Path(__file__).with_name("border-2020.jsonl")
 
 
+@command_help(
+    """
+    Chạy thử một năm thi đua trên máy này.
+
+    Trang web mở tại http://127.0.0.1:PORT đến khi bấm Ctrl-C, trừ khi có --once. Khi dừng, thư mục chạy thử
+    bị xóa cùng sổ và khóa.
+    """,
+    examples=["thidua demo"],
+)
 def demo(
     scenario: Annotated[
         Path,
         typer.Option(
-            help="Tệp kịch bản, hoặc tên kịch bản có sẵn như khoi-xa / a scenario file (JSON Lines), or the name of a shipped one."
+            help=both(
+                "Tệp kịch bản (JSON Lines), hoặc tên kịch bản có sẵn như khoi-xa.",
+                "A scenario file (JSON Lines), or the name of a shipped one, such as khoi-xa.",
+            )
         ),
     ] = SEED,
-    once: Annotated[bool, typer.Option("--once", help="Stop when the outcome is printed.")] = False,
+    once: Annotated[
+        bool,
+        typer.Option(
+            "--once", help=both("Dừng sau khi in kết quả.", "Stop when the outcome is printed.")
+        ),
+    ] = False,
     as_json: Annotated[
         bool,
-        typer.Option("--json", help="Print one JSON object; progress goes to standard error."),
+        typer.Option(
+            "--json",
+            help=both(
+                "In một đối tượng JSON; tiến độ được in ra luồng lỗi chuẩn.",
+                "Print one JSON object; progress goes to standard error.",
+            ),
+        ),
     ] = False,
-    port: Annotated[int, typer.Option(help="Port of the pages.")] = 8080,
+    port: Annotated[
+        int, typer.Option(help=both("Cổng của trang web.", "Port of the pages."))
+    ] = 8080,
     secret: Annotated[
-        bool, typer.Option("--secret", help="Bỏ phiếu kín / hold every ballot in secret.")
+        bool,
+        typer.Option(
+            "--secret",
+            help=both("Bỏ phiếu kín ở mọi cuộc bỏ phiếu.", "Hold every ballot in secret."),
+        ),
     ] = False,
     until: Annotated[
         str | None,
         typer.Option(
             metavar="DAY|LINE",
-            help="Dừng trước ngày (2020-03-10) hoặc dòng này, để tự làm tiếp / stop before this day or line and continue manually.",
+            help=both(
+                "Dừng trước ngày (2020-03-10) hoặc dòng này, để tự làm tiếp.",
+                "Stop before this day (2020-03-10) or line, and continue manually.",
+            ),
         ),
     ] = None,
     language: LanguageOption = None,
 ) -> None:
     """
-    Chạy thử một năm thi đua trên máy này. / Play a year on this machine, with each service as a process.
+    Play an example year on this machine.
 
-    The site stays available at http://127.0.0.1:PORT until Ctrl-C, unless --once is given. Stopping
-    deletes the demo's folder, with its log and keys.
+    The site stays available at http://127.0.0.1:PORT until Ctrl-C, unless --once is given. Stopping deletes
+    the demo's folder, with its log and keys.
     """
-    progress = Progress(sys.stderr, language=language or Language.of_locale())
+    progress = Progress(sys.stderr, language=language or preferred_language())
     progress.say("Chuẩn bị một năm thi đua trên máy này / preparing a year on this machine")
     # Treat SIGTERM like Ctrl-C, so that the child processes are stopped too.
     signal.signal(signal.SIGTERM, signal.default_int_handler)

@@ -6,7 +6,7 @@ import time
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final, TextIO
 
-from services.tools.language import Language
+from thidua._language import Language, in_language
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -35,8 +35,8 @@ class Progress:
         self._line_is_open = False
 
     def say(self, message: str) -> None:
-        """Print the chosen language's half of a message that has both."""
-        self.print_message(self.language.half_of(message))
+        """Print a message in the chosen language."""
+        self.print_message(in_language(message, self.language))
 
     def report_lines_played(self, done: int, total: int, _what: str = "") -> None:
         """Report how many of the scenario's lines have been played, out of the total."""

@@ -27,9 +27,9 @@ from thidua.words.events import event_name
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from services.tools.language import Language
     from services.tools.scenarios.format import Line, Scenario
     from services.tools.scenarios.sandbox import Sandbox
+    from thidua._language import Language
 
 SHOWN: Final = 5
 """The number of upcoming scenario lines to show."""

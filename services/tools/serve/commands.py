@@ -50,6 +50,8 @@ from services.tools.serve.systemd import advice_lines, unit_for_this_user
 from services.tools.setup.commands import setup_link_lines
 from services.tools.setup.form import ask_in_browser
 from services.tools.setup.identity import AUTHORITY, FOUNDED_AT, NAME, ORIGIN
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import fail, note
 from thidua.service.embedded_redis import LOOPBACK, free_port
 from thidua.tlog.writing import write_whole
@@ -64,7 +66,7 @@ if TYPE_CHECKING:
 CARETAKER: Final = "caretaker"
 DEFAULT_DATA: Final = Path("thidua-data")
 Data = Annotated[
-    Path, typer.Option(help="Thư mục dữ liệu / the data folder.", envvar="THIDUA_DATA")
+    Path, typer.Option(help=both("Thư mục dữ liệu.", "The data folder."), envvar="THIDUA_DATA")
 ]
 # Usage messages take the program's name from sys.argv, where it would be "-c".
 _MAIN: Final = "import sys; sys.argv[0] = 'thidua'; from thidua.cli.app import main; main()"
@@ -73,6 +75,14 @@ _NOT_FOR_ADMIN: Final = frozenset({"access", "admin", "demo", "init", "serve"})
 """``access`` would grant rights on a Redis whose port and users last for one run only."""
 
 
+@command_help(
+    """
+    Chạy cả hệ thống trên một máy, có lưu dữ liệu.
+
+    Lần chạy đầu in một đường dẫn để lập sổ thật. Bấm Ctrl-C để dừng tất cả.
+    """,
+    examples=["thidua serve --data thidua-data"],
+)
 def serve(
     *,
     data: Data = DEFAULT_DATA,
@@ -81,52 +91,106 @@ def serve(
         typer.Option(
             min=0,
             max=65535,
-            help="Port of the site; 0 picks a free one. Default: 8080, or with a certificate the port of --public-url.",
+            help=both(
+                "Cổng của trang web; 0 là tự chọn cổng trống. Mặc định: 8080, hoặc cổng của --public-url khi có chứng thư.",
+                "Port of the site; 0 picks a free one. Default: 8080, or with a certificate the port of --public-url.",
+            ),
         ),
     ] = None,
     name: Annotated[
-        str | None, typer.Option(help="First start: the authority's name in Vietnamese.")
+        str | None,
+        typer.Option(
+            help=both(
+                "Lần chạy đầu: tên tiếng Việt của cơ quan chủ trì.",
+                "First start: the authority's name in Vietnamese.",
+            )
+        ),
     ] = None,
     authority: Annotated[
-        str | None, typer.Option(help="First start: the authority's code, such as BVHTTDL.")
+        str | None,
+        typer.Option(
+            help=both(
+                "Lần chạy đầu: mã cơ quan chủ trì, như BVHTTDL.",
+                "First start: the authority's code, such as BVHTTDL.",
+            )
+        ),
     ] = None,
     origin: Annotated[
-        str | None, typer.Option(help="First start: the log's name, such as thidua.bnv.gov.vn/p0.")
+        str | None,
+        typer.Option(
+            help=both(
+                "Lần chạy đầu: tên sổ, như thidua.bnv.gov.vn/p0.",
+                "First start: the log's name, such as thidua.bnv.gov.vn/p0.",
+            )
+        ),
     ] = None,
     access: Annotated[
         Mode | None,
-        typer.Option(help="Who may read: public, or members only. Saved for later starts."),
+        typer.Option(
+            help=both(
+                "Ai được xem: public (công khai) hoặc members (chỉ thành viên). Được lưu cho các lần chạy sau.",
+                "Who may read: public, or members only. Saved for later starts.",
+            )
+        ),
     ] = None,
     public_url: Annotated[
-        str | None, typer.Option(help="The https address that people open.", envvar=PUBLIC_URL)
+        str | None,
+        typer.Option(
+            help=both("Địa chỉ https mà người dùng mở.", "The https address that people open."),
+            envvar=PUBLIC_URL,
+        ),
     ] = None,
     certificate: Annotated[
         str | None,
-        typer.Option(help="PEM file of the TLS certificate and its chain.", envvar=CERTIFICATE),
+        typer.Option(
+            help=both(
+                "Tệp PEM chứa chứng thư TLS và chuỗi chứng thư.",
+                "PEM file of the TLS certificate and its chain.",
+            ),
+            envvar=CERTIFICATE,
+        ),
     ] = None,
     key: Annotated[
-        str | None, typer.Option(help="PEM file of the certificate's key.", envvar=KEY)
+        str | None,
+        typer.Option(
+            help=both("Tệp PEM chứa khóa của chứng thư.", "PEM file of the certificate's key."),
+            envvar=KEY,
+        ),
     ] = None,
     listen: Annotated[
         str | None,
         typer.Option(
-            help="With a certificate: the IPv4 address to listen on. Default: all.", envvar=LISTEN
+            help=both(
+                "Khi có chứng thư: địa chỉ IPv4 nhận kết nối. Mặc định: tất cả.",
+                "With a certificate: the IPv4 address to listen on. Default: all.",
+            ),
+            envvar=LISTEN,
         ),
     ] = None,
     systemd_unit: Annotated[
         bool,
         typer.Option(
             "--systemd-unit",
-            help="Do not start: print a systemd unit that runs this command at boot.",
+            help=both(
+                "Không khởi động, chỉ in tệp systemd để chạy lệnh này khi bật máy.",
+                "Do not start: print a systemd unit that runs this command at boot.",
+            ),
         ),
     ] = False,
     damage_exit_code: Annotated[
         int,
-        typer.Option(min=1, max=255, help="The exit code if damaged files need the operator."),
+        typer.Option(
+            min=1,
+            max=255,
+            help=both(
+                "Mã thoát khi có tệp hỏng cần người vận hành xử lý.",
+                "The exit code if damaged files need the operator.",
+            ),
+        ),
     ] = 1,
 ) -> None:
     """
-    Chạy cả hệ thống trên một máy, có lưu dữ liệu. / Run the whole system on this machine and keep its data.
+    Run the whole system on this machine and keep its data.
 
     The first start prints a link that leads through the set-up of a real log. Ctrl-C stops everything.
     """
@@ -187,7 +251,11 @@ def serve(
 
 # A group, because it leaves the options after its first argument to the command that is run.
 admin = typer.Typer(
-    help="Chạy một lệnh vận hành trên thư mục dữ liệu của thidua serve. / Run an operator command on the data folder of thidua serve.",
+    help=both(
+        "Chạy một lệnh vận hành trên dữ liệu của thidua serve.",
+        "Run an operator command on the data of thidua serve.",
+    ),
+    epilog="thidua admin --data thidua-data status\nthidua admin --data thidua-data backup backup-1",
     subcommand_metavar="",
 )
 
@@ -195,7 +263,13 @@ admin = typer.Typer(
 @admin.callback(invoke_without_command=True)
 def _run_operator_command(
     command: Annotated[
-        list[str], typer.Argument(help="A thidua command with its arguments, such as: status.")
+        list[str],
+        typer.Argument(
+            help=both(
+                "Một lệnh thidua cùng các đối số, như: status.",
+                "A thidua command with its arguments, such as: status.",
+            )
+        ),
     ],
     *,
     data: Data = DEFAULT_DATA,

@@ -10,19 +10,28 @@ import typer
 from services.access.mode import ACCESS, LABELS, Mode, read_mode, store_mode
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.setup.commands import Home
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import note
 from thidua.errors import SettingsError
 
 
+@command_help("Xem hoặc đổi quyền xem sổ.")
 def access(
     mode: Annotated[
-        Mode | None, typer.Argument(help="The new mode. Without it, the stored one is shown.")
+        Mode | None,
+        typer.Argument(
+            help=both(
+                "Quyền xem mới. Không nêu thì in quyền xem đang lưu.",
+                "The new mode. Without it, the stored one is shown.",
+            )
+        ),
     ] = None,
     *,
     home: Home = Path("thidua-home"),
     configured: Annotated[str, typer.Option(hidden=True, envvar=ACCESS)] = "",
 ) -> None:
-    """Xem hoặc đổi quyền xem sổ. / Show or change who may read the log: anybody, or members only."""
+    """Show or change who may read the log."""
     # A mode in a folder that holds no log would protect nothing.
     GenesisRecord.read(home)
     if mode == "public" and configured == "members":

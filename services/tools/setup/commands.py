@@ -32,7 +32,9 @@ from services.tools.setup.identity import (
     code_from_name,
 )
 from services.tools.setup.link import SETUP_PATH, InvitationLink
+from thidua._language import both
 from thidua._network import Transport
+from thidua.cli._help import command_help
 from thidua.cli.answers import note
 from thidua.client.client_proof import ClientProof
 from thidua.client.door_client import DoorClient
@@ -55,11 +57,19 @@ _REPLACED: Final = "Khóa bị mất, đã thay bằng khóa mới"
 Home = Annotated[
     Path,
     typer.Option(
-        help="The log's home folder, with founded.json and the keys.", envvar="THIDUA_HOME"
+        help=both(
+            "Thư mục của sổ, chứa founded.json và các khóa.",
+            "The log's home folder, with founded.json and the keys.",
+        ),
+        envvar="THIDUA_HOME",
     ),
 ]
 Site = Annotated[
-    str, typer.Option(help="The address that people open.", envvar="THIDUA_PUBLIC_URL")
+    str,
+    typer.Option(
+        help=both("Địa chỉ mà người dùng mở.", "The address that people open."),
+        envvar="THIDUA_PUBLIC_URL",
+    ),
 ]
 
 
@@ -85,26 +95,63 @@ def setup_link_lines(site: str, link: InvitationLink) -> Iterator[str]:
     yield "Chỉ dùng một lần; đừng gửi cho người khác. / It works once; do not share it."
 
 
+@command_help(
+    """
+    Khởi tạo sổ qua trình duyệt.
+
+    Compose chạy lệnh này trước các dịch vụ. Nếu đã có sổ, lệnh không đổi gì. Nếu nêu tên cơ quan chủ trì,
+    lệnh không hỏi gì và làm như thidua init --once.
+    """
+)
 def set_up(
     *,
     home: Home = Path("thidua-home"),
     public_url: Site = DEFAULT_SITE,
-    host: Annotated[str, typer.Option(help="The address on which the form listens.")] = LOOPBACK,
-    port: Annotated[int, typer.Option(min=1, max=65535, help="The form's port.")] = 8080,
+    host: Annotated[
+        str,
+        typer.Option(
+            help=both(
+                "Địa chỉ nhận kết nối của biểu mẫu.", "The address on which the form listens."
+            )
+        ),
+    ] = LOOPBACK,
+    port: Annotated[
+        int, typer.Option(min=1, max=65535, help=both("Cổng của biểu mẫu.", "The form's port."))
+    ] = 8080,
     name: Annotated[
-        str, typer.Option(help="The authority's name in Vietnamese.", envvar=NAME)
+        str,
+        typer.Option(
+            help=both("Tên tiếng Việt của cơ quan chủ trì.", "The authority's name in Vietnamese."),
+            envvar=NAME,
+        ),
     ] = "",
     name_en: Annotated[
-        str, typer.Option(help="The authority's name in English.", envvar=NAME_EN)
+        str,
+        typer.Option(
+            help=both("Tên tiếng Anh của cơ quan chủ trì.", "The authority's name in English."),
+            envvar=NAME_EN,
+        ),
     ] = "",
-    authority: Annotated[str, typer.Option(help="The authority's code.", envvar=AUTHORITY)] = "",
-    founded_at: Annotated[str, typer.Option(help="As for thidua init.", envvar=FOUNDED_AT)] = "",
+    authority: Annotated[
+        str,
+        typer.Option(help=both("Mã cơ quan chủ trì.", "The authority's code."), envvar=AUTHORITY),
+    ] = "",
+    founded_at: Annotated[
+        str, typer.Option(help=both("Như ở thidua init.", "As for thidua init."), envvar=FOUNDED_AT)
+    ] = "",
     access: Annotated[
-        str, typer.Option(help="The access mode, if the form should not ask for it.", envvar=ACCESS)
+        str,
+        typer.Option(
+            help=both(
+                "Quyền xem, nếu không muốn biểu mẫu hỏi.",
+                "The access mode, if the form should not ask for it.",
+            ),
+            envvar=ACCESS,
+        ),
     ] = "",
 ) -> None:
     """
-    Khởi tạo sổ qua trình duyệt. / Initialise a log from a form in the browser, then exit.
+    Initialise a log from a form in the browser, then exit.
 
     Compose runs this before the services. It changes nothing if the log exists. If the authority's name is
     given, it asks nothing and acts like thidua init --once.
@@ -146,32 +193,62 @@ def set_up(
     typer.echo("\n".join(prepare_paper_record(home)))
 
 
+@command_help(
+    """
+    In đường dẫn để người của cơ quan chủ trì tạo khóa.
+
+    Các đường dẫn trước của người vận hành hết hiệu lực. Nếu cơ quan chủ trì đã có khóa, khóa mới cần được
+    người giữ khóa đó xác nhận trong trình duyệt, hoặc xác nhận bằng --confirm; khi ấy lệnh hỏi có thu hồi các
+    khóa cũ không.
+    """
+)
 def invite(
     *,
     confirm: Annotated[
         str | None,
-        typer.Option(help="Instead, confirm the key whose check code the invitee read to you."),
+        typer.Option(
+            help=both(
+                "Chỉ xác nhận khóa có mã kiểm tra do người được mời đọc cho bạn.",
+                "Instead, confirm the key whose check code the invitee read to you.",
+            )
+        ),
     ] = None,
     revoke: Annotated[
         list[str] | None,
         typer.Option(
-            metavar="KEY", help="Instead, revoke this lost key of the authority. May be repeated."
+            metavar="KEY",
+            help=both(
+                "Chỉ thu hồi khóa đã mất này của cơ quan chủ trì. Có thể nêu nhiều lần.",
+                "Instead, revoke this lost key of the authority. May be repeated.",
+            ),
         ),
     ] = None,
     home: Home = Path("thidua-home"),
     root_key: Annotated[
-        Path | None, typer.Option(help="The authority's root key. Default: HOME/keys/root.pem.")
+        Path | None,
+        typer.Option(
+            help=both(
+                "Khóa gốc của cơ quan chủ trì. Mặc định: HOME/keys/root.pem.",
+                "The authority's root key. Default: HOME/keys/root.pem.",
+            )
+        ),
     ] = None,
     url: Annotated[
-        str, typer.Option(help="The door's address.", envvar="THIDUA_URL")
+        str,
+        typer.Option(
+            help=both("Địa chỉ cổng tiếp nhận.", "The door's address."), envvar="THIDUA_URL"
+        ),
     ] = DEFAULT_URL,
     pages_url: Annotated[
-        str, typer.Option(help="The pages' address.", envvar="THIDUA_PAGES_URL")
+        str,
+        typer.Option(
+            help=both("Địa chỉ trang web.", "The pages' address."), envvar="THIDUA_PAGES_URL"
+        ),
     ] = DEFAULT_SITE,
     public_url: Site = DEFAULT_SITE,
 ) -> None:
     """
-    In đường dẫn mới để người của cơ quan chủ trì tạo khóa. / Print a new link with which one of the authority's staff makes a key.
+    Print a link for the authority's staff to make a key.
 
     The operator's earlier links stop working. If the authority already has a key, the new one needs
     confirmation: by that key's holder in the browser, or with --confirm, which then offers to revoke the

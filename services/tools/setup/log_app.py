@@ -7,10 +7,14 @@ from services.tools.operations.log_commands import exit_on_error
 from services.tools.operations.replace_door_key import replace_door_key
 from services.tools.setup.access_command import access
 from services.tools.setup.commands import invite, set_up
+from thidua._language import both
 
 app = typer.Typer(
     name="log",
-    help="Khôi phục, cắt bớt sổ, gỡ cảnh báo. / Restore and trim the log, lift its alarm.",
+    help=both(
+        "Quản lý sổ: lời mời, quyền xem, khôi phục, cắt bớt.",
+        "Manage the log: invite, set access, restore, trim.",
+    ),
     no_args_is_help=True,
 )
 app.registered_commands += log_commands.app.registered_commands

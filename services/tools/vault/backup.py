@@ -18,6 +18,8 @@ from services.tools.backup.manifest import (
 )
 from services.tools.operations.redis_connection import open_full_log_reader, run_with_redis
 from services.tools.vault.store import Erasure, Vault
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.client.personal_data import DisclosedRow
 from thidua.clock import WallClock, format_instant
 from thidua.contracts.units import PersonalDataErased
@@ -40,16 +42,40 @@ class VaultBackup(BaseModel):
     erased: list[Erasure]
 
 
+@command_help(
+    """
+    Sao lưu kho dữ liệu cá nhân.
+
+    Giữ bản sao lưu trên ổ đĩa có mã hóa, không quá 30 ngày.
+    """
+)
 def backup(
     folder: Annotated[
-        Path, typer.Argument(help="New folder, stored separately from all other backups.")
+        Path,
+        typer.Argument(
+            help=both(
+                "Thư mục mới, cất tách khỏi mọi bản sao lưu khác.",
+                "New folder, stored separately from all other backups.",
+            )
+        ),
     ],
     vault: Annotated[
         str,
-        typer.Option("--vault", help="sqlite:///FILE or postgresql://…", envvar="THIDUA_VAULT_URL"),
+        typer.Option(
+            "--vault",
+            help=both(
+                "Địa chỉ kho: sqlite:///FILE hoặc postgresql://…",
+                "The vault: sqlite:///FILE or postgresql://…",
+            ),
+            envvar="THIDUA_VAULT_URL",
+        ),
     ],
 ) -> None:
-    """Sao lưu kho dữ liệu cá nhân. / Back up the vault. Keep the backup on an encrypted disk for at most 30 days."""
+    """
+    Back up the vault.
+
+    Keep the backup on an encrypted disk for at most 30 days.
+    """
     copy = write_vault_backup(vault, folder)
     typer.echo(f"{folder}: {len(copy.rows)} giữ / kept, {len(copy.erased)} đã xóa / erased")
 
@@ -68,21 +94,32 @@ def write_vault_backup(url: str, folder: Path) -> VaultBackup:
     return copy
 
 
+@command_help("Khôi phục vào kho trống; đã xóa thì không trở lại.")
 def restore(
-    folder: Annotated[Path, typer.Argument(help="Folder created by vault backup.")],
+    folder: Annotated[
+        Path,
+        typer.Argument(
+            help=both("Thư mục do vault backup tạo.", "Folder created by vault backup.")
+        ),
+    ],
     redis_url_file: Annotated[
         Path,
         typer.Option(
-            help="File with the operator's Redis URL, used to find rows erased since the backup.",
+            help=both(
+                "Tệp chứa địa chỉ Redis của người vận hành, để tìm các dòng đã xóa sau khi sao lưu.",
+                "File with the operator's Redis URL, used to find rows erased since the backup.",
+            ),
             envvar="THIDUA_OPERATOR_URL_FILE",
         ),
     ],
     vault: Annotated[
         str,
-        typer.Option("--vault", help="An empty vault.", envvar="THIDUA_VAULT_URL"),
+        typer.Option(
+            "--vault", help=both("Một kho trống.", "An empty vault."), envvar="THIDUA_VAULT_URL"
+        ),
     ],
 ) -> None:
-    """Khôi phục vào kho trống; đã xóa thì không trở lại. / Restore into an empty vault, except rows the log lists as erased."""
+    """Restore into an empty vault, except for erased rows."""
     copy = read_vault_backup(folder)
     erased = run_with_redis(redis_url_file, _read_erasures)
     rows = [row for row in copy.rows if row.commitment not in erased]

@@ -18,6 +18,8 @@ from services.tools.operations.provision import write_private_file
 from services.tools.operations.redis_connection import open_full_log_reader, run_with_redis
 from services.tools.vault import backup as backup_commands
 from services.tools.vault.store import Erasure, Vault
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import (
     AsJson,
     Exit,
@@ -177,34 +179,67 @@ def publish_erasure(erasure: Erasure, settings: Identity, *, wait: int) -> Item:
 
 app = typer.Typer(
     no_args_is_help=True,
-    help="Kho dữ liệu cá nhân, xóa được. / Manage the erasable personal data vault.",
+    help=both("Quản lý kho dữ liệu cá nhân, xóa được.", "Manage the erasable personal data vault."),
 )
 
 _VaultUrl = Annotated[
     str,
-    typer.Option("--vault", help="sqlite:///FILE or postgresql://…", envvar="THIDUA_VAULT_URL"),
+    typer.Option(
+        "--vault",
+        help=both(
+            "Địa chỉ kho: sqlite:///FILE hoặc postgresql://…",
+            "The vault: sqlite:///FILE or postgresql://…",
+        ),
+        envvar="THIDUA_VAULT_URL",
+    ),
 ]
 _RedisUrl = Annotated[
     Path,
     typer.Option(
         "--redis-url-file",
-        help="File with the operator's Redis URL.",
+        help=both(
+            "Tệp chứa địa chỉ Redis của người vận hành.", "File with the operator's Redis URL."
+        ),
         envvar="THIDUA_OPERATOR_URL_FILE",
     ),
 ]
 _ALLOW_LEADING_HYPHEN: Final = {"ignore_unknown_options": True}
 """Parser settings for commands that take a ref: one base64url ref in 64 starts with a hyphen and is not an option."""
-_Ref = Annotated[str, typer.Argument(help="The row's ref, 22 characters.", metavar="REF")]
+_Ref = Annotated[
+    str,
+    typer.Argument(
+        help=both("Mã ref của dòng, 22 ký tự.", "The row's ref, 22 characters."), metavar="REF"
+    ),
+]
 
 
 @app.command()
+@command_help(
+    """
+    Nhận tệp do đơn vị ký.
+
+    Chạy lại không làm thay đổi gì.
+    """
+)
 def put(
-    file: Annotated[Path, typer.Argument(help="Disclosure signed by the unit or its authority.")],
+    file: Annotated[
+        Path,
+        typer.Argument(
+            help=both(
+                "Bản cung cấp do đơn vị hoặc cơ quan chủ trì ký.",
+                "Disclosure signed by the unit or its authority.",
+            )
+        ),
+    ],
     redis_url_file: _RedisUrl,
     vault: _VaultUrl,
     origin: Origin = None,
 ) -> None:
-    """Nhận tệp do đơn vị ký. / Store the rows of a disclosure file signed by the unit. Repeating this changes nothing."""
+    """
+    Store the rows of a disclosure file signed by the unit.
+
+    Repeating this changes nothing.
+    """
     registries = run_with_redis(
         redis_url_file, lambda client: VaultLogClient(client, Names()).replay_log()
     )
@@ -216,8 +251,9 @@ def put(
 
 
 @app.command("list")
+@command_help("Những gì kho giữ và đã xóa, không có tên ai.")
 def list_rows(vault: _VaultUrl, as_json: AsJson = False) -> None:
-    """Những gì kho giữ và đã xóa, không có tên ai. / List stored and erased rows, without personal names."""
+    """List stored and erased rows, without personal names."""
     today = local_day(WallClock().now())
     with _open_vault(vault) as store:
         rows, erased = store.stored_rows(), store.erasure_records()
@@ -238,20 +274,36 @@ def list_rows(vault: _VaultUrl, as_json: AsJson = False) -> None:
 
 
 @app.command("show", context_settings=_ALLOW_LEADING_HYPHEN)
+@command_help("In một dòng, có tên.")
 def show_row(ref: _Ref, vault: _VaultUrl) -> None:
-    """In một dòng, có tên. / Print one row, including the person's name."""
+    """Print one row, including the person's name."""
     with _open_vault(vault) as store:
         row = store.get(ref)
     typer.echo(json.dumps(row.model_dump(mode="json"), ensure_ascii=False, indent=1))
 
 
 @app.command(context_settings=_ALLOW_LEADING_HYPHEN)
+@command_help("Ký bản cung cấp cho kiểm toán viên có căn cứ.")
 def disclose(
-    refs: Annotated[list[str], typer.Argument(help="The rows' refs.", metavar="REF…")],
-    out: Annotated[Path, typer.Option(help="New file, readable only by its owner.")],
-    to: Annotated[str, typer.Option(help="The recipient.")],
+    refs: Annotated[
+        list[str],
+        typer.Argument(help=both("Mã ref của các dòng.", "The rows' refs."), metavar="REF…"),
+    ],
+    out: Annotated[
+        Path,
+        typer.Option(
+            help=both("Tệp mới, chỉ chủ tệp đọc được.", "New file, readable only by its owner.")
+        ),
+    ],
+    to: Annotated[str, typer.Option(help=both("Người nhận.", "The recipient."))],
     basis: Annotated[
-        str, typer.Option(help="The decision or article that entitles the recipient to the data.")
+        str,
+        typer.Option(
+            help=both(
+                "Quyết định hoặc điều khoản cho phép người nhận có dữ liệu.",
+                "The decision or article that entitles the recipient to the data.",
+            )
+        ),
     ],
     vault: _VaultUrl,
     *,
@@ -260,7 +312,7 @@ def disclose(
     source: Source = None,
     origin: Origin = None,
 ) -> None:
-    """Ký bản cung cấp cho kiểm toán viên có căn cứ. / Write a signed disclosure for an auditor who has a legal basis."""
+    """Sign a disclosure for an auditor with a legal basis."""
     settings = identity(key_file=key_file, kid=kid, source=source, origin=origin)
     key = settings.key()
     with _open_vault(vault) as store:
@@ -282,26 +334,54 @@ def disclose(
 
 
 @app.command(context_settings=_ALLOW_LEADING_HYPHEN)
+@command_help(
+    """
+    Xóa hẳn một dòng và ghi vào sổ.
+
+    Mã thoát 0: đã xóa và ghi sổ; 3: đã xóa nhưng sổ từ chối sự kiện; 7: đã xóa, sự kiện còn trong hộp gửi
+    (hãy chạy lại). Với --said, lệnh xóa nội dung đã lưu của một sự kiện sai dạng; không mục nào của sổ thay
+    đổi.
+    """
+)
 def erase(
     *,
-    ref: Annotated[str | None, typer.Argument(help="The row's ref.", metavar="[REF]")] = None,
+    ref: Annotated[
+        str | None, typer.Argument(help=both("Mã ref của dòng.", "The row's ref."), metavar="[REF]")
+    ] = None,
     said: Annotated[
         str | None,
-        typer.Option(help="Instead of a row: hash of an event that failed schema validation."),
+        typer.Option(
+            help=both(
+                "Thay cho một dòng: mã băm của sự kiện sai dạng.",
+                "Instead of a row: hash of an event that failed schema validation.",
+            )
+        ),
     ] = None,
-    ground: Annotated[str, typer.Option(help=", ".join(GROUNDS))] = "request",
-    basis: Annotated[str | None, typer.Option(help="The article or decision.")] = None,
+    ground: Annotated[
+        str,
+        typer.Option(help=both("Lý do xóa", "The ground for erasing") + f": {', '.join(GROUNDS)}"),
+    ] = "request",
+    basis: Annotated[
+        str | None,
+        typer.Option(help=both("Điều khoản hoặc quyết định.", "The article or decision.")),
+    ] = None,
     vault: Annotated[
         str | None,
         typer.Option(
             "--vault",
             envvar="THIDUA_VAULT_URL",
-            help="sqlite:///FILE or postgresql://…; needed for a row.",
+            help=both(
+                "sqlite:///FILE hoặc postgresql://…; cần khi xóa một dòng.",
+                "sqlite:///FILE or postgresql://…; needed for a row.",
+            ),
         ),
     ] = None,
     redis_url_file: Annotated[
         Path | None,
-        typer.Option(envvar="THIDUA_OPERATOR_URL_FILE", help="Needed for --said."),
+        typer.Option(
+            envvar="THIDUA_OPERATOR_URL_FILE",
+            help=both("Cần khi dùng --said.", "Needed for --said."),
+        ),
     ] = None,
     key_file: KeyFile = None,
     kid: Kid = None,
@@ -312,7 +392,7 @@ def erase(
     wait: Wait = 10,
 ) -> None:
     """
-    Xóa hẳn một dòng và ghi vào sổ. / Permanently delete a row and record the erasure in the log.
+    Delete a row permanently, and record that in the log.
 
     Exit 0: deleted and recorded. 3: deleted, but the log refused the event. 7: deleted, and the event is
     waiting in the outbox (run the command again). With --said, erase the stored bytes of an event that failed

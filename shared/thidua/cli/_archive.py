@@ -7,6 +7,7 @@ from typing import Annotated
 
 import typer
 
+from thidua._language import both
 from thidua.cli._archive_source import (
     FingerprintOption,
     PolicyOption,
@@ -18,25 +19,47 @@ from thidua.cli._archive_source import (
     is_url,
     open_archive,
 )
+from thidua.cli._help import command_help
 from thidua.tlog.policy import write_policy
 
 app = typer.Typer(
-    help="Lấy bản sao kho lưu để kiểm tra. / Get a copy of the archive for an audit.",
+    help=both(
+        "Lấy bản sao kho lưu của sổ để kiểm tra.", "Get a copy of the log's archive for an audit."
+    ),
     no_args_is_help=True,
 )
 
 
 @app.command()
+@command_help(
+    """
+    Tải kho lưu, hoặc cập nhật bản sao.
+
+    Nếu bị gián đoạn, chạy lại để tải tiếp. Mã thoát 4: sổ trên máy chủ có khóa khác hoặc không nối tiếp bản
+    sao; 9: chưa tải đủ.
+    """,
+    examples=["thidua archive copy https://thidua.example.vn copy --fingerprint FINGERPRINT"],
+)
 def copy(
-    url: Annotated[str, typer.Argument(help="The site's address, or that of its /archive/.")],
-    folder: Annotated[Path, typer.Argument(help="The folder of the copy.")],
+    url: Annotated[
+        str,
+        typer.Argument(
+            help=both(
+                "Địa chỉ trang web, hoặc địa chỉ /archive/ của trang.",
+                "The site's address, or that of its /archive/.",
+            )
+        ),
+    ],
+    folder: Annotated[
+        Path, typer.Argument(help=both("Thư mục của bản sao.", "The folder of the copy."))
+    ],
     *,
     fingerprint: FingerprintOption = None,
     policy: PolicyOption = None,
     read_token_file: ReadTokenOption = None,
 ) -> None:
     """
-    Tải kho lưu, hoặc cập nhật bản sao. / Download the archive, or update a copy.
+    Download the archive, or update a copy.
 
     Run it again to resume an interrupted download. Exit 4 if the served log has other keys or does not extend
     the copy, and 9 if the download is incomplete.
@@ -51,14 +74,38 @@ def copy(
 
 
 @app.command("policy")
+@command_help(
+    """
+    In tệp chính sách, nếu khóa khớp mã nhận dạng sổ.
+
+    Chính sách này không nêu nhân chứng: hãy lấy khóa từ chính các nhân chứng.
+    """,
+    examples=["thidua archive policy copy --fingerprint FINGERPRINT > policy.txt"],
+)
 def print_policy(
-    source: Annotated[str, typer.Argument(help="The archive: a folder, a ZIP file or a URL.")],
+    source: Annotated[
+        str,
+        typer.Argument(
+            help=both(
+                "Kho lưu: thư mục, tệp ZIP hoặc địa chỉ.",
+                "The archive: a folder, a ZIP file or a URL.",
+            )
+        ),
+    ],
     *,
-    fingerprint: Annotated[str, typer.Option(help="The key fingerprint from the paper record.")],
+    fingerprint: Annotated[
+        str,
+        typer.Option(
+            help=both(
+                "Mã nhận dạng sổ ghi trong biên bản lập sổ.",
+                "The key fingerprint from the paper record.",
+            )
+        ),
+    ],
     read_token_file: ReadTokenOption = None,
 ) -> None:
     """
-    In tệp chính sách, nếu khóa khớp mã nhận dạng sổ. / Print the policy file, if the keys match the fingerprint.
+    Print the policy file, if the keys match the fingerprint.
 
     The policy names no witnesses: get their keys from the witnesses themselves.
     """

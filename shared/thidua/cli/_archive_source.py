@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Annotated, Final
 
 import typer
 
+from thidua._language import both
 from thidua._temporary import temporary_folder
 from thidua.audit._zip_archive import extract_archive
 from thidua.audit.verifying import policy_in
@@ -35,17 +36,29 @@ EXIT_NOT_CHECKED: Final = 9
 PolicyOption = Annotated[
     Path | None,
     typer.Option(
-        help="Policy file, obtained through a separate channel: log key, witnesses, quorum, root key."
+        help=both(
+            "Tệp chính sách, nhận bằng đường khác: khóa của sổ, nhân chứng, số nhân chứng cần có, khóa gốc.",
+            "Policy file, obtained through a separate channel: log key, witnesses, quorum, root key.",
+        )
     ),
 ]
 FingerprintOption = Annotated[
     str | None,
     typer.Option(
-        help="The key fingerprint from the paper record. It replaces --policy, or checks that file."
+        help=both(
+            "Mã nhận dạng sổ ghi trong biên bản lập sổ. Dùng thay --policy, hoặc để kiểm tệp đó.",
+            "The key fingerprint from the paper record. It replaces --policy, or checks that file.",
+        )
     ),
 ]
 ReadTokenOption = Annotated[
-    Path | None, typer.Option(help="File with a read token, for a members-only site.")
+    Path | None,
+    typer.Option(
+        help=both(
+            "Tệp chứa mã xem, cho trang chỉ dành cho thành viên.",
+            "File with a read token, for a members-only site.",
+        )
+    ),
 ]
 _NO_TRUSTED_KEYS: Final = (
     "cần --fingerprint hoặc --policy, lấy từ biên bản lập sổ; không tin khóa do chính kho lưu đưa ra / "

@@ -7,43 +7,103 @@ from typing import Annotated
 
 import typer
 
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import fail, identity, note
 from thidua.client.feed import Feed, FeedFilter
 from thidua.errors import ThiduaError
 from thidua.tlog.writing import write_whole
 
 
+@command_help(
+    """
+    In các sự kiện đã ghi nhận và chờ sự kiện mới.
+
+    Mỗi dòng là một CloudEvent dạng JSON. Mã thoát 1: phần sổ của con trỏ đã mất khi khôi phục; 3: yêu cầu bị
+    từ chối; 7: máy chủ không trả lời (chỉ với --once).
+    """,
+    examples=["thidua event follow --url https://thidua.example.vn --unit LCA --once"],
+)
 def follow_events(
     *,
     after: Annotated[
-        str, typer.Option(help="A cursor, a position, or latest. A saved cursor takes precedence.")
+        str,
+        typer.Option(
+            help=both(
+                "Con trỏ, vị trí hoặc latest. Con trỏ đã lưu được ưu tiên.",
+                "A cursor, a position, or latest. A saved cursor takes precedence.",
+            )
+        ),
     ] = "0",
     types: Annotated[
-        list[str] | None, typer.Option("--type", help="Such as chair-elected; repeatable.")
+        list[str] | None,
+        typer.Option(
+            "--type",
+            help=both(
+                "Loại sự kiện, như chair-elected; có thể nêu nhiều lần.",
+                "Such as chair-elected; repeatable.",
+            ),
+        ),
     ] = None,
     clusters: Annotated[
-        list[str] | None, typer.Option("--cluster", help="Such as BVHTTDL/BGPB; repeatable.")
+        list[str] | None,
+        typer.Option(
+            "--cluster",
+            help=both(
+                "Cụm, như BVHTTDL/BGPB; có thể nêu nhiều lần.", "Such as BVHTTDL/BGPB; repeatable."
+            ),
+        ),
     ] = None,
     units: Annotated[
-        list[str] | None, typer.Option("--unit", help="A unit concerned, such as LCA; repeatable.")
+        list[str] | None,
+        typer.Option(
+            "--unit",
+            help=both(
+                "Đơn vị liên quan, như LCA; có thể nêu nhiều lần.",
+                "A unit concerned, such as LCA; repeatable.",
+            ),
+        ),
     ] = None,
     cursor_file: Annotated[
         Path | None,
-        typer.Option(help="File that keeps the cursor, so that the next run continues."),
+        typer.Option(
+            help=both(
+                "Tệp giữ con trỏ để lần chạy sau đọc tiếp.",
+                "File that keeps the cursor, so that the next run continues.",
+            )
+        ),
     ] = None,
     once: Annotated[
-        bool, typer.Option("--once", help="Stop at the end of the log instead of waiting.")
+        bool,
+        typer.Option(
+            "--once",
+            help=both(
+                "Dừng ở cuối sổ, không chờ.", "Stop at the end of the log instead of waiting."
+            ),
+        ),
     ] = False,
     url: Annotated[
         str | None,
-        typer.Option(help="URL of the site, as opened in a browser.", envvar="THIDUA_URL"),
+        typer.Option(
+            help=both(
+                "Địa chỉ trang web, như khi mở bằng trình duyệt.",
+                "URL of the site, as opened in a browser.",
+            ),
+            envvar="THIDUA_URL",
+        ),
     ] = None,
     read_token_file: Annotated[
-        Path | None, typer.Option(help="File with a read token, for a members-only installation.")
+        Path | None,
+        typer.Option(
+            help=both(
+                "Tệp chứa mã xem, cho trang chỉ dành cho thành viên.",
+                "File with a read token, for a members-only installation.",
+            )
+        ),
     ] = None,
 ) -> None:
     """
-    In các sự kiện đã ghi nhận và chờ sự kiện mới. / Print accepted events in log order, and wait for new ones.
+    Print accepted events in order, and wait for new ones.
 
     Each line is a CloudEvent in JSON. Exit 1: the cursor's history was lost in a restore; 3: the request was
     refused; 7: the server is unavailable (only with --once).

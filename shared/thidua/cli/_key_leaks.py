@@ -11,6 +11,8 @@ from typing import TYPE_CHECKING, Annotated, Final
 import typer
 from pydantic import TypeAdapter
 
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import (
     AsJson,
     Exit,
@@ -45,20 +47,53 @@ _NOTES: Final = {
 }
 
 
+@command_help(
+    """
+    Báo lộ khóa và xem những gì sinh ra từ khóa đó.
+
+    Danh sách gồm các khóa, giấy mời và mã xem được tạo bằng khóa đó kể từ ngày đã nêu. Một số có thể do chính
+    chủ khóa tạo, nên ngoài giấy mời chưa dùng, lệnh chỉ thu hồi những gì nêu bằng --revoke.
+    """
+)
 def leaked(
     leaked_kid: Annotated[
-        str, typer.Argument(help="The leaked key's name, even if it was rotated or revoked.")
+        str,
+        typer.Argument(
+            help=both(
+                "Tên khóa bị lộ, kể cả khi đã thay hoặc đã thu hồi.",
+                "The leaked key's name, even if it was rotated or revoked.",
+            )
+        ),
     ],
     *,
     since: Annotated[
         datetime,
-        typer.Option(formats=["%Y-%m-%d"], help="The day from which others may have used it."),
+        typer.Option(
+            formats=["%Y-%m-%d"],
+            help=both(
+                "Ngày mà từ đó người khác có thể đã dùng khóa.",
+                "The day from which others may have used it.",
+            ),
+        ),
     ],
     revoke: Annotated[
         list[str] | None,
-        typer.Option(help="A listed key, invitation or read token to revoke too; can be repeated."),
+        typer.Option(
+            help=both(
+                "Khóa, giấy mời hoặc mã xem trong danh sách cần thu hồi cùng; có thể nêu nhiều lần.",
+                "A listed key, invitation or read token to revoke too; can be repeated.",
+            )
+        ),
     ] = None,
-    yes: Annotated[bool, typer.Option("--yes", help="Sign and send; otherwise only list.")] = False,
+    yes: Annotated[
+        bool,
+        typer.Option(
+            "--yes",
+            help=both(
+                "Ký và gửi; nếu không thì chỉ liệt kê.", "Sign and send; otherwise only list."
+            ),
+        ),
+    ] = False,
     key_file: KeyFile = None,
     kid: Kid = None,
     source: Source = None,
@@ -69,10 +104,11 @@ def leaked(
     as_json: AsJson = False,
 ) -> None:
     """
-    Báo lộ khóa và xem những gì sinh ra từ khóa đó. / Report a leaked key and list what came from it.
+    Report a leaked key and list what came from it.
 
-    The list has the keys, invitations and read tokens that were made with it since that day. The rightful holder
-    may have made some of them, so only those given with --revoke are revoked, besides its unused invitations.
+    The list has the keys, invitations and read tokens that were made with it since that day. The rightful
+    holder may have made some of them, so only those given with --revoke are revoked, besides its unused
+    invitations.
     """
     settings = identity(
         key_file=key_file, kid=kid, source=source, origin=origin, url=url, outbox=outbox

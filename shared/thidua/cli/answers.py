@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import typer
 
+from thidua._language import both
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import NotFollowingError
 from thidua.client.client_proof import ProofFileError
@@ -59,20 +60,59 @@ class Exit(IntEnum):
 
 
 KeyFile = Annotated[
-    Path | None, typer.Option(help="File with the private key (PEM).", envvar="THIDUA_KEY_FILE")
+    Path | None,
+    typer.Option(
+        help=both("Tệp khóa riêng (PEM).", "File with the private key (PEM)."),
+        envvar="THIDUA_KEY_FILE",
+    ),
 ]
-Kid = Annotated[str | None, typer.Option(help="The key's registered name.", envvar="THIDUA_KID")]
+Kid = Annotated[
+    str | None,
+    typer.Option(
+        help=both("Tên khóa đã đăng ký.", "The key's registered name."), envvar="THIDUA_KID"
+    ),
+]
 Source = Annotated[
     str | None,
-    typer.Option(help="The publisher: /units/LCA or /authorities/BVHTTDL.", envvar="THIDUA_SOURCE"),
+    typer.Option(
+        help=both(
+            "Bên gửi: /units/LCA hoặc /authorities/BVHTTDL.",
+            "The publisher: /units/LCA or /authorities/BVHTTDL.",
+        ),
+        envvar="THIDUA_SOURCE",
+    ),
 ]
-Origin = Annotated[str | None, typer.Option(help="The log's name.", envvar="THIDUA_ORIGIN")]
-Url = Annotated[str | None, typer.Option(help="URL of the door.", envvar="THIDUA_URL")]
+Origin = Annotated[
+    str | None, typer.Option(help=both("Tên sổ.", "The log's name."), envvar="THIDUA_ORIGIN")
+]
+Url = Annotated[
+    str | None,
+    typer.Option(
+        help=both(
+            "Địa chỉ trang web hoặc cổng tiếp nhận.", "The address of the site, or of its door."
+        ),
+        envvar="THIDUA_URL",
+    ),
+]
 OutboxFolder = Annotated[
-    Path | None, typer.Option("--outbox", help="The outbox's folder.", envvar="THIDUA_OUTBOX")
+    Path | None,
+    typer.Option(
+        "--outbox", help=both("Thư mục hộp gửi.", "The outbox's folder."), envvar="THIDUA_OUTBOX"
+    ),
 ]
-AsJson = Annotated[bool, typer.Option("--json", help="Print the result as one JSON object.")]
-Wait = Annotated[int, typer.Option(min=0, max=30, help="Seconds to wait for the decision.")]
+AsJson = Annotated[
+    bool,
+    typer.Option(
+        "--json",
+        help=both("In kết quả thành một đối tượng JSON.", "Print the result as one JSON object."),
+    ),
+]
+Wait = Annotated[
+    int,
+    typer.Option(
+        min=0, max=30, help=both("Số giây chờ kết quả xét.", "Seconds to wait for the decision.")
+    ),
+]
 
 
 def identity(

@@ -14,6 +14,9 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import typer
 
+from thidua._language import both
+from thidua.cli._help import use_one_language
+from thidua.cli._terminal import language_from_flag
 from thidua.cli.summaries import summary
 from thidua.errors import ThiduaError
 from thidua.operating_system import write_every_letter
@@ -46,6 +49,12 @@ OWN: Final = {
 def main() -> None:
     """Run the command line, reporting errors that the user can fix without a traceback."""
     write_every_letter(sys.stdout, sys.stderr)
+    with language_from_flag(sys.argv[1:]) as arguments:
+        sys.argv[1:] = arguments
+        _run_command()
+
+
+def _run_command() -> None:
     known = OWN | {point.name: point.value for point in entry_points(group="thidua.commands")}
     name = sys.argv[1] if len(sys.argv) > 1 else ""
     tree = (
@@ -83,7 +92,10 @@ def _root_options(
         bool,
         typer.Option(
             "--version",
-            help="Xem phiên bản. / Print the package versions and the supported judge versions.",
+            help=both(
+                "In phiên bản phần mềm và các phiên bản xét được hỗ trợ.",
+                "Print the package versions and the supported judge versions.",
+            ),
             callback=_print_versions,
             is_eager=True,
         ),
@@ -95,7 +107,10 @@ def _root_options(
 def _create_root_app() -> typer.Typer:
     return typer.Typer(
         name="thidua",
-        help="Thi đua – khen thưởng: gửi sự kiện đã ký và xem kết quả. / Publish signed events and view their results.",
+        help=both(
+            "Thi đua – khen thưởng: gửi sự kiện đã ký, kiểm tra sổ và vận hành hệ thống. Xem hướng dẫn từng lệnh bằng thidua COMMAND --help.",
+            "Publish an emulation cluster's signed events, audit its log and operate the system. For a command's help, run thidua COMMAND --help.",
+        ),
         callback=_root_options,
         no_args_is_help=True,
         add_completion=False,
@@ -113,6 +128,7 @@ def _build_command_tree(commands: Mapping[str, str]) -> typer.Typer:
             tree.add_typer(command, name=name)
         else:
             tree.command(name)(command)
+    use_one_language(tree)
     return tree
 
 
@@ -120,5 +136,6 @@ def _build_help_only_app(commands: Mapping[str, str]) -> typer.Typer:
     """Return an application that only lists *commands*, without importing them."""
     tree = _create_root_app()
     for name, target in commands.items():
-        tree.command(name, help=summary(target))(lambda: None)
+        tree.command(name, short_help=summary(target))(lambda: None)
+    use_one_language(tree)
     return tree

@@ -8,7 +8,9 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from thidua._language import both
 from thidua.cli import ballot_checks, ballot_export
+from thidua.cli._help import command_help
 from thidua.cli.answers import (
     AsJson,
     KeyFile,
@@ -53,7 +55,12 @@ if TYPE_CHECKING:
     from thidua.custody.election_state import ElectionEvents
     from thidua.voting.election import Election
 
-app = typer.Typer(help="Bỏ phiếu kín. / Vote in a secret ballot.", no_args_is_help=True)
+app = typer.Typer(
+    help=both(
+        "Bỏ phiếu kín và kiểm tra phiếu của mình.", "Vote in a secret ballot, and check your vote."
+    ),
+    no_args_is_help=True,
+)
 app.command("challenge")(ballot_checks.challenge)
 app.command("check")(ballot_checks.check)
 app.command("export")(ballot_export.export)
@@ -69,13 +76,26 @@ class NotOpenError(RejectError):
 
 
 @app.command("credential")
+@command_help(
+    """
+    Tạo mã bỏ phiếu và đăng ký phần công khai.
+
+    Chạy lệnh trước khi mở bỏ phiếu. Phần bí mật chỉ nằm trên máy này, được mã hóa bằng câu mật khẩu.
+    `--paper` ghi một bản để in và cất trong phong bì niêm phong.
+    """
+)
 def credential(
     cycle: Cycle,
     ballot: BallotName,
     *,
     paper: Annotated[
         Path | None,
-        typer.Option(help="New file with the secret credential: print it, seal it, delete it."),
+        typer.Option(
+            help=both(
+                "Tệp mới chứa mã bỏ phiếu bí mật: in ra, niêm phong rồi xóa tệp.",
+                "New file with the secret credential: print it, seal it, delete it.",
+            )
+        ),
     ] = None,
     passphrase_file: PassphraseFile = None,
     key_store: KeyStore = None,
@@ -92,10 +112,10 @@ def credential(
     as_json: AsJson = False,
 ) -> None:
     """
-    Tạo mã bỏ phiếu và đăng ký phần công khai. / Create a voting credential and register its public part.
+    Create a voting credential and register its public part.
 
     Run this before the ballot opens. The secret part stays on this machine, encrypted with a passphrase, and
-    nobody else has it. ``--paper`` writes a copy to print and keep in a sealed envelope.
+    nobody else has it. `--paper` writes a copy to print and keep in a sealed envelope.
     """
     settings = Where(
         key_file, kid, source, origin, url, outbox, archive, policy, custody, key_store
@@ -127,23 +147,52 @@ def credential(
 
 
 @app.command("cast")
+@command_help(
+    """
+    Lập phiếu, in mã tra cứu, rồi gửi hoặc mở ra kiểm tra.
+
+    Nếu nêu TRACKER, lệnh gửi phiếu đã lập có mã tra cứu đó. Hãy ghi mã ra giấy trước khi chọn: việc kiểm tra
+    chỉ có giá trị khi máy không biết trước phiếu nào sẽ bị mở.
+    """
+)
 def cast(
     cycle: Cycle,
     ballot: BallotName,
     tracker: Annotated[
         str | None,
-        typer.Argument(help="Tracker of a prepared vote to cast. Omit it to prepare a new vote."),
+        typer.Argument(
+            help=both(
+                "Mã tra cứu của phiếu đã lập cần gửi. Không nêu thì lập phiếu mới.",
+                "Tracker of a prepared vote to cast. Omit it to prepare a new vote.",
+            )
+        ),
     ] = None,
     *,
     choices: Annotated[
         Path | None,
-        typer.Option(help='File such as {"LCA": "yes", "HGI": "none"}. Omit it to be prompted.'),
+        typer.Option(
+            help=both(
+                'Tệp dạng {"LCA": "yes", "HGI": "none"}. Không nêu thì lệnh sẽ hỏi.',
+                'File such as {"LCA": "yes", "HGI": "none"}. Omit it to be prompted.',
+            )
+        ),
     ] = None,
     prepare: Annotated[
-        bool, typer.Option("--prepare", help="Only prepare it and show the tracker.")
+        bool,
+        typer.Option(
+            "--prepare",
+            help=both("Chỉ lập phiếu và in mã tra cứu.", "Only prepare it and show the tracker."),
+        ),
     ] = False,
     yes: Annotated[
-        bool, typer.Option("--yes", help="Cast without asking whether to test it first.")
+        bool,
+        typer.Option(
+            "--yes",
+            help=both(
+                "Gửi ngay, không hỏi có mở ra kiểm tra trước không.",
+                "Cast without asking whether to test it first.",
+            ),
+        ),
     ] = False,
     passphrase_file: PassphraseFile = None,
     key_store: KeyStore = None,
@@ -160,7 +209,7 @@ def cast(
     as_json: AsJson = False,
 ) -> None:
     """
-    Lập phiếu, cho xem mã tra cứu, rồi gửi hoặc mở ra kiểm tra. / Prepare a vote, show its tracker, then cast or test it.
+    Prepare a vote, show its tracker, then cast or test it.
 
     With a TRACKER, cast the vote that was prepared with that tracker. Write the tracker down before you
     decide: a test shows that the client is honest only if the client cannot know which votes will be tested.

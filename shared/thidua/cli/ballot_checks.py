@@ -8,6 +8,8 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import (
     AsJson,
     Exit,
@@ -86,12 +88,25 @@ class ReceiptAheadError(RetryError):
         )
 
 
+@command_help(
+    """
+    Mở phiếu đã lập để kiểm tra máy.
+
+    Phiếu đã mở không bao giờ được gửi. Trên máy khác, chạy `thidua ballot check CYCLE BALLOT --challenge
+    FILE`.
+    """
+)
 def challenge(
     cycle: Cycle,
     ballot: BallotName,
     tracker: Tracker = None,
     *,
-    to: Annotated[Path, typer.Option(help="New file for another device to check.")],
+    to: Annotated[
+        Path,
+        typer.Option(
+            help=both("Tệp mới để kiểm tra trên máy khác.", "New file for another device to check.")
+        ),
+    ],
     passphrase_file: PassphraseFile = None,
     key_store: KeyStore = None,
     archive: Archive = None,
@@ -102,10 +117,9 @@ def challenge(
     as_json: AsJson = False,
 ) -> None:
     """
-    Mở phiếu đã lập để kiểm tra máy; phiếu này không bao giờ được gửi. / Open a prepared vote to test the client.
+    Open a prepared vote to test the client.
 
-    The opened vote is never cast. On another device, run ``thidua ballot check CYCLE BALLOT --challenge
-    FILE``.
+    The opened vote is never cast. On another device, run `thidua ballot check CYCLE BALLOT --challenge FILE`.
     """
     settings = Where(
         source=source,
@@ -140,24 +154,46 @@ def challenge(
     )
 
 
+@command_help(
+    """
+    Tìm phiếu trong hòm, hoặc kiểm phiếu thử của máy khác.
+
+    Mã thoát 0: phiếu có trong hòm và hợp lệ (`counts` cho biết đã bị phiếu sau thay chưa); 5: không có; 4:
+    kiểm tra không đạt. Với `--receipt`, lệnh kiểm phiếu ghi trong biên nhận và thoát với mã 4 nếu sổ không có
+    phiếu ở vị trí đó. Với `--challenge`, lệnh in các lựa chọn trong phiếu để bạn đối chiếu.
+    """
+)
 def check(
     cycle: Cycle,
     ballot: BallotName,
     tracker: Tracker = None,
     *,
     challenge: Annotated[
-        Path | None, typer.Option(help="The file of a challenged ballot, from another device.")
+        Path | None,
+        typer.Option(
+            help=both(
+                "Tệp phiếu thử từ máy khác.",
+                "The file of a challenged ballot, from another device.",
+            )
+        ),
     ] = None,
     receipt: Annotated[
         Path | None,
         typer.Option(
-            help="The vote's signed receipt, to check that the log has the entry it names."
+            help=both(
+                "Biên nhận đã ký của phiếu, để kiểm tra sổ có mục ghi trong đó.",
+                "The vote's signed receipt, to check that the log has the entry it names.",
+            )
         ),
     ] = None,
     confirm: Annotated[
         bool,
         typer.Option(
-            "--confirm", help="Then publish that your unit found its own vote in the box."
+            "--confirm",
+            help=both(
+                "Sau đó công bố rằng đơn vị đã thấy phiếu của mình trong hòm.",
+                "Then publish that your unit found its own vote in the box.",
+            ),
         ),
     ] = False,
     archive: Archive = None,
@@ -173,11 +209,11 @@ def check(
     as_json: AsJson = False,
 ) -> None:
     """
-    Tìm phiếu của mình trong hòm, hoặc kiểm phiếu thử của máy khác. / Find a vote in the ballot box, or check a challenge.
+    Find a vote in the ballot box, or check a challenge.
 
-    Exit 0: the vote is present and valid (``counts`` shows whether a later vote replaced it); 5: it is not
-    present; 4: verification failed. With ``--receipt``, check the vote that the receipt names, and exit 4 if
-    the log does not have it at the stated position. With ``--challenge``, print the choices that the vote
+    Exit 0: the vote is present and valid (`counts` shows whether a later vote replaced it); 5: it is not
+    present; 4: verification failed. With `--receipt`, check the vote that the receipt names, and exit 4 if
+    the log does not have it at the stated position. With `--challenge`, print the choices that the vote
     contains; compare them with yours.
     """
     settings = Where(

@@ -8,9 +8,11 @@ from typing import Annotated
 
 import typer
 
+from thidua._language import both
 from thidua.audit.secret_ballots import archives_in
 from thidua.audit.verified_archive import hold
 from thidua.audit.verifying import policy_in
+from thidua.cli._help import command_help
 from thidua.errors import RejectError
 from thidua.log.entry import read_entry
 from thidua.tlog.writing import write_whole
@@ -28,24 +30,59 @@ class NoElectionError(RejectError):
         )
 
 
+@command_help(
+    """
+    Xuất hòm phiếu kín để ai cũng kiểm lại được.
+
+    Kiểm tra tệp bằng `belenios-tool election verify`. Mọi bản sao của sổ cho cùng một tệp; bản xuất trước là
+    phần đầu của bản xuất sau.
+    """
+)
 def export(
     election: Annotated[
-        str, typer.Argument(help="Cycle and ballot: BVHTTDL/BGPB/2020/phieu-1.", show_default=False)
+        str,
+        typer.Argument(
+            help=both(
+                "Năm thi đua và cuộc bỏ phiếu: BVHTTDL/BGPB/2020/phieu-1.",
+                "Cycle and ballot: BVHTTDL/BGPB/2020/phieu-1.",
+            ),
+            show_default=False,
+        ),
     ],
     folder: Annotated[
         Path,
-        typer.Argument(help="The archive's folder, as copied or exported.", show_default=False),
+        typer.Argument(
+            help=both(
+                "Thư mục kho lưu đã chép hoặc đã xuất.",
+                "The archive's folder, as copied or exported.",
+            ),
+            show_default=False,
+        ),
     ],
-    policy: Annotated[Path, typer.Option(help="Policy file, obtained through a separate channel.")],
+    policy: Annotated[
+        Path,
+        typer.Option(
+            help=both(
+                "Tệp chính sách, nhận bằng đường khác.",
+                "Policy file, obtained through a separate channel.",
+            )
+        ),
+    ],
     out: Annotated[
         Path | None,
-        typer.Option(help="File to write. Default: <ballot>.bel in the current folder."),
+        typer.Option(
+            help=both(
+                "Tệp cần ghi. Mặc định: <ballot>.bel trong thư mục hiện tại.",
+                "File to write. Default: <ballot>.bel in the current folder.",
+            )
+        ),
     ] = None,
 ) -> None:
     """
-    Xuất hòm phiếu kín để ai cũng kiểm lại được. / Export a secret ballot for `belenios-tool election verify`.
+    Export a secret ballot for anybody to verify.
 
-    Every copy of the log produces the same bytes, and an earlier export is a prefix of a later one.
+    Check the file with `belenios-tool election verify`. Every copy of the log produces the same bytes, and an
+    earlier export is a prefix of a later one.
     """
     archive = hold(folder, policy_in(policy, folder))
     archives = archives_in(read_entry(position, raw) for position, raw in archive.entries())

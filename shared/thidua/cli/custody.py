@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import typer
 
+from thidua._language import both
 from thidua.cli.answers import Exit, document_of, identity, line_of, note, outcome_of, show
 from thidua.client.outbox import State
 from thidua.custody.election_state import ElectionEvents, told_of
@@ -38,27 +39,60 @@ MOST_PASSPHRASE: Final = MAX_PASSPHRASE_BYTES  # the name in 0.2.0
 COST: Cost = STRONG
 """The key derivation cost, which sets how expensive each passphrase guess is."""
 
-Cycle = Annotated[str, typer.Argument(help="The cycle: BVHTTDL/BGPB/2021.", show_default=False)]
+Cycle = Annotated[
+    str,
+    typer.Argument(
+        help=both("Năm thi đua: BVHTTDL/BGPB/2021.", "The cycle: BVHTTDL/BGPB/2021."),
+        show_default=False,
+    ),
+]
 BallotName = Annotated[
-    str, typer.Argument(metavar="BALLOT", help="The ballot's name.", show_default=False)
+    str,
+    typer.Argument(
+        metavar="BALLOT", help=both("Tên cuộc bỏ phiếu.", "The ballot's name."), show_default=False
+    ),
 ]
 Archive = Annotated[
     str | None,
-    typer.Option(help="The log's archive: a folder or a URL.", envvar="THIDUA_ARCHIVE"),
+    typer.Option(
+        help=both("Kho lưu của sổ: thư mục hoặc địa chỉ.", "The log's archive: a folder or a URL."),
+        envvar="THIDUA_ARCHIVE",
+    ),
 ]
 PolicyFile = Annotated[
     Path | None,
-    typer.Option(help="Policy file, obtained through a separate channel.", envvar="THIDUA_POLICY"),
+    typer.Option(
+        help=both(
+            "Tệp chính sách, nhận bằng đường khác.",
+            "Policy file, obtained through a separate channel.",
+        ),
+        envvar="THIDUA_POLICY",
+    ),
 ]
 Custody = Annotated[
     Path | None,
-    typer.Option("--custody", help="Folder for secrets and journals.", envvar="THIDUA_CUSTODY"),
+    typer.Option(
+        "--custody",
+        help=both("Thư mục giữ bí mật và nhật ký.", "Folder for secrets and journals."),
+        envvar="THIDUA_CUSTODY",
+    ),
 ]
-Tracker = Annotated[str | None, typer.Argument(help="The vote's tracker. Default: the latest one.")]
+Tracker = Annotated[
+    str | None,
+    typer.Argument(
+        help=both(
+            "Mã tra cứu của phiếu. Mặc định: mã gần nhất.",
+            "The vote's tracker. Default: the latest one.",
+        )
+    ),
+]
 PassphraseFile = Annotated[
     Path | None,
     typer.Option(
-        help="File whose first line is the passphrase. Omit it to be prompted.",
+        help=both(
+            "Tệp có câu mật khẩu ở dòng đầu. Không nêu thì lệnh sẽ hỏi.",
+            "File whose first line is the passphrase. Omit it to be prompted.",
+        ),
         envvar="THIDUA_PASSPHRASE_FILE",
     ),
 ]
@@ -66,7 +100,10 @@ PassphraseFile = Annotated[
 KeyStore = Annotated[
     str | None,
     typer.Option(
-        help="os: keep a generated passphrase in the system's key store; none: do not use it.",
+        help=both(
+            "os: giữ câu mật khẩu tự sinh trong kho khóa của hệ điều hành; none: không dùng kho đó.",
+            "os: keep a generated passphrase in the system's key store; none: do not use it.",
+        ),
         envvar="THIDUA_KEY_STORE",
     ),
 ]

@@ -10,7 +10,9 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
+from thidua._language import both
 from thidua.cli._follow import follow_events
+from thidua.cli._help import command_help
 from thidua.cli.answers import (
     AsJson,
     Exit,
@@ -50,14 +52,19 @@ MOST_EVENTS = MAX_EVENTS  # the name in 0.2.0
 _ATTRIBUTES = ("correction", "onbehalfof", "document", "stated")
 
 app = typer.Typer(
-    help="Ký, gửi và theo dõi sự kiện. / Sign, send and follow events.", no_args_is_help=True
+    help=both("Ký, gửi và theo dõi sự kiện.", "Sign, send and follow events."),
+    epilog="thidua event validate report.json\nthidua event send report.json",
+    no_args_is_help=True,
 )
 app.command("follow")(follow_events)
 
 File = Annotated[
     Path,
     typer.Argument(
-        help='JSON file with "type", "subject", "data" and optionally "id", "correction", "onbehalfof", "document" and "stated", or an "events" list of these; - for standard input.'
+        help=both(
+            'Tệp JSON có "type", "subject", "data" và có thể thêm "id", "correction", "onbehalfof", "document", "stated", hoặc danh sách "events" gồm các sự kiện như vậy; - là đầu vào chuẩn.',
+            'JSON file with "type", "subject", "data" and optionally "id", "correction", "onbehalfof", "document" and "stated", or an "events" list of these; - for standard input.',
+        )
     ),
 ]
 
@@ -125,9 +132,17 @@ def _schema_errors(events: list[dict[str, Any]]) -> list[FormFault]:
 
 
 @app.command("validate")
+@command_help(
+    """
+    Kiểm tra sự kiện có đúng mẫu không, không cần mạng.
+
+    Mã thoát 0: đúng mẫu; 3: có lỗi. Chỉ máy chủ mới xét được sự kiện có đúng quy định của năm thi đua không.
+    """,
+    examples=["thidua event validate report.json"],
+)
 def validate_event(file: File, as_json: AsJson = False) -> None:
     """
-    Kiểm tra mẫu, không cần mạng. / Validate events against their schemas offline and list every error.
+    Validate events offline and list every error.
 
     Exit 0: valid; 3: there are errors. Only the service can decide whether the cycle's rules allow an event.
     """
@@ -150,6 +165,15 @@ def validate_event(file: File, as_json: AsJson = False) -> None:
 
 
 @app.command("sign")
+@command_help(
+    """
+    Ký một sự kiện, in JWS.
+
+    Lệnh không gửi và không lưu gì, dành cho hệ thống tự theo dõi chuỗi của mình. Muốn dùng hộp gửi, chạy
+    `event send`.
+    """,
+    examples=["thidua event sign report.json --seq 1"],
+)
 def sign_event(
     file: File,
     key_file: KeyFile = None,
@@ -157,16 +181,30 @@ def sign_event(
     source: Source = None,
     origin: Origin = None,
     seq: Annotated[
-        int, typer.Option(min=1, help="The next number of the key's chain with this service.")
+        int,
+        typer.Option(
+            min=1,
+            help=both(
+                "Số tiếp theo trong chuỗi của khóa với dịch vụ này.",
+                "The next number of the key's chain with this service.",
+            ),
+        ),
     ] = 1,
     prev: Annotated[
-        str | None, typer.Option(help="Hash of the previous event; required if --seq is 2 or more.")
+        str | None,
+        typer.Option(
+            help=both(
+                "Mã băm của sự kiện trước; bắt buộc khi --seq từ 2 trở lên.",
+                "Hash of the previous event; required if --seq is 2 or more.",
+            )
+        ),
     ] = None,
 ) -> None:
     """
-    Ký một sự kiện, in JWS. / Sign one event and print the JWS, without sending or storing it.
+    Sign one event and print the JWS.
 
-    This is for systems that track their own chain. To use the outbox, run ``event send``.
+    Nothing is sent or stored. This is for systems that track their own chain. To use the outbox, run `event
+    send`.
     """
     if seq > 1 and prev is None:
         raise typer.BadParameter("--prev is needed from --seq 2 on")
@@ -188,6 +226,24 @@ def sign_event(
 
 
 @app.command("send")
+@command_help(
+    """
+    Xếp vào hộp gửi, ký, gửi và in kết quả.
+
+    Bạn cần một khóa đã được cơ quan chủ trì đăng ký: xem `thidua keygen --help`. Trang /tro-giup/su-kien có
+    ví dụ cho mọi loại sự kiện. Có thể ghi các tùy chọn vào thidua.toml trong thư mục làm việc, như key_file =
+    "lca.pem".
+
+    Mã thoát 0: đã ghi; 3: bị từ chối hoặc sai mẫu; 7: đã giữ trong hộp gửi, chưa gửi được.
+    """,
+    examples=[
+        'echo \'{"id": "report-1", "type": "report-submitted",',
+        '  "subject": "BVHTTDL/BGPB/2021",',
+        '  "data": {"unit": "LCA", "kind": "half-year", "summary": "…"}}\' > report.json',
+        "thidua event send report.json --key-file lca.pem --kid LCA/2026-1 \\",
+        "  --source /units/LCA --origin so.example.vn/p0 --url https://thidua.example.vn",
+    ],
+)
 def send_event(
     file: File,
     *,
@@ -201,7 +257,11 @@ def send_event(
     as_json: AsJson = False,
 ) -> None:
     """
-    Xếp vào hộp gửi, ký, gửi và in kết quả. / Queue, sign and send events, and print the results.
+    Queue, sign and send events, and print the results.
+
+    You need a key that the authority has registered: see `thidua keygen --help`. The site's page
+    /en/tro-giup/su-kien has an example of every event type. The options can also be kept in thidua.toml in
+    the working folder, such as key_file = "lca.pem".
 
     Exit 0: recorded; 3: refused or invalid; 7: stored in the outbox but not delivered yet.
     """

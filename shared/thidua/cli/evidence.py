@@ -8,37 +8,75 @@ from typing import Annotated
 
 import typer
 
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import Exit, KeyFile, Kid, Origin, Url, identity, note
 from thidua.client.evidence import EvidenceFileError
 from thidua.client.uploads import EvidenceClient, NotTakenError
 from thidua.contracts._citations import FILE_HASH
 
 app = typer.Typer(
-    help="Gửi và xem tệp kiểm chứng. / Upload evidence files and check their status.",
+    help=both("Gửi và xem tệp kiểm chứng.", "Upload evidence files and check their status."),
     no_args_is_help=True,
 )
 
 Files = Annotated[
-    list[Path], typer.Argument(help="Files to upload. Interrupted uploads are resumed.")
+    list[Path],
+    typer.Argument(
+        help=both(
+            "Các tệp cần gửi. Tệp gửi dở sẽ được gửi tiếp.",
+            "Files to upload. Interrupted uploads are resumed.",
+        )
+    ),
 ]
-Hash = Annotated[str, typer.Argument(help="The file's SHA-256, 64 hex digits.")]
+Hash = Annotated[
+    str,
+    typer.Argument(
+        help=both(
+            "Mã SHA-256 của tệp, 64 chữ số thập lục phân.", "The file's SHA-256, 64 hex digits."
+        )
+    ),
+]
 
 
 @app.command("put")
+@command_help(
+    """
+    Gửi tệp và in mã băm của từng tệp.
+
+    Nếu mất kết nối, chạy lại để gửi tiếp. Mã thoát 3: có tệp bị từ chối; 7: chưa vào sổ.
+    """
+)
 def put(
     files: Files,
-    unit: Annotated[str, typer.Option(help="The unit that owns the files: LCA.")],
-    subject: Annotated[str, typer.Option(help="The cycle: BVHTTDL/BGPB/2021.")],
+    unit: Annotated[
+        str,
+        typer.Option(
+            help=both("Đơn vị có các tệp này: LCA.", "The unit that owns the files: LCA.")
+        ),
+    ],
+    subject: Annotated[
+        str,
+        typer.Option(help=both("Năm thi đua: BVHTTDL/BGPB/2021.", "The cycle: BVHTTDL/BGPB/2021.")),
+    ],
     key_file: KeyFile = None,
     kid: Kid = None,
     origin: Origin = None,
     url: Url = None,
     wait: Annotated[
-        int, typer.Option(min=0, max=600, help="Seconds to wait for the virus scan and the log.")
+        int,
+        typer.Option(
+            min=0,
+            max=600,
+            help=both(
+                "Số giây chờ quét vi-rút và ghi sổ.",
+                "Seconds to wait for the virus scan and the log.",
+            ),
+        ),
     ] = 30,
 ) -> None:
     """
-    Gửi tệp, đứt thì chạy lại để gửi tiếp; in mã băm của từng tệp. / Upload files and print their hashes.
+    Upload files and print their hashes.
 
     If the connection drops, run the command again to resume. Exit 3: a file was refused; 7: not in the log
     yet.
@@ -64,8 +102,9 @@ def put(
 
 
 @app.command("status")
+@command_help("Xem kho đã có đủ tệp này và đã quét sạch vi-rút chưa.")
 def status(sha256: Hash, url: Url = None) -> None:
-    """Kho đã có tệp này chưa. / Check whether the store has this file, complete and scanned as clean."""
+    """Check that the store has a file, whole and virus-free."""
     settings = identity(url=url)
     is_stored = EvidenceClient.has_at(settings.url, sha256, settings.proof())
     typer.echo(json.dumps({"hash": sha256, "stored": is_stored}))
@@ -74,17 +113,24 @@ def status(sha256: Hash, url: Url = None) -> None:
 
 
 @app.command("get")
+@command_help("Tải một tệp của cụm mình.")
 def get(
     sha256: Hash,
     to: Annotated[
-        Path, typer.Option(help="New file to write; an existing one is never overwritten.")
+        Path,
+        typer.Option(
+            help=both(
+                "Tệp mới cần ghi; không ghi đè tệp đã có.",
+                "New file to write; an existing one is never overwritten.",
+            )
+        ),
     ],
     key_file: KeyFile = None,
     kid: Kid = None,
     origin: Origin = None,
     url: Url = None,
 ) -> None:
-    """Tải một tệp của cụm mình. / Download a file that belongs to your cluster."""
+    """Download a file that belongs to your cluster."""
     if to.exists():
         raise EvidenceFileError(to, "đã có, không ghi đè / exists and is not overwritten")
     _create_client(key_file=key_file, kid=kid, origin=origin, url=url).fetch(sha256, to)
@@ -92,6 +138,7 @@ def get(
 
 
 @app.command("delete")
+@command_help("Xóa một tệp của đơn vị mình chưa nộp kèm nội dung nào.")
 def delete(
     sha256: Hash,
     key_file: KeyFile = None,
@@ -99,7 +146,7 @@ def delete(
     origin: Origin = None,
     url: Url = None,
 ) -> None:
-    """Xóa một tệp của đơn vị mình chưa nộp kèm nội dung nào. / Delete an own file that no event cites yet."""
+    """Delete an own file that no event cites yet."""
     if not FILE_HASH.fullmatch(sha256):
         msg = "cần mã băm gồm 64 chữ số hệ 16 / expected 64 hexadecimal digits"
         raise typer.BadParameter(msg)

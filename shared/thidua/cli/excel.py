@@ -11,6 +11,8 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import Exit, KeyFile, Kid, Origin, OutboxFolder, Source, Url, identity
 from thidua.errors import RejectError
 from thidua.excel.evidence import beside
@@ -25,36 +27,59 @@ if TYPE_CHECKING:
 MAX_FILE_BYTES = 64_000_000
 
 app = typer.Typer(
-    help="Biểu mẫu Excel: lấy mẫu, kiểm tra, nộp, xuất. / Excel forms: template, check, import, export.",
+    help=both(
+        "Biểu mẫu Excel: lấy mẫu, kiểm tra, nộp, xuất.",
+        "Create, check, import and export Excel forms.",
+    ),
     no_args_is_help=True,
 )
 
 KindArgument = Annotated[
     Kind,
     typer.Argument(
-        help="dang-ky: đăng ký / registration; bao-cao: số liệu báo cáo / report figures; "
-        "tu-cham: tự chấm / self-score; chi-tieu: chỉ tiêu giao ước / targets; ket-qua: kết quả / results."
+        help=both(
+            "dang-ky: đăng ký; bao-cao: số liệu báo cáo; tu-cham: tự chấm; chi-tieu: chỉ tiêu giao ước; ket-qua: kết quả.",
+            "dang-ky: registration; bao-cao: report figures; tu-cham: self-score; chi-tieu: targets; ket-qua: results.",
+        )
     ),
 ]
-OutputFile = Annotated[Path, typer.Argument(help="Tệp .xlsx mới. / New .xlsx file.")]
+OutputFile = Annotated[Path, typer.Argument(help=both("Tệp .xlsx mới.", "New .xlsx file."))]
 EventFiles = Annotated[
     list[Path],
-    typer.Option("--from", help="Tệp sự kiện (JSON, JWS, JSONL). / Files with events of the year."),
+    typer.Option(
+        "--from",
+        help=both(
+            "Tệp sự kiện của năm (JSON, JWS, JSONL).",
+            "Files with events of the year (JSON, JWS, JSONL).",
+        ),
+    ),
 ]
-Cycle = Annotated[str | None, typer.Option(help="Năm thi đua: BVHTTDL/BGPB/2021.")]
+Cycle = Annotated[
+    str | None,
+    typer.Option(help=both("Năm thi đua: BVHTTDL/BGPB/2021.", "The cycle: BVHTTDL/BGPB/2021.")),
+]
 Units = Annotated[
-    list[str] | None, typer.Option("--unit", help="Chỉ các đơn vị này. / Only these units.")
+    list[str] | None, typer.Option("--unit", help=both("Chỉ các đơn vị này.", "Only these units."))
 ]
 Workbook = Annotated[
-    Path, typer.Argument(help="Tệp đã điền: .xlsx, .xls, .ods, .csv. / The filled workbook.")
+    Path,
+    typer.Argument(
+        help=both(
+            "Tệp đã điền: .xlsx, .xls, .ods, .csv.",
+            "The filled workbook: .xlsx, .xls, .ods or .csv.",
+        )
+    ),
 ]
 RuleFiles = Annotated[
     list[Path] | None,
     typer.Option(
-        "--from", help="Tệp sự kiện của năm, cần cho tệp .csv. / Events of the year, for a .csv."
+        "--from",
+        help=both("Tệp sự kiện của năm, cần cho tệp .csv.", "Events of the year, for a .csv."),
     ),
 ]
-AsJson = Annotated[bool, typer.Option("--json", help="Kết quả dạng JSON. / Machine-readable.")]
+AsJson = Annotated[
+    bool, typer.Option("--json", help=both("In kết quả dạng JSON.", "Print the result as JSON."))
+]
 
 # The names in 0.2.0.
 MOST_BYTES = MAX_FILE_BYTES
@@ -109,6 +134,12 @@ def _gather_rules(
 
 
 @app.command("template")
+@command_help(
+    "Tạo tệp mẫu từ quy chế của năm.",
+    examples=[
+        "thidua excel template tu-cham tu-cham-LCA.xlsx --from nam-2020.jsonl --cycle BVHTTDL/BGPB/2020 --unit LCA"
+    ],
+)
 def make_template(
     kind: KindArgument,
     out: OutputFile,
@@ -116,12 +147,7 @@ def make_template(
     cycle: Cycle = None,
     unit: Units = None,
 ) -> None:
-    """
-    Tạo tệp mẫu từ quy chế của năm. / Create a blank workbook from the cycle's rules.
-
-    Ví dụ: thidua excel template tu-cham tu-cham-LCA.xlsx --from nam-2020.jsonl --cycle BVHTTDL/BGPB/2020
-    --unit LCA
-    """
+    """Create a blank workbook from the cycle's rules."""
     with _report_missing_excel_extra():
         from thidua.excel.template import template  # noqa: PLC0415 - part of thidua[excel]
     events = [event for path in sources for event in read_events(path)]
@@ -129,23 +155,27 @@ def make_template(
 
 
 @app.command("check")
+@command_help(
+    "Kiểm tra, nêu mọi lỗi theo trang, dòng, cột.",
+    examples=["thidua excel check tu-cham-LCA.xlsx --marked tu-cham-LCA-loi.xlsx"],
+)
 def check_workbook(
     file: Workbook,
     marked: Annotated[
-        Path | None, typer.Option(help="Tệp trả lại, thêm cột “Lỗi”. / Copy with an error column.")
+        Path | None,
+        typer.Option(help=both("Tệp trả lại, thêm cột “Lỗi”.", "Copy with an error column.")),
     ] = None,
     events: Annotated[
-        Path | None, typer.Option(help="Tệp sự kiện chưa ký (JSON). / Unsigned events.")
+        Path | None,
+        typer.Option(
+            help=both("Tệp sự kiện chưa ký (JSON).", "File for the unsigned events (JSON).")
+        ),
     ] = None,
     sources: RuleFiles = None,
     cycle: Cycle = None,
     as_json: AsJson = False,
 ) -> None:
-    """
-    Kiểm tra, nêu mọi lỗi theo trang, dòng, cột. / Check a workbook and list every error, without sending anything.
-
-    Ví dụ: thidua excel check tu-cham-LCA.xlsx --marked tu-cham-LCA-loi.xlsx
-    """
+    """Check a workbook and list every error; send nothing."""
     report = _check_file(file, _make_rules_lookup(sources, cycle))
     if marked is not None:
         with _report_missing_excel_extra():
@@ -173,11 +203,23 @@ def unsigned(events: list[dict[str, Any]]) -> bytes:
 
 
 @app.command("import")
+@command_help(
+    """
+    Kiểm tra rồi ký và nộp; còn một lỗi thì không nộp gì.
+
+    Sự kiện đi qua hộp gửi nên mất kết nối cũng không mất gì: hãy chạy lại, các dòng như cũ cho ra các sự kiện
+    như cũ.
+    """,
+    examples=["thidua excel import ket-qua.xlsx"],
+)
 def import_workbook(
     file: Annotated[
         Path,
         typer.Argument(
-            help="Tệp .xlsx, .xls, .ods, .csv, hoặc tệp sự kiện .json đã kiểm tra. / Workbook or event file."
+            help=both(
+                "Tệp .xlsx, .xls, .ods, .csv, hoặc tệp sự kiện .json đã kiểm tra.",
+                "A workbook (.xlsx, .xls, .ods, .csv), or a checked .json file of events.",
+            )
         ),
     ],
     *,
@@ -189,19 +231,20 @@ def import_workbook(
     outbox: OutboxFolder = None,
     first: Annotated[
         int,
-        typer.Option("--from-event", min=1, help="Nộp tiếp từ sự kiện thứ n. / Resume at event n."),
+        typer.Option(
+            "--from-event", min=1, help=both("Nộp tiếp từ sự kiện thứ n.", "Resume at event n.")
+        ),
     ] = 1,
     sources: RuleFiles = None,
     cycle: Cycle = None,
-    dry_run: Annotated[bool, typer.Option(help="Chỉ kiểm tra. / Check only.")] = False,
+    dry_run: Annotated[bool, typer.Option(help=both("Chỉ kiểm tra.", "Check only."))] = False,
     as_json: AsJson = False,
 ) -> None:
     """
-    Kiểm tra rồi ký và nộp; còn một lỗi thì không nộp gì. / Check, sign and send; nothing is sent if there is any error.
+    Check, sign and send; any error stops all of it.
 
     Events go through the outbox, so a dropped connection loses nothing: run the command again, and the same
     rows produce the same events.
-    Ví dụ: thidua excel import ket-qua.xlsx
     """
     settings = identity(
         key_file=key_file, kid=kid, source=source, origin=origin, url=url, outbox=outbox
@@ -233,6 +276,12 @@ def import_workbook(
 
 
 @app.command("export")
+@command_help(
+    "Xuất sự kiện đã ghi ra biểu mẫu để xem, sửa, nộp lại.",
+    examples=[
+        "thidua excel export tu-cham da-nop.xlsx --from nam-2020.jsonl --cycle BVHTTDL/BGPB/2020"
+    ],
+)
 def export_workbook(
     kind: KindArgument,
     out: OutputFile,
@@ -240,11 +289,7 @@ def export_workbook(
     cycle: Cycle = None,
     unit: Units = None,
 ) -> None:
-    """
-    Ghi các sự kiện đã có vào đúng biểu mẫu để xem, sửa, nộp lại. / Export recorded events to a workbook for editing.
-
-    Ví dụ: thidua excel export tu-cham da-nop.xlsx --from nam-2020.jsonl --cycle BVHTTDL/BGPB/2020
-    """
+    """Export recorded events to a workbook for editing."""
     events = [event for path in sources for event in read_events(path)]
     rules = _gather_rules(kind, events, cycle, unit)
     wanted = set(unit or ())

@@ -9,6 +9,8 @@ from typing import Annotated
 
 import typer
 
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import (
     AsJson,
     Exit,
@@ -29,20 +31,45 @@ from thidua.text_files import as_utf8
 Line = Annotated[
     str,
     typer.Argument(
-        help="The line from the key's slip, in quotes, or a file with the output of thidua keygen.",
+        help=both(
+            "Dòng trên phiếu khóa, đặt trong ngoặc kép, hoặc tệp chứa kết quả của thidua keygen.",
+            "The line from the key's slip, in quotes, or a file with the output of thidua keygen.",
+        ),
         show_default=False,
     ),
 ]
 
 
+@command_help(
+    """
+    Đăng ký khóa mới theo dòng trên phiếu khóa.
+
+    Cơ quan chủ trì đăng ký khóa đầu tiên của đơn vị; sau đó đơn vị tự đăng ký được các khóa khác. Hãy gọi
+    điện cho chủ khóa để đối chiếu mã kiểm tra: dòng bị tráo trên đường gửi sẽ có mã khác.
+    """,
+    examples=["thidua key register lca.json --authority BVHTTDL"],
+)
 def register(
     line: Line,
     *,
     authority: Annotated[
-        str, typer.Option(help="Code of the authority whose registry lists the key's owner.")
+        str,
+        typer.Option(
+            help=both(
+                "Mã cơ quan chủ trì có chủ khóa trong danh sách đơn vị.",
+                "Code of the authority whose registry lists the key's owner.",
+            )
+        ),
     ],
     compared: Annotated[
-        bool, typer.Option("--compared", help="The check code was compared: sign and send.")
+        bool,
+        typer.Option(
+            "--compared",
+            help=both(
+                "Đã đối chiếu mã kiểm tra: ký và gửi.",
+                "The check code was compared: sign and send.",
+            ),
+        ),
     ] = False,
     key_file: KeyFile = None,
     kid: Kid = None,
@@ -54,7 +81,7 @@ def register(
     as_json: AsJson = False,
 ) -> None:
     """
-    Đăng ký khóa mới theo dòng trên phiếu khóa. / Register a new key from the request line on its key slip.
+    Register a new key from the request line on its key slip.
 
     The authority registers a unit's first key; the unit can then register further keys itself. Call the key's
     owner and compare the check code that is shown: a line that was replaced in transit has a different code.

@@ -8,6 +8,8 @@ from typing import Annotated
 
 import typer
 
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import note
 from thidua.cli.keys import write_key
 from thidua.client.identity import of_form
@@ -17,30 +19,70 @@ from thidua.deciding.log_index import service_source
 from thidua.signing import Algorithm, SigningKey, possession_proof
 
 
+@command_help(
+    """
+    Tạo khóa ký.
+
+    Lệnh in khóa công khai và bằng chứng giữ khóa. Hãy gửi kết quả đó cho cơ quan chủ trì để đăng ký bằng
+    `thidua key register`, và giữ kín tệp khóa. Sau đó gửi sự kiện bằng `thidua event send`.
+    """,
+    examples=[
+        "thidua keygen lca.pem --kid LCA/2026-1 --owner /units/LCA \\",
+        "  --origin so.example.vn/p0 > lca.json",
+    ],
+)
 def keygen(
     path: Annotated[
         Path,
-        typer.Argument(help="New file for the private key; an existing one is never overwritten."),
+        typer.Argument(
+            help=both(
+                "Tệp mới cho khóa riêng; không ghi đè tệp đã có.",
+                "New file for the private key; an existing one is never overwritten.",
+            )
+        ),
     ],
     kid: Annotated[
-        str, typer.Option(help="The key's name, such as LCA/2021-1; it can never be reused.")
+        str,
+        typer.Option(
+            help=both(
+                "Tên khóa, như LCA/2021-1; mỗi tên chỉ dùng một lần.",
+                "The key's name, such as LCA/2021-1; it can never be reused.",
+            )
+        ),
     ],
-    origin: Annotated[str, typer.Option(help="The log the key is for.")],
+    origin: Annotated[
+        str,
+        typer.Option(
+            help=both(
+                "Tên sổ sẽ dùng khóa; hỏi cơ quan chủ trì.",
+                "The name of the log that the key is for; ask the authority.",
+            )
+        ),
+    ],
     alg: Annotated[
         Algorithm | None,
-        typer.Option(help="Default: ES256, which works on every platform; EdDSA for the door."),
+        typer.Option(
+            help=both(
+                "Mặc định: ES256, dùng được trên mọi nền tảng; EdDSA cho cổng tiếp nhận.",
+                "Default: ES256, which works on every platform; EdDSA for the door.",
+            )
+        ),
     ] = None,
     owner: Annotated[
         str | None,
         typer.Option(
-            help="The key's owner, such as /units/LCA. Also prints the line for thidua key register."
+            help=both(
+                "Chủ khóa, như /units/LCA. In thêm dòng dùng cho thidua key register.",
+                "The key's owner, such as /units/LCA. Also prints the line for thidua key register.",
+            )
         ),
     ] = None,
 ) -> None:
     """
-    Tạo khóa ký. / Generate a signing key.
+    Generate a signing key.
 
-    Prints what the authority needs to register it: the public key and the proof of possession.
+    Prints the public key and the proof of possession. Send that output to the authority, which registers it
+    with `thidua key register`, and keep the key's file private. Then publish with `thidua event send`.
     """
     of_form("kid", kid)
     of_form("origin", origin)

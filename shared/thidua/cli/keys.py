@@ -9,6 +9,8 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli._key_leaks import leaked
 from thidua.cli.answers import (
     AsJson,
@@ -40,7 +42,13 @@ if TYPE_CHECKING:
     from thidua.client.door_client import DoorClient
     from thidua.client.identity import Identity
 
-app = typer.Typer(help="Khóa ký. / Signing keys.", no_args_is_help=True)
+app = typer.Typer(
+    help=both(
+        "Đăng ký khóa ký, thay khóa, báo lộ khóa.",
+        "Register or replace a signing key, or report a leak.",
+    ),
+    no_args_is_help=True,
+)
 
 
 def write_key(path: Path, key: SigningKey) -> None:
@@ -69,17 +77,46 @@ app.command("leaked")(leaked)
 
 
 @app.command("rotate")
+@command_help(
+    """
+    Thay khóa: khóa cũ ký bàn giao cho khóa mới.
+
+    Khóa cũ vẫn được dùng đến khi sổ ghi nhận việc thay, và cả hai tệp được giữ lại. Nếu mất kết nối, chạy lại
+    để làm tiếp.
+    """
+)
 def rotate(
     new_key_file: Annotated[
-        Path, typer.Argument(help="The new private key; generated if the file does not exist.")
+        Path,
+        typer.Argument(
+            help=both(
+                "Khóa riêng mới; được tạo nếu chưa có tệp.",
+                "The new private key; generated if the file does not exist.",
+            )
+        ),
     ],
     *,
-    new_kid: Annotated[str, typer.Option(help="The new key's name; it can never be reused.")],
+    new_kid: Annotated[
+        str,
+        typer.Option(
+            help=both(
+                "Tên khóa mới; mỗi tên chỉ dùng một lần.",
+                "The new key's name; it can never be reused.",
+            )
+        ),
+    ],
     authority: Annotated[
-        str, typer.Option(help="Code of the authority whose registry holds the key.")
+        str,
+        typer.Option(
+            help=both(
+                "Mã cơ quan chủ trì đã đăng ký khóa.",
+                "Code of the authority whose registry holds the key.",
+            )
+        ),
     ],
     alg: Annotated[
-        Algorithm, typer.Option(help="Algorithm for a generated key.")
+        Algorithm,
+        typer.Option(help=both("Thuật toán của khóa được tạo.", "Algorithm for a generated key.")),
     ] = Algorithm.ES256,
     key_file: KeyFile = None,
     kid: Kid = None,
@@ -91,7 +128,7 @@ def rotate(
     as_json: AsJson = False,
 ) -> None:
     """
-    Thay khóa: khóa cũ ký bàn giao cho khóa mới. / Replace the signing key; the old key signs the change.
+    Replace the signing key; the old key signs the change.
 
     The old key stays in use until the log has recorded the change, and both files are kept. If the connection
     drops, run the command again to resume.

@@ -7,6 +7,8 @@ from typing import Annotated
 
 import typer
 
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import (
     AsJson,
     Exit,
@@ -27,22 +29,34 @@ from thidua.cli.answers import (
 )
 
 app = typer.Typer(
-    help="Hộp gửi trên máy này. / Manage the outgoing events queued on this machine.",
+    help=both(
+        "Quản lý các sự kiện trong hộp gửi trên máy này.",
+        "Manage the outgoing events queued on this machine.",
+    ),
+    epilog="thidua outbox list\nthidua outbox flush",
     no_args_is_help=True,
 )
 
 
 @app.command("list")
+@command_help("Liệt kê sự kiện chưa gửi xong.", examples=["thidua outbox list --all"])
 def list_outbox(
     source: Source = None,
     origin: Origin = None,
     outbox: OutboxFolder = None,
     everything: Annotated[
-        bool, typer.Option("--all", help="Include recorded, refused and dropped events.")
+        bool,
+        typer.Option(
+            "--all",
+            help=both(
+                "Kể cả sự kiện đã ghi, bị từ chối và đã bỏ.",
+                "Include recorded, refused and dropped events.",
+            ),
+        ),
     ] = False,
     as_json: AsJson = False,
 ) -> None:
-    """Liệt kê sự kiện chưa gửi xong. / List unsent events, one per line, tab-separated."""
+    """List unsent events, one per line, tab-separated."""
     box = identity(source=source, origin=origin, outbox=outbox).outbox()
     items = box.items if everything else box.unsent
     show(
@@ -55,6 +69,14 @@ def list_outbox(
 
 
 @app.command("flush")
+@command_help(
+    """
+    Gửi những gì chưa gửi.
+
+    Mã thoát 0: đã gửi hết; 3 hoặc 8: tất cả hoặc một số bị từ chối hay cần sửa; 7: còn sự kiện chưa gửi.
+    """,
+    examples=["thidua outbox flush --patience 60"],
+)
 def flush_outbox(
     *,
     key_file: KeyFile = None,
@@ -64,20 +86,30 @@ def flush_outbox(
     url: Url = None,
     outbox: OutboxFolder = None,
     patience: Annotated[
-        float, typer.Option(min=0, help="Seconds to keep retrying, with increasing delays.")
+        float,
+        typer.Option(
+            min=0,
+            help=both(
+                "Số giây tiếp tục thử lại, với khoảng chờ tăng dần.",
+                "Seconds to keep retrying, with increasing delays.",
+            ),
+        ),
     ] = 0.0,
     adopt: Annotated[
         bool,
         typer.Option(
             "--adopt",
-            help="This is the key's only outbox: continue from the key's last event in the log.",
+            help=both(
+                "Đây là hộp gửi duy nhất của khóa: gửi tiếp từ sự kiện cuối của khóa trong sổ.",
+                "This is the key's only outbox: continue from the key's last event in the log.",
+            ),
         ),
     ] = False,
     wait: Wait = 10,
     as_json: AsJson = False,
 ) -> None:
     """
-    Gửi những gì chưa gửi. / Send all unsent events, in order.
+    Send all unsent events, in order.
 
     Exit 0: all were sent; 3 or 8: all or some were refused or need correction; 7: some are still unsent.
     """
@@ -110,13 +142,22 @@ def flush_outbox(
 
 
 @app.command("receipts")
+@command_help(
+    """
+    Xuất biên nhận để kiểm tra sổ.
+
+    Dùng cho `thidua verify --receipts`. Kết quả có nội dung các sự kiện, kể cả sự kiện bị từ chối.
+    """,
+    examples=["thidua outbox receipts > receipts.txt"],
+)
 def export_receipts(
     source: Source = None, origin: Origin = None, outbox: OutboxFolder = None
 ) -> None:
     """
-    Xuất biên nhận để kiểm tra sổ. / Print the signed receipts and events, for ``thidua verify --receipts``.
+    Print the signed receipts and events, for an audit.
 
-    The output contains the events' content, including that of refused ones.
+    Give them to `thidua verify --receipts`. The output contains the events' content, including that of
+    refused ones.
     """
     lines = identity(source=source, origin=origin, outbox=outbox).outbox().evidence()
     if not lines:
@@ -126,16 +167,31 @@ def export_receipts(
 
 
 @app.command("drop")
+@command_help(
+    """
+    Bỏ một sự kiện chưa vào sổ.
+
+    Các sự kiện sau đó được ký lại rồi gửi.
+    """,
+    examples=["thidua outbox drop 1 --confirm report-1"],
+)
 def drop_event(
-    number: Annotated[int, typer.Argument(help="The event's number in ``outbox list``.")],
-    confirm: Annotated[str, typer.Option(help="The event's id, typed again.")] = "",
+    number: Annotated[
+        int,
+        typer.Argument(
+            help=both("Số của sự kiện trong `outbox list`.", "The event's number in `outbox list`.")
+        ),
+    ],
+    confirm: Annotated[
+        str, typer.Option(help=both("Gõ lại mã (id) của sự kiện.", "The event's id, typed again."))
+    ] = "",
     source: Source = None,
     origin: Origin = None,
     outbox: OutboxFolder = None,
     as_json: AsJson = False,
 ) -> None:
     """
-    Bỏ một sự kiện chưa vào sổ. / Drop an event that is not in the log.
+    Drop an event that is not in the log.
 
     Later events are signed again and sent without it.
     """

@@ -8,6 +8,8 @@ from typing import Annotated
 
 import typer
 
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import (
     AsJson,
     Exit,
@@ -27,15 +29,31 @@ from thidua.clock import WallClock
 from thidua.signing.keys import VerifyingKey
 
 app = typer.Typer(
-    help="Gói sự kiện đã ký, khi mất đường truyền. / Signed event files for offline delivery.",
+    help=both(
+        "Chuyển sự kiện đã ký bằng tệp khi mất đường truyền.",
+        "Deliver signed events as a file, without a network.",
+    ),
     no_args_is_help=True,
 )
 
 
 @app.command("make")
+@command_help(
+    """
+    Ký và gói những gì chưa gửi.
+
+    Sự kiện vẫn ở trong hộp gửi. Khi có kết nối trở lại, `outbox flush` lấy biên nhận của chúng.
+    """
+)
 def make(
     file: Annotated[
-        Path, typer.Argument(help="New .zip file; an existing one is never overwritten.")
+        Path,
+        typer.Argument(
+            help=both(
+                "Tệp .zip mới; không ghi đè tệp đã có.",
+                "New .zip file; an existing one is never overwritten.",
+            )
+        ),
     ],
     key_file: KeyFile = None,
     kid: Kid = None,
@@ -45,9 +63,9 @@ def make(
     as_json: AsJson = False,
 ) -> None:
     """
-    Ký và gói những gì chưa gửi. / Sign the unsent events and write them to one file for offline delivery.
+    Sign the unsent events and write them to one file.
 
-    The events stay in the outbox. When the connection returns, ``outbox flush`` fetches their receipts.
+    The events stay in the outbox. When the connection returns, `outbox flush` fetches their receipts.
     """
     settings = identity(key_file=key_file, kid=kid, source=source, origin=origin, outbox=outbox)
     try:
@@ -65,26 +83,41 @@ def make(
 
 
 @app.command("import")
+@command_help(
+    """
+    Gửi các sự kiện của một gói qua cổng, theo thứ tự.
+
+    Mỗi sự kiện giữ thời điểm lập (`time`) và được ghi thời điểm nhận (`rx`). Gửi lại cùng một gói không làm
+    thay đổi gì. Mã thoát 8: một số bị từ chối; 7: còn sự kiện chưa gửi.
+    """
+)
 def import_(
-    file: Annotated[Path, typer.Argument(help="The package.")],
+    file: Annotated[Path, typer.Argument(help=both("Gói sự kiện.", "The package."))],
     url: Url = None,
     publisher_key: Annotated[
         str | None,
         typer.Option(
-            help="The publisher's public key (SPKI) and algorithm, ES256:MFkw…, to verify the package."
+            help=both(
+                "Thuật toán và khóa công khai (SPKI) của bên gửi, ES256:MFkw…, để kiểm tra gói.",
+                "The publisher's public key (SPKI) and algorithm, ES256:MFkw…, to verify the package.",
+            )
         ),
     ] = None,
     wait: Wait = 10,
     dry_run: Annotated[
-        bool, typer.Option("--dry-run", help="Check the file, send nothing.")
+        bool,
+        typer.Option(
+            "--dry-run",
+            help=both("Chỉ kiểm tra tệp, không gửi gì.", "Check the file, send nothing."),
+        ),
     ] = False,
     as_json: AsJson = False,
 ) -> None:
     """
-    Gửi các sự kiện của một gói qua cổng, theo thứ tự. / Submit a package's events to the server, in order.
+    Submit a package's events to the server, in order.
 
-    Each event keeps its creation time (``time``) and gets an arrival time (``rx``). Importing the same
-    package again changes nothing. Exit 8: some were refused; 7: some are still unsent.
+    Each event keeps its creation time (`time`) and gets an arrival time (`rx`). Importing the same package
+    again changes nothing. Exit 8: some were refused; 7: some are still unsent.
     """
     alg, _, spki = (publisher_key or "").partition(":")
     key = VerifyingKey.from_spki(spki, alg) if publisher_key else None

@@ -17,6 +17,8 @@ from typing import Annotated, Any
 import typer
 from pydantic import ValidationError
 
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import KeyFile, Kid, LostLettersError, Origin, Source, identity
 from thidua.cli.keys import write_new
 from thidua.client.personal_data import (
@@ -33,7 +35,10 @@ from thidua.signing.base64url import encode_base64url
 from thidua.text_files import as_utf8, has_lost_letters
 
 app = typer.Typer(
-    help="Dữ liệu cá nhân: sổ chỉ giữ cam kết. / Personal data: the log stores only commitments.",
+    help=both(
+        "Lập cam kết để sổ không phải giữ dữ liệu cá nhân.",
+        "Make commitments that keep personal data out of the log.",
+    ),
     no_args_is_help=True,
 )
 
@@ -68,32 +73,61 @@ def _read_value() -> str:
 
 
 @app.command("commit")
+@command_help(
+    """
+    Đọc một giá trị từ đầu vào chuẩn và in cam kết.
+
+    In `ref` và cam kết để đưa vào sự kiện. Giá trị và chuỗi ngẫu nhiên đi kèm chỉ được ghi vào tệp.
+    """
+)
 def commit_person(
-    out: Annotated[Path, typer.Argument(help="New signed file for the vault's keeper.")],
+    out: Annotated[
+        Path,
+        typer.Argument(
+            help=both(
+                "Tệp mới, đã ký, để giao cho người giữ kho.",
+                "New signed file for the vault's keeper.",
+            )
+        ),
+    ],
     subject: Annotated[
         str,
         typer.Option(
-            help="Subject of the event that will contain the commitment: BVHTTDL or BVHTTDL/BGPB/2021."
+            help=both(
+                "Trường subject của sự kiện sẽ chứa cam kết: BVHTTDL hoặc BVHTTDL/BGPB/2021.",
+                "Subject of the event that will contain the commitment: BVHTTDL or BVHTTDL/BGPB/2021.",
+            )
         ),
     ],
     keep_until: Annotated[
         datetime,
-        typer.Option(formats=["%Y-%m-%d"], help="Last day on which the value may be stored."),
+        typer.Option(
+            formats=["%Y-%m-%d"],
+            help=both(
+                "Ngày cuối cùng được lưu giá trị.", "Last day on which the value may be stored."
+            ),
+        ),
     ],
-    basis: Annotated[str, typer.Option(help="Legal basis for storing the value.")],
+    basis: Annotated[
+        str,
+        typer.Option(
+            help=both("Căn cứ pháp lý để lưu giá trị.", "Legal basis for storing the value.")
+        ),
+    ],
     *,
-    field: Annotated[str, typer.Option(help="The kind of value.")] = "name",
-    to: Annotated[str, typer.Option(help="Recipient of the file.")] = "kho dữ liệu cá nhân",
+    field: Annotated[str, typer.Option(help=both("Loại giá trị.", "The kind of value."))] = "name",
+    to: Annotated[
+        str, typer.Option(help=both("Người nhận tệp.", "Recipient of the file."))
+    ] = "kho dữ liệu cá nhân",
     key_file: KeyFile = None,
     kid: Kid = None,
     source: Source = None,
     origin: Origin = None,
 ) -> None:
     """
-    Đọc một giá trị từ đầu vào chuẩn, in cam kết để đưa vào sự kiện. / Read a value from stdin and print its commitment.
+    Read a value from stdin and print its commitment.
 
-    Prints ``ref`` and the commitment to put in the event. The value and its salt are written only to the
-    file.
+    Prints `ref` and the commitment to put in the event. The value and its salt are written only to the file.
     """
     settings = identity(key_file=key_file, kid=kid, source=source, origin=origin)
     key = settings.key()

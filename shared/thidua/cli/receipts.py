@@ -11,6 +11,8 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import (
     AsJson,
     Exit,
@@ -49,7 +51,10 @@ _ONLY_SIGNATURE = (
     "Only the signature was checked, not inclusion in the log; add --archive and --policy for that."
 )
 
-app = typer.Typer(help="Biên nhận. / Receipts.", no_args_is_help=True)
+app = typer.Typer(
+    help=both("Xem, kiểm tra và xác nhận biên nhận.", "Show, check and countersign receipts."),
+    no_args_is_help=True,
+)
 
 
 def token_in(path: Path) -> bytes:
@@ -62,15 +67,27 @@ def token_in(path: Path) -> bytes:
 
 
 @app.command("show", context_settings=_ALLOW_LEADING_HYPHEN)
+@command_help(
+    """
+    Xem biên nhận của một sự kiện.
+
+    Mã thoát 5 nếu không có sự kiện đó.
+    """
+)
 def show_receipt(
-    event_hash: Annotated[str, typer.Argument(help="The event's hash.")],
+    event_hash: Annotated[
+        str, typer.Argument(help=both("Mã băm của sự kiện.", "The event's hash."))
+    ],
     url: Url = None,
     signed: Annotated[
-        bool, typer.Option("--signed", help="Print the signed receipt (JWS).")
+        bool,
+        typer.Option(
+            "--signed", help=both("In biên nhận đã ký (JWS).", "Print the signed receipt (JWS).")
+        ),
     ] = False,
     as_json: AsJson = False,
 ) -> None:
-    """Xem biên nhận của một sự kiện. / Show an event's receipt; exit 5 if the event is unknown."""
+    """Show an event's receipt; exit 5 if the event is unknown."""
     with closing(identity(url=url).door()) as door:
         if signed:
             token = door.signed_receipt(event_hash)
@@ -91,15 +108,32 @@ def show_receipt(
 
 
 @app.command("check", context_settings=_ALLOW_LEADING_HYPHEN)
+@command_help(
+    """
+    Kiểm tra chữ ký của cổng tiếp nhận trên biên nhận.
+
+    Với --archive, kiểm tra thêm rằng sự kiện có trong sổ. Mã thoát 0: mọi điều đã kiểm đều đúng; 4: có điều
+    sai. Biên nhận chưa kiểm được không bao giờ cho mã 0.
+    """
+)
 def check(
     receipt: Annotated[
         str,
-        typer.Argument(metavar="FILE|HASH", help="A file of signed receipts, or an event's hash."),
+        typer.Argument(
+            metavar="FILE|HASH",
+            help=both(
+                "Tệp biên nhận đã ký, hoặc mã băm của một sự kiện.",
+                "A file of signed receipts, or an event's hash.",
+            ),
+        ),
     ],
     door_key: Annotated[
         str | None,
         typer.Option(
-            help="The door's public key (SPKI), as published by the authority.",
+            help=both(
+                "Khóa công khai (SPKI) của cổng tiếp nhận, do cơ quan chủ trì công bố.",
+                "The door's public key (SPKI), as published by the authority.",
+            ),
             envvar="THIDUA_DOOR_KEY",
         ),
     ] = None,
@@ -108,15 +142,26 @@ def check(
     as_json: AsJson = False,
     *,
     archive: Annotated[
-        Path | None, typer.Option(help="Archive folder in which to check inclusion too.")
+        Path | None,
+        typer.Option(
+            help=both(
+                "Thư mục kho lưu, để kiểm tra thêm rằng sự kiện có trong sổ.",
+                "Archive folder in which to check inclusion too.",
+            )
+        ),
     ] = None,
-    policy: Annotated[Path | None, typer.Option(help="Policy file, for --archive.")] = None,
+    policy: Annotated[
+        Path | None,
+        typer.Option(
+            help=both("Tệp chính sách, dùng với --archive.", "Policy file, for --archive.")
+        ),
+    ] = None,
 ) -> None:
     """
-    Kiểm tra biên nhận. / Verify the door's signature on receipts and, with --archive, their inclusion in the log.
+    Verify the door's signature on receipts.
 
-    Exit 0 only if everything that was checked is valid, and 4 if it is not. A receipt that could not be
-    checked never exits 0.
+    With --archive, also verify their inclusion in the log. Exit 0 only if everything that was checked is
+    valid, and 4 if it is not. A receipt that could not be checked never exits 0.
     """
     if (archive is None) != (policy is None):
         note("--archive và --policy phải đi cùng nhau / --archive and --policy go together")
@@ -152,8 +197,23 @@ def check(
 
 
 @app.command("countersign", context_settings=_ALLOW_LEADING_HYPHEN)
+@command_help(
+    """
+    Xác nhận thời điểm nhận trên biên nhận.
+
+    Dùng khi đồng hồ máy này sai lúc ký sự kiện. Hãy đưa kết quả cho người kiểm tra.
+    """
+)
 def countersign_receipt(
-    event_hash: Annotated[str, typer.Argument(help="The hash of an event that this key signed.")],
+    event_hash: Annotated[
+        str,
+        typer.Argument(
+            help=both(
+                "Mã băm của một sự kiện do khóa này ký.",
+                "The hash of an event that this key signed.",
+            )
+        ),
+    ],
     *,
     key_file: KeyFile = None,
     kid: Kid = None,
@@ -162,7 +222,7 @@ def countersign_receipt(
     outbox: OutboxFolder = None,
 ) -> None:
     """
-    Xác nhận thời điểm nhận trên biên nhận. / Confirm the arrival time on a receipt that this outbox kept.
+    Confirm the arrival time on a receipt in this outbox.
 
     Use it if this machine's clock was wrong when it signed the event. Give the output to the auditor.
     """

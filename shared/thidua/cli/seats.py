@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from thidua._language import both
 from thidua.cli import custody
 from thidua.cli.custody import Read, Where, read_log
 from thidua.custody.trustee import TrusteeDesk
@@ -24,7 +25,12 @@ if TYPE_CHECKING:
 
 Office = Annotated[
     str | None,
-    typer.Option(help="The trustee's office, if one publisher holds several key shares."),
+    typer.Option(
+        help=both(
+            "Vai trò của người giữ khóa, nếu một bên giữ nhiều phần khóa.",
+            "The trustee's office, if one publisher holds several key shares.",
+        )
+    ),
 ]
 
 

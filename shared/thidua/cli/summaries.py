@@ -6,6 +6,8 @@ import ast
 from importlib.util import find_spec
 from pathlib import Path
 
+from thidua._language import both
+
 
 def summary(place: str) -> str:
     """Return the summary of the command or group at ``module:name``, or "" if it has no source file."""
@@ -16,7 +18,7 @@ def summary(place: str) -> str:
     for node in ast.parse(Path(spec.origin).read_bytes()).body:
         match node:
             case ast.FunctionDef(name=found) if found == name:
-                return (ast.get_docstring(node) or "").split("\n\n", 1)[0]
+                return _function_summary(node)
             case ast.Assign(targets=[ast.Name(id=found)], value=ast.Call(keywords=options)) if (
                 found == name
             ):
@@ -24,6 +26,23 @@ def summary(place: str) -> str:
     return ""
 
 
+def _function_summary(function: ast.FunctionDef) -> str:
+    en = _first_paragraph(ast.get_docstring(function) or "")
+    for decorator in function.decorator_list:
+        match decorator:
+            case ast.Call(func=ast.Name(id="command_help"), args=[ast.Constant(value=str(vi))]):
+                return both(_first_paragraph(vi), en)
+    return en
+
+
+def _first_paragraph(text: str) -> str:
+    return text.strip().split("\n\n", 1)[0]
+
+
 def _keyword_argument_text(options: list[ast.keyword], name: str) -> str:
-    given = [one.value for one in options if one.arg == name]
-    return str(ast.literal_eval(given[0])) if given else ""
+    match [one.value for one in options if one.arg == name]:
+        case [ast.Call(func=ast.Name(id="both"), args=texts)]:
+            return both(*map(ast.literal_eval, texts))
+        case [ast.Constant(value=str(text))]:
+            return text
+    return ""

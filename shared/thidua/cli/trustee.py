@@ -8,6 +8,8 @@ from typing import Annotated
 
 import typer
 
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.cli.answers import (
     AsJson,
     Exit,
@@ -57,7 +59,8 @@ STATEMENT = (
 )
 
 app = typer.Typer(
-    help="Người giữ khóa của phiếu kín. / A trustee of a secret ballot.", no_args_is_help=True
+    help=both("Giữ một phần khóa của cuộc bỏ phiếu kín.", "Hold a share of a secret ballot's key."),
+    no_args_is_help=True,
 )
 
 
@@ -73,13 +76,28 @@ class StillNeededError(RejectError):
 
 
 @app.command("init")
+@command_help(
+    """
+    Tạo phần khóa cùng các người giữ khóa khác, bốn lượt.
+
+    Chạy lại lệnh đến khi báo xong; mỗi lần chạy công bố thông điệp tiếp theo mà những người khác cần. Mã
+    thoát 7: chờ những người được nêu tên; 4: thông điệp của người được nêu tên không hợp lệ.
+    """
+)
 def init(
     cycle: Cycle,
     ballot: BallotName,
     *,
     office: Office = None,
     patience: Annotated[
-        float, typer.Option(min=0, help="Seconds to keep waiting for the other trustees.")
+        float,
+        typer.Option(
+            min=0,
+            help=both(
+                "Số giây chờ những người giữ khóa khác.",
+                "Seconds to keep waiting for the other trustees.",
+            ),
+        ),
     ] = 0.0,
     passphrase_file: PassphraseFile = None,
     key_store: KeyStore = None,
@@ -96,11 +114,11 @@ def init(
     as_json: AsJson = False,
 ) -> None:
     """
-    Tạo phần khóa cùng các người giữ khóa khác, bốn lượt. / Generate a key share with the other trustees, in four rounds.
+    Generate a key share with the other trustees.
 
-    Run the command repeatedly until it reports completion; each run publishes the next message that the
-    others need. Exit 7: wait for the listed trustees; 4: a trustee's message is invalid, and the error names
-    that trustee.
+    It takes four rounds. Run the command repeatedly until it reports completion; each run publishes the next
+    message that the others need. Exit 7: wait for the listed trustees; 4: a trustee's message is invalid, and
+    the error names that trustee.
     """
     options = Where(key_file, kid, source, origin, url, outbox, archive, policy, custody, key_store)
     passphrase: str | None = None
@@ -137,6 +155,14 @@ def init(
 
 
 @app.command("confirm")
+@command_help(
+    """
+    Đọc cuộc bầu, so mã băm qua điện thoại rồi xác nhận.
+
+    Cuộc bầu được tính lại từ sổ và phải khớp với mã băm do người giữ khóa khác đọc. Mã thoát 4: mã băm khác
+    nhau, chưa xác nhận gì.
+    """
+)
 def confirm(
     cycle: Cycle,
     ballot: BallotName,
@@ -144,7 +170,10 @@ def confirm(
     fingerprint: Annotated[
         str | None,
         typer.Option(
-            help="The fingerprint that another trustee reads out: at least 16 characters."
+            help=both(
+                "Mã băm do người giữ khóa khác đọc: ít nhất 16 ký tự.",
+                "The fingerprint that another trustee reads out: at least 16 characters.",
+            )
         ),
     ] = None,
     office: Office = None,
@@ -156,7 +185,7 @@ def confirm(
     as_json: AsJson = False,
 ) -> None:
     """
-    Đọc cuộc bầu, so mã băm qua điện thoại rồi xác nhận. / Review the election, compare its fingerprint and confirm it.
+    Review the election, compare its fingerprint, confirm it.
 
     The election is recomputed from the log, and the fingerprint that another trustee reads out must match.
     Exit 4: the fingerprints differ, and nothing was confirmed.
@@ -185,6 +214,13 @@ def confirm(
 
 
 @app.command("drill")
+@command_help(
+    """
+    Diễn tập: dùng thử phần khóa trước khi mở bỏ phiếu.
+
+    Lệnh cũng công bố mã băm cuộc bầu mà bạn đã xác nhận.
+    """
+)
 def drill(
     cycle: Cycle,
     ballot: BallotName,
@@ -205,7 +241,7 @@ def drill(
     as_json: AsJson = False,
 ) -> None:
     """
-    Diễn tập: dùng thử phần khóa trước khi mở bỏ phiếu. / Test the key share on a dummy value before the ballot opens.
+    Test the key share on a dummy value before the ballot.
 
     Also publishes the election fingerprint that you confirmed.
     """
@@ -222,6 +258,14 @@ def drill(
 
 
 @app.command("decrypt")
+@command_help(
+    """
+    Đếm lại từ sổ rồi góp phần mở kết quả.
+
+    Mỗi cuộc bầu chỉ được mở một kết quả: lần thứ hai bị từ chối (mã thoát 3), cuộc bầu chưa xác nhận trên máy
+    này cũng vậy. Mã thoát 4: mã băm, một phiếu hoặc kết quả đã công bố không hợp lệ.
+    """
+)
 def decrypt(
     cycle: Cycle,
     ballot: BallotName,
@@ -242,7 +286,7 @@ def decrypt(
     as_json: AsJson = False,
 ) -> None:
     """
-    Đếm lại từ sổ rồi góp phần mở kết quả. / Recount from the log, then publish a partial decryption of the result.
+    Recount from the log and publish a partial decryption.
 
     Only one tally per election is ever decrypted: a second is refused (exit 3), as is an election that was
     not confirmed on this machine. Exit 4: the fingerprint, a vote or the published tally is invalid.
@@ -275,12 +319,24 @@ def decrypt(
 
 
 @app.command("destroy")
+@command_help(
+    """
+    Hủy phần khóa sau thời hạn khiếu nại.
+
+    Máy chủ xét đã hết thời hạn chưa; tệp bị xóa khi lời cam đoan đã vào sổ. Hãy hủy cả các bản giấy.
+    """
+)
 def destroy(
     cycle: Cycle,
     ballot: BallotName,
     *,
-    confirm: Annotated[str, typer.Option(help="The ballot's name, typed again.")] = "",
-    statement: Annotated[str, typer.Option(help="The statement to record in the log.")] = STATEMENT,
+    confirm: Annotated[
+        str, typer.Option(help=both("Gõ lại tên cuộc bỏ phiếu.", "The ballot's name, typed again."))
+    ] = "",
+    statement: Annotated[
+        str,
+        typer.Option(help=both("Lời cam đoan ghi vào sổ.", "The statement to record in the log.")),
+    ] = STATEMENT,
     office: Office = None,
     key_store: KeyStore = None,
     archive: Archive = None,
@@ -296,7 +352,7 @@ def destroy(
     as_json: AsJson = False,
 ) -> None:
     """
-    Hủy phần khóa sau thời hạn khiếu nại. / Destroy the key share after the complaint period has ended.
+    Destroy the key share after the complaint period.
 
     The service decides whether the period has ended, and the files are deleted once the statement is
     recorded. Destroy any paper copies too.

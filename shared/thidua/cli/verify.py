@@ -12,6 +12,7 @@ import typer
 from rich.console import Console
 from rich.progress import BarColumn, Progress, TextColumn, TimeRemainingColumn
 
+from thidua._language import both
 from thidua.audit._file_review import hash_files
 from thidua.audit._honours import read_workbook
 from thidua.audit._review import PublisherEvidence
@@ -27,6 +28,7 @@ from thidua.cli._archive_source import (
     exit_on_archive_error,
     open_archive,
 )
+from thidua.cli._help import command_help
 from thidua.client._receipt_files import read_receipt_files
 
 if TYPE_CHECKING:
@@ -49,50 +51,114 @@ SIGNS = VERDICT_LABELS  # the name in 0.2.0
 _MAX_LISTED_RECORDS = 1000
 
 
+@command_help(
+    """
+    Kiểm tra một bản sao của sổ.
+
+    Lấy mã nhận dạng sổ (FINGERPRINT) từ biên bản lập sổ, không lấy từ trang web. Mã thoát 0: mọi phép kiểm đã
+    chạy và đều đạt; 4: có phép kiểm không đạt; 9: có điều chưa kiểm được.
+    """,
+    examples=[
+        "thidua archive copy https://thidua.example.vn copy --fingerprint FINGERPRINT",
+        "thidua verify copy --fingerprint FINGERPRINT",
+    ],
+)
 def verify_folder(
     folder: Annotated[
         str,
         typer.Argument(
             metavar="ARCHIVE",
-            help="The archive: a folder, a ZIP file, or the address of the site.",
+            help=both(
+                "Kho lưu: thư mục, tệp ZIP hoặc địa chỉ trang web.",
+                "The archive: a folder, a ZIP file, or the address of the site.",
+            ),
             show_default=False,
         ),
     ],
     policy: PolicyOption = None,
-    as_json: Annotated[bool, typer.Option("--json", help="Print the report as JSON.")] = False,
+    as_json: Annotated[
+        bool,
+        typer.Option("--json", help=both("In báo cáo dạng JSON.", "Print the report as JSON.")),
+    ] = False,
     signatures: Annotated[
-        bool, typer.Option(help="Verify event signatures. If skipped, the exit code is never 0.")
+        bool,
+        typer.Option(
+            help=both(
+                "Kiểm tra chữ ký của sự kiện. Nếu bỏ qua, mã thoát không bao giờ là 0.",
+                "Verify event signatures. If skipped, the exit code is never 0.",
+            )
+        ),
     ] = True,
-    jobs: Annotated[int, typer.Option(min=0, help="Number of processes; 0 = one per core.")] = 0,
+    jobs: Annotated[
+        int,
+        typer.Option(
+            min=0,
+            help=both(
+                "Số tiến trình; 0 là mỗi lõi một tiến trình.",
+                "Number of processes; 0 = one per core.",
+            ),
+        ),
+    ] = 0,
     resume: Annotated[
-        Path | None, typer.Option(help="File that records verified signatures, to resume a run.")
+        Path | None,
+        typer.Option(
+            help=both(
+                "Tệp ghi các chữ ký đã kiểm, để chạy tiếp lần sau.",
+                "File that records verified signatures, to resume a run.",
+            )
+        ),
     ] = None,
     disclosure: Annotated[
         list[Path] | None,
-        typer.Option(help="Signed disclosure of personal data to check against its commitments."),
+        typer.Option(
+            help=both(
+                "Bản cung cấp dữ liệu cá nhân đã ký, để đối chiếu với cam kết.",
+                "Signed disclosure of personal data to check against its commitments.",
+            )
+        ),
     ] = None,
     *,
     fingerprint: FingerprintOption = None,
     read_token_file: ReadTokenOption = None,
     receipts: Annotated[
         list[Path] | None,
-        typer.Option(help="File of receipts that a publisher kept, to compare with the log (V18)."),
+        typer.Option(
+            help=both(
+                "Tệp biên nhận do bên gửi giữ, để đối chiếu với sổ (V18).",
+                "File of receipts that a publisher kept, to compare with the log (V18).",
+            )
+        ),
     ] = None,
     file: Annotated[
         list[Path] | None,
-        typer.Option(help="Document, or folder of documents, that the log should cite (V17)."),
+        typer.Option(
+            help=both(
+                "Tài liệu hoặc thư mục tài liệu mà sổ phải dẫn đến (V17).",
+                "Document, or folder of documents, that the log should cite (V17).",
+            )
+        ),
     ] = None,
     honours: Annotated[
         list[Path] | None,
-        typer.Option(help="An office's workbook of staff titles, to compare with the log (V19)."),
+        typer.Option(
+            help=both(
+                "Bảng tính danh hiệu cá nhân của một cơ quan, để đối chiếu với sổ (V19).",
+                "An office's workbook of staff titles, to compare with the log (V19).",
+            )
+        ),
     ] = None,
     strict: Annotated[
-        bool, typer.Option("--strict", help="Exit 4 if there is any warning.")
+        bool,
+        typer.Option(
+            "--strict",
+            help=both("Thoát với mã 4 nếu có cảnh báo.", "Exit 4 if there is any warning."),
+        ),
     ] = False,
 ) -> None:
     """
-    Kiểm tra kho lưu. / Verify an archive.
+    Verify a copy of the log.
 
+    Take the key fingerprint from the paper record that was made when the log was set up, not from the site.
     Exit 0 only if every check ran and passed; 4 if a check failed; 9 if something could not be checked.
     """
     trust = TrustAnchor.from_options(policy, fingerprint)

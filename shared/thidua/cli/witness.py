@@ -10,6 +10,8 @@ from typing import Annotated
 
 import typer
 
+from thidua._language import both
+from thidua.cli._help import command_help
 from thidua.client.identity import KeyFileError, SettingValueError, read_key
 from thidua.errors import ThiduaError
 from thidua.signing.keys import Algorithm
@@ -20,32 +22,74 @@ from thidua.tlog.witness import MOST_REQUEST_BYTES, Witness
 IDLE_SECONDS = 10
 
 app = typer.Typer(
-    help="Nhân chứng: đồng ký mã xác nhận của sổ. / Witness the log's checkpoints.",
+    help=both("Làm nhân chứng: đồng ký mã xác nhận của sổ.", "Witness the log's checkpoints."),
     no_args_is_help=True,
 )
 
-KeyFile = Annotated[Path, typer.Option(help="Ed25519 private key, PEM: thidua keygen --alg EdDSA.")]
-Name = Annotated[str, typer.Option(help="The witness's name: dbn.example.vn/cosigner.")]
+KeyFile = Annotated[
+    Path,
+    typer.Option(
+        help=both(
+            "Khóa riêng Ed25519 dạng PEM: thidua keygen --alg EdDSA.",
+            "Ed25519 private key, PEM: thidua keygen --alg EdDSA.",
+        )
+    ),
+]
+Name = Annotated[
+    str,
+    typer.Option(
+        help=both(
+            "Tên nhân chứng: dbn.example.vn/cosigner.",
+            "The witness's name: dbn.example.vn/cosigner.",
+        )
+    ),
+]
 
 
 @app.command("vkey")
+@command_help("In khóa công khai để ghi vào chính sách.")
 def vkey(key_file: KeyFile, name: Name) -> None:
-    """In khóa công khai để ghi vào chính sách. / Print the public key to put in policy files."""
+    """Print the public key to put in policy files."""
     typer.echo(_load_signer(key_file, name).public.vkey)
 
 
 @app.command("run")
+@command_help("Chạy nhân chứng.")
 def run(
     key_file: KeyFile,
     name: Name,
-    log: Annotated[list[str], typer.Option(help="The log's vkey, as on paper; may be repeated.")],
-    home: Annotated[Path, typer.Option(help="Folder for the last cosigned checkpoints.")] = Path(
-        "thidua-witness"
-    ),
-    host: Annotated[str, typer.Option(help="Address to listen on.")] = "127.0.0.1",
-    port: Annotated[int, typer.Option(help="Port to listen on; 0 = any free one.")] = 7390,
+    log: Annotated[
+        list[str],
+        typer.Option(
+            help=both(
+                "Khóa vkey của sổ, như trên giấy; có thể nêu nhiều lần.",
+                "The log's vkey, as on paper; may be repeated.",
+            )
+        ),
+    ],
+    home: Annotated[
+        Path,
+        typer.Option(
+            help=both(
+                "Thư mục giữ các mã xác nhận đã đồng ký gần nhất.",
+                "Folder for the last cosigned checkpoints.",
+            )
+        ),
+    ] = Path("thidua-witness"),
+    host: Annotated[
+        str, typer.Option(help=both("Địa chỉ nhận kết nối.", "Address to listen on."))
+    ] = "127.0.0.1",
+    port: Annotated[
+        int,
+        typer.Option(
+            help=both(
+                "Cổng nhận kết nối; 0 là tự chọn cổng trống.",
+                "Port to listen on; 0 = any free one.",
+            )
+        ),
+    ] = 7390,
 ) -> None:
-    """Chạy nhân chứng. / Run the witness until it is stopped."""
+    """Run the witness until it is stopped."""
     home.mkdir(parents=True, exist_ok=True)
     keys = [_parse_log_key(line) for line in log]
     if any(key.kind != LOG for key in keys):

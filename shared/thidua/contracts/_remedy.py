@@ -3,16 +3,10 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import Final, NamedTuple
+from typing import Final
 
+from thidua._language import Bilingual as Bilingual
 from thidua.contracts.base import EventData, Role
-
-
-class Bilingual(NamedTuple):
-    """A text in Vietnamese and English."""
-
-    vi: str
-    en: str
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -12,10 +12,10 @@ from services.reporting.database import open_engine
 from services.reporting.projector import Projector
 from services.tools.auditing.explaining import explain
 from services.tools.auditing.output import format_explanation
-from services.tools.language import Language
 from tests.audit.played import played, sealed
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
+from thidua._language import Language
 from thidua.audit.verified_archive import HeldFolder, hold
 from thidua.contracts import ballots as b
 from thidua.deciding.log_index import recorded_event

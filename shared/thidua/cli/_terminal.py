@@ -1,0 +1,87 @@
+"""The language that the user of a command has chosen, and printing in it."""
+
+from __future__ import annotations
+
+import os
+import re
+from contextlib import contextmanager
+from typing import TYPE_CHECKING, Final
+
+import typer
+
+from thidua._language import Language, both, concat, in_language
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+LANGUAGE_VARIABLE: Final = "THIDUA_LANGUAGE"
+LANGUAGE_FLAG: Final = "--language"
+LANGUAGE_HELP: Final = both(
+    "In bằng một ngôn ngữ. Mặc định: THIDUA_LANGUAGE.",
+    "Print in one language. Default: THIDUA_LANGUAGE.",
+)
+
+
+def chosen_language() -> Language | None:
+    """Return the language of ``--language`` or ``THIDUA_LANGUAGE``, or ``None`` if the output has both."""
+    return _parse(os.environ.get(LANGUAGE_VARIABLE, ""))
+
+
+def preferred_language() -> Language:
+    """Return the chosen language, else Vietnamese if that is the locale of messages, else English."""
+    names = (os.environ.get(name) for name in ("LC_ALL", "LC_MESSAGES", "LANG"))
+    return chosen_language() or _parse(next(filter(None, names), "")) or Language.EN
+
+
+def localised(message: object) -> str:
+    """Return a message or an error as it is to be printed."""
+    return in_language(str(message), chosen_language())
+
+
+def echo(message: object, *, err: bool = False) -> None:
+    """Print a message or an error in the chosen language, or else in both."""
+    typer.echo(localised(message), err=err)
+
+
+@contextmanager
+def language_from_flag(arguments: Sequence[str]) -> Iterator[list[str]]:
+    """
+    Choose the language of ``--language``, and yield the other *arguments*; exit with 2 if it is unknown.
+
+    The flag is read before the parser runs, so that it works in any place and applies to the parser's own
+    help and errors. It sets the variable, which reaches the command that ``thidua admin`` starts.
+    """
+    others: list[str] = []
+    before = name = os.environ.get(LANGUAGE_VARIABLE, "")
+    source = LANGUAGE_VARIABLE
+    words = iter(arguments)
+    for word in words:
+        flag, equals, value = word.partition("=")
+        if word == "--":
+            others += [word, *words]
+        elif flag == LANGUAGE_FLAG:
+            source = LANGUAGE_FLAG
+            name = value if equals else next(words, "")
+        else:
+            others.append(word)
+    if (name or source == LANGUAGE_FLAG) and _parse(name) is None:
+        echo(concat(f"{source}={name}: ", both("cần vi hoặc en", "expected vi or en")), err=True)
+        raise SystemExit(2)
+    _set_variable(name)
+    try:
+        yield others
+    finally:
+        _set_variable(before)
+
+
+def _set_variable(name: str) -> None:
+    if name:
+        os.environ[LANGUAGE_VARIABLE] = name
+    else:
+        os.environ.pop(LANGUAGE_VARIABLE, None)
+
+
+def _parse(name: str) -> Language | None:
+    """Return the language of a code or a locale, such as ``vi`` or ``en_US.UTF-8``."""
+    code = re.split(r"[-_.]", name.strip().lower())[0]
+    return next((language for language in Language if language == code), None)
