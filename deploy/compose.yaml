@@ -495,6 +495,7 @@ services:
     entrypoint: [/deploy/check-keys, /archive, /secrets, python, -m, services]
     command: [provision, /secrets, --check, --mounts, --backup-folder, /backups/scheduled, --backup-folder, /vault-backups]
     environment:
+      THIDUA_LANGUAGE: ${THIDUA_LANGUAGE:-}
       # Empty keeps the name of an existing log, and gives a new log a random one.
       THIDUA_ORIGIN: ${THIDUA_ORIGIN:-}
       THIDUA_ACCESS: ${THIDUA_ACCESS:-}
@@ -530,6 +531,7 @@ services:
     entrypoint: [thidua, access]
     working_dir: /publishers
     environment:
+      THIDUA_LANGUAGE: ${THIDUA_LANGUAGE:-}
       THIDUA_OPERATOR_URL_FILE: /run/secrets/redis_url_operator
       THIDUA_ACCESS_LIST: /redis_users.acl
       THIDUA_ARCHIVE_DIR: /archive
@@ -556,6 +558,7 @@ services:
     tmpfs: ["/tmp:size=64m,mode=1777"]
     environment:
       <<: *environment
+      THIDUA_LANGUAGE: ${THIDUA_LANGUAGE:-}
       THIDUA_VAULT_URL: sqlite:////vault/vault.sqlite3
       THIDUA_OPERATOR_URL_FILE: /run/secrets/redis_url_vault
       THIDUA_URL: http://door:8000
@@ -585,6 +588,8 @@ services:
     working_dir: /backups
     environment:
       <<: [*commit_point, *evidence_bucket, *layout]
+      # Only the containers of commands get it, so that another shell's value restarts no service.
+      THIDUA_LANGUAGE: ${THIDUA_LANGUAGE:-}
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_operator
       THIDUA_DATABASE_URL_FILE: /run/secrets/database_url
       THIDUA_ARCHIVE_DIR: /archive

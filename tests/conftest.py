@@ -27,6 +27,8 @@ if TYPE_CHECKING:
 pytest_plugins = ["thidua.testing.fixtures", "tests.buckets", "tests.fixed_date"]
 
 configure_hypothesis()
+# A developer's shell may choose a language, as the manual advises.
+os.environ.pop("THIDUA_LANGUAGE", None)
 
 
 class AtOnce:

@@ -9,6 +9,7 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple, TypeAlias
 
+from thidua._language import both, concat
 from thidua.errors import SettingsError
 from thidua.operating_system import sync_folder
 
@@ -21,8 +22,8 @@ ACCESS_FILE: Final = "access"
 Mode: TypeAlias = Literal["public", "members"]
 OPEN_UNDER_COMPOSE: Final = "docker compose -f deploy/compose.yaml run --rm --no-deps operator log access public --home /secrets/founding"
 LABELS: Final[dict[Mode, str]] = {
-    "public": "công khai, ai cũng xem được / public, anybody can read",
-    "members": "chỉ thành viên / members only",
+    "public": both("công khai, ai cũng xem được", "public, anybody can read"),
+    "members": both("chỉ thành viên", "members only"),
 }
 
 
@@ -34,18 +35,24 @@ class ModeDecision(NamedTuple):
 
     def notice(self, command: str) -> str:
         """Return the reason together with the *command* that opens the log."""
-        return f"{self.reason}. Muốn công khai / to make it public: {command}"
+        return concat(
+            self.reason, ". ", both("Muốn công khai", "to make it public"), f": {command}"
+        )
 
 
 UNKNOWN: Final = ModeDecision(
     "members",
-    "Không rõ sổ này có công khai không, nên chỉ thành viên xem được / "
-    "It is not known whether this log was public, so it is members-only",
+    both(
+        "Không rõ sổ này có công khai không, nên chỉ thành viên xem được",
+        "It is not known whether this log was public, so it is members-only",
+    ),
 )
 KEPT_CLOSED: Final = ModeDecision(
     "members",
-    "Sổ này đã đặt chỉ thành viên xem được; thiết lập hay bản sao lưu không mở được sổ / "
-    "This log is stored as members-only, and no setting or backup opens it",
+    both(
+        "Sổ này đã đặt chỉ thành viên xem được; thiết lập hay bản sao lưu không mở được sổ",
+        "This log is stored as members-only, and no setting or backup opens it",
+    ),
 )
 
 
@@ -67,7 +74,9 @@ def parse_mode(text: str | None, where: str = ACCESS) -> Mode | None:
         case "members":
             return "members"
         case _:
-            raise SettingsError(where, "cần public hoặc members / expected public or members")
+            raise SettingsError(
+                where, both("cần public hoặc members", "expected public or members")
+            )
 
 
 def read_mode(home: Path) -> Mode | None:

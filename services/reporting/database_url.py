@@ -9,6 +9,8 @@ from urllib.parse import unquote
 from sqlalchemy import URL, make_url
 from sqlalchemy.exc import ArgumentError
 
+from thidua._language import both
+
 POSTGRES_TIMEOUTS: Final = {
     "connect_timeout": 5,
     "keepalives_idle": 10,
@@ -47,7 +49,10 @@ def _parse_host(text: str) -> tuple[str, str]:
     if host is None:
         # The text is not quoted, because it may be part of a password.
         raise ArgumentError(
-            "mỗi máy PostgreSQL cần có dạng MÁY:CỔNG / each PostgreSQL host needs the form HOST:PORT"
+            both(
+                "mỗi máy PostgreSQL cần có dạng MÁY:CỔNG",
+                "each PostgreSQL host needs the form HOST:PORT",
+            )
         )
     return unquote(host["ipv6"] or host["name"]), host["port"] or "5432"
 

@@ -10,6 +10,8 @@ from urllib.request import getproxies, proxy_bypass
 
 import httpx
 
+from thidua._language import both, concat
+
 _Transport = TypeVar("_Transport", httpx.HTTPTransport, httpx.AsyncHTTPTransport)
 
 
@@ -81,7 +83,11 @@ class _Routes(Generic[_Transport]):
                 self.opened.setdefault(proxy, self._kind(self._verify, proxy=proxy))
             except (ImportError, ValueError, httpx.InvalidURL):
                 # The setting may contain a password.
-                message = "HTTPS_PROXY, HTTP_PROXY, ALL_PROXY: cần dạng / expected http://HOST:PORT"
+                message = concat(
+                    "HTTPS_PROXY, HTTP_PROXY, ALL_PROXY: ",
+                    both("cần dạng", "expected"),
+                    " http://HOST:PORT",
+                )
                 raise httpx.ProxyError(message, request=request) from None
         return self.opened[proxy]
 

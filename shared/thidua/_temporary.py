@@ -6,6 +6,7 @@ import os
 import tempfile
 from typing import Final
 
+from thidua._language import both, concat
 from thidua.errors import StopError
 
 _ON_DISK: Final = "/var/tmp"  # noqa: S108 - only the parent of files that tempfile names
@@ -14,15 +15,21 @@ _ON_DISK: Final = "/var/tmp"  # noqa: S108 - only the parent of files that tempf
 class TemporaryFileError(StopError):
     """A temporary file cannot be written, usually because its disk is full."""
 
-    remedy = (
-        "Đặt TMPDIR là một thư mục còn chỗ trống. / Set TMPDIR to a folder with enough free space."
+    remedy = both(
+        "Đặt TMPDIR là một thư mục còn chỗ trống.", "Set TMPDIR to a folder with enough free space."
     )
 
     def __init__(self, reason: object) -> None:
         folder = temporary_folder()
         super().__init__(
-            f"không ghi được tệp tạm trong {folder} (TMPDIR) / "
-            f"cannot write a temporary file in {folder} (TMPDIR): {reason}"
+            concat(
+                both(
+                    f"không ghi được tệp tạm trong {folder} (TMPDIR)",
+                    f"cannot write a temporary file in {folder} (TMPDIR)",
+                ),
+                ": ",
+                reason,
+            )
         )
 
 

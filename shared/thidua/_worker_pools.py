@@ -6,6 +6,7 @@ from concurrent.futures.process import BrokenProcessPool
 from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
+from thidua._language import both
 from thidua.errors import RetryError
 
 if TYPE_CHECKING:
@@ -15,15 +16,17 @@ if TYPE_CHECKING:
 class WorkerLostError(RetryError):
     """A worker process was killed, so nothing is known about what it was checking."""
 
-    remedy = (
-        "Hãy giải phóng bộ nhớ rồi chạy lại; với thidua verify, thêm --jobs 1. / "
-        "Free some memory and run it again; for thidua verify, add --jobs 1."
+    remedy = both(
+        "Hãy giải phóng bộ nhớ rồi chạy lại; với thidua verify, thêm --jobs 1.",
+        "Free some memory and run it again; for thidua verify, add --jobs 1.",
     )
 
     def __init__(self) -> None:
         super().__init__(
-            "Chưa kiểm xong vì một tiến trình kiểm tra bị dừng, có thể do thiếu bộ nhớ. / "
-            "The check did not finish: a worker process was killed, perhaps for lack of memory."
+            both(
+                "Chưa kiểm xong vì một tiến trình kiểm tra bị dừng, có thể do thiếu bộ nhớ.",
+                "The check did not finish: a worker process was killed, perhaps for lack of memory.",
+            )
         )
 
 

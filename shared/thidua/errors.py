@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from thidua._language import both, concat, english
+
 if TYPE_CHECKING:
     from thidua.refusals import Code
 
@@ -11,7 +13,7 @@ if TYPE_CHECKING:
 class ThiduaError(Exception):
     """Base class of all errors that this package raises on purpose."""
 
-    remedy = "Đọc thông báo; chưa ghi gì. / Read the message; nothing was written."
+    remedy = both("Đọc thông báo; chưa ghi gì.", "Read the message; nothing was written.")
     """One sentence of advice for the user on how to resolve the error."""
 
     def diagnostics(self) -> str:
@@ -22,24 +24,26 @@ class ThiduaError(Exception):
 class RetryError(ThiduaError):
     """A temporary error: the same call may succeed later."""
 
-    remedy = "Thử lại sau ít phút; chưa ghi gì. / Try again in a moment; nothing was written."
+    remedy = both(
+        "Thử lại sau ít phút; chưa ghi gì.", "Try again in a moment; nothing was written."
+    )
 
 
 class RejectError(ThiduaError):
     """A permanent error: the input is invalid and its sender must correct it."""
 
-    remedy = (
-        "Bên gửi phải sửa rồi ký lại; gửi lại y nguyên cũng vô ích. / "
-        "Have the sender correct and sign it again; trying the same bytes again is useless."
+    remedy = both(
+        "Bên gửi phải sửa rồi ký lại; gửi lại y nguyên cũng vô ích.",
+        "Have the sender correct and sign it again; trying the same bytes again is useless.",
     )
 
 
 class StopError(ThiduaError):
     """A fatal error: continuing could cause damage, so the process stops and an operator must investigate."""
 
-    remedy = (
-        "Để tiến trình dừng và so sổ với kho lưu. / "
-        "Keep the process stopped and compare the log with its archive."
+    remedy = both(
+        "Để tiến trình dừng và so sổ với kho lưu.",
+        "Keep the process stopped and compare the log with its archive.",
     )
 
 
@@ -54,13 +58,19 @@ class BehindError(RetryError):
 class GateClosedError(RetryError):
     """The log is closed for writing until the archive service has verified it."""
 
-    remedy = (
-        "Kho lưu mở sổ sau khi so xong; xem tiến trình của kho lưu có chạy không. / "
-        "The archive opens the log after comparing it; check that the archive is running."
+    remedy = both(
+        "Kho lưu mở sổ sau khi so xong; xem tiến trình của kho lưu có chạy không.",
+        "The archive opens the log after comparing it; check that the archive is running.",
     )
 
     def __init__(self, reason: str) -> None:
-        super().__init__(f"the log is closed for writing: {reason}")
+        super().__init__(
+            concat(
+                english("the log is closed for writing", vi_alone="sổ đang đóng, chưa ghi được"),
+                ": ",
+                reason,
+            )
+        )
         self.reason = reason
 
 
@@ -108,9 +118,9 @@ class LogCorruptError(StopError):
 class LogShrunkError(StopError):
     """The log is shorter than what was already read: it was truncated, emptied or restored from an old copy."""
 
-    remedy = (
-        "Khôi phục sổ từ kho lưu rồi chạy lại các dịch vụ. / "
-        "Restore the log from its archive, then start the services again."
+    remedy = both(
+        "Khôi phục sổ từ kho lưu rồi chạy lại các dịch vụ.",
+        "Restore the log from its archive, then start the services again.",
     )
 
     def __init__(self, followed: int, tail: int) -> None:
@@ -122,9 +132,9 @@ class LogShrunkError(StopError):
 class LogTrimmedError(StopError):
     """The oldest log entries were removed from Redis, and no archive is configured from which to read them."""
 
-    remedy = (
-        "Đặt THIDUA_ARCHIVE_URL (/archive/ của trang báo cáo) hoặc THIDUA_ARCHIVE_DIR rồi chạy lại. / "
-        "Set THIDUA_ARCHIVE_URL (the pages' /archive/) or THIDUA_ARCHIVE_DIR and start again."
+    remedy = both(
+        "Đặt THIDUA_ARCHIVE_URL (/archive/ của trang báo cáo) hoặc THIDUA_ARCHIVE_DIR rồi chạy lại.",
+        "Set THIDUA_ARCHIVE_URL (the pages' /archive/) or THIDUA_ARCHIVE_DIR and start again.",
     )
 
     def __init__(self, begins: int, fault: str = "no archive is set") -> None:
@@ -138,10 +148,13 @@ class SettingsError(StopError):
     """A setting is missing or invalid."""
 
     def __init__(self, name: str, fault: str) -> None:
-        super().__init__(f"setting {name}: {fault}")
+        super().__init__(concat(english("setting", vi_alone="thiết lập"), f" {name}: ", fault))
         self.name = name
         self.fault = fault
 
     def diagnostics(self) -> str:
         """Return advice that names the environment variable to correct."""
-        return f"Sửa {self.name} trong biến môi trường rồi chạy lại. / Correct {self.name} in the environment and start again."
+        return both(
+            f"Sửa {self.name} trong biến môi trường rồi chạy lại.",
+            f"Correct {self.name} in the environment and start again.",
+        )

@@ -14,6 +14,7 @@ import zlib
 from contextlib import ExitStack, contextmanager, suppress
 from typing import TYPE_CHECKING, Any, Final
 
+from thidua._language import both, concat
 from thidua.errors import RetryError, StopError
 from thidua.operating_system import locked, open_private, sync_folder
 
@@ -36,31 +37,38 @@ _CHECKSUM_LENGTH: Final = 8
 class JournalDamagedError(StopError):
     """A journal line other than the last has a bad checksum, so something else has modified the file."""
 
-    remedy = (
-        "Giữ nguyên tệp, khôi phục từ bản sao lưu. / "
-        "Keep the file as it is and restore it from a backup; nothing was written."
+    remedy = both(
+        "Giữ nguyên tệp, khôi phục từ bản sao lưu.",
+        "Keep the file as it is and restore it from a backup; nothing was written.",
     )
 
     def __init__(self, path: Path, offset: int) -> None:
         super().__init__(
-            f"{path}: dòng tại byte {offset} bị hỏng / the line at byte {offset} is damaged"
+            f"{path}: "
+            + both(f"dòng tại byte {offset} bị hỏng", f"the line at byte {offset} is damaged")
         )
 
 
 class JournalUnwritableError(RetryError):
     """The journal cannot be written because of a full disk, missing permissions or a disk failure."""
 
-    remedy = "Chưa có gì được ghi nhận. / Nothing was saved. Free up space or fix the permissions, then retry."
+    remedy = both(
+        "Chưa có gì được ghi nhận.",
+        "Nothing was saved. Free up space or fix the permissions, then retry.",
+        vi_alone="Chưa có gì được ghi nhận. Hãy dọn chỗ trống hoặc sửa quyền rồi thử lại.",
+    )
 
     def __init__(self, path: Path, reason: str) -> None:
-        super().__init__(f"{path}: không ghi được / cannot be written: {reason}")
+        super().__init__(
+            concat(f"{path}: ", both("không ghi được", "cannot be written"), ": ", reason)
+        )
 
 
 class LockedError(RetryError):
     """Another process holds the exclusive lock."""
 
     def __init__(self, path: Path) -> None:
-        super().__init__(f"{path}: tiến trình khác đang giữ / held by another process")
+        super().__init__(f"{path}: " + both("tiến trình khác đang giữ", "held by another process"))
 
 
 class Journal:

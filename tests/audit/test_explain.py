@@ -168,8 +168,8 @@ def test_an_unknown_name_is_answered_with_the_known_ones_and_does_not_accuse_the
 def test_the_conclusion_comes_first_in_one_language_and_a_roll_call_shows_each_vote(held):
     chain = explain(held, ["ballot", CYCLE, "chair"])
     vi, en = (format_explanation(chain, held.checkpoint, language) for language in Language)
-    assert vi.startswith(f"KẾT LUẬN: {chain.conclusion.vi}\nĐÚNG")
-    assert en.startswith(f"CONCLUSION: {chain.conclusion.en}\nCONFIRMED")
+    assert vi.startswith("KẾT LUẬN: phieu-3 (Cụm trưởng): được chọn LCA (Sở VHTTDL Lào Cai)\nĐÚNG")
+    assert en.startswith("CONCLUSION: phieu-3 (Chair): passed LCA (Sở VHTTDL Lào Cai)\nCONFIRMED")
     assert ("CBG: tán thành LCA" in vi, "CBG: for LCA" in en) == (True, True)
     assert ("entry" in vi, "mục" in en) == (False, False)
 
@@ -193,6 +193,9 @@ def test_the_conclusion_names_the_tie_break_and_vietnamese_has_decimal_commas(
     ranking, award = explain(held, ["ranking", CYCLE, "LCH"]), explain(held, AWARD)
     assert ranking.conclusion.vi.startswith("xếp hạng: 2. LCH 98,5. LCA và LCH cùng 98,5 điểm")
     assert ranking.conclusion.en.startswith("ranking: 2. LCH 98.5. ")
+    assert format_explanation(ranking, held.checkpoint, Language.EN).startswith(
+        "CONCLUSION: ranking: 2. LCH (Sở VHTTDL Lai Châu) 98.5. LCA (Sở VHTTDL Lào Cai) and LCH "
+    )
     assert "LCA is ahead by points before bonus and minus" in ranking.conclusion.en
     assert "is ahead" not in award.conclusion.en
     figures = [one.vi for link in award.links.values() for one in link.figures]

@@ -13,10 +13,11 @@ from typer.testing import CliRunner
 from services.reporting.fingerprint import projection_versions
 from services.tools.scenarios.sandbox import JUDGES
 from services.units.domain import JUDGE as UNITS
+from tests.languages import assert_only
 from thidua.audit import verifying
 from thidua.audit.checks import CHECKS, Verdict
 from thidua.audit.workers import Held, judged_part
-from thidua.cli.app import app
+from thidua.cli.app import OWN, _build_command_tree, app
 from thidua.contracts.units import ScoringClosed
 from thidua.deciding import Recorded
 from thidua.signing import Algorithm, SigningKey
@@ -300,3 +301,32 @@ def test_notes_that_a_running_server_adds_during_verification_are_no_failure(cop
     monkeypatch.setattr(verifying, "_check_checkpoint", lambda *_: (earlier, None))
     report = verifying.verify(verifying.Task(copy.folder, copy.policy, signatures=False))
     assert (report.size, report.fails) == (100, False)
+
+
+@pytest.mark.parametrize(
+    ("language", "passed", "failed"), [("vi", "ĐÚNG", "KHÔNG ĐÚNG"), ("en", "PASSED", "FAILED")]
+)
+def test_in_one_language_verify_and_replay_begin_with_the_verdict(
+    copy: Copy, policy_file: Path, language: str, passed: str, failed: str
+) -> None:
+    tree = _build_command_tree(
+        {"verify": OWN["verify"], "replay": "services.tools.auditing.commands:replay"}
+    )
+
+    def run(command: str, code: int) -> list[str]:
+        words = [command, str(copy.folder), "--policy", str(policy_file)]
+        told = RUN.invoke(tree, words, env={"THIDUA_LANGUAGE": language})
+        assert told.exit_code == code
+        assert_only(language, told.output)
+        return told.output.splitlines()
+
+    lines = run("verify", 0)
+    assert lines[0].startswith(passed)
+    assert " ".join(CHECKS) in " ".join(line[:3] for line in lines), "one line for each check"
+    assert run("replay", 0)[0].startswith(passed)
+    tile = copy.folder / tile_path(0, 0, copy.size)
+    tile.write_bytes(bytes(reversed(tile.read_bytes())))
+    verdict, _, first, *_ = run("verify", 4)
+    assert verdict.startswith(f"{failed}: V01")
+    assert first.startswith("V01 ✗")
+    run("replay", 4)

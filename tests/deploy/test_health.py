@@ -25,6 +25,7 @@ from services.tools.operations.health import (
     assess_health,
 )
 from services.tools.operations.status import (
+    CARETAKER_STATUS,
     HealthPoller,
     format_report,
     parse_metrics,
@@ -32,6 +33,8 @@ from services.tools.operations.status import (
     select_processes,
     status,
 )
+from tests.languages import assert_only
+from thidua._language import Language, both, in_language, join
 from thidua.service.embedded_redis import free_port
 
 if TYPE_CHECKING:
@@ -319,3 +322,33 @@ def test_a_failing_or_overdue_task_is_a_problem_unless_an_outage_explains_it() -
     assert "the receipt-index task has missed its run" in overdue
     [need] = needs(replace(WELL, figures={"door": {**tasks, ("thidua_redis_up", ""): 0.0}}))
     assert "Redis does not answer" in need
+
+
+@pytest.mark.parametrize("language", Language)
+def test_the_status_has_one_language_also_in_what_the_caretaker_sends(language: Language) -> None:
+    backups = BackupReport(
+        warnings={"a": both("tắt", "off")}, problems={"b": both("hỏng", "bad")}, latest=LATEST
+    )
+    sent = CARETAKER_STATUS.dump_json(CaretakerStatus(backups, False).in_language(language))
+    now = replace(
+        WELL,
+        caretaker=CARETAKER_STATUS.validate_json(sent),
+        ready={},
+        parked=2,
+        door=door(gate="closed"),
+    )
+    text = join("\n", format_report(assess_health(now, now, HOST)))
+    assert_only(language, in_language(text, language))
+
+
+@pytest.mark.parametrize("language", Language)
+def test_in_one_language_a_stopped_system_takes_one_line(language: Language) -> None:
+    app = typer.Typer()
+    app.command()(status)
+    url = f"http://127.0.0.1:{free_port()}"
+    words = [f"--at={name}={url}" for name in PROCESSES]
+    told = CliRunner().invoke(app, words, env={"THIDUA_LANGUAGE": language})
+    assert told.exit_code == 1
+    assert told.output == language.choose(
+        f"KHÔNG CHẠY: {url} không trả lời\n", f"NOT RUNNING: no answer from {url}\n"
+    )

@@ -23,6 +23,7 @@ from services.tools.operations.redis_access import grant
 from services.tools.operations.status import parked_list
 from services.tools.serve.commands import serve
 from tests.deploy.stack import DEPLOY, variables
+from thidua.cli._terminal import LANGUAGE_VARIABLE
 from thidua.service.app import ServiceSettings
 from thidua.service.settings import Settings
 
@@ -68,7 +69,7 @@ def options_of(command: Any) -> set[str]:
 
 
 COMMANDS = (init, grant, serve, backup, doctor, parked_list)
-KNOWN = FIELDS.union(*map(options_of, COMMANDS), {"THIDUA_VAULT_URL"})
+KNOWN = FIELDS.union(*map(options_of, COMMANDS), {"THIDUA_VAULT_URL", LANGUAGE_VARIABLE})
 
 
 def test_every_setting_a_container_gets_is_one_the_code_reads() -> None:

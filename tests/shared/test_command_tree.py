@@ -2,35 +2,64 @@
 
 from __future__ import annotations
 
+import re
 import subprocess
 import sys
 import tomllib
-from importlib import import_module
 from importlib.metadata import entry_points, version
-from inspect import getdoc
 from pathlib import Path
 
 import pytest
 import typer
+from typer.main import get_command
 from typer.testing import CliRunner
 
-from thidua.cli.app import OWN, app
-from thidua.cli.summaries import summary
+from tests.languages import assert_only
+from thidua._language import Language, in_language
+from thidua.cli._help import SECTIONS, description_of, parameter_descriptions
+from thidua.cli.app import OWN, _build_command_tree, _build_help_only_app, app
 from thidua.deciding.judge_versions import NEWEST
 
 ROOT = Path(__file__).parents[2]
 PLACES = OWN | {point.name: point.value for point in entry_points(group="thidua.commands")}
 
 
-def test_every_command_is_listed_in_its_own_words() -> None:
-    for name, place in PLACES.items():
-        module, _, attribute = place.partition(":")
-        command = getattr(import_module(module), attribute)
-        if isinstance(command, typer.Typer):
-            assert summary(place) == command.info.help, name
-        else:
-            assert summary(place) == (getdoc(command) or "").split("\n\n")[0], name
-        assert " / " in summary(place), f"{name}: Vietnamese, then English"
+EVERYDAY = {"verify", "replay", "status", "event", "outbox", "backup", "restore", "serve"}
+
+
+def contexts(command, name="thidua", parent=None):
+    context = typer.Context(command, info_name=name, parent=parent, terminal_width=78)
+    yield context
+    for word, inner in getattr(command, "commands", {}).items():
+        yield from contexts(inner, word, context)
+
+
+@pytest.mark.parametrize("language", Language)
+def test_every_summary_and_option_is_described_in_each_language(language, monkeypatch) -> None:
+    monkeypatch.setenv("THIDUA_LANGUAGE", language)
+    root, *others = contexts(get_command(_build_command_tree(PLACES)))
+    assert root.get_help() == next(contexts(get_command(_build_help_only_app(PLACES)))).get_help()
+    for context in (root, *others):
+        command = context.command
+        page, last_line = context.get_help().rsplit("\n", 1)
+        # A default is shown as it would be recorded.
+        assert_only(language, re.sub(r"\[(default|mặc\s+định):[^]]*]", "", page))
+        assert_only(language.choose("en", "vi"), last_line)
+        described = parameter_descriptions(command)
+        texts = [described[one.name] for one in command.params if not one.hidden]
+        for text in (description_of(command), *texts):
+            wording = in_language(text, language)
+            assert_only(language, wording)
+            assert "".join(wording.split()) in "".join(page.split())
+        if context.parent:
+            line = in_language(description_of(command), language).split("\n\n")[0]
+            assert f"  {line}\n" in context.parent.get_help(), "a summary fits its line"
+            if context.command_path.split()[1] in EVERYDAY:
+                assert language.choose("\nVí dụ:\n", "\nExamples:\n") in page
+
+
+def test_every_command_is_under_one_heading() -> None:
+    assert sorted(" ".join(SECTIONS.values()).split()) == sorted(PLACES)
 
 
 def test_the_tree_has_every_command_of_the_library() -> None:

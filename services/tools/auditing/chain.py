@@ -88,6 +88,8 @@ class Explanation:
     """The ties on the way to the result, its versions, and the changes between them."""
     not_found: Inconsistency | None = None
     """The finding that the log has no such result. It is a fault of the question, not of the log."""
+    names: dict[str, BilingualText] = field(default_factory=dict)
+    """The names of the units, titles and ballots by their codes, for the printed explanation."""
 
     @property
     def is_inconclusive(self) -> bool:

@@ -40,7 +40,7 @@ from services.tools.auditing.replaying import (
 )
 from services.tools.language import LanguageOption
 from services.tools.operations.redis_connection import open_full_log_reader
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.audit.comparing import compare
 from thidua.audit.log_position import BeyondError, MomentError, position_before, read_moment
 from thidua.audit.verified_archive import NEWEST, HeldFolder, hold
@@ -53,7 +53,8 @@ from thidua.cli._archive_source import (
     open_archive,
 )
 from thidua.cli._help import command_help
-from thidua.cli._terminal import preferred_language
+from thidua.cli._progress import progress_bar
+from thidua.cli._terminal import chosen_language, echo, preferred_language
 from thidua.cli.answers import MachineFaultError
 from thidua.client._receipt_files import read_receipt_files
 from thidua.clock import WallClock
@@ -129,21 +130,33 @@ def _exit_on_error() -> Iterator[None]:
     try:
         yield
     except (MomentError, NoSuchResultError, _UsageError) as error:
-        typer.echo(f"{error}", err=True)
+        echo(error, err=True)
         raise typer.Exit(EXIT_USAGE) from None
     except ArchiveFaultError as error:
-        typer.echo(f"KHÔNG ĐÚNG / Verification failed: {error}\n{error.diagnostics()}", err=True)
+        echo(
+            concat(
+                both("KHÔNG ĐÚNG", "Verification failed"), ": ", error, "\n", error.diagnostics()
+            ),
+            err=True,
+        )
         raise typer.Exit(EXIT_FAILS) from None
     except RedisError as error:
-        typer.echo(f"Redis không trả lời / does not answer: {error}", err=True)
+        echo(concat("Redis ", both("không trả lời", "does not answer"), ": ", error), err=True)
         raise typer.Exit(EXIT_UNAVAILABLE) from None
     except (RejectError, ValueError) as error:
-        typer.echo(f"{error}", err=True)
+        echo(error, err=True)
         raise typer.Exit(EXIT_USAGE) from None
     except (ThiduaError, OSError) as error:
         failure = MachineFaultError(error) if isinstance(error, OSError) else error
-        typer.echo(
-            f"CHƯA KIỂM ĐƯỢC / Could not be checked: {failure}\n{failure.diagnostics()}", err=True
+        echo(
+            concat(
+                both("CHƯA KIỂM ĐƯỢC", "Could not be checked"),
+                ": ",
+                failure,
+                "\n",
+                failure.diagnostics(),
+            ),
+            err=True,
         )
         raise typer.Exit(EXIT_NOT_CHECKED) from None
 
@@ -153,7 +166,7 @@ def _open_archive(folder: Path, policy: Path) -> HeldFolder:
 
 
 def _print_result(document: dict[str, Any], text: str, *, as_json: bool) -> None:
-    typer.echo(json.dumps(document, ensure_ascii=False, indent=1) if as_json else text)
+    echo(json.dumps(document, ensure_ascii=False, indent=1) if as_json else text)
 
 
 @command_help(
@@ -191,12 +204,13 @@ def replay(
     verification fails or the fingerprints published for that position differ, and with 9 if some cannot be
     compared and were not published by a known release.
     """
-    with _exit_on_error():
+    with _exit_on_error(), progress_bar(both("Phát lại", "replaying"), quiet=as_json) as progress:
         document: dict[str, Any]
         archive, entries, position = _open_log(folder, policy, redis, at)
         checkpoint_id = archive.checkpoint.short if archive else None
 
         def read_page(after: int, limit: int) -> list[tuple[int, bytes]]:
+            progress(after, position)
             return archive.pages(after, limit) if archive else entries[after : after + limit]
 
         with replay_read_models(read_page, position) as read:
@@ -226,7 +240,12 @@ def replay(
             else:
                 release = published.release if published else None
                 text = output.format_fingerprints(
-                    position, checkpoint_id, fingerprints, compared, release
+                    position,
+                    checkpoint_id,
+                    fingerprints,
+                    compared,
+                    release,
+                    answer_first=chosen_language() is not None,
                 )
     _print_result(document, text, as_json=as_json)
     if compared is not None and published is not None:
@@ -350,11 +369,12 @@ def explain_result(
     source = open_archive(
         str(folder), TrustAnchor.from_options(policy, fingerprint), read_token_file
     )
-    with _exit_on_error(), source as (copy, trusted):
+    language = language or preferred_language()
+    bar = progress_bar(language.choose("Đọc sổ", "reading the log"), quiet=as_json)
+    with _exit_on_error(), source as (copy, trusted), bar:
         archive = hold(copy, trusted)
         chain = explain(archive, result, archive.position(at), read_receipt_files(receipts or ()))
     document = {**chain.to_json_dict(), "checkpoint": archive.checkpoint.note}
-    language = language or preferred_language()
     text = output.format_explanation(chain, archive.checkpoint, language)
     _print_result(document, text, as_json=as_json)
     if chain.findings:
@@ -591,7 +611,13 @@ def _open_log(
         entries = asyncio.run(_read_redis_entries(redis))
         return None, entries, _resolve_position(entries, at)
     if folder is None or policy is None:
-        raise _UsageError("cần FOLDER và --policy, hoặc --redis / FOLDER and --policy, or --redis")
+        raise _UsageError(
+            both(
+                "cần FOLDER và --policy, hoặc --redis",
+                "FOLDER and --policy, or --redis",
+                en_alone="give FOLDER and --policy, or --redis",
+            )
+        )
     archive = _open_archive(folder, policy)
     return archive, [], archive.position(at)
 

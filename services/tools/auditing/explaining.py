@@ -24,6 +24,7 @@ from services.tools.auditing.corrections import (
 from services.tools.auditing.facts import CycleEvents, collect_cycle_events
 from services.tools.auditing.names import (
     check_ranked,
+    collect_names,
     find_ballot,
     name_the_authorities,
     name_the_years,
@@ -33,6 +34,7 @@ from services.tools.auditing.replaying import replay_read_models
 from services.tools.auditing.scoring import explain_ranking
 from services.tools.auditing.ties import ballot_conclusion, tied_for_the_last_place
 from services.tools.auditing.versions import explain_versions
+from thidua._language import both, concat
 from thidua.audit.registered_keys import keys_of
 from thidua.clock import format_instant
 from thidua.contracts.ballots import BallotVoided, OutcomeDecided
@@ -58,7 +60,7 @@ class NoSuchResultError(RejectError):
     """The error raised if the arguments of ``thidua explain`` name an unknown kind of result or are incomplete."""
 
     def __init__(self, given: str) -> None:
-        super().__init__(f"{given}: cần / expected: {RESULTS}")
+        super().__init__(concat(given, ": ", both("cần", "expected"), f": {RESULTS}"))
 
 
 def explain(
@@ -106,6 +108,8 @@ def explain(
     explain_superseded_events(facts, chain)
     _annotate_entries(archive, chain, facts, until)
     _add_ties_to_conclusion(facts, chain, kind, unit_code)
+    if chain.not_found is None:
+        chain.names = collect_names(facts, about)
     chain.caveats = find_caveats(archive, chain, until, receipts)
     return chain
 

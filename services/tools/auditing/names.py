@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Any
 
 from services.tools.auditing.chain import BilingualText, Explanation
+from thidua._language import Language
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.deciding.log_index import recorded_event
@@ -97,12 +99,7 @@ def find_ballot(facts: CycleEvents, chain: Explanation, given: str) -> str | Non
     opened = [one.data for one in facts.history if isinstance(one.data, b.BallotOpened)]
     if on_it := [data.ballot for data in opened if data.about == given]:
         return on_it[-1]
-    offices = {code: BilingualText(name.vi, name.en) for code, name in WORDS["office"].items()}
-    subjects = _titles(facts) | offices
-    vi, en = _list_described(
-        (data.ballot, subjects.get(data.about, BilingualText(data.about, data.about)))
-        for data in opened
-    )
+    vi, en = _list_described(_ballots(facts).items())
     agreed = BilingualText("", "")
     if facts.last_of_type(b.TitleAgreed, lambda data: given in (data.ballot, data.title)):
         agreed = BilingualText(" (hội nghị thống nhất, không bỏ phiếu)", " (agreed without one)")
@@ -111,6 +108,43 @@ def find_ballot(facts: CycleEvents, chain: Explanation, given: str) -> str | Non
         f"there is no ballot {given}{agreed.en}; the year's ballots: {en}",
     )
     return None
+
+
+def collect_names(facts: CycleEvents, asked: list[str]) -> dict[str, BilingualText]:
+    """Return the names of the units, titles and ballots by code. A code that reads as a word or number must be among those *asked* for."""
+    is_year = facts.cycle.count("/") > 1
+    names = _titles(facts) | _ballots(facts) if is_year else {}
+    for event in facts.history:
+        if not isinstance(event.data, u.UnitRegisteredV2 | u.UnitReferenced):
+            continue
+        if name := facts.unit_name(event.data.unit):
+            names[event.data.unit] = BilingualText(name.short_vi, name.short_vi)
+    return {
+        code: name for code, name in names.items() if code.isupper() or "-" in code or code in asked
+    }
+
+
+def with_names(chain: Explanation, language: Language, words: BilingualText) -> str:
+    """Return a sentence with a name after the first mention of each code, unless it already has that name."""
+    sentence = language.choose(*words)
+    unnamed = {code: language.choose(*name) for code, name in chain.names.items()}
+
+    def add_name(word: re.Match[str]) -> str:
+        name = unnamed.pop(word[0], None)
+        return word[0] if name is None or name in sentence else f"{word[0]} ({name})"
+
+    # With the slash, a key's name such as LCA/2020-1 is one word.
+    return re.sub(r"[\w/-]+", add_name, sentence)
+
+
+def _ballots(facts: CycleEvents) -> dict[str, BilingualText]:
+    offices = {code: BilingualText(name.vi, name.en) for code, name in WORDS["office"].items()}
+    subjects = _titles(facts) | offices
+    opened = (one.data for one in facts.history if isinstance(one.data, b.BallotOpened))
+    return {
+        data.ballot: subjects.get(data.about, BilingualText(data.about, data.about))
+        for data in opened
+    }
 
 
 def _subjects(entries: Iterable[tuple[int, bytes]], kind: type[Any]) -> str:

@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 from collections import Counter
+from functools import partial
 from typing import TYPE_CHECKING, Any, Final
 
 from services.reporting.columns import canonical_json
 from services.reporting.projections import ALL
+from services.tools.auditing.names import with_names
+from thidua._language import both, concat, join
 from thidua.audit._caveats import Severity
 from thidua.clock import LOCAL, parse_instant
 from thidua.text import display_date
@@ -26,7 +29,7 @@ if TYPE_CHECKING:
     from thidua.tlog.prints import Compared as Prints
 
 MAX_CHANGES_SHOWN: Final = 200
-_MODEL_LABELS: Final = {model.name: f"{model.vi} / {model.en}" for model in ALL}
+_MODEL_LABELS: Final = {model.name: both(model.vi, model.en) for model in ALL}
 
 
 def format_fingerprints(
@@ -35,6 +38,8 @@ def format_fingerprints(
     fingerprints: Mapping[str, str],
     compared: Prints | None,
     release: str | None = None,
+    *,
+    answer_first: bool = False,
 ) -> str:
     """
     Format the fingerprint (content hash) of each read model, and whether it matches the published fingerprint.
@@ -44,20 +49,35 @@ def format_fingerprints(
     lines = [*_header_lines(position, checkpoint_id), ""]
     marks = _comparison_symbols(compared) if compared else {}
     for name, value in fingerprints.items():
-        lines.append(f"{marks.get(name, '·')} {value}  {_MODEL_LABELS[name]}")
+        lines.append(concat(f"{marks.get(name, '·')} {value}  ", _MODEL_LABELS[name]))
     if compared is None:
-        verdict = "Không có mã băm công bố ở vị trí này. / No fingerprints were published for this position."
+        verdict = both(
+            "Không có mã băm công bố ở vị trí này.",
+            "No fingerprints were published for this position.",
+        )
     elif compared.differing:
-        verdict = "KHÔNG ĐÚNG: khác mã băm đã công bố (✗). / They differ from the published ones."
+        verdict = both(
+            "KHÔNG ĐÚNG: khác mã băm đã công bố (✗).",
+            "They differ from the published ones.",
+            en_alone="FAILED: the figures differ from the published fingerprints (✗).",
+        )
     elif compared.unlike and release is not None:
-        verdict = f"Do bản phát hành {release} công bố; không so (?): / Published by release {release}; not compared:"
+        verdict = both(
+            f"Do bản phát hành {release} công bố; không so (?):",
+            f"Published by release {release}; not compared:",
+        )
     elif compared.unlike:
-        verdict = "CHƯA SO ĐƯỢC HẾT (?): / Not all could be compared:"
+        verdict = both("CHƯA SO ĐƯỢC HẾT (?):", "Not all could be compared:")
     else:
-        verdict = "ĐÚNG: bằng các mã băm đã công bố. / They equal the published fingerprints."
+        verdict = both(
+            "ĐÚNG: bằng các mã băm đã công bố.",
+            "They equal the published fingerprints.",
+            en_alone="PASSED: the figures equal the published fingerprints.",
+        )
     unlike = compared.unlike if compared else {}
-    reasons = [f"? {name}: {why.vi} / {why.en}" for name, why in unlike.items()]
-    return "\n".join([*lines, "", verdict, *reasons])
+    reasons = [f"? {name}: " + both(why.vi, why.en) for name, why in unlike.items()]
+    answer = [verdict, *reasons]
+    return join("\n", [*answer, "", *lines] if answer_first else [*lines, "", *answer])
 
 
 def _comparison_symbols(compared: Prints) -> dict[str, str]:
@@ -78,7 +98,7 @@ def format_rows(
         if rows:
             lines.append("\t".join(rows[0]))
         lines += ["\t".join(_format_cell(value) for value in row.values()) for row in rows]
-    return "\n".join(lines)
+    return join("\n", lines)
 
 
 def format_changes(first: int, second: int, changes: Sequence[RowChange]) -> str:
@@ -136,16 +156,17 @@ def format_comparison(comparison: Compared, sentences: Sequence[str]) -> str:
 def format_explanation(chain: Explanation, checkpoint: Checkpoint, language: Language) -> str:
     """Format the explanation of a result: the conclusion, whether it holds, any problems, and then the supporting entries."""
     t = language.choose
+    named = partial(with_names, chain, language)
     lines = []
     if chain.conclusion.vi:
-        lines.append(f"{t('KẾT LUẬN', 'CONCLUSION')}: {t(*chain.conclusion)}")
+        lines.append(f"{t('KẾT LUẬN', 'CONCLUSION')}: {named(chain.conclusion)}")
     lines += _verdict_lines(chain, language)
     lines += [
-        f"✗ {_format_place(finding.position, language)}{t(*finding.words)}"
+        f"✗ {_format_place(finding.position, language)}{named(finding.words)}"
         for finding in chain.findings
         if finding is not chain.not_found
     ]
-    lines += [f"{t('CẦN XEM LẠI', 'OUTDATED')}: {t(*item.words)}" for item in chain.outdated]
+    lines += [f"{t('CẦN XEM LẠI', 'OUTDATED')}: {named(item.words)}" for item in chain.outdated]
     lines += [_format_caveat(caveat, language) for caveat in chain.caveats]
     lines += [_format_note(chain, note, language) for note in chain.notes]
     lines += ["", f"{chain.result} · {t('mã xác nhận của sổ', 'checkpoint')} {checkpoint.short}"]
@@ -160,7 +181,7 @@ def format_explanation(chain: Explanation, checkpoint: Checkpoint, language: Lan
         lines += [
             f"{t('mục', 'entry')} {position} · {_format_arrival_time(link.rx)} · {link.signer}",
             f"  {t(*link.sentence)}",
-            *(f"  {t('vì', 'why')}: {t(*text)}" for text in link.why),
+            *(f"  {t('vì', 'why')}: {named(text)}" for text in link.why),
             *(f"  = {t(*text)}" for text in link.figures),
         ]
     return "\n".join(lines)
@@ -222,7 +243,9 @@ def _format_note(chain: Explanation, note: Note, language: Language) -> str:
         "version": t("CÁC BẢN", "VERSION"),
         "change": t("DIỄN BIẾN", "HISTORY"),
     }[note.kind]
-    line = f"{label} ({t('mục', 'entry')} {note.position}): {t(*note.words)}"
+    line = (
+        f"{label} ({t('mục', 'entry')} {note.position}): {with_names(chain, language, note.words)}"
+    )
     if note.kind != "change":
         return line
     link = chain.links[note.position]
@@ -238,11 +261,14 @@ def format_export(exported: ExportResult, to: Path) -> str:
 
 def _header_lines(position: int, checkpoint_id: str | None) -> list[str]:
     provenance = (
-        f"mã xác nhận / checkpoint {checkpoint_id}"
+        both("mã xác nhận", "checkpoint") + f" {checkpoint_id}"
         if checkpoint_id
-        else "đọc từ Redis, chưa niêm: không có bằng chứng / from Redis, not sealed: nothing is proven"
+        else both(
+            "đọc từ Redis, chưa niêm: không có bằng chứng",
+            "from Redis, not sealed: nothing is proven",
+        )
     )
-    return [f"Tính đến vị trí / as of position {position}", provenance]
+    return [both("Tính đến vị trí", "as of position") + f" {position}", provenance]
 
 
 def _format_arrival_time(rx: str) -> str:

@@ -11,6 +11,7 @@ from services.reporting.as_of import read_models_as_of
 from services.reporting.columns import canonical_json
 from services.reporting.projections import ALL
 from services.reporting.snapshot import ReadSnapshot, read_snapshot
+from thidua._language import both, concat
 from thidua.errors import RejectError
 from thidua.tlog.faults import ArchiveUnreadableError
 from thidua.tlog.kept_notes import KeptNotes
@@ -33,7 +34,11 @@ class NoSuchReadModelError(RejectError):
 
     def __init__(self, given: str) -> None:
         known = ", ".join(projection.name for projection in ALL)
-        super().__init__(f"{given}: không có bảng số liệu này / no such read model; {known}")
+        super().__init__(
+            concat(
+                given, ": ", both("không có bảng số liệu này", "no such read model"), f"; {known}"
+            )
+        )
 
 
 @dataclass(frozen=True, slots=True)

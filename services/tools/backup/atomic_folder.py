@@ -19,6 +19,7 @@ from services.tools.backup.manifest import (
     checksum_file_content,
     size_and_sha256,
 )
+from thidua._language import both, concat, english
 from thidua.errors import RejectError, RetryError, StopError
 from thidua.tlog.writing import sync_folders
 
@@ -35,29 +36,38 @@ FILE: Final = 0o600
 class TargetExistsError(RejectError):
     """The target folder already exists; nothing was changed."""
 
-    remedy = (
-        "Chọn tên khác, ví dụ thêm -2 vào cuối. / Choose another name, for example by adding -2."
+    remedy = both(
+        "Chọn tên khác, ví dụ thêm -2 vào cuối.", "Choose another name, for example by adding -2."
     )
 
     def __init__(self, folder: Path) -> None:
-        super().__init__(f"{folder}: đã có / exists already; nothing was written")
+        super().__init__(f"{folder}: " + both("đã có", "exists already; nothing was written"))
 
 
 class FolderBeingWrittenError(RetryError):
     """Another process is writing the same folder."""
 
     def __init__(self, folder: Path) -> None:
-        super().__init__(f"{folder}: đang được ghi / is being written by another process")
+        super().__init__(
+            f"{folder}: " + both("đang được ghi", "is being written by another process")
+        )
 
 
 class DiskSpaceError(StopError):
     """The disk does not have enough free space."""
 
-    remedy = "Dọn chỗ hoặc chọn đĩa khác. / Free some space, or choose another disk."
+    remedy = both("Dọn chỗ hoặc chọn đĩa khác.", "Free some space, or choose another disk.")
 
     def __init__(self, folder: Path, needed: int, free: int) -> None:
         super().__init__(
-            f"{folder}: cần / needs {needed} bytes, còn / has {free}; nothing was written"
+            concat(
+                f"{folder}: ",
+                both("cần", "needs"),
+                f" {needed} bytes, ",
+                both("còn", "has"),
+                f" {free}; ",
+                english("nothing was written", vi_alone="chưa ghi gì"),
+            )
         )
 
 
@@ -65,7 +75,9 @@ class ReadBackError(StopError):
     """A file read back from disk differs from what was written."""
 
     def __init__(self, path: Path) -> None:
-        super().__init__(f"{path}: đĩa trả về byte khác / differs from what was written")
+        super().__init__(
+            f"{path}: " + both("đĩa trả về byte khác", "differs from what was written")
+        )
 
 
 @dataclass(frozen=True, slots=True)

@@ -31,6 +31,8 @@ from services.tools.backup.manifest import (
 from services.tools.backup.redis_state import FILE as REDIS
 from services.tools.backup.redis_state import RedisSnapshot, parse_snapshot
 from services.tools.operations.restore_log import LogToRestore, verify_for_restore
+from thidua._language import both, english
+from thidua.audit.verifying import Progress
 from thidua.log import EntryError
 from thidua.tlog.tiles import read_inside
 
@@ -59,7 +61,12 @@ class VerifiedBackup:
 
 
 def verify_backup(
-    folder: Path, policy: Policy, *, figures: bool = True, allow_noted_gaps: bool = False
+    folder: Path,
+    policy: Policy,
+    *,
+    figures: bool = True,
+    allow_noted_gaps: bool = False,
+    progress: Progress = lambda *_: None,
 ) -> VerifiedBackup:
     """
     Verify a backup against a trust policy (a list of trusted keys) that does not come from the backup itself.
@@ -70,7 +77,7 @@ def verify_backup(
     """
     manifest = read_manifest(folder)
     check_files(folder, manifest.files)
-    restoration = verify_for_restore(folder / ARCHIVE, policy)
+    restoration = verify_for_restore(folder / ARCHIVE, policy, progress)
     if (manifest.origin, manifest.log.sealed) != (
         restoration.origin,
         restoration.archived_entry_count,
@@ -83,10 +90,16 @@ def verify_backup(
         try:
             restoration.add(raw)
         except EntryError as error:
-            raise InvalidBackupError(f"{REDIS} {position}", "an entry", str(error)) from None
+            raise InvalidBackupError(
+                f"{REDIS} {position}", english("an entry", vi_alone="một mục"), str(error)
+            ) from None
     if restoration.kept.position != manifest.log.position:
         actual = str(restoration.kept.position)
-        raise InvalidBackupError(REDIS, f"{manifest.log.position} entries", actual)
+        raise InvalidBackupError(
+            REDIS,
+            english(f"{manifest.log.position} entries", vi_alone=f"{manifest.log.position} mục"),
+            actual,
+        )
     equal, unlike = _compare_read_models(manifest.figures if figures else None, restoration)
     missing = noted_files(manifest.absent, NOT_FOUND) if allow_noted_gaps else ()
     _check_evidence(folder, manifest, restoration, missing)
@@ -109,7 +122,14 @@ def _compare_read_models(
         return (), ()
     if figures.position > restoration.kept.position:
         actual = str(figures.position)
-        raise InvalidBackupError("figures", f"at most position {restoration.kept.position}", actual)
+        raise InvalidBackupError(
+            "figures",
+            english(
+                f"at most position {restoration.kept.position}",
+                vi_alone=f"không quá vị trí {restoration.kept.position}",
+            ),
+            actual,
+        )
     current_shapes = read_model_schemas()
     built = fingerprints_at_position(
         lambda *page: read_log_page(restoration, *page), figures.position
@@ -121,7 +141,12 @@ def _compare_read_models(
     for name in equal:
         if built[name] != figures.fingerprints[name]:
             raise InvalidBackupError(
-                f"read model {name} @ {figures.position}", figures.fingerprints[name], built[name]
+                english(
+                    f"read model {name} @ {figures.position}",
+                    vi_alone=f"bảng số liệu {name} @ {figures.position}",
+                ),
+                figures.fingerprints[name],
+                built[name],
             )
     return tuple(equal), tuple(unlike)
 
@@ -147,5 +172,9 @@ def _check_evidence(
         if sha256 not in present and sha256 not in excused:
             where = f"{EVIDENCE} {sha256}"
             raise InvalidBackupError(
-                where, f"stored (position {position})", "không có / is missing"
+                where,
+                english(
+                    f"stored (position {position})", vi_alone=f"tệp đã lưu (vị trí {position})"
+                ),
+                both("không có", "is missing"),
             )

@@ -26,6 +26,7 @@ from services.tools.backup.create import (
     back_up_keys,
     check_folders_separate,
     create_backup,
+    omission_message,
 )
 from services.tools.backup.encrypted_keys import open_keys_copy
 from services.tools.backup.key_checks import (
@@ -46,8 +47,10 @@ from services.tools.operations.log_commands import (
     load_trust_policy,
 )
 from services.tools.operations.redis_connection import ANSWER_SECONDS
-from thidua._language import both
+from thidua._language import both, concat, labelled
 from thidua.cli._help import command_help
+from thidua.cli._progress import progress_bar
+from thidua.cli._terminal import echo
 from thidua.cli.answers import AsJson, show
 from thidua.clock import WallClock
 from thidua.log import Names
@@ -64,9 +67,9 @@ if TYPE_CHECKING:
 
 MIB = 1 << 20
 _TRIAL_REASON = "Kiểm tra bản sao lưu"
-_NOT_RECORDED = (
-    "Redis không ghi nhận bản sao lưu, sổ không tự cắt được. / "
-    "Redis did not record this backup, so the log will not be trimmed up to it."
+_NOT_RECORDED = both(
+    "Redis không ghi nhận bản sao lưu, sổ không tự cắt được.",
+    "Redis did not record this backup, so the log will not be trimmed up to it.",
 )
 
 Target = Annotated[
@@ -142,7 +145,7 @@ class BackupSettings(EvidenceStoreSettings):
     """
     Sao lưu hệ thống đang chạy, hoặc kiểm tra bản sao lưu.
 
-    Với `thidua serve`, chạy qua `thidua admin` như trong ví dụ. Với Compose, chạy `make backup`. Thư mục phải
+    Với `thidua serve`, chạy qua `thidua admin` như trong ví dụ. Với Compose, dùng container `operator`. Thư mục phải
     chưa có và chỉ xuất hiện khi đã ghi xong. Bản sao lưu không chứa khóa: dùng --keys để chép khóa ra nơi
     khác. --check kiểm tra bản sao lưu và khóa như khi khôi phục, không ghi gì vào sổ.
     """,
@@ -204,7 +207,7 @@ def backup(
     """
     Back up the whole running system, or check a backup.
 
-    With `thidua serve`, run it through `thidua admin`, as in the examples. With Compose, run `make backup`.
+    With `thidua serve`, run it through `thidua admin`, as in the examples. With Compose, use the `operator` container.
     The folder must not exist yet and is created atomically. Keys are never included: use --keys to copy them
     elsewhere. --check applies the tests of restore to the backup and the keys, and writes nothing to the log.
     """
@@ -232,9 +235,10 @@ def backup(
         engine = settings.open_database()
         files = (*public_files, *(configuration or ()))
         try:
-            manifest, sha256 = asyncio.run(
-                back_up_from_settings(settings, trust_policy, folder, engine, files)
-            )
+            with progress_bar(both("Sao lưu", "backing up"), quiet=as_json):
+                manifest, sha256 = asyncio.run(
+                    back_up_from_settings(settings, trust_policy, folder, engine, files)
+                )
         finally:
             if engine is not None:
                 engine.dispose()
@@ -302,7 +306,7 @@ async def allow_trimming(settings: BackupSettings, manifest: Manifest) -> None:
         try:
             await log.note_backup(manifest.log.checkpoint)
         except (NoPermissionError, ReadOnlyError):
-            typer.echo(_NOT_RECORDED, err=True)
+            echo(_NOT_RECORDED, err=True)
 
 
 @asynccontextmanager
@@ -316,7 +320,10 @@ async def _open_log(settings: BackupSettings) -> AsyncIterator[RedisLog]:
 
 
 def _print_waiting_message(archive: Path) -> None:
-    typer.echo(f"{archive}: chờ mã xác nhận đầu tiên / waiting for the first checkpoint", err=True)
+    echo(
+        f"{archive}: " + both("chờ mã xác nhận đầu tiên", "waiting for the first checkpoint"),
+        err=True,
+    )
 
 
 def _verify_backup(
@@ -326,7 +333,8 @@ def _verify_backup(
         genesis_folder = home if plain is None else find_genesis_folder(plain)
         trust_policy = load_trust_policy(policy, genesis_folder, folder)
         try:
-            checked = verify_backup(folder, trust_policy)
+            with progress_bar(both("Kiểm tra", "verifying"), quiet=as_json) as progress:
+                checked = verify_backup(folder, trust_policy, progress=progress)
         except VERIFICATION_ERRORS:
             record_verification(folder, "fails", WallClock().now())
             raise
@@ -361,19 +369,26 @@ def _format_verification(
     folder: Path, checked: VerifiedBackup, signatures: int, keys: CheckedKeys | None
 ) -> Iterator[str]:
     manifest = checked.manifest
-    yield f"ĐÚNG / HOLDS   {folder}"
+    yield both("ĐÚNG", "HOLDS", en_alone="PASSED") + f"   {folder}"
     yield from _format_contents(manifest)
-    yield f"chữ ký / signatures         {signatures}"
-    yield f"số liệu khớp / equal        {len(checked.equal)}"
+    yield labelled(both("chữ ký", "signatures"), 28, signatures)
+    yield labelled(
+        both("số liệu khớp", "equal", en_alone="equal read models"), 28, len(checked.equal)
+    )
     for name in checked.unlike:
-        yield f"  ? {name}: bản khác, không so được / from another release, not compared"
+        yield f"  ? {name}: " + both(
+            "bản khác, không so được", "from another release, not compared"
+        )
     if keys is None:
-        yield "khóa / keys                 CHƯA KIỂM / NOT CHECKED: --keys"
+        yield labelled(both("khóa", "keys"), 28, both("CHƯA KIỂM", "NOT CHECKED"), ": --keys")
     else:
-        yield f"khóa / keys                 {keys.folder}"
+        yield labelled(both("khóa", "keys"), 28, keys.folder)
         yield from format_key_findings(keys.missing, keys.warnings)
     if LATER_ENTRIES_COMMITTED in manifest.absent:
-        yield "  ! khôi phục cần điểm chốt hoặc --accept-loss / a restore needs the commit point, or --accept-loss"
+        yield "  ! " + both(
+            "khôi phục cần điểm chốt hoặc --accept-loss",
+            "a restore needs the commit point, or --accept-loss",
+        )
 
 
 def _format_backup_summary(
@@ -383,30 +398,42 @@ def _format_backup_summary(
     keys: Path | None,
     keys_manifest: KeysManifest | None,
 ) -> Iterator[str]:
-    yield f"ĐÃ SAO LƯU / BACKED UP   {folder}"
+    yield both("ĐÃ SAO LƯU", "BACKED UP") + f"   {folder}"
     yield from _format_contents(manifest)
     if keys_manifest is None:
-        yield "khóa / keys                 CHƯA CHÉP / NOT COPIED: --keys, backups copy-keys"
+        yield labelled(
+            both("khóa", "keys"), 28, both("CHƯA CHÉP", "NOT COPIED"), ": --keys, backups copy-keys"
+        )
     else:
         names = ", ".join(file.path for file in keys_manifest.files)
-        yield f"khóa / keys                 {keys}: {names}"
-    yield f"mã băm, ghi ra giấy / fingerprint, write it down: {sha256}"
+        yield labelled(both("khóa", "keys"), 28, f"{keys}: {names}")
+    yield both("mã băm, ghi ra giấy", "fingerprint, write it down") + f": {sha256}"
 
 
 def _format_contents(manifest: Manifest) -> Iterator[str]:
     log, figures = manifest.log, manifest.figures
-    yield f"sổ / log                    {manifest.origin}"
-    yield f"vị trí / position           {log.position} (đã niêm / sealed {log.sealed})"
-    yield f"gốc / root                  {log.root}"
+    yield labelled(both("sổ", "log"), 28, manifest.origin)
+    yield labelled(
+        both("vị trí", "position"),
+        28,
+        f"{log.position} (",
+        both("đã niêm", "sealed"),
+        f" {log.sealed})",
+    )
+    yield labelled(both("gốc", "root"), 28, log.root)
     if not log.final:
-        yield "  ! chưa đủ nhân chứng / no quorum of witnesses has cosigned it"
+        yield "  ! " + both("chưa đủ nhân chứng", "no quorum of witnesses has cosigned it")
     if manifest.access is not None:
-        yield f"quyền xem / access          {LABELS[manifest.access]}"
-    yield f"chờ xét / waiting           {manifest.waiting}"
+        yield labelled(both("quyền xem", "access"), 28, LABELS[manifest.access])
+    yield labelled(both("chờ xét", "waiting"), 28, manifest.waiting)
     if figures is not None:
-        yield f"số liệu / read models       {len(figures.fingerprints)} @ {figures.position}"
+        yield labelled(
+            both("số liệu", "read models"), 28, f"{len(figures.fingerprints)} @ {figures.position}"
+        )
     if manifest.evidence is not None:
-        yield f"tệp kiểm chứng / evidence   {manifest.evidence}"
-    yield f"tệp / files                 {len(manifest.files)}, {manifest.total_bytes / MIB:.1f} MiB"
+        yield labelled(both("tệp kiểm chứng", "evidence"), 28, manifest.evidence)
+    yield labelled(
+        both("tệp", "files"), 28, f"{len(manifest.files)}, {manifest.total_bytes / MIB:.1f} MiB"
+    )
     for what in manifest.absent:
-        yield f"  – {what}"
+        yield concat("  – ", omission_message(what))

@@ -51,6 +51,7 @@ from services.tools.backup.redis_state import RedisSnapshot, take_snapshot
 from services.tools.operations.doctor import contains_credentials
 from services.tools.operations.restore_log import archive_folder, check_merkle_tree
 from services.tools.operations.secret_mounts import MOUNTS
+from thidua._language import both, concat
 from thidua.clock import WallClock, format_instant
 from thidua.errors import RejectError, StopError
 from thidua.tlog.addresses import read_address
@@ -76,7 +77,20 @@ if TYPE_CHECKING:
 ARCHIVE: Final = "archive"
 SUBSCRIPTIONS: Final = "notifications/subscriptions.json"
 CONFIGURATION: Final = "configuration"
-LATER_ENTRIES_COMMITTED: Final = "các mục sau này: ở điểm chốt / later entries: in the commit point"
+_KEYS_APART: Final = both("khóa: cất riêng", "keys: kept apart")
+_REBUILT: Final = both("số liệu để xem: dựng lại từ sổ", "read models: made again from the log")
+_NO_FINGERPRINTS: Final = both(
+    "mã băm số liệu: không đọc được", "fingerprints: the read models could not be read"
+)
+_NO_EVIDENCE_FOLDER: Final = both(
+    "tệp kiểm chứng: không nêu thư mục", "evidence: no folder was named"
+)
+_VAULT_APART: Final = both(
+    "kho dữ liệu cá nhân: sao lưu riêng", "the vault: apart, by thidua vault backup"
+)
+LATER_ENTRIES_COMMITTED: Final = both(
+    "các mục sau này: ở điểm chốt", "later entries: in the commit point"
+)
 """The omission by which a restore knows that it must read the commit point. Backups contain this exact text."""
 SEAL_SECONDS: Final = 120.0
 POLL_SECONDS: Final = 0.1
@@ -86,34 +100,47 @@ class LogMismatchError(StopError):
     """Redis contains no log, or a different log from the archive's."""
 
     def __init__(self, expected: str, actual: str | None) -> None:
-        super().__init__(f"Redis: cần / expected {expected}, có / found {actual or '–'}")
+        super().__init__(
+            concat(
+                "Redis: ",
+                both("cần", "expected"),
+                f" {expected}, ",
+                both("có", "found"),
+                f" {actual or '–'}",
+            )
+        )
 
 
 class NotArchivedYetError(StopError):
     """The archive has no checkpoint, and none appeared before the timeout."""
 
-    remedy = (
-        "Xem --archive hoặc THIDUA_ARCHIVE_DIR, và archive (reporting) có đang chạy không; bản cũ chưa có kho lưu thì khởi động bản mới "
-        "trước. / Check --archive or THIDUA_ARCHIVE_DIR, and that archive (reporting) is running. If the release predates the archive, "
-        "upgrade it first and then back up."
+    remedy = both(
+        "Xem --archive hoặc THIDUA_ARCHIVE_DIR, và archive (reporting) có đang chạy không; bản cũ chưa có kho lưu thì khởi động bản mới trước.",
+        "Check --archive or THIDUA_ARCHIVE_DIR, and that archive (reporting) is running. If the release predates the archive, upgrade it first and then back up.",
     )
 
     def __init__(self, folder: Path) -> None:
         super().__init__(
-            f"{folder}: chưa có mã xác nhận nào sau {SEAL_SECONDS:.0f} giây / "
-            f"no checkpoint within {SEAL_SECONDS:.0f} s"
+            f"{folder}: "
+            + both(
+                f"chưa có mã xác nhận nào sau {SEAL_SECONDS:.0f} giây",
+                f"no checkpoint within {SEAL_SECONDS:.0f} s",
+            )
         )
 
 
 class SecretInConfigurationError(RejectError):
     """A configuration file contains a key or a password."""
 
-    remedy = "Dùng --secrets và --keys. / Use --secrets with --keys."
+    remedy = both("Dùng --secrets và --keys.", "Use --secrets with --keys.")
 
     def __init__(self, path: Path) -> None:
         super().__init__(
-            f"{path}: có khóa hay mật khẩu, không được nằm trong bản sao lưu / "
-            "contains a key or a password, which must not be in a backup"
+            f"{path}: "
+            + both(
+                "có khóa hay mật khẩu, không được nằm trong bản sao lưu",
+                "contains a key or a password, which must not be in a backup",
+            )
         )
 
 
@@ -122,7 +149,8 @@ class NestedFoldersError(RejectError):
 
     def __init__(self, keys: Path) -> None:
         super().__init__(
-            f"{keys}: khóa phải nằm nơi khác bản sao lưu / keys must be stored outside the backup"
+            f"{keys}: "
+            + both("khóa phải nằm nơi khác bản sao lưu", "keys must be stored outside the backup")
         )
 
 
@@ -333,18 +361,31 @@ def _read_fingerprints(engine: Engine | None) -> ManifestFingerprints | None:
         return None
 
 
+def omission_message(stored: str) -> str:
+    """Return the message that a manifest has stored as this line. A line that names a file or a bucket stays as it is."""
+    known = (
+        _KEYS_APART,
+        _REBUILT,
+        _NO_FINGERPRINTS,
+        _NO_EVIDENCE_FOLDER,
+        _VAULT_APART,
+        LATER_ENTRIES_COMMITTED,
+    )
+    return next((message for message in known if message == stored), stored)
+
+
 def _describe_omissions(
     sources: BackupSources, figures: ManifestFingerprints | None
 ) -> Iterator[str]:
-    yield "khóa: cất riêng / keys: kept apart"
-    yield "số liệu để xem: dựng lại từ sổ / read models: made again from the log"
+    yield _KEYS_APART
+    yield _REBUILT
     if figures is None:
-        yield "mã băm số liệu: không đọc được / fingerprints: the read models could not be read"
+        yield _NO_FINGERPRINTS
     if sources.bucket:
         yield f"tệp kiểm chứng: ở {sources.bucket} / evidence: is in the bucket"
     elif sources.evidence is None and sources.committed_evidence is None:
-        yield "tệp kiểm chứng: không nêu thư mục / evidence: no folder was named"
+        yield _NO_EVIDENCE_FOLDER
     if sources.has_commit_point:
         yield LATER_ENTRIES_COMMITTED
     if sources.vault:
-        yield "kho dữ liệu cá nhân: sao lưu riêng / the vault: apart, by thidua vault backup"
+        yield _VAULT_APART

@@ -21,6 +21,8 @@ import typer
 from services.tools.backup.atomic_folder import AtomicFolderWriter
 from services.tools.backup.create import back_up_keys
 from services.tools.backup.manifest import InvalidBackupError, check_files, read_keys_manifest
+from thidua._language import both, english
+from thidua.cli._terminal import localised
 from thidua.cli.answers import typed_passphrase
 from thidua.errors import RejectError
 
@@ -37,7 +39,7 @@ _MEMORY_FOLDER: Final = "/dev/shm"  # noqa: S108 - only the parent of a private 
 class PassphraseError(RejectError):
     """A passphrase is wrong, or cannot be used for a new copy."""
 
-    remedy = "Chưa ghi gì; hãy chạy lại lệnh. / Nothing was written; run the command again."
+    remedy = both("Chưa ghi gì; hãy chạy lại lệnh.", "Nothing was written; run the command again.")
 
 
 def write_encrypted_copy(source: Path, target: Path, origin: str) -> KeysManifest:
@@ -69,12 +71,14 @@ def open_keys_copy(copy: Path) -> Iterator[Path]:
     try:
         packed = decrypt(path.read_bytes(), passwords=[passphrase]).bytes
     except RuntimeError:
-        raise PassphraseError(f"{copy}: sai câu mật khẩu / wrong passphrase") from None
+        raise PassphraseError(f"{copy}: " + both("sai câu mật khẩu", "wrong passphrase")) from None
     with _private_folder() as folder:
         try:
             _unpack(packed or b"", folder)
         except tarfile.TarError as error:
-            raise InvalidBackupError(ENCRYPTED_KEYS, "a tar archive", str(error)) from None
+            raise InvalidBackupError(
+                ENCRYPTED_KEYS, english("a tar archive", vi_alone="tệp tar"), str(error)
+            ) from None
         yield folder
 
 
@@ -83,12 +87,14 @@ def _ask_new_passphrase(target: Path) -> str:
     passphrase = normalize("NFC", typed_passphrase(target))
     if len(passphrase) < MIN_PASSPHRASE_LENGTH:
         raise PassphraseError(
-            f"câu mật khẩu cần ít nhất {MIN_PASSPHRASE_LENGTH} ký tự, ví dụ bảy từ ngẫu nhiên / "
-            f"the passphrase needs at least {MIN_PASSPHRASE_LENGTH} characters, such as seven random words"
+            both(
+                f"câu mật khẩu cần ít nhất {MIN_PASSPHRASE_LENGTH} ký tự, ví dụ bảy từ ngẫu nhiên",
+                f"the passphrase needs at least {MIN_PASSPHRASE_LENGTH} characters, such as seven random words",
+            )
         )
-    repeated = typer.prompt("Nhập lại / repeat it", hide_input=True, err=True)
+    repeated = typer.prompt(localised(both("Nhập lại", "repeat it")), hide_input=True, err=True)
     if normalize("NFC", repeated) != passphrase:
-        raise PassphraseError("hai lần nhập khác nhau / the two passphrases differ")
+        raise PassphraseError(both("hai lần nhập khác nhau", "the two passphrases differ"))
     return passphrase
 
 
@@ -113,7 +119,11 @@ def _unpack(packed: bytes, folder: Path) -> None:
         for member in archive:
             path = (folder / member.name).resolve()
             if not path.is_relative_to(folder):
-                raise InvalidBackupError(ENCRYPTED_KEYS, "a path inside the copy", member.name)
+                raise InvalidBackupError(
+                    ENCRYPTED_KEYS,
+                    english("a path inside the copy", vi_alone="đường dẫn bên trong bản sao"),
+                    member.name,
+                )
             if member.isfile() and (content := archive.extractfile(member)):
                 path.parent.mkdir(parents=True, exist_ok=True)
                 path.write_bytes(content.read())

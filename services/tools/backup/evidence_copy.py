@@ -7,6 +7,7 @@ from contextlib import nullcontext
 from typing import TYPE_CHECKING, Final
 
 from services.door.evidence.store import SPOOL_FOLDER, StoreDamagedError, deletion_lock
+from thidua._language import both
 from thidua.contracts import wire_names
 from thidua.contracts.envelope import type_of
 from thidua.contracts.units import EvidenceDeleted, EvidenceStoredV2
@@ -21,8 +22,8 @@ if TYPE_CHECKING:
     from services.tools.backup.atomic_folder import AtomicFolderWriter
 
 EVIDENCE: Final = "evidence"
-NOT_FOUND: Final = "không còn bản nguyên vẹn / no intact copy was found"
-FROM_PREVIOUS: Final = "lấy từ bản sao lưu trước / taken from the previous backup"
+NOT_FOUND: Final = both("không còn bản nguyên vẹn", "no intact copy was found")
+FROM_PREVIOUS: Final = both("lấy từ bản sao lưu trước", "taken from the previous backup")
 """The notes on evidence files that the store could not supply. Manifests contain these exact texts."""
 _STORED: Final = wire_names(EvidenceStoredV2)
 

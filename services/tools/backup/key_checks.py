@@ -10,6 +10,7 @@ from services.tools.operations.door_key_files import DoorKeyFiles, public_key_in
 from services.tools.operations.init import CHECKPOINT_KEY, RECORD, SIGNING_SERVICES
 from services.tools.operations.restore_log import KeyMismatchError
 from services.units.domain import JUDGE as UNITS
+from thidua._language import both, concat
 from thidua.client.receipts import DOOR
 from thidua.contracts import SERVICES
 from thidua.deciding.log_index import service_key_id, service_source
@@ -24,29 +25,31 @@ if TYPE_CHECKING:
     from services.tools.operations.restore_log import LogToRestore
     from thidua.tlog.policy import Policy
 
-_INACTIVE_DOOR_KEY: Final = (
-    "door.pem không có hiệu lực trong sổ này, cổng sẽ không ký biên nhận: sau khi khôi phục và khởi động, hãy chạy thidua log replace-door-key / "
-    "door.pem is not active in this log, so the door will sign no receipts: after the restore and the start, run thidua log replace-door-key"
+_INACTIVE_DOOR_KEY: Final = both(
+    "door.pem không có hiệu lực trong sổ này, cổng sẽ không ký biên nhận: sau khi khôi phục và khởi động, hãy chạy thidua log replace-door-key",
+    "door.pem is not active in this log, so the door will sign no receipts: after the restore and the start, run thidua log replace-door-key",
 )
-_INACTIVE_ROOT_KEY: Final = (
-    "root.pem không còn là khóa gốc có hiệu lực nên không ký được log-restored / "
-    "root.pem is not the active root key, so it cannot sign log-restored"
+_INACTIVE_ROOT_KEY: Final = both(
+    "root.pem không còn là khóa gốc có hiệu lực nên không ký được log-restored",
+    "root.pem is not the active root key, so it cannot sign log-restored",
 )
-_FORMER_ROOT_KEY: Final = (
-    "trong bản này, khóa gốc cũ còn hiệu lực: sau khi khôi phục, hãy thay lại khóa gốc / "
-    "a former root key is active in this log: after the restore, replace it again; "
-    "xem / see docs/security.md#replacing-the-root-key"
+_FORMER_ROOT_KEY: Final = concat(
+    both(
+        "trong bản này, khóa gốc cũ còn hiệu lực: sau khi khôi phục, hãy thay lại khóa gốc",
+        "a former root key is active in this log: after the restore, replace it again",
+    ),
+    "; ",
+    both("xem", "see"),
+    " docs/security.md#replacing-the-root-key",
 )
 
 
 class DoorKeyMismatchError(KeyMismatchError):
     """The door's key is neither in the log nor the successor of a key that is."""
 
-    remedy = (
-        "Nếu khóa được thay sau bản sao lưu này, hãy khôi phục mà không có door.pem, rồi đặt lại tệp và chạy thidua log replace-door-key; "
-        "nếu không, dùng thư mục khóa của chính sổ này. / "
-        "If the key was replaced after this backup, restore without door.pem, then put it back and run thidua log replace-door-key; "
-        "otherwise use the key folder that belongs to this log."
+    remedy = both(
+        "Nếu khóa được thay sau bản sao lưu này, hãy khôi phục mà không có door.pem, rồi đặt lại tệp và chạy thidua log replace-door-key; nếu không, dùng thư mục khóa của chính sổ này.",
+        "If the key was replaced after this backup, restore without door.pem, then put it back and run thidua log replace-door-key; otherwise use the key folder that belongs to this log.",
     )
 
 
@@ -115,8 +118,8 @@ def check_keys(
 
 def format_key_findings(missing: Sequence[str], warnings: Sequence[str]) -> Iterator[str]:
     if missing:
-        yield f"  ! thiếu khóa / keys missing: {', '.join(missing)}"
-    yield from (f"  ! {warning}" for warning in warnings)
+        yield concat("  ! ", both("thiếu khóa", "keys missing"), f": {', '.join(missing)}")
+    yield from (concat("  ! ", warning) for warning in warnings)
 
 
 def _check_door_key(files: DoorKeyFiles, restoration: LogToRestore) -> bool:

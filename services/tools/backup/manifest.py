@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Final, Literal
 from pydantic import BaseModel, ConfigDict, Field, ValidationError
 
 from services.access.mode import Mode
+from thidua._language import both, english
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.tiles import read_inside
 
@@ -31,22 +32,24 @@ Sha256 = Annotated[str, Field(pattern=r"^[0-9a-f]{64}$")]
 class InvalidBackupError(ArchiveFaultError):
     """A backup failed verification against its manifest or its log."""
 
-    remedy = "Dùng một bản sao lưu khác. / Use another backup."
+    remedy = both("Dùng một bản sao lưu khác.", "Use another backup.")
 
 
 class UnlistedFileError(InvalidBackupError):
     """A backup or a copy of the keys contains a file that its manifest does not list."""
 
-    remedy = (
-        "Hãy chuyển tệp đó ra ngoài thư mục rồi chạy lại. / "
-        "Move that file out of the folder and try again."
+    remedy = both(
+        "Hãy chuyển tệp đó ra ngoài thư mục rồi chạy lại.",
+        "Move that file out of the folder and try again.",
     )
 
     def __init__(self, path: str) -> None:
         super().__init__(path, f"a file listed in {MANIFEST}", "an extra file")
 
     def __str__(self) -> str:
-        return f"{self.where}: tệp thừa, không có trong {MANIFEST} / an extra file that {MANIFEST} does not list"
+        return f"{self.where}: " + both(
+            f"tệp thừa, không có trong {MANIFEST}", f"an extra file that {MANIFEST} does not list"
+        )
 
 
 class _StrictModel(BaseModel):
@@ -163,10 +166,14 @@ def check_files(folder: Path, files: list[ManifestFile]) -> None:
     """
     listed = {file.path for file in files}
     if len(listed) != len(files):
-        raise InvalidBackupError(MANIFEST, "each file once", "one of them twice")
+        raise InvalidBackupError(
+            MANIFEST,
+            english("each file once", vi_alone="mỗi tệp một lần"),
+            english("one of them twice", vi_alone="một tệp hai lần"),
+        )
     present = set(_list_files(folder)) - {MANIFEST, SUM}
     for path in sorted(listed - present):
-        raise InvalidBackupError(path, "tệp này / this file", "không có / is missing")
+        raise InvalidBackupError(path, both("tệp này", "this file"), both("không có", "is missing"))
     for path in sorted(present - listed):
         raise UnlistedFileError(path)
     for file in files:
@@ -202,13 +209,17 @@ def _manifest_bytes(folder: Path) -> bytes:
 def _invalid_manifest_error(error: ValidationError) -> InvalidBackupError:
     first = error.errors(include_url=False, include_input=False, include_context=False)[0]
     place = ".".join(str(part) for part in first["loc"])
-    return InvalidBackupError(f"{MANIFEST} {place}".rstrip(), "a manifest of v 1", first["msg"])
+    return InvalidBackupError(
+        f"{MANIFEST} {place}".rstrip(),
+        english("a manifest of v 1", vi_alone="bản kê phiên bản 1"),
+        first["msg"],
+    )
 
 
 def _list_files(folder: Path) -> Iterator[str]:
     """Yield the relative path of every file under *folder*; raise for anything but a regular file or a folder."""
     if not folder.is_dir():
-        raise ArchiveUnreadableError(str(folder), "không có / is missing")
+        raise ArchiveUnreadableError(str(folder), both("không có", "is missing"))
     for parent, folders, names in os.walk(folder):
         for name in (*folders, *names):
             path = Path(parent, name)
@@ -218,5 +229,7 @@ def _list_files(folder: Path) -> Iterator[str]:
                 yield relative
             elif not stat.S_ISDIR(mode):
                 raise InvalidBackupError(
-                    relative, "tệp / a plain file", "thứ khác / a link or special file"
+                    relative,
+                    both("tệp", "a plain file"),
+                    both("thứ khác", "a link or special file"),
                 )

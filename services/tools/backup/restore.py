@@ -85,8 +85,9 @@ from services.tools.operations.restore_log import (
     validate_reason,
 )
 from services.tools.operations.restore_log import restore as write_log
-from thidua._language import both
+from thidua._language import both, concat, labelled
 from thidua.cli._help import command_help
+from thidua.cli._progress import progress_bar
 from thidua.cli.answers import AsJson, note, show
 from thidua.clock import WallClock
 from thidua.log import Names
@@ -244,7 +245,10 @@ def run_restore(
             require_commit_point(commit_point)
             restoration, snapshot = LogToRestore.empty(trust_policy), _NO_SNAPSHOT
         else:
-            checked = verify_backup(backup, trust_policy, figures=verify, allow_noted_gaps=True)
+            with progress_bar(both("Kiểm tra", "verifying"), quiet=as_json) as progress:
+                checked = verify_backup(
+                    backup, trust_policy, figures=verify, allow_noted_gaps=True, progress=progress
+                )
             missing_evidence = checked.missing_evidence
             restoration, snapshot = checked.restoration, checked.beyond
             is_continued = LATER_ENTRIES_COMMITTED in checked.manifest.absent
@@ -288,7 +292,10 @@ def run_restore(
             decision.mode,
         )
         # Keep the services' log output out of the command's result.
-        with redirect_stdout(sys.stderr):
+        with (
+            progress_bar(both("Khôi phục", "restoring"), quiet=as_json),
+            redirect_stdout(sys.stderr),
+        ):
             result = asyncio.run(plan.run())
     document = {
         "folder": backup and str(backup),
@@ -422,28 +429,38 @@ class _RestorePlan:
 
 
 def _format_report(result: dict[str, Any]) -> Iterator[str]:
-    yield f"ĐÃ KHÔI PHỤC / RESTORED   {result['folder'] or result['commit_point']}"
-    yield f"sổ / log                    {result['origin']}"
-    yield f"vị trí / position           {result['position']}"
-    yield f"chờ xét / waiting           {result['waiting']}"
-    yield f"tệp kiểm chứng / evidence   {result['evidence']}"
-    equal = "khớp / equal" if result["verified"] else "không so / not compared"
-    yield f"số liệu / read models       {len(result['equal'])} {equal}"
-    yield f"quyền xem / access          {LABELS[result['access']]}"
+    yield both("ĐÃ KHÔI PHỤC", "RESTORED") + f"   {result['folder'] or result['commit_point']}"
+    yield labelled(both("sổ", "log"), 28, result["origin"])
+    yield labelled(both("vị trí", "position"), 28, result["position"])
+    yield labelled(both("chờ xét", "waiting"), 28, result["waiting"])
+    yield labelled(both("tệp kiểm chứng", "evidence"), 28, result["evidence"])
+    equal = both("khớp", "equal") if result["verified"] else both("không so", "not compared")
+    yield labelled(both("số liệu", "read models"), 28, f"{len(result['equal'])} ", equal)
+    yield labelled(both("quyền xem", "access"), 28, LABELS[result["access"]])
     if result["access_notice"]:
-        yield f"  ! {result['access_notice']}"
+        yield concat("  ! ", result["access_notice"])
     answers = result["witnesses"]
     for label, names in (
-        ("nhân chứng xác nhận / witnesses vouch", answers["vouching"]),
-        ("  ! đã thấy nhiều hơn / have seen more", answers["beyond"]),
-        ("  ? không trả lời / do not answer", answers["silent"]),
-        ("  ! thiếu tệp kiểm chứng / evidence missing", result["missing_evidence"]),
+        (both("nhân chứng xác nhận", "witnesses vouch"), answers["vouching"]),
+        ("  ! " + both("đã thấy nhiều hơn", "have seen more"), answers["beyond"]),
+        ("  ? " + both("không trả lời", "do not answer"), answers["silent"]),
+        ("  ! " + both("thiếu tệp kiểm chứng", "evidence missing"), result["missing_evidence"]),
     ):
         if names:
-            yield f"{label}: {', '.join(names)}"
+            yield label + f": {', '.join(names)}"
     yield from format_key_findings(result["missing_keys"], result["key_warnings"])
     if result["commit_point"] and not result["announced"]:
-        yield "Đã đọc hết điểm chốt, không mất mục nào. / The commit point was read to its end: no entry was lost."
+        yield both(
+            "Đã đọc hết điểm chốt, không mất mục nào.",
+            "The commit point was read to its end: no entry was lost.",
+        )
     elif not result["announced"]:
-        yield "  ! cơ quan chủ trì phải ký log-restored trên bàn làm việc / the authority must publish it from its desk; until then every page shows a warning"
-    yield "Hãy khởi động hệ thống; sổ mở lại sau khi tự kiểm tra. / Start the system; it checks the restored log, then opens it."
+        yield "  ! " + both(
+            "cơ quan chủ trì phải ký log-restored trên bàn làm việc",
+            "the authority must publish it from its desk; until then every page shows a warning",
+            en_alone="the authority must publish log-restored from its desk; until then every page shows a warning",
+        )
+    yield both(
+        "Hãy khởi động hệ thống; sổ mở lại sau khi tự kiểm tra.",
+        "Start the system; it checks the restored log, then opens it.",
+    )

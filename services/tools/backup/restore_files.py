@@ -30,6 +30,7 @@ from services.tools.backup.key_checks import find_genesis_folder
 from services.tools.backup.manifest import InvalidBackupError
 from services.tools.operations.door_key_files import FORMER_KEYS
 from services.tools.operations.init import PRIVATE, RECORD
+from thidua._language import both, concat, english
 from thidua.errors import RejectError
 from thidua.tlog.writing import sync_folders
 
@@ -48,13 +49,15 @@ PUBLIC_FILE_MODE: Final = 0o644
 class NotEmptyError(RejectError):
     """The restore target already contains data; nothing was written."""
 
-    remedy = (
-        "Khôi phục vào nơi trống; giữ lại dữ liệu cũ để so sánh. / "
-        "Restore into an empty place, and keep what is there to compare with."
+    remedy = both(
+        "Khôi phục vào nơi trống; giữ lại dữ liệu cũ để so sánh.",
+        "Restore into an empty place, and keep what is there to compare with.",
     )
 
     def __init__(self, what: str) -> None:
-        super().__init__(f"{what}: không trống / is not empty; nothing was written")
+        super().__init__(
+            concat(what, ": ", both("không trống", "is not empty; nothing was written"))
+        )
 
 
 @dataclass(frozen=True, slots=True)
@@ -160,7 +163,11 @@ def build_read_models(
     )
     for name, actual in served.items():
         if actual != expected[name]:
-            raise InvalidBackupError(f"read model {name}", expected[name], actual)
+            raise InvalidBackupError(
+                english(f"read model {name}", vi_alone=f"bảng số liệu {name}"),
+                expected[name],
+                actual,
+            )
     return tuple(sorted(served))
 
 

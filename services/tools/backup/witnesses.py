@@ -14,6 +14,7 @@ import httpx
 
 from services.archive.cosigning import WitnessPoller
 from services.archive.store import SealedLog
+from thidua._language import both, concat, english
 from thidua._network import AsyncTransport
 from thidua.errors import RetryError, StopError
 from thidua.tlog.faults import ArchiveFaultError
@@ -29,9 +30,9 @@ if TYPE_CHECKING:
 class EntriesLostError(StopError):
     """A witness has seen more log entries than the backup contains; nothing was written."""
 
-    remedy = (
-        "Tìm bản sao lưu mới hơn: mỗi tỉnh có thể giữ một bản. Không còn bản nào: --accept-loss. / "
-        "Find a newer backup; any province may have one. If there is none, use --accept-loss."
+    remedy = both(
+        "Tìm bản sao lưu mới hơn: mỗi tỉnh có thể giữ một bản. Không còn bản nào: --accept-loss.",
+        "Find a newer backup; any province may have one. If there is none, use --accept-loss.",
     )
 
     def __init__(self, ours: int, seen: Mapping[str, int]) -> None:
@@ -39,7 +40,12 @@ class EntriesLostError(StopError):
         names = ", ".join(f"{name} {size}" for name, size in sorted(seen.items()))
         positions = f"{ours + 1}" if most == ours + 1 else f"{ours + 1}–{most}"
         super().__init__(
-            f"mất các vị trí / positions lost: {positions}; nhân chứng đã thấy / witnesses have seen: {names}"
+            concat(
+                both("mất các vị trí", "positions lost"),
+                f": {positions}; ",
+                both("nhân chứng đã thấy", "witnesses have seen"),
+                f": {names}",
+            )
         )
         self.ours = ours
         self.most = most
@@ -48,13 +54,16 @@ class EntriesLostError(StopError):
 class WitnessesUnreachableError(RetryError):
     """An error raised when too few witnesses responded to confirm that the backup contains the whole log."""
 
-    remedy = (
-        "Họ có thể đã thấy nhiều hơn. Hỏi lại sau, hoặc --accept-loss. / "
-        "They may have seen more. Try again later, or use --accept-loss."
+    remedy = both(
+        "Họ có thể đã thấy nhiều hơn. Hỏi lại sau, hoặc --accept-loss.",
+        "They may have seen more. Try again later, or use --accept-loss.",
     )
 
     def __init__(self, silent: tuple[str, ...]) -> None:
-        super().__init__(f"nhân chứng không trả lời / do not answer: {', '.join(silent)}")
+        super().__init__(
+            both("nhân chứng không trả lời", "do not answer", en_alone="witnesses do not answer")
+            + f": {', '.join(silent)}"
+        )
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,7 +90,11 @@ async def query_witnesses(
         lines = await poller.query_witnesses()
     if poller.diverged:
         names = ", ".join(sorted(poller.diverged))
-        raise ArchiveFaultError(f"witness {names}", "this history", "lịch sử khác / another one")
+        raise ArchiveFaultError(
+            english(f"witness {names}", vi_alone=f"nhân chứng {names}"),
+            english("this history", vi_alone="lịch sử này"),
+            both("lịch sử khác", "another one"),
+        )
     checkpoint = archive.checkpoint()
     vouching = []
     for name, line in lines.items():

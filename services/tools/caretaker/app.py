@@ -19,6 +19,7 @@ from services.tools.caretaker.backup_scheduler import BackupScheduler
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.caretaker.health_watch import CHECK_SECONDS, HealthWatch
 from services.tools.operations.status import CARETAKER_STATUS, CARETAKER_STATUS_PATH
+from thidua._language import Language
 from thidua.clock import WallClock
 from thidua.service._background import BackgroundTask
 from thidua.service.health_routes import tell_health
@@ -76,7 +77,8 @@ def create_app() -> FastAPI:
     tell_health(app, ready, metrics)
 
     @app.get(CARETAKER_STATUS_PATH)
-    def status() -> Response:
-        return Response(CARETAKER_STATUS.dump_json(watch.status()), media_type="application/json")
+    def status(language: Language | None = None) -> Response:
+        report = watch.status().in_language(language)
+        return Response(CARETAKER_STATUS.dump_json(report), media_type="application/json")
 
     return app

@@ -50,7 +50,7 @@ from services.tools.operations.log_commands import HOME, Home, exit_on_error
 from services.tools.operations.secret_mounts import COMMIT_POINT_FILE
 from services.tools.operations.suggestions import (
     FOLDER,
-    PLACE,
+    PLACE_WORDINGS,
     Installation,
     Suggestion,
     with_commands,
@@ -321,7 +321,7 @@ def confirm_copy(
     if not place.strip():
         raise typer.BadParameter("không được để trống / must not be empty", param_hint="--place")
     _refuse_placeholder(folder)
-    if place.strip() == PLACE:
+    if place.strip() in PLACE_WORDINGS:
         raise typer.BadParameter(
             "hãy thay chữ mẫu bằng nơi cất bản chép / replace the placeholder with the place where the copy is stored",
             param_hint="--place",

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 from services.tools.operations.backup_report import BackupReport
 from services.tools.operations.key_digests import list_secret_names, split_digests
 from services.tools.operations.suggestions import DIRECT, Installation, Suggestion, with_commands
+from thidua._language import both, concat
 from thidua.clock import LOCAL
 
 if TYPE_CHECKING:
@@ -86,35 +87,52 @@ def assess_backups(
     problems: dict[str, str] = {}
     warnings: dict[str, str] = {}
     if latest is not None and latest.proof == "fails":
-        problems["backup-damaged"] = (
-            f"bản sao lưu {latest.folder} hỏng / the last backup failed verification"
+        problems["backup-damaged"] = both(
+            f"bản sao lưu {latest.folder} hỏng",
+            "the last backup failed verification",
+            en_alone=f"the last backup, {latest.folder}, failed verification",
         )
     for task, state in schedule.tasks.items():
         vietnamese, english = _LABELS[task]
         reason = "" if state.failure is None else f": {state.failure.reason}"
         if _is_overdue(state, interval, now):
             age = (now - (state.saved or state.since)) // HOUR
-            problems[f"{task}-overdue"] = (
-                f"đã {age} giờ chưa {vietnamese} được / {english} has not succeeded for {age} hours{reason}"
+            problems[f"{task}-overdue"] = concat(
+                both(
+                    f"đã {age} giờ chưa {vietnamese} được",
+                    f"{english} has not succeeded for {age} hours",
+                ),
+                reason,
             )
         elif state.failure is not None:
             is_serious = state.failure.is_invalid or (task == "backup" and state.saved is None)
-            (problems if is_serious else warnings)[f"{task}-failed"] = (
-                f"chưa {vietnamese} được, sẽ thử lại / {english} failed and will be retried{reason}"
+            (problems if is_serious else warnings)[f"{task}-failed"] = concat(
+                both(
+                    f"chưa {vietnamese} được, sẽ thử lại", f"{english} failed and will be retried"
+                ),
+                reason,
             )
     if schedule.tasks and gaps is not None:
         if gaps.missing:
             problems["evidence-missing"] = (
-                "tệp kiểm chứng bị mất hoặc hỏng, bản sao lưu mới nhất không có / "
-                f"evidence is lost or damaged, and the latest backup lacks it: {_list_files(gaps.missing)}"
+                both(
+                    "tệp kiểm chứng bị mất hoặc hỏng, bản sao lưu mới nhất không có",
+                    "evidence is lost or damaged, and the latest backup lacks it",
+                )
+                + f": {_list_files(gaps.missing)}"
             )
         if gaps.recovered:
             warnings["evidence-only-in-backup"] = (
-                "tệp kiểm chứng bị mất hoặc hỏng, hãy chép lại từ bản sao lưu mới nhất / "
-                f"evidence is lost or damaged; copy it back from the latest backup: {_list_files(gaps.recovered)}"
+                both(
+                    "tệp kiểm chứng bị mất hoặc hỏng, hãy chép lại từ bản sao lưu mới nhất",
+                    "evidence is lost or damaged; copy it back from the latest backup",
+                )
+                + f": {_list_files(gaps.recovered)}"
             )
     if not schedule.tasks:
-        warnings["backups-off"] = "sao lưu tự động đang tắt / scheduled backups are turned off"
+        warnings["backups-off"] = both(
+            "sao lưu tự động đang tắt", "scheduled backups are turned off"
+        )
     sound = None
     if folder is not None and latest is not None and latest.proof != "fails":
         sound = folder / latest.folder
@@ -123,7 +141,11 @@ def assess_backups(
     elif latest is None and "backup" in schedule.tasks and schedule.tasks["backup"].saved is None:
         # After a restore, the copy that it was made from counts as stored off the machine.
         warnings["no-backup-yet"] = with_commands(
-            "máy này chưa sao lưu lần nào; làm ngay / this machine has made no backup yet; to do it now:",
+            both(
+                "máy này chưa sao lưu lần nào; làm ngay",
+                "this machine has made no backup yet; to do it now",
+            )
+            + ":",
             installation.command(Suggestion.RUN_BACKUPS),
         )
     if warning := _keys_copy_warning(copies, key_digests, installation):
@@ -158,39 +180,72 @@ def _backup_copy_warning(
     run = installation.command(Suggestion.RUN_BACKUPS)
     if bucket is not None:
         return with_commands(
-            "đang chờ tải bản sao lưu đầu tiên lên kho S3; làm ngay / the first upload to the backup bucket is pending; to do it now:",
+            both(
+                "đang chờ tải bản sao lưu đầu tiên lên kho S3; làm ngay",
+                "the first upload to the backup bucket is pending; to do it now",
+            )
+            + ":",
             run,
         )
     text = (
-        "chưa có bản sao lưu nào ở ngoài máy này / no backup is stored off this machine (THIDUA_BACKUP_BUCKET_URL)"
+        both("chưa có bản sao lưu nào ở ngoài máy này", "no backup is stored off this machine")
+        + " (THIDUA_BACKUP_BUCKET_URL)"
         if days is None
-        else f"bản sao lưu ở ngoài máy này đã {days} ngày / the backup off this machine is {days} days old"
+        else both(
+            f"bản sao lưu ở ngoài máy này đã {days} ngày",
+            f"the backup off this machine is {days} days old",
+        )
     )
     if backup is not None:
         return with_commands(
-            f"{text}; {backup}: chép thư mục này ra ngoài máy rồi ghi nhận bản chép / copy this folder off the machine, then record the copy:",
+            concat(
+                text,
+                f"; {backup}: ",
+                both(
+                    "chép thư mục này ra ngoài máy rồi ghi nhận bản chép",
+                    "copy this folder off the machine, then record the copy",
+                ),
+                ":",
+            ),
             installation.command(Suggestion.CONFIRM_BACKUP, str(backup)),
         )
-    return with_commands(f"{text}; sao lưu trước / back up first:", run) if schedule.tasks else text
+    return (
+        with_commands(concat(text, "; ", both("sao lưu trước", "back up first"), ":"), run)
+        if schedule.tasks
+        else text
+    )
 
 
 def _keys_copy_warning(copies: Copies, key_digests: str, installation: Installation) -> str | None:
     keys, secrets = split_digests(key_digests)
     if copies.keys is None:
-        text = "chưa có bản sao khóa ở ngoài máy này / the keys are not stored off this machine"
+        text = both(
+            "chưa có bản sao khóa ở ngoài máy này", "the keys are not stored off this machine"
+        )
     elif not keys <= copies.keys.digests or copies.keys.names_former_commit_point(keys):
-        text = (
-            "khóa đã thay đổi sau lần sao gần nhất / the keys have changed since they were copied"
+        text = both(
+            "khóa đã thay đổi sau lần sao gần nhất", "the keys have changed since they were copied"
         )
     elif outdated := secrets - copies.keys.secrets:
         text = (
-            "bản sao khóa đã ghi nhận chưa có nội dung hiện tại của / "
-            f"the recorded copy of the keys lacks the current {list_secret_names(outdated)}"
+            both(
+                "bản sao khóa đã ghi nhận chưa có nội dung hiện tại của",
+                "the recorded copy of the keys lacks the current",
+            )
+            + f" {list_secret_names(outdated)}"
         )
     else:
         return None
     return with_commands(
-        f"{text}; sao ra thư mục mới FOLDER, cất đi rồi ghi nhận / copy them to a new FOLDER, store it, then record where:",
+        concat(
+            text,
+            "; ",
+            both(
+                "sao ra thư mục mới FOLDER, cất đi rồi ghi nhận",
+                "copy them to a new FOLDER, store it, then record where",
+            ),
+            ":",
+        ),
         installation.command(Suggestion.COPY_KEYS),
         installation.command(Suggestion.CONFIRM_KEYS),
     )

@@ -43,6 +43,7 @@ from services.tools.operations.backup_marker import FILE as MARKER_FILE
 from services.tools.operations.backup_marker import read_marker
 from services.tools.operations.backup_report import BackupReport
 from services.tools.operations.suggestions import Installation
+from thidua.cli._terminal import LANGUAGE_VARIABLE
 from thidua.errors import RetryError, ThiduaError
 
 if TYPE_CHECKING:
@@ -239,6 +240,8 @@ class BackupScheduler:
     async def _run_child(self, arguments: tuple[str, ...], lock: int, folder: Path | None) -> None:
         """Run a task's process, and stop it if the disk of the *folder* that it writes to gets too full."""
         environment = dict(self._environment)
+        # The child's errors are stored, for readers of either language.
+        environment.pop(LANGUAGE_VARIABLE, None)
         with ExitStack() as stack:
             if folder is not None:
                 environment["TMPDIR"] = str(stack.enter_context(_work_folder(folder)))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pydantic import BaseModel, ConfigDict
+from pydantic import BaseModel, ConfigDict, InstanceOf
 
 from services.tools.operations.backup_marker import BackupMarker
 
@@ -18,5 +18,6 @@ class BackupReport(BaseModel):
 
     latest: BackupMarker | None = None
     hours: float | None = None
-    problems: dict[str, str] = {}
-    warnings: dict[str, str] = {}
+    # A plain "str" would copy a message, and drop its wording in each language.
+    problems: dict[str, InstanceOf[str]] = {}
+    warnings: dict[str, InstanceOf[str]] = {}

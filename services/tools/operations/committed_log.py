@@ -5,6 +5,7 @@ from __future__ import annotations
 from contextlib import closing, contextmanager
 from typing import TYPE_CHECKING
 
+from thidua._language import both, english
 from thidua.errors import RetryError, SettingsError, StopError
 from thidua.log import read_entry
 from thidua.service._commit_point import CommitPoint
@@ -24,16 +25,18 @@ if TYPE_CHECKING:
 class CommitPointBehindError(StopError):
     """The commit point lacks entries that are known to exist."""
 
-    remedy = (
-        "Kiểm tra THIDUA_COMMIT_POINT_URL. Kho mới đặt: chờ chép xong sổ. Kho đã mất dữ liệu: bỏ thiết lập này, khôi phục từ bản "
-        "sao lưu, rồi đặt một thư mục trống. / Check THIDUA_COMMIT_POINT_URL. If it was set recently, wait until the log has been "
-        "uploaded. If the bucket has lost data, restore a backup without this setting, and then set it to an empty folder."
+    remedy = both(
+        "Kiểm tra THIDUA_COMMIT_POINT_URL. Kho mới đặt: chờ chép xong sổ. Kho đã mất dữ liệu: bỏ thiết lập này, khôi phục từ bản sao lưu, rồi đặt một thư mục trống.",
+        "Check THIDUA_COMMIT_POINT_URL. If it was set recently, wait until the log has been uploaded. If the bucket has lost data, restore a backup without this setting, and then set it to an empty folder.",
     )
 
     def __init__(self, commit_point: CommitPoint, last: int) -> None:
         super().__init__(
-            f"{commit_point.bucket.address}: điểm chốt thiếu các mục từ vị trí {last + 1} / "
-            f"the commit point lacks the entries from position {last + 1}"
+            f"{commit_point.bucket.address}: "
+            + both(
+                f"điểm chốt thiếu các mục từ vị trí {last + 1}",
+                f"the commit point lacks the entries from position {last + 1}",
+            )
         )
 
 
@@ -42,7 +45,8 @@ class RedisStillBehindError(RetryError):
 
     def __init__(self, tail: int, position: int) -> None:
         super().__init__(
-            f"một tiến trình khác đang ghi Redis / another process is filling Redis: {tail}/{position}"
+            both("một tiến trình khác đang ghi Redis", "another process is filling Redis")
+            + f": {tail}/{position}"
         )
 
 
@@ -60,7 +64,7 @@ def configured_commit_point(origin: str) -> Iterator[CommitPoint | None]:
 def require_commit_point(commit_point: CommitPoint | None) -> CommitPoint:
     """Return *commit_point*, or raise :class:`SettingsError` if none is configured."""
     if commit_point is None:
-        raise SettingsError("THIDUA_COMMIT_POINT_URL", "chưa đặt / is not set")
+        raise SettingsError("THIDUA_COMMIT_POINT_URL", both("chưa đặt", "is not set"))
     return commit_point
 
 
@@ -79,8 +83,8 @@ def read_committed_entries(
                 if next(remaining, (position, raw)) != (position, raw):
                     raise ArchiveFaultError(
                         f"{commit_point.bucket.address}: position {position}",
-                        "the entry in the archive",
-                        "mục khác / another entry",
+                        english("the entry in the archive", vi_alone="mục như trong kho lưu"),
+                        both("mục khác", "another entry"),
                     )
                 if position > restoration.kept.position:
                     restoration.verify_next_entry(read_entry(position, raw))

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from services.tools.operations.suggestions import FOLDER, with_commands
+from thidua._language import both, concat, join
 from thidua.errors import StopError
 
 if TYPE_CHECKING:
@@ -19,7 +20,7 @@ DAMAGED: Final = "damaged"
 """The folder that keeps the files that a repair has replaced."""
 WARNINGS_FILE: Final = "warnings.txt"
 """The file in that folder with the warnings of the latest start, one on each line."""
-NOTHING: Final = "không mất gì / nothing"
+NOTHING: Final = both("không mất gì", "nothing")
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,21 +39,29 @@ class Damage:
     needs_keys: bool = False
 
     def __str__(self) -> str:
-        state = "bị hỏng / is damaged" if self.path.exists() else "không còn / is missing"
-        return f"{self.path}: {self.fault or state}"
+        state = (
+            both("bị hỏng", "is damaged") if self.path.exists() else both("không còn", "is missing")
+        )
+        return concat(f"{self.path}: ", self.fault or state)
 
 
 class DamagedDataError(StopError):
     """The system cannot start until the operator has repaired some files."""
 
     def __init__(self, found: Sequence[Damage], installation: Installation) -> None:
-        lines = (f"{item}\n  Khi sửa sẽ mất / the repair loses: {item.loss}" for item in found)
-        super().__init__("\n".join(lines))
-        advice = "Tìm nguyên nhân, chạy lệnh sau rồi khởi động lại. / Find the cause, run this command, and start again."
+        lines = (
+            concat(item, "\n  ", both("Khi sửa sẽ mất", "the repair loses"), ": ", item.loss)
+            for item in found
+        )
+        super().__init__(join("\n", lines))
+        advice = both(
+            "Tìm nguyên nhân, chạy lệnh sau rồi khởi động lại.",
+            "Find the cause, run this command, and start again.",
+        )
         options = []
         if any(item.needs_keys for item in found):
             place = " (deploy/backup-keys)" if installation.is_compose else ""
-            advice += f"\n{FOLDER}: bản sao khóa / your copy of the keys{place}"
+            advice += concat(f"\n{FOLDER}: ", both("bản sao khóa", "your copy of the keys"), place)
             options = ["--keys", f"/keys/{FOLDER}" if installation.is_compose else FOLDER]
         self.remedy = with_commands(advice, installation.repair_command(*options))
 
@@ -61,14 +70,17 @@ class NoIntactCopyError(StopError):
     """A repair has found nothing to replace a damaged file with."""
 
     remedy = (
-        "Hãy nêu bản sao khóa bằng --keys, hoặc bản sao lưu bằng --backup. Nếu không có: / "
-        "Name a copy of the keys with --keys, or a backup with --backup. If there is none: "
-        "docs/operations.md, Damaged files"
+        both(
+            "Hãy nêu bản sao khóa bằng --keys, hoặc bản sao lưu bằng --backup. Nếu không có:",
+            "Name a copy of the keys with --keys, or a backup with --backup. If there is none:",
+        )
+        + " docs/operations.md, Damaged files"
     )
 
     def __init__(self, path: Path) -> None:
         super().__init__(
-            f"{path}: không thấy bản còn nguyên của sổ này / no intact copy from this log was found"
+            f"{path}: "
+            + both("không thấy bản còn nguyên của sổ này", "no intact copy from this log was found")
         )
 
 
@@ -88,7 +100,10 @@ def damage_warnings(installation: Installation) -> Iterator[str]:
             yield from (folder / WARNINGS_FILE).read_text("utf-8", "replace").splitlines()
     if kept:
         yield with_commands(
-            "đã thay tệp hỏng; hãy kiểm tra ổ đĩa rồi xóa bản giữ lại / "
-            f"damaged files were replaced; check the disk, then delete the kept copies: {', '.join(kept)}",
+            both(
+                "đã thay tệp hỏng; hãy kiểm tra ổ đĩa rồi xóa bản giữ lại",
+                "damaged files were replaced; check the disk, then delete the kept copies",
+            )
+            + f": {', '.join(kept)}",
             installation.repair_command("--clear"),
         )

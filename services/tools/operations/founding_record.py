@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from services.tools.operations.init import CHECKPOINT_KEY, RECORD
+from thidua._language import both, concat
 from thidua.errors import RejectError
 from thidua.signing import SigningKey
 from thidua.tlog.notes import NoteKey, NoteSigner
@@ -28,13 +29,13 @@ _EXAMPLE: Final = re.compile(r"(^|[./])example([./]|$)")
 class RecordUnreadableError(RejectError):
     """The genesis record is missing or lacks a required field."""
 
-    remedy = (
-        "Lấy lại founded.json từ bản sao khóa, hoặc nêu đúng --home. / "
-        "Restore founded.json from the copy of the keys, or give the right --home."
+    remedy = both(
+        "Lấy lại founded.json từ bản sao khóa, hoặc nêu đúng --home.",
+        "Restore founded.json from the copy of the keys, or give the right --home.",
     )
 
     def __init__(self, path: Path, fault: str) -> None:
-        super().__init__(f"{path}: không đọc được / cannot be read: {fault}")
+        super().__init__(concat(f"{path}: ", both("không đọc được", "cannot be read"), ": ", fault))
 
 
 @dataclass(frozen=True, slots=True)

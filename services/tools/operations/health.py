@@ -9,7 +9,7 @@ and one that did not is stuck.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from typing import Any, Final, Literal
 
 from services.access.mode import Mode
@@ -18,6 +18,7 @@ from services.tools.operations.backup_report import BackupReport
 from services.tools.operations.key_changes import recent_key_changes
 from services.tools.operations.problems import Kind, Problem
 from services.tools.operations.suggestions import DIRECT, Installation, Suggestion, with_commands
+from thidua._language import Language, both, concat, fill, in_language, join
 from thidua.service._optional_settings import FEATURES
 
 DECIDING: Final = ("units", "ballots", "pledges")
@@ -40,44 +41,59 @@ CLOCK_SECONDS: Final = 2.0
 CERTIFICATE_DAYS: Final = 14
 DELIVERY_FAILURES: Final = 6
 """The number of consecutive failures of a mail server or webhook, about half a minute's worth, that is reported."""
-REPLICAS_WARNING: Final = (
-    "Redis có bản sao nhưng chưa đặt điểm chốt: chuyển sang bản sao có thể làm mất sự kiện đã ghi / "
-    "Redis has replicas but no commit point is configured: a failover can lose recorded events; "
-    "xem / see THIDUA_COMMIT_POINT_URL"
+REPLICAS_WARNING: Final = concat(
+    both(
+        "Redis có bản sao nhưng chưa đặt điểm chốt: chuyển sang bản sao có thể làm mất sự kiện đã ghi",
+        "Redis has replicas but no commit point is configured: a failover can lose recorded events",
+    ),
+    "; ",
+    both("xem", "see"),
+    " THIDUA_COMMIT_POINT_URL",
 )
 _INTEGRITY_MESSAGES: Final[tuple[tuple[Kind, str, str, str], ...]] = (
     (
         "self-check",
         "failed_checks",
         "thidua_self_check_failures",
-        "tự kiểm không đạt: {0} / the self-check fails: {0}; xem / see /kiem-tra",
+        concat(
+            both("tự kiểm không đạt: {0}", "the self-check fails: {0}"),
+            "; ",
+            both("xem", "see"),
+            " /kiem-tra",
+        ),
     ),
     (
         "tables",
         "differing_tables",
         "thidua_differing_read_models",
-        "số liệu đang hiển thị khác sổ: {0} / the tables being served differ from the log: {0}",
+        both(
+            "số liệu đang hiển thị khác sổ: {0}", "the tables being served differ from the log: {0}"
+        ),
     ),
     (
         "restore",
         "unannounced_restores",
         "thidua_unannounced_restores",
         (
-            "sổ đã khôi phục đến vị trí {0}, có thể mất mục; cơ quan chủ trì cần ghi nhận trên bàn làm việc / "
-            "the log was restored to position {0} and may have lost entries; the authority must publish log-restored"
+            both(
+                "sổ đã khôi phục đến vị trí {0}, có thể mất mục; cơ quan chủ trì cần ghi nhận trên bàn làm việc",
+                "the log was restored to position {0} and may have lost entries; the authority must publish log-restored",
+            )
         ),
     ),
 )
-_ROLLBACK_MESSAGE: Final = (
-    "{0} đã thấy những mục mà sổ không có (V11). Nếu máy chủ đã quay về bản chụp, cơ quan chủ trì cần ghi nhận việc "
-    "khôi phục trên bàn làm việc; nếu không, có thể sổ bị can thiệp hoặc phần mềm gửi bị lỗi / "
-    "{0} saw entries that the log lacks (V11). If the machine returned to a snapshot, the authority must record the "
-    "restore at its desk; if not, suspect tampering or a faulty client; "
-    "xem / see docs/backup.md#returning-to-a-snapshot"
+_ROLLBACK_MESSAGE: Final = concat(
+    both(
+        "{0} đã thấy những mục mà sổ không có (V11). Nếu máy chủ đã quay về bản chụp, cơ quan chủ trì cần ghi nhận việc khôi phục trên bàn làm việc; nếu không, có thể sổ bị can thiệp hoặc phần mềm gửi bị lỗi",
+        "{0} saw entries that the log lacks (V11). If the machine returned to a snapshot, the authority must record the restore at its desk; if not, suspect tampering or a faulty client",
+    ),
+    "; ",
+    both("xem", "see"),
+    " docs/backup.md#returning-to-a-snapshot",
 )
 _TASK_MESSAGES: Final = {
-    "thidua_task_failing": "tác vụ {0} lỗi liên tiếp / the {0} task keeps failing",
-    "thidua_task_overdue": "tác vụ {0} lỡ lượt chạy / the {0} task has missed its run",
+    "thidua_task_failing": both("tác vụ {0} lỗi liên tiếp", "the {0} task keeps failing"),
+    "thidua_task_overdue": both("tác vụ {0} lỡ lượt chạy", "the {0} task has missed its run"),
 }
 _SETTING_FILES: Final = {
     "THIDUA_ALERTS": "secrets/alerts.toml (THIDUA_ALERTS)",
@@ -101,6 +117,16 @@ class CaretakerStatus:
     failing_recipients: tuple[str, ...] = ()
     damage: tuple[str, ...] = ()
     """The warnings about damaged files that a start has found."""
+
+    def in_language(self, language: Language | None) -> CaretakerStatus:
+        """Return the status with its messages in one language, because JSON keeps only one wording of each."""
+        problems = {key: in_language(text, language) for key, text in self.backups.problems.items()}
+        warnings = {key: in_language(text, language) for key, text in self.backups.warnings.items()}
+        return replace(
+            self,
+            backups=self.backups.model_copy(update={"problems": problems, "warnings": warnings}),
+            damage=tuple(in_language(text, language) for text in self.damage),
+        )
 
 
 @dataclass(frozen=True, slots=True)
@@ -311,11 +337,13 @@ def _process_status(name: str, now: HealthSnapshot, expected: frozenset[str]) ->
 def _process_problem(process: Process, snapshot: HealthSnapshot) -> Problem:
     name = process.name
     if process.state == "down":
-        return Problem("process", f"{name}: không trả lời / does not answer", name)
+        return Problem("process", f"{name}: " + both("không trả lời", "does not answer"), name)
     figures = snapshot.figures.get(name, {})
     if any(value for (metric, _), value in figures.items() if metric == "thidua_halted"):
-        return Problem("halted", f"{name}: đã tự dừng / has halted", name, process.words)
-    return Problem("process", f"{name}: chưa sẵn sàng / not ready", name, process.words)
+        return Problem(
+            "halted", f"{name}: " + both("đã tự dừng", "has halted"), name, process.words
+        )
+    return Problem("process", f"{name}: " + both("chưa sẵn sàng", "not ready"), name, process.words)
 
 
 def _values(snapshot: HealthSnapshot, metric: str) -> list[float]:
@@ -340,13 +368,18 @@ def _unreachable_store_problems(
 ) -> Iterator[Problem]:
     redis, database = _values(snapshot, "thidua_redis_up"), _values(snapshot, "thidua_database_up")
     if redis and not any(redis):
-        yield Problem("redis", "Redis không trả lời / Redis does not answer")
+        yield Problem("redis", both("Redis không trả lời", "Redis does not answer"))
     if database and not any(database):
-        yield Problem("database", "không đọc được cơ sở dữ liệu / the database cannot be read")
+        yield Problem(
+            "database", both("không đọc được cơ sở dữ liệu", "the database cannot be read")
+        )
     if commit_point is not None and commit_point.state == "failing":
         yield Problem(
             "commit-point",
-            "không dùng được điểm chốt, sự kiện mới phải chờ / the commit point is failing, new events stay pending",
+            both(
+                "không dùng được điểm chốt, sự kiện mới phải chờ",
+                "the commit point is failing, new events stay pending",
+            ),
         )
 
 
@@ -370,7 +403,8 @@ def _stuck_process_problems(before: HealthSnapshot, now: HealthSnapshot) -> Iter
         if behind and _lag_by_consumer(before)[name] and not moved:
             yield Problem(
                 "stuck",
-                f"{name}: đứng lại, còn {behind} mục chưa đọc / stuck, {behind} entries not read",
+                f"{name}: "
+                + both(f"đứng lại, còn {behind} mục chưa đọc", f"stuck, {behind} entries not read"),
                 name,
             )
     for name, waiting in _inbox_sizes(now).items():
@@ -378,7 +412,11 @@ def _stuck_process_problems(before: HealthSnapshot, now: HealthSnapshot) -> Iter
         if waiting and waiting >= _inbox_sizes(before)[name] > 0 and idle:
             yield Problem(
                 "stuck",
-                f"{name}: {waiting} sự kiện chờ mà không được xét / {waiting} entries are waiting and not being judged",
+                f"{name}: "
+                + both(
+                    f"{waiting} sự kiện chờ mà không được xét",
+                    f"{waiting} entries are waiting and not being judged",
+                ),
                 f"{name}-inbox",
             )
 
@@ -388,7 +426,7 @@ def _task_problems(snapshot: HealthSnapshot, only: str | None) -> Iterator[Probl
     for process, figures in snapshot.figures.items():
         for (metric, task), value in figures.items():
             if value and metric in _TASK_MESSAGES and only in (None, process):
-                summary = f"{process}: {_TASK_MESSAGES[metric].format(task)}"
+                summary = f"{process}: " + fill(_TASK_MESSAGES[metric], task)
                 yield Problem("task", summary, f"{process}:{task}")
 
 
@@ -406,7 +444,9 @@ def setting_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:
         vi, en = (FEATURES[key].vi, FEATURES[key].en) if key in FEATURES else (key, key)
         is_served = snapshot.installation.data is not None
         place = _SETTING_FILES.get(setting, f"settings.env ({setting})" if is_served else setting)
-        summary = f"đã tắt {vi} vì {place} sai / turned off {en} because of a mistake in {place}"
+        summary = both(
+            f"đã tắt {vi} vì {place} sai", f"turned off {en} because of a mistake in {place}"
+        )
         yield Problem("setting", summary, f"{key}:{setting}", " ".join(reason))
 
 
@@ -417,14 +457,23 @@ def _public_url_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:
         if not entry_point.leads and snapshot.door is not None:
             yield Problem(
                 "entry-point",
-                f"{name}: người dùng không gửi được / users cannot submit: the route to the door is broken",
+                f"{name}: "
+                + both(
+                    "người dùng không gửi được",
+                    "users cannot submit: the route to the door is broken",
+                    vi_alone="người dùng không gửi được: đường đến cổng tiếp nhận bị hỏng",
+                ),
                 name,
             )
         if entry_point.days is not None and entry_point.days < CERTIFICATE_DAYS:
             days_left = f"{entry_point.days:.0f}"
             yield Problem(
                 "certificate",
-                f"{name}: chứng thư còn {days_left} ngày / the certificate expires in {days_left} days",
+                f"{name}: "
+                + both(
+                    f"chứng thư còn {days_left} ngày",
+                    f"the certificate expires in {days_left} days",
+                ),
                 name,
             )
 
@@ -434,8 +483,10 @@ def _write_gate_problems(gate: str | None, archive: Mapping[str, Any]) -> Iterat
         return
     if gate is None and archive.get("is_open") is not False:
         return
-    reason = archive.get("reason") or "lý do ở / see the archive for the reason"
-    yield Problem("gate", "cổng ghi đóng / the gate is closed", detail=reason)
+    reason = archive.get("reason") or both(
+        "lý do ở", "see the archive for the reason", vi_alone="xem lý do ở archive"
+    )
+    yield Problem("gate", both("cổng ghi đóng", "the gate is closed"), detail=reason)
 
 
 def _integrity_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:
@@ -447,20 +498,20 @@ def _integrity_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:
     """
     named = (snapshot.archive or {}).get("problems", {})
     if (signs := named.get("rollback")) and "V11" in named["failed_checks"]:
-        yield Problem("rollback", _ROLLBACK_MESSAGE.format(", ".join(signs["offices"])))
+        yield Problem("rollback", fill(_ROLLBACK_MESSAGE, ", ".join(signs["offices"])))
     for kind, name, metric, message in _INTEGRITY_MESSAGES:
         count = len(named.get(name, ())) if named else max(_values(snapshot, metric), default=0)
         if count:
             names = ", ".join(map(str, named.get(name, "?")))
             show = snapshot.installation.command(Suggestion.SHOW_FINDING)
             commands = (show,) if "V11" in names else ()
-            yield Problem(kind, message.format(names), f"{count:.0f}", commands=commands)
+            yield Problem(kind, fill(message, names), f"{count:.0f}", commands=commands)
 
 
 def _skipped_entry_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:
     if snapshot.parked:
         command = snapshot.installation.command(Suggestion.LIST_PARKED)
-        summary = f"{snapshot.parked} mục để riêng / entries parked"
+        summary = f"{snapshot.parked} " + both("mục để riêng", "entries parked")
         yield Problem("parked", summary, commands=(command,))
 
 
@@ -477,9 +528,14 @@ def _disk_usage(snapshot: HealthSnapshot) -> tuple[Disk, ...]:
 def _disk_problem(disk: Disk) -> Problem:
     folder, percent = disk.folder, f"{100 * disk.free / disk.size:.0f} %"
     if disk.free / disk.size < DISK_FULL:
-        summary = f"ổ đĩa của {folder} đầy, không ghi được nữa / the disk of {folder} is full, nothing can be written"
+        summary = both(
+            f"ổ đĩa của {folder} đầy, không ghi được nữa",
+            f"the disk of {folder} is full, nothing can be written",
+        )
         return Problem("disk-full", summary, folder)
-    summary = f"ổ đĩa của {folder} còn {percent} / {percent} of the disk of {folder} is free"
+    summary = both(
+        f"ổ đĩa của {folder} còn {percent}", f"{percent} of the disk of {folder} is free"
+    )
     return Problem("disk", summary, folder)
 
 
@@ -495,7 +551,8 @@ def _store_problems(snapshot: HealthSnapshot, memory: float | None) -> Iterator[
     if memory is not None and memory > MAX_MEMORY_USED:
         percent = f"{100 * memory:.0f} %"
         yield Problem(
-            "redis-memory", f"Redis dùng {percent} bộ nhớ / Redis uses {percent} of its memory"
+            "redis-memory",
+            both(f"Redis dùng {percent} bộ nhớ", f"Redis uses {percent} of its memory"),
         )
     # A process that has never reached Redis reports 0 too.
     if any(
@@ -503,24 +560,29 @@ def _store_problems(snapshot: HealthSnapshot, memory: float | None) -> Iterator[
         for figures in snapshot.figures.values()
     ):
         yield Problem(
-            "redis-disk", "Redis không ghi được xuống đĩa / Redis cannot write to its disk"
+            "redis-disk", both("Redis không ghi được xuống đĩa", "Redis cannot write to its disk")
         )
     if any(_values(snapshot, "thidua_evidence_blocked")):
-        yield Problem("evidence", "tệp kiểm chứng chưa cất được / evidence files cannot be stored")
+        yield Problem(
+            "evidence", both("tệp kiểm chứng chưa cất được", "evidence files cannot be stored")
+        )
     if stuck := sum(_values(snapshot, "thidua_direct_streams_stuck")):
         yield Problem(
-            "stream", f"{stuck:.0f} dòng gửi thẳng bị kẹt / publishers' own streams are stuck"
+            "stream",
+            f"{stuck:.0f} " + both("dòng gửi thẳng bị kẹt", "publishers' own streams are stuck"),
         )
     offset = max(map(abs, _values(snapshot, "thidua_clock_offset_seconds")), default=0)
     last = max(_values(snapshot, "thidua_last_arrival_timestamp_seconds"), default=0)
     if jump := max(map(abs, _values(snapshot, "thidua_clock_jump_seconds")), default=0):
         yield Problem(
             "clock",
-            f"đồng hồ nhảy {jump:.0f} giây, cổng tạm giữ mọi sự kiện đến / the clock jumped by {jump:.0f} s, "
-            "arrivals are held",
+            both(
+                f"đồng hồ nhảy {jump:.0f} giây, cổng tạm giữ mọi sự kiện đến",
+                f"the clock jumped by {jump:.0f} s, arrivals are held",
+            ),
         )
     elif offset > CLOCK_SECONDS or last > snapshot.now + CLOCK_SECONDS:
-        yield Problem("clock", "đồng hồ sai / a clock is wrong")
+        yield Problem("clock", both("đồng hồ sai", "a clock is wrong"))
 
 
 def _delivery_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:
@@ -536,7 +598,7 @@ def _delivery_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:
     }
     commands = (snapshot.installation.command(Suggestion.SHOW_DELIVERIES),)
     for target in sorted(failing):
-        summary = f"{target}: không gửi được / deliveries fail"
+        summary = f"{target}: " + both("không gửi được", "deliveries fail")
         yield Problem("delivery", summary, target, commands=commands)
 
 
@@ -552,48 +614,60 @@ def _backup_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:
     if not snapshot.backup_asked:
         return
     if snapshot.backup is not None and snapshot.backup.proof == "fails":
-        summary = f"bản sao lưu {snapshot.backup.folder} hỏng / the last backup failed verification"
+        summary = both(
+            f"bản sao lưu {snapshot.backup.folder} hỏng",
+            "the last backup failed verification",
+            en_alone=f"the last backup, {snapshot.backup.folder}, failed verification",
+        )
         yield Problem("backup", summary)
     elif snapshot.backup_hours is None:
-        yield Problem("backup", "không thấy bản sao lưu nào / no backup was found")
+        yield Problem("backup", both("không thấy bản sao lưu nào", "no backup was found"))
     elif snapshot.backup_hours > BACKUP_HOURS:
         hours = f"{snapshot.backup_hours:.0f}"
         yield Problem(
-            "backup", f"bản sao lưu cuối đã {hours} giờ / the last backup is {hours} hours old"
+            "backup",
+            both(f"bản sao lưu cuối đã {hours} giờ", f"the last backup is {hours} hours old"),
         )
 
 
 def _checkpoint_warnings(problems: Mapping[str, Any]) -> Iterator[str]:
     """Yield the warning about checkpoints that the log lacks, if they do not make V11 fail."""
     if (signs := problems.get("rollback")) and "V11" not in problems["failed_checks"]:
-        yield _ROLLBACK_MESSAGE.format(", ".join(signs["offices"]))
+        yield fill(_ROLLBACK_MESSAGE, ", ".join(signs["offices"]))
         return
     for office in problems.get("doubted_by", ()):
         yield (
-            f"{office} nêu một mã xác nhận không thuộc sổ (V11); đề nghị {office} kiểm tra phần mềm gửi / "
-            f"{office} named a checkpoint that is not part of the log (V11); ask {office} to check its client"
+            both(
+                f"{office} nêu một mã xác nhận không thuộc sổ (V11); đề nghị {office} kiểm tra phần mềm gửi",
+                f"{office} named a checkpoint that is not part of the log (V11); ask {office} to check its client",
+            )
         )
 
 
 def _warnings(snapshot: HealthSnapshot, commit_point: CommitPointStatus | None) -> Iterator[str]:
     if changes := recent_key_changes(snapshot):
-        yield "\n      ".join([*map(str, changes), changes[0].remedy])
+        yield join("\n      ", [*map(str, changes), changes[0].remedy])
     has_replicas = any(_values(snapshot, "thidua_redis_replicas"))
     if has_replicas and commit_point == CommitPointStatus("off"):
         yield REPLICAS_WARNING
     yield from _checkpoint_warnings((snapshot.archive or {}).get("problems", {}))
     if (caretaker := snapshot.caretaker) is None:
         yield (
-            "không thấy caretaker nên chưa biết có sao lưu và cảnh báo không / "
-            "the caretaker is not seen, so the state of backups and alerts is unknown"
+            both(
+                "không thấy caretaker nên chưa biết có sao lưu và cảnh báo không",
+                "the caretaker is not seen, so the state of backups and alerts is unknown",
+            )
         )
         return
     yield from caretaker.damage
     yield from caretaker.backups.warnings.values()
     if not caretaker.alerts_reach_somebody:
-        yield "có sự cố sẽ không ai được báo / nobody would be alerted: secrets/alerts.toml"
+        yield (
+            both("có sự cố sẽ không ai được báo", "nobody would be alerted")
+            + ": secrets/alerts.toml"
+        )
     for name in caretaker.failing_recipients:
         yield with_commands(
-            f"{name}: không gửi được cảnh báo / alerts cannot be delivered",
+            f"{name}: " + both("không gửi được cảnh báo", "alerts cannot be delivered"),
             snapshot.installation.command(Suggestion.TEST_ALERTS),
         )

@@ -13,7 +13,7 @@ import typer
 from pydantic import ValidationError
 
 from services.tools.operations.redis_connection import ANSWER_SECONDS, describe_store_error
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._help import command_help
 from thidua.client.door_client import Publisher
 from thidua.client.receipts import DOOR
@@ -59,9 +59,16 @@ class LogLostError(ThiduaError):
 
     def __init__(self, origin: str, record: Path) -> None:
         super().__init__(
-            f"{origin}: đã từng khởi tạo ({record}) nhưng Redis không còn gì; hãy khôi phục, không khởi tạo đè / "
-            "the log was initialised before but Redis is empty: restore it; nothing was written. "
-            "Có điểm chốt / with a commit point: thidua commit-point restore"
+            concat(
+                f"{origin}: ",
+                both(
+                    f"đã từng khởi tạo ({record}) nhưng Redis không còn gì; hãy khôi phục, không khởi tạo đè",
+                    "the log was initialised before but Redis is empty: restore it; nothing was written",
+                ),
+                ". ",
+                both("Có điểm chốt", "with a commit point"),
+                ": thidua commit-point restore",
+            )
         )
 
 
@@ -70,9 +77,11 @@ class CommitPointInUseError(ThiduaError):
 
     def __init__(self, address: BucketAddress) -> None:
         super().__init__(
-            f"{address}: điểm chốt đã có một sổ; hãy khôi phục bằng thidua commit-point restore, hoặc chọn thư mục trống cho sổ mới / "
-            "the commit point already holds a log: restore it with thidua commit-point restore, or name an empty folder "
-            "for a new log; nothing was written"
+            f"{address}: "
+            + both(
+                "điểm chốt đã có một sổ; hãy khôi phục bằng thidua commit-point restore, hoặc chọn thư mục trống cho sổ mới",
+                "the commit point already holds a log: restore it with thidua commit-point restore, or name an empty folder for a new log; nothing was written",
+            )
         )
 
 
@@ -81,8 +90,11 @@ class NotASandboxError(ThiduaError):
 
     def __init__(self, origin: str) -> None:
         super().__init__(
-            f"{origin}: chỉ sổ thử (sandbox/…) được chọn thời điểm khởi tạo / "
-            "only a sandbox/… log may set its start time"
+            f"{origin}: "
+            + both(
+                "chỉ sổ thử (sandbox/…) được chọn thời điểm khởi tạo",
+                "only a sandbox/… log may set its start time",
+            )
         )
 
 
@@ -91,7 +103,10 @@ class LogInUseError(ThiduaError):
 
     def __init__(self, origin: str) -> None:
         super().__init__(
-            f"nhật ký {origin} đã có nội dung, không khởi tạo lại / the log is not empty: nothing was written"
+            both(
+                f"nhật ký {origin} đã có nội dung, không khởi tạo lại",
+                "the log is not empty: nothing was written",
+            )
         )
 
 
@@ -394,5 +409,10 @@ def genesis_time_ms(requested: str | None, settings: Settings) -> int:
         return to_ms(parse_rfc3339(requested))
     except ValueError:
         raise typer.BadParameter(
-            "--founded-at: cần thời điểm / a timestamp is needed, such as 2020-01-01T00:00:00+07:00"
+            "--founded-at: "
+            + both(
+                "cần thời điểm",
+                "a timestamp is needed, such as 2020-01-01T00:00:00+07:00",
+                vi_alone="cần thời điểm như 2020-01-01T00:00:00+07:00",
+            )
         ) from None

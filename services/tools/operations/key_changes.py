@@ -6,6 +6,7 @@ from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Final
 
 from services.tools.operations.problems import Problem
+from thidua._language import both, fill
 from thidua.clock import LOCAL
 
 if TYPE_CHECKING:
@@ -14,9 +15,9 @@ if TYPE_CHECKING:
 RECENT: Final = timedelta(days=7)
 _METRIC: Final = "thidua_authority_key_change_timestamp_seconds"
 _MESSAGES: Final = {
-    "added": "{authority} có khóa mới {kid} / {authority} has the new key {kid}",
-    "replaced": "khóa {kid} của {authority} đã được thay / the key {kid} of {authority} was replaced",
-    "revoked": "khóa {kid} của {authority} đã bị thu hồi / the key {kid} of {authority} was revoked",
+    "added": both("{0} có khóa mới {1}", "{0} has the new key {1}"),
+    "replaced": both("khóa {1} của {0} đã được thay", "the key {1} of {0} was replaced"),
+    "revoked": both("khóa {1} của {0} đã bị thu hồi", "the key {1} of {0} was revoked"),
 }
 
 
@@ -34,6 +35,6 @@ def recent_key_changes(snapshot: HealthSnapshot) -> list[Problem]:
 def _describe(seconds: float, label: str) -> Problem:
     authority, change, kid = label.split("\t")
     moment = datetime.fromtimestamp(seconds, LOCAL)
-    summary = f"{moment:%H:%M %d/%m/%Y}: {_MESSAGES[change].format(authority=authority, kid=kid)}"
+    summary = f"{moment:%H:%M %d/%m/%Y}: " + fill(_MESSAGES[change], authority, kid)
     # With the time, a change that is repeated after a restore is a new one.
     return Problem("key-change", summary, f"{kid}:{change}:{seconds:.0f}")

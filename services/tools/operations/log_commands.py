@@ -39,11 +39,12 @@ from services.tools.operations.restore_log import (
     verify_for_restore,
 )
 from services.tools.operations.trim_log import verify_and_get_trim_limits
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import NotFollowingError
 from thidua.audit.verifying import policy_in
 from thidua.cli._help import command_help
+from thidua.cli._terminal import echo
 from thidua.cli.answers import Exit, MachineFaultError
 from thidua.cli.verify import EXIT_FAILS
 from thidua.clock import WallClock, format_ms
@@ -103,7 +104,7 @@ def load_trust_policy(policy: Path | None, home: Path, archive: Path) -> Policy:
         return GenesisRecord.read(home).policy()
     except ThiduaError as error:
         raise NotRestoredError(
-            f"không biết khóa của sổ: cần --policy hoặc {home / RECORD} ({error})",
+            concat(f"không biết khóa của sổ: cần --policy hoặc {home / RECORD} (", error, ")"),
             f"the log's keys are not known: give --policy, or --home with {RECORD}",
         ) from None
 
@@ -161,9 +162,9 @@ def restore_log(
                 result |= _restore_from_commit_point(restoration, commit_point, archive, redis_url)
     typer.echo(json.dumps(result, ensure_ascii=False))
     if not result["written"]:
-        typer.echo("Sổ đã đủ, không ghi gì. / The log is complete, nothing was written.", err=True)
+        echo("Sổ đã đủ, không ghi gì. / The log is complete, nothing was written.", err=True)
     elif commit_point is None and not result["announced"]:
-        typer.echo(
+        echo(
             "Cơ quan chủ trì cần ký log-restored trên bàn làm việc; đến lúc đó mọi trang đều cảnh báo. / "
             "The authority must now publish log-restored from its desk; until then every page shows a warning.",
             err=True,
@@ -350,17 +351,17 @@ def exit_on_error() -> Iterator[None]:
     try:
         yield
     except (*VERIFICATION_ERRORS, CommitPointError) as error:
-        typer.echo(f"{error}\n{error.diagnostics()}", err=True)
+        echo(concat(error, "\n", error.diagnostics()), err=True)
         raise typer.Exit(EXIT_FAILS) from None
     except (RedisError, TimeoutError) as error:
-        typer.echo(describe_store_error("Redis", error), err=True)
+        echo(describe_store_error("Redis", error), err=True)
         raise typer.Exit(Exit.FAILED) from None
     except OperationalError as error:
-        typer.echo(describe_store_error("Cơ sở dữ liệu / the database", error), err=True)
+        echo(describe_store_error(both("Cơ sở dữ liệu", "the database"), error), err=True)
         raise typer.Exit(Exit.FAILED) from None
     except (ThiduaError, OSError) as error:
         fault = MachineFaultError(error) if isinstance(error, OSError) else error
-        typer.echo(f"{fault}\n{fault.diagnostics()}", err=True)
+        echo(concat(fault, "\n", fault.diagnostics()), err=True)
         is_temporary = isinstance(error, RetryError)
         raise typer.Exit(Exit.UNAVAILABLE if is_temporary else Exit.FAILED) from None
 

@@ -96,7 +96,7 @@ def replay(
         ),
     ],
 ) -> None:
-    """Resend an endpoint's events from a position, or skip to it."""
+    """Resend or skip an endpoint's events, by log position."""
     with _open_store() as (settings, store):
         sealed = SealedLog(settings.archive_dir).position
         if after > sealed:

@@ -10,7 +10,7 @@ import typer
 
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import POLICY_FILE
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._help import command_help
 from thidua.errors import ThiduaError
 from thidua.tlog._key_fingerprint import key_fingerprint
@@ -57,11 +57,12 @@ def prepare_paper_record(home: Path) -> list[str]:
     except ThiduaError:
         return []
     lines = [
-        f"Mã nhận dạng sổ / key fingerprint: {key_fingerprint(policy)}",
-        "  Chép mã này vào biên bản lập sổ. / Copy it into the paper record, for auditors.",
+        both("Mã nhận dạng sổ", "key fingerprint") + f": {key_fingerprint(policy)}",
+        "  "
+        + both("Chép mã này vào biên bản lập sổ.", "Copy it into the paper record, for auditors."),
     ]
     with suppress(OSError):
         if not (home / POLICY_FILE).exists():
             write_whole(home / POLICY_FILE, write_policy(policy).encode())
-        lines.append(f"  Tệp chính sách / policy file: {home / POLICY_FILE}")
+        lines.append(concat("  ", both("Tệp chính sách", "policy file"), f": {home / POLICY_FILE}"))
     return lines

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from typing import Final, Literal
 
 from services.tools.operations.suggestions import with_commands
+from thidua._language import both, concat
 
 Kind = Literal[
     "backup",
@@ -36,80 +37,118 @@ Kind = Literal[
     "task",
 ]
 
-_READ_LOG: Final = "Đọc nhật ký của tiến trình đó. / Read that process's log."
-_FREE_SPACE: Final = (
-    "Giải phóng hoặc mở rộng ổ đĩa; không xóa dữ liệu của sổ. / "
-    "Free up or extend the disk; do not delete the log's data."
+_READ_LOG: Final = both("Đọc nhật ký của tiến trình đó.", "Read that process's log.")
+_FREE_SPACE: Final = both(
+    "Giải phóng hoặc mở rộng ổ đĩa; không xóa dữ liệu của sổ.",
+    "Free up or extend the disk; do not delete the log's data.",
 )
 REMEDIES: Final[dict[Kind, str]] = {
     "backup": (
-        "Đọc nhật ký của caretaker, kiểm tra chỗ trống và nơi lưu bản sao. / "
-        "Read the caretaker's log, and check the free space and the backup destination."
+        both(
+            "Đọc nhật ký của caretaker, kiểm tra chỗ trống và nơi lưu bản sao.",
+            "Read the caretaker's log, and check the free space and the backup destination.",
+        )
     ),
-    "certificate": "Gia hạn chứng thư TLS. / Renew the TLS certificate.",
-    "clock": "Chỉnh lại giờ của máy và bật đồng bộ giờ. / Correct the clock and enable time synchronisation.",
+    "certificate": both("Gia hạn chứng thư TLS.", "Renew the TLS certificate."),
+    "clock": both(
+        "Chỉnh lại giờ của máy và bật đồng bộ giờ.",
+        "Correct the clock and enable time synchronisation.",
+    ),
     "commit-point": (
-        "Kiểm tra mạng, khóa truy cập và dung lượng của kho S3; không tắt điểm chốt. / "
-        "Check the network, and the bucket's keys and quota; do not turn the commit point off."
+        both(
+            "Kiểm tra mạng, khóa truy cập và dung lượng của kho S3; không tắt điểm chốt.",
+            "Check the network, and the bucket's keys and quota; do not turn the commit point off.",
+        )
     ),
-    "database": "Khởi động cơ sở dữ liệu và đọc nhật ký của nó. / Start the database and read its log.",
+    "database": both(
+        "Khởi động cơ sở dữ liệu và đọc nhật ký của nó.", "Start the database and read its log."
+    ),
     "delivery": (
-        "Sửa máy chủ thư hoặc báo cho bên nhận webhook. / "
-        "Fix the mail server, or contact the webhook's receiver."
+        both(
+            "Sửa máy chủ thư hoặc báo cho bên nhận webhook.",
+            "Fix the mail server, or contact the webhook's receiver.",
+        )
     ),
     "disk": _FREE_SPACE,
     "disk-full": _FREE_SPACE,
     "entry-point": _READ_LOG,
     "evidence": (
-        "Địa chỉ /v1/evidence của cổng tiếp nhận nêu nguyên nhân. / "
-        "The door's /v1/evidence names the cause."
+        both(
+            "Địa chỉ /v1/evidence của cổng tiếp nhận nêu nguyên nhân.",
+            "The door's /v1/evidence names the cause.",
+        )
     ),
     "gate": (
-        "Đọc nhật ký của archive; không sửa dữ liệu trong Redis. / "
-        "Read the archive's log; change nothing in Redis."
+        both(
+            "Đọc nhật ký của archive; không sửa dữ liệu trong Redis.",
+            "Read the archive's log; change nothing in Redis.",
+        )
     ),
     "halted": (
-        "Đọc nhật ký, khắc phục nguyên nhân rồi khởi động lại tiến trình đó. / "
-        "Read that process's log, fix the cause, then restart it."
+        both(
+            "Đọc nhật ký, khắc phục nguyên nhân rồi khởi động lại tiến trình đó.",
+            "Read that process's log, fix the cause, then restart it.",
+        )
     ),
     "key-change": (
-        "Gọi điện hỏi cơ quan chủ trì có thực hiện thay đổi này không; nếu không, xem / "
-        "Ask the authority by telephone whether it made this change; if not, see docs/security.md"
+        both(
+            "Gọi điện hỏi cơ quan chủ trì có thực hiện thay đổi này không; nếu không, xem",
+            "Ask the authority by telephone whether it made this change; if not, see",
+        )
+        + " docs/security.md"
     ),
-    "parked": "Gửi lý do cho người phát triển. / Send the reasons to the developers.",
+    "parked": both("Gửi lý do cho người phát triển.", "Send the reasons to the developers."),
     "process": _READ_LOG,
-    "redis": "Khởi động Redis và đọc nhật ký của nó. / Start Redis and read its log.",
+    "redis": both("Khởi động Redis và đọc nhật ký của nó.", "Start Redis and read its log."),
     "redis-disk": _FREE_SPACE,
     "redis-memory": (
-        "Sao lưu để sổ trong Redis được cắt bớt, hoặc tăng giới hạn bộ nhớ. / "
-        "Make a backup so that the log can be trimmed, or raise the memory limit."
+        both(
+            "Sao lưu để sổ trong Redis được cắt bớt, hoặc tăng giới hạn bộ nhớ.",
+            "Make a backup so that the log can be trimmed, or raise the memory limit.",
+        )
     ),
-    "restore": "Báo cho cơ quan chủ trì. / Contact the authority.",
+    "restore": both("Báo cho cơ quan chủ trì.", "Contact the authority."),
     "rollback": (
-        "Giữ một bản sao dữ liệu, hỏi người quản lý máy chủ rồi báo cho cơ quan chủ trì. / "
-        "Keep a copy of the data, ask whoever manages the machine, then contact the authority."
+        both(
+            "Giữ một bản sao dữ liệu, hỏi người quản lý máy chủ rồi báo cho cơ quan chủ trì.",
+            "Keep a copy of the data, ask whoever manages the machine, then contact the authority.",
+        )
     ),
     "self-check": (
-        "Giữ một bản sao dữ liệu rồi tìm nguyên nhân. / Keep a copy of the data and find the cause."
+        both(
+            "Giữ một bản sao dữ liệu rồi tìm nguyên nhân.",
+            "Keep a copy of the data and find the cause.",
+        )
     ),
     "setting": (
-        "Sửa thiết lập đó rồi khởi động lại hệ thống. / Correct that setting, then restart the system."
+        both(
+            "Sửa thiết lập đó rồi khởi động lại hệ thống.",
+            "Correct that setting, then restart the system.",
+        )
     ),
     "stream": (
-        "Địa chỉ /health/ready của cổng tiếp nhận nêu bên gửi. / "
-        "The door's /health/ready names the publisher."
+        both(
+            "Địa chỉ /health/ready của cổng tiếp nhận nêu bên gửi.",
+            "The door's /health/ready names the publisher.",
+        )
     ),
     "stuck": (
-        "Xem CPU và ổ đĩa; tiến trình vẫn đứng thì khởi động lại. / "
-        "Check the CPU and the disk; restart the process if it makes no progress."
+        both(
+            "Xem CPU và ổ đĩa; tiến trình vẫn đứng thì khởi động lại.",
+            "Check the CPU and the disk; restart the process if it makes no progress.",
+        )
     ),
     "tables": (
-        "Giữ một bản sao, tìm nguyên nhân rồi dựng lại số liệu. / "
-        "Keep a copy, find the cause, then rebuild the read models."
+        both(
+            "Giữ một bản sao, tìm nguyên nhân rồi dựng lại số liệu.",
+            "Keep a copy, find the cause, then rebuild the read models.",
+        )
     ),
     "task": (
-        "Tìm task_failed trong nhật ký của tiến trình đó; tác vụ bị treo thì khởi động lại. / "
-        "Look for task_failed in that process's log; restart the process if the task hangs."
+        both(
+            "Tìm task_failed trong nhật ký của tiến trình đó; tác vụ bị treo thì khởi động lại.",
+            "Look for task_failed in that process's log; restart the process if the task hangs.",
+        )
     ),
 }
 
@@ -140,5 +179,5 @@ class Problem:
         return with_commands(REMEDIES[self.kind], *self.commands)
 
     def __str__(self) -> str:
-        text = f"{self.summary}: {self.detail}" if self.detail else self.summary
+        text = concat(self.summary, ": ", self.detail) if self.detail else self.summary
         return with_commands(text, *self.commands)

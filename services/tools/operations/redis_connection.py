@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 from redis.exceptions import RedisError
 
+from thidua._language import both, concat
 from thidua.errors import RejectError, RetryError
 from thidua.log import Names
 from thidua.log.redis_log import RedisLog
@@ -30,7 +31,7 @@ class RedisUnavailableError(RetryError):
     """Redis did not respond or rejected the user."""
 
     def __init__(self, fault: StoreFault, reason: str) -> None:
-        super().__init__(f"Redis: {fault.says} ({reason})")
+        super().__init__(concat("Redis: ", fault.says, " (", reason, ")"))
         self.fault = fault
 
     def diagnostics(self) -> str:
@@ -41,17 +42,21 @@ class RedisUnavailableError(RetryError):
 class UrlFileUnreadableError(RejectError):
     """The file with the operator's URL cannot be read."""
 
-    remedy = "Kiểm tra đường dẫn và quyền đọc tệp. / Check the file's path and that it may be read."
+    remedy = both(
+        "Kiểm tra đường dẫn và quyền đọc tệp.", "Check the file's path and that it may be read."
+    )
 
     def __init__(self, path: Path, reason: str) -> None:
-        super().__init__(f"không đọc được {path} / cannot read {path}: {reason}")
+        super().__init__(
+            concat(both(f"không đọc được {path}", f"cannot read {path}"), ": ", reason)
+        )
 
 
 def describe_store_error(store: str, reason: BaseException) -> str:
     """Return the error message and advice for a Redis or database server that did not respond or denied access."""
     fault = fault_of(reason)
     detail = str(getattr(reason, "orig", reason)).partition("\n")[0] or type(reason).__name__
-    return f"{store}: {fault.says} ({detail})\n{fault.remedy}"
+    return concat(store, ": ", fault.says, " (", detail, ")\n", fault.remedy)
 
 
 async def open_full_log_reader(client: Any) -> WholeLog:

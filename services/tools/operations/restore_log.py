@@ -21,7 +21,9 @@ from services.pledges.domain import JUDGE as PLEDGES
 from services.tools.operations.door_key_files import public_key_in
 from services.tools.operations.rebuild_redis import RedisBookkeeping
 from services.units.domain import JUDGE as UNITS
+from thidua._language import both, concat, english
 from thidua.audit.rejudging import Rejudging
+from thidua.audit.verifying import Progress
 from thidua.client.door_client import Publisher
 from thidua.clock import from_ms
 from thidua.contracts import SERVICES
@@ -56,29 +58,36 @@ CLIENT_NAME_PREFIX: Final = "thidua-"
 class NotRestoredError(ThiduaError):
     """The restore was rejected before anything was written."""
 
-    remedy = "Chưa ghi gì vào Redis. / Nothing was written into Redis."
+    remedy = both("Chưa ghi gì vào Redis.", "Nothing was written into Redis.")
 
     def __init__(self, vi: str, en: str) -> None:
-        super().__init__(f"{vi} / {en}")
+        super().__init__(both(vi, en))
 
 
 class KeyMismatchError(StopError):
     """A private key does not match the public key registered for the log."""
 
-    remedy = "Dùng thư mục khóa của chính sổ này. / Use the key folder that belongs to this log."
+    remedy = both(
+        "Dùng thư mục khóa của chính sổ này.", "Use the key folder that belongs to this log."
+    )
 
     def __init__(self, path: Path, expected: str) -> None:
-        super().__init__(f"{path}: không phải khóa của sổ / is not the log's key of {expected}")
+        super().__init__(
+            concat(
+                f"{path}: ",
+                both("không phải khóa của sổ", "is not the log's key of"),
+                " ",
+                expected,
+            )
+        )
 
 
 class RootKeyMismatchError(KeyMismatchError):
     """Neither the root key nor a former one is in the log."""
 
-    remedy = (
-        "Nếu khóa gốc được thay sau bản sao lưu này, hãy đặt khóa cũ bên cạnh với tên root-1.pem, hoặc khôi phục mà không có root.pem; "
-        "nếu không, dùng thư mục khóa của chính sổ này. / "
-        "If the root key was replaced after this backup, put the old one beside it as root-1.pem, or restore without root.pem; "
-        "otherwise use the key folder that belongs to this log."
+    remedy = both(
+        "Nếu khóa gốc được thay sau bản sao lưu này, hãy đặt khóa cũ bên cạnh với tên root-1.pem, hoặc khôi phục mà không có root.pem; nếu không, dùng thư mục khóa của chính sổ này.",
+        "If the root key was replaced after this backup, put the old one beside it as root-1.pem, or restore without root.pem; otherwise use the key folder that belongs to this log.",
     )
 
 
@@ -109,7 +118,9 @@ def final_checkpoint(folder: Path, policy: Policy) -> Checkpoint:
     quorum = policy.check(checkpoint)
     if not quorum.reached:
         cosigners = ", ".join(sorted(quorum.cosigned)) or "nobody"
-        raise ArchiveFaultError(CHECKPOINT, "a quorum of witnesses", cosigners)
+        raise ArchiveFaultError(
+            CHECKPOINT, english("a quorum of witnesses", vi_alone="đủ nhân chứng"), cosigners
+        )
     return checkpoint
 
 
@@ -118,10 +129,18 @@ def check_merkle_tree(folder: Path, checkpoint: Checkpoint) -> TileFolder:
     files = TileFolder(folder, checkpoint.size)
     check_levels(files)
     if files.root() != checkpoint.root:
-        raise ArchiveFaultError(CHECKPOINT, "the root of the tiles", "another")
+        raise ArchiveFaultError(
+            CHECKPOINT,
+            english("the root of the tiles", vi_alone="gốc của cây băm"),
+            english("another", vi_alone="giá trị khác"),
+        )
     for position, raw in files.entries():
         if leaf_hash(raw) != files.leaf(position):
-            raise ArchiveFaultError(f"position {position}", "the leaf in the tiles", "another")
+            raise ArchiveFaultError(
+                english(f"position {position}", vi_alone=f"vị trí {position}"),
+                english("the leaf in the tiles", vi_alone="mục khớp với lá cây băm"),
+                english("another", vi_alone="giá trị khác"),
+            )
     return files
 
 
@@ -265,7 +284,9 @@ class LogToRestore:
         self.added.append(raw)
 
 
-def verify_for_restore(folder: Path, policy: Policy) -> LogToRestore:
+def verify_for_restore(
+    folder: Path, policy: Policy, progress: Progress = lambda *_: None
+) -> LogToRestore:
     """
     Verify a whole archive before it is restored.
 
@@ -282,6 +303,7 @@ def verify_for_restore(folder: Path, policy: Policy) -> LogToRestore:
     restoration.files = files
     for position, raw in files.entries():
         restoration.verify_next_entry(read_entry(position, raw))
+        progress(position, files.size)
     return restoration
 
 
@@ -351,7 +373,7 @@ async def _compare_with_archive(log: RedisLog, restoration: LogToRestore) -> Red
                 return RedisContents(begins, await log.tail())
     except EntryError as error:
         raise NotRestoredError(
-            f"Redis giữ thứ khác: {error}", f"Redis holds something else: {error}"
+            concat("Redis giữ thứ khác: ", error), concat("Redis holds something else: ", error)
         ) from None
     return RedisContents(begins, after)
 

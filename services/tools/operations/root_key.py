@@ -9,6 +9,7 @@ import httpx
 
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.suggestions import Installation
+from thidua._language import both, concat
 from thidua._network import Transport
 from thidua.client.door_client import Publisher
 from thidua.client.identity import read_key
@@ -21,27 +22,35 @@ if TYPE_CHECKING:
 class RootKeyInactiveError(RejectError):
     """The file does not hold an active signing key of the authority that owns the log."""
 
-    remedy = (
-        "Hãy dùng tệp của khóa gốc hiện tại. / Use the file of the current root key. "
-        "Xem / see docs/security.md#replacing-the-root-key"
+    remedy = concat(
+        both("Hãy dùng tệp của khóa gốc hiện tại.", "Use the file of the current root key."),
+        " ",
+        both("Xem", "see"),
+        " docs/security.md#replacing-the-root-key",
     )
 
     def __init__(self, path: Path, authority: str) -> None:
         super().__init__(
-            f"{path}: không phải khóa ký còn hiệu lực của / is not an active signing key of {authority}"
+            concat(
+                f"{path}: ",
+                both("không phải khóa ký còn hiệu lực của", "is not an active signing key of"),
+                f" {authority}",
+            )
         )
 
 
 class KeyLookupError(RetryError):
     """The pages did not say under which name a key is registered."""
 
-    remedy = (
-        "Hãy khởi động hệ thống, hoặc ghi địa chỉ trang web vào THIDUA_PAGES_URL. / "
-        "Start the system, or set THIDUA_PAGES_URL to the address of the pages."
+    remedy = both(
+        "Hãy khởi động hệ thống, hoặc ghi địa chỉ trang web vào THIDUA_PAGES_URL.",
+        "Start the system, or set THIDUA_PAGES_URL to the address of the pages.",
     )
 
     def __init__(self, url: str) -> None:
-        super().__init__(f"{url}: không tra được tên khóa gốc / cannot look up the root key's name")
+        super().__init__(
+            f"{url}: " + both("không tra được tên khóa gốc", "cannot look up the root key's name")
+        )
 
 
 def publisher_with_root_key(home: Path, root_key: Path | None, pages_url: str) -> Publisher:

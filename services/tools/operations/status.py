@@ -36,8 +36,9 @@ from services.tools.operations.health import (
 )
 from services.tools.operations.parked import fetch_parked_entries, read_parked_entries
 from services.tools.operations.suggestions import DIRECT, Installation
-from thidua._language import both
+from thidua._language import Language, both, concat, labelled
 from thidua.cli._help import command_help
+from thidua.cli._terminal import chosen_language, echo
 from thidua.cli.answers import AsJson, Exit, note, show
 from thidua.clock import WallClock, parse_instant, to_ms
 from thidua.service.embedded_redis import LOOPBACK
@@ -98,6 +99,8 @@ class HealthPoller:
     transport: httpx.BaseTransport | None = None
     ways: Mapping[str, str] = field(default_factory=dict)
     installation: Installation = DIRECT
+    language: Language | None = None
+    """The language in which to ask for the caretaker's messages; by default they have both."""
 
     def take_snapshot(self, *, count_entries: bool = True) -> HealthSnapshot:
         """Query every process and return a snapshot of the responses. Counting the entries is slow on a large log."""
@@ -125,13 +128,14 @@ class HealthPoller:
                 if pages and count_entries
                 else None
             )
+            query = f"?language={self.language}" if self.language else ""
             status, archive, parked, caretaker = (
                 pool.submit(_get_json, http, url, path)
                 for url, path in (
                     (door, "/v1/status"),
                     (pages, "/v1/archive"),
                     (pages, "/v1/parked"),
-                    (caretaker_url, CARETAKER_STATUS_PATH),
+                    (caretaker_url, CARETAKER_STATUS_PATH + query),
                 )
             )
         now = WallClock().now_ms() / 1000
@@ -195,41 +199,51 @@ def parse_metrics(page: str) -> Figures:
 def format_report(report: HealthReport) -> Iterator[str]:
     """Yield the lines of the human-readable status report."""
     if report.needs:
-        yield "CẦN NGƯỜI XEM / NEEDS ATTENTION"
-        yield from (f"  ! {need}" for need in report.needs)
+        yield both("CẦN NGƯỜI XEM", "NEEDS ATTENTION")
+        yield from (concat("  ! ", need) for need in report.needs)
     elif report.never_backed_up:
-        yield "CHƯA SAO LƯU / NOT BACKED UP YET"
+        yield both("CHƯA SAO LƯU", "NOT BACKED UP YET")
     else:
-        yield "TỐT / GOOD"
-    yield from (f"  lưu ý / warning: {warning}" for warning in report.warnings)
+        yield both("TỐT", "GOOD")
+    yield from (
+        concat("  ", both("lưu ý", "warning"), ": ", warning) for warning in report.warnings
+    )
     yield ""
     states = {
-        "ready": "sẵn sàng / ready",
-        "not ready": "chưa sẵn sàng / not ready",
-        "unseen": "không thấy được từ đây / not seen from here",
-        "down": "không trả lời / does not answer",
+        "ready": both("sẵn sàng", "ready"),
+        "not ready": both("chưa sẵn sàng", "not ready"),
+        "unseen": both("không thấy được từ đây", "not seen from here"),
+        "down": both("không trả lời", "does not answer"),
     }
     for process in report.processes:
-        yield f"{process.name:<10} {states[process.state]}  {process.words}".rstrip()
+        yield concat(f"{process.name:<10} ", states[process.state], f"  {process.words}".rstrip())
     yield ""
-    gate = {"open": "mở / open", "closed": "đóng / closed"}.get(report.gate or "", "?")
+    gate = {"open": both("mở", "open"), "closed": both("đóng", "closed")}.get(
+        report.gate or "", "?"
+    )
     reason = f": {report.gate_reason}" if report.gate_reason else ""
-    yield f"quyền xem / access            {LABELS[report.access] if report.access else '?'}"
-    yield f"sự kiện cuối / last event     {report.last_event or '?'}"
-    yield f"vị trí / position             {_format_optional(report.position)}"
-    yield f"cổng ghi / gate               {gate}{reason}"
-    yield f"đã niêm / sealed              {_format_optional(report.sealed)}"
-    yield f"điểm chốt / commit point      {_describe_commit_point(report.commit_point)}"
-    yield f"chậm / lag                    {_format_counts(report.lag)}"
-    yield f"chờ xét / waiting             {_format_counts(report.waiting)}"
-    yield f"đã ghi / recorded             {_describe_count(report, report.recorded)}"
-    yield f"bị từ chối / refused          {_describe_count(report, report.refused)}"
-    yield f"để riêng / parked             {_format_optional(report.parked)}"
+    yield labelled(both("quyền xem", "access"), 30, LABELS[report.access] if report.access else "?")
+    yield labelled(both("sự kiện cuối", "last event"), 30, report.last_event or "?")
+    yield labelled(both("vị trí", "position"), 30, _format_optional(report.position))
+    yield labelled(both("cổng ghi", "gate"), 30, gate, reason)
+    yield labelled(both("đã niêm", "sealed"), 30, _format_optional(report.sealed))
+    yield labelled(
+        both("điểm chốt", "commit point"), 30, _describe_commit_point(report.commit_point)
+    )
+    yield labelled(both("chậm", "lag"), 30, _format_counts(report.lag))
+    yield labelled(both("chờ xét", "waiting"), 30, _format_counts(report.waiting))
+    yield labelled(both("đã ghi", "recorded"), 30, _describe_count(report, report.recorded))
+    yield labelled(both("bị từ chối", "refused"), 30, _describe_count(report, report.refused))
+    yield labelled(both("để riêng", "parked"), 30, _format_optional(report.parked))
     for disk in report.disks:
-        yield f"đĩa / disk {disk.folder:<18} {disk.free / 2**30:.1f} / {disk.size / 2**30:.1f} GiB"
+        yield labelled(
+            both("đĩa", "disk") + f" {disk.folder} ",
+            30,
+            f"{disk.free / 2**30:.1f} / {disk.size / 2**30:.1f} GiB",
+        )
     hours = "?" if report.backup_hours is None else f"{report.backup_hours:.0f} h"
-    yield f"bộ nhớ Redis / Redis memory   {_describe_memory(report)}"
-    yield f"sao lưu / backup              {hours}{_describe_backup(report.backup)}"
+    yield labelled(both("bộ nhớ Redis", "Redis memory"), 30, _describe_memory(report))
+    yield labelled(both("sao lưu", "backup"), 30, hours, _describe_backup(report.backup))
 
 
 @command_help(
@@ -297,8 +311,12 @@ def status(
     With `thidua serve`, run `thidua admin --data DIR status`, which supplies the address of every process.
     """
     watch, expected = create_poller(at or (), inside=inside, profiles=profiles)
-    watch = replace(watch, marker=backup_marker)
+    language = None if as_json else chosen_language()
+    watch = replace(watch, marker=backup_marker, language=language)
     before = watch.take_snapshot()
+    if language and not before.ready:
+        echo(_describe_silence(watch.addresses[PAGES], is_default=not (inside or at)))
+        raise typer.Exit(Exit.FAILED)
     report = assess_health(before, before, expected)
     if any((*report.lag.values(), *report.waiting.values())):
         time.sleep(seconds)
@@ -306,11 +324,25 @@ def status(
     show(report.to_json_dict(), format_report(report), as_json=as_json)
     if not (inside or at) and not before.ready:
         note(
-            "Từ đây không thấy tiến trình nào. / No process is seen from here.\n"
-            "Với Docker / with Docker: make status\n"
-            "Với thidua serve: dùng lệnh kiểm tra in ra khi khởi động / with thidua serve: use the check command that it prints when it starts"
+            concat(
+                both("Từ đây không thấy tiến trình nào.", "No process is seen from here."),
+                "\n",
+                both("Với Docker", "with Docker"),
+                ": make status\n",
+                both(
+                    "Với thidua serve: dùng lệnh kiểm tra in ra khi khởi động",
+                    "with thidua serve: use the check command that it prints when it starts",
+                ),
+            )
         )
     raise typer.Exit(Exit.FAILED if report.needs else Exit.GOOD)
+
+
+def _describe_silence(url: str, *, is_default: bool) -> str:
+    line = both(f"KHÔNG CHẠY: {url} không trả lời", f"NOT RUNNING: no answer from {url}")
+    if not is_default:
+        return line
+    return concat(line, "; ", both("hãy thử", "try"), " thidua admin status (Docker: make status)")
 
 
 def create_poller(
@@ -372,7 +404,11 @@ def parse_process_url(text: str) -> tuple[str, str]:
     if name not in (*PROCESSES, SITE_NAME) or not url.startswith(("http://", "https://")):
         known = ", ".join((*PROCESSES, SITE_NAME))
         raise typer.BadParameter(
-            f"{text!r}: cần TÊN=địa chỉ, tên là một trong / expected NAME=URL, NAME one of: {known}"
+            concat(
+                f"{text!r}: ",
+                both("cần TÊN=địa chỉ, tên là một trong", "expected NAME=URL, NAME one of"),
+                f": {known}",
+            )
         )
     return name, url
 
@@ -428,7 +464,7 @@ def parked_list(
     """
     entries = read_parked_entries() if from_database else fetch_parked_entries(reporting, TIMEOUT)
     lines = [f"{entry['position']}\t{entry['reason']}" for entry in entries]
-    show({"parked": entries}, lines or ["không có / none"], as_json=as_json)
+    show({"parked": entries}, lines or [both("không có", "none")], as_json=as_json)
     raise typer.Exit(Exit.FAILED if entries else Exit.GOOD)
 
 
@@ -463,7 +499,7 @@ def _backup_age_hours(marker: Path | None, last: BackupMarker | None, now: float
 
 def _describe_count(report: HealthReport, count: int | None) -> str:
     if report.counts_need_sign_in:
-        return "chỉ thành viên xem được / shown to members only: /kiem-tra"
+        return both("chỉ thành viên xem được", "shown to members only") + ": /kiem-tra"
     return _format_optional(count)
 
 
@@ -472,23 +508,33 @@ def _describe_memory(report: HealthReport) -> str:
         return f"{100 * report.redis_memory:.0f} %"
     if report.redis_memory_bytes is None:
         return "?"
-    return f"{report.redis_memory_bytes / 2**20:.0f} MiB, không giới hạn / no limit"
+    return f"{report.redis_memory_bytes / 2**20:.0f} MiB, " + both("không giới hạn", "no limit")
 
 
 def _describe_backup(backup: Backup | None) -> str:
     if backup is None:
         return ""
-    labels = {"tree": "cây băm / tree", "whole": "kiểm hết / checked", "fails": "HỎNG / FAILS"}
-    return f"  {backup.folder} @ {backup.position}  {labels[backup.proof]} {backup.proved}"
+    labels = {
+        "tree": both("cây băm", "tree"),
+        "whole": both("kiểm hết", "checked"),
+        "fails": both("HỎNG", "FAILS"),
+    }
+    return concat(
+        f"  {backup.folder} @ {backup.position}  ", labels[backup.proof], f" {backup.proved}"
+    )
 
 
 def _describe_commit_point(commit_point: CommitPointStatus | None) -> str:
     if commit_point is None:
         return "?"
     if commit_point.state == "off":
-        return "không dùng / off"
-    reached = f"đến vị trí / up to position {_format_optional(commit_point.position)}"
-    return f"LỖI / FAILING, {reached}" if commit_point.state == "failing" else reached
+        return both("không dùng", "off")
+    reached = both("đến vị trí", "up to position") + f" {_format_optional(commit_point.position)}"
+    return (
+        concat(both("LỖI", "FAILING"), ", ", reached)
+        if commit_point.state == "failing"
+        else reached
+    )
 
 
 def _format_optional(value: int | None) -> str:

@@ -9,12 +9,16 @@ from enum import Enum
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, Self
 
+from thidua._language import Bilingual, Message, both, join
+
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
 FOLDER: Final = "FOLDER"
 """Stands for a folder that only the operator can choose. The commands refuse it, and ``PLACE``, unless it is replaced."""
-PLACE: Final = "NƠI CẤT / WHERE IT IS"
+_PLACE: Final = Bilingual("NƠI CẤT", "WHERE IT IS")
+PLACE: Final = both(*_PLACE)
+PLACE_WORDINGS: Final = (PLACE, *_PLACE)
 _COMPOSE: Final = "docker compose -f deploy/compose.yaml"
 _OPERATOR: Final = "run --rm --no-deps operator"
 _HOME: Final = "--home /secrets/founding"
@@ -87,8 +91,12 @@ class Installation:
         elif suggestion is Suggestion.LIST_PARKED and self.pages_url is not None:
             # The processes may run elsewhere, and then their database is out of reach.
             return shlex.join([*prefix, "parked", "list", "--reporting", self.pages_url])
-        words = [word.format(folder=folder, place=PLACE) for word in template.split()]
-        return shlex.join([*prefix, *words])
+
+        def line(place: str) -> str:
+            words = [word.format(folder=folder, place=place) for word in template.split()]
+            return shlex.join([*prefix, *words])
+
+        return Message(*map(line, PLACE_WORDINGS))
 
     def repair_command(self, *options: str) -> str:
         """Return the line that runs ``thidua repair``. Under Compose a script also stops and starts Redis for it."""
@@ -102,4 +110,4 @@ DIRECT: Final = Installation()
 
 def with_commands(text: str, *commands: str) -> str:
     """Return *text* followed by each command on a line of its own, so that it can be copied whole."""
-    return "\n      ".join((text, *commands))
+    return join("\n      ", (text, *commands))

@@ -14,6 +14,7 @@ from services.archive.store import PUBLIC
 from services.tools.operations.damage import NOTHING, Damage, NoIntactCopyError
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.repair.stores import read_or_empty
+from thidua._language import both
 from thidua.errors import ThiduaError
 from thidua.log import Names
 from thidua.tlog._key_fingerprint import LOG_KEY, write_log_key
@@ -46,17 +47,21 @@ _STATE_FILE_LOSSES: Final = {
     table_check.FILE: None,
     acknowledgements.FILE: None,
     "gate.json": (
-        "báo động của kho lưu, nếu có; sổ vẫn được so lại trước khi ghi / "
-        "the archive's alarm, if one was raised; the log is still compared before any write"
+        both(
+            "báo động của kho lưu, nếu có; sổ vẫn được so lại trước khi ghi",
+            "the archive's alarm, if one was raised; the log is still compared before any write",
+        )
     ),
     restores.FILE: (
-        "lời nhắc ghi nhận lần khôi phục mà Redis không còn đánh dấu / "
-        "the reminder to record a restore that Redis no longer marks"
+        both(
+            "lời nhắc ghi nhận lần khôi phục mà Redis không còn đánh dấu",
+            "the reminder to record a restore that Redis no longer marks",
+        )
     ),
 }
-SIGNATURES_LOSS: Final = (
-    "không mất mục nào, chỉ mất các chữ ký cũ chưa được sao lưu / "
-    "no entry, only earlier signatures that no backup has"
+SIGNATURES_LOSS: Final = both(
+    "không mất mục nào, chỉ mất các chữ ký cũ chưa được sao lưu",
+    "no entry, only earlier signatures that no backup has",
 )
 
 

@@ -17,6 +17,7 @@ from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import CHECKPOINT_KEY, POLICY_FILE, RECORD, SIGNING_SERVICES
 from services.tools.operations.secret_mounts import MOUNTS, ORIGIN_FILE, SECRETS_BY_MOUNT
 from services.tools.repair.stores import read_or_empty
+from thidua._language import both, concat
 from thidua.tlog.policy import write_policy
 
 if TYPE_CHECKING:
@@ -27,8 +28,8 @@ if TYPE_CHECKING:
 
 _SETTINGS: Final = "settings.env"
 _REWRITTEN_AT_EVERY_START: Final = {ORIGIN_FILE, "root_spki", "key_digests", "postgres_roles.sql"}
-_LATER_CHANGES: Final = (
-    "các thay đổi của tệp này sau lần sao gần nhất / changes to this file since it was last copied"
+_LATER_CHANGES: Final = both(
+    "các thay đổi của tệp này sau lần sao gần nhất", "changes to this file since it was last copied"
 )
 
 
@@ -76,7 +77,7 @@ def check_access_mode(stores: Stores) -> Iterator[Damage]:
     remains = text.rstrip("\0") or _saved_mode(stores) or "members"
     for mode in LABELS:
         if mode.startswith(remains):
-            fault = f"quyền xem / access: {LABELS[mode]}"
+            fault = concat(both("quyền xem", "access"), ": ", LABELS[mode])
             yield Damage(path, partial(_store_mode, stores, mode), fault=fault)
 
 
@@ -92,7 +93,10 @@ def check_settings(stores: Stores) -> Iterator[Damage]:
     is_cut = any(line.error for line in parse_stream(_as_stream(last_line)))
     if is_cut or _is_damaged_text(content, copy):
         repair = partial(_restore_settings, stores, copy or content.removesuffix(last_line))
-        lost_end = "các thiết lập sau dòng nguyên vẹn cuối cùng / the settings after its last complete line"
+        lost_end = both(
+            "các thiết lập sau dòng nguyên vẹn cuối cùng",
+            "the settings after its last complete line",
+        )
         yield Damage(path, repair, _LATER_CHANGES if copy else lost_end)
 
 

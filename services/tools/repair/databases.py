@@ -16,6 +16,7 @@ from services.tools.backup.restore_files import restore_subscriptions
 from services.tools.operations.damage import Damage
 from services.tools.repair.stores import give_to_folder_owner, newest_first, read_or_empty
 from services.tools.vault.backup import read_vault_backup, restore
+from thidua._language import both
 from thidua.errors import ThiduaError
 
 if TYPE_CHECKING:
@@ -25,8 +26,8 @@ if TYPE_CHECKING:
     from services.tools.repair.stores import Stores
 
 READ_MODELS: Final = "reporting.sqlite3"
-_EVERYTHING: Final = (
-    "toàn bộ tệp này, vì không có bản sao lưu / all of it, because it has no backup"
+_EVERYTHING: Final = both(
+    "toàn bộ tệp này, vì không có bản sao lưu", "all of it, because it has no backup"
 )
 
 
@@ -55,7 +56,13 @@ def check_subscriptions(stores: Stores) -> Iterator[Damage]:
         restore_subscriptions(backup, path.parent)
 
     if _is_damaged(path, has_data=was_used):
-        loss = f"thư chưa gửi và các thay đổi địa chỉ sau / unsent mails, and changes of addresses since {backup}"
+        loss = (
+            both(
+                "thư chưa gửi và các thay đổi địa chỉ sau",
+                "unsent mails, and changes of addresses since",
+            )
+            + f" {backup}"
+        )
         yield Damage(path, repair, loss if backup else _EVERYTHING)
 
 
@@ -77,7 +84,7 @@ def check_vault(stores: Stores) -> Iterator[Damage]:
             give_to_folder_owner(path)
 
     if _is_damaged(path, has_data=was_used):
-        loss = f"dữ liệu cá nhân nhận sau / personal data stored since {backup}"
+        loss = both("dữ liệu cá nhân nhận sau", "personal data stored since") + f" {backup}"
         yield Damage(path, repair, loss if backup else _EVERYTHING)
 
 

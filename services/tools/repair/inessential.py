@@ -11,6 +11,7 @@ from services.tools.backup.manifest import read_keys_manifest, read_manifest, si
 from services.tools.operations.damage import Damage
 from services.tools.operations.suggestions import Suggestion
 from services.tools.repair.stores import last_bytes, newest_first
+from thidua._language import both, concat
 from thidua.errors import ThiduaError
 
 if TYPE_CHECKING:
@@ -34,9 +35,15 @@ def find_warnings(stores: Stores) -> Iterator[str]:
     """Yield a line for each kind of file that is damaged."""
     back_up = stores.installation.command(Suggestion.RUN_BACKUPS)
     kinds = {
-        "tệp kiểm chứng hỏng hoặc thiếu, hãy chép lại từ bản sao lưu / damaged or missing evidence, copy it back from a backup": _damaged_evidence,
-        f"bản sao lưu hỏng, hãy sao lưu lại / a damaged backup, make another ({back_up})": _damaged_backups,
-        "nhật ký tiến trình mất phần cuối / a process's output has lost its end": _damaged_output,
+        both(
+            "tệp kiểm chứng hỏng hoặc thiếu, hãy chép lại từ bản sao lưu",
+            "damaged or missing evidence, copy it back from a backup",
+        ): _damaged_evidence,
+        both("bản sao lưu hỏng, hãy sao lưu lại", "a damaged backup, make another")
+        + f" ({back_up})": _damaged_backups,
+        both(
+            "nhật ký tiến trình mất phần cuối", "a process's output has lost its end"
+        ): _damaged_output,
     }
     for text, find in kinds.items():
         try:
@@ -45,7 +52,12 @@ def find_warnings(stores: Stores) -> Iterator[str]:
             names = [str(error)]
         if names:
             more = f" (+{len(names) - _MOST_NAMED})" if len(names) > _MOST_NAMED else ""
-            yield f"lúc khởi động / at the start: {text}: {', '.join(names[:_MOST_NAMED])}{more}"
+            yield concat(
+                both("lúc khởi động", "at the start"),
+                ": ",
+                text,
+                f": {', '.join(names[:_MOST_NAMED])}{more}",
+            )
 
 
 def _usage_records(stores: Stores) -> Iterator[tuple[Path, FileUsageRecord | None]]:

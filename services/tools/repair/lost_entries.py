@@ -21,6 +21,7 @@ from services.tools.operations.log_commands import restore_log
 from services.tools.repair.archive_files import SIGNATURES_LOSS, newest_checkpoint, rebuild_tree
 from services.tools.repair.databases import READ_MODELS, set_database_aside
 from services.tools.repair.redis_files import REDIS_LOSS
+from thidua._language import both
 from thidua.log import Names
 
 if TYPE_CHECKING:
@@ -57,9 +58,9 @@ def check_log_length(stores: Stores, reason: str = REASON) -> Iterator[Damage]:
         if projected > max(tail, sealed):
             _delete_read_models(stores)
 
-    fault = (
-        f"Redis chỉ còn {tail} trong {known} mục, đã niêm phong {sealed}; cần khôi phục / "
-        f"Redis has {tail} of {known} entries, and {sealed} are sealed; restore it"
+    fault = both(
+        f"Redis chỉ còn {tail} trong {known} mục, đã niêm phong {sealed}; cần khôi phục",
+        f"Redis has {tail} of {known} entries, and {sealed} are sealed; restore it",
     )
     folder = stores.root / "redis" / "appendonlydir"
     path = max(folder.glob("*.incr.aof"), default=folder) if tail else folder

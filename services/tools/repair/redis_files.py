@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Final, Literal
 
 from services.tools.operations.damage import Damage
 from services.tools.repair.stores import last_bytes, read_or_empty
+from thidua._language import both
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -17,9 +18,9 @@ if TYPE_CHECKING:
 
     from services.tools.repair.stores import Stores
 
-REDIS_LOSS: Final = (
-    "những gì chỉ có trong Redis: bản nháp, sự kiện chờ xét và, nếu không có điểm chốt, các mục chưa niêm phong (thường là giây cuối) / "
-    "what only Redis held: drafts, undecided events and, without a commit point, unsealed entries (usually the last second)"
+REDIS_LOSS: Final = both(
+    "những gì chỉ có trong Redis: bản nháp, sự kiện chờ xét và, nếu không có điểm chốt, các mục chưa niêm phong (thường là giây cuối)",
+    "what only Redis held: drafts, undecided events and, without a commit point, unsealed entries (usually the last second)",
 )
 _MANIFEST_LINE: Final = re.compile(r"^file (\S+) seq \d+ type ([bhi])[ \w]*\n", re.MULTILINE)
 _CHUNK: Final = 2**16

@@ -10,6 +10,7 @@ from services.tools.operations.init import RECORD
 from services.tools.repair import archive_files, configuration, databases
 from services.tools.repair.inessential import check_usage_records, find_warnings
 from services.tools.repair.redis_files import check_redis_files
+from thidua._language import both, concat
 from thidua.tlog.tiles import CHECKPOINT
 from thidua.tlog.writing import write_whole
 
@@ -59,7 +60,7 @@ def repair_or_stop(stores: Stores, checks: Iterable[Check], report: Callable[[st
     for check in checks:
         for damage in check(stores):
             if damage.loss is None:
-                report(f"Đang sửa / repairing {damage}")
+                report(concat(both("Đang sửa", "repairing"), " ", damage))
                 damage.repair()
             else:
                 remaining.append(damage)

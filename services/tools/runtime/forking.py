@@ -28,6 +28,7 @@ from pathlib import Path
 from typing import IO, TYPE_CHECKING, Final, NoReturn
 
 from services.tools.runtime.factories import import_services
+from thidua._language import both
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -146,7 +147,7 @@ class ForkServer:
             process = ForkedProcess(name, ours)
         except EOFError:
             raise ChildProcessError(
-                f"{name}: không tạo được tiến trình / the process could not be created"
+                f"{name}: " + both("không tạo được tiến trình", "the process could not be created")
             ) from None
         ours.send(_Request(name, module, arguments, dict(env), cwd, prepare, len(pass_fds)))
         for descriptor in (stdout.fileno(), *pass_fds):

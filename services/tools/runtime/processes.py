@@ -15,6 +15,7 @@ from http.client import HTTPConnection, HTTPException
 from typing import TYPE_CHECKING, Final, Self, TypeAlias, TypeVar
 
 from services.tools.runtime.forking import FORK_SERVER, SOURCE_ROOT, ForkedProcess
+from thidua._language import both, concat
 from thidua.errors import StopError
 from thidua.service._exits import describe_exit
 from thidua.service.embedded_redis import (
@@ -53,10 +54,10 @@ spawn_service: Callable[..., Child] = FORK_SERVER.fork
 class ProcessEndedError(StopError):
     """A process of a running system has ended."""
 
-    remedy = "Lý do ở cuối tệp nhật ký đó. / See the end of that file for the cause."
+    remedy = both("Lý do ở cuối tệp nhật ký đó.", "See the end of that file for the cause.")
 
     def __init__(self, name: str, log: Path, code: int) -> None:
-        super().__init__(f"{name} {' / '.join(describe_exit(code))}; {log}")
+        super().__init__(concat(f"{name} ", both(*describe_exit(code)), f"; {log}"))
 
 
 @dataclass(slots=True)
@@ -106,7 +107,9 @@ class System:
     def start(self, *names: str) -> None:
         """Start the named processes, or all processes if no name is given, and wait until they are ready."""
         chosen = names or ALL
-        self.say(f"Khởi động các tiến trình / starting the processes: {', '.join(chosen)}")
+        self.say(
+            both("Khởi động các tiến trình", "starting the processes") + f": {', '.join(chosen)}"
+        )
         for name in chosen:
             self.launch(name)
         self.wait_ready(*chosen)
@@ -146,7 +149,8 @@ class System:
             if waited > slow_after:
                 slow_after += SLOW_SECONDS
                 self.say(
-                    f"Máy đang chậm, còn chờ / the machine is slow, still waiting for: {', '.join(waiting)}"
+                    both("Máy đang chậm, còn chờ", "the machine is slow, still waiting for")
+                    + f": {', '.join(waiting)}"
                 )
             time.sleep(0.1)
 

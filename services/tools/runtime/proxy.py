@@ -22,6 +22,7 @@ from starlette.requests import Request
 from starlette.responses import PlainTextResponse, Response, StreamingResponse
 
 from services.routing import process_for_path
+from thidua._language import both
 from thidua.errors import ThiduaError
 from thidua.service.embedded_redis import LOOPBACK
 
@@ -44,10 +45,12 @@ HOP_BY_HOP: Final = {b"connection", b"keep-alive", b"transfer-encoding", b"upgra
 class PortTakenError(ThiduaError):
     """Another program listens on the site's port."""
 
-    remedy = "Chọn cổng khác / choose another one: --port 8090 (make: ARGS='--port 8090')"
+    remedy = (
+        both("Chọn cổng khác", "choose another one") + ": --port 8090 (make: ARGS='--port 8090')"
+    )
 
     def __init__(self, port: int) -> None:
-        super().__init__(f"cổng {port} đang được dùng / port {port} is taken")
+        super().__init__(both(f"cổng {port} đang được dùng", f"port {port} is taken"))
 
 
 class PortForbiddenError(ThiduaError):
@@ -56,17 +59,20 @@ class PortForbiddenError(ThiduaError):
     remedy = PortTakenError.remedy
 
     def __init__(self, port: int) -> None:
-        super().__init__(f"không có quyền mở cổng {port} / no permission to listen on port {port}")
+        super().__init__(
+            both(f"không có quyền mở cổng {port}", f"no permission to listen on port {port}")
+        )
 
 
 class AddressUnavailableError(ThiduaError):
     """The listening address is not one of this machine's."""
 
-    remedy = "Hãy sửa hoặc bỏ --listen. / Correct or omit --listen."
+    remedy = both("Hãy sửa hoặc bỏ --listen.", "Correct or omit --listen.")
 
     def __init__(self, host: str) -> None:
         super().__init__(
-            f"{host}: không phải địa chỉ của máy này / is not an address of this machine"
+            f"{host}: "
+            + both("không phải địa chỉ của máy này", "is not an address of this machine")
         )
 
 

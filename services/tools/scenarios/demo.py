@@ -17,7 +17,7 @@ import typer
 
 from services.tools.language import LanguageOption
 from services.tools.scenarios.progress import Progress
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._help import command_help
 from thidua.cli._terminal import preferred_language
 from thidua.errors import ThiduaError
@@ -90,7 +90,7 @@ def demo(
     the demo's folder, with its log and keys.
     """
     progress = Progress(sys.stderr, language=language or preferred_language())
-    progress.say("Chuẩn bị một năm thi đua trên máy này / preparing a year on this machine")
+    progress.say(both("Chuẩn bị một năm thi đua trên máy này", "preparing a year on this machine"))
     # Treat SIGTERM like Ctrl-C, so that the child processes are stopped too.
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     folder = Path(tempfile.mkdtemp(prefix="thidua-demo-"))
@@ -105,14 +105,14 @@ def demo(
             port=None if once else port,
         )
     except ThiduaError as error:
-        progress.print_message(f"{error}\n{error.diagnostics()}")
+        progress.say(concat(error, "\n", error.diagnostics()))
         if any(folder.glob("*.log")):
-            progress.say(f"Nhật ký các tiến trình / process logs: {folder}")
+            progress.say(both("Nhật ký các tiến trình", "process logs") + f": {folder}")
         else:
             shutil.rmtree(folder, ignore_errors=True)
         raise typer.Exit(1) from None
     except KeyboardInterrupt:
-        progress.say("Đã dừng theo yêu cầu / stopped as asked")
+        progress.say(both("Đã dừng theo yêu cầu", "stopped as asked"))
         shutil.rmtree(folder, ignore_errors=True)
         raise typer.Exit(130) from None
     shutil.rmtree(folder, ignore_errors=True)
@@ -169,14 +169,16 @@ def _run(
         year, folder, port=port, say=progress.say, settings=ENVIRONMENT, server=server, wrap=wrap
     ) as box:
         box.system.watch(lambda: box.play(progress.report_lines_played))
-        progress.say("Kiểm tra lại sổ và số liệu / checking the log and the figures once more")
+        progress.say(
+            both("Kiểm tra lại sổ và số liệu", "checking the log and the figures once more")
+        )
         outcome = box.system.watch(lambda: box.outcome(scenario.first_cycle))
         language, next_steps = progress.language, ""
         if as_json:
             typer.echo(json.dumps(outcome, ensure_ascii=False, indent=1))
         if port is not None:
             stream_url = create_subscriber(server)
-            progress.say("Soạn các thư báo trong năm / writing the year's mails")
+            progress.say(both("Soạn các thư báo trong năm", "writing the year's mails"))
             start_preview(box)
             next_steps = describe_next_steps(box, folder, outcome, stream_url, language)
         # No progress message follows, so that the outcome and the next steps share the last screen.

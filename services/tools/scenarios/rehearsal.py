@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.sandbox import JUDGES, plan_sandbox_log
+from thidua._language import both
 from thidua.client.door_client import Reply
 from thidua.clock import to_ms
 from thidua.contracts.registry import service_of
@@ -51,8 +52,10 @@ def with_judge_version(scenario: Scenario, notify: Callable[[str], None]) -> Sce
             break
     if best != NEWEST:
         notify(
-            f'Kịch bản cần quy tắc xét cũ nên chạy theo phiên bản {best}; hãy ghi "judge_version": {best} vào setup. / '
-            f'The scenario needs older rules and plays under judge version {best}; state "judge_version": {best} in its setup.'
+            both(
+                f'Kịch bản cần quy tắc xét cũ nên chạy theo phiên bản {best}; hãy ghi "judge_version": {best} vào setup.',
+                f'The scenario needs older rules and plays under judge version {best}; state "judge_version": {best} in its setup.',
+            )
         )
     return _under(scenario, best)
 

@@ -23,6 +23,7 @@ from services.tools.scenarios.secret_ballots import (
     voting_questions_by_topic,
 )
 from services.units.domain import JUDGE as UNITS
+from thidua._language import both, concat
 from thidua.audit.rejudging import Rejudged, Rejudging
 from thidua.client.client_proof import ClientProof
 from thidua.client.door_client import DoorClient, Publisher
@@ -50,11 +51,13 @@ class ReportingRequestError(ThiduaError):
     """A request to the reporting API failed."""
 
     def __init__(self, path: str, error: Exception) -> None:
-        super().__init__(f"trang xem không trả lời / the pages do not answer: {path}: {error}")
+        super().__init__(
+            concat(both("trang xem không trả lời", "the pages do not answer"), f": {path}: ", error)
+        )
 
     def diagnostics(self) -> str:
         """Return a pointer to the log file that contains the cause."""
-        return "Lý do ở cuối reporting.log. / See the end of reporting.log for the cause."
+        return both("Lý do ở cuối reporting.log.", "See the end of reporting.log for the cause.")
 
 
 @dataclass(slots=True)
@@ -164,7 +167,7 @@ def sandbox(
     port), the web pages and the door are also served on that port as one site, to which *wrap* adds middleware. The callback *say*
     receives progress messages, and *settings* are further environment variables for the processes.
     """
-    say("Khởi động kho dữ liệu, lập sổ / starting the store, initialising the log")
+    say(both("Khởi động kho dữ liệu, lập sổ", "starting the store, initialising the log"))
     founding = plan_sandbox_log(scenario, folder)
     valkey = server or RedisServer(folder / "valkey")
     valkey.start()

@@ -18,6 +18,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, Final
 
 from services.tools.runtime.forking import FORK_SERVER, ForkedProcess
+from thidua._language import both
 from thidua.errors import RetryError
 
 if TYPE_CHECKING:
@@ -34,7 +35,11 @@ class OrphanProcessError(RetryError):
 
     def __init__(self, pid_file: Path) -> None:
         super().__init__(
-            f"{pid_file}: tiến trình của lần chạy trước chưa dừng / a process of an earlier run has not ended"
+            f"{pid_file}: "
+            + both(
+                "tiến trình của lần chạy trước chưa dừng",
+                "a process of an earlier run has not ended",
+            )
         )
 
 

@@ -50,8 +50,9 @@ from services.tools.serve.systemd import advice_lines, unit_for_this_user
 from services.tools.setup.commands import setup_link_lines
 from services.tools.setup.form import ask_in_browser
 from services.tools.setup.identity import AUTHORITY, FOUNDED_AT, NAME, ORIGIN
-from thidua._language import both
+from thidua._language import both, concat, join, labelled
 from thidua.cli._help import command_help
+from thidua.cli._terminal import LANGUAGE_VARIABLE, chosen_language, echo
 from thidua.cli.answers import fail, note
 from thidua.service.embedded_redis import LOOPBACK, free_port
 from thidua.tlog.writing import write_whole
@@ -204,7 +205,7 @@ def serve(
         return
     _interrupt_on_signals()
     with suppress(KeyboardInterrupt), folder.lock_exclusively(), ExitStack() as stack:
-        _print_status(f"Đang khởi động / starting: {folder.path}")
+        _print_status(both("Đang khởi động", "starting") + f": {folder.path}")
         FORK_SERVER.fork_from_this_process()
         stack.enter_context(_exit_on_damage(damage_exit_code))
         kill_orphans(folder.runtime_dir)
@@ -224,10 +225,10 @@ def serve(
         site = address.public_url or local_url
 
         def ask_for_identity(link: InvitationLink, given: Mapping[str, str]) -> dict[str, str]:
-            message = "\n".join(setup_link_lines(site, link))
+            message = join("\n", setup_link_lines(site, link))
             # The form borrows the port of the pages, which are not running yet.
             pages = (LOOPBACK, system.ports["reporting"])
-            return ask_in_browser(pages, link, given, lambda: typer.echo(message))
+            return ask_in_browser(pages, link, given, lambda: echo(message))
 
         link = ensure_log(
             folder, system.redis_url, identity, ask_for_identity, os.environ.get(FOUNDED_AT, "")
@@ -244,9 +245,9 @@ def serve(
         write_whole(folder.addresses_file, json.dumps(addresses).encode())
         stack.callback(folder.addresses_file.unlink, missing_ok=True)
         Supervisor(system, _print_status).run(
-            lambda: typer.echo("\n".join(_welcome_lines(folder, system, site, mode, link)))
+            lambda: echo(join("\n", _welcome_lines(folder, system, site, mode, link)))
         )
-    _print_status("Đã dừng / stopped")
+    _print_status(both("Đã dừng", "stopped"))
 
 
 # A group, because it leaves the options after its first argument to the command that is run.
@@ -277,12 +278,16 @@ def _run_operator_command(
     """Run an operator command with the data folder's settings, starting Redis for it if the system is stopped."""
     folder = DataFolder(data.expanduser().resolve())
     if command[0] in _NOT_FOR_ADMIN or command[0].startswith("-"):
-        raise typer.BadParameter(f"{command[0]}: không dùng được ở đây / is not available here")
+        raise typer.BadParameter(
+            f"{command[0]}: " + both("không dùng được ở đây", "is not available here")
+        )
     if "--help" in command:
         raise typer.Exit(_run_thidua_command(command, {}))
     is_restore = command[0] == "restore" or command[:2] == ["commit-point", "restore"]
     if not is_restore and not (folder.lock_file.exists() or folder.genesis_record_file.exists()):
-        raise FolderError(folder.path, "chưa có dữ liệu / has no data yet (thidua serve)")
+        raise FolderError(
+            folder.path, both("chưa có dữ liệu", "has no data yet") + " (thidua serve)"
+        )
     _interrupt_on_signals()
     with ExitStack() as stack:
         try:
@@ -292,9 +297,16 @@ def _run_operator_command(
                 raise
             addresses = json.loads(folder.addresses_file.read_bytes())
         else:
+            if command == ["status"] and chosen_language():
+                echo(
+                    both("KHÔNG CHẠY; khởi động bằng", "NOT RUNNING; start it with")
+                    + f": thidua serve --data {shlex.quote(str(folder.path))}"
+                )
+                raise typer.Exit(1)
             _prepare_for_redis(folder, command)
             _print_status(
-                "thidua serve không chạy; chỉ bật Redis / is not running; starting only Redis"
+                "thidua serve "
+                + both("không chạy; chỉ bật Redis", "is not running; starting only Redis")
             )
             addresses = _process_urls(stack.enter_context(deployment(folder, _print_status)))
         raise typer.Exit(_run_thidua_command(command, operator_environment(folder, addresses)))
@@ -329,8 +341,10 @@ def _print_unit(
     if access is not None:
         # In a unit, the option would undo a later change of the mode at every boot.
         raise typer.BadParameter(
-            "hãy chạy thidua serve --access một lần, không có --systemd-unit; lựa chọn đó được lưu / "
-            "run thidua serve --access once without --systemd-unit; the choice is saved",
+            both(
+                "hãy chạy thidua serve --access một lần, không có --systemd-unit; lựa chọn đó được lưu",
+                "run thidua serve --access once without --systemd-unit; the choice is saved",
+            ),
             param_hint="--access",
         )
     folder.check_is_usable()
@@ -342,6 +356,9 @@ def _print_unit(
 
 
 def _run_thidua_command(command: list[str], environment: Mapping[str, str]) -> int:
+    if language := chosen_language():
+        # The operator's choice takes precedence over a line in settings.env.
+        environment = {**environment, LANGUAGE_VARIABLE: language}
     code = subprocess.call([*_THIDUA, *command], env={**os.environ, **environment})  # noqa: S603 - the operator's own arguments
     return code if code >= 0 else 128 - code
 
@@ -393,18 +410,24 @@ def _welcome_lines(
 ) -> Iterator[str]:
     record = GenesisRecord.read(folder.keys_dir)
     command = f"thidua admin --data {shlex.quote(str(folder.path))}"
-    yield f"Đang chạy / running: {site}/"
-    yield f"  sổ / log:                 {record.origin}"
-    yield f"  cơ quan / authority:      {record.authority}"
-    yield f"  quyền xem / access:       {LABELS[mode]}"
-    yield f"  kiểm tra / check:         {command} status"
-    yield f"  sao lưu / backups:        {command} backups list"
-    yield f"  sao khóa / copy the keys: {command} backups copy-keys {FOLDER}"
-    yield f"  đường dẫn mới / new link: {command} log invite"
+    yield both("Đang chạy", "running") + f": {site}/"
+    yield labelled(concat("  ", both("sổ", "log"), ":"), 28, record.origin)
+    yield labelled(concat("  ", both("cơ quan", "authority"), ":"), 28, record.authority)
+    yield labelled(concat("  ", both("quyền xem", "access"), ":"), 28, LABELS[mode])
+    yield labelled(concat("  ", both("kiểm tra", "check"), ":"), 28, f"{command} status")
+    yield labelled(concat("  ", both("sao lưu", "backups"), ":"), 28, f"{command} backups list")
+    yield labelled(
+        concat("  ", both("sao khóa", "copy the keys"), ":"),
+        28,
+        f"{command} backups copy-keys {FOLDER}",
+    )
+    yield labelled(
+        concat("  ", both("đường dẫn mới", "new link"), ":"), 28, f"{command} log invite"
+    )
     yield from prepare_paper_record(folder.keys_dir)
-    yield from (f"  ! {problem}" for problem in _rejected_settings(folder, system))
+    yield from (concat("  ! ", problem) for problem in _rejected_settings(folder, system))
     if link is not None:
         yield ""
         yield from setup_link_lines(site, link)
-        yield "Hướng dẫn / manual: docs/vi/mot-may.md, docs/single-machine.md"
-    yield "Ctrl-C để dừng / press Ctrl-C to stop"
+        yield both("Hướng dẫn", "manual") + ": docs/vi/mot-may.md, docs/single-machine.md"
+    yield both("Ctrl-C để dừng", "press Ctrl-C to stop")

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.tools.operations.init import RECORD
 from services.tools.operations.provision import FOUNDING
+from thidua._language import both, concat
 from thidua.errors import RetryError, ThiduaError
 from thidua.operating_system import locked, sync_folder
 
@@ -22,24 +23,30 @@ PRIVATE: Final = 0o700
 class FolderError(ThiduaError):
     """The folder cannot be used as a data folder."""
 
-    remedy = (
-        "Hãy chọn thư mục trống hoặc thư mục dữ liệu của chính bạn bằng --data. / "
-        "Use --data to name an empty folder, or a data folder that you own."
+    remedy = both(
+        "Hãy chọn thư mục trống hoặc thư mục dữ liệu của chính bạn bằng --data.",
+        "Use --data to name an empty folder, or a data folder that you own.",
     )
 
     def __init__(self, folder: Path, reason: str) -> None:
-        super().__init__(f"{folder}: {reason}")
+        super().__init__(concat(f"{folder}: ", reason))
 
 
 class FolderInUseError(RetryError):
     """Another command holds the folder's lock."""
 
-    remedy = "Hãy dừng lệnh đó hoặc chờ lệnh đó chạy xong. / Stop that command, or wait until it has finished."
+    remedy = both(
+        "Hãy dừng lệnh đó hoặc chờ lệnh đó chạy xong.",
+        "Stop that command, or wait until it has finished.",
+    )
 
     def __init__(self, folder: Path) -> None:
         super().__init__(
-            f"{folder}: một lệnh thidua serve hoặc thidua admin khác đang dùng thư mục này / "
-            "is already in use by another thidua serve or thidua admin"
+            f"{folder}: "
+            + both(
+                "một lệnh thidua serve hoặc thidua admin khác đang dùng thư mục này",
+                "is already in use by another thidua serve or thidua admin",
+            )
         )
 
 
@@ -149,7 +156,7 @@ class DataFolder:
             except BlockingIOError:
                 raise FolderInUseError(self.path) from None
             except OSError as error:
-                reason = f"không ghi được / cannot be written ({error.strerror})"
+                reason = both("không ghi được", "cannot be written") + f" ({error.strerror})"
                 raise FolderError(self.path, reason) from error
             yield
 
@@ -160,7 +167,7 @@ class DataFolder:
         names = {entry.name for entry in self.path.iterdir()} - {"lost+found", ".DS_Store"}
         # Files that root wrote here would lock the owner out.
         if self.path.stat().st_uid != os.geteuid():
-            raise FolderError(self.path, "thuộc người dùng khác / belongs to another user")
+            raise FolderError(self.path, both("thuộc người dùng khác", "belongs to another user"))
         prepared = {self.settings_file.name, self.secrets_dir.name, self.runtime_dir.name}
         if names - prepared and not (self.lock_file.exists() or self.genesis_record_file.exists()):
-            raise FolderError(self.path, "đang chứa các tệp khác / contains other files")
+            raise FolderError(self.path, both("đang chứa các tệp khác", "contains other files"))

@@ -29,6 +29,7 @@ from services.tools.setup.identity import (
     complete_identity,
 )
 from services.tools.setup.link import InvitationLink
+from thidua._language import both
 from thidua.errors import RejectError
 from thidua.service.settings import Settings
 
@@ -41,15 +42,18 @@ if TYPE_CHECKING:
 class IdentityChangedError(RejectError):
     """An option or a setting contradicts the log that the folder already has."""
 
-    remedy = (
-        "Hãy bỏ giá trị đó khỏi lệnh hoặc settings.env, hoặc dùng thư mục khác cho sổ mới. / "
-        "Remove that value from the command or from settings.env, or use another folder for a new log."
+    remedy = both(
+        "Hãy bỏ giá trị đó khỏi lệnh hoặc settings.env, hoặc dùng thư mục khác cho sổ mới.",
+        "Remove that value from the command or from settings.env, or use another folder for a new log.",
     )
 
     def __init__(self, value: str, recorded: str) -> None:
         super().__init__(
-            f"{value}: sổ này đã khởi tạo với {recorded}, không đổi được / "
-            f"this log was initialised with {recorded}, which cannot be changed"
+            f"{value}: "
+            + both(
+                f"sổ này đã khởi tạo với {recorded}, không đổi được",
+                f"this log was initialised with {recorded}, which cannot be changed",
+            )
         )
 
 

@@ -12,6 +12,7 @@ from services.reporting.database import sqlite_url
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.key_digests import key_digests
 from services.tools.serve.data_folder import FolderError
+from thidua._language import both
 from thidua.service._bucket import BucketAddress
 
 if TYPE_CHECKING:
@@ -42,7 +43,7 @@ def read_settings(folder: DataFolder) -> dict[str, str]:
         values = dotenv_values(folder.settings_file, interpolate=False, encoding="utf-8-sig")
     except UnicodeDecodeError:
         raise FolderError(
-            folder.settings_file, "phải lưu dạng UTF-8 / must be saved as UTF-8"
+            folder.settings_file, both("phải lưu dạng UTF-8", "must be saved as UTF-8")
         ) from None
     return {name: value for name, value in values.items() if value and name.startswith("THIDUA_")}
 

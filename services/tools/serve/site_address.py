@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 from urllib.parse import urlsplit
 
+from thidua._language import both, concat
 from thidua.errors import RejectError
 from thidua.service.embedded_redis import LOOPBACK
 
@@ -26,7 +27,10 @@ _HTTPS_PORT: Final = 443
 class SiteAddressError(RejectError):
     """The options for the site's address and certificate do not fit together."""
 
-    remedy = "Ví dụ / for example: --public-url https://thidua.bnv.gov.vn:8443 --certificate fullchain.pem --key key.pem"
+    remedy = (
+        both("Ví dụ", "for example")
+        + ": --public-url https://thidua.bnv.gov.vn:8443 --certificate fullchain.pem --key key.pem"
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,20 +49,24 @@ def site_address(settings: Mapping[str, str], port: int | None) -> SiteAddress:
     public_port = None if public_url is None else _parse_port(public_url)
     if CERTIFICATE not in settings and KEY not in settings:
         if settings.get(LISTEN, LOOPBACK) != LOOPBACK:
-            message = "--listen: cần chứng thư TLS / needs a TLS certificate"
+            message = "--listen: " + both("cần chứng thư TLS", "needs a TLS certificate")
             raise SiteAddressError(message)
         return SiteAddress(LOOPBACK, _DEFAULT_PORT if port is None else port, None, public_url)
     if CERTIFICATE not in settings or KEY not in settings or public_port is None:
-        message = "cần cả ba / all three are needed: --certificate, --key, --public-url"
+        message = both("cần cả ba", "all three are needed") + ": --certificate, --key, --public-url"
         raise SiteAddressError(message)
     tls = Path(settings[CERTIFICATE]).expanduser(), Path(settings[KEY]).expanduser()
     try:
         # The empty password makes an encrypted key fail instead of prompting.
         ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(*tls, password="")
     except OSError as error:
-        message = (
-            f"{tls[0]}, {tls[1]}: cần chứng thư và khóa PEM khớp nhau, không có mật khẩu / "
-            f"a matching PEM certificate and unencrypted key are needed ({error.strerror})"
+        message = concat(
+            f"{tls[0]}, {tls[1]}: ",
+            both(
+                "cần chứng thư và khóa PEM khớp nhau, không có mật khẩu",
+                "a matching PEM certificate and unencrypted key are needed",
+            ),
+            f" ({error.strerror})",
         )
         raise SiteAddressError(message) from None
     host = settings.get(LISTEN, _ALL_INTERFACES)
@@ -66,7 +74,9 @@ def site_address(settings: Mapping[str, str], port: int | None) -> SiteAddress:
 
 
 def _parse_port(public_url: str) -> int:
-    message = f"--public-url {public_url!r}: cần dạng / must look like https://HOST[:PORT]"
+    message = concat(
+        f"--public-url {public_url!r}: ", both("cần dạng", "must look like"), " https://HOST[:PORT]"
+    )
     try:
         parts = urlsplit(public_url)
         port = parts.port

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final, NoReturn
 
 from services.tools.runtime.processes import REDIS
+from thidua._language import both, concat
 from thidua.errors import ThiduaError
 from thidua.service._exits import describe_exit
 from thidua.service.embedded_redis import NotStartedError
@@ -35,7 +36,7 @@ LOG_BYTES: Final = 10 * 2**20
 class SettingsRejectedError(ThiduaError):
     """A process rejected its settings, so restarting it is pointless."""
 
-    remedy = "Hãy sửa settings.env rồi chạy lại. / Correct settings.env and try again."
+    remedy = both("Hãy sửa settings.env rồi chạy lại.", "Correct settings.env and try again.")
 
     def __init__(self, name: str, log: Path) -> None:
         last_lines = log.read_text(encoding="utf-8", errors="replace").splitlines()[-2:]
@@ -100,7 +101,8 @@ class Supervisor:
                 elif time.monotonic() > slow_at:
                     slow_at = time.monotonic() + 10 * SLOW_SECONDS
                     self._report(
-                        f"Chưa sẵn sàng / not ready yet: {', '.join(waiting)} ({system.folder})"
+                        both("Chưa sẵn sàng", "not ready yet")
+                        + f": {', '.join(waiting)} ({system.folder})"
                     )
             time.sleep(POLL_SECONDS)
 
@@ -119,8 +121,14 @@ class Supervisor:
         child.restart_at = now + child.delay
         vietnamese, english = describe_exit(code)
         self._report(
-            f"{child.name} {vietnamese}, sẽ khởi động lại sau {child.delay:g} giây / "
-            f"{english}, restarting in {child.delay:g} s ({child.log})"
+            concat(
+                f"{child.name} ",
+                both(
+                    f"{vietnamese}, sẽ khởi động lại sau {child.delay:g} giây",
+                    f"{english}, restarting in {child.delay:g} s",
+                ),
+                f" ({child.log})",
+            )
         )
 
     def _restart_process(self, name: str) -> None:

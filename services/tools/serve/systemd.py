@@ -11,6 +11,8 @@ from typing import TYPE_CHECKING, Final
 
 from services.tools.serve.site_address import CERTIFICATE, KEY, LISTEN, PUBLIC_URL, site_address
 from services.tools.setup.identity import AUTHORITY, NAME, ORIGIN
+from thidua._language import Bilingual, Message, both, concat
+from thidua.cli._terminal import LANGUAGE_VARIABLE
 from thidua.errors import RejectError
 from thidua.service.embedded_redis import NoServerError, installed_server
 
@@ -32,13 +34,15 @@ _FIRST_UNPRIVILEGED_PORT: Final = 1024
 _DAMAGE_EXIT_CODE: Final = os.EX_DATAERR
 _PROXY_VARIABLES: Final = {"http_proxy", "https_proxy", "all_proxy", "no_proxy"}
 _PROXY_FILE: Final = "/etc/default/thidua"
-_INSTALLATION: Final = (
+_SAVE: Final = Bilingual(
     "Lưu unit thành thidua.service, dừng thidua serve nếu đang chạy, rồi cài:",
     "Save the unit as thidua.service, stop thidua serve if it is running, and install it:",
+)
+_INSTALLATION: Final = (
     "  sudo install -m 644 thidua.service /etc/systemd/system/",
     "  sudo systemctl daemon-reload",
     "  sudo systemctl enable --now thidua",
-    "Xem thông báo / read its messages:",
+    both("Xem thông báo", "read its messages") + ":",
     "  sudo journalctl -u thidua",
 )
 _UNIT: Final = """\
@@ -79,11 +83,17 @@ WantedBy=multi-user.target
 class UnitValueError(RejectError):
     """A path or an option contains a character that a unit cannot hold."""
 
-    remedy = "Hãy đổi tên hoặc giá trị đó rồi chạy lại. / Change that name or value and try again."
+    remedy = both(
+        "Hãy đổi tên hoặc giá trị đó rồi chạy lại.", "Change that name or value and try again."
+    )
 
     def __init__(self, value: str, character: str) -> None:
         super().__init__(
-            f"{value!r}: systemd không nhận ký tự / systemd does not accept the character {character!r}"
+            concat(
+                f"{value!r}: ",
+                both("systemd không nhận ký tự", "systemd does not accept the character"),
+                f" {character!r}",
+            )
         )
 
 
@@ -119,7 +129,7 @@ def format_unit(command: Sequence[str], data: Path, user: str, path: str, port: 
         raise UnitValueError(program, character)
     is_privileged = 0 < port < _FIRST_UNPRIVILEGED_PORT
     return _UNIT.format(
-        installation="\n".join(f"# {line}" for line in _INSTALLATION),
+        installation="\n".join(f"# {line}" for line in (*_SAVE, *_INSTALLATION)),
         damage_exit_code=_DAMAGE_EXIT_CODE,
         proxy_file=_PROXY_FILE,
         data=_quote(str(data)),
@@ -133,15 +143,26 @@ def format_unit(command: Sequence[str], data: Path, user: str, path: str, port: 
 
 def advice_lines(variables: Collection[str], settings_file: Path) -> Iterator[str]:
     """Yield how to install the unit, and where to put those of the shell's *variables* that the service would miss."""
+    yield Message("\n".join(_SAVE), *_SAVE)
     yield from _INSTALLATION
     # Only the names: a value may hold a password, and every user can read a unit.
     proxies = [name for name in variables if name.lower() in _PROXY_VARIABLES]
-    settings = [name for name in variables if name.startswith("THIDUA_") and name != "THIDUA_DATA"]
+    settings = [
+        name
+        for name in variables
+        if name.startswith("THIDUA_") and name not in ("THIDUA_DATA", LANGUAGE_VARIABLE)
+    ]
     for names, file in ((proxies, _PROXY_FILE), (settings, settings_file)):
         if names:
             yield (
-                f"{', '.join(sorted(names))}: dịch vụ không nhận biến của shell, hãy ghi vào / "
-                f"the service gets no variables from this shell, so put them in: {file}"
+                concat(
+                    f"{', '.join(sorted(names))}: ",
+                    both(
+                        "dịch vụ không nhận biến của shell, hãy ghi vào",
+                        "the service gets no variables from this shell, so put them in",
+                    ),
+                    f": {file}",
+                )
             )
 
 

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from services.tools.servers.pins import Lock, Package
+from thidua._language import both, concat
 from thidua.errors import ThiduaError
 from thidua.operating_system import locked
 from thidua.service.embedded_redis import NoServerError, installed_server
@@ -34,12 +35,17 @@ class InstallError(ThiduaError):
     """A pinned server could not be installed."""
 
     remedy = (
-        "Hãy tự cài Redis hoặc Valkey rồi chạy lại / install Redis or Valkey yourself, then try again: "
-        "apt-get install redis-server (Debian, Ubuntu), brew install valkey (macOS)"
+        both(
+            "Hãy tự cài Redis hoặc Valkey rồi chạy lại",
+            "install Redis or Valkey yourself, then try again",
+        )
+        + ": apt-get install redis-server (Debian, Ubuntu), brew install valkey (macOS)"
     )
 
     def __init__(self, name: str, reason: str) -> None:
-        super().__init__(f"Không cài được {name} / cannot install {name}: {reason}")
+        super().__init__(
+            concat(both(f"Không cài được {name}", f"cannot install {name}"), ": ", reason)
+        )
 
 
 def ensure_server(report: Callable[[str], None]) -> Path:
@@ -71,7 +77,10 @@ def install(name: str, lock: Lock, folder: Path, report: Callable[[str], None]) 
         with locked(folder / f".{name}.lock", wait=True):
             if (target / RECEIPT).exists() and (target / RECEIPT).read_text("utf-8") == receipt:
                 return target / program
-            report(f"Đang tải / downloading {server.program} {server.version} ({lock.channel})")
+            report(
+                both("Đang tải", "downloading")
+                + f" {server.program} {server.version} ({lock.channel})"
+            )
             shutil.rmtree(staging, ignore_errors=True)
             try:
                 _download_packages(name, lock.channel, packages, staging, target)
@@ -96,7 +105,7 @@ def _packages_for_this_platform(name: str, lock: Lock) -> list[Package]:
     """
     if find_spec("rattler") is None:
         raise InstallError(
-            name, "bản cài này không tự tải / downloads are disabled (no py-rattler)"
+            name, both("bản cài này không tự tải", "downloads are disabled (no py-rattler)")
         )
     from rattler import Subdir  # noqa: PLC0415 - absent from the production image
     from rattler.exceptions import GatewayError, SolverError  # noqa: PLC0415 - the same
@@ -107,7 +116,7 @@ def _packages_for_this_platform(name: str, lock: Lock) -> list[Package]:
     if platform in server.platforms:
         return server.platforms[platform]
     unavailable = InstallError(
-        name, f"không tìm thấy gói cho / no package was found for {platform}"
+        name, both("không tìm thấy gói cho", "no package was found for") + f" {platform}"
     )
     if platform not in OLDEST_SYSTEMS:
         raise unavailable
@@ -150,7 +159,9 @@ def _download_packages(
         asyncio.run(installation)
     except InstallerError as error:
         cause = str(error).strip().splitlines()[-1].strip()[:REASON_LENGTH]
-        raise InstallError(name, f"tải không thành công / the download failed ({cause})") from error
+        raise InstallError(
+            name, both("tải không thành công", "the download failed") + f" ({cause})"
+        ) from error
 
 
 def _check_server_runs(name: str, program: Path, argument: str) -> None:
@@ -158,4 +169,6 @@ def _check_server_runs(name: str, program: Path, argument: str) -> None:
     try:
         subprocess.run([program, argument], capture_output=True, check=True)  # noqa: S603 - its hash was checked
     except (OSError, subprocess.CalledProcessError) as error:
-        raise InstallError(name, "không chạy được trên máy này / it does not run here") from error
+        raise InstallError(
+            name, both("không chạy được trên máy này", "it does not run here")
+        ) from error

@@ -80,19 +80,27 @@ class InvitationRefusedError(RejectError):
 class PagesUnavailableError(RetryError):
     """The list of invitations could not be read."""
 
-    remedy = "Hãy khởi động hệ thống, hoặc nêu đúng --pages-url. / Start the system, or give the right --pages-url."
+    remedy = both(
+        "Hãy khởi động hệ thống, hoặc nêu đúng --pages-url.",
+        "Start the system, or give the right --pages-url.",
+    )
 
     def __init__(self, url: str) -> None:
-        super().__init__(f"{url}: không trả lời / does not answer")
+        super().__init__(f"{url}: " + both("không trả lời", "does not answer"))
 
 
 def setup_link_lines(site: str, link: InvitationLink) -> Iterator[str]:
     """Yield the console message that announces the set-up link."""
-    yield "Mở đường dẫn này bằng trình duyệt để cài đặt / open this link in a browser to set up:"
+    yield (
+        both(
+            "Mở đường dẫn này bằng trình duyệt để cài đặt", "open this link in a browser to set up"
+        )
+        + ":"
+    )
     yield ""
     yield f"    {link.url(site, SETUP_PATH)}"
     yield ""
-    yield "Chỉ dùng một lần; đừng gửi cho người khác. / It works once; do not share it."
+    yield both("Chỉ dùng một lần; đừng gửi cho người khác.", "It works once; do not share it.")
 
 
 @command_help(

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 from pydantic import TypeAdapter, ValidationError
 
 from services.tools.operations.founding_record import generate_log_name, has_example_domain
+from thidua._language import both, concat
 from thidua.contracts.base import Code, Name
 from thidua.errors import RejectError
 from thidua.service.settings import Settings
@@ -25,15 +26,21 @@ FOUNDED_AT: Final = "THIDUA_FOUNDED_AT"
 OFFICE: Final = "office"
 """The form's answer about the recording office: the JSON of its event. It is kept only in the log."""
 _FORMATS: Final = {
-    NAME: "--name: cần 1–300 ký tự / 1 to 300 characters are needed",
-    AUTHORITY: "--authority: cần 2–16 chữ in hoa, chữ số, dấu gạch ngang, như BVHTTDL / "
-    "2 to 16 capitals, digits and hyphens are needed",
-    ORIGIN: "--origin: cần tên riêng gồm chữ thường, chữ số và . / -, như thidua.bnv.gov.vn/p0 / "
-    "a name of your own in lower-case letters, digits and . / - is needed",
+    NAME: "--name: " + both("cần 1–300 ký tự", "1 to 300 characters are needed"),
+    AUTHORITY: "--authority: "
+    + both(
+        "cần 2–16 chữ in hoa, chữ số, dấu gạch ngang, như BVHTTDL",
+        "2 to 16 capitals, digits and hyphens are needed",
+    ),
+    ORIGIN: "--origin: "
+    + both(
+        "cần tên riêng gồm chữ thường, chữ số và . / -, như thidua.bnv.gov.vn/p0",
+        "a name of your own in lower-case letters, digits and . / - is needed",
+    ),
 }
-_EXAMPLE_NAME: Final = (
-    "--origin: tên miền có “example” chỉ dành cho ví dụ; hãy dùng tên miền của cơ quan, hoặc sandbox/… để thử / "
-    "domains with “example” are reserved for examples; use your own domain, or sandbox/… for a trial"
+_EXAMPLE_NAME: Final = "--origin: " + both(
+    "tên miền có “example” chỉ dành cho ví dụ; hãy dùng tên miền của cơ quan, hoặc sandbox/… để thử",
+    "domains with “example” are reserved for examples; use your own domain, or sandbox/… for a trial",
 )
 _LONGEST_CODE: Final = 16
 
@@ -41,10 +48,13 @@ _LONGEST_CODE: Final = 16
 class InvalidIdentityError(RejectError):
     """The log's name, or the authority's code or name, is not valid."""
 
-    remedy = "Hãy sửa rồi chạy lại; chưa khởi tạo sổ. / Correct it and try again; no log was initialised."
+    remedy = both(
+        "Hãy sửa rồi chạy lại; chưa khởi tạo sổ.",
+        "Correct it and try again; no log was initialised.",
+    )
 
     def __init__(self, setting: str, value: str, fault: str) -> None:
-        super().__init__(f"{value!r}: {fault}")
+        super().__init__(concat(f"{value!r}: ", fault))
         self.setting = setting
 
 

@@ -7,6 +7,7 @@ from dataclasses import asdict, dataclass
 from enum import StrEnum
 from typing import Any, Final
 
+from thidua._language import both, concat, join
 from thidua.clock import LOCAL, from_ms
 
 MAX_LISTED: Final = 100
@@ -51,11 +52,17 @@ class Caveat:
     def format(self) -> str:
         """Format the caveat for a text report."""
         sign = {Severity.WARNING: "!", Severity.INCONCLUSIVE: "?", Severity.FAILURE: "✗"}
-        location = "" if self.position is None else f"mục / entry {self.position}: "
-        lines = [f"{sign[self.severity]} {location}{self.vi} / {self.en}"]
+        location = "" if self.position is None else both("mục", "entry") + f" {self.position}: "
+        lines = [concat(f"{sign[self.severity]} ", location, both(self.vi, self.en))]
         if self.affects:
-            lines.append(f"      có thể ảnh hưởng đến / could affect: {'; '.join(self.affects)}")
-        return "\n".join(lines)
+            lines.append(
+                concat(
+                    "      ",
+                    both("có thể ảnh hưởng đến", "could affect"),
+                    f": {'; '.join(self.affects)}",
+                )
+            )
+        return join("\n", lines)
 
 
 class CaveatList:

@@ -6,6 +6,8 @@ import json
 from collections.abc import Iterator
 from typing import Final
 
+from thidua._language import both, concat, join
+
 _MAX_LISTED: Final = 6
 _MAX_VALUE_LENGTH: Final = 120
 _ABSENT: Final = object()
@@ -15,12 +17,20 @@ def describe_differences(logged: object, expected: object) -> str:
     """List where two JSON values differ, in Vietnamese and English; empty if they are equal."""
     found = list(_differences(logged, expected, ""))
     listed = [
-        f"{path}: sổ ghi / logged {_format(one)}, theo quy tắc / expected {_format(other)}"
+        concat(
+            f"{path}: ",
+            both("sổ ghi", "logged"),
+            f" {_format(one)}, ",
+            both("theo quy tắc", "expected"),
+            f" {_format(other)}",
+        )
         for path, one, other in found[:_MAX_LISTED]
     ]
     if len(found) > _MAX_LISTED:
-        listed.append(f"còn / and {len(found) - _MAX_LISTED} chỗ khác / more")
-    return "; ".join(listed)
+        listed.append(
+            concat(both("còn", "and"), f" {len(found) - _MAX_LISTED} ", both("chỗ khác", "more"))
+        )
+    return join("; ", listed)
 
 
 def _differences(

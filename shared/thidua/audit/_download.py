@@ -5,12 +5,13 @@ from __future__ import annotations
 import json
 import re
 import time
-from contextlib import closing, contextmanager, suppress
+from contextlib import AbstractContextManager, closing, contextmanager, nullcontext, suppress
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Final
 
 import httpx
 
+from thidua._language import both, concat, english
 from thidua._network import Transport
 from thidua.client._access import is_challenge
 from thidua.client._retry_after import parse_retry_after
@@ -55,21 +56,23 @@ _NOTE_PATH: Final = re.compile(rf"(?:{KEPT}|{PRINTS})/([0-9]{{12}})(?:{re.escape
 class ArchiveAwayError(RetryError):
     """The archive's server did not return a requested file."""
 
-    remedy = (
-        "Kiểm tra địa chỉ (trang chủ của sổ), thử lại sau, hoặc dùng một bản sao khác của kho lưu. / "
-        "Check that the address is the site's home page, try again later, or use another copy of the archive."
+    remedy = both(
+        "Kiểm tra địa chỉ (trang chủ của sổ), thử lại sau, hoặc dùng một bản sao khác của kho lưu.",
+        "Check that the address is the site's home page, try again later, or use another copy of the archive.",
     )
 
     def __init__(self, url: str, reason: str) -> None:
-        super().__init__(f"{url}: không lấy được / cannot be fetched: {reason}")
+        super().__init__(
+            concat(f"{url}: ", both("không lấy được", "cannot be fetched"), ": ", reason)
+        )
 
 
 class _AccessDeniedError(ArchiveAwayError):
     """The archive is for members only, and the credentials are missing or no longer valid."""
 
-    remedy = (
-        "Sổ chỉ dành cho thành viên: cần khóa hoặc mã xem (read_token_file) còn hiệu lực. / "
-        "The log is for members only: use a valid key or read token (read_token_file)."
+    remedy = both(
+        "Sổ chỉ dành cho thành viên: cần khóa hoặc mã xem (read_token_file) còn hiệu lực.",
+        "The log is for members only: use a valid key or read token (read_token_file).",
     )
 
 
@@ -106,29 +109,47 @@ class RemoteArchive:
             raise NoLogKeyError
         return claimed_policy(log_key, self._entries(0, size)[0] if size else b"")
 
-    def copy_log(self, folder: Path, policy: Policy) -> int:
+    def copy_log(
+        self,
+        folder: Path,
+        policy: Policy,
+        bar: AbstractContextManager[Callable[[int, int], None]] | None = None,
+    ) -> int:
         """
         Bring the entries, the hash tree and the checkpoint in *folder* up to date, and return the log's size.
 
         Raise ``ArchiveFaultError`` if the served log is not signed by the policy's key or does not extend the
-        copy. In that case the local checkpoint is left unchanged.
+        copy. In that case the local checkpoint is left unchanged. The progress *bar* is entered after the first
+        request, which may ask for a passphrase.
         """
         local_size = _count_local_entries(folder, policy)
         newest = self._download_checkpoint()
         policy.check(newest)
         if newest.size < local_size:
-            raise ArchiveFaultError(CHECKPOINT, f"at least {local_size} entries", f"{newest.size}")
+            raise ArchiveFaultError(
+                CHECKPOINT,
+                english(f"at least {local_size} entries", vi_alone=f"ít nhất {local_size} mục"),
+                f"{newest.size}",
+            )
         stored = _read_progress(folder, policy)
         writer = TileWriter(folder, stored if local_size < stored < newest.size else local_size)
-        while writer.size < newest.size:
-            writer.add(self._entries(writer.size, newest.size))
-            if writer.size % _WRITE_BATCH == 0 and writer.size < newest.size:
-                writer.write()
-                write_whole(folder / PROGRESS, json.dumps([policy.log.vkey, writer.size]).encode())
+        with bar or nullcontext(lambda *_: None) as progress:
+            while writer.size < newest.size:
+                writer.add(self._entries(writer.size, newest.size))
+                if writer.size % _WRITE_BATCH == 0 and writer.size < newest.size:
+                    writer.write()
+                    write_whole(
+                        folder / PROGRESS, json.dumps([policy.log.vkey, writer.size]).encode()
+                    )
+                progress(writer.size, newest.size)
         # Stored entries may be the wrong ones, so a download that fails this check does not resume.
         (folder / PROGRESS).unlink(missing_ok=True)
         if writer.root() != newest.root:
-            raise ArchiveFaultError(CHECKPOINT, "the root of the entries", "another history")
+            raise ArchiveFaultError(
+                CHECKPOINT,
+                english("the root of the entries", vi_alone="gốc của các mục"),
+                english("another history", vi_alone="lịch sử khác"),
+            )
         if writer.size > local_size:
             writer.write()
         write_whole(folder / LOG_KEY, write_log_key(policy.log))
@@ -215,7 +236,11 @@ class RemoteArchive:
             for chunk in response.iter_bytes():
                 content += chunk
                 if len(content) > max_bytes:
-                    raise ArchiveFaultError(path, f"at most {max_bytes} bytes", "more")
+                    raise ArchiveFaultError(
+                        path,
+                        english(f"at most {max_bytes} bytes", vi_alone=f"tối đa {max_bytes} byte"),
+                        english("more", vi_alone="nhiều hơn"),
+                    )
         return bytes(content)
 
     @contextmanager

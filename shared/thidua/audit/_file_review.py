@@ -6,6 +6,7 @@ import hashlib
 import re
 from typing import TYPE_CHECKING, Final
 
+from thidua._language import both
 from thidua.audit._caveats import Caveat, Severity, printable
 from thidua.signing import payload_of
 from thidua.tlog.faults import ArchiveUnreadableError
@@ -27,7 +28,7 @@ def hash_files(paths: Iterable[Path]) -> dict[Path, str]:
     for given in paths:
         files = sorted(p for p in given.rglob("*") if p.is_file()) if given.is_dir() else [given]
         if not files:
-            raise ArchiveUnreadableError(str(given), "thư mục trống / the folder is empty")
+            raise ArchiveUnreadableError(str(given), both("thư mục trống", "the folder is empty"))
         for path in files:
             try:
                 with path.open("rb") as file:

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Final
 from thidua._honours.decisions import SignedSheet, match_records
 from thidua._honours.evaluation import count_awards, evaluate
 from thidua._honours.frozen import read_frozen
+from thidua._language import both, concat
 from thidua.audit._caveats import Caveat, Severity, printable
 from thidua.audit.workers import entries_of
 from thidua.contracts import units as u
@@ -45,7 +46,7 @@ def read_workbook(path: Path) -> list[FrozenSheet]:
     except OSError as error:
         raise ArchiveUnreadableError(str(path), error.strerror or str(error)) from None
     except WorkbookError as error:
-        problem = f"{error.fault.title_vi} / {error.fault.title_en}"
+        problem = both(error.fault.title_vi, error.fault.title_en)
         raise ArchiveUnreadableError(str(path), problem) from None
     sheets = (
         read_frozen(sheet.name, ([str(cell) for cell in row] for row in sheet.cells))
@@ -53,7 +54,9 @@ def read_workbook(path: Path) -> list[FrozenSheet]:
     )
     if frozen := [sheet for sheet in sheets if sheet is not None]:
         return frozen
-    raise ArchiveUnreadableError(str(path), "không có trang đã chốt / it has no frozen sheet")
+    raise ArchiveUnreadableError(
+        str(path), both("không có trang đã chốt", "it has no frozen sheet")
+    )
 
 
 class _Decisions:
@@ -89,7 +92,7 @@ def check_workbooks(
         log = _Decisions(folder, size)
     except (ThiduaError, EnvelopeError, FormError) as error:
         findings.not_checked(
-            "V19", f"không đọc được sổ: {error}", f"the log cannot be read: {error}"
+            "V19", concat("không đọc được sổ: ", error), concat("the log cannot be read: ", error)
         )
         return
     findings.holds(

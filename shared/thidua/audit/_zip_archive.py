@@ -8,6 +8,7 @@ import zlib
 from typing import TYPE_CHECKING, Final
 from zipfile import BadZipFile, ZipFile
 
+from thidua._language import both, concat, english
 from thidua.tlog._key_fingerprint import LOG_KEY
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.kept_notes import PACK, PACKED
@@ -38,21 +39,30 @@ def extract_archive(source: Path, folder: Path) -> None:
                 if name.startswith(prefix) and _ARCHIVE_PATH.fullmatch(name.removeprefix(prefix))
             ]
             if sum(member.file_size for _, member in wanted) > shutil.disk_usage(folder).free:
-                fault = f"không đủ chỗ để giải nén vào / no room to extract it into {folder}"
+                fault = (
+                    both("không đủ chỗ để giải nén vào", "no room to extract it into")
+                    + f" {folder}"
+                )
                 raise ArchiveUnreadableError(str(source), fault)
             for path, member in wanted:
                 target = folder / path
                 if member.file_size > _MAX_FILE_BYTES or target.exists():
                     raise ArchiveFaultError(
-                        path, "one file of a valid size", "a larger one, or two"
+                        path,
+                        english(
+                            "one file of a valid size", vi_alone="một tệp có kích thước hợp lệ"
+                        ),
+                        english("a larger one, or two", vi_alone="tệp lớn hơn hoặc hai tệp"),
                     )
                 target.parent.mkdir(parents=True, exist_ok=True)
                 with packed.open(member) as content, target.open("wb") as file:
                     shutil.copyfileobj(content, file)
     # RuntimeError covers encryption and unknown compression methods.
     except (BadZipFile, zlib.error, EOFError, RuntimeError, ValueError, OSError) as error:
-        fault = (
-            f"không phải thư mục hay tệp ZIP đọc được / is no folder or readable ZIP file: {error}"
+        fault = concat(
+            both("không phải thư mục hay tệp ZIP đọc được", "is no folder or readable ZIP file"),
+            ": ",
+            error,
         )
         raise ArchiveUnreadableError(str(source), fault) from None
 
@@ -62,6 +72,13 @@ def _find_prefix(source: Path, names: list[str]) -> str:
         name.removesuffix(CHECKPOINT) for name in names if name.rpartition("/")[2] == CHECKPOINT
     }
     if len(prefixes) != 1:
-        fault = f"cần đúng một kho lưu / must contain exactly one archive, has {len(prefixes)}"
+        fault = (
+            both(
+                "cần đúng một kho lưu",
+                "must contain exactly one archive, has",
+                vi_alone="cần đúng một kho lưu, tệp này có",
+            )
+            + f" {len(prefixes)}"
+        )
         raise ArchiveUnreadableError(str(source), fault)
     return prefixes.pop()

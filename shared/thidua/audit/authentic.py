@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final, NoReturn, Protocol
 
+from thidua._language import both, concat, english
 from thidua.audit._compact_ids import CompactIds
 from thidua.audit.who_judged import WhoJudged
 from thidua.clock import to_ms
@@ -58,7 +59,7 @@ class NotAuthenticError(StopError):
     """
 
     def __init__(self, position: int, check: str, what: str) -> None:
-        super().__init__(f"position {position}: {what}")
+        super().__init__(concat(english("position", vi_alone="vị trí"), f" {position}: ", what))
         self.position = position
         self.check = check
         self.what = what
@@ -129,7 +130,13 @@ class Authenticity:
         """
         if entry.position != self.position + 1:
             self._raise_not_authentic(
-                entry, "chain", f"không phải mục sau {self.position} / not the entry after"
+                entry,
+                "chain",
+                both(
+                    f"không phải mục sau {self.position}",
+                    "not the entry after",
+                    en_alone=f"not the entry after {self.position}",
+                ),
             )
         service = judged_by(entry)
         if entry.said is not None:
@@ -157,7 +164,13 @@ class Authenticity:
             event_id = _numeric_event_id(opened)
             if event_id in self.ids:
                 self._raise_not_authentic(
-                    entry, "id", f"mã đã dùng / id {envelope.id} was used before"
+                    entry,
+                    "id",
+                    both(
+                        "mã đã dùng",
+                        f"id {envelope.id} was used before",
+                        vi_alone=f"mã {envelope.id} đã dùng",
+                    ),
                 )
             self.ids.add(event_id)
             if envelope.onbehalfof is not None:
@@ -248,7 +261,7 @@ class Authenticity:
             raise NotAuthenticError(entry.position, "form", str(error)) from None
         if opened.envelope.aud != self.origin:
             self._raise_not_authentic(
-                entry, "audience", f"gửi cho sổ khác / is for {opened.envelope.aud}"
+                entry, "audience", both("gửi cho sổ khác", "is for") + f" {opened.envelope.aud}"
             )
         return opened
 
@@ -263,7 +276,14 @@ class Authenticity:
             key = self._require_active_key(entry, event.kid)
         if key.owner != event.source:
             self._raise_not_authentic(
-                entry, "key", f"{event.kid} thuộc / belongs to {key.owner}, not {event.source}"
+                entry,
+                "key",
+                f"{event.kid} "
+                + both(
+                    "thuộc",
+                    f"belongs to {key.owner}, not {event.source}",
+                    vi_alone=f"thuộc {key.owner}, không thuộc {event.source}",
+                ),
             )
         self._check_key_use(entry, key, opened.envelope.type)
         if (
@@ -274,7 +294,8 @@ class Authenticity:
             self._raise_not_authentic(
                 entry,
                 "key",
-                f"{event.kid}: không phải khóa của giấy mời / is not the invitation's key",
+                f"{event.kid}: "
+                + both("không phải khóa của giấy mời", "is not the invitation's key"),
             )
         if signatures:
             try:
@@ -286,11 +307,11 @@ class Authenticity:
     def _check_key_use(self, entry: Entry, key: Key, wire_type: str) -> None:
         if not key.may_sign(wire_type):
             kind = (
-                "khóa của giấy mời / is an invitation's one-time key"
+                both("khóa của giấy mời", "is an invitation's one-time key")
                 if key.use == "accept"
-                else "khóa soạn / is a prepare-only key"
+                else both("khóa soạn", "is a prepare-only key")
             )
-            self._raise_not_authentic(entry, "key", f"{key.kid}: {kind}")
+            self._raise_not_authentic(entry, "key", f"{key.kid}: " + kind)
 
     def _require_active_key(self, entry: Entry, kid: str) -> Key:
         key = self.key(kid)
@@ -300,7 +321,13 @@ class Authenticity:
             or (key.expires and key.has_expired(datetime_from_ms(entry.rx_ms)))
         ):
             self._raise_not_authentic(
-                entry, "key", f"khóa không hiệu lực ở đây / {kid} is not an active key here"
+                entry,
+                "key",
+                both(
+                    "khóa không hiệu lực ở đây",
+                    f"{kid} is not an active key here",
+                    vi_alone=f"khóa {kid} không có hiệu lực ở đây",
+                ),
             )
         return key
 
@@ -317,10 +344,14 @@ class Authenticity:
     def _read_root_key(self, entry: Entry, opened: Opened) -> Key:
         data = opened.event.data
         if not isinstance(data, LogOpened) or data.origin != self.origin:
-            self._raise_not_authentic(entry, "key", f"không mở sổ / does not open {self.origin}")
+            self._raise_not_authentic(
+                entry, "key", both("không mở sổ", "does not open") + f" {self.origin}"
+            )
         if self.root_spki is not None and data.root_spki != self.root_spki:
             self._raise_not_authentic(
-                entry, "key", "khóa gốc khác khóa đã biết / another root key than the one given"
+                entry,
+                "key",
+                both("khóa gốc khác khóa đã biết", "another root key than the one given"),
             )
         return Key(data.root_kid, opened.event.source, data.root_alg, data.root_spki)
 
@@ -330,7 +361,9 @@ class Authenticity:
         head = self.head(service, kid)
         if (seq, prev) != (head.seq + 1, head.hash):
             self._raise_not_authentic(
-                entry, "chain", f"{kid}: số {seq} sau số {head.seq} / seq {seq} follows {head.seq}"
+                entry,
+                "chain",
+                f"{kid}: " + both(f"số {seq} sau số {head.seq}", f"seq {seq} follows {head.seq}"),
             )
         self._heads[service, kid] = ChainHead(seq, event_hash)
 
@@ -344,7 +377,13 @@ class Authenticity:
         scope = f"{service} {subject}" if self._sandbox else service
         if not self.arrivals.take(scope, entry.rx_ms):
             self._raise_not_authentic(
-                entry, "arrival", f"đến trước mục trước / arrived before what {scope} has"
+                entry,
+                "arrival",
+                both(
+                    "đến trước mục trước",
+                    f"arrived before what {scope} has",
+                    vi_alone=f"đến trước mục trước của {scope}",
+                ),
             )
 
     def _raise_not_authentic(self, entry: Entry, check: str, what: str) -> NoReturn:

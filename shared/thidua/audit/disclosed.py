@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final, NamedTuple
 
+from thidua._language import both, concat
 from thidua.audit.findings import Findings
 from thidua.audit.workers import entries_of
 from thidua.client.personal_data import DisclosedRow, Disclosure, DisclosureError, read_disclosure
@@ -135,7 +136,11 @@ class _CommitmentIndex:
         kid = supplied.jws.kid
         key = self.keys.get(kid)
         if key is None or key.owner != supplied.disclosure.by or kid in self.revoked:
-            return f"{kid} không phải khóa còn hiệu lực của / is not a valid key of {supplied.disclosure.by}"
+            return concat(
+                f"{kid} ",
+                both("không phải khóa còn hiệu lực của", "is not a valid key of"),
+                f" {supplied.disclosure.by}",
+            )
         try:
             supplied.jws.verify(VerifyingKey.from_spki(key.spki, key.alg))
         except (SignatureError, MalformedError) as error:
@@ -149,11 +154,17 @@ class _CommitmentIndex:
         Return an error message if it does not, or ``None`` if it does.
         """
         if by not in row.speakers:
-            return f"{row.ref}: {by} không được cung cấp dữ liệu của / does not disclose for {row.unit}"
+            return concat(
+                f"{row.ref}: {by} ",
+                both("không được cung cấp dữ liệu của", "does not disclose for"),
+                f" {row.unit}",
+            )
         if not row.holds:
-            return f"{row.ref}: không mở được cam kết, đã bị sửa / does not open its commitment: edited"
+            return f"{row.ref}: " + both(
+                "không mở được cam kết, đã bị sửa", "does not open its commitment: edited"
+            )
         if (row.subject, row.unit, row.commitment) not in self.committed:
-            return f"{row.ref}: sổ không có cam kết này / no such commitment in the log"
+            return f"{row.ref}: " + both("sổ không có cam kết này", "no such commitment in the log")
         return None
 
 
@@ -175,14 +186,18 @@ def hold(
     The outcome is also added to the collector of check results, the argument *found*.
     """
     if not brought:
-        found.nothing("V19", "không đưa dữ liệu cá nhân nào / no personal data was disclosed")
+        found.nothing(
+            "V19", both("không đưa dữ liệu cá nhân nào", "no personal data was disclosed")
+        )
         return ()
     persons = _CommitmentIndex()
     try:
         for entry in entries_of(folder, size):
             persons.apply_entry(entry)
     except (ThiduaError, EnvelopeError, FormError) as error:
-        found.not_checked("V19", f"không đọc được sổ: {error}", f"the log cannot be read: {error}")
+        found.not_checked(
+            "V19", concat("không đọc được sổ: ", error), concat("the log cannot be read: ", error)
+        )
         return ()
     rows = tuple(_verify_rows(brought, persons, origin, found))
     found.holds("V19", len(rows))
@@ -194,18 +209,20 @@ def _verify_rows(
 ) -> Iterable[RowFound]:
     for supplied in disclosures:
         problem = (
-            f"dành cho sổ khác / for another log: {supplied.disclosure.aud}"
+            both("dành cho sổ khác", "for another log") + f": {supplied.disclosure.aud}"
             if supplied.disclosure.aud != origin
             else persons.signature_error(supplied)
         )
         if problem is not None:
-            findings.fails("V19", None, f"{supplied.name}: {problem}")
+            findings.fails("V19", None, concat(f"{supplied.name}: ", problem))
             continue
         for row in supplied.disclosure.rows:
             commitment_key = (row.subject, row.unit, row.commitment)
             if problem := persons.row_error(row, supplied.disclosure.by):
                 findings.fails(
-                    "V19", persons.committed.get(commitment_key), f"{supplied.name}: {problem}"
+                    "V19",
+                    persons.committed.get(commitment_key),
+                    concat(f"{supplied.name}: ", problem),
                 )
                 continue
             yield RowFound(

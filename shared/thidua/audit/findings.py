@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING
 
+from thidua._language import both, concat
 from thidua.audit._caveats import Caveat, Severity
 from thidua.audit.checks import CHECKS, Result, Verdict
 from thidua.errors import StopError
@@ -66,7 +67,7 @@ class Findings:
         self.caveats.append(caveat)
         previous = self._results.get(caveat.check)
         if caveat.severity is Severity.FAILURE:
-            self.fails(caveat.check, caveat.position, f"{caveat.vi} / {caveat.en}")
+            self.fails(caveat.check, caveat.position, both(caveat.vi, caveat.en))
         elif caveat.severity is Severity.INCONCLUSIVE and (
             previous is None or previous.verdict is Verdict.HOLDS
         ):
@@ -76,7 +77,7 @@ class Findings:
 
     def unreadable(self, check: str, what: str) -> None:
         """Record that *check* could not be run because a required file is unreadable."""
-        self.not_checked(check, f"không đọc được: {what}", f"cannot be read: {what}")
+        self.not_checked(check, concat("không đọc được: ", what), concat("cannot be read: ", what))
 
     def cut_short(self, check: str) -> None:
         """Record that *check* did not finish because another check failed."""
@@ -98,10 +99,10 @@ class Findings:
 class ResumeFileError(StopError):
     """The ``--resume`` file cannot be read or written. This does not indicate a problem with the archive."""
 
-    remedy = "Chọn tệp khác cho --resume. / Choose another file for --resume."
+    remedy = both("Chọn tệp khác cho --resume.", "Choose another file for --resume.")
 
     def __init__(self, path: Path, fault: str) -> None:
-        super().__init__(f"{path}: không dùng được / not usable: {fault}")
+        super().__init__(concat(f"{path}: ", both("không dùng được", "not usable"), ": ", fault))
 
 
 class Done:

@@ -6,6 +6,7 @@ import re
 from datetime import date, datetime
 from typing import TYPE_CHECKING, Final
 
+from thidua._language import both
 from thidua.clock import LOCAL, end_of_local_day, format_instant, parse_rfc3339, to_ms
 from thidua.errors import RejectError
 from thidua.log.entry import read_entry
@@ -25,8 +26,11 @@ class MomentError(RejectError):
 
     def __init__(self, given: str) -> None:
         super().__init__(
-            f"{given[:40]!a}: cần vị trí (131), ngày (21/11/2020) hoặc thời điểm (21/11/2020 17:00) / "
-            "a position, a day (2020-11-21) or a time (2020-11-21T17:00+07:00) is needed"
+            f"{given[:40]!a}: "
+            + both(
+                "cần vị trí (131), ngày (21/11/2020) hoặc thời điểm (21/11/2020 17:00)",
+                "a position, a day (2020-11-21) or a time (2020-11-21T17:00+07:00) is needed",
+            )
         )
         self.given = given
 
@@ -36,8 +40,10 @@ class BeyondError(MomentError):
 
     def __init__(self, position: int, size: int) -> None:
         super(MomentError, self).__init__(
-            f"vị trí {position}: bản sao này chỉ có {size} mục / "
-            f"position {position}: this copy holds {size} entries"
+            both(
+                f"vị trí {position}: bản sao này chỉ có {size} mục",
+                f"position {position}: this copy holds {size} entries",
+            )
         )
         self.given = str(position)
 

@@ -15,6 +15,7 @@ from collections import deque
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from thidua._language import both, concat, english
 from thidua.audit._differences import describe_differences
 from thidua.audit._spilling_fold import SWEEP_INTERVAL, SpillingFold
 from thidua.audit.authentic import Authenticity
@@ -51,7 +52,7 @@ class NotFollowingError(RejectError):
     """
 
     def __init__(self, position: int, what: str, *, left_out: bool = False) -> None:
-        super().__init__(f"position {position}: {what}")
+        super().__init__(concat(english("position", vi_alone="vị trí"), f" {position}: ", what))
         self.position = position
         self.what = what
         self.left_out = left_out
@@ -155,7 +156,7 @@ class Rejudging:
         fold = self._folds.get(service)
         if fold is None:
             raise NotFollowingError(
-                entry.position, f"chưa cài bộ xét / no judge is installed for {service}"
+                entry.position, both("chưa cài bộ xét", "no judge is installed for") + f" {service}"
             )
         if entry.position % SWEEP_INTERVAL == 0:
             for swept in self._folds.values():
@@ -198,7 +199,12 @@ class Rejudging:
             if pending.events:
                 raise NotFollowingError(
                     self.authentic.position,
-                    f"dịch vụ bỏ sót sự kiện / {service} left out {pending.events[0][1].data.TYPE}",
+                    both(
+                        "dịch vụ bỏ sót sự kiện",
+                        f"{service} left out",
+                        vi_alone=f"dịch vụ {service} bỏ sót sự kiện",
+                    )
+                    + f" {pending.events[0][1].data.TYPE}",
                     left_out=True,
                 )
 
@@ -243,7 +249,12 @@ class Rejudging:
         if event.since > version:
             kind = opened.envelope.type
             what = (
-                f"loại sự kiện của phiên bản quy tắc sau / {kind} is of judge version {event.since}"
+                both(
+                    "loại sự kiện của phiên bản quy tắc sau",
+                    f"{kind} is of judge version",
+                    vi_alone=f"{kind} thuộc phiên bản xét",
+                )
+                + f" {event.since}"
             )
             raise NotFollowingError(entry.position, what)
         judgement: Recorded | Refused
@@ -256,20 +267,31 @@ class Rejudging:
             if due:
                 raise NotFollowingError(
                     entry.position,
-                    f"bỏ sót sự kiện đã đến hạn / {due[0].data.TYPE} was due before and left out",
+                    both(
+                        "bỏ sót sự kiện đã đến hạn",
+                        f"{due[0].data.TYPE} was due before and left out",
+                        vi_alone=f"bỏ sót sự kiện đã đến hạn {due[0].data.TYPE}",
+                    ),
                     left_out=True,
                 )
             judgement = judge.judge(event, view, event.rx)
         match judgement:
             case Refused(code=code, facts=facts):
                 if entry.raw != write_refused(entry.rx_ms, entry.by, code, facts, entry.jws or b""):
-                    what = f"theo quy tắc phải từ chối / the judge refuses it: {code} {dict(facts)}"
-                    raise NotFollowingError(entry.position, f"{what}; {_logged_decision(entry)}")
+                    what = (
+                        both("theo quy tắc phải từ chối", "the judge refuses it")
+                        + f": {code} {dict(facts)}"
+                    )
+                    raise NotFollowingError(
+                        entry.position, concat(what, "; ", _logged_decision(entry))
+                    )
                 self.counts.refused += 1
             case Recorded(follows=follows):
                 if not entry.is_recorded:
-                    what = "theo quy tắc phải ghi nhận / the judge accepts it"
-                    raise NotFollowingError(entry.position, f"{what}; {_logged_decision(entry)}")
+                    what = both("theo quy tắc phải ghi nhận", "the judge accepts it")
+                    raise NotFollowingError(
+                        entry.position, concat(what, "; ", _logged_decision(entry))
+                    )
                 if follows:
                     self._pending[judge.service] = _PendingEvents(
                         event.hash, entry.rx_ms, deque(enumerate(follows))
@@ -290,7 +312,11 @@ class Rejudging:
         if not pending.events:
             raise NotFollowingError(
                 entry.position,
-                f"sự kiện không có căn cứ trong sổ / {opened.event.data.TYPE} has no cause in the log",
+                both(
+                    "sự kiện không có căn cứ trong sổ",
+                    f"{opened.event.data.TYPE} has no cause in the log",
+                    vi_alone=f"{opened.event.data.TYPE} không có căn cứ trong sổ",
+                ),
             )
         derived = pending.events[0][1]
         # The entry has been authenticated, so its chain fields can be trusted.
@@ -299,14 +325,18 @@ class Rejudging:
         pending.events.popleft()
         logged = parse_jws(entry.jws or b"").payload
         if not entry.is_recorded or logged != expected:
-            what = f"khác kết quả tính theo quy tắc / {derived.data.TYPE} differs from the expected derived event"
+            what = both(
+                "khác kết quả tính theo quy tắc",
+                f"{derived.data.TYPE} differs from the expected derived event",
+                vi_alone=f"{derived.data.TYPE} khác kết quả tính theo quy tắc",
+            )
             how = (
                 describe_differences(json.loads(logged), json.loads(expected))
-                or "chỉ khác cách viết JSON / only the JSON formatting differs"
+                or both("chỉ khác cách viết JSON", "only the JSON formatting differs")
                 if entry.is_recorded
                 else _logged_decision(entry)
             )
-            raise NotFollowingError(entry.position, f"{what}: {how}")
+            raise NotFollowingError(entry.position, concat(what, ": ", how))
         self.counts.own += 1
 
     def _check_no_derived_event_pending(self, entry: Entry, service: str) -> None:
@@ -314,12 +344,19 @@ class Rejudging:
         if pending is not None and pending.events:
             raise NotFollowingError(
                 entry.position,
-                f"trước đó bỏ sót sự kiện / {pending.events[0][1].data.TYPE} was left out before it",
+                both(
+                    "trước đó bỏ sót sự kiện",
+                    f"{pending.events[0][1].data.TYPE} was left out before it",
+                    vi_alone=f"trước đó bỏ sót sự kiện {pending.events[0][1].data.TYPE}",
+                ),
                 left_out=True,
             )
 
 
 def _logged_decision(entry: Entry) -> str:
     if entry.refused is None:
-        return "sổ đã ghi nhận / the log records it as accepted"
-    return f"sổ ghi từ chối / the log records a refusal: {json.dumps(entry.refused, ensure_ascii=False)}"
+        return both("sổ đã ghi nhận", "the log records it as accepted")
+    return (
+        both("sổ ghi từ chối", "the log records a refusal")
+        + f": {json.dumps(entry.refused, ensure_ascii=False)}"
+    )

@@ -8,6 +8,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final
 
+from thidua._language import both
 from thidua._worker_pools import WorkerLostError
 from thidua.contracts.envelope import EnvelopeError, FormError, type_of
 from thidua.deciding.log_index import recorded_event
@@ -36,7 +37,7 @@ _SECRET_BALLOT_TYPES: Final = re.compile(
     r"thidua\.ballots\.(?:election|trustee|credential|secret|tally|partially|result|roll-frozen|ballot-voided)"
 )
 _BALLOTS_SERVICE_MARKER: Final = b'"by":"ballots/'
-NOTHING_HELD: Final = "không có phiếu kín trong sổ / no secret ballot in this log"
+NOTHING_HELD: Final = both("không có phiếu kín trong sổ", "no secret ballot in this log")
 
 
 def archives_in(entries: Iterable[Entry]) -> Archives:
@@ -93,7 +94,9 @@ class Telling:
             # The export trusts recorded events, so a sequence that it cannot process was never accepted by
             # the judge.
             name = type(error).__name__
-            self.fault = f"phiếu kín không theo thứ tự / a secret ballot out of order: {name}"
+            self.fault = (
+                both("phiếu kín không theo thứ tự", "a secret ballot out of order") + f": {name}"
+            )
 
 
 def telling_part(folder: Path, size: int) -> Telling:

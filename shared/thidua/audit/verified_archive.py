@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from thidua._language import both, english
 from thidua.audit.log_position import BeyondError, MomentError, position_before, read_moment
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.merkle import leaf_hash
@@ -45,7 +46,11 @@ class HeldFolder:
         """Yield the position and bytes of each log entry after position *after*, up to position *until*."""
         for position, raw in self.files.entries(after, until):
             if leaf_hash(raw) != self.files.leaf(position):
-                raise ArchiveFaultError(f"position {position}", "the entry of its leaf", "another")
+                raise ArchiveFaultError(
+                    english(f"position {position}", vi_alone=f"vị trí {position}"),
+                    english("the entry of its leaf", vi_alone="mục khớp với lá cây băm"),
+                    english("another", vi_alone="giá trị khác"),
+                )
             yield position, raw
 
     def pages(self, after: int, most: int) -> list[tuple[int, bytes]]:
@@ -91,7 +96,11 @@ class HeldFolder:
             raise MomentError(str(path)) from None
         self.policy.check(earlier)
         if earlier.size > self.size or self.files.root(earlier.size) != earlier.root:
-            raise ArchiveFaultError(str(path), "a prefix of this log", "another history")
+            raise ArchiveFaultError(
+                str(path),
+                english("a prefix of this log", vi_alone="phần đầu của sổ này"),
+                english("another history", vi_alone="lịch sử khác"),
+            )
         return earlier.size
 
 
@@ -104,14 +113,22 @@ def hold(folder: Path, policy: Policy) -> HeldFolder:
     ``ArchiveUnreadableError`` if a file cannot be read.
     """
     if not folder.is_dir():
-        raise ArchiveUnreadableError(str(folder), "không phải thư mục / is not a folder")
+        raise ArchiveUnreadableError(str(folder), both("không phải thư mục", "is not a folder"))
     checkpoint = read_checkpoint(read_inside(folder, CHECKPOINT, MOST_NOTE_BYTES))
     quorum = policy.check(checkpoint)
     if not quorum.reached:
         cosigners = ", ".join(sorted(quorum.cosigned)) or "none"
-        raise ArchiveFaultError(CHECKPOINT, f"the quorum {policy.quorum}", cosigners)
+        raise ArchiveFaultError(
+            CHECKPOINT,
+            english(f"the quorum {policy.quorum}", vi_alone=f"đủ nhân chứng {policy.quorum}"),
+            cosigners,
+        )
     files = TileFolder(folder, checkpoint.size)
     check_levels(files)
     if checkpoint.size == 0 or files.root() != checkpoint.root:
-        raise ArchiveFaultError(CHECKPOINT, "the root of the tiles", "another, or an empty log")
+        raise ArchiveFaultError(
+            CHECKPOINT,
+            english("the root of the tiles", vi_alone="gốc của cây băm"),
+            english("another, or an empty log", vi_alone="gốc khác hoặc sổ trống"),
+        )
     return HeldFolder(folder, checkpoint, quorum, policy, files)

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
 from thidua._honours.frozen import FrozenSheet
+from thidua._language import both, concat, english
 from thidua._worker_pools import reporting_lost_workers
 from thidua.audit import workers as parts
 from thidua.audit._honours import check_workbooks
@@ -124,14 +125,14 @@ def policy_in(path: Path, folder: Path) -> Policy:
     A policy inside the archive folder is rejected, because an archive cannot vouch for itself.
     """
     if path.resolve().is_relative_to(folder.resolve()):
-        raise PolicyFileError(path, "nằm trong chính kho lưu / it is inside the archive")
+        raise PolicyFileError(path, both("nằm trong chính kho lưu", "it is inside the archive"))
     try:
         raw = path.read_bytes()[: MOST_POLICY_BYTES + 1]
         return read_policy(as_utf8(raw).decode())
     except OSError as error:
         raise PolicyFileError(path, error.strerror or str(error)) from None
     except UnicodeDecodeError:
-        raise PolicyFileError(path, "không phải UTF-8 / it is not UTF-8") from None
+        raise PolicyFileError(path, both("không phải UTF-8", "it is not UTF-8")) from None
     except ArchiveFaultError as error:
         raise PolicyFileError(path, str(error)) from None
 
@@ -155,14 +156,14 @@ def verify(task: Task, progress: Progress = lambda *_: None) -> Verified:
                 )
         return Verified(task.policy.log.name, 0, "", findings.results())
     if checkpoint.size == 0:
-        findings.fails("V01", None, "sổ trống, không có gì để kiểm / the log is empty")
+        findings.fails("V01", None, both("sổ trống, không có gì để kiểm", "the log is empty"))
     if quorum is not None:
         _report_witness_quorum(task, quorum, findings)
     _check_stored_checkpoints(task, checkpoint, findings)
     published = _read_published_fingerprints(task, checkpoint, findings)
     counts = _run_workers(task, checkpoint, published, findings, progress)
-    findings.nothing("V17", "không đưa tệp nào / no files were given")
-    findings.nothing("V18", "không đưa biên nhận nào / no receipts were given")
+    findings.nothing("V17", both("không đưa tệp nào", "no files were given"))
+    findings.nothing("V18", both("không đưa biên nhận nào", "no receipts were given"))
     check_workbooks(task.honours, task.folder, checkpoint.size, findings)
     rows = hold(task.disclosures, task.folder, checkpoint.size, task.policy.log.name, findings)
     root = checkpoint.root.hex()
@@ -204,18 +205,24 @@ def _check_checkpoint(task: Task, findings: Findings) -> tuple[Checkpoint | None
 def _reject_truncated_signed_note(note: bytes, where: str) -> bytes:
     """Return a signed text file unchanged; raise ``ArchiveCutError`` if a missing final newline shows it is truncated."""
     if not note.endswith(b"\n"):
-        raise ArchiveCutError(where, "no last newline")
+        raise ArchiveCutError(
+            where, english("no last newline", vi_alone="thiếu dấu xuống dòng cuối")
+        )
     return note
 
 
 def _report_witness_quorum(task: Task, quorum: Quorum, findings: Findings) -> None:
     if not task.policy.witnesses:
-        findings.nothing("V04", "chính sách không nêu nhân chứng / the policy names no witness")
+        findings.nothing(
+            "V04", both("chính sách không nêu nhân chứng", "the policy names no witness")
+        )
     elif quorum.reached:
         findings.holds("V04", len(quorum.cosigned))
     else:
         cosigners = ", ".join(sorted(quorum.cosigned)) or "–"
-        findings.fails("V04", None, f"chưa đủ nhân chứng, mới có / below quorum, only: {cosigners}")
+        findings.fails(
+            "V04", None, both("chưa đủ nhân chứng, mới có", "below quorum, only") + f": {cosigners}"
+        )
 
 
 def _check_stored_checkpoints(task: Task, newest: Checkpoint, findings: Findings) -> None:
@@ -252,11 +259,28 @@ def _check_checkpoint_is_prefix(task: Task, note: KeptNote, files: TileFolder) -
     where, size = note.where, note.position
     checkpoint = read_checkpoint(_reject_truncated_signed_note(note.raw, where))
     if size != checkpoint.size or checkpoint.size > files.size:
-        raise ArchiveFaultError(where, f"size {size}, at most {files.size}", f"{checkpoint.size}")
+        raise ArchiveFaultError(
+            where,
+            english(
+                f"size {size}, at most {files.size}", vi_alone=f"{size} mục, tối đa {files.size}"
+            ),
+            f"{checkpoint.size}",
+        )
     if checkpoint.origin != task.policy.log.name or not checkpoint.signed_by(task.policy.log)[0]:
-        raise ArchiveFaultError(where, f"a signature of {task.policy.log.name}", "none")
+        raise ArchiveFaultError(
+            where,
+            english(
+                f"a signature of {task.policy.log.name}",
+                vi_alone=f"chữ ký của {task.policy.log.name}",
+            ),
+            english("none", vi_alone="không có"),
+        )
     if files.root(checkpoint.size) != checkpoint.root:
-        raise ArchiveFaultError(where, "a prefix of this log", "another history")
+        raise ArchiveFaultError(
+            where,
+            english("a prefix of this log", vi_alone="phần đầu của sổ này"),
+            english("another history", vi_alone="lịch sử khác"),
+        )
 
 
 def _read_published_fingerprints(
@@ -375,8 +399,8 @@ def _load_signature_verification_keys(
     try:
         return keys_of(task.folder, size)
     except (ThiduaError, EnvelopeError, FormError) as error:
-        reason = f"no keys could be read: {error}"
-        findings.not_checked("V06", f"không đọc được khóa: {error}", reason)
+        reason = concat("no keys could be read: ", error)
+        findings.not_checked("V06", concat("không đọc được khóa: ", error), reason)
         return None
 
 
@@ -425,7 +449,14 @@ def _compare_fingerprints(
     en = "; ".join(f"{name}: {why.en}" for name, why in compared.unlike.items())
     if compared.differing:
         names = ", ".join(compared.differing)
-        what = f"số liệu khác / figures differ at position {published.position}: {names}"
+        what = (
+            both(
+                "số liệu khác",
+                f"figures differ at position {published.position}",
+                vi_alone=f"số liệu khác ở vị trí {published.position}",
+            )
+            + f": {names}"
+        )
         findings.fails("V15", None, what)
     elif compared.unlike and release is None:
         findings.not_checked(

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from thidua._language import both, concat
 from thidua.contracts import service_of
 from thidua.deciding.genesis import BY as GENESIS
 from thidua.deciding.genesis import FoundingRule
@@ -39,19 +40,25 @@ class WhoJudged:
         """
         if entry.by == GENESIS:
             if opened is None or not entry.is_recorded:
-                return "mục khởi tạo không thể là từ chối / a genesis entry cannot be a refusal"
+                return both(
+                    "mục khởi tạo không thể là từ chối", "a genesis entry cannot be a refusal"
+                )
             fault = self._genesis_rule.fault(entry.position, opened.event)
-            return fault and f"không phải mục khởi tạo / {GENESIS} is for founding entries: {fault}"
+            return fault and concat(
+                both("không phải mục khởi tạo", f"{GENESIS} is for founding entries"), ": ", fault
+            )
         service, _, number = entry.by.partition("/")
         kind = entry.said["type"] if entry.said is not None else ""
         if opened is not None:
             kind = opened.envelope.type
         if service_of(kind) != service:
-            return f"{service} không xét / does not judge {kind}"
+            return concat(f"{service} ", both("không xét", "does not judge"), f" {kind}")
         version = int(number)
         if not may_decide(root, service, version, self.versions.get(service, 1)):
             in_force = root.judges.get(service, 1)
-            return f"{entry.by}: đang áp dụng / in force is {service}/{in_force}"
+            return concat(
+                f"{entry.by}: ", both("đang áp dụng", "in force is"), f" {service}/{in_force}"
+            )
         self.versions[service] = version
         return _refusal_stage_error(entry)
 
@@ -69,4 +76,7 @@ def _refusal_stage_error(entry: Entry) -> str | None:
     row = CATALOGUE.get(entry.refused["code"])
     if row is not None and (row.stage is Stage.FORM) == (entry.said is not None):
         return None
-    return f"không từ chối như vậy / invalid refusal code for this entry: {entry.refused['code']}"
+    return (
+        both("không từ chối như vậy", "invalid refusal code for this entry")
+        + f": {entry.refused['code']}"
+    )

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, NamedTuple, Protocol
 
+from thidua._language import both
 from thidua.audit._caveats import Caveat
 from thidua.audit._review import NO_EVIDENCE, OnBehalf, PublisherEvidence, Review
 from thidua.audit.authentic import Authenticity, NotAuthenticError
@@ -165,7 +166,7 @@ def _check_leaf_hashes(
     """Record a failure for the first entry of a file that does not match its stored Merkle hash."""
     for offset, entry in enumerate(entries):
         if leaf_hash(entry) != hashes[offset]:
-            what = "mục khác lá / the entry differs from its leaf"
+            what = both("mục khác lá", "the entry differs from its leaf")
             part.faults.append(Fault("V01", after + offset + 1, what))
             return
 
@@ -186,7 +187,9 @@ def _verify_signatures(
             break
         key = keys.get(parsed.kid)
         if key is None:
-            part.faults.append(Fault("V06", position, f"khóa lạ / unknown key {parsed.kid}"))
+            part.faults.append(
+                Fault("V06", position, both("khóa lạ", "unknown key") + f" {parsed.kid}")
+            )
             break
         try:
             parsed.verify(VerifyingKey.from_spki(key.spki, key.alg))
@@ -204,7 +207,9 @@ def root_part(folder: Path, size: int, root: bytes) -> WorkerFindings:
         check_levels(files)
         if files.root() != root:
             part.faults.append(
-                Fault("V02", None, "gốc khác gốc đã ký / the root differs from the signed root")
+                Fault(
+                    "V02", None, both("gốc khác gốc đã ký", "the root differs from the signed root")
+                )
             )
         else:
             part.held["V02"] = None
@@ -261,7 +266,10 @@ def _replay_decisions(
                 opened = rejudging.take(entry)
             except (LookupError, ValueError, TypeError, AttributeError, ArithmeticError) as error:
                 # Judges trust recorded events, so an event that they cannot apply was never accepted by them.
-                what = f"bộ xét không nhận / the judges cannot apply this event: {type(error).__name__}"
+                what = (
+                    both("bộ xét không nhận", "the judges cannot apply this event")
+                    + f": {type(error).__name__}"
+                )
                 part.faults.append(Fault("V13", authentic.position, what))
                 break
             on_entry(entry, opened)

@@ -7,7 +7,7 @@ from typing import Annotated
 
 import typer
 
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._archive_source import (
     FingerprintOption,
     PolicyOption,
@@ -20,6 +20,7 @@ from thidua.cli._archive_source import (
     open_archive,
 )
 from thidua.cli._help import command_help
+from thidua.cli._terminal import echo
 from thidua.tlog.policy import write_policy
 
 app = typer.Typer(
@@ -65,12 +66,14 @@ def copy(
     the copy, and 9 if the download is incomplete.
     """
     if not is_url(url):
-        raise typer.BadParameter(f"{url}: cần địa chỉ / must be an address such as https://…")
+        raise typer.BadParameter(
+            concat(f"{url}: ", both("cần địa chỉ", "must be an address such as"), " https://…")
+        )
     trust = TrustAnchor.from_options(policy, fingerprint)
     with exit_on_archive_error():
         _, size = copy_archive(url, folder, trust, read_token_file)
-    typer.echo(f"{folder}: đã chép {size} mục / copied {size} entries")
-    typer.echo("Chưa kiểm tra; hãy chạy thidua verify. / Not verified yet; run thidua verify.")
+    echo(f"{folder}: " + both(f"đã chép {size} mục", f"copied {size} entries"))
+    echo(both("Chưa kiểm tra; hãy chạy thidua verify.", "Not verified yet; run thidua verify."))
 
 
 @app.command("policy")

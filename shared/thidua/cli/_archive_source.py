@@ -10,10 +10,12 @@ from typing import TYPE_CHECKING, Annotated, Final
 
 import typer
 
-from thidua._language import both
+from thidua._language import both, concat
 from thidua._temporary import temporary_folder
 from thidua.audit._zip_archive import extract_archive
 from thidua.audit.verifying import policy_in
+from thidua.cli._progress import progress_bar
+from thidua.cli._terminal import echo
 from thidua.errors import ThiduaError
 from thidua.tlog._key_fingerprint import (
     MistypedFingerprintError,
@@ -60,17 +62,17 @@ ReadTokenOption = Annotated[
         )
     ),
 ]
-_NO_TRUSTED_KEYS: Final = (
-    "cần --fingerprint hoặc --policy, lấy từ biên bản lập sổ; không tin khóa do chính kho lưu đưa ra / "
-    "give --fingerprint or --policy from the paper record; the archive's own keys are not trusted"
+_NO_TRUSTED_KEYS: Final = both(
+    "cần --fingerprint hoặc --policy, lấy từ biên bản lập sổ; không tin khóa do chính kho lưu đưa ra",
+    "give --fingerprint or --policy from the paper record; the archive's own keys are not trusted",
 )
-_WITNESSES_NOT_COVERED: Final = (
-    "Mã nhận dạng sổ không bao gồm nhân chứng (V04); hãy đối chiếu riêng khóa trong tệp chính sách với từng nhân chứng. / "
-    "The key fingerprint does not cover the witnesses (V04); compare their keys in the policy file with each witness separately."
+_WITNESSES_NOT_COVERED: Final = both(
+    "Mã nhận dạng sổ không bao gồm nhân chứng (V04); hãy đối chiếu riêng khóa trong tệp chính sách với từng nhân chứng.",
+    "The key fingerprint does not cover the witnesses (V04); compare their keys in the policy file with each witness separately.",
 )
-_NO_LISTING: Final = (
-    "Máy chủ không liệt kê tệp nên bản sao thiếu các mã xác nhận trước (V05). / "
-    "The server has no file listing, so the copy lacks the earlier checkpoints (V05)."
+_NO_LISTING: Final = both(
+    "Máy chủ không liệt kê tệp nên bản sao thiếu các mã xác nhận trước (V05).",
+    "The server has no file listing, so the copy lacks the earlier checkpoints (V05).",
 )
 
 
@@ -91,7 +93,7 @@ class TrustAnchor:
         try:
             return cls(policy_file, parse_key_fingerprint(fingerprint))
         except MistypedFingerprintError as error:
-            message = f"{error}. {error.remedy}"
+            message = concat(error, ". ", error.remedy)
             raise typer.BadParameter(message, param_hint="--fingerprint") from None
 
     def policy(self, folder: Path, claimed: Callable[[], Policy]) -> Policy:
@@ -107,7 +109,7 @@ class TrustAnchor:
         if self.fingerprint is not None:
             require_fingerprint(policy, self.fingerprint)
             if policy.witnesses:
-                typer.echo(_WITNESSES_NOT_COVERED, err=True)
+                echo(_WITNESSES_NOT_COVERED, err=True)
         return policy
 
 
@@ -117,7 +119,7 @@ def exit_on_archive_error() -> Iterator[None]:
     try:
         yield
     except ThiduaError as error:
-        typer.echo(f"{error}\n{error.diagnostics()}", err=True)
+        echo(concat(error, "\n", error.diagnostics()), err=True)
         code = EXIT_FAILS if isinstance(error, ArchiveFaultError) else EXIT_NOT_CHECKED
         raise typer.Exit(code) from None
 
@@ -137,7 +139,7 @@ def open_archive(
         yield path, trust.policy(path, lambda: read_claimed_policy(path))
         return
     if not is_url(source) and not path.is_file():
-        raise ArchiveUnreadableError(source, "không phải thư mục / is not a folder")
+        raise ArchiveUnreadableError(source, both("không phải thư mục", "is not a folder"))
     with TemporaryDirectory(prefix="thidua-archive-", dir=temporary_folder()) as name:
         folder = Path(name)
         if is_url(source):
@@ -153,9 +155,9 @@ def copy_archive(
     """Create or update a complete copy of the archive at *url*; return its policy and its number of entries."""
     with connect_to_site(url, read_token_file) as remote:
         policy = trust.policy(folder, remote.claimed_policy)
-        size = remote.copy_log(folder, policy)
+        size = remote.copy_log(folder, policy, progress_bar(both("Tải về", "downloading")))
         if not remote.copy_notes(folder, size):
-            typer.echo(_NO_LISTING, err=True)
+            echo(_NO_LISTING, err=True)
     return policy, size
 
 

@@ -11,9 +11,10 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import typer
 
-from thidua._language import both
+from thidua._language import both, concat, join
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import NotFollowingError
+from thidua.cli._terminal import echo, localised
 from thidua.client.client_proof import ProofFileError
 from thidua.client.door_client import NoReceiptError
 from thidua.client.identity import (
@@ -152,7 +153,7 @@ def identity(
 def typed_passphrase(path: Path) -> str:
     """Prompt for a key file's passphrase, which is never accepted on the command line."""
     passphrase: str = typer.prompt(
-        f"{path.name}: câu mật khẩu / passphrase", hide_input=True, err=True
+        localised(f"{path.name}: " + both("câu mật khẩu", "passphrase")), hide_input=True, err=True
     )
     return passphrase
 
@@ -164,20 +165,20 @@ def show(document: Mapping[str, Any], lines: Iterable[str], *, as_json: bool) ->
         typer.echo(json.dumps(output, ensure_ascii=False, indent=1))
         return
     for line in lines:
-        typer.echo(line)
+        echo(line)
 
 
 def note(text: str) -> None:
     """Print a message to stderr."""
-    typer.echo(text, err=True)
+    echo(text, err=True)
 
 
 class MachineFaultError(ThiduaError):
     """A local file could not be read or written."""
 
-    remedy = (
-        "Kiểm tra đường dẫn, quyền và chỗ trống trên đĩa. / "
-        "Check the path, the permissions and the free disk space."
+    remedy = both(
+        "Kiểm tra đường dẫn, quyền và chỗ trống trên đĩa.",
+        "Check the path, the permissions and the free disk space.",
     )
 
     def __init__(self, error: OSError) -> None:
@@ -192,14 +193,17 @@ class MachineFaultError(ThiduaError):
 class LostLettersError(RejectError):
     """Text on standard input lost its Vietnamese letters because of the pipe's encoding."""
 
-    remedy = (
-        "Ghi vào tệp UTF-8 rồi đưa tệp, hoặc trong PowerShell gõ trước: $OutputEncoding = [Text.UTF8Encoding]::new(). / "
-        "Give a file in UTF-8, or set $OutputEncoding in PowerShell first; nothing was written."
+    remedy = both(
+        "Ghi vào tệp UTF-8 rồi đưa tệp, hoặc trong PowerShell gõ trước: $OutputEncoding = [Text.UTF8Encoding]::new().",
+        "Give a file in UTF-8, or set $OutputEncoding in PowerShell first; nothing was written.",
     )
 
     def __init__(self) -> None:
         super().__init__(
-            "đầu vào chuẩn: chữ có dấu đã bị mất trên đường ống / standard input: letters were lost in the pipe"
+            both(
+                "đầu vào chuẩn: chữ có dấu đã bị mất trên đường ống",
+                "standard input: letters were lost in the pipe",
+            )
         )
 
 
@@ -230,7 +234,7 @@ def fail(error: ThiduaError) -> Exit:
         for fault in error.faults:
             note(str(fault))
     elif isinstance(error, (MalformedError, SignatureError)):
-        note(f"{error.path or '/'}: {expectation(error.expected, error.given)}")
+        note(concat(f"{error.path or '/'}: ", expectation(error.expected, error.given)))
     else:
         note(str(error))
     note(error.diagnostics())
@@ -242,7 +246,7 @@ def held_line(service: str, reason: str) -> str:
     refusal = next((row for code, row in CATALOGUE.items() if code == reason), None)
     if refusal is None:
         return f"{service}: {reason}"
-    return f"{service}: {refusal.title_vi} / {refusal.title_en} ({reason})"
+    return concat(f"{service}: ", both(refusal.title_vi, refusal.title_en), " (", reason, ")")
 
 
 def outcome_of(items: Iterable[Item]) -> Exit:
@@ -257,12 +261,12 @@ def outcome_of(items: Iterable[Item]) -> Exit:
 
 
 _STATE_LABELS: Final = {
-    State.QUEUED: "chờ gửi / queued",
-    State.SIGNED: "đã ký, chờ kết quả / signed, awaiting the result",
-    State.STUCK: "bị trả lại, cần sửa / rejected, needs correction",
-    State.RECORDED: "đã ghi / recorded",
-    State.REFUSED: "bị từ chối / refused",
-    State.DROPPED: "đã bỏ / dropped",
+    State.QUEUED: both("chờ gửi", "queued"),
+    State.SIGNED: both("đã ký, chờ kết quả", "signed, awaiting the result"),
+    State.STUCK: both("bị trả lại, cần sửa", "rejected, needs correction"),
+    State.RECORDED: both("đã ghi", "recorded"),
+    State.REFUSED: both("bị từ chối", "refused"),
+    State.DROPPED: both("đã bỏ", "dropped"),
 }
 
 
@@ -286,11 +290,16 @@ def line_of(item: Item) -> str:
     answer = item.answer or {}
     columns = [f"{item.n}", item.id, item.type, item.subject, _STATE_LABELS[item.state]]
     if answer.get("position") is not None:
-        columns.append(f"vị trí / position {answer['position']}")
-    line = "\t".join(columns)
+        columns.append(both("vị trí", "position") + f" {answer['position']}")
+    line = join("\t", columns)
     if answer.get("already_recorded"):
-        line += "\n\tĐã được ghi từ trước; không cần làm gì thêm. / Already recorded earlier; nothing more to do."
+        line += "\n\t" + both(
+            "Đã được ghi từ trước; không cần làm gì thêm.",
+            "Already recorded earlier; nothing more to do.",
+        )
     if item.state in (State.REFUSED, State.STUCK):
-        line += f"\n\t{answer.get('code')}: {answer.get('detail_vi', '')} / {answer.get('detail_en', '')}"
-        line += f"\n\t{answer.get('fix_vi', '')} / {answer.get('fix_en', '')}"
+        line += f"\n\t{answer.get('code')}: " + both(
+            f"{answer.get('detail_vi', '')}", f"{answer.get('detail_en', '')}"
+        )
+        line += "\n\t" + both(f"{answer.get('fix_vi', '')}", f"{answer.get('fix_en', '')}")
     return line

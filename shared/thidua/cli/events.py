@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from thidua._language import both
+from thidua._language import Message, both, concat, english
 from thidua.cli._follow import follow_events
 from thidua.cli._help import command_help
 from thidua.cli.answers import (
@@ -72,19 +72,24 @@ File = Annotated[
 class NoEventFileError(RejectError):
     """The event file does not exist or cannot be read."""
 
-    remedy = "Kiểm tra đường dẫn và quyền đọc tệp. / Check the file's path and that it may be read."
+    remedy = both(
+        "Kiểm tra đường dẫn và quyền đọc tệp.", "Check the file's path and that it may be read."
+    )
 
     def __init__(self, path: Path, fault: str) -> None:
-        super().__init__(f"{path}: không đọc được / cannot be read: {fault}")
+        super().__init__(concat(f"{path}: ", both("không đọc được", "cannot be read"), ": ", fault))
 
 
 class EventFileError(RejectError):
     """The file does not contain a valid event or list of events."""
 
-    remedy = 'Ví dụ / example: {"type": "thidua.pledges.pledge-signed.v1", "subject": "BVHTTDL/BGPB/2021", "data": {…}}'
+    remedy = (
+        both("Ví dụ", "example")
+        + ': {"type": "thidua.pledges.pledge-signed.v1", "subject": "BVHTTDL/BGPB/2021", "data": {…}}'
+    )
 
     def __init__(self, path: Path, fault: str) -> None:
-        super().__init__(f"{path}: không đọc được / cannot be read: {fault}")
+        super().__init__(concat(f"{path}: ", both("không đọc được", "cannot be read"), ": ", fault))
 
 
 def _read_events(path: Path) -> list[dict[str, Any]]:
@@ -97,8 +102,9 @@ def _read_events(path: Path) -> list[dict[str, Any]]:
         document = parse_payload(as_utf8(raw).strip())
     except MalformedError as error:
         detail = expectation(error.expected, error.given)
-        title = CATALOGUE[error.code].title_vi
-        raise EventFileError(path, f"{title} ({error.path or '/'}: {detail})") from None
+        refusal = CATALOGUE[error.code]
+        title = Message(refusal.title_vi, refusal.title_vi, refusal.title_en)
+        raise EventFileError(path, concat(title, f" ({error.path or '/'}: ", detail, ")")) from None
     if str(path) == "-" and has_lost_letters(json.dumps(document, ensure_ascii=False)):
         raise LostLettersError
     events = document.get("events") if document.keys() == {"events"} else [document]
@@ -151,7 +157,9 @@ def validate_event(file: File, as_json: AsJson = False) -> None:
     except (NoEventFileError, EventFileError) as error:
         raise typer.Exit(fail(error)) from None
     faults = _schema_errors(events)
-    lines = [str(fault) for fault in faults] or [f"Đúng mẫu / valid events: {len(events)}"]
+    lines = [str(fault) for fault in faults] or [
+        both("Đúng mẫu", "valid events") + f": {len(events)}"
+    ]
     show(
         {
             "valid": not faults,
@@ -207,10 +215,14 @@ def sign_event(
     send`.
     """
     if seq > 1 and prev is None:
-        raise typer.BadParameter("--prev is needed from --seq 2 on")
+        raise typer.BadParameter(
+            english(
+                "--prev is needed from --seq 2 on", vi_alone="cần --prev khi --seq từ 2 trở lên"
+            )
+        )
     [event, *more] = _read_valid_events(file)
     if more:
-        raise EventFileError(file, "1 event")
+        raise EventFileError(file, english("1 event", vi_alone="cần đúng một sự kiện"))
     publisher = identity(key_file=key_file, kid=kid, source=source, origin=origin).publisher()
     if prev is not None:
         publisher.heads[service_of(event["type"]) or ""] = ChainHead(seq - 1, prev)
@@ -298,6 +310,10 @@ def send_event(
     code = outcome_of(items)
     if code is Exit.UNAVAILABLE:
         note(
-            "Đã giữ trong hộp gửi; gửi tiếp: thidua outbox flush / kept; send later with outbox flush"
+            both(
+                "Đã giữ trong hộp gửi; gửi tiếp: thidua outbox flush",
+                "kept; send later with outbox flush",
+                en_alone="Kept in the outbox; send it later with: thidua outbox flush",
+            )
         )
     raise typer.Exit(code)

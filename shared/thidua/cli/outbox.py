@@ -65,7 +65,7 @@ def list_outbox(
         as_json=as_json,
     )
     if not as_json:
-        note(f"{len(box.unsent)} chưa gửi xong / unsent")
+        note(f"{len(box.unsent)} " + both("chưa gửi xong", "unsent"))
 
 
 @app.command("flush")
@@ -136,7 +136,11 @@ def flush_outbox(
         note(held_line(service, reason))
     if flushed.stuck:
         note(
-            "Sửa rồi bỏ sự kiện bị trả lại: thidua outbox drop N / correct the rejected event, then drop the original"
+            both(
+                "Sửa rồi bỏ sự kiện bị trả lại: thidua outbox drop N",
+                "correct the rejected event, then drop the original",
+                en_alone="Correct the rejected event, then drop the original: thidua outbox drop N",
+            )
         )
     raise typer.Exit(outcome_of(items))
 
@@ -161,7 +165,7 @@ def export_receipts(
     """
     lines = identity(source=source, origin=origin, outbox=outbox).outbox().evidence()
     if not lines:
-        note("Hộp gửi chưa ký sự kiện nào. / This outbox has not signed any event.")
+        note(both("Hộp gửi chưa ký sự kiện nào.", "This outbox has not signed any event."))
         raise typer.Exit(Exit.NOT_FOUND)
     typer.echo("\n".join(lines))
 
@@ -198,7 +202,7 @@ def drop_event(
     box = identity(source=source, origin=origin, outbox=outbox).outbox()
     item = box.item(number)
     if confirm != item.id:
-        note(f"Xác nhận bằng / confirm with: --confirm {item.id}")
+        note(both("Xác nhận bằng", "confirm with") + f": --confirm {item.id}")
         raise typer.Exit(Exit.USAGE)
     item = box.drop(number)
     show({"event": document_of(item)}, [line_of(item)], as_json=as_json)

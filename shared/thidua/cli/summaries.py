@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+from functools import cache
 from importlib.util import find_spec
 from pathlib import Path
 
@@ -12,18 +13,24 @@ from thidua._language import both
 def summary(place: str) -> str:
     """Return the summary of the command or group at ``module:name``, or "" if it has no source file."""
     module, _, name = place.partition(":")
+    return _summaries(module).get(name, "")
+
+
+@cache
+def _summaries(module: str) -> dict[str, str]:
     spec = find_spec(module)
     if spec is None or spec.origin is None or not spec.origin.endswith(".py"):
-        return ""
+        return {}
+    found = {}
     for node in ast.parse(Path(spec.origin).read_bytes()).body:
         match node:
-            case ast.FunctionDef(name=found) if found == name:
-                return _function_summary(node)
-            case ast.Assign(targets=[ast.Name(id=found)], value=ast.Call(keywords=options)) if (
-                found == name
-            ):
-                return _keyword_argument_text(options, "help")
-    return ""
+            case ast.FunctionDef(name=name):
+                found[name] = _function_summary(node)
+            case ast.Assign(targets=[ast.Name(id=name)], value=ast.Call(keywords=options)):
+                found[name] = _keyword_argument_text(options, "help")
+            case _:
+                continue
+    return found
 
 
 def _function_summary(function: ast.FunctionDef) -> str:
@@ -32,6 +39,8 @@ def _function_summary(function: ast.FunctionDef) -> str:
         match decorator:
             case ast.Call(func=ast.Name(id="command_help"), args=[ast.Constant(value=str(vi))]):
                 return both(_first_paragraph(vi), en)
+            case _:
+                continue
     return en
 
 
@@ -45,4 +54,5 @@ def _keyword_argument_text(options: list[ast.keyword], name: str) -> str:
             return both(*map(ast.literal_eval, texts))
         case [ast.Constant(value=str(text))]:
             return text
-    return ""
+        case _:
+            return ""

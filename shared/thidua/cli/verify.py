@@ -9,14 +9,12 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
 
 import typer
-from rich.console import Console
-from rich.progress import BarColumn, Progress, TextColumn, TimeRemainingColumn
 
-from thidua._language import both
+from thidua._language import Message, both, concat, join, labelled
 from thidua.audit._file_review import hash_files
 from thidua.audit._honours import read_workbook
 from thidua.audit._review import PublisherEvidence
-from thidua.audit.checks import CHECKS, Verdict
+from thidua.audit.checks import CHECKS, Result, Verdict
 from thidua.audit.disclosed import RowFound, bring
 from thidua.audit.verifying import Task, Verified, verify
 from thidua.cli import _archive_source
@@ -29,6 +27,8 @@ from thidua.cli._archive_source import (
     open_archive,
 )
 from thidua.cli._help import command_help
+from thidua.cli._progress import progress_bar
+from thidua.cli._terminal import chosen_language, echo
 from thidua.client._receipt_files import read_receipt_files
 
 if TYPE_CHECKING:
@@ -41,14 +41,15 @@ EXIT_FAILS = _archive_source.EXIT_FAILS
 EXIT_NOT_CHECKED = _archive_source.EXIT_NOT_CHECKED
 
 VERDICT_LABELS = {
-    Verdict.HOLDS: "✓ đúng / passed",
-    Verdict.FAILS: "✗ SAI / FAILED",
-    Verdict.NOTHING: "– không có gì / nothing to check",
-    Verdict.NOT_CHECKED: "? CHƯA KIỂM / NOT CHECKED",
+    Verdict.HOLDS: "✓ " + both("đúng", "passed"),
+    Verdict.FAILS: "✗ " + both("SAI", "FAILED"),
+    Verdict.NOTHING: "– " + both("không có gì", "nothing to check"),
+    Verdict.NOT_CHECKED: "? " + both("CHƯA KIỂM", "NOT CHECKED"),
 }
 SIGNS = VERDICT_LABELS  # the name in 0.2.0
 
 _MAX_LISTED_RECORDS = 1000
+_STRICT_FAILURE = both("KHÔNG ĐẠT --strict: có cảnh báo.", "--strict fails on the warnings.")
 
 
 @command_help(
@@ -176,86 +177,147 @@ def verify_folder(
             evidence=PublisherEvidence(read_receipt_files(receipts or ()), hash_files(file or ())),
             honours=[sheet for path in honours or () for sheet in read_workbook(path)],
         )
-        verified = _verify_with_progress(task, quiet=as_json)
+        # verify() forks its workers only if no other thread is running.
+        with progress_bar(both("Kiểm tra", "verifying"), quiet=as_json, animated=False) as progress:
+            verified = verify(task, progress)
     if as_json:
         typer.echo(json.dumps(verified.document(), ensure_ascii=False, indent=1))
     else:
-        typer.echo(report(verified))
+        echo(
+            _report_answer_first(verified, strict=strict) if chosen_language() else report(verified)
+        )
     if not verified.holds:
         raise typer.Exit(EXIT_FAILS if verified.fails else EXIT_NOT_CHECKED)
     if strict and verified.caveats:
-        typer.echo("KHÔNG ĐẠT --strict: có cảnh báo. / --strict fails on the warnings.", err=True)
+        if as_json or not chosen_language():
+            echo(_STRICT_FAILURE, err=True)
         raise typer.Exit(EXIT_FAILS)
 
 
 def report(found: Verified) -> str:
     """Format a verification report as text, Vietnamese first."""
-    lines = [
-        f"Sổ / log        {found.origin}",
-        f"Số mục / entries {found.size}",
-        f"Gốc / root      {found.root or '–'}",
-        "",
+    return _join_sections(
+        _format_log(found),
+        [*map(_format_check, found.results), *_format_details(found)],
+        _format_caveats(found),
+        [_format_conclusion(found)],
+    )
+
+
+def _report_answer_first(found: Verified, *, strict: bool) -> str:
+    """Format the report for one language: the verdict, what the reader must look at, and then the other checks."""
+    failed = [one for one in found.results if one.verdict is Verdict.FAILS]
+    unchecked = [one for one in found.results if one.verdict is Verdict.NOT_CHECKED]
+    others = [one for one in found.results if one not in failed + unchecked]
+    fails_on_warnings = strict and found.holds and found.caveats
+    return _join_sections(
+        [_STRICT_FAILURE if fails_on_warnings else _format_conclusion(found)],
+        [_format_check(one) for one in failed + unchecked],
+        _format_caveats(found),
+        _format_log(found),
+        [_format_check(one, before_detail=": ") for one in others],
+        _format_details(found),
+    )
+
+
+def _join_sections(*sections: list[str]) -> str:
+    return join("\n\n", (join("\n", lines) for lines in sections if lines))
+
+
+def _format_log(found: Verified) -> list[str]:
+    return [
+        labelled(both("Sổ", "log"), 16, found.origin),
+        labelled(both("Số mục", "entries") + " ", 16, found.size),
+        labelled(both("Gốc", "root"), 16, found.root or "–"),
     ]
-    for result in found.results:
-        check = CHECKS[result.check]
-        number = f" ({result.count})" if result.count is not None else ""
-        lines.append(
-            f"{result.check} {VERDICT_LABELS[result.verdict]}{number} · {check.title_vi} / {check.title_en}"
-        )
-        if result.vi:
-            location = (
-                f"vị trí / position {result.position}: " if result.position is not None else ""
-            )
-            detail = result.vi if result.vi == result.en else f"{result.vi} / {result.en}"
-            lines.append(f"      {location}{detail}")
-    lines += [_format_disclosed_row(result) for result in found.disclosed]
+
+
+def _format_check(result: Result, before_detail: str = "\n      ") -> str:
+    check = CHECKS[result.check]
+    number = f" ({result.count})" if result.count is not None else ""
+    title = both(check.title_vi, check.title_en)
+    line = concat(f"{result.check} ", VERDICT_LABELS[result.verdict], f"{number} · ", title)
+    if not result.vi:
+        return line
+    location = (
+        "" if result.position is None else both("vị trí", "position") + f" {result.position}: "
+    )
+    detail = result.vi if result.vi == result.en else both(result.vi, result.en)
+    return concat(line, before_detail, location, detail)
+
+
+def _format_caveats(found: Verified) -> list[str]:
+    lines = [caveat.format() for caveat in found.caveats]
+    return [both("Cần xem xét", "for your attention") + ":", *lines] if lines else []
+
+
+def _format_details(found: Verified) -> list[str]:
+    lines = [_format_disclosed_row(result) for result in found.disclosed]
     if versions := [name for name in found.counts if name.startswith("judge-")]:
         detail = ", ".join(
             f"{name.removeprefix('judge-')}: {found.counts[name]}" for name in versions
         )
-        lines.append(f"Số mục xét theo từng phiên bản / entries by judge version  {detail}")
+        lines.append(
+            concat(both("Số mục xét theo từng phiên bản", "entries by judge version"), "  ", detail)
+        )
     if schema_refusals := found.counts.get("said"):
         lines.append(
-            f"Sai dạng, không xét lại được / refused by schema validation, not replayed: {schema_refusals}"
+            both("Sai dạng, không xét lại được", "refused by schema validation, not replayed")
+            + f": {schema_refusals}"
         )
-    lines += _format_records(found)
-    if found.caveats:
-        lines += ["", "Cần xem xét / for your attention:"]
-        lines += [caveat.format() for caveat in found.caveats]
-    return "\n".join([*lines, "", _format_conclusion(found)])
+    return lines + _format_records(found)
 
 
 def _format_records(found: Verified) -> list[str]:
     """Return the report lines that explain what the log does and does not prove about events entered on a unit's behalf."""
     if not (records := found.counts.get("records")):
         return []
-    lines = [f"Nhập thay đơn vị / recorded on a unit's behalf: {records}"]
+    lines = [both("Nhập thay đơn vị", "recorded on a unit's behalf") + f": {records}"]
     if found.counts["recorder-keys"] == 1 and not found.counts["signed-by-units"]:
         lines.append(
-            "      Một khóa đã nhập mọi việc của các đơn vị; không đơn vị nào tự ký. / "
-            "One key recorded everything that the units did; no unit signed anything itself."
+            "      "
+            + both(
+                "Một khóa đã nhập mọi việc của các đơn vị; không đơn vị nào tự ký.",
+                "One key recorded everything that the units did; no unit signed anything itself.",
+            )
         )
     lines.append(
-        "      Sổ chứng minh bên nhập đã nhập gì, không chứng minh đơn vị đã gửi nội dung đó vào ngày được khai. / "
-        "The log proves what the recorder entered, not that the units sent it on the stated dates."
+        "      "
+        + both(
+            "Sổ chứng minh bên nhập đã nhập gì, không chứng minh đơn vị đã gửi nội dung đó vào ngày được khai.",
+            "The log proves what the recorder entered, not that the units sent it on the stated dates.",
+        )
     )
     lines.append(
-        "      mục, năm, đơn vị, sự kiện, bên nhập, ngày khai, văn bản gốc / "
-        "entry, year, unit, event, recorder, stated date, source document:"
+        concat(
+            "      ",
+            both(
+                "mục, năm, đơn vị, sự kiện, bên nhập, ngày khai, văn bản gốc",
+                "entry, year, unit, event, recorder, stated date, source document",
+            ),
+            ":",
+        )
     )
     lines += [
         f"      {one.position} {one.subject} {one.unit} {one.type} {one.recorder} {one.stated} {one.document!r}"
         for one in found.on_behalf[:_MAX_LISTED_RECORDS]
     ]
     if (rest := len(found.on_behalf) - _MAX_LISTED_RECORDS) > 0:
-        lines.append(f"      Còn {rest} mục, xem bằng --json. / {rest} more are listed by --json.")
+        lines.append(
+            "      "
+            + both(f"Còn {rest} mục, xem bằng --json.", f"{rest} more are listed by --json.")
+        )
     return lines
 
 
 def _format_disclosed_row(row: RowFound) -> str:
-    line = f"      {row.ref} {row.unit} {row.field}: mở cam kết ở mục / opens entry {row.position}"
-    erased = f"đã xóa theo mục / erased by entry {row.erased}"
-    return line if row.erased is None else f"{line}; {erased}"
+    line = concat(
+        f"      {row.ref} {row.unit} {row.field}: ",
+        both("mở cam kết ở mục", "opens entry"),
+        f" {row.position}",
+    )
+    erased = both("đã xóa theo mục", "erased by entry") + f" {row.erased}"
+    return line if row.erased is None else concat(line, "; ", erased)
 
 
 def _format_success(verified: Verified) -> str:
@@ -265,22 +327,39 @@ def _format_success(verified: Verified) -> str:
         "Every check that had input passed",
     )
     if warnings := sum(caveat.count for caveat in verified.caveats):
-        vi += f"; {warnings} cảnh báo ở trên dựa vào lời bên vận hành"
-        en += f"; warnings above that rest on the operator's word: {warnings}"
+        # In one language, the conclusion comes before the warnings.
+        vi += concat(
+            f"; {warnings} cảnh báo ở ", Message("trên", "dưới", ""), " dựa vào lời bên vận hành"
+        )
+        en += concat(
+            "; warnings ",
+            Message("above", "", "below"),
+            f" that rest on the operator's word: {warnings}",
+        )
     if schema_refusals := verified.counts.get("said"):
         vi += f"; {schema_refusals} mục sai dạng không xét lại được từ kho lưu"
         en += f"; schema refusals that the archive alone cannot prove: {schema_refusals}"
-    return f"{vi}. / {en}."
+    return both(vi + ".", en + ".", en_alone=concat(f"PASSED: {verified.size} entries. ", en, "."))
 
 
 def _format_conclusion(verified: Verified) -> str:
     if verified.fails:
         failure = next(result for result in verified.results if result.verdict is Verdict.FAILS)
-        location = f", vị trí / position {failure.position}" if failure.position is not None else ""
-        return f"KHÔNG ĐÚNG: {failure.check}{location}. / Verification failed: {failure.check}."
+        location = (
+            concat(", ", both("vị trí", "position"), f" {failure.position}")
+            if failure.position is not None
+            else ""
+        )
+        return both(
+            concat(f"KHÔNG ĐÚNG: {failure.check}", location, "."),
+            f"Verification failed: {failure.check}.",
+            en_alone=concat(f"FAILED: {failure.check}", location, "."),
+        )
     if verified.holds:
         return _format_success(verified)
-    return "CHƯA KIỂM HẾT, chưa thể kết luận. / Not everything could be checked: no conclusion."
+    return both(
+        "CHƯA KIỂM HẾT, chưa thể kết luận.", "Not everything could be checked: no conclusion."
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -297,19 +376,3 @@ class _LazyRebuilder:
 def _find_read_model_rebuilder() -> _LazyRebuilder | None:
     points = [*entry_points(group="thidua.rebuild")]
     return _LazyRebuilder(points[0]) if points else None
-
-
-def _verify_with_progress(task: Task, *, quiet: bool) -> Verified:
-    console = Console(stderr=True)
-    if quiet or not console.is_terminal:
-        return verify(task)
-    label = TextColumn("Kiểm tra / verifying {task.completed:.0f}/{task.total:.0f}")
-    columns = (label, BarColumn(), TimeRemainingColumn())
-    # Draw from this thread only: verify() forks its workers only if no other thread is running.
-    with Progress(*columns, console=console, auto_refresh=False) as bar:
-        row = bar.add_task("verify", total=1)
-
-        def show(done: int, total: int) -> None:
-            bar.update(row, completed=done, total=total, refresh=True)
-
-        return verify(task, show)

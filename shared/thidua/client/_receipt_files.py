@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Annotated, Final, NamedTuple, TypeVar
 
 from pydantic import AfterValidator, BaseModel, ConfigDict, Field, ValidationError
 
+from thidua._language import both, concat
 from thidua.client.receipts import RECEIPT_TYP, SignedReceipt, parse_receipt
 from thidua.clock import parse_ms
 from thidua.contracts.envelope import EventHash
@@ -77,10 +78,14 @@ class Countersignature(NamedTuple):
 class ReceiptFileError(RejectError):
     """The file cannot be read as a receipt."""
 
-    remedy = "Lấy lại: thidua receipt show HASH --signed > receipt.jws / fetch it again with this command."
+    remedy = both(
+        "Lấy lại: thidua receipt show HASH --signed > receipt.jws",
+        "fetch it again with this command.",
+        en_alone="Fetch it again: thidua receipt show HASH --signed > receipt.jws",
+    )
 
     def __init__(self, path: Path, fault: str) -> None:
-        super().__init__(f"{path}: không đọc được / cannot be read: {fault}")
+        super().__init__(concat(f"{path}: ", both("không đọc được", "cannot be read"), ": ", fault))
 
 
 @dataclass(slots=True)
@@ -121,14 +126,16 @@ def read_receipt_files(paths: Iterable[Path]) -> KeptReceipts:
         except OSError as error:
             raise ReceiptFileError(path, error.strerror or str(error)) from None
         if not any(lines):
-            raise ReceiptFileError(path, "tệp trống / the file is empty")
+            raise ReceiptFileError(path, both("tệp trống", "the file is empty"))
         for number, line in enumerate(lines, 1):
             if line and line not in known:
                 known.add(line)
                 try:
                     kept.add(line)
                 except MalformedError as error:
-                    raise ReceiptFileError(path, f"dòng / line {number}: {error}") from None
+                    raise ReceiptFileError(
+                        path, concat(both("dòng", "line"), f" {number}: ", error)
+                    ) from None
     return kept
 
 

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 
 import httpx
 
+from thidua._language import both, concat
 from thidua.client._access import ACCESS_HEADER, CLIENT_TOKEN_HEADER, is_challenge
 from thidua.errors import RejectError
 from thidua.text_files import as_utf8
@@ -24,13 +25,15 @@ _TOKEN: Final = re.compile(r"[\x21-\x7e]+")
 class ProofFileError(RejectError):
     """A token file or client certificate is unusable. The message never quotes the file's content."""
 
-    remedy = (
-        "Lấy lại từ người vận hành cổng tiếp nhận, hoặc sửa đường dẫn; chưa gửi gì. / "
-        "Get it again from the door's operator, or correct the path; nothing was sent."
+    remedy = both(
+        "Lấy lại từ người vận hành cổng tiếp nhận, hoặc sửa đường dẫn; chưa gửi gì.",
+        "Get it again from the door's operator, or correct the path; nothing was sent.",
     )
 
     def __init__(self, path: Path, fault: str) -> None:
-        super().__init__(f"{path}: không dùng được / cannot be used: {fault}")
+        super().__init__(
+            concat(f"{path}: ", both("không dùng được", "cannot be used"), ": ", fault)
+        )
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,7 +90,9 @@ def read_token(path: Path) -> str:
     except OSError as error:
         raise ProofFileError(path, error.strerror or str(error)) from None
     if not _TOKEN.fullmatch(text):
-        raise ProofFileError(path, "cần một mã trên một dòng / expected one token on one line")
+        raise ProofFileError(
+            path, both("cần một mã trên một dòng", "expected one token on one line")
+        )
     return text
 
 
@@ -102,9 +107,9 @@ def read_certificate(path: Path, key: Path | None) -> ssl.SSLContext:
         # Without an explicit password, OpenSSL would prompt on the terminal or block forever.
         tls.load_cert_chain(path, key, password="")
     except ssl.SSLError:
-        reason = (
-            "cần chứng thư PEM và đúng khóa của nó, không có câu mật khẩu / "
-            "expected a certificate in PEM with its matching key, without a passphrase"
+        reason = both(
+            "cần chứng thư PEM và đúng khóa của nó, không có câu mật khẩu",
+            "expected a certificate in PEM with its matching key, without a passphrase",
         )
         raise ProofFileError(path, reason) from None
     except OSError as error:

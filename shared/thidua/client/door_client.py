@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 import httpx
 
+from thidua._language import both, concat
 from thidua._network import Transport
 from thidua.client._access import sign_session
 from thidua.client._retry_after import parse_retry_after
@@ -40,11 +41,18 @@ _CHECKPOINT_SECONDS = 2.0
 class DoorUnreachableError(RetryError):
     """The door did not respond."""
 
-    remedy = "Không nối được máy chủ; hãy gửi lại chính sự kiện này. / Send the same event again when the server answers."
+    remedy = both(
+        "Không nối được máy chủ; hãy gửi lại chính sự kiện này.",
+        "Send the same event again when the server answers.",
+    )
 
     def __init__(self, url: str, reason: str) -> None:
         super().__init__(
-            f"cổng tiếp nhận không trả lời / the door does not answer: {url}: {reason}"
+            concat(
+                both("cổng tiếp nhận không trả lời", "the door does not answer"),
+                f": {url}: ",
+                reason,
+            )
         )
         self.url = url
 
@@ -52,7 +60,10 @@ class DoorUnreachableError(RetryError):
 class DoorBusyError(RetryError):
     """The door is temporarily unavailable; ``seconds`` is the delay that it requests before a retry."""
 
-    remedy = "Máy chủ tạm thời chưa phục vụ được; hãy gửi lại chính sự kiện này. / Send the same event again later."
+    remedy = both(
+        "Máy chủ tạm thời chưa phục vụ được; hãy gửi lại chính sự kiện này.",
+        "Send the same event again later.",
+    )
 
     def __init__(self, url: str, code: str, seconds: float) -> None:
         super().__init__(f"{url}: {code}")
@@ -72,14 +83,15 @@ class NoTypeError(RejectError):
 class NoReceiptError(RejectError):
     """The server did not return a signed receipt for an event."""
 
-    remedy = (
-        "Sự kiện không có trong sổ, hoặc cổng chưa có khóa ký biên nhận. / "
-        "The event is not in the log, or the door has no key to sign receipts with."
+    remedy = both(
+        "Sự kiện không có trong sổ, hoặc cổng chưa có khóa ký biên nhận.",
+        "The event is not in the log, or the door has no key to sign receipts with.",
     )
 
     def __init__(self, event_hash: str) -> None:
         super().__init__(
-            f"{event_hash[:64]}: cổng chưa có biên nhận đã ký / the door returned no signed receipt"
+            f"{event_hash[:64]}: "
+            + both("cổng chưa có biên nhận đã ký", "the door returned no signed receipt")
         )
 
 

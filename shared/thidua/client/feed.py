@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, Final, Protocol, Self
 import httpx
 from pydantic import BaseModel, ConfigDict, ValidationError
 
+from thidua._language import both, concat
 from thidua._network import Transport
 from thidua.client._feed_event import FeedEvent, of_type
 from thidua.client.client_proof import ClientProof
@@ -39,13 +40,15 @@ _MAX_RETRY_SECONDS: Final = 30.0
 class HistoryLostError(StopError):
     """An error raised when a feed cursor refers to entries that the log no longer has, usually after a restore from a backup."""
 
-    remedy = (
-        "Sổ đã được khôi phục: bỏ các sự kiện đã nhận sau vị trí ghi trong log-restored rồi đọc lại từ vị trí đó. / "
-        "The log was restored: discard what you received after the position in log-restored, and read on from there."
+    remedy = both(
+        "Sổ đã được khôi phục: bỏ các sự kiện đã nhận sau vị trí ghi trong log-restored rồi đọc lại từ vị trí đó.",
+        "The log was restored: discard what you received after the position in log-restored, and read on from there.",
     )
 
     def __init__(self, cursor: str) -> None:
-        super().__init__(f"{cursor}: không có trong sổ hiện tại / is not in the log's history")
+        super().__init__(
+            f"{cursor}: " + both("không có trong sổ hiện tại", "is not in the log's history")
+        )
         self.cursor = cursor
 
 
@@ -53,7 +56,9 @@ class FeedUnavailableError(RetryError):
     """The feed did not answer, or is temporarily unavailable."""
 
     def __init__(self, url: str, reason: str) -> None:
-        super().__init__(f"máy chủ không trả lời / the feed does not answer: {url}: {reason}")
+        super().__init__(
+            concat(both("máy chủ không trả lời", "the feed does not answer"), f": {url}: ", reason)
+        )
 
 
 class FeedRequestError(RejectError):
@@ -61,8 +66,10 @@ class FeedRequestError(RejectError):
 
     def __init__(self, problem: dict[str, Any]) -> None:
         self.code = str(problem.get("code"))
-        super().__init__(f"{self.code}: {problem.get('detail_vi')} / {problem.get('detail_en')}")
-        self.remedy = f"{problem.get('fix_vi')} / {problem.get('fix_en')}"
+        super().__init__(
+            f"{self.code}: " + both(f"{problem.get('detail_vi')}", f"{problem.get('detail_en')}")
+        )
+        self.remedy = both(f"{problem.get('fix_vi')}", f"{problem.get('fix_en')}")
 
 
 class _FilterableEvent(Protocol):

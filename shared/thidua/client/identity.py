@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from thidua._language import both, concat
 from thidua.client._access import sign_session
 from thidua.client.client_proof import ClientProof, read_certificate, read_token
 from thidua.client.door_client import DoorClient, Publisher
@@ -63,16 +64,40 @@ _PATH_SETTINGS: Final = frozenset(
 PROJECT_FILE: Final = "thidua.toml"
 DEFAULT_URL: Final = "http://127.0.0.1:8081"
 _DESCRIPTIONS: Final = {
-    "origin": "tên sổ / the log's name, such as so.example.vn/p0",
-    "source": "bên công bố / the publisher, such as /units/LCA",
-    "kid": "tên khóa đã đăng ký / the key's registered name, such as LCA/2026-1",
-    "key_file": "tệp khóa riêng / the file with the private key",
-    "url": "địa chỉ cổng tiếp nhận / the door's address, such as http://127.0.0.1:8081",
-    "key_passphrase_file": "tệp có câu mật khẩu của khóa riêng / the file with the private key's passphrase",
-    "archive": "kho lưu của sổ, thư mục hoặc địa chỉ / the log's archive, a folder or an address",
-    "policy": "tệp chính sách nhận bằng đường khác / the policy file, obtained through a separate channel",
-    "read_token_file": "sổ chỉ dành cho thành viên, cần tệp mã xem hoặc key_file và kid / a members-only log needs a read token's file, or key_file and kid",
-    "door_key": "khóa công khai của cổng tiếp nhận (SPKI) / the door's public key (SPKI)",
+    "origin": both(
+        "tên sổ",
+        "the log's name, such as so.example.vn/p0",
+        vi_alone="tên sổ, như so.example.vn/p0",
+    ),
+    "source": both(
+        "bên công bố", "the publisher, such as /units/LCA", vi_alone="bên gửi, như /units/LCA"
+    ),
+    "kid": both(
+        "tên khóa đã đăng ký",
+        "the key's registered name, such as LCA/2026-1",
+        vi_alone="tên khóa đã đăng ký, như LCA/2026-1",
+    ),
+    "key_file": both("tệp khóa riêng", "the file with the private key"),
+    "url": both(
+        "địa chỉ cổng tiếp nhận",
+        "the door's address, such as http://127.0.0.1:8081",
+        vi_alone="địa chỉ cổng tiếp nhận, như http://127.0.0.1:8081",
+    ),
+    "key_passphrase_file": both(
+        "tệp có câu mật khẩu của khóa riêng", "the file with the private key's passphrase"
+    ),
+    "archive": both(
+        "kho lưu của sổ, thư mục hoặc địa chỉ", "the log's archive, a folder or an address"
+    ),
+    "policy": both(
+        "tệp chính sách nhận bằng đường khác",
+        "the policy file, obtained through a separate channel",
+    ),
+    "read_token_file": both(
+        "sổ chỉ dành cho thành viên, cần tệp mã xem hoặc key_file và kid",
+        "a members-only log needs a read token's file, or key_file and kid",
+    ),
+    "door_key": both("khóa công khai của cổng tiếp nhận (SPKI)", "the door's public key (SPKI)"),
 }
 
 _WINDOWS_PATH: Final = re.compile(
@@ -92,21 +117,25 @@ class UnsetError(RejectError):
     """A required setting is missing."""
 
     def __init__(self, name: str) -> None:
-        super().__init__(f"thiếu {name} / missing {name}: {_DESCRIPTIONS[name]}")
+        super().__init__(
+            concat(both(f"thiếu {name}", f"missing {name}"), ": ", _DESCRIPTIONS[name])
+        )
         self.name = name
 
     def diagnostics(self) -> str:
         """Return a hint that lists the flag, environment variable and file that can supply the setting."""
         if self.name == "read_token_file":
             # Few commands have a flag for it.
-            return (
-                f'Dùng biến THIDUA_READ_TOKEN_FILE, hoặc read_token_file = "…" trong {PROJECT_FILE}. / '
-                "Set it with the environment variable or the file."
+            return both(
+                f'Dùng biến THIDUA_READ_TOKEN_FILE, hoặc read_token_file = "…" trong {PROJECT_FILE}.',
+                "Set it with the environment variable or the file.",
+                en_alone=f'Set THIDUA_READ_TOKEN_FILE, or read_token_file = "…" in {PROJECT_FILE}.',
             )
         flag = self.name.replace("_", "-")
-        return (
-            f'Dùng --{flag}, biến THIDUA_{self.name.upper()}, hoặc {self.name} = "…" trong {PROJECT_FILE}. / '
-            "Set it with the flag, the environment variable or the file."
+        return both(
+            f'Dùng --{flag}, biến THIDUA_{self.name.upper()}, hoặc {self.name} = "…" trong {PROJECT_FILE}.',
+            "Set it with the flag, the environment variable or the file.",
+            en_alone=f'Give --{flag}, set THIDUA_{self.name.upper()}, or write {self.name} = "…" in {PROJECT_FILE}.',
         )
 
 
@@ -114,23 +143,33 @@ class SettingValueError(RejectError):
     """A setting has an invalid value."""
 
     def __init__(self, name: str, expected: str, given: str) -> None:
-        super().__init__(f"{name}: cần / expected {expected}; có / given {given[:40] or '–'}")
+        super().__init__(
+            concat(
+                f"{name}: ",
+                both("cần", "expected"),
+                " ",
+                expected,
+                "; ",
+                both("có", "given"),
+                f" {given[:40] or '–'}",
+            )
+        )
         self.name = name
 
     def diagnostics(self) -> str:
         """Return a hint that names the setting to correct."""
-        return f"Sửa {self.name}; chưa ghi gì. / Correct {self.name}; nothing was written."
+        return both(f"Sửa {self.name}; chưa ghi gì.", f"Correct {self.name}; nothing was written.")
 
 
 class SettingsFileError(RejectError):
     """A settings file is unreadable or contains an unknown setting."""
 
     def __init__(self, path: Path, fault: str) -> None:
-        super().__init__(f"{path}: {fault}")
+        super().__init__(concat(f"{path}: ", fault))
 
     def diagnostics(self) -> str:
         """Return a hint that lists the valid setting names."""
-        return f"Chỉ dùng / only: {', '.join(NAMES)}"
+        return both("Chỉ dùng", "only") + f": {', '.join(NAMES)}"
 
 
 class BackslashError(SettingsFileError):
@@ -139,34 +178,47 @@ class BackslashError(SettingsFileError):
     def __init__(self, path: Path, line: str) -> None:
         super().__init__(
             path,
-            'dấu \\ trong ngoặc kép "…" có nghĩa khác / a \\ in double quotes starts an escape sequence',
+            both(
+                'dấu \\ trong ngoặc kép "…" có nghĩa khác',
+                "a \\ in double quotes starts an escape sequence",
+            ),
         )
         self.line = line
 
     def diagnostics(self) -> str:
         """Return a hint that shows the corrected line."""
-        return f"Dùng ngoặc đơn, hoặc dấu / / use single quotes, or /:  {self.line}"
+        return both("Dùng ngoặc đơn, hoặc dấu /", "use single quotes, or /") + f":  {self.line}"
 
 
 class KeyFileError(RejectError):
     """The private key cannot be read."""
 
-    remedy = "Tạo khóa mới: thidua keygen FILE / create one with thidua keygen."
+    remedy = both("Tạo khóa mới: thidua keygen FILE", "create one with thidua keygen.")
 
     def __init__(self, path: Path, fault: str) -> None:
-        super().__init__(f"không đọc được khóa {path} / cannot read the key: {fault}")
+        super().__init__(
+            concat(
+                both(
+                    f"không đọc được khóa {path}",
+                    "cannot read the key",
+                    en_alone=f"cannot read the key {path}",
+                ),
+                ": ",
+                fault,
+            )
+        )
 
 
 class WrongKeyPassphraseError(KeyFileError):
     """The passphrase does not decrypt the private key file."""
 
-    remedy = (
-        "Gõ lại; không ai lấy lại được câu mật khẩu. Đã quên thì thu hồi khóa này bằng khóa khác của đơn vị và tạo khóa mới. / "
-        "Type it again; nobody can recover it. If it is lost, revoke this key with another one of the unit and make a new one."
+    remedy = both(
+        "Gõ lại; không ai lấy lại được câu mật khẩu. Đã quên thì thu hồi khóa này bằng khóa khác của đơn vị và tạo khóa mới.",
+        "Type it again; nobody can recover it. If it is lost, revoke this key with another one of the unit and make a new one.",
     )
 
     def __init__(self, path: Path) -> None:
-        super().__init__(path, "sai câu mật khẩu / wrong passphrase")
+        super().__init__(path, both("sai câu mật khẩu", "wrong passphrase"))
 
 
 def of_form(name: str, value: str) -> str:
@@ -307,7 +359,9 @@ def _read_first_line(path: Path) -> str:
     except OSError as error:
         raise KeyFileError(path, error.strerror or str(error)) from None
     except (UnicodeDecodeError, IndexError):
-        raise KeyFileError(path, "cần một dòng chữ / a line of text") from None
+        raise KeyFileError(
+            path, both("cần một dòng chữ", "a line of text", en_alone="expected a line of text")
+        ) from None
 
 
 def find_identity(
@@ -344,7 +398,9 @@ def _read_settings_file(path: Path) -> dict[str, str]:
     except OSError as error:
         raise SettingsFileError(path, error.strerror or str(error)) from None
     except UnicodeDecodeError:
-        reason = "không phải UTF-8, hãy lưu lại với mã UTF-8 / not UTF-8, save it again as UTF-8"
+        reason = both(
+            "không phải UTF-8, hãy lưu lại với mã UTF-8", "not UTF-8, save it again as UTF-8"
+        )
         raise SettingsFileError(path, reason) from None
     except tomllib.TOMLDecodeError as error:
         if line := _corrected_windows_path_line(text):
@@ -352,7 +408,7 @@ def _read_settings_file(path: Path) -> dict[str, str]:
         raise SettingsFileError(path, str(error)) from None
     for name, value in settings.items():
         if name not in NAMES or not isinstance(value, str):
-            raise SettingsFileError(path, f"{name}: không dùng được / not usable")
+            raise SettingsFileError(path, f"{name}: " + both("không dùng được", "not usable"))
         if not value.isprintable() and (line := _corrected_windows_path_line(text)):
             # C:\temp is a valid TOML string that contains a tab.
             raise BackslashError(path, line)

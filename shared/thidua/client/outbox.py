@@ -17,6 +17,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final
 
+from thidua._language import both
 from thidua.client.door_client import NoTypeError
 from thidua.client.outbox_state import IN_LOG, Item, NewerOutboxError, State, Version
 from thidua.client.outbox_store import CORRECTIONS_VERSION, JOURNAL, UNSENT_STATES, OutboxStore
@@ -58,31 +59,43 @@ MOST_DATA: Final = 46_000
 class IdUsedError(RejectError):
     """The outbox already contains a different event with this id."""
 
-    remedy = "Đặt mã (id) mới cho nội dung mới rồi gửi lại. / Give the new content a new id and send it again."
+    remedy = both(
+        "Đặt mã (id) mới cho nội dung mới rồi gửi lại.",
+        "Give the new content a new id and send it again.",
+    )
 
     def __init__(self, event_id: str) -> None:
         super().__init__(
-            f"{event_id}: mã này đã dùng cho nội dung khác / this id was used for other content"
+            f"{event_id}: "
+            + both("mã này đã dùng cho nội dung khác", "this id was used for other content")
         )
 
 
 class NotInOutboxError(RejectError):
     """The outbox contains no event with this number."""
 
-    remedy = "Xem số ở thidua outbox list --all. / List the numbers with thidua outbox list --all."
+    remedy = both(
+        "Xem số ở thidua outbox list --all.", "List the numbers with thidua outbox list --all."
+    )
 
     def __init__(self, number: int) -> None:
-        super().__init__(f"không có sự kiện số {number} / there is no event {number}")
+        super().__init__(both(f"không có sự kiện số {number}", f"there is no event {number}"))
 
 
 class NotDroppableError(RejectError):
     """The event cannot be dropped because it is, or may be, in the log already."""
 
-    remedy = "Chạy: thidua outbox flush / Run thidua outbox flush first; correct a logged event with a new event."
+    remedy = both(
+        "Chạy: thidua outbox flush",
+        "Run thidua outbox flush first; correct a logged event with a new event.",
+    )
 
     def __init__(self, number: int, state: State) -> None:
         super().__init__(
-            f"sự kiện số {number}: {state}, không bỏ được / event {number} is {state} and cannot be dropped"
+            both(
+                f"sự kiện số {number}: {state}, không bỏ được",
+                f"event {number} is {state} and cannot be dropped",
+            )
         )
 
 

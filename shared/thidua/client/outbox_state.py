@@ -6,6 +6,7 @@ from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from thidua._language import both
 from thidua.clock import parse_rfc3339
 from thidua.contracts import service_of
 from thidua.deciding.log_index import ChainHead
@@ -39,7 +40,12 @@ class NewerOutboxError(StopError):
 
     def __init__(self, record: str) -> None:
         super().__init__(
-            f"hộp gửi do phiên bản mới hơn ghi ({record}) / written by a later version: update thidua"
+            both(
+                f"hộp gửi do phiên bản mới hơn ghi ({record})",
+                "written by a later version: update thidua",
+                vi_alone=f"hộp gửi do phiên bản mới hơn ghi ({record}): hãy cập nhật thidua",
+                en_alone=f"the outbox was written by a later version ({record}): update thidua",
+            )
         )
 
 

@@ -13,6 +13,7 @@ import sqlite3
 from contextlib import closing, contextmanager
 from typing import TYPE_CHECKING, Final
 
+from thidua._language import both, concat
 from thidua.client.outbox_state import Holding, NewerOutboxError
 from thidua.clock import format_instant
 from thidua.errors import StopError
@@ -66,7 +67,10 @@ class OutboxDamagedError(JournalDamagedError):
     """The outbox file is not a valid SQLite database, or another program has modified it."""
 
     def __init__(self, path: Path, reason: str) -> None:
-        StopError.__init__(self, f"{path}: hộp gửi bị hỏng / the outbox is damaged: {reason}")
+        StopError.__init__(
+            self,
+            concat(f"{path}: ", both("hộp gửi bị hỏng", "the outbox is damaged"), ": ", reason),
+        )
 
 
 class OutboxStore:

@@ -16,6 +16,7 @@ from datetime import UTC, date, datetime
 from secrets import randbelow
 from typing import TYPE_CHECKING, Any, Final
 
+from thidua._language import both
 from thidua.client._type_names import full_type
 from thidua.client.door_client import (
     DoorBusyError,
@@ -51,17 +52,19 @@ _CHAIN_CODES: Final = frozenset({Code.CHAIN_EXPECTED, Code.CHAIN_FORK})
 class ForkedError(StopError):
     """The log contains events signed with this key that the outbox did not sign: another system uses the key."""
 
-    remedy = (
-        "Mỗi khóa chỉ một hệ thống dùng. Nếu đây là hộp gửi duy nhất (ví dụ vừa khôi phục từ bản sao lưu, "
-        "hoặc sổ thử vừa được lập lại): thidua outbox flush --adopt. / "
-        "One key, one writer; if this is the only one (after a restore, or with a reinitialised practice log), use --adopt."
+    remedy = both(
+        "Mỗi khóa chỉ một hệ thống dùng. Nếu đây là hộp gửi duy nhất (ví dụ vừa khôi phục từ bản sao lưu, hoặc sổ thử vừa được lập lại): thidua outbox flush --adopt.",
+        "One key, one writer; if this is the only one (after a restore, or with a reinitialised practice log), use --adopt.",
+        en_alone="Only one system may use a key. If this is its only outbox (after a restore, or with a reinitialised practice log), run: thidua outbox flush --adopt",
     )
 
     def __init__(self, kid: str, service: str, known: ChainHead, found: ChainHead) -> None:
         super().__init__(
-            f"khóa {kid} với {service}: sổ ở số {found.seq}, hộp gửi biết đến số {known.seq}, "
-            "và sự kiện cuối trong sổ không phải của hộp gửi này / "
-            f"the log is at {found.seq}, this outbox at {known.seq}, and did not sign the log's last event"
+            both(
+                f"khóa {kid} với {service}: sổ ở số {found.seq}, hộp gửi biết đến số {known.seq}, và sự kiện cuối trong sổ không phải của hộp gửi này",
+                f"the log is at {found.seq}, this outbox at {known.seq}, and did not sign the log's last event",
+                en_alone=f"key {kid} with {service}: the log is at {found.seq}; this outbox is at {known.seq} and did not sign the log's last event",
+            )
         )
 
 

@@ -15,6 +15,7 @@ from typing import Any, Final
 
 from pydantic import TypeAdapter, ValidationError
 
+from thidua._language import both, concat
 from thidua.client._pattern_messages import describe_pattern
 from thidua.client._type_names import closest_type
 from thidua.contracts import CONTRACTS, Scope, service_of, wire_names
@@ -65,14 +66,14 @@ class FormFault:
 
     def __str__(self) -> str:
         """Return the error as one line, Vietnamese first."""
-        return f"{self.path or '/'}: {self.vi} / {self.en} ({self.given})"
+        return concat(f"{self.path or '/'}: ", both(self.vi, self.en), f" ({self.given})")
 
 
 class FormFaultsError(RejectError):
     """The event failed schema validation; ``faults`` lists every error."""
 
-    remedy = (
-        "Hãy sửa rồi làm lại; chưa có gì được gửi. / Correct it and try again; nothing was sent."
+    remedy = both(
+        "Hãy sửa rồi làm lại; chưa có gì được gửi.", "Correct it and try again; nothing was sent."
     )
 
     def __init__(self, faults: list[FormFault]) -> None:

@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+from thidua._language import both
 from thidua.errors import StopError
 
 if TYPE_CHECKING:
@@ -517,9 +518,10 @@ class JudgeTooOldError(StopError):
 
     def __init__(self, service: str, known: int, active: int) -> None:
         super().__init__(
-            f"sổ đang xét theo {service}/{active}, bản cài này chỉ biết đến {service}/{known}: hãy cài bản mới hơn / "
-            f"the log is judged by {service}/{active}, this release knows versions up to {service}/{known}: "
-            "install a newer one"
+            both(
+                f"sổ đang xét theo {service}/{active}, bản cài này chỉ biết đến {service}/{known}: hãy cài bản mới hơn",
+                f"the log is judged by {service}/{active}, this release knows versions up to {service}/{known}: install a newer one",
+            )
         )
 
 

@@ -18,6 +18,7 @@ from dataclasses import dataclass
 from functools import cache
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+from thidua._language import both
 from thidua.refusals.fact_phrases import GAP, PHRASES
 from thidua.refusals.fact_steps import BY_FACT, STEPS, Phrase
 from thidua.words.events import EVENT_NAMES, event_name
@@ -65,7 +66,7 @@ def expectation(expected: str, given: str) -> str:
     """Return a bilingual "expected …, given …" message for terminal output."""
     want = translate_fact("expected", expected) or Translation(expected, expected)
     have = translate_fact("given", given) or Translation(given, given)
-    return f"cần {want.vi}, nhận được {have.vi} / expected {want.en}, given {have.en}"
+    return both(f"cần {want.vi}, nhận được {have.vi}", f"expected {want.en}, given {have.en}")
 
 
 def _translate_exact(fact: str, text: str, terms: Terms) -> Translation | None:

@@ -12,6 +12,7 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, BinaryIO, Final, Self
 from urllib.parse import parse_qsl, unquote, urlsplit
 
+from thidua._language import both, concat
 from thidua.errors import RetryError, SettingsError
 
 if TYPE_CHECKING:
@@ -33,13 +34,15 @@ _EXAMPLE: Final = "https://ACCESS_KEY:SECRET_KEY@s3.example.vn/bucket/folder"
 class BucketUnavailableError(RetryError):
     """The bucket did not respond, or rejected the request."""
 
-    remedy = (
-        "Kiểm tra địa chỉ, khóa truy cập và máy chủ S3. / "
-        "Check the bucket's address, its access key and the S3 server."
+    remedy = both(
+        "Kiểm tra địa chỉ, khóa truy cập và máy chủ S3.",
+        "Check the bucket's address, its access key and the S3 server.",
     )
 
     def __init__(self, address: BucketAddress, reason: str) -> None:
-        super().__init__(f"không dùng được kho / cannot use the bucket {address}: {reason}")
+        super().__init__(
+            concat(both("không dùng được kho", "cannot use the bucket"), f" {address}: ", reason)
+        )
         self.address = address
         self.reason = reason
 
@@ -66,8 +69,17 @@ class BucketAddress:
         # The message must not quote the URL, which contains the secret.
         invalid = SettingsError(
             setting,
-            f"cần dạng / expected {_EXAMPLE}; tùy chọn / options: ?region=…&ca_file=…; "
-            "trong khóa, viết / in the keys, write %2F for /, %40 for @, %23 for #, %3F for ?",
+            concat(
+                both("cần dạng", "expected"),
+                f" {_EXAMPLE}; ",
+                both("tùy chọn", "options"),
+                ": ?region=…&ca_file=…; ",
+                both(
+                    "trong khóa, viết",
+                    "in the keys, write %2F for /, %40 for @, %23 for #, %3F for ?",
+                    vi_alone="trong khóa, viết %2F thay /, %40 thay @, %23 thay #, %3F thay ?",
+                ),
+            ),
         )
         try:
             parts = urlsplit(url.strip())

@@ -16,6 +16,7 @@ from dataclasses import dataclass, field
 from itertools import islice
 from typing import TYPE_CHECKING, Final, Self
 
+from thidua._language import both
 from thidua.errors import StopError
 from thidua.service._bucket import Bucket
 
@@ -35,13 +36,13 @@ _SEARCH_WINDOW: Final = 1000
 class CommitPointError(StopError):
     """The bucket cannot serve as the commit point of this log, or its content is damaged."""
 
-    remedy = (
-        "Không xóa gì trong kho; chạy thidua commit-point check. / "
-        "Delete nothing in the bucket; run thidua commit-point check."
+    remedy = both(
+        "Không xóa gì trong kho; chạy thidua commit-point check.",
+        "Delete nothing in the bucket; run thidua commit-point check.",
     )
 
     def __init__(self, vi: str, en: str) -> None:
-        super().__init__(f"điểm chốt: {vi} / commit point: {en}")
+        super().__init__(both(f"điểm chốt: {vi}", f"commit point: {en}"))
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,6 +9,7 @@ from urllib.parse import unquote
 
 from redis.asyncio.connection import parse_url
 
+from thidua._language import both, concat
 from thidua.errors import SettingsError
 
 EXAMPLE: Final = "redis+sentinel://USER:PASSWORD@host1:26379,host2:26379,host3:26379/thidua/0"
@@ -50,9 +51,13 @@ class SentinelUrlError(SettingsError):
 
     def diagnostics(self) -> str:
         """Return an example of a valid URL."""
-        return (
-            f"Ví dụ / example: {EXAMPLE}\nMã hóa ký tự đặc biệt trong mật khẩu, như %2F cho /. / "
-            "Percent-encode special characters in a password, such as %2F for /."
+        return concat(
+            both("Ví dụ", "example"),
+            f": {EXAMPLE}\n",
+            both(
+                "Mã hóa ký tự đặc biệt trong mật khẩu, như %2F cho /.",
+                "Percent-encode special characters in a password, such as %2F for /.",
+            ),
         )
 
 
@@ -72,8 +77,10 @@ class SentinelUrl:
         parts = _URL.fullmatch(url)
         if parts is None:
             raise SentinelUrlError(
-                "địa chỉ Sentinel cần có dạng MÁY:CỔNG,MÁY:CỔNG/TÊN/SỐ / "
-                "a Sentinel URL needs the form HOST:PORT,HOST:PORT/MASTER_NAME/DATABASE"
+                both(
+                    "địa chỉ Sentinel cần có dạng MÁY:CỔNG,MÁY:CỔNG/TÊN/SỐ",
+                    "a Sentinel URL needs the form HOST:PORT,HOST:PORT/MASTER_NAME/DATABASE",
+                )
             )
         uses_tls = parts["scheme"] == "rediss"
         query = _parse_query(parts["query"] or "", uses_tls=uses_tls)
@@ -99,7 +106,10 @@ def _parse_host(number: int, text: str) -> Address:
     host = _HOST.fullmatch(text)
     if host is None or not 0 < (port := int(host["port"] or DEFAULT_PORT)) <= _MAX_PORT:
         raise SentinelUrlError(
-            f"Sentinel thứ {number} cần có dạng MÁY:CỔNG / Sentinel number {number} needs the form HOST:PORT"
+            both(
+                f"Sentinel thứ {number} cần có dạng MÁY:CỔNG",
+                f"Sentinel number {number} needs the form HOST:PORT",
+            )
         )
     return host["ipv6"] or host["name"], port
 
@@ -110,7 +120,8 @@ def _parse_query(query: str, *, uses_tls: bool) -> dict[str, str]:
     options = {name: value for name, _, value in pairs}
     if not options.keys() <= set(allowed):
         raise SentinelUrlError(
-            f"có tham số lạ; chỉ dùng được / unknown option; the options are: {', '.join(allowed)}"
+            both("có tham số lạ; chỉ dùng được", "unknown option; the options are")
+            + f": {', '.join(allowed)}"
         )
     return options
 
@@ -120,4 +131,10 @@ def _convert_options(query: dict[str, str]) -> dict[str, Any]:
     try:
         return dict(parse_url("redis://?" + "&".join(map("=".join, query.items()))))
     except ValueError as error:
-        raise SentinelUrlError(f"giá trị của tham số không hợp lệ / {error}") from None
+        raise SentinelUrlError(
+            both(
+                "giá trị của tham số không hợp lệ",
+                f"{error}",
+                vi_alone=f"giá trị của tham số không hợp lệ: {error}",
+            )
+        ) from None

@@ -18,6 +18,7 @@ from typing import IO, Final
 
 import redis
 
+from thidua._language import both, concat
 from thidua.errors import StopError
 from thidua.service._exits import describe_exit
 
@@ -31,10 +32,13 @@ class NotStartedError(StopError):
 
     def __init__(self, name: str, log: Path, code: int | None = None) -> None:
         if code is None:
-            how = f"chưa sẵn sàng sau {START_SECONDS:.0f} giây / was not ready within {START_SECONDS:.0f} s"
+            how = both(
+                f"chưa sẵn sàng sau {START_SECONDS:.0f} giây",
+                f"was not ready within {START_SECONDS:.0f} s",
+            )
         else:
-            how = " / ".join(describe_exit(code))
-        super().__init__(f"{name} {how}; {log}")
+            how = both(*describe_exit(code))
+        super().__init__(concat(f"{name} ", how, f"; {log}"))
         self.code = code
 
     def diagnostics(self) -> str:
@@ -45,11 +49,11 @@ class NotStartedError(StopError):
         read its log file.
         """
         if self.code is None:
-            return (
-                "Máy đang chậm hoặc bận: đóng bớt chương trình rồi chạy lại. / "
-                "The machine is slow or busy: close other programs and run it again."
+            return both(
+                "Máy đang chậm hoặc bận: đóng bớt chương trình rồi chạy lại.",
+                "The machine is slow or busy: close other programs and run it again.",
             )
-        return "Lý do ở cuối tệp nhật ký đó. / See the end of that file for the cause."
+        return both("Lý do ở cuối tệp nhật ký đó.", "See the end of that file for the cause.")
 
 
 class NoServerError(StopError):
@@ -57,15 +61,17 @@ class NoServerError(StopError):
 
     def __init__(self) -> None:
         super().__init__(
-            "máy này chưa có redis-server hay valkey-server / neither redis-server nor valkey-server is on this machine"
+            both(
+                "máy này chưa có redis-server hay valkey-server",
+                "neither redis-server nor valkey-server is on this machine",
+            )
         )
 
     def diagnostics(self) -> str:
         """Return advice on how to install Redis or Valkey."""
-        return (
-            "Cài bằng một lệnh, rồi chạy lại: apt-get install redis-server (Debian, Ubuntu), brew install valkey (macOS). / "
-            "Install it by one command and run this again: apt-get install redis-server (Debian, Ubuntu), "
-            "brew install valkey (macOS)."
+        return both(
+            "Cài bằng một lệnh, rồi chạy lại: apt-get install redis-server (Debian, Ubuntu), brew install valkey (macOS).",
+            "Install it by one command and run this again: apt-get install redis-server (Debian, Ubuntu), brew install valkey (macOS).",
         )
 
 

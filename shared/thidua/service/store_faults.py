@@ -6,6 +6,7 @@ import ssl
 from enum import Enum
 from typing import TYPE_CHECKING, Final
 
+from thidua._language import both
 from thidua.errors import StopError
 
 if TYPE_CHECKING:
@@ -16,26 +17,39 @@ class StoreFault(Enum):
     """The cause of a connection failure, with a message and a remedy in Vietnamese and English."""
 
     PASSWORD = (
-        "sai tên người dùng hoặc mật khẩu / wrong user or password",
-        "Kiểm tra người dùng và mật khẩu trong địa chỉ. / Check user and password in the address.",
+        both("sai tên người dùng hoặc mật khẩu", "wrong user or password"),
+        both(
+            "Kiểm tra người dùng và mật khẩu trong địa chỉ.",
+            "Check user and password in the address.",
+        ),
     )
     AUTHORITY = (
         (
-            "chứng thư của máy chủ không được tin: cơ quan cấp lạ, hết hạn hoặc khác tên / the server's certificate is not trusted: an unknown "
-            "authority, expired, or of another name"
+            both(
+                "chứng thư của máy chủ không được tin: cơ quan cấp lạ, hết hạn hoặc khác tên",
+                "the server's certificate is not trusted: an unknown authority, expired, or of another name",
+            )
         ),
         (
-            "Nêu chứng thư của cơ quan cấp trong địa chỉ: ssl_ca_certs (Redis), sslrootcert (PostgreSQL). / "
-            "Name the authority's certificate in the address: ssl_ca_certs for Redis, sslrootcert for PostgreSQL."
+            both(
+                "Nêu chứng thư của cơ quan cấp trong địa chỉ: ssl_ca_certs (Redis), sslrootcert (PostgreSQL).",
+                "Name the authority's certificate in the address: ssl_ca_certs for Redis, sslrootcert for PostgreSQL.",
+            )
         ),
     )
     LOGIN = (
-        "máy chủ từ chối người dùng này / the server refuses this user",
-        "Người dùng này cần có quyền; chạy lại make up để cấp. / The user needs its rights: make up gives them again.",
+        both("máy chủ từ chối người dùng này", "the server refuses this user"),
+        both(
+            "Người dùng này cần có quyền; chạy lại make up để cấp.",
+            "The user needs its rights: make up gives them again.",
+        ),
     )
     SILENT = (
-        "không trả lời / does not answer",
-        "Xem địa chỉ có đúng và máy chủ có đang chạy không. / See whether the address is right and the server runs.",
+        both("không trả lời", "does not answer"),
+        both(
+            "Xem địa chỉ có đúng và máy chủ có đang chạy không.",
+            "See whether the address is right and the server runs.",
+        ),
     )
 
     def __init__(self, says: str, remedy: str) -> None:

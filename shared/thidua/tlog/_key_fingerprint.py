@@ -11,6 +11,7 @@ import re
 from hashlib import sha256
 from typing import TYPE_CHECKING, Final
 
+from thidua._language import both, english
 from thidua.contracts.envelope import EnvelopeError, FormError
 from thidua.contracts.units import LogOpened
 from thidua.deciding.log_index import recorded_event
@@ -35,37 +36,41 @@ _LOOKALIKES: Final = str.maketrans("OIL", "011")
 class MistypedFingerprintError(RejectError):
     """The text is not a key fingerprint, or its check digits are wrong."""
 
-    remedy = (
-        "Chép lại đủ 7 nhóm, mỗi nhóm 4 ký tự, từ biên bản lập sổ. / "
-        "Copy all 7 groups of 4 characters again from the paper record."
+    remedy = both(
+        "Chép lại đủ 7 nhóm, mỗi nhóm 4 ký tự, từ biên bản lập sổ.",
+        "Copy all 7 groups of 4 characters again from the paper record.",
     )
 
     def __init__(self) -> None:
-        super().__init__("mã nhận dạng sổ bị gõ sai / the key fingerprint is mistyped")
+        super().__init__(both("mã nhận dạng sổ bị gõ sai", "the key fingerprint is mistyped"))
 
 
 class OtherKeysError(ArchiveFaultError):
     """The keys of an archive or a policy do not have the given fingerprint."""
 
-    remedy = (
-        "Đây không phải sổ ghi trong biên bản. Hãy xem lại biên bản, rồi yêu cầu người vận hành giải trình. / "
-        "This is not the log in the paper record. Check the record, then ask the operator to explain."
+    remedy = both(
+        "Đây không phải sổ ghi trong biên bản. Hãy xem lại biên bản, rồi yêu cầu người vận hành giải trình.",
+        "This is not the log in the paper record. Check the record, then ask the operator to explain.",
     )
 
     def __init__(self, fingerprint: str) -> None:
-        super().__init__("mã nhận dạng sổ / key fingerprint", fingerprint, "khóa khác / other keys")
+        super().__init__(
+            both("mã nhận dạng sổ", "key fingerprint"), fingerprint, both("khóa khác", "other keys")
+        )
 
 
 class NoLogKeyError(StopError):
     """The archive was written by a release that did not store the checkpoint key in it."""
 
-    remedy = (
-        "Xin tệp chính sách (thidua log policy) rồi dùng --policy cùng với --fingerprint. / "
-        "Ask for the policy file (thidua log policy), and give --policy together with --fingerprint."
+    remedy = both(
+        "Xin tệp chính sách (thidua log policy) rồi dùng --policy cùng với --fingerprint.",
+        "Ask for the policy file (thidua log policy), and give --policy together with --fingerprint.",
     )
 
     def __init__(self) -> None:
-        super().__init__(f"kho lưu không có tệp {LOG_KEY} / the archive has no file {LOG_KEY}")
+        super().__init__(
+            both(f"kho lưu không có tệp {LOG_KEY}", f"the archive has no file {LOG_KEY}")
+        )
 
 
 def key_fingerprint(policy: Policy) -> str:
@@ -104,7 +109,11 @@ def claimed_policy(log_key: bytes, first_entry: bytes) -> Policy:
     except (ThiduaError, EnvelopeError, FormError):
         opened = None
     if not isinstance(opened, LogOpened):
-        raise ArchiveFaultError("position 1", LogOpened.TYPE, "another entry")
+        raise ArchiveFaultError(
+            english("position 1", vi_alone="vị trí 1"),
+            LogOpened.TYPE,
+            english("another entry", vi_alone="mục khác"),
+        )
     key = NoteKey.parse(log_key.decode(errors="replace").strip())
     return Policy(key, root_spki=opened.root_spki)
 

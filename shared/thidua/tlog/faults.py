@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from thidua._language import both, concat
 from thidua.errors import RejectError, StopError
 
 
@@ -12,10 +13,22 @@ class ArchiveFaultError(RejectError):
     *where* names the file, line or position.
     """
 
-    remedy = "So sánh với một bản sao khác. / Compare with another copy."
+    remedy = both("So sánh với một bản sao khác.", "Compare with another copy.")
 
     def __init__(self, where: str, expected: str, given: str) -> None:
-        super().__init__(f"{where}: cần / expected {expected}, nhận được / given {given}")
+        super().__init__(
+            concat(
+                where,
+                ": ",
+                both("cần", "expected"),
+                " ",
+                expected,
+                ", ",
+                both("nhận được", "given"),
+                " ",
+                given,
+            )
+        )
         self.where = where
         self.expected = expected
         self.given = given
@@ -24,10 +37,10 @@ class ArchiveFaultError(RejectError):
 class ArchiveUnreadableError(StopError):
     """An archive file is missing, truncated or unreadable, so verification can neither pass nor fail."""
 
-    remedy = "Lấy lại bản sao đầy đủ của kho lưu. / Get a complete copy of the archive."
+    remedy = both("Lấy lại bản sao đầy đủ của kho lưu.", "Get a complete copy of the archive.")
 
     def __init__(self, where: str, fault: str) -> None:
-        super().__init__(f"{where}: {fault}")
+        super().__init__(concat(f"{where}: ", fault))
         self.where = where
         self.fault = fault
 
@@ -36,5 +49,5 @@ class ArchiveCutError(ArchiveUnreadableError):
     """An archive file is truncated. If it is a bundle of log entries, ``entries`` holds those that are complete."""
 
     def __init__(self, where: str, expected: str, entries: tuple[bytes, ...] = ()) -> None:
-        super().__init__(where, f"bị cắt / is cut: {expected}")
+        super().__init__(where, concat(both("bị cắt", "is cut"), ": ", expected))
         self.entries = entries

@@ -10,6 +10,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
+from thidua._language import both, english
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.merkle import HASH_SIZE, leaf_hash, root_of
 from thidua.tlog.tiles import (
@@ -45,7 +46,7 @@ def read_tile(archive: Path, address: str) -> bytes:
     """
     match = _ADDRESS.fullmatch(address)
     if match is None:
-        raise ArchiveUnreadableError(ascii(address), "không có / is missing")
+        raise ArchiveUnreadableError(ascii(address), both("không có", "is missing"))
     full, kind, width = match[1], match[2], int(match[3] or WIDTH)
     try:
         return read_inside(archive, address, MOST_BUNDLE_BYTES)
@@ -91,9 +92,17 @@ def _verify_full_tile(files: TileFolder, kind: str, index: int) -> None:
     """Check a complete file of Merkle hashes or log entries against the hashes one level higher in the tree."""
     if kind == ENTRIES:
         if [*map(leaf_hash, files.bundle(index))] != files.tile(0, index):
-            raise ArchiveFaultError(bundle_path(index), "the entries of its leaves", "others")
+            raise ArchiveFaultError(
+                bundle_path(index),
+                english("the entries of its leaves", vi_alone="các mục khớp với lá cây băm"),
+                english("others", vi_alone="giá trị khác"),
+            )
     elif (
         root_of(files.tile(int(kind), index))
         != files.tile(int(kind) + 1, index // WIDTH)[index % WIDTH]
     ):
-        raise ArchiveFaultError(tile_path(int(kind), index), "the root above it", "another")
+        raise ArchiveFaultError(
+            tile_path(int(kind), index),
+            english("the root above it", vi_alone="gốc ở tầng trên"),
+            english("another", vi_alone="giá trị khác"),
+        )

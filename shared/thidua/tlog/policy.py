@@ -10,6 +10,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final
 
+from thidua._language import both, concat, english
 from thidua.errors import StopError
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.notes import COSIGNATURE, LOG, NoteKey
@@ -29,14 +30,18 @@ ROOT: Final = "#root "
 class PolicyFileError(StopError):
     """The verifier's policy file is unusable, so the archive was not verified."""
 
-    remedy = (
-        "Chép lại chính sách từ hồ sơ giấy, để ngoài kho lưu. / "
-        "Copy the policy again from the log's paper records, outside the archive."
+    remedy = both(
+        "Chép lại chính sách từ hồ sơ giấy, để ngoài kho lưu.",
+        "Copy the policy again from the log's paper records, outside the archive.",
     )
 
     def __init__(self, path: Path, fault: str) -> None:
         super().__init__(
-            f"tệp chính sách không dùng được / the policy file is not usable: {path}: {fault}"
+            concat(
+                both("tệp chính sách không dùng được", "the policy file is not usable"),
+                f": {path}: ",
+                fault,
+            )
         )
 
 
@@ -84,9 +89,17 @@ class Policy:
         invalid. A missing witness signature is not an error.
         """
         if checkpoint.origin != self.log.name:
-            raise ArchiveFaultError("checkpoint", f"origin {self.log.name}", checkpoint.origin)
+            raise ArchiveFaultError(
+                "checkpoint",
+                english(f"origin {self.log.name}", vi_alone=f"sổ {self.log.name}"),
+                checkpoint.origin,
+            )
         if not checkpoint.signed_by(self.log)[0]:
-            raise ArchiveFaultError("checkpoint", f"a signature of {self.log.name}", "none")
+            raise ArchiveFaultError(
+                "checkpoint",
+                english(f"a signature of {self.log.name}", vi_alone=f"chữ ký của {self.log.name}"),
+                english("none", vi_alone="không có"),
+            )
         cosigned: dict[str, int] = {}
         for name, key in self.witnesses.items():
             signed, when = checkpoint.signed_by(key)
@@ -111,7 +124,14 @@ class Policy:
 def read_policy(text: str) -> Policy:
     """Parse the text of a policy file; raise :class:`ArchiveFaultError` with the line number if it is invalid."""
     if len(text) > MOST_POLICY_BYTES:
-        raise ArchiveFaultError("policy", f"at most {MOST_POLICY_BYTES} characters", "more")
+        raise ArchiveFaultError(
+            "policy",
+            english(
+                f"at most {MOST_POLICY_BYTES} characters",
+                vi_alone=f"tối đa {MOST_POLICY_BYTES} ký tự",
+            ),
+            english("more", vi_alone="nhiều hơn"),
+        )
     log: NoteKey | None = None
     witnesses: dict[str, NoteKey] = {}
     groups: dict[str, Group] = {}
@@ -143,9 +163,19 @@ def read_policy(text: str) -> Policy:
             case ["quorum", name] if quorum is None and name in {NONE, *witnesses, *groups}:
                 quorum = name
             case _:
-                raise ArchiveFaultError(where, "log, witness, group or quorum", ascii(line[:80]))
+                raise ArchiveFaultError(
+                    where,
+                    english(
+                        "log, witness, group or quorum", vi_alone="log, witness, group hoặc quorum"
+                    ),
+                    ascii(line[:80]),
+                )
     if log is None or quorum is None:
-        raise ArchiveFaultError("policy", "a log line and a quorum line", "one is missing")
+        raise ArchiveFaultError(
+            "policy",
+            english("a log line and a quorum line", vi_alone="một dòng log và một dòng quorum"),
+            english("one is missing", vi_alone="tệp thiếu dòng"),
+        )
     return Policy(log, witnesses, groups, quorum, urls, root)
 
 
@@ -167,7 +197,11 @@ def _is_unused_name(name: str, *namespaces: Mapping[str, object]) -> bool:
 def _parse_key(vkey: str, kind: int, where: str) -> NoteKey:
     key = NoteKey.parse(vkey)
     if key.kind != kind:
-        raise ArchiveFaultError(where, f"a key of type {kind}", f"type {key.kind}")
+        raise ArchiveFaultError(
+            where,
+            english(f"a key of type {kind}", vi_alone=f"khóa loại {kind}"),
+            english(f"type {key.kind}", vi_alone=f"loại {key.kind}"),
+        )
     return key
 
 
@@ -175,7 +209,11 @@ def _require_unique_key(key: NoteKey, known: Mapping[str, NoteKey], where: str) 
     """Return *key* after checking that no other witness uses it; under two names it would count twice in a quorum."""
     for name, other in known.items():
         if other.public == key.public:
-            raise ArchiveFaultError(where, "a key of its own", f"the key of {name!a}")
+            raise ArchiveFaultError(
+                where,
+                english("a key of its own", vi_alone="một khóa không trùng"),
+                english(f"the key of {name!a}", vi_alone=f"khóa của {name!a}"),
+            )
     return key
 
 
@@ -184,7 +222,14 @@ def _parse_group(least: str, members: list[str], known: set[str], where: str) ->
     if number is None and least.isascii() and least.isdecimal():
         number = int(least[:4])
     if number is None or not 1 <= number <= len(members):
-        raise ArchiveFaultError(where, f"any, all or 1 to {len(members)}", ascii(least[:20]))
+        raise ArchiveFaultError(
+            where,
+            english(
+                f"any, all or 1 to {len(members)}",
+                vi_alone=f"any, all hoặc từ 1 đến {len(members)}",
+            ),
+            ascii(least[:20]),
+        )
     if set(members) - known or len(set(members)) != len(members):
         expected = "witnesses and groups named above, each in one group, once"
         raise ArchiveFaultError(where, expected, ascii(" ".join(members))[:80])

@@ -8,6 +8,7 @@ from itertools import pairwise
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from thidua._language import both, english
 from thidua.log.entry import MAX_ENTRY_BYTES
 from thidua.operating_system import open_untrusted
 from thidua.tlog.faults import ArchiveCutError, ArchiveFaultError, ArchiveUnreadableError
@@ -80,7 +81,13 @@ def read_bundle(data: bytes, width: int, where: str) -> list[bytes]:
             raise ArchiveCutError(where, f"{len(entries)} / {width}", tuple(entries))
         entries.append(data[begin:offset])
     if offset != len(data):
-        raise ArchiveFaultError(where, f"{width} entries in {offset} bytes", f"{len(data)} bytes")
+        raise ArchiveFaultError(
+            where,
+            english(
+                f"{width} entries in {offset} bytes", vi_alone=f"{width} mục trong {offset} byte"
+            ),
+            f"{len(data)} bytes",
+        )
     return entries
 
 
@@ -110,14 +117,22 @@ class TileFolder:
             count = self.size >> (LEVEL_BITS * level)
             width = min(WIDTH, count - index * WIDTH)
             if width <= 0:
-                raise ArchiveFaultError(tile_path(level, index), f"a tree of {self.size}", "beyond")
+                raise ArchiveFaultError(
+                    tile_path(level, index),
+                    english(f"a tree of {self.size}", vi_alone=f"cây có {self.size} mục"),
+                    english("beyond", vi_alone="vị trí ngoài cây"),
+                )
             relative, data, stored_count = self._read_full_or_partial_tile(
                 tile_path(level, index), width, WIDTH * HASH_SIZE
             )
             if len(data) < stored_count * HASH_SIZE:
                 raise ArchiveCutError(relative, f"{len(data)} bytes / {stored_count} hashes")
             if len(data) > stored_count * HASH_SIZE:
-                raise ArchiveFaultError(relative, f"{stored_count} hashes", f"{len(data)} bytes")
+                raise ArchiveFaultError(
+                    relative,
+                    english(f"{stored_count} hashes", vi_alone=f"{stored_count} mã băm"),
+                    f"{len(data)} bytes",
+                )
             hashes = [
                 data[offset : offset + HASH_SIZE]
                 for offset in range(0, width * HASH_SIZE, HASH_SIZE)
@@ -249,7 +264,9 @@ def check_levels(folder: TileFolder) -> None:
             stored = folder.tile(above, index // WIDTH)[index % WIDTH]
             if root_of(folder.tile(level, index)) != stored:
                 raise ArchiveFaultError(
-                    tile_path(above, index // WIDTH), "the roots of the tiles below", "others"
+                    tile_path(above, index // WIDTH),
+                    english("the roots of the tiles below", vi_alone="gốc của các nhánh bên dưới"),
+                    english("others", vi_alone="giá trị khác"),
                 )
 
 
@@ -263,18 +280,26 @@ def read_inside(folder: Path, relative: str, most: int) -> bytes:
     root = os.path.realpath(folder)
     path = Path(root) / relative
     if os.path.realpath(path) != str(path):
-        raise ArchiveFaultError(relative, "tệp trong kho / a file inside", "liên kết / a link")
+        raise ArchiveFaultError(
+            relative, both("tệp trong kho", "a file inside"), both("liên kết", "a link")
+        )
     try:
         descriptor = open_untrusted(path)
         with os.fdopen(descriptor, "rb") as file:
             file_stat = os.fstat(descriptor)
             if not stat.S_ISREG(file_stat.st_mode):
-                raise ArchiveFaultError(relative, "tệp / a plain file", "thứ khác / another thing")
+                raise ArchiveFaultError(
+                    relative, both("tệp", "a plain file"), both("thứ khác", "another thing")
+                )
             if file_stat.st_size > most:
-                raise ArchiveFaultError(relative, f"at most {most} bytes", f"{file_stat.st_size}")
+                raise ArchiveFaultError(
+                    relative,
+                    english(f"at most {most} bytes", vi_alone=f"tối đa {most} byte"),
+                    f"{file_stat.st_size}",
+                )
             # Reading *most* bytes would allocate that much memory for every file.
             return file.read(file_stat.st_size)
     except FileNotFoundError:
-        raise ArchiveUnreadableError(relative, "không có / is missing") from None
+        raise ArchiveUnreadableError(relative, both("không có", "is missing")) from None
     except OSError as error:
         raise ArchiveUnreadableError(relative, error.strerror or str(error)) from None

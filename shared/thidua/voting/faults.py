@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from thidua._language import both, concat
 from thidua.errors import RejectError
 from thidua.refusals.fact_words import expectation
 
@@ -14,13 +15,13 @@ class BallotFaultError(RejectError):
     secret.
     """
 
-    remedy = (
-        "Bản ghi này không được tính; hãy lập lại từ đầu. / "
-        "The record is not counted; its author must create a new one."
+    remedy = both(
+        "Bản ghi này không được tính; hãy lập lại từ đầu.",
+        "The record is not counted; its author must create a new one.",
     )
 
     def __init__(self, path: str, expected: str, given: str) -> None:
-        super().__init__(f"{path}: {expectation(expected, given)}")
+        super().__init__(concat(f"{path}: ", expectation(expected, given)))
         self.path = path
         self.expected = expected
         self.given = given

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from tests.languages import assert_only
 from tests.shared.browser.door import sealed
 from tests.shared.publishing.desk import AWAY
 from tests.shared.publishing.pretend import KEY, ORIGIN
@@ -433,11 +434,13 @@ def test_every_command_and_option_is_told_in_its_help(desk: Desk) -> None:
     """Golden: a flag that goes or comes is a change scripts must hear of."""
     shown = {}
     for command in COMMANDS:
-        told = desk.run(*command.split(), "--help")
+        told = desk.run(*command.split(), "--help", "--language", "en")
         assert told.code == 0
         bare = re.sub(r"\x1b\[[0-9;]*m", "", told.out)
-        assert " / " in bare, f"{command}: Vietnamese and English"
-        shown[command] = " ".join(sorted(set(re.findall(r"--[a-z][a-z-]+", bare)) - {"--help"}))
+        bare = bare.partition("\nOptions:")[2]
+        shown[command] = " ".join(
+            sorted(set(re.findall(r"--[a-z][a-z-]+", bare)) - {"--help", "--language"})
+        )
     assert shown == COMMANDS
 
 
@@ -455,6 +458,41 @@ COMMANDS = {
     "package make": "--json --key-file --kid --origin --outbox --source",
     "receipt check": "--archive --door-key --json --origin --policy --url",
     "receipt countersign": "--key-file --kid --origin --outbox --source",
-    "outbox receipts": "--origin --outbox --receipts --source",
+    "outbox receipts": "--origin --outbox --source",
     "receipt show": "--json --signed --url",
 }
+
+
+@pytest.mark.parametrize("language", ["vi", "en"])
+def test_events_and_the_outbox_answer_and_refuse_in_the_chosen_language(
+    desk: Desk, language: str
+) -> None:
+    def check(code: int, *words: str) -> None:
+        told = desk.run(*words, "--language", language)
+        assert told.code == code
+        assert_only(language, told.out + told.err)
+
+    check(3, "event", "send", desk.event(data={"unit": "SOA"}))
+    check(0, "event", "validate", desk.event())
+    check(0, "event", "send", desk.event())
+    check(0, "outbox", "list", "--all")
+    check(3, "event", "send", "absent.json")
+    check(5, "outbox", "drop", "9")
+    check(2, "outbox", "drop")
+    check(2, "outbox", "list", "--al")
+    check(2, "outbox", "list", "--source", "SOA")
+    as_json = ("outbox", "list", "--all", "--json")
+    assert desk.run(f"--language={language}", *as_json).out == desk.run(*as_json).out
+
+
+def test_the_flag_overrides_the_variable_and_the_locale_alone_changes_no_output(
+    desk: Desk, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("LC_ALL", "vi_VN.UTF-8")
+    assert desk.run("outbox", "list").err == "0 chưa gửi xong / unsent\n"
+    monkeypatch.setenv("THIDUA_LANGUAGE", "en")
+    assert desk.run("outbox", "--language", "vi", "list").err == "0 chưa gửi xong\n"
+    assert desk.run("outbox", "list").err == "0 unsent\n"
+    monkeypatch.setenv("THIDUA_LANGUAGE", "fr")
+    told = desk.run("outbox", "list")
+    assert (told.code, told.err) == (2, "THIDUA_LANGUAGE=fr: cần vi hoặc en / expected vi or en\n")

@@ -53,6 +53,8 @@ from services.tools.operations.init import RECORD
 from services.tools.operations.status import status
 from services.tools.operations.trim_log import count_backed_up_entries
 from tests.clock import real_now
+from tests.languages import assert_only
+from tests.tools.backup.houses import own_redis, restored
 from thidua.log import Names
 from thidua.log.redis_log import RedisLog
 from thidua.service.embedded_redis import free_port
@@ -433,3 +435,22 @@ def test_a_machine_reads_a_backup_as_one_object(played: Played, tmp_path: Path) 
     assert told["log"]["position"] == len(played.house.box.entries())
     found = json.loads(played.house.check(tmp_path / "new", "--json").stdout)
     assert found["holds"] is True
+
+
+@pytest.mark.parametrize("language", ["vi", "en"])
+def test_backup_and_restore_answer_and_refuse_in_the_chosen_language(
+    played: Played, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, language: str
+) -> None:
+    monkeypatch.setenv("THIDUA_LANGUAGE", language)
+    folder = tmp_path / "backup"
+    keys = ("--keys", str(tmp_path / "keys"))
+    results = [played.house.backup(folder, *keys), played.house.backup(folder)]
+    assert "khóa: cất riêng / keys: kept apart" in read_manifest(folder).absent
+    (tmp_path / "new").mkdir()
+    with own_redis() as redis:
+        results.append(restored(folder, tmp_path / "new", redis.url, "--no-verify", *keys))
+    (folder / "extra").touch()
+    results.append(played.house.check(folder))
+    assert [told.exit_code for told in results] == [0, 1, 0, 4], [told.output for told in results]
+    for told in results:
+        assert_only(language, told.output)

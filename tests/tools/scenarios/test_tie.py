@@ -126,6 +126,8 @@ def test_an_explanation_says_what_is_open_and_then_who_decided(
         assert "hội nghị quyết định" in {why.vi for why in after.links[decided_at].why}
         assert f"the decision at entry {decided_at} chose TNN" in after.conclusion.en
         told = format_explanation(after, held.checkpoint, Language.EN)
+        for code in ("LCI", "TNN", "co-1", "co-2"):
+            told = told.replace(f"{code} ({after.names[code].en})", code)
         for text in (
             "LCI and TNN both have 97.0 points",
             "co-2: LCI, TNN each have 3 votes; their ranks in ranking version 1: LCI 2, TNN 2",

@@ -14,6 +14,7 @@ import redis
 from services.notifications.address_book import Address, add_address
 from services.notifications.store import Store
 from services.tools.backup.manifest import read_manifest
+from tests.languages import assert_only
 from tests.tools.serve.running import (
     AUTHORITY,
     IDENTITY,
@@ -56,12 +57,18 @@ def redis_of(served):
     "number", [signal.SIGTERM, pytest.param(signal.SIGINT, marks=pytest.mark.long)]
 )
 def test_a_stop_signal_ends_every_process_and_exits_with_zero(served, number):
-    served.start(*IDENTITY)
+    # The two starts also try the two languages.
+    language = "en" if number == signal.SIGTERM else "vi"
+    served.start(*IDENTITY, "--language", language)
     children = served.children()
     served.process.send_signal(number)
     assert served.process.wait(PATIENCE) == 0
     assert not any(map(is_alive, children))
-    assert "restarting" not in served.output()
+    assert {"en": "restarting", "vi": "khởi động lại"}[language] not in served.output()
+    assert_only(language, served.output())
+    status = served.admin("status", "--language", language)
+    assert (status.returncode, status.stdout.count("\n"), status.stderr) == (1, 1, "")
+    assert_only(language, status.stdout)
 
     status = served.admin("status")
     assert (status.returncode, "is not running" in status.stderr) == (1, True)
