@@ -88,14 +88,9 @@ def test_where_a_year_cannot_be_stopped_its_days_and_lines_are_named(until: str)
         split_scenario_at_day_or_line(YEAR, until)
 
 
-def test_the_manual_stops_the_demo_before_the_first_signature_and_the_last_vote() -> None:
+def test_the_manual_stops_the_demo_before_the_last_vote() -> None:
     page = (SEED.parents[3] / "docs" / "publishing.md").read_text(encoding="utf-8")
-    pledge, vote = (
-        split_scenario_at_day_or_line(YEAR, line) for line in re.findall(r"--until (\d+)", page)
-    )
-    assert (pledge[0].lines[-1].type, pledge[1][0].publisher) == (
-        "thidua.pledges.pledge-drafted.v1",
-        "LCA",
-    )
+    [until] = re.findall(r"--until (\d+)", page)
+    vote = split_scenario_at_day_or_line(YEAR, until)
     voters = [line.publisher for line in vote[0].lines if ".vote-cast." in line.type]
     assert voters == ["CBG", "DBN", "HGI", "LCA", "LCH", "LSN"]
