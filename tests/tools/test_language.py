@@ -5,6 +5,10 @@ import pickle
 
 import pytest
 
+from services.tools.operations.log_commands import load_trust_policy
+from services.tools.operations.restore_log import NotRestoredError
+from services.tools.setup.commands import setup_link_lines
+from services.tools.setup.link import InvitationLink
 from thidua._language import Language, both, concat, fill, in_language
 from thidua.cli._progress import progress_bar
 from thidua.cli._terminal import preferred_language
@@ -33,6 +37,24 @@ def test_a_message_keeps_its_languages_in_an_error_from_a_worker_and_cuts_no_val
     assert message == "a / b: thiếu {c} / d / lacks {c} / d."
     assert in_language(message, Language.VI) == "a / b: thiếu {c} / d."
     assert in_language(message, Language.EN) == "a / b: lacks {c} / d."
+
+
+@pytest.mark.parametrize(
+    ("language", "prefix"), [(None, ""), (Language.VI, ""), (Language.EN, "/en")]
+)
+def test_the_setup_link_opens_the_page_in_the_chosen_language(language, prefix):
+    link = InvitationLink()
+    lines = [in_language(line, language) for line in setup_link_lines("https://a.test", link)]
+    assert f"    https://a.test{prefix}/cai-dat#{link.secret}" in lines
+
+
+@pytest.mark.parametrize("language", [None, *Language])
+def test_a_command_without_the_logs_keys_suggests_admin_if_a_language_is_chosen(language, tmp_path):
+    with pytest.raises(NotRestoredError) as refused:
+        load_trust_policy(None, tmp_path, tmp_path)
+    assert ("thidua admin --data" in in_language(str(refused.value), language)) == (
+        language is not None
+    )
 
 
 @pytest.mark.parametrize("is_terminal", [True, False])

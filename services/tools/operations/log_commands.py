@@ -39,7 +39,7 @@ from services.tools.operations.restore_log import (
     verify_for_restore,
 )
 from services.tools.operations.trim_log import verify_and_get_trim_limits
-from thidua._language import both, concat
+from thidua._language import Message, both, concat
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import NotFollowingError
 from thidua.audit.verifying import policy_in
@@ -103,9 +103,16 @@ def load_trust_policy(policy: Path | None, home: Path, archive: Path) -> Policy:
     try:
         return GenesisRecord.read(home).policy()
     except ThiduaError as error:
+        hint = Message(
+            "",
+            vi="\nNếu dùng thidua serve, hãy chạy: thidua admin --data THƯ_MỤC LỆNH",
+            en="\nIf you use thidua serve, run: thidua admin --data FOLDER COMMAND",
+        )
         raise NotRestoredError(
-            concat(f"không biết khóa của sổ: cần --policy hoặc {home / RECORD} (", error, ")"),
-            f"the log's keys are not known: give --policy, or --home with {RECORD}",
+            concat(
+                f"không biết khóa của sổ: cần --policy hoặc {home / RECORD} (", error, ")", hint
+            ),
+            f"the log's keys are not known: give --policy, or --home with {RECORD}" + hint,
         ) from None
 
 

@@ -32,7 +32,7 @@ from services.tools.setup.identity import (
     code_from_name,
 )
 from services.tools.setup.link import SETUP_PATH, InvitationLink
-from thidua._language import both
+from thidua._language import Message, both
 from thidua._network import Transport
 from thidua.cli._help import command_help
 from thidua.cli.answers import note
@@ -98,7 +98,8 @@ def setup_link_lines(site: str, link: InvitationLink) -> Iterator[str]:
         + ":"
     )
     yield ""
-    yield f"    {link.url(site, SETUP_PATH)}"
+    url = link.url(site, SETUP_PATH)
+    yield "    " + Message(url, vi=url, en=link.url(site, f"/en{SETUP_PATH}"))
     yield ""
     yield both("Chỉ dùng một lần; đừng gửi cho người khác.", "It works once; do not share it.")
 

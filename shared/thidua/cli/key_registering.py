@@ -9,8 +9,9 @@ from typing import Annotated
 
 import typer
 
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._help import command_help
+from thidua.cli._terminal import localised
 from thidua.cli.answers import (
     AsJson,
     Exit,
@@ -46,8 +47,19 @@ Line = Annotated[
 
     Cơ quan chủ trì đăng ký khóa đầu tiên của đơn vị; sau đó đơn vị tự đăng ký được các khóa khác. Hãy gọi
     điện cho chủ khóa để đối chiếu mã kiểm tra: dòng bị tráo trên đường gửi sẽ có mã khác.
+
+    --key-file, --kid và --source là của khóa đã đăng ký dùng để ký, không phải của khóa mới. Với sổ mới của
+    `thidua serve`, hãy ký bằng khóa gốc như ở ví dụ thứ hai.
     """,
-    examples=["thidua key register lca.json --authority BVHTTDL"],
+    examples=[
+        "thidua key register lca.json --authority BVHTTDL",
+        (
+            "thidua admin --data thidua-data key register office.json \\\n"
+            "    --authority BVHTTDL --source /authorities/BVHTTDL --kid BVHTTDL/root \\\n"
+            "    --key-file thidua-data/secrets/founding/keys/root.pem \\\n"
+            '    --outbox "$(mktemp -d)"'
+        ),
+    ],
 )
 def register(
     line: Line,
@@ -85,6 +97,9 @@ def register(
 
     The authority registers a unit's first key; the unit can then register further keys itself. Call the key's
     owner and compare the check code that is shown: a line that was replaced in transit has a different code.
+
+    --key-file, --kid and --source name the registered key that signs, not the new one. On a new log of
+    `thidua serve`, sign with the root key, as in the second example.
     """
     settings = identity(
         key_file=key_file, kid=kid, source=source, origin=origin, url=url, outbox=outbox
@@ -110,9 +125,13 @@ def confirm(*requests: KeyRequest, compared: bool) -> None:
     """Print each key's owner and check code, and exit unless the user confirms that the codes were compared."""
     for request in requests:
         key = request.key
-        use = "ký / signs" if key.use == "sign" else "soạn / prepares"
-        note(f"{key.owner}\t{key.kid}\t{use}\tmã kiểm tra / check code {request.check_code}")
-    question = "Đã gọi điện và so mã: trùng khớp? / Did you compare the codes by telephone, and do they match?"
-    if not compared and not typer.confirm(question, err=True):
-        note("Chưa gửi gì. / Nothing was sent.")
+        use = both("ký", "signs") if key.use == "sign" else both("soạn", "prepares")
+        code = concat(both("mã kiểm tra", "check code"), " ", request.check_code)
+        note(concat(f"{key.owner}\t{key.kid}\t", use, "\t", code))
+    question = both(
+        "Đã gọi điện và so mã: trùng khớp?",
+        "Did you compare the codes by telephone, and do they match?",
+    )
+    if not compared and not typer.confirm(localised(question), err=True):
+        note(both("Chưa gửi gì.", "Nothing was sent."))
         raise typer.Exit(Exit.GOOD)

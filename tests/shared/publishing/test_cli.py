@@ -330,6 +330,25 @@ def test_a_further_key_is_registered_by_its_line_once_its_code_was_compared(desk
     assert len(desk.door.log) == 1
 
 
+@pytest.mark.parametrize(
+    ("language", "words"),
+    [
+        ("", "ký / signs\tmã kiểm tra / check code"),
+        ("vi", "ký\tmã kiểm tra"),
+        ("en", "signs\tcheck code"),
+    ],
+)
+def test_the_check_code_is_shown_in_the_chosen_language(
+    desk: Desk, language: str, words: str
+) -> None:
+    key = SigningKey.generate(Algorithm.ES256)
+    request = KeyRequest.of(key, origin=ORIGIN, owner="/units/SOA", kid="SOA/2", use="sign")
+    flag = ("--language", language) if language else ()
+    asked = desk.run("key", "register", request.line, "--authority", "BNV", *flag)
+    assert f"SOA/2\t{words} {request.check_code}\n" in asked.err
+    assert ("Đã gọi điện" in asked.err) == (language != "en")
+
+
 def test_the_authority_registers_a_key_from_the_file_that_keygen_printed(desk: Desk) -> None:
     wanted = ("--kid", "SOB/1", "--origin", ORIGIN, "--owner", "/units/SOB")
     made = desk.run("keygen", "lca.pem", *wanted)
