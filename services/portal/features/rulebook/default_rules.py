@@ -14,13 +14,17 @@ from thidua.deciding.registry import regulation_in_force
 from thidua.law import in_force as law
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+
     from services.portal.core.ledger.ledger import Ledger
 
 _SUGGESTIONS: Final = (Path(__file__).parent / "default_rules.json").read_text(encoding="utf-8")
 
 
-def likely_template(cluster_name: str, authority_name: str) -> str:
-    """Return the template that the names of a cluster and its authority suggest."""
+def likely_template(cluster_name: str, authority_name: str, member_names: Sequence[str]) -> str:
+    """Return the template that the names of a cluster, its authority and its members suggest."""
+    if member_names and all(name.lower().startswith("trường ") for name in member_names):
+        return "truong-hoc"
     name = cluster_name.lower()
     found = (
         code

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from services.portal.core.workspace.editor import AUTHORITY
 from services.portal.core.workspace.facts import Fact
+from services.reporting.projections.conference.conferences import list_conferences
 from thidua.contracts import ballots as b
 from thidua.contracts.recording import RecordingEnded, RecordingGranted
 from thidua.deciding.registry import more_deputies
@@ -30,7 +31,10 @@ class _Seat(NamedTuple):
 class OfficerCells:
     def __init__(self, year: YearEditor, basis: Basis) -> None:
         self._basis = basis
-        self._seats = list(_seats(year, basis))
+        # Naming a chair would block an election that is still to come.
+        needs_chair = basis.is_starting and not _is_election_ahead(year)
+        self._seats = list(_seats(year, basis, suggests_former=needs_chair))
+        self.expects_chair = needs_chair or bool(self._seats[0].unit.value)
         self._recorder = _recorder_cell(year, basis)
         self._granted = year.frame.recording.units_granted_to(self._recorder.recorded_text)
         # A grant for all members covers a new one too.
@@ -38,7 +42,7 @@ class OfficerCells:
         kept = () if self._recorder.is_changed else self._granted
         self._covered = tuple(sorted({*kept, *(year.members if covers_all else ())}))
         self.cells = [*(seat.unit for seat in self._seats), self._recorder]
-        if basis.is_starting:
+        if needs_chair:
             year.require(self.cells[0])
 
     def facts(self) -> Iterator[Fact]:
@@ -66,7 +70,18 @@ class OfficerCells:
             yield Fact([self._recorder], RecordingGranted, AUTHORITY, values, ending_event=ending)
 
 
-def _seats(year: YearEditor, basis: Basis) -> Iterator[_Seat]:
+def _is_election_ahead(year: YearEditor) -> bool:
+    """Return whether last year's conference can still elect this year's officers."""
+    frame = year.frame
+    before = year.ledger.shared_cycle_state(frame.before)
+    leadership = year.registry.organised(frame.cluster, frame.year).leadership
+    if leadership != "vote" or not before.opened or before.closed:
+        return False
+    conferences = list_conferences(year.request.read, before.subject)
+    return not any(conference.state == "closed" for conference in conferences)
+
+
+def _seats(year: YearEditor, basis: Basis, *, suggests_former: bool) -> Iterator[_Seat]:
     t, frame, before = year.t, year.frame, year.ledger.shared_cycle_state(year.frame.before)
     held = {
         office: officer.unit
@@ -89,7 +104,7 @@ def _seats(year: YearEditor, basis: Basis) -> Iterator[_Seat]:
                 "Do hội nghị năm trước bầu; sửa ở thẻ Hội nghị của năm đó.",
                 "Last year's conference elected this unit; change it there.",
             )
-        stays = basis.is_starting and not held and earlier and earlier.unit in names
+        stays = suggests_former and not held and earlier and earlier.unit in names
         label = t("Cụm trưởng", "Chair") if office == "chair" else t("Cụm phó", "Deputy")
         holder = year.cell(
             key,

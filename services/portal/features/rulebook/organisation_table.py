@@ -222,7 +222,9 @@ def _template_cell(year: YearEditor, *, is_offered: bool) -> Cell:
     label = t("Mẫu gợi ý tên gọi, danh hiệu", "Template for terms and titles")
     if is_offered:
         likely = likely_template(
-            year.registry.clusters[frame.cluster], year.formatter.full_name(frame.authority)
+            year.registry.clusters[frame.cluster],
+            year.formatter.full_name(frame.authority),
+            [year.formatter.full_name(unit) for unit in year.members],
         )
         return year.cell(
             _TEMPLATE, "choice", label, None, "", options=names, suggested=likely, needs_event=False

@@ -55,7 +55,7 @@ class Settings(NamedTuple):
 class RulebookCells:
     """The rulebook as a draft changes it. It starts from the recorded one, last year's, or the defaults."""
 
-    def __init__(self, year: YearEditor, basis: Basis) -> None:
+    def __init__(self, year: YearEditor, basis: Basis, *, expects_chair: bool) -> None:
         t, current = year.t, year.frame.rulebook
         self._basis, self._old = basis, basis.rulebook
         self.lock_reason = year.lock_reason(OFFICER, self._old)
@@ -68,7 +68,8 @@ class RulebookCells:
                 "Dùng lại bảng chấm điểm, cách biểu quyết của năm trước",
                 "Keep last year's scoring table and voting rules",
             )
-            suggested = basis.is_starting or None
+            # Adopting the rulebook is the chair's act.
+            suggested = (basis.is_starting and expects_chair) or None
             self.reuse = cell("quy-che/nhu-nam-truoc", "yes", label, None, suggested=suggested)
         model = current or (last_year if self.reuse and self.reuse.value else None)
         self._rules: dict[str, Any] = (

@@ -44,6 +44,8 @@ def rulebook_tables(year: YearEditor, rulebook: RulebookCells) -> Iterator[Table
     rows += [Row("", [code, name, with_sum(points)]) for code, name, points in criteria.spare]
     total = number_cell(sums.get("", 0))
     link = t("Nhập từ tệp", "Import a file"), year.desk_url(f"nhap/bang-diem/{year.cycle}")
+    if rulebook.reuse:
+        yield fields(t("Quy chế năm trước", "Last year's rules"), rulebook.reuse)
     yield Table(
         t("Bảng chấm điểm", "Scoring table"),
         [*rows, Row(t("Tổng", "Total"), [Cell(), total], "total")] if rows else [],
@@ -51,8 +53,8 @@ def rulebook_tables(year: YearEditor, rulebook: RulebookCells) -> Iterator[Table
         links=[] if rulebook.lock_reason else [link],
     )
     yield from rulebook.items.tables(year)
-    if cells := [*([rulebook.reuse] if rulebook.reuse else []), *(rulebook.settings or ())]:
-        yield fields(t("Quy chế của Cụm", "The cluster's rules"), *cells)
+    if rulebook.settings:
+        yield fields(t("Quy chế của Cụm", "The cluster's rules"), *rulebook.settings)
     if rulebook.further:
         title = t("Quy định khác của Cụm", "The cluster's other rules")
         yield folded_table(title, rulebook.further, "quy-dinh-cum")

@@ -44,7 +44,7 @@ def _parts(year: YearEditor) -> Iterator[Part]:
         officers.facts if year.frame.opened else tuple,
         lambda: [fields(year.t("Thông tin chung", "General"), *general)],
     )
-    rulebook = RulebookCells(year, basis)
+    rulebook = RulebookCells(year, basis, expects_chair=officers.expects_chair)
     yield Part(
         "rulebook",
         rulebook.facts if year.frame.opened else tuple,
