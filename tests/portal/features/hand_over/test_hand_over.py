@@ -167,3 +167,12 @@ async def test_a_year_that_is_already_open_changes_its_recorder(tmp_path):
     assert await hand_over(authority, {}) == []
     assert await hand_over(authority, GRANT) == ["recording-ended", "recording-granted"]
     assert await authority.unit("CC").sign(report("DD"), NEXT) == ["report-submitted"]
+
+
+async def test_a_year_that_the_conference_opened_is_not_said_to_need_opening(tmp_path):
+    authority = await after_conference(tmp_path)
+    authority.send([{"type": u.CycleOpened.TYPE, "subject": NEXT, "data": {"basis": "QĐ 1"}}])
+    review = await authority.client.post(f"/ban-lam-viec/{PAGE}", data=GRANT)
+    for text in (await read(authority, "CC"), await read(authority, PAGE), text_of(review.text)):
+        assert "ghi danh hiệu và thời hạn" in text.lower()
+        assert "mở năm thi đua" not in text.lower()
