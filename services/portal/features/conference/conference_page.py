@@ -6,8 +6,9 @@ import asyncio
 from typing import TYPE_CHECKING, Annotated, Final
 
 from fastapi import APIRouter, Header, Query, Request, Response
-from fastapi.responses import HTMLResponse, JSONResponse
+from fastapi.responses import HTMLResponse, JSONResponse, RedirectResponse
 
+from services.access.guard import READER
 from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.request_context import POLICY, ROOT, DeskPages, read_form
 from services.portal.core.rendering import parameters as given
@@ -61,10 +62,15 @@ class _ConferencePage(DeskPages):
     """The conference page's handler for one language."""
 
     def show_join_page(self, cycle: given.Cycle) -> Response:
-        """Render the page that the QR code on the conference's screen leads to, on which a delegate selects their unit."""
+        """Render the page that the QR code on the conference's screen leads to, on which a delegate selects their unit unless their session names it."""
         ledger = self.live.latest_snapshot()
         require_found(ledger.shared_cycle_state(cycle).opened or None, cycle)
         members = ledger.members(cycle, local_day(ledger.now(self.clock.now())))
+        reader = READER.get()
+        key = ledger.registry(cycle.partition("/")[0]).keys.get(reader.name) if reader else None
+        if key and (unit := key.owner.removeprefix("/units/")) in members:
+            prefix = "/en" if self.language == "en" else ""
+            return RedirectResponse(f"{prefix}{ROOT}/{unit}/hoi-nghi/{cycle}", 303)
         with self.read_models.open_snapshot() as read:
             path = f"{ROOT}{_JOIN}/{cycle}"
             return self.render_page(

@@ -7,7 +7,9 @@ import time_machine
 
 from tests.clock import LAST_YEAR, real_now
 from tests.portal.features.conference.hall import UNITS, form, plan, ranked_cluster, shown, take
-from tests.portal.features.workspace.office import CYCLE, text_of
+from tests.portal.features.workspace.office import CYCLE, RANKED, new_cluster, text_of
+from tests.portal.support.open_desk import OpenDesk
+from thidua.client._access import ACCESS_HEADER
 from thidua.contracts import ballots as b
 
 
@@ -125,3 +127,30 @@ async def test_a_postponed_pledge_is_signed_after_the_closing(authority):
         assert events["pledge-drafted"]["theme"] == f"Giao ước thi đua năm {LAST_YEAR + 1}"
         assert len(events["pledge-drafted"]["targets"]) == 1
         assert [*await take(authority.unit("DD"))] == ["pledge-signed"]
+
+
+def signed_in(office):
+    office.client.headers[ACCESS_HEADER] = office.signer.session()
+    return office
+
+
+@pytest.fixture
+async def members_only(tmp_path, monkeypatch):
+    monkeypatch.setattr(OpenDesk, "members_only", True)
+    authority = signed_in(new_cluster(tmp_path))
+    await authority.sign(RANKED)
+    return authority
+
+
+async def test_the_qr_code_takes_a_signed_in_delegate_to_her_units_screen(members_only):
+    path = f"/en/ban-lam-viec/hoi-nghi/{CYCLE}"
+    response = await signed_in(members_only.unit("CC")).client.get(path)
+    assert response.headers["location"] == f"/en/ban-lam-viec/CC/hoi-nghi/{CYCLE}"
+    assert "Choose your unit" in (await members_only.client.get(path)).text
+
+
+async def test_the_chair_is_told_that_an_approved_ranking_is_public(members_only):
+    chair = signed_in(members_only.unit("AA"))
+    assert "không cần đăng nhập" not in await shown(chair)
+    await take(chair)
+    assert "không cần đăng nhập" in await shown(chair)

@@ -140,6 +140,11 @@ def _drafting_step(screen: Screen, title: str, offered: p.PledgeDraftedV3) -> St
         "Nội dung điền sẵn lấy từ giao ước của năm đang tổng kết.",
         "The suggested content is that of the year under review.",
     )
+    if not wording:
+        copied = t(
+            "Các chỉ tiêu lấy từ giao ước của năm đang tổng kết. Hãy nhập nội dung giao ước.",
+            "The targets are those of the year under review. Enter the pledge's text.",
+        )
     return Step(
         name=f"pledge draft {earlier.version if earlier else 0}",
         title=title,
