@@ -183,58 +183,12 @@ def read_awards(account: Account, registry: Registry) -> list[ListedAward]:
     tables = find_tables(account, FIELDS, _settle_columns, harmless=_HARMLESS)
     doubt_qualified_tables(tables, PLANNED)
     for table in tables:
-        section, owner, unit_row, start = None, None, None, len(awards)
+        owner = None
         if table.columns.keys().isdisjoint({units.NAME.key, _WINNERS.key}):
             owner = _find_owner(table, registry, directory, is_only=len(tables) == 1)
-        titles = (*(cell.text for cell in table.titles), table.grid.name)
-        year = _year_in(next(filter(periods_in, titles), ""))
-        if year and table.columns.keys().isdisjoint({YEAR.key, _OF_YEAR.key}):
-            year = _year_of_table(table, year)
-        for row in table.rows():
-            words = (cell for cell in row.filled if cell != row.cell(NUMBER))
-            last = next(words, row.filled[0]) if row.is_heading else row.filled[-1]
-            alone = split_number(last.single_line_text).text
-            if row.is_total:
-                row.ignore(Word("Dòng tổng", "Total row"))
-                continue
-            is_alone = row.filled[:-1] in ([], [row.cell(NUMBER)]) and not row.is_data
-            is_titled = not table.columns.keys().isdisjoint({TITLE.key, _OF_YEAR.key})
-            if row.is_heading or (
-                is_alone and (_is_year(alone) or (_AWARD.match(alone) and not is_titled))
-            ):
-                row.use_as_heading()
-                year = _year_in(alone) or year
-                if not (_is_year(alone) or is_titled):
-                    section = last._replace(text=alone)
-                continue
-            if is_alone and is_titled and row.number.isupper():
-                row.doubt_role(
-                    last.problem(
-                        "Dòng này được đánh số kiểu khác.", "This row is numbered in another style."
-                    ),
-                    HEADING,
-                )
-            unit_row = row if row.take(units.NAME).text or unit_row is None else unit_row
-            year = row.take(YEAR).single_line_text or year
-            with account.asking():
-                code = units.parse_unit_code(unit_row.take(units.CODE))
-                own = [
-                    (unit_row.cell(units.NAME), code, *award)
-                    for award in _iter_awards_in_row(row, year, section)
-                ]
-                own += ((name, "", title, year) for name, title in _iter_winners(row))
-                for name, given, title, of_year in own:
-                    unit = (
-                        _find_unit(account, name, given, registry, directory)
-                        if owner is None
-                        else owner
-                    )
-                    is_award = unit and _is_received(account, title)
-                    if is_award and (award := _read_award(row, unit, title, of_year)):
-                        awards.append(award)
-                    else:
-                        row.ignore(BY_USER)
-        account.contents[table.grid.number] = _describe(awards[start:])
+        own = list(_awards_in_table(table, owner, registry, directory))
+        account.contents[table.grid.number] = _describe(own)
+        awards += own
     if tables and not awards and not account.doubts:
         account.ask(
             Problem(
@@ -243,6 +197,81 @@ def read_awards(account: Account, registry: Registry) -> list[ListedAward]:
             )
         )
     return awards
+
+
+def _titled_year(table: Table) -> str:
+    """Return the year in a table's nearest title or its name. The user can change it unless a column gives years."""
+    titles = (*(cell.text for cell in table.titles), table.grid.name)
+    year = _year_in(next(filter(periods_in, titles), ""))
+    if year and table.columns.keys().isdisjoint({YEAR.key, _OF_YEAR.key}):
+        return _year_of_table(table, year)
+    return year
+
+
+def _names_awards(table: Table) -> bool:
+    return not table.columns.keys().isdisjoint({TITLE.key, _OF_YEAR.key})
+
+
+def _heading_in(row: Row) -> Cell | None:
+    """Return the text of a row that gives the year or the award of the rows below it."""
+    if row.is_heading:
+        cell = next((cell for cell in row.filled if cell != row.cell(NUMBER)), row.filled[0])
+    elif row.filled[:-1] in ([], [row.cell(NUMBER)]) and not row.is_data:
+        cell = row.filled[-1]
+    else:
+        return None
+    text = split_number(cell.single_line_text).text
+    if row.is_heading or _is_year(text) or (_AWARD.match(text) and not _names_awards(row.table)):
+        return cell._replace(text=text)
+    if _names_awards(row.table) and row.number.isupper():
+        problem = cell.problem(
+            "Dòng này được đánh số kiểu khác.", "This row is numbered in another style."
+        )
+        row.doubt_role(problem, HEADING)
+    return None
+
+
+def _dated_rows(table: Table) -> Iterator[tuple[Row, str, Cell | None]]:
+    """Yield each row of awards with its year, and the award that its heading names."""
+    year = _titled_year(table)
+    section = None
+    for row in table.rows():
+        if row.is_total:
+            row.ignore(Word("Dòng tổng", "Total row"))
+        elif heading := _heading_in(row):
+            row.use_as_heading()
+            year = _year_in(heading.text) or year
+            if not (_is_year(heading.text) or _names_awards(table)):
+                section = heading
+        else:
+            year = row.take(YEAR).single_line_text or year
+            yield row, year, section
+
+
+def _awards_in_table(
+    table: Table, owner: str | None, registry: Registry, directory: units.UnitDirectory
+) -> Iterator[ListedAward]:
+    account = table.account
+    unit_row = None
+    for row, year, section in _dated_rows(table):
+        if row.take(units.NAME).text or unit_row is None:
+            unit_row = row
+        with account.asking():
+            code = units.parse_unit_code(unit_row.take(units.CODE))
+            own = [
+                (unit_row.cell(units.NAME), code, *award)
+                for award in _iter_awards_in_row(row, year, section)
+            ]
+            own += ((name, "", title, year) for name, title in _iter_winners(row))
+            for name, given, title, of_year in own:
+                unit = owner
+                if unit is None:
+                    unit = _find_unit(account, name, given, registry, directory)
+                is_award = unit and _is_received(account, title)
+                if is_award and (award := _read_award(row, unit, title, of_year)):
+                    yield award
+                else:
+                    row.ignore(BY_USER)
 
 
 def _describe(awards: Sequence[ListedAward]) -> Word:

@@ -39,7 +39,7 @@ from thidua.excel.faults import quoted
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
+    from collections.abc import Callable, Iterable, Iterator, Sequence
 
     from services.portal.core.tables.account import Account
     from services.portal.core.tables.cells import Cell
@@ -405,33 +405,20 @@ class _CriteriaReader:
         below = [self._source[child] for child in node.walk()]
         if not any(row.has_points for row in below):
             return item.has_points
-        points = [row.points for row in rows if row.points is not None]
+        points = _points_of(rows)
         if item.fault or not all(child.style.startswith((BULLET, "a")) for child in node.walk()):
-            # Numbered rows are parts, unless they fall from the full points.
-            is_ladder = len(below) == len(points) > 1 and points[0] == item.points == max(points)
-            return is_ladder and not item.is_cap and self._ask_about_levels(item)
-        if any(row.fault and not _DEDUCTION.search(row.points_cell.text) for row in below):
+            return _start_at_maximum(item, points, len(below)) and self._ask_about_levels(item)
+        if any(map(_is_unreadable, below)):
             return False
         if item.points is not None:
-            given = [row.points for row in below if row.points and row.points > 0]
-            is_sum = sum(points) == item.points and not any(row.fault for row in rows)
-            # The criterion's own row is the first level, if the points fall from it to nothing.
-            if points[-1:] == [0] and all(
-                high > low for high, low in pairwise([item.points, *points])
-            ):
-                return True
-            return not given or (
-                max(given) == item.points and not (is_sum and min(points, default=0) > 0)
+            return _fall_to_nothing(item.points, points) or _are_alternatives(
+                item.points, rows, below
             )
-        is_falling = len(points) > 1 and all(high > low for high, low in pairwise(points))
-        worded = [bool(_LEVEL_WORDS.search(row.name.lower())) for row in rows]
-        if 0 in points or not (
-            all(worded) or (is_falling and (any(worded) or not self._source.totals))
-        ):
-            return 0 in points
-        if len(set(points)) < max(len(points), 2):
-            return False
-        return self._ask_about_levels(item)
+        if 0 in points:
+            return True
+        return _read_like_levels(
+            rows, has_totals=bool(self._source.totals)
+        ) and self._ask_about_levels(item)
 
     def _ask_about_levels(self, item: Item) -> bool:
         if item.row and item.row.is_heading:
@@ -590,6 +577,47 @@ class _CriteriaReader:
                 f"Mã tiêu chí trong tệp được ghi lại theo cách đánh số của sổ: {listed}.",
                 f"The file's codes of criteria are rewritten: {listed}.",
             )
+
+
+def _points_of(rows: Iterable[Item]) -> list[Decimal]:
+    return [row.points for row in rows if row.points is not None]
+
+
+def _are_falling(points: Iterable[Decimal]) -> bool:
+    return all(high > low for high, low in pairwise(points))
+
+
+def _is_unreadable(row: Item) -> bool:
+    return bool(row.fault) and not _DEDUCTION.search(row.points_cell.text)
+
+
+def _start_at_maximum(item: Item, points: Sequence[Decimal], rows: int) -> bool:
+    """Return whether numbered rows, which are usually parts, fall from their criterion's full points."""
+    return rows == len(points) > 1 and points[0] == item.points == max(points) and not item.is_cap
+
+
+def _fall_to_nothing(maximum: Decimal, points: Sequence[Decimal]) -> bool:
+    """Return whether a criterion's own row is the first of levels that end with no points."""
+    return bool(points) and points[-1] == 0 and _are_falling([maximum, *points])
+
+
+def _are_alternatives(maximum: Decimal, rows: Sequence[Item], below: Sequence[Item]) -> bool:
+    """Return whether the lines *below* a criterion only deduct, or one gives its maximum and its own *rows* are no sum."""
+    given = [points for points in _points_of(below) if points > 0]
+    parts = _points_of(rows)
+    is_sum = (
+        sum(parts) == maximum and min(parts, default=0) > 0 and not any(row.fault for row in rows)
+    )
+    return not given or (max(given) == maximum and not is_sum)
+
+
+def _read_like_levels(rows: Sequence[Item], *, has_totals: bool) -> bool:
+    """Return whether the wording or the falling points of the rows under a criterion without a maximum suggest levels."""
+    points = _points_of(rows)
+    if len(points) <= 1 or len(set(points)) < len(points):
+        return False
+    worded = [_LEVEL_WORDS.search(row.name.lower()) for row in rows]
+    return all(worded) or (_are_falling(points) and (any(worded) or not has_totals))
 
 
 def _invalid_criterion(item: Item, fault: FormFault) -> Problem:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import pairwise
 from typing import TYPE_CHECKING, Final, Literal
 
@@ -20,7 +20,7 @@ from thidua.excel.faults import quoted
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
+    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
     from decimal import Decimal
 
     from services.portal.core.tables.account import Account
@@ -219,6 +219,52 @@ def _is_caption(text: str) -> bool:
     return is_part or kind_of(name) in {"bonus", "minus"}
 
 
+def _split_details(text: str, *, needs_points: bool) -> tuple[str, list[str]]:
+    """Return a line's name, and the guidance that follows it or the points in it."""
+    title, *details = re.split(rf"\n(?=[{BULLET}+*•(])", text)
+    title = NOTE_MARK.sub("", title)
+    early = None if _POINTS_IN_NAME.search(title) else _POINTS_THEN_REMARK.fullmatch(title)
+    if early and (needs_points or early["remark"].startswith("(")):
+        title, remark = early.group("title", "remark")
+        if early["open"]:
+            title += ")"
+            remark = remark.removesuffix(")")
+        details.insert(0, remark)
+    return title.replace("\n", " "), details
+
+
+def _kind_of_line(name: str, parts: tuple[str, ...], row: Row | None) -> Kind:
+    """Return a line's kind by its name, its number and the role that the user gave its row."""
+    if row and row.is_total:
+        return "total"
+    if "".join(parts).isdecimal() and _TOTAL_OF_SOMETHING.match(name):
+        return ""
+    kind = kind_of(name) if name or parts else "total"
+    is_given = row and (row.is_data or row.is_heading)
+    return "" if is_given and kind not in {"bonus", "minus"} else kind
+
+
+def _starts_with_name(row: Row, points: Cell, *, is_alone: bool) -> bool:
+    """Return whether a row's first text is its name, although it stands in another column."""
+    first = row.filled[0]
+    return first != points and (row.is_total or (is_alone and not NUMERIC.fullmatch(first.text)))
+
+
+def _take_extras(row: Row, name: Cell) -> dict[ColumnSpec, Cell]:
+    extras = {spec: cell for spec in (BONUS, MINUS) for cell in row.cells(spec) if cell != name}
+    row.table.account.use(*extras.values())
+    return {spec: cell for spec, cell in extras.items() if cell.text.strip("-–—0")}
+
+
+def _guidance_lines(row: Row, cells: Iterable[Cell]) -> Iterator[str]:
+    for cell in cells:
+        if NUMERIC.fullmatch(cell.text) and cell.column < row.table.grid.width:
+            # A figure alone means nothing without its column's heading.
+            yield f"{row.table.heading(cell.column).text}: {cell.text}"
+        elif cell.text:
+            yield cell.text
+
+
 class CriteriaOutline:
     """The items of a table by their node in the tree, and each total or rank with the items and headings before it."""
 
@@ -293,42 +339,41 @@ class CriteriaOutline:
                 self.account.use(note)
 
     def _add_row(self, row: Row) -> None:
-        name, number, points = row.cell(NAME), row.cell(CODE), row.cell(MAXIMUM)
         guidance = row.cells(GUIDANCE) or [row.cell(GUIDANCE, inherit=True)]
-        first = row.filled[0]
-        if (group := row.cell(GROUP)).text and name.text and not row.is_total:
-            number = self._start_group(row, group, number)
-        else:
-            name, own = group if group.text and not name.text else name, row.cell(GROUP_MAXIMUM)
-            points = own if not points.text and (own.text or name is group) else points
-            self.account.use(*[own] * (own.text == points.text))
-        is_alone = len(row.filled) == 1 and first not in (*guidance, points)
-        if not name.text and ((is_alone and not NUMERIC.fullmatch(first.text)) or row.is_total):
-            name = first if first != points else name
+        name, number, points = self._take_group(row)
+        is_alone = len(row.filled) == 1 and row.filled[0] not in (*guidance, points)
+        if not name.text and _starts_with_name(row, points, is_alone=is_alone):
+            name = row.filled[0]
         if name.position == number.position:
             number = number._replace(text="")
         is_loose = is_alone and not (row.is_caption or row.is_heading or number.text)
         if is_loose and self._add_loose_text(row, name):
             return
-        extras = {spec: cell for spec in (BONUS, MINUS) for cell in row.cells(spec) if cell != name}
-        self.account.use(name, number, *guidance, *extras.values())
-        extras = {spec: cell for spec, cell in extras.items() if cell.text.strip("-–—0")}
-        is_merged = bool(row.cell(NAME, inherit=True).text)
-        if not (name.text or number.text) and self.items and (is_merged or guidance[0].text):
+        self.account.use(name, number, *guidance)
+        extras = _take_extras(row, name)
+        is_continued = row.cell(NAME, inherit=True).text or guidance[0].text
+        if self.items and is_continued and not (name.text or number.text):
             self._continue_item(row, points, guidance)
             self.items[-1].guidance += describe_extras(extras)
             return
-        given = True if row.is_heading else False if row.is_data else None
+        given = row.is_heading if row.is_heading or row.is_data else None
         item = self.add(name, number, points, None if row.is_caption else row, is_heading=given)
         item.extras = extras
-        # A figure alone means nothing without its column's heading.
-        item.guidance += (
-            f"{row.table.heading(cell.column).text}: {cell.text}"
-            if NUMERIC.fullmatch(cell.text) and cell.column < row.table.grid.width
-            else cell.text
-            for cell in guidance
-            if cell.text
-        )
+        item.guidance += _guidance_lines(row, guidance)
+
+    def _take_group(self, row: Row) -> tuple[Cell, Cell, Cell]:
+        """Read a row's group, and return the cells of the line's name, number and points. A group alone is the line."""
+        name, number, points, group = map(row.cell, (NAME, CODE, MAXIMUM, GROUP))
+        if group.text and name.text and not row.is_total:
+            return name, self._start_group(row, group, number), points
+        if group.text and not name.text:
+            name = group
+        group_points = row.cell(GROUP_MAXIMUM)
+        if not points.text and (group_points.text or name is group):
+            points = group_points
+        if group_points.text == points.text:
+            self.account.use(group_points)
+        return name, number, points
 
     def _start_group(self, row: Row, group: Cell, number: Cell) -> Cell:
         """Add the heading that stands beside its criteria, and return the number that is left for the criterion."""
@@ -402,55 +447,43 @@ class CriteriaOutline:
         parts, text = split_number(name.text, written)
         if parts and name.text.startswith(f"{written} "):
             text = text.removeprefix(f"{written} ")
-        title, *details = re.split(rf"\n(?=[{BULLET}+*•(])", text)
         self._marks.update(_marks_of(name, points))
-        title = NOTE_MARK.sub("", title)
-        is_numbered = "".join(parts).isalnum() and not points.text
-        if (
-            not _POINTS_IN_NAME.search(title)
-            and (early := _POINTS_THEN_REMARK.fullmatch(title))
-            and (is_numbered or early["remark"][0] == "(")
-        ):
-            remark = early["remark"].removesuffix(")") if early["open"] else early["remark"]
-            title, details = early["title"] + ")" * bool(early["open"]), [remark, *details]
-        line = title.replace("\n", " ")
+        line, details = _split_details(
+            text, needs_points="".join(parts).isalnum() and not points.text
+        )
         item = Item(line, name, number, points, row, guidance=details)
         _read_maximum(item)
-        is_unlabelled = not (item.name or parts)
-        item.kind = "total" if is_unlabelled or (row and row.is_total) else kind_of(item.name)
-        is_criterion = "".join(parts).isdecimal() and _TOTAL_OF_SOMETHING.match(item.name)
-        is_item = row and (row.is_data or row.is_heading) and item.kind not in {"bonus", "minus"}
-        if is_item or (is_criterion and not (row and row.is_total)):
-            item.kind = ""
+        item.kind = _kind_of_line(item.name, parts, row)
         if self.items and row and not points.text and _is_cap_on_rules(line, parts, row):
-            item.name, item.points, item.kind = line, None, ""
-        # "Cộng điểm thưởng" adds up a part that has begun.
-        if item.kind in {"bonus", "minus"} and any(
-            self[node].kind == item.kind for node in self.outline.path
-        ):
-            item.kind = "total" if item.name.lower().startswith(("tổng", "cộng")) else ""
+            item = replace(item, name=line, points=None, kind="")
         if item.kind in {"bonus", "minus"}:
             item.kind = self._chosen_kind(item)
         self._levels_of = None
         if item.kind in {"total", "rank"}:
             self.totals.append((item, len(self.items), tuple(self.outline.path)))
         else:
-            is_heading = bool(item.kind) or (
-                item.name.isupper() if is_heading is None else is_heading
+            self._place(
+                item, parts, is_heading=item.name.isupper() if is_heading is None else is_heading
             )
-            path = self.outline.path
-            if item.kind and "".join(parts).isupper() and path and path[0].style == "1":
-                # Part II follows criteria 1 and 2 of a first part that has no heading.
-                path.clear()
-            if row and row.is_heading and not "".join(parts).isupper():
-                # Under its own number, the heading would be on the level of the rows below it.
-                parts = ()
-            self.outline.add(len(self.items), parts, is_heading=is_heading)
-            self.items.append(item)
         return item
+
+    def _place(self, item: Item, parts: tuple[str, ...], *, is_heading: bool) -> None:
+        path = self.outline.path
+        is_part = "".join(parts).isupper()
+        if item.kind and is_part and path and path[0].style == "1":
+            # Part II follows criteria 1 and 2 of a first part that has no heading.
+            path.clear()
+        if item.row and item.row.is_heading and not is_part:
+            # Under its own number, the heading would be on the level of the rows below it.
+            parts = ()
+        self.outline.add(len(self.items), parts, is_heading=is_heading or bool(item.kind))
+        self.items.append(item)
 
     def _chosen_kind(self, item: Item) -> Kind:
         """Return what a line that is named like a bonus or a penalty is, which the user can change."""
+        if any(self[node].kind == item.kind for node in self.outline.path):
+            # "Cộng điểm thưởng" adds up a part that has begun.
+            return "total" if item.name.lower().startswith(("tổng", "cộng")) else ""
         name = quoted(item.name)
         problem = item.name_cell.problem(f"“{name}” là", f"“{name}” is")
         key = f"hoi/{digest(cell_key(item.name_cell), item.name)}"

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from services.portal.core.tables.account import BY_USER
 from services.portal.core.tables.answers import IGNORE, cell_key, digest, table_key
 from services.portal.core.tables.cells import NUMERIC, Problem, format_number
-from services.portal.core.tables.headers import ColumnSpec, ignored_columns, mostly
+from services.portal.core.tables.headers import ColumnSpec, has_letters, ignored_columns, mostly
 from services.portal.core.tables.numbering import split_number
 from services.portal.core.tables.prose import is_total
 from services.portal.core.tables.tables import LEAVE_OUT, find_tables
@@ -282,6 +282,81 @@ def _settle_score_columns(table: Table) -> None:
             table.understood[column] = ", ".join(phrases)
 
 
+class _UnitHeading(NamedTuple):
+    """The headings of a unit's column from the top down, and those of them that name the unit."""
+
+    levels: Sequence[str]
+    names: Sequence[str]
+
+    @property
+    def rest(self) -> str:
+        return " ".join(text for text in self.levels if text not in self.names)
+
+    @property
+    def side(self) -> str | None:
+        return _side_label(self.levels[-1]) or _side_in(" ".join(self.levels))
+
+    @property
+    def is_plain(self) -> bool:
+        """Whether it says no more than that these are the unit's points."""
+        unknown = unknown_words(
+            parse_periods(self.rest).rest, _HARMLESS, "cua, cac, ten, trong, thi dua, so"
+        )
+        return not (has_letters(unknown) or "%" in unknown or self.levels[-1].isdecimal())
+
+    @property
+    def is_derived(self) -> bool:
+        """Whether it heads a difference or a percentage."""
+        last = self.levels[-1]
+        return (
+            not self.side
+            and last not in self.names
+            and bool(_DERIVED.search(normalise_words(last)))
+        )
+
+
+def _forget(table: Table, keys: Container[str]) -> None:
+    table.meanings = {column: key for column, key in table.meanings.items() if key not in keys}
+
+
+def _are_sides(texts: Sequence[str], *, has_names: bool) -> bool:
+    """Return whether a column says who scored. One that *has_names* of criteria must say nothing else."""
+    sides = [text for text in texts if _side_label(text)]
+    return len(sides) == len(texts) if has_names else len(sides) * 2 > len(texts)
+
+
+def _numbers_count_units(texts: Mapping[int, Sequence[str]], columns: Mapping[str, int]) -> bool:
+    """Return whether the ordinal numbers count the units beside them, and not the criteria."""
+    if columns.get(CODE.key, MAX_COLUMNS) >= columns.get(_UNIT.key, 0):
+        return False
+    numbers, units, names = (len(texts.get(columns[spec.key], ())) for spec in (CODE, _UNIT, NAME))
+    return numbers <= units and numbers < names
+
+
+def _find_criteria_across(table: Table, unit_column: int) -> None:
+    levels = table.header.levels
+    for column, values in table.texts.items():
+        has_figures = column > unit_column and levels[column] and mostly(NUMERIC, values)
+        if has_figures and not _COMPARISON.search(normalise_words(levels[column][-1])):
+            table.meanings[column] = _ACROSS.key
+    across = (levels[column] for column, key in table.meanings.items() if key == _ACROSS.key)
+    groups = {texts[0] for texts in across if len(texts) > 1}
+    # A criterion stays one beside its neighbours, even if most of its cells have remarks.
+    for column in table.texts:
+        if groups.intersection(levels[column][:1]):
+            table.meanings.setdefault(column, _ACROSS.key)
+
+
+def _meaning_of_plain_points(heading: str, columns: Mapping[str, int]) -> str | None:
+    """Return the field of a column such as "Điểm" beside one that says who scored."""
+    if columns[_SCORE.key] > min(columns.get(side, MAX_COLUMNS) for side in SIDES):
+        return None
+    if MAXIMUM.key not in columns:
+        return MAXIMUM.key
+    # The points "achieved", before the cluster's column, are the unit's own.
+    return OWN if OWN not in columns and "diem dat" in normalise_words(heading) else None
+
+
 def _score_cell(row: Row, own: Cell) -> Cell:
     """Return a cell of scores, with the figure of a merged cell that covers it unless the user says that it has none."""
     table = row.table
@@ -353,88 +428,82 @@ class ScoreLayouts:
         self.tables = find_tables(account, (*_FIELDS, *by_unit), self._refine, harmless=_HARMLESS)
 
     def _refine(self, table: Table) -> None:
-        """Find the columns that are named after units."""
+        """Settle whose scores each column holds, whether the units head columns or rows."""
         settle_group_column(table)
-        meanings, texts = table.meanings, table.texts
         named = {
             column: unit
             for column, levels in enumerate(table.header.levels)
             if (unit := self._unit_in_heading(levels))
         }
         named |= self._ask_about_strangers(table, named)
-        meanings |= {
-            column: _SIDE.key
-            for column, values in texts.items()
-            if all(map(_side_label, values)) and column not in named
-        }
+        table.owners = named
+        for column, values in table.texts.items():
+            if all(map(_side_label, values)) and column not in named:
+                table.meanings[column] = _SIDE.key
         _reconsider_other_columns(table)
-        for column in [column for column, key in meanings.items() if key in _SCORE_KEYS]:
-            if "%" in table.heading(column).text:
-                del meanings[column]
-        table.understood |= {
-            column: _SIDE_HEADINGS for column, key in meanings.items() if key == _SIDE.key
-        }
+        for column, key in list(table.meanings.items()):
+            if key in _SCORE_KEYS and "%" in table.heading(column).text:
+                del table.meanings[column]
+            elif key == _SIDE.key:
+                table.understood[column] = _SIDE_HEADINGS
         if named:
-            table.owners = named
-            plain = {*_SCORE_KEYS, _UNIT.key}
-            table.meanings = meanings = {
-                column: key for column, key in meanings.items() if key not in plain
-            }
-            is_single, taken = len(set(named.values())) == 1, set[str]()
-            default = self._default_side(table, is_single=is_single)
-            table.variant, table.has_unit_columns = default, True
-            for column, unit in named.items():
-                levels = table.header.levels[column]
-                side = _side_label(levels[-1]) or _side_in(" ".join(levels))
-                own = [text for text in levels if self._unit_in_heading([text])] or levels[-2:-1]
-                rest = " ".join(text for text in levels if text not in own)
-                table.understood[column] = ", ".join(
-                    (*map(normalise_words, own), _side_phrases(side) if side else "")
-                )
-                unknown = unknown_words(
-                    parse_periods(rest).rest, _HARMLESS, "cua, cac, ten, trong, thi dua, so"
-                )
-                is_plain = (
-                    not any(map(str.isalpha, unknown))
-                    and "%" not in unknown
-                    and not levels[-1].isdecimal()
-                )
-                if (
-                    not side
-                    and rest
-                    and levels[-1] not in own
-                    and _DERIVED.search(normalise_words(levels[-1]))
-                    and unit in {key.partition("/")[2] for key in taken}
-                ):
-                    meanings[column] = _NOT_NEEDED.key
-                    continue
-                key = f"{side or (is_plain and self._side_of_plain_columns(table, default))}/{unit}"
-                if meanings.get(column) in {NOTE.key, MAXIMUM.key}:
-                    continue
-                meanings.pop(column, None)
-                if kind := _extra_in([rest]):
-                    side = side or self._side_of_plain_columns(table, default)
-                    key, label = f"{kind}:{side}/{unit}", table.heading(column).text
-                    table.fields = {**table.fields, key: ColumnSpec(key, Word(label, label))}
-                    table.understood[column] += f", {EXTRA_PHRASES[kind]}"
-                if (side or is_plain) and key not in taken:
-                    meanings[column] = key
-                    taken.add(key)
-                    self._note_unit(own[0], unit)
-            # Without scores beside them, bonus or minus points are a question.
-            table.meanings = {
-                column: key
-                for column, key in meanings.items()
-                if column not in named or key.rpartition(":")[2] in {key, *taken}
-            }
+            self._settle_unit_columns(table)
         else:
             _settle_score_columns(table)
             self._find_unit_rows(table)
             table.lacks_scores = {*_SCORE_KEYS, _ACROSS.key}.isdisjoint(table.meanings.values())
+        self._suggest_units(table)
+
+    def _suggest_units(self, table: Table) -> None:
         for column in table.texts.keys() - table.meanings.keys():
             unit = self._matcher.short_forms.likeliest(table.heading(column).text)
-            if unit and unit not in named.values():
+            if unit and unit not in table.owners.values():
                 table.likely_meanings[column] = f"{table.variant or AGREED}/{unit}"
+
+    def _settle_unit_columns(self, table: Table) -> None:
+        _forget(table, {*_SCORE_KEYS, _UNIT.key})
+        table.variant = self._default_side(table, is_single=len(set(table.owners.values())) == 1)
+        table.has_unit_columns = True
+        taken: dict[str, str] = {}
+        for column in table.owners:
+            self._settle_unit_column(table, column, taken)
+        # Without scores beside them, bonus or minus points are a question.
+        table.meanings = {
+            column: key
+            for column, key in table.meanings.items()
+            if column not in table.owners or key.rpartition(":")[2] in {key, *taken}
+        }
+
+    def _settle_unit_column(self, table: Table, column: int, taken: dict[str, str]) -> None:
+        """Give a column under a unit's name its field, and add that to *taken*, which has each field's unit."""
+        unit = table.owners[column]
+        heading = self._unit_heading(table.header.levels[column])
+        side = heading.side
+        phrases = _side_phrases(side) if side else ""
+        table.understood[column] = ", ".join((*map(normalise_words, heading.names), phrases))
+        if heading.is_derived and unit in taken.values():
+            table.meanings[column] = _NOT_NEEDED.key
+            return
+        if heading.is_plain and not side:
+            side = self._side_of_plain_columns(table, table.variant)
+        if table.meanings.get(column) in {NOTE.key, MAXIMUM.key}:
+            return
+        table.meanings.pop(column, None)
+        key = f"{side}/{unit}"
+        if kind := _extra_in([heading.rest]):
+            side = side or self._side_of_plain_columns(table, table.variant)
+            key = f"{kind}:{side}/{unit}"
+            label = table.heading(column).text
+            table.fields = {**table.fields, key: ColumnSpec(key, Word(label, label))}
+            table.understood[column] += f", {EXTRA_PHRASES[kind]}"
+        if side and key not in taken:
+            table.meanings[column] = key
+            taken[key] = unit
+            self._note_unit(heading.names[0], unit)
+
+    def _unit_heading(self, levels: Sequence[str]) -> _UnitHeading:
+        names = [text for text in levels if self._unit_in_heading([text])]
+        return _UnitHeading(levels, names or levels[-2:-1])
 
     def _ask_about_strangers(self, table: Table, named: Mapping[int, str]) -> dict[int, str]:
         """Return the unit of the columns that say who scored below an unknown name, asking once for each name."""
@@ -470,67 +539,30 @@ class ScoreLayouts:
 
     def _find_unit_rows(self, table: Table) -> None:
         """Find the column that names units or sides, and the criteria that run across."""
-        meanings, texts = table.meanings, table.texts
-        for column, values in texts.items():
-            if sum(self._matcher.whole(text) is not None for text in values[:20]) * 2 > len(
-                values[:20]
-            ):
-                table.meanings = meanings = {
-                    other: key for other, key in meanings.items() if key != _UNIT.key
-                }
-                meanings[column] = _UNIT.key
+        for column, values in table.texts.items():
+            if self._are_units(values[:20]):
+                _forget(table, {_UNIT.key})
+                table.meanings[column] = _UNIT.key
                 break
-        meanings |= {
-            column: _SIDE.key
-            for column, values in texts.items()
-            if sum(map(bool, map(_side_label, values))) * 2 > len(values)
-            and not (meanings.get(column) == NAME.key and not all(map(_side_label, values)))
-        }
-        columns = {key: column for column, key in meanings.items()}
-        has_names = NAME.key in columns and not mostly(NUMERIC, texts.get(columns[NAME.key], ["0"]))
-        if (
-            has_names
-            and columns.get(CODE.key, MAX_COLUMNS) < columns.get(_UNIT.key, 0)
-            and len(texts.get(columns[CODE.key], ()))
-            <= min(len(texts.get(columns[_UNIT.key], ())), len(texts[columns[NAME.key]]) - 1)
-        ):
-            # The numbers count the units, and not the criteria.
-            meanings[columns[CODE.key]] = _NOT_NEEDED.key
+        for column, values in table.texts.items():
+            if _are_sides(values, has_names=table.meanings.get(column) == NAME.key):
+                table.meanings[column] = _SIDE.key
+        columns = {key: column for column, key in table.meanings.items()}
+        has_names = NAME.key in columns and not mostly(
+            NUMERIC, table.texts.get(columns[NAME.key], ["0"])
+        )
+        if has_names and _numbers_count_units(table.texts, columns):
+            table.meanings[columns[CODE.key]] = _NOT_NEEDED.key
         if _UNIT.key in columns and not has_names:
-            for column, values in texts.items():
-                if (
-                    column > columns[_UNIT.key]
-                    and table.header.levels[column]
-                    and mostly(NUMERIC, values)
-                    and not _COMPARISON.search(normalise_words(table.header.levels[column][-1]))
-                ):
-                    meanings[column] = _ACROSS.key
-            levels = table.header.levels
-            groups = {
-                levels[each][0]
-                for each in meanings
-                if meanings[each] == _ACROSS.key and levels[each][1:]
-            }
-            # A criterion stays one beside its neighbours, even if most of its cells have remarks.
-            meanings |= {
-                each: _ACROSS.key
-                for each in texts
-                if each not in meanings and groups.intersection(levels[each][:1])
-            }
+            _find_criteria_across(table, columns[_UNIT.key])
         elif _SCORE.key in columns and columns.keys() & SIDES.keys():
-            # Beside a column that says who scored, plain "Điểm" is the maximum.
-            del meanings[columns[_SCORE.key]]
-            if MAXIMUM.key not in columns and columns[_SCORE.key] < min(
-                columns.get(side, MAX_COLUMNS) for side in SIDES
-            ):
-                meanings[columns[_SCORE.key]] = MAXIMUM.key
-            elif (
-                OWN not in columns
-                and columns[_SCORE.key] < columns[AGREED]
-                and "diem dat" in normalise_words(table.heading(columns[_SCORE.key]).text)
-            ):
-                # The points "achieved", before the cluster's column, are the unit's own.
-                meanings[columns[_SCORE.key]] = OWN
+            plain = columns[_SCORE.key]
+            del table.meanings[plain]
+            if key := _meaning_of_plain_points(table.heading(plain).text, columns):
+                table.meanings[plain] = key
+
+    def _are_units(self, texts: Sequence[str]) -> bool:
+        return sum(self._matcher.whole(text) is not None for text in texts) * 2 > len(texts)
 
     def _unit_in_heading(self, levels: Sequence[str]) -> str | None:
         for text in levels:

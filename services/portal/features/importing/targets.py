@@ -24,7 +24,7 @@ from thidua.excel.wording import comparable
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterator, Sequence
 
     from services.portal.core.tables.account import Account
     from services.portal.core.tables.cells import Cell
@@ -178,59 +178,97 @@ def read_targets(
     targets: list[TargetV2] = []
     scopes = Scopes(account, units)
     for table in tables:
-        if table.unclear and {key.partition("/")[0] for key in table.columns}.isdisjoint(
-            spec.key for spec in (VALUE, *_BOUNDS)
-        ):
-            # Every row would ask for its value, which may be in a column that awaits an answer.
-            continue
-        scopes.start_table(table)
-        # "Tổng số" also starts the names of targets, so only the user makes a row a total.
-        heading, rows = "", [row for row in table.rows() if table.roles.get(row.index) != TOTAL]
-        table.totals.clear()
-        for row in set(table.rows()).difference(rows):
-            row.ignore(BY_USER)
-        above: tuple[str, ...] = ("",)
-        for row, below in zip_longest(rows, rows[1:]):
-            parts, name = _numbered_name(row)
-            is_detail = _is_detail(parts, above)
-            if not is_detail:
-                heading, above = name.rstrip(":"), parts
-            has_details = below is not None and _is_detail(_numbered_name(below)[0], above)
-            is_section = has_details or name.isupper() or "".join(parts).isupper()
-            is_section |= row.is_heading
-            is_bare = not (_value_cell(row).text or _unit_cells(row) or row.cell(UNIT).text) and (
-                has_details or not row.cell(MEASURE).text
-            )
-            if row.is_heading or (is_bare and not row.is_data):
-                cells = (*row.filled[:1], row.cell(NAME), row.cell(MEASURE))
-                label = row.filled[0]._replace(text=name)
-                is_scope = scopes.start_section(label, parts, is_section=is_section)
-                if is_scope or is_section:
-                    if is_scope or (has_details and not is_detail):
-                        account.use(*cells)
-                    account.ignore(_SECTION, row.filled if row.is_heading else cells)
-                    row.use_as_heading(())
-                    heading = "" if is_scope and not is_detail else heading
-                    _check_remark(account, label)
-                    continue
-            # "- Quốc tế" means nothing without the line above it.
-            full_name = f"{heading}: {name}" if is_detail and heading else name
-            owners = scopes.of_row(row, parts, row.cell(NAME)._replace(text=name))
-            if owners is not None and not _unit_cells(row):
-                owners = scopes.after_remarks(owners, row.cell(NAME), row.cells(_NOTE))
-            if owners is None:
-                account.marks.update((cell.position, BY_USER) for cell in row.filled)
-                continue
-            for of, cell in _values(row, owners):
-                with account.asking():
-                    read = _read_pass_fail if full_name and means_pass(cell.text) else _read_target
-                    target = read(row, cell, full_name, len(targets) + 1)
-                    targets.append(target.model_copy(update={"of": of}))
+        if not _awaits_values(table):
+            scopes.start_table(table)
+            for row, name in _named_rows(table, scopes):
+                _add_targets(targets, row, name, scopes)
     for cell in text_around(tables):
         _check_remark(account, cell)
     if not targets and not account.doubts:
         account.ask(Problem("Không thấy chỉ tiêu nào có số.", "No target with a value was found."))
     return tuple(targets)
+
+
+def _awaits_values(table: Table) -> bool:
+    """Return whether the values may be in a column that awaits an answer, so that every row would ask for its own."""
+    found = {key.partition("/")[0] for key in table.columns}
+    return bool(table.unclear) and found.isdisjoint(spec.key for spec in (VALUE, *_BOUNDS))
+
+
+def _without_totals(table: Table) -> Iterator[Row]:
+    # "Tổng số" also starts the names of targets, so only the user makes a row a total.
+    table.totals.clear()
+    for row in table.rows():
+        if table.roles.get(row.index) == TOTAL:
+            row.ignore(BY_USER)
+        else:
+            yield row
+
+
+def _may_be_heading(row: Row, *, has_details: bool) -> bool:
+    """Return whether a row states no target. A heading may give the unit of measure of its details."""
+    if row.is_heading or row.is_data:
+        return row.is_heading
+    if _value_cell(row).text or _unit_cells(row) or row.cell(UNIT).text:
+        return False
+    return has_details or not row.cell(MEASURE).text
+
+
+def _looks_like_section(row: Row) -> bool:
+    parts, name = _numbered_name(row)
+    return row.is_heading or name.isupper() or "".join(parts).isupper()
+
+
+def _take_heading(row: Row, label: Cell, *, is_used: bool) -> None:
+    account = row.table.account
+    cells = (*row.filled[:1], row.cell(NAME), row.cell(MEASURE))
+    if is_used:
+        account.use(*cells)
+    account.ignore(_SECTION, row.filled if row.is_heading else cells)
+    row.use_as_heading(())
+    _check_remark(account, label)
+
+
+def _named_rows(table: Table, scopes: Scopes) -> Iterator[tuple[Row, str]]:
+    """Yield each row that states a target with its full name, and pass the headings between them to *scopes*."""
+    rows = list(_without_totals(table))
+    heading = ""
+    above: tuple[str, ...] = ("",)
+    for row, below in zip_longest(rows, rows[1:]):
+        parts, name = _numbered_name(row)
+        is_detail = _is_detail(parts, above)
+        if not is_detail:
+            heading = name.rstrip(":")
+            above = parts
+        has_details = below is not None and _is_detail(_numbered_name(below)[0], above)
+        if _may_be_heading(row, has_details=has_details):
+            label = row.filled[0]._replace(text=name)
+            is_section = has_details or _looks_like_section(row)
+            if scopes.start_section(label, parts, is_section=is_section):
+                _take_heading(row, label, is_used=True)
+                heading = heading if is_detail else ""
+                continue
+            if is_section:
+                _take_heading(row, label, is_used=has_details and not is_detail)
+                continue
+        # "- Quốc tế" means nothing without the line above it.
+        yield row, f"{heading}: {name}" if is_detail and heading else name
+
+
+def _add_targets(targets: list[TargetV2], row: Row, full_name: str, scopes: Scopes) -> None:
+    account = row.table.account
+    parts, name = _numbered_name(row)
+    owners = scopes.of_row(row, parts, row.cell(NAME)._replace(text=name))
+    if owners is not None and not _unit_cells(row):
+        owners = scopes.after_remarks(owners, row.cell(NAME), row.cells(_NOTE))
+    if owners is None:
+        account.marks.update((cell.position, BY_USER) for cell in row.filled)
+        return
+    for of, cell in _values(row, owners):
+        with account.asking():
+            read = _read_pass_fail if full_name and means_pass(cell.text) else _read_target
+            target = read(row, cell, full_name, len(targets) + 1)
+            targets.append(target.model_copy(update={"of": of}))
 
 
 def _unit_cells(row: Row) -> dict[str, Cell]:

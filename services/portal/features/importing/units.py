@@ -569,88 +569,141 @@ def _sheet_cluster(table: Table, tables: Sequence[Table]) -> str:
     return name if answer == "co" else ""
 
 
-def _add_lines(lines: list[_Line], table: Table, cluster: str) -> None:
-    """Add the units of a table to *lines*, and check the numbers of units that it states."""
-    account, rows = table.account, list(table.rows())
-    start, first_cluster, row_clusters = len(lines), cluster, {}
-    further = table.columns.get(_MEMBERS.key, ())
-    for column in further:
-        lines += _lines_in_column(table, column, cluster)
-    for row in rows:
-        # A remark that names an office must give it to a unit, or else it becomes a question.
-        remarks = (cell for cell in row.cells(_REMARK) if not _office_in(cell.text))
-        account.ignore(
-            REMARK, (cell for cell in remarks if not _OFFICE_LETTERS.fullmatch(cell.text))
+class _ListStyle(NamedTuple):
+    """How most rows of a list are written, which shows the rows that are no units."""
+
+    is_numbered: bool
+    is_dotted: bool
+    is_worded: bool
+    """Whether the list has no header, and its names start with a word such as "Xã"."""
+
+    @classmethod
+    def of(cls, table: Table, rows: Sequence[Row]) -> _ListStyle:
+        half = len(rows) / 2
+        depths = [len(_numbered_name(row).parts) for row in rows]
+        worded = [row for row in rows if re.match(UNIT_WORD, row.cell(NAME).text)]
+        return cls(
+            is_numbered=sum(depth > 0 for depth in depths) > half,
+            is_dotted=sum(depth > 1 for depth in depths) > half,
+            is_worded=len(worded) > half and not any(table.header.levels),
         )
-    rows = rows if NAME.key in table.columns else []
-    is_numbered = sum(bool(_numbered_name(row).parts) for row in rows) * 2 > len(rows)
-    is_worded = sum(bool(re.match(UNIT_WORD, row.cell(NAME).text)) for row in rows) * 2 > len(rows)
-    is_dotted = sum(bool(_numbered_name(row).parts[1:]) for row in rows) * 2 > len(rows)
+
+    def is_odd(self, row: Row) -> bool:
+        """Return whether a row is numbered or written unlike the list's units."""
+        parts, text = _numbered_name(row)
+        if row.is_data or not row.cell(NAME).text or (parts and self.is_dotted):
+            return False
+        lacks_word = self.is_worded and not re.search(UNIT_WORD, text)
+        if not (self.is_numbered or lacks_word):
+            return False
+        if len(parts) > 1:
+            return True
+        if row.cell(CLUSTER, inherit=True).text:
+            return False
+        return parts[0].isupper() if parts else not _office_in(text)
+
+
+def _repeats_cluster(rows: Sequence[Row]) -> bool:
+    """Return whether a list names the cluster in each row, so that a blank means "none" and not "as above"."""
     stated = [cell.text for row in rows for cell in row.cells(CLUSTER)]
-    is_on_each_row = len(set(stated)) < len(stated) or len(stated) * 3 > len(rows) * 2
+    return len(set(stated)) < len(stated) or len(stated) * 3 > len(rows) * 2
+
+
+def _crossed_cluster(row: Row) -> str:
+    """Return the cluster above a row's first cross."""
+    account = row.table.account
+    crosses = [cell for cell in row.cells(_CROSSED) if is_ticked(account, cell)]
+    for further in crosses[1:]:
+        # Without a mark, a cross for a second cluster is in doubt.
+        del account.marks[further.position]
+    return _cluster_above(row.table, crosses[0].column) if crosses else ""
+
+
+def _cluster_of_row(row: Row, above: str, *, is_repeated: bool) -> str:
+    own = row.take(CLUSTER).text
+    if _CROSSED.key in row.table.columns:
+        return _crossed_cluster(row)
+    if is_repeated and _numbered_name(row).parts and not row.cell(CLUSTER, inherit=True).text:
+        return ""
+    return _cluster_name(own) if own else above
+
+
+def _set_aside_remarks(table: Table) -> None:
+    """Leave out the remarks that name no office. Any other must give it to a unit, or else it becomes a question."""
+    for row in table.rows():
+        for cell in row.cells(_REMARK):
+            if not (_office_in(cell.text) or _OFFICE_LETTERS.fullmatch(cell.text)):
+                table.account.ignore(REMARK, [cell])
+
+
+def _is_title(row: Row) -> bool:
+    return (
+        bool(TITLE_LINE.match(_numbered_name(row).text))
+        and len(row.filled) == 1
+        and not row.is_data
+    )
+
+
+def _add_section(lines: list[_Line], row: Row) -> tuple[Cell, str]:
+    """Add the members and officers in a section's own row, and return its cell and its cluster."""
+    cell = row.cell(NAME) if row.cell(NAME).text else _first_words(row)
+    name, *members = _MEMBERS_FOLLOW.split(cell.text, maxsplit=1)
+    cluster = _cluster_name(name)
+    row.use_as_heading(None if row.is_heading else [cell])
+    for listing in members:
+        lines += _lines_in_cell(row, cell._replace(text=listing), cluster, is_list=True)
+    lines += _lines_in_row(row, cluster, (CHAIR, DEPUTY), is_list=True)
+    return cell, cluster
+
+
+def _column_by_column(
+    lines: Sequence[_Line], default: str, clusters: Mapping[int, str]
+) -> Iterator[_Line]:
+    """Yield the units of a list that continues beside itself, whose columns share the *clusters* of the rows."""
+    for line in sorted(lines, key=lambda line: line.cell.column):
+        if line.cluster == default and not _cluster_above(line.row.table, line.cell.column):
+            yield line._replace(cluster=clusters[line.row.index])
+        else:
+            yield line
+
+
+def _add_lines(lines: list[_Line], table: Table, default: str) -> None:
+    """Add the units of a table to *lines*, and check the numbers of units that it states."""
+    start = len(lines)
+    for column in table.columns.get(_MEMBERS.key, ()):
+        lines += _lines_in_column(table, column, default)
+    _set_aside_remarks(table)
+    rows = list(table.rows()) if NAME.key in table.columns else []
+    style = _ListStyle.of(table, rows)
+    is_repeated = _repeats_cluster(rows)
+    cluster = default
+    clusters: dict[int, str] = {}
     counts: list[tuple[Cell, str, str]] = []
     sections: list[tuple[Cell, str]] = []
     for row, below in zip_longest(rows, rows[1:]):
-        cell, own, (parts, text) = row.cell(NAME), row.take(CLUSTER).text, _numbered_name(row)
-        cluster = _cluster_name(own) if own else cluster
-        if (
-            is_on_each_row
-            and _numbered_name(row).parts
-            and not row.cell(CLUSTER, inherit=True).text
-        ):
-            cluster = ""
-        if _CROSSED.key in table.columns:
-            crosses = [cell for cell in row.cells(_CROSSED) if is_ticked(account, cell)]
-            for further_cross in crosses[1:]:
-                # Without a mark, a cross for a second cluster is in doubt.
-                del account.marks[further_cross.position]
-            cluster = _cluster_above(table, crosses[0].column) if crosses else ""
+        names_cluster = bool(row.cell(CLUSTER).text)
+        cluster = _cluster_of_row(row, cluster, is_repeated=is_repeated)
         if row.is_total:
             _check_total(row, lines, cluster)
-        elif row.is_heading or (not own and _is_section(row, below)):
-            cell = cell if cell.text else _first_words(row)
-            # The members may follow the cluster's name in the same cell.
-            name, *members = _MEMBERS_FOLLOW.split(cell.text, maxsplit=1)
-            cluster = _cluster_name(name)
-            row.use_as_heading(None if row.is_heading else [cell])
-            sections += [] if _groups_sections(row, below) else [(cell, cluster)]
-            counts += [(cell, number, cluster) for number in _STATED_COUNT.findall(text)]
-            for listing in members:
-                lines += _lines_in_cell(row, cell._replace(text=listing), cluster, is_list=True)
-            lines += _lines_in_row(row, cluster, (CHAIR, DEPUTY), is_list=True)
-        elif TITLE_LINE.match(text) and len(row.filled) == 1 and not row.is_data:
+        elif row.is_heading or (not names_cluster and _is_section(row, below)):
+            cell, cluster = _add_section(lines, row)
+            if not _groups_sections(row, below):
+                sections.append((cell, cluster))
+            stated = _STATED_COUNT.findall(_numbered_name(row).text)
+            counts += [(cell, number, cluster) for number in stated]
+        elif _is_title(row):
             row.ignore(TITLE)
         else:
-            is_unlike = (
-                is_worded and not any(table.header.levels) and not re.search(UNIT_WORD, text)
-            )
-            is_in_cluster = bool(row.cell(CLUSTER, inherit=True).text)
-            if (
-                cell.text
-                and (
-                    parts[1:]
-                    or ("".join(parts).isupper() and not is_in_cluster)
-                    or not (parts or is_in_cluster or _office_in(text))
-                )
-                and (is_numbered or is_unlike)
-                and not (parts and is_dotted)
-                and not row.is_data
-            ):
-                _doubt_unit(row, cell)
-            lines += _lines_in_row(row, cluster, (CHAIR, DEPUTY, NAME), is_list=bool(own))
+            if style.is_odd(row):
+                _doubt_unit(row, row.cell(NAME))
+            lines += _lines_in_row(row, cluster, (CHAIR, DEPUTY, NAME), is_list=names_cluster)
         if (size := row.take(_COUNT)).text and not row.is_total:
             counts.append((size, size.text, cluster))
-        row_clusters[row.index] = cluster
-    if further and rows:
-        # A list that continues beside itself shares the sections, and is read column by column.
-        lines[start:] = (
-            line._replace(cluster=row_clusters[line.row.index])
-            if line.cluster == first_cluster and not _cluster_above(table, line.cell.column)
-            else line
-            for line in sorted(lines[start:], key=lambda line: line.cell.column)
-        )
-    account.totals |= {str(len(lines)), str(len(lines) - start)}
-    _check_counts(account, lines, sections, counts)
+        clusters[row.index] = cluster
+    if rows and _MEMBERS.key in table.columns:
+        lines[start:] = _column_by_column(lines[start:], default, clusters)
+    table.account.totals |= {str(len(lines)), str(len(lines) - start)}
+    _check_counts(table.account, lines, sections, counts)
 
 
 def _check_counts(
