@@ -29,7 +29,7 @@ from services.portal.core.tables.answers import (
     table_key,
     text_keys,
 )
-from services.portal.core.tables.cells import PICTURE, CellError, Problem
+from services.portal.core.tables.cells import NUMERIC, PICTURE, CellError, Problem
 from services.portal.core.tables.edits import edited, rearranged
 from services.portal.core.tables.prose import is_label
 from thidua.excel.faults import quoted
@@ -94,8 +94,10 @@ class Account:
         self.grids = [edited(grid, answers) for grid in self._given]
         self.tables: dict[int, Any] = {}
         """The ``Table`` of each grid that is read, by its number."""
-        self.skipped: list[int] = []
-        """The numbers of the tables that are left out."""
+        self.skipped: dict[int, Any] = {}
+        """The same for the tables that are left out."""
+        self.written: dict[tuple[int, int, int], str] = {}
+        """The text of each cell that is read as blank, or of which a part went to another field."""
         self.contents: dict[int, Word] = {}
         """What is taken from each table, as the summary says it: "18 persons in 3 divisions, classes for 2025"."""
         self.marks: dict[tuple[int, int, int], Word | None] = {}
@@ -145,6 +147,10 @@ class Account:
         """Mark cells as left out for a *reason*, unless they are accounted for already."""
         for cell in cells:
             self.marks.setdefault(cell.position, reason)
+
+    def leave_out(self, cells: Iterable[Cell]) -> None:
+        """Mark cells as dropped by the user, even if they were read, so that the summary names them."""
+        self.marks.update((cell.position, BY_USER) for cell in cells)
 
     def show(self, cell: Cell, reading: Word | str) -> None:
         """Show under a cell what it was read as, unless its text says just that."""
@@ -288,7 +294,7 @@ class Account:
             YES: Word("Đọc cả phần bị ẩn", "Read them too"),
         }
         if is_doubt:
-            self.ask(problem, options, table_key(grid, HIDDEN))
+            self.ask(problem, options, table_key(grid, HIDDEN), "")
         else:
             self.assume(problem, options, IGNORE, table_key(grid, HIDDEN))
 
@@ -342,7 +348,10 @@ class Account:
 
     def _is_left_out(self, cell: Cell, header: Header) -> bool:
         text = quoted(cell.single_line_text)
-        problem = cell.problem(f"Chưa hiểu “{text}”.", f"“{text}” was not understood.")
+        problem = cell.problem(
+            f"Chưa hiểu “{text}”. Hãy sửa ô, chọn lại ở đầu dòng, đầu cột, hoặc bỏ qua.",
+            f"“{text}” was not understood. Edit it, change what its row or column is, or leave it out.",
+        )
         if cell.row < header.top:
             above = {
                 YES: Word(
@@ -350,15 +359,22 @@ class Account:
                     "Leave out the figures above the headings",
                 )
             }
-            return bool(self.ask(problem, above, f"hoi/{digest(cell.grid.rows[: header.top])}"))
+            return bool(self.ask(problem, above, f"hoi/{digest(cell.grid.rows[: header.top])}", ""))
         if (
             cell.row > header.end
             and cell.grid.filled_cells(cell.row) == [cell]
             and cell.text[0].isalpha()
         ):
-            options = [(IGNORE, Word("Bỏ qua ô này", "Leave it out")), (JOIN, JOIN_LABEL)]
-            likely = options[::-1] if cell.text[0].islower() else options
-            return bool(self.ask(problem, dict(likely), row_key(cell.grid, cell.row)))
+            options = {IGNORE: Word("Bỏ qua ô này", "Leave it out"), JOIN: JOIN_LABEL}
+            guess = JOIN if cell.text[0].islower() else ""
+            return bool(self.ask(problem, options, row_key(cell.grid, cell.row), guess))
+        if NUMERIC.fullmatch(cell.text):
+            figures = {
+                YES: Word(
+                    "Bỏ qua các số tô vàng ở cột này", "Leave out this column's highlighted figures"
+                )
+            }
+            return bool(self.ask(problem, figures, f"hoi/so-{cell.grid.number}-{cell.column}", ""))
         return self.confirm(problem, "Bỏ qua ô này", "Leave it out")
 
     def _with_others(self, doubt: Control) -> Control:

@@ -6,7 +6,7 @@ The keys of the user's answers on the review page, which form one flat mapping o
 ``bang/GRID/NAME``                a property of a table, such as its year
 ``cot/LAYOUT/COLUMN``             a column's meaning, in every table with these headings
 ``cot/LAYOUT/DIGEST``             the meaning of the columns whose headings have the same unknown words
-``cot-cua/GRID/COLUMN/NAME``      a property of a column, such as its year
+``cot-cua/GRID/COLUMN/NAME``      a property of a column, such as its year or its second field
 ``dong/GRID/ROW``                 a row's role
 ``gia-tri/DIGEST``                the meaning of a coded value, wherever it stands
 ``o/GRID/ROW/COLUMN``             the text that replaces a cell's

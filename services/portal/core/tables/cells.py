@@ -212,3 +212,8 @@ class Cell(NamedTuple):
 def format_number(number: Decimal) -> str:
     """Format a number for a message, without trailing zeros and with a decimal comma."""
     return f"{number.normalize():f}".replace(".", ",")
+
+
+def is_none_mark(text: str) -> bool:
+    """Return whether a text is blank, or only strikes its cell through, dots it or shows an empty box."""
+    return not text.strip("-–—−/\\_.…☐□◻⬜ ")

@@ -53,6 +53,8 @@ class ColumnSpec(NamedTuple):
     is_prose: bool = False
     fits: Callable[[str], object] | None = None
     is_decisive: bool = False
+    reads_none: bool = False
+    """Whether a mark for "none" says more than a blank, which may mean "unknown" or "as above"."""
 
 
 def has_letters(text: str) -> bool:
@@ -115,7 +117,9 @@ def find_header(
         score = (len(exact), len({key for key, _ in scores.values()}))
         # A title across the table is not a header, whatever follows it.
         is_title = len(filled) == 1 and end > top + 1
-        if (is_plausible and not is_title and score > best_score) or top == chosen:
+        # Values such as "HTTNV" head columns too, but no header starts with an ordinal number.
+        is_item = has_figure and grid.cell_text(top, 0).isdecimal()
+        if (is_plausible and not (is_title or is_item) and score > best_score) or top == chosen:
             header = Header(
                 top, end + (end not in roles and is_column_number_row(grid, end)), levels
             )

@@ -148,7 +148,7 @@ class Outline:
             return BULLET + (" " if not parts else parts[0] if parts[0] in "+•" else "")
         if parts == ("I",) and any(node.written == ("H",) for node in self.path):
             return "A"
-        return ".".join(map(_number_part_style, parts))
+        return ".".join(map(number_style, parts))
 
     @staticmethod
     def _can_be_parent_of_row(parent: Node, style: str, parts: tuple[str, ...]) -> bool:
@@ -158,7 +158,7 @@ class Outline:
         return _extends_parent_number(parent, parts) or not style.startswith(f"{parent.style}.")
 
 
-def _number_part_style(part: str) -> str:
+def number_style(part: str) -> str:
     if part[0].isdecimal():
         return "1" if part.isdecimal() else "1a"
     return "I" if set(part) <= set("IVX") else "A" if part.isupper() else "a"

@@ -11,8 +11,8 @@ if TYPE_CHECKING:
     from collections.abc import Container, Sequence
 
 CITATION: Final = re.compile(
-    r"ngày[\s\d.…]*tháng[\s\d.…]*năm\s*\d{4}|\d{1,2}[/.-]\d{1,2}[/.-]\d{4}|\d+/\d{4}/\S+|số:? ?\d+\S*"
-    r"|(?:giai đoạn|nhiệm kỳ)\s*\d{4}\s*[-–]\s*\d{4}|\bluật\b.*",
+    r"ngày[\s\d.…_]*tháng[\s\d.…_]*năm\s*\d{4}|\d{1,2}[/.-]\d{1,2}[/.-]\d{4}|\d+/\d{4}/\S+|số:? ?\d+\S*"
+    r"|(?:giai đoạn|nhiệm kỳ)\s*\d{4}\s*[-–]\s*\d{4}|(?<!k[ỷỉ] )\bluật\b.*",
     re.IGNORECASE,
 )
 TITLE_LINE: Final = re.compile(

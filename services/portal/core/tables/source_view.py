@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple
 
@@ -12,7 +13,7 @@ from services.portal.core.tables.tables import LEAVE_OUT, ROW_ROLES, is_guide
 from thidua.excel.scanning import column_letters
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
+    from collections.abc import Iterable, Iterator, Mapping, Sequence
 
     from services.portal.core.tables.account import Control
     from services.portal.core.tables.cells import Cell, Grid
@@ -21,6 +22,7 @@ if TYPE_CHECKING:
     from thidua.words.codes import Word
 
 State = Literal["", "used", "ignored", "unclear"]
+_PARTICULARS: Final = re.compile(r"“[^”]*”|-?\d[\d.,]*")
 ROWS_PER_PAGE: Final = 200
 """The rows of a table that are shown at once. Those that are highlighted or are no items are always shown."""
 
@@ -31,6 +33,8 @@ class ShownControl(NamedTuple):
     control: Control
     chosen: str
     number: int = 0
+    alike: Sequence[Cell] = ()
+    """The cells of the further controls with the same cause and guess, for which this highlight stands too."""
 
     @property
     def cells(self) -> int:
@@ -63,6 +67,8 @@ class ShownColumn(NamedTuple):
     letters: str
     slot: Slot | None = None
     added: str = ""
+    derived: Word | None = None
+    """The field of a column that is made from headings or from a part of another."""
 
 
 class ShownRow(NamedTuple):
@@ -70,6 +76,7 @@ class ShownRow(NamedTuple):
     label: str
     slot: Slot
     cells: Sequence[ShownCell]
+    is_letterhead: bool
 
 
 class SourceView:
@@ -81,11 +88,13 @@ class SourceView:
     def __init__(self, review: Review[Any], subject: Word) -> None:
         self.review, self._account = review, review.account
         self.table_choices = {keys.YES: subject, keys.IGNORE: LEAVE_OUT}
-        self.doubts = [
-            ShownControl(doubt, doubt.guess, number)
-            for number, doubt in enumerate(review.doubts.values(), 1)
-        ]
-        settled = [
+        self.doubts: list[ShownControl] = []
+        settled = []
+        for number, (first, *further) in enumerate(_by_cause(review.doubts.values()), 1):
+            cells = [doubt.problem.place for doubt in further if doubt.problem.place]
+            self.doubts.append(ShownControl(first, first.guess, number, cells))
+            settled += [ShownControl(doubt, doubt.guess) for doubt in further]
+        settled += [
             ShownControl(control, self._account.chosen(control))
             for key, control in self._account.settled.items()
             if key not in review.doubts
@@ -154,11 +163,7 @@ class SourceView:
     def missing(self, grid: Grid) -> Mapping[str, Word]:
         """Return the fields for which the user can give one value for all rows, by the key of that answer."""
         table = self._account.tables[grid.number]
-        return {
-            f"them/{grid.number}/{key}": spec.label
-            for key, spec in table.fields.items()
-            if not spec.is_ignored and (spec.repeats or key not in table.meanings.values())
-        }
+        return {f"them/{grid.number}/{key}": label for key, label in table.free_fields.items()}
 
     def columns(self, grid: Grid) -> Iterator[ShownColumn]:
         table, added = self._account.tables.get(grid.number), dict(grid.added)
@@ -168,6 +173,9 @@ class SourceView:
                 yield ShownColumn(letters)
                 continue
             meaning = table.meanings.get(column, keys.IGNORE)
+            if column in table.derived:
+                yield ShownColumn(letters, derived=table.fields[meaning].label)
+                continue
             slot = self._slot(table.column_key(column), meaning, "column", grid.number, column)
             key = f"them/{grid.number}/{added[column]}" if column in added else ""
             yield ShownColumn(letters, slot, key)
@@ -193,7 +201,9 @@ class SourceView:
         for row, texts in enumerate(grid.rows):
             role = table.role_of(row) if table else keys.IGNORE
             slot = self._slot(keys.row_key(grid, row), role, "row", grid.number, row)
-            is_doubtful = slot.doubt or any(one.number for one in slot.further)
+            is_doubtful = slot.key in self.review.doubts or any(
+                one.control.key in self.review.doubts for one in slot.further
+            )
             is_shown = row in page or (table and role != keys.ITEM and row not in grid.hidden)
             if not (is_doubtful or (is_shown and (any(texts) or role == keys.JOIN))):
                 continue
@@ -204,10 +214,18 @@ class SourceView:
                 cell = self._shown(grid.cell(row, column), span, is_item=role == keys.ITEM)
                 cells.append(cell._replace(comments=comments.get((row, column), ())))
                 column += span
-            yield ShownRow(row, grid.row_label(row), slot, cells)
+            is_above = table is not None and row < table.header.top
+            yield ShownRow(
+                row,
+                grid.row_label(row),
+                slot,
+                cells,
+                is_above and role == keys.IGNORE and not slot.doubt,
+            )
 
     def _shown(self, cell: Cell, span: int, *, is_item: bool) -> ShownCell:
         marks, position = self._account.marks, cell.position
+        cell = cell._replace(text=self._account.written.get(position, cell.text))
         if not is_item and cell.column in dict(cell.grid.added):
             cell = cell._replace(text="")
         state: State = ""
@@ -226,6 +244,18 @@ def page_of(answers: Mapping[str, str], name: object, rows: int) -> range:
     wanted = answers.get(f"trang/{name}")
     first = next((row for row in range(0, rows, ROWS_PER_PAGE) if str(row) == wanted), 0)
     return range(first, first + ROWS_PER_PAGE)
+
+
+def _by_cause(doubts: Iterable[Control]) -> Iterable[list[Control]]:
+    """Group a table's doubts that have the same guess, and whose messages differ only in what they quote."""
+    groups: dict[object, list[Control]] = {}
+    for doubt in doubts:
+        cause: object = doubt.key
+        cell = doubt.problem.place
+        if cell and doubt.guess and not doubt.key.startswith(keys.VALUE_KEYS):
+            cause = cell.grid.number, doubt.guess, _PARTICULARS.sub("", doubt.problem.en)
+        groups.setdefault(cause, []).append(doubt)
+    return groups.values()
 
 
 def _place_of(control: Control) -> tuple[object, ...]:

@@ -58,7 +58,7 @@ def summarise(account: Account) -> Iterator[TableSummary]:
             [_row(grid, row) for row, role in roles.items() if role == HEADING],
             [
                 *(
-                    _row(grid, row)
+                    _row(grid, row, name=_name_in(table, row))
                     for row, role in roles.items()
                     if role in {IGNORE, TOTAL} and row >= table.header.top
                 ),
@@ -75,15 +75,27 @@ def summarise(account: Account) -> Iterator[TableSummary]:
                 None,
             ),
         )
-    for number in account.skipped:
-        grid = account.grids[number]
+    for table in account.skipped.values():
+        grid = table.grid
         first = next((text for texts in grid.rows for text in texts if text), "")
-        yield TableSummary(grid, quoted(first), None, [], [], [])
+        rows = range(table.header.end, len(grid.rows))
+        named = [_row(grid, row, name=name) for row in rows if (name := _name_in(table, row))]
+        yield TableSummary(grid, quoted(first), None, [], named, [])
 
 
-def _row(grid: Grid, row: int, text: str = "") -> Mention:
+def _name_in(table: Table, row: int) -> str:
+    """Return the person, unit or criterion that a row is about."""
+    columns = (*table.columns.get("surname", ()), table.name_column)
+    return " ".join(
+        table.grid.cell(row, column).single_line_text for column in columns if column is not None
+    ).strip()
+
+
+def _row(grid: Grid, row: int, text: str = "", name: str = "") -> Mention:
     texts = [cell.single_line_text for cell in grid.filled_cells(row)]
-    words = next((each for each in texts if not ROW_NUMBER.fullmatch(each)), "".join(texts[:1]))
+    words = name or next(
+        (each for each in texts if not ROW_NUMBER.fullmatch(each)), "".join(texts[:1])
+    )
     label = grid.row_label(row)
     text = f"{quoted(words)}: {text}" if text and text != words else text or quoted(words)
     return Mention(Word(f"dòng {label}", f"row {label}"), text, row)
@@ -110,7 +122,14 @@ def _dropped_cells(table: Table, roles: Mapping[int, str]) -> Iterator[Mention]:
             is_dropped = table.account.marks.get(cell.position) == BY_USER
             if is_dropped and table.meanings.get(cell.column, IGNORE) != IGNORE:
                 place = Word(*(cell.address(english, table.grid) for english in (False, True)))
-                yield Mention(place, quoted(cell.single_line_text), row)
+                texts = (
+                    _name_in(table, row),
+                    table.heading(cell.column).text,
+                    cell.single_line_text,
+                )
+                yield Mention(
+                    place, " – ".join(quoted(text) for text in dict.fromkeys(texts) if text), row
+                )
 
 
 def _remarks(account: Account, grid: Grid) -> Iterator[Mention]:

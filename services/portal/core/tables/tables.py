@@ -1,4 +1,4 @@
-"""Finding the tables in an upload: their headers, the meaning of each column, and the rows that carry data."""
+"""A table of an upload: its header, the meaning of each column, and the rows that carry data."""
 
 from __future__ import annotations
 
@@ -19,21 +19,17 @@ from services.portal.core.tables.answers import (
     cell_key,
     digest,
     row_key,
-    table_key,
 )
-from services.portal.core.tables.cells import NUMERIC, Cell, Problem
+from services.portal.core.tables.captions import periods_in, read_caption
+from services.portal.core.tables.cells import NUMERIC, Cell, Problem, is_none_mark
 from services.portal.core.tables.headers import (
     NUMBER,
-    assign_columns,
-    find_header,
-    guess_meanings,
     has_letters,
-    is_column_number_row,
     likeness,
     mostly,
 )
 from services.portal.core.tables.numbering import ROW_NUMBER, split_number
-from services.portal.core.tables.prose import is_letterhead_or_signature, is_total
+from services.portal.core.tables.prose import STOCK_PHRASE, is_total
 from services.portal.core.tables.values import (
     parse_date,
     parse_periods,
@@ -51,6 +47,7 @@ if TYPE_CHECKING:
     from services.portal.core.tables.account import Account
     from services.portal.core.tables.cells import Grid
     from services.portal.core.tables.headers import ColumnSpec, Header
+    from services.portal.core.tables.values import Period
 
 LEAVE_OUT: Final = Word("Bỏ qua", "Leave out")
 ROW_ROLES: Final = {
@@ -63,9 +60,8 @@ ROW_ROLES: Final = {
 }
 TABLE_CHOICES: Final = {IGNORE: LEAVE_OUT, YES: Word("Nhập bảng này", "Import this table")}
 _HEADINGS: Final = Word("Tên cột", "Column heading")
-_INSTRUCTIONS: Final = Word("Hướng dẫn điền mẫu", "A template's instructions")
 _ROW_NUMBER: Final = Word("Số thứ tự", "Row number")
-_REPEATED: Final = Word("Lặp lại bảng trước", "Repeats an earlier table")
+_NONE: Final = Word("Coi như ô trống", "Read as blank")
 _NEW_PART: Final = re.compile(r"(?:[IVX]+|[A-Ea-e])\b[.)]?(?: |$)|(?i:(?:cụm|khối) (?!trưởng|phó))")
 _ENDS_TABLE: Final = re.compile(
     r"\W*(?:ghi chú|lưu ý|chú thích)$|điều \d+\. |trên đây là ", re.IGNORECASE
@@ -197,6 +193,139 @@ class Table:
     """The field of the unit whose name is most like a column's heading, where none is the same."""
     repeated: dict[tuple[int, int, int], str] = field(default_factory=dict)
     """The texts of the cells that say "as above" and repeat another cell than the one above."""
+    derived: set[int] = field(default_factory=set)
+    """The added columns whose texts come from headings or from a part of another column."""
+    fillers: dict[int, str] = field(default_factory=dict)
+    """The field that a heading fills for the rows below it, by the heading's row."""
+    previous: Table | None = None
+    """The table before it in its file, if that has the same column names."""
+
+    @cached_property
+    def is_own(self) -> bool:
+        """Whether its file was made by this software."""
+        return any(is_guide(grid) for grid in self.account.grids if grid.file == self.grid.file)
+
+    @property
+    def kept_fields(self) -> set[str]:
+        """The fields of its columns, without ordinal numbers, free text and what is not imported."""
+        specs = (self.fields[key] for key in self.meanings.values() if key in self.fields)
+        return {spec.key for spec in specs if not (spec.is_ignored or spec.is_prose)} - {NUMBER.key}
+
+    @property
+    def free_fields(self) -> dict[str, Word]:
+        """The labels of the fields that can get a further column, by key."""
+        taken = {key for column, key in self.meanings.items() if column not in self.derived}
+        return {
+            key: spec.label
+            for key, spec in self.fields.items()
+            if not spec.is_ignored and (spec.repeats or key not in taken)
+        }
+
+    @cached_property
+    def name_column(self) -> int | None:
+        """The column that says what each row is about."""
+        columns = {key: column for column, key in self.meanings.items()}
+        return next(
+            (columns[key] for key, spec in self.fields.items() if spec.is_main and key in columns),
+            None,
+        )
+
+    @cached_property
+    def names(self) -> dict[str, str]:
+        """The texts in that column, without totals and signatures, by a form that ignores numbering and case."""
+        texts = () if self.name_column is None else self.texts.get(self.name_column, ())
+        return {
+            split_number(text).text.casefold(): text
+            for text in texts
+            if not (is_total([text]) or is_signature_row([text]))
+        }
+
+    @property
+    def subjects(self) -> list[str]:
+        """The texts of its titles, nearest first, without those that only cite a dated document."""
+        texts = (cell.text for cell in self.titles)
+        return [
+            text for text in texts if not (STOCK_PHRASE.match(text) and "ngày" in text.casefold())
+        ]
+
+    @cached_property
+    def periods(self) -> list[Period]:
+        """The periods in the nearest title that has some, or else in the sheet's name."""
+        return next(filter(None, map(periods_in, (*self.subjects, self.grid.name))), [])
+
+    @cached_property
+    def decision(self) -> str:
+        """The decision that its nearest title cites, if any does."""
+        return next(filter(None, (read_caption(cell.text).decision for cell in self.titles)), "")
+
+    def rewrite(self, texts: Mapping[tuple[int, int], str]) -> None:
+        """Read the cells at these rows and columns as other texts. The page still shows the file's."""
+        rows = [list(row) for row in self.grid.rows]
+        for (row, column), text in texts.items():
+            rows[row] += [""] * (column + 1 - len(rows[row]))
+            if rows[row][column]:
+                self.account.written[self.grid.number, row, column] = rows[row][column]
+            rows[row][column] = text
+        self.grid = self.grid._replace(rows=tuple(map(tuple, rows)))
+        self.account.grids[self.grid.number] = self.grid
+        for cached in ("columns", "texts"):
+            vars(self).pop(cached, None)
+
+    def derive_column(self, key: str, texts: Mapping[int, str]) -> None:
+        """Add a column for the field *key* with *texts* by row. The user can edit its cells like any other."""
+        column = self.grid.width
+        self.derived.add(column)
+        self.meanings[column] = key
+        self.header = self.header._replace(levels=(*self.header.levels, ()))
+        self.grid = self.grid._replace(added=(*self.grid.added, (column, key)))
+        cells = (self.grid.cell(row, column) for row in range(len(self.grid.rows)))
+        typed = self.account.answers
+        self.rewrite(
+            {
+                (cell.row, column): typed.get(cell_key(cell), texts.get(cell.row, ""))
+                for cell in cells
+            }
+        )
+
+    def doubt_empty_result(self) -> None:
+        """Make the user accept that nothing is taken from the table's rows, unless an open doubt may be the cause."""
+        items = (row for row in self.rows() if self.role_of(row.index) == ITEM)
+        if not (self.is_own or self.account.doubts) and (first := next(items, None)):
+            problem = first.filled[0].problem(
+                "Không lấy được gì từ bảng này. Hãy xem lại mỗi cột, đề mục ghi gì.",
+                "Nothing is taken from this table. Check what its columns and headings hold.",
+            )
+            self.account.confirm(
+                problem, "Bảng không có gì cần nhập", "It has nothing to import", is_safe=False
+            )
+
+    def clear_none_marks(self) -> None:
+        """Read the marks for "none" as blanks, except where they say more."""
+        cleared = []
+        for index in range(self.header.end, len(self.grid.rows)):
+            row = Row(self, index)
+            cleared += [
+                cell
+                for cell in row.filled
+                if is_none_mark(cell.text) and not self._reads_mark(row, cell)
+            ]
+        if cleared and not self.is_own:
+            self.account.ignore(_NONE, cleared)
+            self.rewrite({(cell.row, cell.column): "" for cell in cleared})
+
+    def _reads_mark(self, row: Row, cell: Cell) -> bool:
+        key = self.meanings.get(cell.column, "")
+        if key == NUMBER.key:
+            # A dash is a bullet here.
+            return bool(split_number("", cell.text).parts)
+        if key not in self.fields or not self.fields[key].reads_none:
+            return False
+        # Beside a heading, a mark only fills the row.
+        is_unnumbered = NUMBER.key in self.meanings.values() and not row.number[:1].isdecimal()
+        words = [
+            each for each in row.filled if each.text != row.number and not is_none_mark(each.text)
+        ]
+        return len(words) > 1 or not is_unnumbered
 
     @cached_property
     def columns(self) -> Mapping[str, list[int]]:
@@ -224,11 +353,13 @@ class Table:
 
     @cached_property
     def texts(self) -> Mapping[int, list[str]]:
-        """The texts below the header in each visible column that has some."""
+        """The texts below the header in each visible column that has some, without the marks for "none"."""
         texts: dict[int, list[str]] = {}
         for row in range(self.header.end, len(self.grid.rows)):
             for cell in self.grid.filled_cells(row):
-                texts.setdefault(cell.column, []).append(cell.text)
+                is_bullet = cell.column == 0 and cell.text == "-"
+                if self.is_own or is_bullet or not is_none_mark(cell.text):
+                    texts.setdefault(cell.column, []).append(cell.text)
             for column, _ in self.grid.added:
                 if text := self.grid.cell_text(row, column):
                     texts.setdefault(column, []).append(text)
@@ -288,7 +419,7 @@ class Table:
             elif not cell.text.startswith("("):
                 break
         yield from reversed(captions)
-        yield from self._body
+        yield from (row for row in self.body if row.index not in self.fillers)
 
     def role_of(self, row: int) -> str:
         """Return a row's role: the user's answer, or what the reader made of it."""
@@ -311,15 +442,16 @@ class Table:
     @cached_property
     def roles(self) -> Mapping[int, str]:
         """The roles that the user gave to rows."""
-        return _given_roles(self.account, self.grid)
+        return given_roles(self.account, self.grid)
 
     @cached_property
     def totals(self) -> set[int]:
         """The rows that are read as totals. A reader that knows better changes them."""
-        return {row.index for row in self._body if row.is_total}
+        return {row.index for row in self.body if row.is_total}
 
     @cached_property
-    def _body(self) -> list[Row]:
+    def body(self) -> list[Row]:
+        """The rows of items, headings and totals."""
         grid, header, hidden = self.grid, self.header, set(self.grid.hidden)
         headings = {_words(grid, row) for row in range(header.top, header.end)}
         rows, remarks_left, is_signed, ordinal = [], 0, False, 0
@@ -371,7 +503,7 @@ class Table:
         row.doubt_role(problem, TOTAL if is_certain else ITEM)
         return row
 
-    def _apply_answers(self) -> None:
+    def apply_answers(self) -> None:
         answers = self.account.answers
         added = dict(self.grid.added)
         for column in range(len(self.header.levels)):
@@ -465,6 +597,14 @@ class Table:
                     self.unclear.add(column)
 
     def _guess(self, column: int, options: Mapping[str, Word]) -> str:
+        """Return the meaning to fill in for a column in doubt. Only the user leaves out points or a recognised field."""
+        likely = self._likely_meaning(column, options)
+        takes_points = any(spec.is_numeric for spec in self.fields.values())
+        has_points = takes_points and mostly(NUMERIC, self.texts.get(column, ()))
+        is_dropped = likely == IGNORE or (likely in self.fields and self.fields[likely].is_ignored)
+        return "" if is_dropped and (has_points or column in self.meanings) else likely
+
+    def _likely_meaning(self, column: int, options: Mapping[str, Word]) -> str:
         """Return the likeliest meaning of a column, unless that would add a doubtful column to a field that has a certain one."""
         likely = next(iter(options))
         key = self.meanings.get(column, "") if likely == YES else likely
@@ -488,7 +628,9 @@ class Table:
         )  # fmt: skip
         texts = self.texts.get(column, ())
         is_unfit = spec.fits and sum(bool(spec.fits(text)) for text in texts) * 2 < len(texts)
-        return IGNORE if has_rival or is_unfit or spec.is_decisive else likely
+        if has_rival or is_unfit:
+            return IGNORE
+        return "" if spec.is_decisive else likely
 
     def _column_options(self, columns: Sequence[int]) -> dict[str, Word]:
         """Return every meaning that all of *columns* can have, the likely ones first."""
@@ -532,8 +674,8 @@ class Table:
         vi, en = f"Chưa rõ cột “{name}” ghi gì.", f"The column “{name}” was not recognised."
         if self.meanings.get(cell.column) in self.fields:
             words = quoted(self._unknown_words(cell.column))
-            vi = f"Chưa hiểu “{words}” trong tên cột “{name}”."
-            en = f"“{words}” in the heading “{name}” was not understood."
+            vi = f"Chưa hiểu “{words}” trong tên cột “{name}”. Hãy chọn cột này ghi gì."
+            en = f"“{words}” in the heading “{name}” was not understood. Choose what the column holds."
         elif (
             self.has_unit_columns
             and cell.column not in self.owners
@@ -569,7 +711,7 @@ class Table:
             )
             row.doubt_role(problem, JOIN if cell.text[0].islower() else ITEM)
 
-    def _account_for_columns(self) -> None:
+    def account_for_columns(self) -> None:
         if self.is_header_doubtful and len(top := self.grid.filled_cells(self.header.top)) > 1:
             self.account.ask(
                 top[0].problem(
@@ -588,7 +730,7 @@ class Table:
         # A line across the table starts in any column.
         cells = [
             (row, cell)
-            for row in self._body
+            for row in self.body
             for filled in [row.filled]
             for cell in filled
             if filled[1:]
@@ -635,7 +777,7 @@ def text_around(tables: Sequence[Table]) -> Iterator[Cell]:
             yield from (cell for cell in cells if marks.get(cell.position) in {TITLE, SIGNATURE})
 
 
-def _given_roles(account: Account, grid: Grid) -> dict[int, str]:
+def given_roles(account: Account, grid: Grid) -> dict[int, str]:
     answers = ((row, account.answers.get(row_key(grid, row), "")) for row in range(len(grid.rows)))
     return {row: answer for row, answer in answers if answer in ROW_ROLES}
 
@@ -652,149 +794,10 @@ def _is_remark(texts: Sequence[str], *, is_signed: bool) -> bool:
     return not any(text[0].isdecimal() for text in texts) and not _NEW_PART.match(texts[0])
 
 
-def find_tables(
-    account: Account,
-    specs: Sequence[ColumnSpec],
-    refine: Callable[[Table], None] = lambda _: None,
-    *,
-    one_sheet: bool = False,
-    harmless: str = "",
-    is_list: bool = False,
-) -> list[Table]:
-    """
-    Return the tables that hold the fields *specs*, and account for all else in the upload.
-
-    *refine* may change a table's ``meanings`` before the user's answers apply. With *one_sheet*, a workbook's
-    further sheets are read only if the user says so. Any heading may have the *harmless* phrases. In a table that
-    *is_list*, the next ordinal number makes a row an item. The result is empty while a required column is unknown.
-    """
-    fields = {spec.key: spec for spec in specs}
-    candidates: list[Table] = []
-    letterheads: dict[str, list[Cell]] = {}
-    for grid in account.grids:
-        table = _find_table(account, grid, fields, candidates[-1] if candidates else None)
-        table.harmless, table.is_list = harmless, is_list
-        refine(table)
-        table._apply_answers()
-        cells = [cell for row in range(len(grid.rows)) for cell in grid.filled_cells(row)]
-        if _is_only_text(table) and account.answers.get(table_key(grid)) != YES:
-            account.ignore(_INSTRUCTIONS if is_guide(grid) else TITLE, cells)
-            letterheads.setdefault(
-                grid.file, cells if not candidates or candidates[-1].grid.file != grid.file else []
-            )
-        else:
-            table.letterhead = letterheads.get(grid.file, [])
-            candidates.append(table)
-    wanted = [table for table in candidates if account.answers.get(table_key(table.grid)) != IGNORE]
-    complete = [table for table in wanted if not table.missing_fields()]
-    headed = [table for table in complete if any(table.header.levels)]
-    usual = (
-        [table for table in headed if not _is_foreign(table)]
-        or headed[:1]
-        or sorted(complete or wanted or candidates, key=lambda table: -len(table.grid.rows))[:1]
-    )
-    for table in candidates:
-        is_further = one_sheet and table.grid.paragraphs is None and table is not usual[0]
-        reason = _reason_to_skip(table, usual[0], is_usual=table in usual and not is_further)
-        if reason is None:
-            account.tables[table.grid.number] = table
-            table._account_for_columns()
-        else:
-            account.skipped.append(table.grid.number)
-            for row in range(len(table.grid.rows)):
-                account.ignore(reason, table.grid.filled_cells(row))
-    tables = list(account.tables.values())
-    missing = [(table, spec) for table in tables for spec in table.missing_fields()]
-    for table, spec in missing:
-        problem = Problem(
-            f"Chưa rõ cột nào là “{spec.label.vi}”. Hãy chọn ở đầu cột đó.",
-            f"No column was found for “{spec.label.en}”. Choose it at the top of its column.",
-        )
-        account.ask(problem, key=table_key(table.grid, f"thieu-{spec.key}"))
-    if not tables:
-        account.ask(Problem("Chưa có bảng nào để nhập.", "There is no table to import."))
-    return [] if missing else tables
-
-
-def _find_table(
-    account: Account, grid: Grid, fields: Mapping[str, ColumnSpec], before: Table | None
-) -> Table:
-    header, meanings = find_header(grid, list(fields.values()), _given_roles(account, grid))
-    is_doubtful = len(meanings) == 1 and not any(fields[key].is_main for key in meanings.values())
-    table = Table(account, grid, fields, header, meanings, is_header_doubtful=is_doubtful)
-    is_continued = (
-        before is not None
-        and grid.paragraphs is not None
-        and (before.grid.file, before.grid.width) == (grid.file, grid.width)
-        and any(before.header.levels)
-        and not any(header.levels)
-        and not _is_only_text(table)
-    )
-    if before is not None and is_continued:
-        end = header.end + is_column_number_row(grid, header.end)
-        header = header._replace(end=end, levels=before.header.levels)
-        return Table(account, grid, fields, header, dict(before.meanings))
-    meanings |= guess_meanings(
-        {column: texts for column, texts in table.texts.items() if column not in dict(grid.added)},
-        meanings,
-        list(fields.values()),
-        has_header=any(header.levels),
-    )
-    return table
-
-
-def _is_foreign(table: Table) -> bool:
-    """Return whether a sheet seems to be about something else, such as the lists that fill a template's menus."""
-    grid, top = table.grid, table.header.top
-    named = [column for column in table.texts if column in table.meanings]
-    above = (grid.filled_cells(row) for row in range(top))
-    figures = sum(any(NUMERIC.fullmatch(cell.text) for cell in cells) for cells in above)
-    is_guessed = not any(
-        assign_columns([table.header.levels[column]], [spec])
-        for column in table.meanings
-        if (spec := table.fields.get(table.meanings[column])) and spec.is_main
-    )
-    return grid.paragraphs is None and (
-        figures > len(grid.rows) - top or (is_guessed and len(table.texts) > len(named))
-    )
+def is_sheet(table: Table) -> bool:
+    return table.grid.paragraphs is None
 
 
 def is_guide(grid: Grid) -> bool:
     """Return whether a grid is the sheet of instructions that this software puts into its workbooks."""
     return grid.paragraphs is None and grid.cell_text(0, 0).startswith(_OWN_GUIDE)
-
-
-def _is_only_text(table: Table) -> bool:
-    """Return whether a grid is a cover, a letterhead, a signature block, prose, or the instructions of a template."""
-    grid = table.grid
-    if grid.paragraphs is None:
-        return is_guide(grid) or normalise_words(grid.name) in {"bia", "trang bia"}
-    rows = grid.rows[grid.paragraphs :]
-    has_header = table.header.top > grid.paragraphs and len(table.meanings) > 1
-    if has_header or any(NUMERIC.fullmatch(text) for row in rows for text in row):
-        return False
-    return not rows or is_letterhead_or_signature(rows[0])
-
-
-def _reason_to_skip(table: Table, first: Table, *, is_usual: bool) -> Word | None:
-    """Return why a table is not read, or ``None`` if it is."""
-    account, grid = table.account, table.grid
-    key = table_key(grid)
-    answer = account.answers.get(key)
-    if answer not in TABLE_CHOICES and not is_usual:
-        if _content(table) == _content(first):
-            return _REPEATED
-        vi, en = grid.label(english=False), grid.label(english=True)
-        problem = Problem(
-            f"Chưa rõ “{vi}” có phải bảng cần nhập không.", f"“{en}” may be about something else."
-        )
-        account.ask(problem, TABLE_CHOICES, key)
-        return Word("Chưa chọn", "Not chosen yet")
-    return BY_USER if answer == IGNORE else None
-
-
-def _content(table: Table) -> list[list[str] | None]:
-    keys = {key for key, spec in table.fields.items() if spec.is_main or spec.is_numeric}
-    return [
-        table.texts.get(column) for column, key in sorted(table.meanings.items()) if key in keys
-    ]

@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
-from services.portal.core.tables.answers import IGNORE, table_key
+from services.portal.core.tables.answers import table_key
+from services.portal.core.tables.captions import periods_in
 from services.portal.core.tables.cells import Problem
-from services.portal.core.tables.prose import CITATION
+from services.portal.core.tables.prose import STOCK_PHRASE, TITLE_LINE
 from services.portal.core.tables.tables import TABLE_CHOICES
-from services.portal.core.tables.values import Period, parse_periods
 from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
 from thidua.words._years import CALENDAR, YearKind
@@ -32,22 +32,13 @@ PLANNED: Final = re.compile(r"\b(?:đề nghị|đăng ký|dự kiến|dự th�
 """The words with which a title says that its table holds no results yet."""
 
 
-def periods_in(text: str) -> list[Period]:
-    """Return the periods that a title is about, without the years of dates and cited documents."""
-    return parse_periods(CITATION.sub(" ", text)).value
-
-
 def years_in(text: str) -> list[int]:
     """Return the cluster's years that a title names. A cluster's school year is filed under the year in which it starts."""
     return [period.kind.start(period.first) for period in periods_in(text)]
 
 
 def doubt_qualified_tables(tables: Sequence[Table], status: re.Pattern[str] | None = None) -> None:
-    """
-    Doubt each table whose title or name limits it to a part of the year, or has a word of another *status*, such as "planned".
-
-    Such a table is left out if the upload has one without a limit. Otherwise the user must decide.
-    """
+    """Make the user decide about each table whose title or name limits it to a part of the year, or has a word of another *status*."""
     limits = {
         table: found
         for table in tables
@@ -55,13 +46,51 @@ def doubt_qualified_tables(tables: Sequence[Table], status: re.Pattern[str] | No
         if (found := _PART_OF_YEAR.search(text) or (status and status.search(text)))
     }
     for table, found in limits.items():
-        word, title = found[0].lower(), quoted(found.string)
-        problem = Problem(
-            f"“{title}” ghi “{word}”, nên bảng này có thể không phải kết quả của cả năm.",
-            f"“{title}” says “{word}”, so this table may not hold the year's results.",
+        _ask_about_limit(table, found)
+
+
+def doubt_planned_parts(tables: Sequence[Table]) -> None:
+    """Make the user decide about each table that is only proposed or drafted, beside others that are not."""
+    planned = {}
+    for table in tables:
+        texts = [cell.single_line_text for cell in table.titles if cell.grid is table.grid]
+        if table.grid.paragraphs is None:
+            texts.append(table.grid.name)
+        else:
+            texts = [text for text in texts if text.isupper() or TITLE_LINE.match(text)]
+        if texts:
+            found = (PLANNED.search(text) for text in texts if not STOCK_PHRASE.match(text))
+            planned[table] = next(filter(None, found), None)
+    for table, word in planned.items():
+        if word and not all(planned.values()):
+            _ask_about_limit(table, word)
+
+
+def _ask_about_limit(table: Table, found: re.Match[str]) -> None:
+    word = found[0].lower()
+    title = quoted(found.string)
+    problem = Problem(
+        f"“{title}” ghi “{word}”, nên bảng này có thể không phải kết quả của cả năm.",
+        f"“{title}” says “{word}”, so this table may not hold the year's results.",
+    )
+    table.account.ask(problem, TABLE_CHOICES, table_key(table.grid), "")
+
+
+def is_outside_title(table: Table, year: int) -> bool:
+    periods = table.periods
+    return bool(periods) and not any(
+        one.kind.start(one.first) <= year <= one.last for one in periods
+    )
+
+
+def doubt_other_year(table: Table, cell: Cell, year: int) -> None:
+    """Highlight a cell whose year is outside the periods of its table's title."""
+    if is_outside_title(table, year):
+        problem = cell.problem(
+            f"“{quoted(cell.single_line_text)}” được tính cho năm khác với năm ở tiêu đề của bảng.",
+            f"“{quoted(cell.single_line_text)}” counts for another year than that in the table's title.",
         )
-        guess = IGNORE if len(limits) < len(tables) else ""
-        table.account.ask(problem, TABLE_CHOICES, table_key(table.grid), guess)
+        table.account.confirm(problem, "Không lấy năm ở tiêu đề", "Do not use the title's year")
 
 
 def check_titles(
@@ -70,6 +99,7 @@ def check_titles(
     """Doubt each table whose titles, headings or names give another period or cluster."""
     own = _distinctive_words(cluster)
     doubt_qualified_tables(tables)
+    doubt_planned_parts(tables)
     for table in tables:
         grid, account = table.grid, table.account
         titles = [(cell.single_line_text, cell) for cell in table.titles]

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, Final
 
-from services.portal.core.tables.cells import CellError
+from services.portal.core.tables.cells import CellError, is_none_mark
 from services.portal.core.tables.values import parse_periods
 from services.portal.features.honours import columns
 from services.portal.features.honours import spellings as words
@@ -93,6 +93,8 @@ class ClassReader:
     def _known(self, fact: SourceCell, text: str) -> str | None:
         if text in {"-", "–", "—", words.UNKNOWN}:
             return text if text == words.UNKNOWN else "none"
+        if text and is_none_mark(text):
+            return words.UNKNOWN
         legend = self._legends[fact.row.table]
         # The Party appraises its members separately. A poor class there may matter, so it stays in doubt.
         party = _IN_PARTY.search(text)

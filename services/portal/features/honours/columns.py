@@ -140,6 +140,9 @@ _NOT_NEEDED: Final = ignored_columns(
 _DECISIVE: Final = frozenset(
     spec.key for spec in (CLASS, TITLES, INITIATIVES, REACH, VOTES, ATTESTED)
 )
+_READS_NONE: Final = frozenset(
+    spec.key for spec in (CLASS, TITLES, INITIATIVES, REACH, RESULT, DISCIPLINED, HOLD, CHOICE)
+)
 _FIGURE: Final = re.compile(r"\d")
 _FIXED: Final = (
     *(
@@ -185,7 +188,11 @@ def column_specs(rules: HonourRulesSetV2) -> tuple[ColumnSpec, ...]:
     }
     by_key = {spec.key: check for spec, check in fits.items()}
     return tuple(
-        spec._replace(fits=by_key.get(spec.key), is_decisive=spec.key in _DECISIVE)
+        spec._replace(
+            fits=by_key.get(spec.key),
+            is_decisive=spec.key in _DECISIVE,
+            reads_none=spec.key in _READS_NONE,
+        )
         for spec in specs
     )
 
@@ -236,6 +243,8 @@ def assign_meanings(names: TitleNames, table: Table) -> None:
             table.meanings[column], table.understood[column] = CLASS.key, name
         elif plain[column]:
             _assign_by_content(names, table, column, plain[column][-1])
+    _label_birth_dates(table)
+    _settle_grades(table)
     _set_aside_interim_classes(table)
     _assign_in_logs(table, plain)
     for top, left, _, right in table.grid.merged:
@@ -264,6 +273,8 @@ def _assign_by_content(names: TitleNames, table: Table, column: int, heading: st
             table.meanings[column] = SERVICE.key
     elif key == NAME.key and POST.key not in table.meanings.values():
         understood.append("chuc vu")
+    elif second := second_field(table, column):
+        understood.append(table.fields[second].headings)
     if table.meanings.get(column) in {CLASS.key, TITLES.key, INITIATIVES.key, DISCIPLINED.key}:
         if _YEARS_OF.match(table.header.levels[column][-1]):
             understood.append("nhung nam, nam dat, nam duoc")
@@ -271,6 +282,59 @@ def _assign_by_content(names: TitleNames, table: Table, column: int, heading: st
             understood += LAST_YEAR.findall(whole)
     if understood:
         table.understood[column] = ", ".join(understood)
+
+
+def second_field(table: Table, column: int) -> str:
+    """Return the other field in a heading such as "Chức vụ, đơn vị công tác", unless it has its own column."""
+    other = {POST.key: DIVISION, DIVISION.key: POST}.get(table.meanings.get(column, ""))
+    if other is None or other.key in table.meanings.values():
+        return ""
+    return other.key if _mentions(table.heading(column).text, other) else ""
+
+
+def _mentions(text: str, spec: ColumnSpec) -> bool:
+    return unknown_words(text, spec.headings) != unknown_words(text)
+
+
+def _label_birth_dates(table: Table) -> None:
+    sexes = (column for column, key in table.meanings.items() if key == SEX.key)
+    if any(re.search(r"\d{4}", text) for column in sexes for text in table.texts.get(column, ())):
+        label = Word("Ngày sinh, theo giới tính", "Birth date, by sex")
+        table.fields = {**table.fields, SEX.key: table.fields[SEX.key]._replace(label=label)}
+
+
+def _settle_grades(table: Table) -> None:
+    """Read "Xếp loại" in a list of initiatives as their result. Where it may be their authors' class, leave it to the user."""
+    found = {key: column for column, key in table.meanings.items()}
+    if INITIATIVES.key not in found or table.is_own:
+        return
+    subject = " ".join((table.grid.name, *table.subjects[:2]))
+    is_titled = _mentions(subject, INITIATIVES)
+    is_named = normalise_words(table.heading(found[INITIATIVES.key]).text).startswith("ten ")
+    for column in [column for column, key in table.meanings.items() if key == CLASS.key]:
+        if not _may_be_grades(table, column, found[INITIATIVES.key]):
+            continue
+        is_own = _mentions(table.heading(column).text, INITIATIVES)
+        if is_own or (is_titled and not _mentions(subject, CLASS)):
+            table.meanings[column] = (
+                _NOT_NEEDED.key if RESULT.key in table.meanings.values() else RESULT.key
+            )
+            table.understood[column] = f"{CLASS.headings}, {INITIATIVES.headings}"
+        elif (is_named or is_titled) and column > found[INITIATIVES.key]:
+            del table.meanings[column]
+
+
+def speaks_of_duties(text: str) -> bool:
+    """Return whether a text is worded like a person's class, and not like a mere grade such as "Tốt"."""
+    return bool(re.search("ht|hoan thanh", normalise_words(text)))
+
+
+def _may_be_grades(table: Table, column: int, initiatives: int) -> bool:
+    """Return whether a column has no more cells than there are initiatives, and none speaks of duties."""
+    texts = table.texts.get(column, ())
+    if any(map(speaks_of_duties, (table.heading(column).text, *texts))):
+        return False
+    return len(texts) <= len(table.texts.get(initiatives, ()))
 
 
 def _assign_in_logs(table: Table, headings: Sequence[Sequence[str]]) -> None:

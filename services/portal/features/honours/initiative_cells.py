@@ -134,8 +134,14 @@ def read_initiatives(fact: SourceCell) -> None:
             items = [_of_level(levels[0].single_line_text)._replace(number=_count_only(text))]
         if not result.text and (denial := words.DOUBT.search(part)):
             items = [item._replace(unknown=denial[0], written=part) for item in items]
+        if _is_unknown_sign(part):
+            items = [_Stated(unknown=part, written=part)]
         for item in items:
             _add(fact, item, text, result.text)
+
+
+def _is_unknown_sign(text: str) -> bool:
+    return not any(map(str.isalnum, text)) and words.mark_in(text) != "yes"
 
 
 def _is_unrecognised(text: str) -> bool:

@@ -3,14 +3,20 @@
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.tables.answers import IGNORE, column_property_key, table_key
+from services.portal.core.tables.captions import periods_in
 from services.portal.core.tables.cells import Problem
+from services.portal.core.tables.prose import CITATION
 from services.portal.core.tables.tables import LEAVE_OUT
-from services.portal.core.tables.titles import doubt_qualified_tables, periods_in
+from services.portal.core.tables.titles import (
+    doubt_other_year,
+    doubt_qualified_tables,
+    is_outside_title,
+)
 from services.portal.core.tables.values import (
     parse_date,
     parse_periods,
@@ -19,6 +25,7 @@ from services.portal.core.tables.values import (
 )
 from services.portal.features.honours import columns
 from services.portal.features.honours import spellings as words
+from thidua.deciding._recording import name_identity
 from thidua.excel.faults import quoted
 from thidua.words.codes import Word
 
@@ -47,6 +54,8 @@ _STATUS: Final = re.compile(
     r"|kế hoạch (?:sáng kiến|khen thưởng|thi đua))\b",
     re.IGNORECASE,
 )
+_OF_FEW: Final = frozenset({columns.INITIATIVES.key, columns.TITLES.key, columns.DISCIPLINED.key})
+"""The facts whose own lists have only some of the staff."""
 _WITHOUT_YEAR: Final = frozenset({columns.SEX.key, columns.REMARK.key})
 
 
@@ -75,13 +84,48 @@ class Layout:
         """The year of each column, by its number."""
         return {column.number: column.year for column in self.columns}
 
+    @cached_property
+    def shape(self) -> set[tuple[str, int]]:
+        """The field and year of each column that the file has."""
+        kept = self.table.kept_fields
+        return {
+            (each.key, each.year or self.year)
+            for each in self.columns
+            if each.key in kept and each.number not in self.table.derived
+        }
+
+    @cached_property
+    def persons(self) -> dict[tuple[str, ...], str]:
+        """The name of each person, by their code and birth date followed by the words of that name."""
+        found: dict[tuple[str, ...], str] = {}
+        for row in self.table.rows():
+            name = f"{row.cell(columns.SURNAME).text} {row.cell(columns.NAME).text}".strip()
+            code = row.cell(columns.CODE).text
+            if (name or code) and not (row.is_total or row.is_heading or row.number.isupper()):
+                found[code, row.cell(columns.BIRTH).text, *name_identity(name)] = name or code
+        return found
+
+    @cached_property
+    def names(self) -> set[tuple[str, ...]]:
+        return set(map(name_identity, self.persons.values()))
+
+    @property
+    def repeats_persons(self) -> bool:
+        """Whether a person may have a row for each year, or under each title."""
+        titles = self.table.columns.get(columns.TITLES.key, ())
+        return columns.ROW_YEAR.key in self.table.columns or not self.table.derived.isdisjoint(
+            titles
+        )
+
+    def appraises(self, year: int) -> bool:
+        return any(
+            each.key == columns.CLASS.key and (each.year or self.year) == year
+            for each in self.columns
+        )
+
 
 def doubt_interim_tables(tables: Sequence[Table]) -> None:
     """Doubt each table whose title says that it is a month's, the Party's, or only planned or proposed."""
-    for table in tables:
-        # To leave out sanctions is no safe guess.
-        if columns.DISCIPLINED.key in table.columns:
-            doubt_qualified_tables([table], _STATUS)
     doubt_qualified_tables(tables, _STATUS)
 
 
@@ -143,19 +187,58 @@ def settle_layouts(
     another. *saved_year* is the year for which this software saved the workbook, if it did.
     """
     ordered = sorted(tables, key=lambda table: _fitness_as_list(table, file_year), reverse=True)
-    layouts = []
+    layouts: list[Layout] = []
     for table in ordered:
         own = _settle_year(table, year, file_year, year_kind)
-        problem = Problem("Bảng này là", "This table is")
-        kind = LIST if table is ordered[0] else FURTHER
-        if has_persons(table):
-            kind = table.account.assume(problem, _KINDS, kind, table_key(table.grid, "loai"))
         dated = [
             _settle_column(table, each, own, saved_year, year_kind) for each in _columns_of(table)
         ]
         is_dated = own != file_year or bool(_titled_year(table))
-        layouts.append(Layout(table, own, is_dated, kind == LIST, dated, year_kind))
-    return sorted(layouts, key=lambda layout: not layout.is_list)
+        layout = Layout(table, own, is_dated, not layouts, dated, year_kind)
+        if has_persons(table):
+            layout = replace(layout, is_list=_settle_kind(layout, layouts, file_year) == LIST)
+        _doubt_headed_years(layout)
+        layouts.append(layout)
+    ranks: dict[Table, int] = {table: rank for rank, table in enumerate(ordered)}
+    # Each part follows the one that it continues.
+    for table in tables:
+        if table.previous and table.previous.periods == table.periods:
+            ranks[table] = ranks.get(table.previous, ranks[table])
+    return sorted(
+        layouts,
+        key=lambda each: (-1 if each.is_list else ranks[each.table], each.table.grid.number),
+    )
+
+
+def _settle_kind(layout: Layout, before: Sequence[Layout], year: int) -> str:
+    """Return whether a table is a part of the list. One with a part's columns, or with *year*'s classes, and other persons is."""
+    table = layout.table
+    key = table_key(table.grid, "loai")
+    lists = [each for each in before if each.is_list]
+    alike = [each for each in lists if each.shape == layout.shape]
+    if not layout.repeats_persons:
+        for other in alike:
+            if shared := layout.persons.keys() & other.persons.keys():
+                name = quoted(layout.persons[min(shared)])
+                problem = Problem(
+                    f"Bảng này và “{other.table.grid.label(english=False)}” có cùng các cột và đều có “{name}”. Hãy bỏ qua một bảng, hoặc chọn bảng này là",
+                    f"This table and “{other.table.grid.label(english=True)}” have the same columns, and both have “{name}”. Leave one out, or say that this table is",
+                )
+                return table.account.ask(problem, _KINDS, key, "")
+    is_apart = columns.NAME.key in table.columns and all(
+        layout.names.isdisjoint(each.names) for each in lists
+    )
+    has_classes = all(each.appraises(year) for each in (layout, *lists))
+    kind = LIST if alike or not before or (is_apart and has_classes) else FURTHER
+    return table.account.assume(Problem("Bảng này là", "This table is"), _KINDS, kind, key)
+
+
+def _doubt_headed_years(layout: Layout) -> None:
+    """Highlight the latest column of classes if the title is of another year."""
+    classes = [column for column in layout.columns if column.key == columns.CLASS.key]
+    if classes and not layout.appraises(layout.year):
+        last = max(classes, key=lambda column: column.year or 0)
+        doubt_other_year(layout.table, layout.table.heading(last.number), last.year or layout.year)
 
 
 def _years_of_heading(text: str) -> set[int]:
@@ -171,11 +254,10 @@ def _headed_year(text: str) -> int | None:
 
 
 def _titled_year(table: Table) -> int | None:
-    titles = (cell.text for cell in table.titles if "ngày" not in cell.text.casefold())
-    for text in (table.grid.name, *titles):
+    for text in (table.grid.name, *table.subjects):
         if periods := periods_in(text):
             return periods[-1].last
-        if month := _MONTH.search(parse_references(text).rest):
+        if month := _MONTH.search(CITATION.sub(" ", parse_references(text).rest)):
             return int(month[0][-4:])
     return None
 
@@ -205,15 +287,32 @@ def _is_yearly(table: Table, column: Column) -> bool:
     return bool(spec and spec.repeats and not spec.is_ignored and spec.key not in _WITHOUT_YEAR)
 
 
-def _fitness_as_list(table: Table, year: int) -> tuple[bool, bool, bool, int]:
+def _fitness_as_list(table: Table, year: int) -> tuple[bool, bool, bool, bool, int]:
     years = [each.year or 0 for each in _columns_of(table) if each.key == columns.CLASS.key]
     is_earlier = max(years, default=0) < year > (_stated_year(table) or year)
     return (
         columns.NAME.key in table.columns,
         columns.ROW_YEAR.key not in table.columns,
         not is_earlier,
-        len(table.grid.rows),
+        bool(years) or table.columns.keys().isdisjoint(_OF_FEW),
+        len(table.body),
     )
+
+
+def _conflict_of_years(table: Table, file_year: int, *, needs_year: bool) -> Problem | None:
+    titled = _titled_year(table)
+    if titled and is_outside_title(table, titled):
+        return Problem(
+            "Tên trang tính và tiêu đề ghi năm khác nhau. Bảng là của năm nào?",
+            "The sheet's name and its title give different years. Which is the table's?",
+        )
+    earlier = table.previous and _stated_year(table.previous)
+    if needs_year and not titled and earlier not in {None, file_year}:
+        return Problem(
+            "Bảng không ghi năm, và có thể là phần tiếp của bảng trước. Bảng là của năm nào?",
+            "The table has no year, and may continue the one before it. Which is its year?",
+        )
+    return None
 
 
 def _settle_year(table: Table, year: int, file_year: int, kind: YearKind) -> int:
@@ -226,6 +325,8 @@ def _settle_year(table: Table, year: int, file_year: int, kind: YearKind) -> int
         and column.number in table.texts
         for column in _columns_of(table)
     )
+    if problem := _conflict_of_years(table, file_year, needs_year=needs_year):
+        return int(account.ask(problem, options, key, "") or titled or file_year)
     if titled or year == file_year or not needs_year:
         problem = Problem("Năm của bảng", "The table's year")
         return int(account.assume(problem, options, str(titled or file_year), key))

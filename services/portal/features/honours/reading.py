@@ -13,7 +13,9 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.portal.core.tables.account import REMARK
 from services.portal.core.tables.cells import CellError, format_number
-from services.portal.core.tables.tables import counts_for_each, find_tables
+from services.portal.core.tables.finding import find_tables
+from services.portal.core.tables.tables import counts_for_each
+from services.portal.core.tables.titles import doubt_other_year
 from services.portal.core.tables.values import (
     parse_months,
     parse_periods,
@@ -22,9 +24,11 @@ from services.portal.core.tables.values import (
 )
 from services.portal.features.honours import columns
 from services.portal.features.honours import spellings as words
+from services.portal.features.honours.birth_cells import parse_birth
 from services.portal.features.honours.class_cells import ClassReader
 from services.portal.features.honours.conduct_cells import read_discipline, read_time
 from services.portal.features.honours.ditto_cells import settled_cells
+from services.portal.features.honours.implied_fields import add_implied_fields
 from services.portal.features.honours.initiative_cells import (
     is_recognised,
     read_initiatives,
@@ -37,7 +41,7 @@ from services.portal.features.honours.layout import (
 )
 from services.portal.features.honours.record_edits import apply_edits
 from services.portal.features.honours.remarks import Remark, settle_remark
-from services.portal.features.honours.roster import Roster, parse_birth, source_row
+from services.portal.features.honours.roster import Roster, source_row
 from services.portal.features.honours.source_cells import SourceCell, is_ticked
 from services.portal.features.honours.table_contents import describe_contents
 from services.portal.features.honours.title_cells import TitleReader
@@ -77,11 +81,13 @@ _OTHER_YEAR: Final = Word("Số liệu bình xét của năm khác", "An entry f
 
 def find_staff_tables(account: Account, rules: HonourRulesSetV2) -> list[Table]:
     """Return the tables of a workbook that are about persons or divisions."""
-    refine = partial(columns.assign_meanings, TitleNames(rules))
+    titles = TitleNames(rules)
+    refine = partial(columns.assign_meanings, titles)
     tables = find_tables(
         account, columns.column_specs(rules), refine, harmless=columns.HARMLESS, is_list=True
     )
     doubt_interim_tables(tables)
+    add_implied_fields(tables, titles)
     return tables
 
 
@@ -89,6 +95,17 @@ def listed_persons(table: Table) -> int:
     """Return how many persons a table has at least: the number of its different staff codes or names."""
     numbers = (*table.columns.get(columns.CODE.key, ()), *table.columns.get(columns.NAME.key, ()))
     return max((len(set(table.texts.get(number, ()))) for number in numbers), default=0)
+
+
+def _only_names_persons(layout: Layout) -> bool:
+    """Return whether a further table says nothing about those in it, such as a list of winners that lacks their title."""
+    particulars = (columns.NAME, columns.SURNAME, columns.CODE, columns.POST, columns.DIVISION)
+    keys = layout.table.kept_fields
+    return (
+        not layout.is_list
+        and columns.NAME.key in keys
+        and keys <= {spec.key for spec in particulars}
+    )
 
 
 class Reading:
@@ -138,7 +155,7 @@ class Reading:
             columns.ABSENT.key: self._read_time,
             **dict.fromkeys(("votes", "attested", "choice", "reason"), self._read_entry),
         }
-        roster = Roster(account, tables)
+        roster = Roster(account, tables, TitleNames(rules))
         file_year = file_year or latest_appraised_year(tables) or year
         members = {
             layout: self._read_table(roster, layout)
@@ -157,6 +174,8 @@ class Reading:
         self._note_newcomers()
         for layout, records in members.items():
             account.contents[layout.table.grid.number] = describe_contents(layout, records)
+            if not records or _only_names_persons(layout):
+                layout.table.doubt_empty_result()
 
     def _read_table(self, roster: Roster, layout: Layout) -> list[Record]:
         """Read a table's facts, and return the records that it is about."""
@@ -170,6 +189,8 @@ class Reading:
         for row, record in roster.rows(layout, is_earlier=layout.year < self._year):
             members[id(record)] = record
             row_year = self._year_of_row(row.take(columns.ROW_YEAR, inherit=True))
+            if row_year:
+                doubt_other_year(row.table, row.cell(columns.ROW_YEAR, inherit=True), row_year)
             for number, text in comments.get(row.index, ()):
                 when = layout.years.get(number) or row_year or layout.year
                 self.remarks.append(Remark(record, grid.cell(row.index, number), text, when))

@@ -10,9 +10,10 @@ from services.portal.core.tables.cells import Problem
 from services.portal.core.tables.values import unknown_words
 from services.portal.features.honours import columns
 from services.portal.features.honours import spellings as words
+from services.portal.features.honours.birth_cells import parse_birth
 from services.portal.features.honours.conduct_cells import parse_discipline
 from services.portal.features.honours.details import plain
-from services.portal.features.honours.roster import division_key, parse_birth
+from services.portal.features.honours.roster import division_key
 from services.portal.features.honours.title_names import TitleNames
 from thidua._honours.records import UNDATED, Record
 from thidua.excel.faults import quoted

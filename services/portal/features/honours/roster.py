@@ -6,18 +6,20 @@ import re
 from typing import TYPE_CHECKING, Final
 
 from services.portal.core.tables.account import BY_USER
-from services.portal.core.tables.answers import IGNORE, digest
+from services.portal.core.tables.answers import IGNORE, RECORD_KEYS, YES, digest
 from services.portal.core.tables.cells import CellError, Problem
 from services.portal.core.tables.headers import NUMBER
+from services.portal.core.tables.parts import carried_over
 from services.portal.core.tables.tables import LEAVE_OUT, is_guide
 from services.portal.core.tables.unit_names import ShortForms
-from services.portal.core.tables.values import Parsed, parse_date, parse_periods, unknown_words
 from services.portal.features.honours import columns
+from services.portal.features.honours.birth_cells import BirthReader, parse_birth
 from services.portal.features.honours.layout import has_persons
-from services.portal.features.honours.row_roles import item_rows
+from services.portal.features.honours.row_roles import Section, item_rows
 from services.portal.features.honours.source_cells import is_ticked, some_of
-from services.portal.features.honours.spellings import lists_nothing
+from services.portal.features.honours.spellings import CLASSES, lists_nothing
 from services.portal.features.honours.workbook import names_line
+from services.portal.features.importing.units import UNIT_WORD
 from thidua._honours.records import Record
 from thidua.deciding._recording import name_identity
 from thidua.excel._layout import normalise_words
@@ -31,8 +33,10 @@ if TYPE_CHECKING:
     from services.portal.core.tables.cells import Cell
     from services.portal.core.tables.tables import Row, Table
     from services.portal.features.honours.layout import Layout
+    from services.portal.features.honours.title_names import TitleNames
 
 _NEW: Final = "moi"
+_MAX_NAME_WORDS: Final = 7
 _MAX_SIMILAR: Final = 20
 _SHARE: Final = Word("Cũng được tính sáng kiến", "A share in the initiative")
 _ADD: Final = Word("Thêm vào danh sách", "Add to the list")
@@ -46,20 +50,20 @@ _REMARK: Final = re.compile(r" ?(\([^()]*\)|[*?]+)$")
 _OF_NAME: Final = Word("Một phần của họ tên", "Part of the name")
 
 
-def parse_birth(text: str) -> Parsed[str]:
-    """Parse a birth date, month or year."""
-    dated, rest = parse_date(text)
-    if dated:
-        return Parsed(dated.text, rest)
-    match parse_periods(text, pair_is_school_year=False):
-        case ([(first, last, _)], rest) if first == last:
-            return Parsed(str(first), rest)
-    return Parsed("", text)
-
-
 def _identity(name: str) -> tuple[str, ...]:
     """Return what two spellings of a name share. One list may give academic degrees that another omits."""
     return name_identity(_DEGREES.sub("", name))
+
+
+def _may_be_name(text: str) -> bool:
+    """Return whether a text can be one person's full name. What follows a dash or is in brackets was asked about before."""
+    name = re.split(r" [-–(]", _DEGREES.sub("", text))[0]
+    is_office = re.match(UNIT_WORD, f"{name} ") and not name.istitle()
+    is_class = normalise_words(name) in CLASSES
+    has_signs = re.search(r"\d\d|^\d|[,;:/%@=]", name)
+    return 1 < len(re.split("[ '’]", name)) <= _MAX_NAME_WORDS and not (
+        is_office or is_class or has_signs
+    )
 
 
 def _are_born_apart(one: Record, other: Record) -> bool:
@@ -117,7 +121,12 @@ def _code_key(code: str) -> str:
 class Roster:
     """The records of a workbook, each under a key that stays the same whatever the user changes in other rows."""
 
-    def __init__(self, account: Account, tables: Sequence[Table]) -> None:
+    _layout: Layout
+    _births: BirthReader
+
+    def __init__(self, account: Account, tables: Sequence[Table], titles: TitleNames) -> None:
+        self._titles = titles
+        self._sections: dict[Table, list[Section]] = {}
         self.persons: dict[str, Record] = {}
         self.divisions: dict[str, Record] = {}
         self.remarks: list[tuple[Record, Cell, str]] = []
@@ -151,8 +160,13 @@ class Roster:
         addressed = sum(bool(_ADDRESS.match(f"{name} ")) for name in names)
         self._is_addressed = addressed > 1 and addressed * 2 > sum(map(bool, names))
         self._is_earlier, self._listed = is_earlier, set()
+        self._layout = layout
+        self._births = BirthReader(table, layout.year)
         seen: dict[tuple[object, ...], Row] = {}
-        for row, section in item_rows(layout, is_own=self._is_own):
+        self._sections[table] = list(carried_over(table, self._sections) or ())
+        for row, section in item_rows(
+            layout, self._titles, self._sections[table], is_own=self._is_own
+        ):
             if section is None:
                 spec = columns.NAME if row.cell(columns.NAME).text else columns.DIVISION
                 with self._account.asking():
@@ -172,6 +186,8 @@ class Roster:
                         records += self._coauthors(row)
                     else:
                         records = [self._listed_division(row)]
+                    if not any(records):
+                        self._account.leave_out(row.filled)
                     yield from ((row, record) for record in records if record is not None)
 
     def close(self) -> None:
@@ -189,24 +205,22 @@ class Roster:
 
     def _stranger(self, given: Record, cell: Cell) -> str:
         """Return what to do with a person who is not in the list. A table's strangers share a doubt, and each has a choice."""
-        table, name = self._account.tables[cell.grid.number], given.name
+        name = given.name
         problem = cell.problem(
             f"Bảng có người không có trong danh sách, như {name}. Có thể chọn riêng ở từng dòng.",
             f"{name} is not in the list. The choice for all such persons can be changed at each row.",
         )
-        # Somebody who is only in an earlier year has probably left. A sanction may be that of a misspelt name.
-        is_unsafe = (
-            not self._is_earlier
-            and {columns.DISCIPLINED.key, columns.HOLD.key} & table.columns.keys()
-        )
-        options = {IGNORE: LEAVE_OUT, _NEW: _ADD}
-        usual = self._account.ask(
-            problem, options, self._key(cell.grid.number), "" if is_unsafe else IGNORE
-        )
+        # Leaving them out may lose somebody, and adding them may count a misspelt name twice.
+        cause = "earlier" if self._is_earlier else cell.grid.number
+        usual = self._account.ask(problem, {_NEW: _ADD, IGNORE: LEAVE_OUT}, self._key(cause), "")
         similar = self._by_given_name.get(_given_name(name), [])[:_MAX_SIMILAR]
-        return self._offer(
+        chosen = self._offer(
             given, cell, {key: self.persons[key] for key in similar}, usual or IGNORE
         )
+        if chosen == IGNORE and _NAME_SEPARATOR.search(cell.text):
+            # The summary does not list a row that counts for its other authors.
+            self._account.note(f"Không dùng: {name}.", f"Left out: {name}.")
+        return chosen
 
     def _offer(
         self, given: Record, cell: Cell, candidates: Mapping[str, Record], default: str
@@ -231,6 +245,7 @@ class Roster:
         """Ask about a row that says just what an earlier one does, and return whether it is left out."""
         meanings = row.table.meanings
         cells = [cell for cell in row.filled if meanings.get(cell.column) != NUMBER.key]
+        cells += (row.covering(column) for column in sorted(row.table.derived))
         name = row.cell(columns.NAME)
         first = seen.setdefault((section, *((cell.column, cell.text) for cell in cells)), row)
         if first is row or not (name.text or row.cell(columns.CODE).text):
@@ -247,7 +262,7 @@ class Roster:
         # Rows that have nothing but a name to tell persons apart may be namesakes, so each has its own control.
         is_identified = row.cell(columns.CODE).text or row.cell(columns.BIRTH).text
         key = f"hoi/lap-{row.table.grid.number}" if is_identified else ""
-        if self._account.ask(problem, options, key) == _NEW:
+        if self._account.ask(problem, options, key, IGNORE if is_identified else "") == _NEW:
             self._namesakes.add(row)
         return row not in self._namesakes
 
@@ -280,36 +295,12 @@ class Roster:
 
     def _person(self, row: Row, name: str, section: str, *, is_list: bool) -> Record | None:
         cell, code = row.take(columns.NAME, inherit=True), row.take(columns.CODE, inherit=True)
-        given = Record("individual", name, code.parse_name(50), birth=self._birth(row))
+        given = Record("individual", name, code.parse_name(50), birth=self._births.read(row))
         if not (self._is_own or self._settle_name(given, row, cell)):
             row.ignore(BY_USER)
             return None
         given.division = division = row.take(columns.DIVISION, inherit=True).parse_name() or section
-        top = row.table.merged_tops.get((row.index, cell.column), row.index)
-        # The other rows of a merged name, and the parts of a split row, belong to the person in the first.
-        key = f"{cell.grid.number}.{source_row(row, top)}"
-        is_repeatable = columns.ROW_YEAR.key in row.table.columns or top != row.index
-        record = self._by_code.get(given.code.casefold()) or self._with_like_code(given)
-        if record is not None:
-            is_other = given.name and _identity(given.name) != _identity(record.name)
-            is_again = id(record) in self._listed and record is not self.persons.get(key)
-            if is_other or (is_list and is_again and not is_repeatable):
-                vi = f"Mã {given.code} đã là của {record.name}. Hãy sửa mã hoặc họ tên."
-                raise CellError(code.problem(vi, f"The code {given.code} is already that of {record.name}. Correct the code or the name."))  # fmt: skip
-        elif not given.name:
-            raise CellError(cell.problem("Chưa rõ dòng này nói về ai. Hãy ghi họ tên.", "Whose row is this? Enter the name."))  # fmt: skip
-        else:
-            record = self.persons.get(key)
-            if record is not None and _identity(record.name) != _identity(given.name):
-                key = f"{key}.{digest(given.name)}"
-                record = self.persons.get(key)
-            if record is None:
-                if is_list and not is_repeatable:
-                    is_new = self._is_own or row in self._namesakes
-                    chosen = _NEW if is_new else self._listed_before(given, cell)
-                else:
-                    chosen = self._match(given, cell, is_list=is_list)
-                record = self._add(key, given) if chosen == _NEW else self.persons.get(chosen)
+        record = self._record_for(given, row, cell, is_list=is_list)
         if record is None:
             row.ignore(BY_USER)
             return None
@@ -323,15 +314,66 @@ class Roster:
             record.division = self._division(division).name
         return record
 
-    def _birth(self, row: Row) -> str:
-        """Return the birth date in its own column or under "Nam" or "Nữ". One that is no date stays as it was written."""
-        own = row.take(columns.BIRTH, inherit=True)
-        for cell in (own, *row.cells(columns.SEX)):
-            birth, rest = parse_birth(cell.parse_name(50))
-            if birth:
-                self._account.read_as(cell, birth, unknown_words(rest, "sinh, sn"))
-                return birth
-        return own.single_line_text.strip("-–—")
+    def _record_for(self, given: Record, row: Row, cell: Cell, *, is_list: bool) -> Record | None:
+        """Return the known or new person whom a row is about, or ``None`` if it is left out."""
+        top = row.table.merged_tops.get((row.index, cell.column), row.index)
+        # The other rows of a merged name, and the parts of a split row, belong to the person in the first.
+        key = f"{cell.grid.number}.{source_row(row, top)}"
+        is_single = is_list and not self._layout.repeats_persons and top == row.index
+        if holder := self._by_code.get(given.code.casefold()) or self._with_like_code(given):
+            is_other = given.name and _identity(given.name) != _identity(holder.name)
+            is_again = id(holder) in self._listed and holder is not self.persons.get(key)
+            if not (is_other or (is_single and is_again)):
+                return holder
+            if not self._drops_code(row.cell(columns.CODE, inherit=True), holder):
+                return None
+            given.code = ""
+        if not given.name:
+            raise CellError(cell.problem("Chưa rõ dòng này nói về ai. Hãy ghi họ tên.", "Whose row is this? Enter the name."))  # fmt: skip
+        if key in self.persons and _identity(self.persons[key].name) != _identity(given.name):
+            key = f"{key}.{digest(given.name)}"
+        if key in self.persons:
+            return self.persons[key]
+        if is_single:
+            chosen = (
+                _NEW if self._is_own or row in self._namesakes else self._listed_before(given, cell)
+            )
+        else:
+            chosen = self._match(given, cell, is_list=is_list)
+        if chosen != _NEW:
+            return self.persons.get(chosen)
+        self._check_name(key, given.name, cell)
+        return self._add(key, given)
+
+    def _drops_code(self, cell: Cell, holder: Record) -> bool:
+        """Return whether the user lets the rows that repeat somebody's code go without one."""
+        problem = cell.problem(
+            f"Mã {cell.text} đã là của {holder.name}. Hãy sửa mã hoặc họ tên.",
+            f"The code {cell.text} is already that of {holder.name}. Correct the code or the name.",
+        )
+        options = {
+            YES: Word("Để trống mã ở các dòng bị trùng", "Give the rows that repeat a code none")
+        }
+        return bool(self._account.ask(problem, options, f"hoi/trung-ma-{cell.grid.number}", ""))
+
+    def _check_name(self, key: str, name: str, cell: Cell) -> None:
+        name = self._account.field(key, "name", name).text
+        if not (self._layout.table.is_own or _may_be_name(name)):
+            problem = cell.problem(
+                f"“{quoted(name)}” không giống họ tên của một người. Hãy sửa ô, hoặc chọn lại ở đầu dòng, đầu cột.",
+                f"“{quoted(name)}” does not look like one person's name. Edit it, or change what its row or column is.",
+            )
+            options = {YES: Word("Đúng là họ tên", "It is a person's name")}
+            self._account.ask(problem, options, f"hoi/ho-ten-{cell.grid.number}", "")
+
+    def _is_typed_division(self, key: str) -> bool:
+        """Return whether the user has moved somebody to a division in the resulting records."""
+        return any(
+            answer.startswith(RECORD_KEYS)
+            and answer.endswith("/division")
+            and division_key(text) == key
+            for answer, text in self._account.answers.items()
+        )
 
     def _settle_name(self, given: Record, row: Row, cell: Cell) -> bool:
         """Take a form of address or a remark off a name, asking where it may be part of it. Return whether the row counts."""
@@ -478,7 +520,11 @@ class Roster:
         if not name:
             raise CellError(cell.problem("Hãy ghi tên tập thể.", "Enter the division's name."))
         chosen = division_key(name)
-        if chosen not in self.divisions and self.divisions and not self._is_own:
+        if (
+            chosen not in self.divisions
+            and self.divisions
+            and not (self._is_own or self._is_typed_division(chosen))
+        ):
             problem = cell.problem(
                 f"Không ai trong danh sách thuộc “{name}”. Đây là tập thể nào?",
                 f"Nobody in the list belongs to “{name}”. Which division is it?",

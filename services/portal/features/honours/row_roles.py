@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import re
 from collections import Counter
+from dataclasses import replace
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.tables.account import BY_USER, SIGNATURE
-from services.portal.core.tables.answers import HEADING, IGNORE, ITEM, TOTAL, digest
+from services.portal.core.tables.answers import HEADING, IGNORE, ITEM, TOTAL
+from services.portal.core.tables.captions import read_caption
+from services.portal.core.tables.heading_fields import field_options, heading_key
 from services.portal.core.tables.numbering import ROW_NUMBER, split_number
 from services.portal.core.tables.prose import CHANGE, is_label
 from services.portal.features.honours import columns
@@ -17,11 +20,12 @@ from thidua.excel.faults import quoted
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterator, Sequence
 
     from services.portal.core.tables.cells import Cell
-    from services.portal.core.tables.tables import Row
+    from services.portal.core.tables.tables import Row, Table
     from services.portal.features.honours.layout import Layout
+    from services.portal.features.honours.title_names import TitleNames
 
 _TOTAL: Final = re.compile(
     r"(?:tổng|cộng)(?:(?: cộng| số)?\W*\d| \D*\d+ (?:người|cá nhân|đồng chí)\W*$)", re.IGNORECASE
@@ -49,23 +53,27 @@ class _Line(NamedTuple):
     style: str
 
 
-class _Section(NamedTuple):
+class Section(NamedTuple):
     style: str
     name: str
     meaning: str
 
 
-def item_rows(layout: Layout, *, is_own: bool) -> Iterator[tuple[Row, str | None]]:
+def item_rows(
+    layout: Layout, titles: TitleNames, sections: list[Section], *, is_own: bool
+) -> Iterator[tuple[Row, str | None]]:
     """
     Yield each row that is about somebody, with the division that its headings name, or ``None`` if it is a division itself.
 
-    A list that *is_own* has no other rows.
+    *sections* keeps the open headings. A list that *is_own* has no other rows.
     """
-    lines = [line for row in layout.table.rows() if (line := _line(row, is_own=is_own))]
+    table = layout.table
+    rows = (
+        replace(row, is_heading=True) if row.index in table.fillers else row for row in table.body
+    )
+    lines = [line for row in rows if (line := _line(row, is_own=is_own))]
     full = [line for line in lines if line.texts[1:]]
-    styles = Counter(line.style for line in (full if len(full) * 2 >= len(lines) else lines))
-    usual = max(styles, key=lambda style: (styles[style], style == "1"), default="")
-    sections: list[_Section] = []
+    usual = _usual_style(table, full if len(full) * 2 >= len(lines) else lines)
     for line, following in zip(lines, [*lines[1:], None], strict=False):
         row = line.row
         if row.is_heading or row.is_data or is_own or _is_further(row):
@@ -75,13 +83,24 @@ def item_rows(layout: Layout, *, is_own: bool) -> Iterator[tuple[Row, str | None
         if role == HEADING:
             styled = [section.style for section in sections]
             depth = styled.index(line.style) if line.style in styled else len(styled)
-            sections[depth:] = [_section(line)]
+            sections[depth:] = [_section(line, titles)]
         elif role == ITEM and not row.is_data and any(s.meaning == IGNORE for s in sections):
             row.ignore(BY_USER)
         elif role == ITEM and any(s.meaning == _COLLECTIVES for s in sections):
             yield row, None
         elif role == ITEM:
             yield row, next((s.name for s in sections[::-1] if s.meaning == _DIVISION), "")
+
+
+def _usual_style(table: Table, lines: Sequence[_Line]) -> str:
+    """Return the style in which a table numbers its persons. A short part of a list may have more headings than persons."""
+    is_part = table.previous or any(
+        other.previous is table for other in table.account.tables.values()
+    )
+    if is_part:
+        lines = [line for line in lines if line.texts[1:] or not line.style.isalpha()]
+    styles = Counter(line.style for line in lines)
+    return max(styles, key=lambda style: (styles[style], style == "1"), default="")
 
 
 def _is_further(row: Row) -> bool:
@@ -120,7 +139,7 @@ def _role(layout: Layout, line: _Line, following: _Line | None, usual: str, *, i
     if usual and not style and line.texts[1:] and row.index - 1 in row.table.totals:
         vi = f"Dòng “{text}” không có số thứ tự và nằm dưới dòng tổng."
         en = f"The row “{text}” has no ordinal number and follows a total."
-        row.doubt_role(cell.problem(vi, en), TOTAL)
+        row.doubt_role(cell.problem(vi, en), "" if row.cell(columns.NAME).text.istitle() else TOTAL)
         return ""
     if line.texts[1:]:
         if style in {usual, ""} or row.has_next_number or (style != "A" and not layout.is_list):
@@ -140,27 +159,43 @@ def _role(layout: Layout, line: _Line, following: _Line | None, usual: str, *, i
         return ITEM
     vi = f"Dòng này chỉ có “{text}”. Đây là một người hay một đề mục?"
     en = f"This row has only “{text}”. Is it a person or a heading?"
-    is_person = is_name and style == usual and cell.text.istitle() and not opens
-    row.doubt_role(cell.problem(vi, en), ITEM if is_person else HEADING if following else IGNORE)
+    may_be_person = is_name and style == usual and not opens
+    row.doubt_role(
+        cell.problem(vi, en),
+        _likely_role(cell.text, may_be_person=may_be_person, is_last=not following),
+    )
     return ""
 
 
-def _section(line: _Line) -> _Section:
+def _likely_role(text: str, *, may_be_person: bool, is_last: bool) -> str:
+    """Return the role to fill in for a row with one text, or nothing if any other than an item might lose a person."""
+    if may_be_person:
+        return ITEM if text.istitle() else ""
+    return "" if is_last else HEADING
+
+
+def _section(line: _Line, titles: TitleNames) -> Section:
     """Use a row as a heading, and offer the choice of what it says about the rows below."""
     row, cell, account = line.row, line.texts[0], line.row.table.account
     row.use_as_heading()
     # A count or a class beside a heading is not read.
     account.marks.update((other.position, BY_USER) for other in line.texts[1:])
-    name = split_number(cell.single_line_text).text.rstrip(":")
-    key = f"hoi/{digest('heading', cell.grid.number, name)}"
-    if not (CHANGE.search(name) or _STATUS.search(name)):
+    name = read_caption(cell.text).name
+    key = heading_key(row)
+    options = _GROUPS | field_options(row.table)
+    options.pop(columns.DIVISION.key, None)
+    filled = row.table.fillers.get(row.index)
+    if filled or not (CHANGE.search(cell.text) or _STATUS.search(cell.text)):
         problem = cell.problem("Các dòng dưới đề mục này", "The rows below this heading")
-        default = _OF_KIND.get(normalise_words(name), _DIVISION)
-        return _Section(line.style, name, account.assume(problem, _GROUPS, default, key))
+        meaning = account.assume(
+            problem, options, filled or _OF_KIND.get(normalise_words(name), _DIVISION), key
+        )
+        is_collective = (
+            filled and titles.find("division", name) and not titles.find("individual", name)
+        )
+        return Section(line.style, name, _COLLECTIVES if is_collective else meaning)
     problem = cell.problem(
         f"Đề mục “{quoted(name)}” có thể nói rằng các dòng dưới nó không thuộc diện xét. Các dòng đó:",
         f"The heading “{quoted(name)}” may say that the rows below it do not count. Those rows:",
     )
-    is_of_sanctions = not {columns.CLASS.key, columns.TITLES.key} & row.table.columns.keys()
-    guess = "" if is_of_sanctions and columns.DISCIPLINED.key in row.table.columns else IGNORE
-    return _Section(line.style, name, account.ask(problem, _GROUPS, key, guess) or IGNORE)
+    return Section(line.style, name, account.ask(problem, options, key, "") or IGNORE)

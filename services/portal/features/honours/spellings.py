@@ -6,6 +6,7 @@ import re
 from functools import lru_cache
 from typing import TYPE_CHECKING, Final
 
+from services.portal.core.tables.cells import is_none_mark
 from services.portal.core.tables.values import Parsed, parse_term, unknown_words
 from thidua.excel._layout import normalise_words
 from thidua.words.codes import WORDS, Word
@@ -77,7 +78,7 @@ def mark_in(text: str) -> str | None:
     """Return ``yes`` or ``no`` if a cell only ticks or denies its column."""
     if text in {"✓", "✔", "+", "☑", "☒"}:
         return "yes"
-    return "no" if not text.strip("-–—☐") else meaning_of(text, MARKS)
+    return "no" if is_none_mark(text) else meaning_of(text, MARKS)
 
 
 def lists_nothing(text: str) -> bool:

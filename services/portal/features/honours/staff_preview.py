@@ -9,6 +9,7 @@ from services.portal.core.tables.source_view import page_of
 from services.portal.features.honours import columns
 from services.portal.features.honours import spellings as words
 from services.portal.features.honours.conduct_cells import DISCIPLINE
+from services.portal.features.honours.table_contents import describe_grants
 from services.portal.features.honours.workbook import (
     class_text,
     discipline_text,
@@ -80,6 +81,7 @@ def preview_of(sitting: Sitting) -> Preview:
             for place, (key, record) in enumerate(records.items())
         ],
         {},
+        grants=list(describe_grants(records.values(), sitting.year, sitting.year_kind)),
     )
 
 

@@ -1,18 +1,21 @@
-"""The sentence with which the summary says what is taken from a table of a staff workbook."""
+"""The sentences with which the summary says what is taken from a staff workbook."""
 
 from __future__ import annotations
 
+from collections import Counter
 from typing import TYPE_CHECKING, Final
 
 from services.portal.core.tables.values import parse_periods, parse_year
 from services.portal.features.honours import columns
+from services.portal.features.honours.spellings import CLASS_NAMES, UNKNOWN
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterable, Iterator, Sequence
 
     from services.portal.features.honours.layout import Column, Layout
     from thidua._honours.records import Record
+    from thidua.words._years import YearKind
 
 _FACTS: Final = {
     columns.CLASS.key: Word("xếp loại", "classes"),
@@ -49,6 +52,34 @@ def describe_contents(layout: Layout, records: Sequence[Record]) -> Word:
             vi.append(fact.vi + f" năm {years}" * bool(years))
             en.append(fact.en + f" for {years}" * bool(years))
     return Word("; ".join(vi), "; ".join(en))
+
+
+def describe_grants(records: Iterable[Record], year: int, kind: YearKind) -> Iterator[Word]:
+    """Yield how many persons have each class in *year*, an initiative, and each title."""
+    persons = [record for record in records if record.recipient == "individual"]
+    if not persons:
+        return
+    total = len(persons)
+    classes = Counter(
+        CLASS_NAMES[each.classes.get(year, UNKNOWN)] for each in persons
+    ).most_common()
+    vi = ", ".join(f"{count} {name.vi.lower()}" for name, count in classes)
+    en = ", ".join(f"{count} {name.en.lower()}" for name, count in classes)
+    yield Word(f"Xếp loại năm {kind.name(year)}: {vi}.", f"Classes for {kind.span(year)}: {en}.")
+    authors = Counter(when for each in persons for when, held in each.initiatives.items() if held)
+    for when in sorted({year, *authors}, reverse=True):
+        yield Word(
+            f"{authors[when]}/{total} người có sáng kiến năm {kind.name(when)}.",
+            f"{authors[when]} of {total} persons have an initiative in {kind.span(when)}.",
+        )
+    holders = Counter(
+        title for each in persons for title in set[str]().union(*each.titles.values())
+    )
+    # An award in brackets is only kept.
+    if listed := ", ".join(
+        f"{title} {count}/{total}" for title, count in sorted(holders.items()) if title[0] != "("
+    ):
+        yield Word(f"Số người đã được tặng: {listed}.", f"Persons who hold a title: {listed}.")
 
 
 def _counted(count: int, noun: str) -> str:

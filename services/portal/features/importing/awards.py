@@ -15,13 +15,18 @@ from services.portal.core.tables.answers import (
     digest,
     table_key,
 )
+from services.portal.core.tables.captions import Caption, periods_in, read_caption, read_decision
 from services.portal.core.tables.cells import Cell, CellError, Problem
+from services.portal.core.tables.column_splits import split_columns
+from services.portal.core.tables.finding import find_tables
 from services.portal.core.tables.headers import NUMBER, ColumnSpec, ignored_columns
+from services.portal.core.tables.heading_fields import fill_from_headings, offer_heading_fields
 from services.portal.core.tables.numbering import split_number
+from services.portal.core.tables.parts import carried_over
 from services.portal.core.tables.prose import CHANGE, NOTE_MARK
-from services.portal.core.tables.tables import LEAVE_OUT, Row, counts_for_each, find_tables
+from services.portal.core.tables.tables import LEAVE_OUT, Row, counts_for_each
 from services.portal.core.tables.ticks import TICK_OR_BOX, is_ticked
-from services.portal.core.tables.titles import PLANNED, doubt_qualified_tables, periods_in
+from services.portal.core.tables.titles import PLANNED, doubt_other_year, doubt_qualified_tables
 from services.portal.core.tables.values import Period, parse_periods, unknown_words
 from services.portal.features.importing import units
 from thidua.excel._layout import normalise_words
@@ -41,6 +46,7 @@ YEAR: Final = ColumnSpec(
     "year",
     Word("Năm thành tích", "Year"),
     "nam, nam khen thuong, nam khen, nam thanh tich, nam hoc, year",
+    reads_none=True,
 )
 TITLE: Final = ColumnSpec(
     "title",
@@ -77,6 +83,7 @@ _OF_TITLE: Final = ColumnSpec(
         "Đánh dấu hoặc năm của danh hiệu ghi ở tên cột",
         "A cross or the years of the award in the heading",
     ),
+    reads_none=True,
     repeats=True,
 )
 _WINNERS: Final = ColumnSpec(
@@ -87,7 +94,7 @@ _WINNERS: Final = ColumnSpec(
 _OTHER: Final = ignored_columns("other", REMARK, "ghi chu")
 FIELDS: Final = (
     NUMBER,
-    units.NAME,
+    units.NAME._replace(reads_none=True),
     units.CODE,
     YEAR,
     TITLE,
@@ -107,6 +114,7 @@ FIELDS: Final = (
 )
 
 _HARMLESS: Final = "khen thuong, danh hieu, hinh thuc, thanh tich, ket qua, quyet dinh, qd, cong nhan, da dat, dat duoc, da nhan, duoc tang, da duoc tang, ban hanh, ngay, thang, ky hieu, co quan, tap the, don vi"
+_UNMATCHED: Final = "?"
 _MAX_CHOICES: Final = 40
 _WRITE_YEAR: Final = ("Hãy ghi năm thành tích, ví dụ 2023.", "Give the award's year, such as 2023.")
 _UNIT: Final = Word("Đơn vị", "Unit")
@@ -128,9 +136,6 @@ _DECISION_IN_TITLE: Final = re.compile(
 )
 _MIN_TITLE: Final = 2
 _UNIT_IN_TITLE: Final = re.compile(r"(?:tên )?(?:đơn vị|tập thể) ?: ?(.+?)\.?", re.IGNORECASE)
-_DATE_IN_DECISION: Final = re.compile(
-    r"(?:,?\s*ngày|,|(?<=[A-ZĐ])) (\d{1,2}[/.-]\d{1,2}[/.-]\d{4}|\d{1,2} tháng \d{1,2} năm \d{4})"
-)
 
 
 class ListedAward(NamedTuple):
@@ -182,13 +187,22 @@ def read_awards(account: Account, registry: Registry) -> list[ListedAward]:
     directory = units.UnitDirectory(registry)
     tables = find_tables(account, FIELDS, _settle_columns, harmless=_HARMLESS)
     doubt_qualified_tables(tables, PLANNED)
+    empty: list[Table] = []
+    open_headings: dict[Table, tuple[str, Cell | None]] = {}
+    fill_from_headings(tables, _field_of_label)
     for table in tables:
+        split_columns(table)
         owner = None
         if table.columns.keys().isdisjoint({units.NAME.key, _WINNERS.key}):
             owner = _find_owner(table, registry, directory, is_only=len(tables) == 1)
-        own = list(_awards_in_table(table, owner, registry, directory))
+        own = list(
+            _awards_in_rows(account, _dated_rows(table, open_headings), owner, registry, directory)
+        )
         account.contents[table.grid.number] = _describe(own)
+        offer_heading_fields(table, Word("Năm hoặc danh hiệu", "A year or an award"))
         awards += own
+        if not own:
+            empty.append(table)
     if tables and not awards and not account.doubts:
         account.ask(
             Problem(
@@ -196,7 +210,16 @@ def read_awards(account: Account, registry: Registry) -> list[ListedAward]:
                 "No award was found. Choose the column of awards, or give each year its own column.",
             )
         )
+    for table in empty:
+        table.doubt_empty_result()
     return awards
+
+
+def _field_of_label(table: Table, label: Caption) -> str:
+    """Return the field of awards if a sheet's name or a title is an award, and no column gives one."""
+    has_awards = table.columns.keys() & {TITLE.key, _OF_YEAR.key, _OF_TITLE.key, _WINNERS.key}
+    is_award = _AWARD.match(label.name) and unknown_words(label.name, _HARMLESS, TITLE.headings)
+    return TITLE.key if is_award and not has_awards else ""
 
 
 def _titled_year(table: Table) -> str:
@@ -209,7 +232,7 @@ def _titled_year(table: Table) -> str:
 
 
 def _names_awards(table: Table) -> bool:
-    return not table.columns.keys().isdisjoint({TITLE.key, _OF_YEAR.key})
+    return TITLE.key not in table.free_fields or _OF_YEAR.key in table.columns
 
 
 def _heading_in(row: Row) -> Cell | None:
@@ -220,9 +243,12 @@ def _heading_in(row: Row) -> Cell | None:
         cell = row.filled[-1]
     else:
         return None
-    text = split_number(cell.single_line_text).text
+    caption = read_caption(cell.text)
+    text = caption.dated_name
     if row.is_heading or _is_year(text) or (_AWARD.match(text) and not _names_awards(row.table)):
-        return cell._replace(text=text)
+        return cell._replace(
+            text=f"{text} ({caption.decision})" if caption.decision and caption.name else text
+        )
     if _names_awards(row.table) and row.number.isupper():
         problem = cell.problem(
             "Dòng này được đánh số kiểu khác.", "This row is numbered in another style."
@@ -231,10 +257,12 @@ def _heading_in(row: Row) -> Cell | None:
     return None
 
 
-def _dated_rows(table: Table) -> Iterator[tuple[Row, str, Cell | None]]:
+def _dated_rows(
+    table: Table, open_headings: dict[Table, tuple[str, Cell | None]]
+) -> Iterator[tuple[Row, str, Cell | None]]:
     """Yield each row of awards with its year, and the award that its heading names."""
-    year = _titled_year(table)
-    section = None
+    carried = carried_over(table, open_headings)
+    year, section = carried or (_titled_year(table), None)
     for row in table.rows():
         if row.is_total:
             row.ignore(Word("Dòng tổng", "Total row"))
@@ -246,14 +274,19 @@ def _dated_rows(table: Table) -> Iterator[tuple[Row, str, Cell | None]]:
         else:
             year = row.take(YEAR).single_line_text or year
             yield row, year, section
+    if table.headings or carried:
+        open_headings[table] = year, section
 
 
-def _awards_in_table(
-    table: Table, owner: str | None, registry: Registry, directory: units.UnitDirectory
+def _awards_in_rows(
+    account: Account,
+    rows: Iterator[tuple[Row, str, Cell | None]],
+    owner: str | None,
+    registry: Registry,
+    directory: units.UnitDirectory,
 ) -> Iterator[ListedAward]:
-    account = table.account
     unit_row = None
-    for row, year, section in _dated_rows(table):
+    for row, year, section in rows:
         if row.take(units.NAME).text or unit_row is None:
             unit_row = row
         with account.asking():
@@ -272,6 +305,7 @@ def _awards_in_table(
                     yield award
                 else:
                     row.ignore(BY_USER)
+                    account.leave_out([title if title.row == row.index and unit else name])
 
 
 def _describe(awards: Sequence[ListedAward]) -> Word:
@@ -286,10 +320,9 @@ def _describe(awards: Sequence[ListedAward]) -> Word:
 def _is_received(account: Account, title: Cell) -> bool:
     """Return whether a text names an award that was received. Only a recognised name does, unless the user says so."""
     name = title._replace(text=_DECISION_IN_TITLE.sub("", title.text))
-    is_known = _AWARD.search(name.text) and not (
-        CHANGE.search(name.text) or PLANNED.search(name.text)
-    )
-    return account.decode(name, TITLE.label, _RECEIVED, "yes" if is_known else None, "no") == "yes"
+    is_denied = CHANGE.search(name.text) or PLANNED.search(name.text)
+    known = "yes" if _AWARD.search(name.text) and not is_denied else None
+    return account.decode(name, TITLE.label, _RECEIVED, known, "no" if is_denied else "") == "yes"
 
 
 def _year_of_table(table: Table, titled: str = "") -> str:
@@ -460,11 +493,44 @@ def _find_unit(
         for one in (*[unit] * bool(unit), *likely[:_MAX_CHOICES])
     }
     options = {one: Word(label, label) for one, label in labels.items()} | {IGNORE: LEAVE_OUT}
-    unit = account.decode(cell._replace(text=name or code), _UNIT, options, unit, IGNORE)
+    options[_UNMATCHED] = Word("Không có trong sổ", "Not registered")
+    unit = account.decode(cell._replace(text=name or code), _UNIT, options, unit or _UNMATCHED)
+    if unit == _UNMATCHED:
+        _doubt_unknown_unit(account, cell)
     if unit not in registry.units:
         return ""
     account.show(cell, registry.units[unit].names[-1].name_vi)
     return unit
+
+
+def _doubt_unknown_unit(account: Account, cell: Cell) -> None:
+    problem = cell.problem(
+        f"Sổ không có đơn vị “{quoted(cell.single_line_text)}”. Hãy chọn đơn vị ở “Các giá trị và cách hiểu”, hoặc bỏ qua.",
+        f"“{quoted(cell.single_line_text)}” is not registered. Choose its unit under “The values and their meanings”, or leave it out.",
+    )
+    options = {
+        IGNORE: Word(
+            "Bỏ qua mọi đơn vị không có trong sổ", "Leave out all units that are not registered"
+        )
+    }
+    account.ask(problem, options, "hoi/don-vi-la", "")
+
+
+def _complete_decision(
+    table: Table, number: Cell, day: Cell, issuer: Cell
+) -> tuple[str, Cell, Cell]:
+    """Return a decision's number, date and issuer. Those without a cell come from the number's text, or one year's title."""
+    text = number.text
+    if not text and table.columns.keys().isdisjoint({DECISION.key, YEAR.key, _OF_YEAR.key}):
+        text = table.decision
+    cited = read_decision(text)
+    if cited.day and day.text:
+        return text, day, issuer
+    if cited.day:
+        day = number._replace(text=cited.day)
+    if cited.issuer and issuer.text not in {"", cited.issuer}:
+        return f"{cited.number} của {cited.issuer}", day, issuer
+    return cited.number, day, issuer._replace(text=issuer.text or cited.issuer)
 
 
 def _take_detail(row: Row, spec: ColumnSpec, year: int) -> Cell:
@@ -529,8 +595,11 @@ def _read_award(row: Row, unit: str, title: Cell, year: str) -> ListedAward | No
             f"“{quoted(title.text)}” names another year than {en}.",
         )
         account.confirm(problem, f"Tính cho năm {vi}", f"Count it for {en}")
-    if not day.text and (dated := _DATE_IN_DECISION.search(decision)):
-        decision, day = decision.replace(dated[0], ""), decision_cell._replace(text=dated[1])
+    if row.cell(YEAR).text:
+        doubt_other_year(row.table, row.cell(YEAR), last)
+    decision, day, issuer_cell = _complete_decision(
+        row.table, decision_cell._replace(text=decision), day, issuer_cell
+    )
     texts = (
         (TITLE, title.text),
         (DECISION, decision),

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from contextlib import suppress
 from decimal import Decimal
+from functools import partial
 from itertools import accumulate, pairwise
 from textwrap import shorten
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple
@@ -14,9 +15,11 @@ from pydantic import ValidationError
 from services.portal.core.tables.account import BY_USER, CHECKED
 from services.portal.core.tables.answers import IGNORE
 from services.portal.core.tables.cells import Problem, format_number
+from services.portal.core.tables.finding import find_tables
 from services.portal.core.tables.headers import ignored_columns
+from services.portal.core.tables.heading_fields import fill_from_headings
 from services.portal.core.tables.numbering import BULLET, HEADING
-from services.portal.core.tables.tables import LEAVE_OUT, find_tables
+from services.portal.core.tables.tables import LEAVE_OUT, is_sheet
 from services.portal.features.importing.outline import (
     BONUS,
     CODE,
@@ -30,6 +33,7 @@ from services.portal.features.importing.outline import (
     NAME,
     CriteriaOutline,
     describe_extras,
+    is_caption,
     kind_of,
     settle_group_column,
 )
@@ -42,6 +46,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Sequence
 
     from services.portal.core.tables.account import Account
+    from services.portal.core.tables.captions import Caption
     from services.portal.core.tables.cells import Cell
     from services.portal.core.tables.numbering import Node
     from services.portal.core.tables.tables import Table
@@ -125,7 +130,19 @@ def find_scoring_tables(account: Account, is_unit: Callable[[str], object]) -> l
             if any(map(is_unit, texts)):
                 table.meanings[column] = _SCORES.key
 
-    return find_tables(account, FIELDS, refine, one_sheet=True, harmless=HARMLESS)
+    tables = find_tables(account, FIELDS, refine, is_part=is_sheet, harmless=HARMLESS)
+    sheets = list(filter(is_sheet, tables))
+    if len(sheets) > 1:
+        fill_from_headings(sheets, partial(_field_of_sheet, sheets))
+    return tables
+
+
+def _field_of_sheet(sheets: Sequence[Table], table: Table, label: Caption) -> str:
+    """Return the field of groups if a sheet without a heading has bonus or minus points, or several start with number 1."""
+    if any(row.is_caption or row.number.isupper() for row in table.rows(is_caption)):
+        return ""
+    starts = [row.number for sheet in sheets for row in sheet.body[:1]]
+    return GROUP.key if kind_of(label.name) in ITEM_STEMS or starts.count("1") > 1 else ""
 
 
 def read_criteria(source: CriteriaOutline) -> ParsedCriteria:

@@ -213,7 +213,7 @@ def _is_cap_on_rules(name: str, parts: tuple[str, ...], row: Row) -> bool:
     return bool(_CAP_ON_RULES.search(name) and is_local and not (is_title or has_maximum))
 
 
-def _is_caption(text: str) -> bool:
+def is_caption(text: str) -> bool:
     parts, name = split_number(text)
     is_part = len(parts) == 1 and (parts[0].isupper() or bool(_POINTS_IN_NAME.search(name)))
     return is_part or kind_of(name) in {"bonus", "minus"}
@@ -282,7 +282,7 @@ class CriteriaOutline:
         cls, tables: Sequence[Table], is_line: Callable[[Row], bool] = lambda _: True
     ) -> CriteriaOutline:
         """Return the outline of tables that have a line in each row that passes *is_line*."""
-        rows = (row for table in tables for row in table.rows(_is_caption))
+        rows = (row for table in tables for row in table.rows(is_caption))
         return cls.of_rows(tables[0].account, filter(is_line, rows))
 
     @classmethod
@@ -441,6 +441,7 @@ class CriteriaOutline:
         row: Row | None = None,
         *,
         is_heading: bool | None = None,
+        choose: Callable[[Kind], Kind] = lambda kind: kind,
     ) -> Item:
         """Add the line with these cells. Its number may be in its name, and so may its points. By default, capitals make a heading."""
         written = number.single_line_text
@@ -458,6 +459,8 @@ class CriteriaOutline:
             item = replace(item, name=line, points=None, kind="")
         if item.kind in {"bonus", "minus"}:
             item.kind = self._chosen_kind(item)
+        else:
+            item.kind = choose(item.kind)
         self._levels_of = None
         if item.kind in {"total", "rank"}:
             self.totals.append((item, len(self.items), tuple(self.outline.path)))

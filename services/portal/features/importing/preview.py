@@ -64,3 +64,5 @@ class Preview:
     drafts: Mapping[str, Sequence[DraftChange]]
     settings: Sequence[ImportSetting] = ()
     events: Callable[[Mapping[str, Any]], Iterator[ImportedEvent]] = lambda _: iter(())
+    grants: Sequence[Word] = ()
+    """Sentences that count what the records are given, such as "10 of 10 persons have an initiative"."""

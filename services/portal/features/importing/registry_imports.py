@@ -9,8 +9,10 @@ from hashlib import sha256
 from typing import TYPE_CHECKING, Any, Final, NamedTuple, cast
 
 from services.portal.core.tables.answers import table_key
+from services.portal.core.tables.captions import periods_in
 from services.portal.core.tables.cells import Problem
-from services.portal.core.tables.titles import periods_in, years_in
+from services.portal.core.tables.titles import years_in
+from services.portal.core.tables.values import parse_references
 from services.portal.features.importing import awards, units
 from services.portal.features.importing.preview import (
     DraftChange,
@@ -100,6 +102,16 @@ def legal_basis_setting(default: str, example: Word) -> ImportSetting:
     return ImportSetting("basis", Word("Căn cứ", "Legal basis"), default, help=example)
 
 
+def _likely_basis(context: ImportContext, account: Account, *kinds: type[EventData]) -> str:
+    """Return the decisions that the tables come with. The log's last basis is offered only if they cite no document."""
+    tables = account.tables.values()
+    if cited := dict.fromkeys(table.decision for table in tables if table.decision):
+        return "; ".join(cited)
+    if any(parse_references(cell.text).value for table in tables for cell in table.titles):
+        return ""
+    return context.latest_legal_basis(*kinds)
+
+
 def _preview_units(context: ImportContext, account: Account) -> Preview:
     ledger, registry, t = context.request.ledger, context.registry, context.request.formatter.t
     authorities = ledger.authorities()
@@ -150,7 +162,9 @@ def _preview_units(context: ImportContext, account: Account) -> Preview:
         rows.append((*unit.fields, state))
     settings = [
         legal_basis_setting(
-            context.latest_legal_basis(u.UnitRegisteredV2, u.ClusterFormed, u.MembershipStarted),
+            _likely_basis(
+                context, account, u.UnitRegisteredV2, u.ClusterFormed, u.MembershipStarted
+            ),
             Word(
                 "Số, ngày của quyết định chia cụm.",
                 "Number and date of the decision on the clusters.",
@@ -344,7 +358,7 @@ def _preview_awards(context: ImportContext, account: Account) -> Preview:
         ],
         rows,
         {},
-        [legal_basis_setting(context.latest_legal_basis(u.AwardImportedV2), source)],
+        [legal_basis_setting(_likely_basis(context, account, u.AwardImportedV2), source)],
         build_events,
     )
 

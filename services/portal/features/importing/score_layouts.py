@@ -9,15 +9,23 @@ from __future__ import annotations
 
 import re
 from decimal import Decimal
+from functools import partial
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.tables.account import BY_USER
-from services.portal.core.tables.answers import IGNORE, cell_key, digest, table_key
+from services.portal.core.tables.answers import (
+    IGNORE,
+    cell_key,
+    column_property_key,
+    digest,
+    table_key,
+)
 from services.portal.core.tables.cells import NUMERIC, Problem, format_number
+from services.portal.core.tables.finding import find_tables
 from services.portal.core.tables.headers import ColumnSpec, has_letters, ignored_columns, mostly
 from services.portal.core.tables.numbering import split_number
 from services.portal.core.tables.prose import is_total
-from services.portal.core.tables.tables import LEAVE_OUT, find_tables
+from services.portal.core.tables.tables import LEAVE_OUT
 from services.portal.core.tables.unit_names import UnitMatcher
 from services.portal.core.tables.values import parse_periods, unknown_words
 from services.portal.features.importing.criteria import AGREED_WORDS, OTHER_WORDS, OWN_WORDS
@@ -46,7 +54,7 @@ if TYPE_CHECKING:
     from services.portal.core.tables.account import Account
     from services.portal.core.tables.cells import Cell
     from services.portal.core.tables.tables import Row, Table
-    from services.portal.features.importing.outline import Item
+    from services.portal.features.importing.outline import Item, Kind
     from thidua.excel.rules import Named
 
 SIDES: Final = {OWN: Word("Tự chấm", "Self-score"), AGREED: Word("Cụm chấm", "Agreed score")}
@@ -57,6 +65,7 @@ _UNIT: Final = ColumnSpec(
     "ten don vi, don vi, co quan don vi, ten co quan don vi, don vi thanh vien, ten co quan, ten truong, unit",
     unlike="ma, tinh, cham, danh gia",
     is_main=True,
+    reads_none=True,
 )
 _SCORE: Final = ColumnSpec(
     "diem",
@@ -67,7 +76,7 @@ _SCORE: Final = ColumnSpec(
 )
 _ACROSS: Final = ColumnSpec(
     "across",
-    Word("Điểm của một tiêu chí, tổng, hạng", "One criterion, total or rank"),
+    Word("Số của từng đơn vị", "A figure for each unit"),
     repeats=True,
 )
 _SIDE: Final = ColumnSpec("side", Word("Tự chấm hay Cụm chấm", "Who scored"))
@@ -531,9 +540,7 @@ class ScoreLayouts:
         forms = self._matcher.short_forms
         likely = sorted(forms.by_likeness(name), key=found.__contains__)
         options = {code: self._names[code] for code in likely} | {IGNORE: LEAVE_OUT}
-        guess = next(
-            (code for code in [forms.likeliest(name)] if code and code not in found), IGNORE
-        )
+        guess = next((code for code in [forms.likeliest(name)] if code and code not in found), "")
         answer = self._account.ask(problem, options, f"hoi/{digest(problem.en)}", guess)
         return "" if answer == IGNORE else answer
 
@@ -737,7 +744,7 @@ class ScoreLayouts:
             if unit:
                 groups.setdefault(unit, []).append(row)
             elif known:
-                row.ignore(BY_USER)
+                self._account.leave_out(row.filled)
         return groups
 
     def _sheet_down(
@@ -861,6 +868,19 @@ class ScoreLayouts:
         return sheet
 
 
+def _kind_of_column(table: Table, column: int, likely: Kind) -> Kind:
+    """Return whether a column is a criterion, a total or a rank, which the user can change."""
+    options = {
+        "tieu-chi": Word("Một tiêu chí", "A criterion"),
+        "total": Word("Tổng điểm", "A total"),
+        "rank": Word("Thứ hạng", "A rank"),
+    }
+    problem = table.heading(column).problem("Cột này là", "This column is")
+    key = column_property_key(table.grid, column, "loai")
+    chosen = table.account.assume(problem, options, likely or "tieu-chi", key)
+    return "total" if chosen == "total" else "rank" if chosen == "rank" else ""
+
+
 def _lines_across(
     table: Table, source: CriteriaOutline, maxima: Row | None
 ) -> list[tuple[int, Item, str | None]]:
@@ -908,6 +928,7 @@ def _lines_across(
                 number,
                 points,
                 is_heading=False,
+                choose=partial(_kind_of_column, table, column),
             )
         lines.append((column, item, side))
         path = names

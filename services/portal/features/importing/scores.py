@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from services.portal.core.desk.task_cells import BONUS, MINUS
 from services.portal.core.tables.account import BY_USER, CHECKED, REMARK
 from services.portal.core.tables.answers import IGNORE, YES, digest
+from services.portal.core.tables.captions import read_caption
 from services.portal.core.tables.cells import CellError, format_number
 from services.portal.core.tables.tables import LEAVE_OUT
 from services.portal.core.tables.values import parse_periods, unknown_words
@@ -106,35 +107,10 @@ class Scores:
         self, source: CriteriaOutline, codes: dict[Node, str], scored: set[Item]
     ) -> None:
         maxima = {line.code: line.maximum for line in self.table.criteria}
-        options = {
-            code: Word(label, label)
-            for code, line in self.table.lines.items()
-            for label in [f"{code} {shorten(line.name_vi, 70, placeholder='…')}"]
-        }
         for node in _lines(source, source.outline.root, codes, self.table):
             item, name = source[node], quoted(source[node].name or node.code)
             if codes.get(node) not in self.table.lines and not node.children and item in scored:
-                problem = item.name_cell.problem(
-                    f"“{name}” là tiêu chí nào trong bảng chấm điểm của năm?",
-                    f"Which criterion of the year's scoring table is “{name}”?",
-                )
-                if node in codes:
-                    problem = item.name_cell.problem(
-                        f"Trong bảng chấm điểm của năm, “{name}” gồm nhiều tiêu chí. Hãy chọn một tiêu chí, hoặc “Bỏ qua” để điền từng tiêu chí sau.",
-                        f"In the year's scoring table, “{name}” has several criteria. Choose one, or “Leave out” to enter each later.",
-                    )
-                alike = _by_likeness(item.name, self.table)
-                likely = {code: options[code] for code in alike}
-                free = (
-                    code
-                    for code in alike
-                    if alike[code] >= _MIN_LIKENESS and code not in codes.values()
-                )
-                guess = IGNORE if node in codes else next(free, IGNORE)
-                key = f"hoi/{digest(problem.en, node.code)}"
-                codes[node] = (
-                    self.account.ask(problem, {**likely, IGNORE: LEAVE_OUT}, key, guess) or IGNORE
-                )
+                codes[node] = self._choose_criterion(item, node, codes) or IGNORE
             elif codes.get(node) in self.table.lines:
                 self._ask_about_further_words(item, self.table.lines[codes[node]])
             line = self.table.lines.get(codes.get(node, ""))
@@ -147,6 +123,28 @@ class Scores:
                     f"In the year's scoring table, “{name}” has at most {maximum.normalize():f} points. The file may follow another table.",
                 )
                 self.account.confirm(problem, "Vẫn nhập điểm", "Import the scores")
+
+    def _choose_criterion(self, item: Item, node: Node, codes: Mapping[Node, str]) -> str:
+        """Ask which criterion a line with points is. Only the user leaves it out."""
+        name = quoted(item.name or node.code)
+        section = codes.get(node) or _section_called(item.name, self.table)
+        parts = [code for code in self.table.lines if section in parents(code)]
+        if len(parts) > 1:
+            _doubt_section_points(self.account, item.name_cell, name)
+            return IGNORE
+        problem = item.name_cell.problem(
+            f"“{name}” là tiêu chí nào trong bảng chấm điểm của năm?",
+            f"Which criterion of the year's scoring table is “{name}”?",
+        )
+        alike = _by_likeness(item.name, self.table)
+        labels = {
+            code: f"{code} {shorten(self.table.lines[code].name_vi, 70, placeholder='…')}"
+            for code in alike
+        }
+        options = {code: Word(label, label) for code, label in labels.items()} | {IGNORE: LEAVE_OUT}
+        likely = parts or [code for code in alike if alike[code] >= _MIN_LIKENESS]
+        guess = next((code for code in likely if code not in codes.values()), "")
+        return self.account.ask(problem, options, f"hoi/{digest(problem.en, node.code)}", guess)
 
     def _ask_about_further_words(self, item: Item, line: Criterion) -> None:
         """Ask about the lines whose names say more than those of their criteria, once for all of them."""
@@ -208,6 +206,27 @@ class Scores:
                     f"The file says rank {cell.text}, but the points give rank {possible[0]}.",
                 )
                 self.account.confirm(problem, "Lấy hạng theo điểm", "Rank by the points")
+
+
+def _section_called(name: str, table: ScoringTableV5) -> str:
+    """Return the code of the table's section with this name, or nothing."""
+    for line in table.criteria:
+        if line.section and _name_key(read_caption(line.section).name) == _name_key(
+            read_caption(name).name
+        ):
+            return line.group
+    return ""
+
+
+def _doubt_section_points(account: Account, cell: Cell, name: str) -> None:
+    problem = cell.problem(
+        f"“{name}” gồm nhiều tiêu chí, mà tệp chỉ ghi tổng. Sổ cần điểm của từng tiêu chí: hãy dùng tệp có điểm chi tiết, hoặc điền sau.",
+        f"“{name}” has several criteria, and the file gives only their sum. Each needs its own points: use a file that has them, or enter them later.",
+    )
+    options = {
+        IGNORE: Word("Không nhập điểm của các mục này", "Leave out the points of these sections")
+    }
+    account.ask(problem, options, "hoi/diem-ca-muc", "")
 
 
 def _name_key(name: str) -> str:
@@ -444,11 +463,8 @@ class _Column:
         ):
             self._account.ignore(CHECKED, [cell])
             if not found and stated and not self._is_doubtful:
-                problem = cell.problem(
-                    f"“{quoted(item.name or node.code)}” gồm nhiều tiêu chí, mà tệp chỉ ghi tổng. Sổ cần điểm của từng tiêu chí.",
-                    f"“{quoted(item.name or node.code)}” has several criteria, and the file gives only their sum. Each needs its own points.",
-                )
-                self._account.confirm(problem, "Để trống, sẽ điền sau", "Leave them blank")
+                _doubt_section_points(self._account, cell, quoted(item.name or node.code))
+                self._account.leave_out([cell])
             elif stated != self._sums[node]:
                 self._ask_about_sum(cell, stated, self._sums[node])
         return found

@@ -23,7 +23,9 @@ if TYPE_CHECKING:
     from services.portal.core.tables.tables import Row, Table
     from thidua.excel.rules import Named
 
-UNIT: Final = ColumnSpec("unit", Word("Áp dụng cho", "Applies to"), "ten don vi, don vi dang ky")
+UNIT: Final = ColumnSpec(
+    "unit", Word("Áp dụng cho", "Applies to"), "ten don vi, don vi dang ky", reads_none=True
+)
 EVERY_UNIT: Final = Word("Mọi đơn vị", "Every unit")
 _ALL: Final = "*"
 _COMMON: Final = re.compile(

@@ -9,11 +9,14 @@ from typing import TYPE_CHECKING, Final, Literal
 
 from services.portal.core.tables.account import BY_USER, REMARK
 from services.portal.core.tables.answers import TOTAL, digest
-from services.portal.core.tables.cells import CellError, Problem, format_number
+from services.portal.core.tables.cells import CellError, Problem, format_number, is_none_mark
+from services.portal.core.tables.column_splits import split_columns
+from services.portal.core.tables.finding import find_tables
 from services.portal.core.tables.headers import NUMBER, ColumnSpec, assign_columns, ignored_columns
+from services.portal.core.tables.heading_fields import fill_from_headings, offer_heading_fields
 from services.portal.core.tables.numbering import split_number
 from services.portal.core.tables.prose import NOTE_MARK
-from services.portal.core.tables.tables import find_tables, text_around
+from services.portal.core.tables.tables import is_sheet, text_around
 from services.portal.core.tables.unit_names import UnitMatcher
 from services.portal.core.tables.values import unknown_words
 from services.portal.features.importing.target_scopes import UNIT, Scopes
@@ -128,6 +131,7 @@ def find_target_tables(account: Account, units: Sequence[Named]) -> list[Table]:
         ColumnSpec(
             f"{VALUE.key}/{unit.code}",
             Word(f"{unit.name}: {VALUE.label.vi}", f"{unit.name}: {VALUE.label.en}"),
+            reads_none=True,
         )
         for unit in units
     ]
@@ -168,7 +172,11 @@ def find_target_tables(account: Account, units: Sequence[Named]) -> list[Table]:
             elif meanings.get(column) == UNIT.key:
                 table.understood[column] = "ap dung, ap dung cho, thuc hien, co quan, thanh vien"
 
-    return find_tables(account, (*FIELDS, *by_unit), refine, one_sheet=True, harmless=_HARMLESS)
+    tables = find_tables(account, (*FIELDS, *by_unit), refine, is_part=is_sheet, harmless=_HARMLESS)
+    for table in tables:
+        split_columns(table)
+    fill_from_headings(tables)
+    return tables
 
 
 def read_targets(
@@ -182,6 +190,9 @@ def read_targets(
             scopes.start_table(table)
             for row, name in _named_rows(table, scopes):
                 _add_targets(targets, row, name, scopes)
+            offer_heading_fields(
+                table, Word("Nhóm chỉ tiêu hoặc đơn vị", "A group of targets, or a unit")
+            )
     for cell in text_around(tables):
         _check_remark(account, cell)
     if not targets and not account.doubts:
@@ -262,7 +273,7 @@ def _add_targets(targets: list[TargetV2], row: Row, full_name: str, scopes: Scop
     if owners is not None and not _unit_cells(row):
         owners = scopes.after_remarks(owners, row.cell(NAME), row.cells(_NOTE))
     if owners is None:
-        account.marks.update((cell.position, BY_USER) for cell in row.filled)
+        account.leave_out(row.filled)
         return
     for of, cell in _values(row, owners):
         with account.asking():
@@ -289,7 +300,7 @@ def _values(row: Row, owners: tuple[str, ...]) -> list[tuple[tuple[str, ...], Ce
         return [(owners, common)]
     # A value for the whole cluster beside them stays unexplained, and so becomes a question.
     row.table.account.use(*own.values(), row.cell(NAME), row.cell(MEASURE))
-    return [((unit,), cell) for unit, cell in own.items() if cell.text.strip("-–—")]
+    return [((unit,), cell) for unit, cell in own.items() if not is_none_mark(cell.text)]
 
 
 def _check_remark(account: Account, cell: Cell) -> None:

@@ -19,13 +19,21 @@ from services.portal.core.tables.answers import (
     digest,
     table_key,
 )
-from services.portal.core.tables.cells import CellError, Problem
+from services.portal.core.tables.captions import read_caption
+from services.portal.core.tables.cells import CellError, Problem, is_none_mark
+from services.portal.core.tables.column_splits import split_columns
+from services.portal.core.tables.finding import find_tables
 from services.portal.core.tables.headers import NUMBER, ColumnSpec, ignored_columns, mostly
+from services.portal.core.tables.heading_fields import (
+    fill_from_headings,
+    offer_heading_fields,
+)
 from services.portal.core.tables.numbering import ROW_NUMBER, NumberedText, split_number
+from services.portal.core.tables.parts import UNNAMED_SHEET, carried_over
 from services.portal.core.tables.prose import CHANGE, TITLE_LINE
-from services.portal.core.tables.tables import LEAVE_OUT, find_tables, text_around
+from services.portal.core.tables.tables import LEAVE_OUT, text_around
 from services.portal.core.tables.ticks import TICK_OR_BOX, is_ticked
-from services.portal.core.tables.titles import years_in
+from services.portal.core.tables.titles import doubt_planned_parts, years_in
 from services.portal.core.tables.unit_names import (
     OFFICE_WORDS,
     ShortForms,
@@ -84,6 +92,7 @@ CLUSTER: Final = ColumnSpec(
     Word("Tên cụm", "Cluster"),
     "ten cum, cum thi dua, cum khoi thi dua, khoi thi dua, cum khoi, ten khoi, thuoc cum, thuoc khoi, cum, khoi, cluster",
     unlike="cum truong, cum pho, khoi truong, khoi pho, chuc vu, vai tro, thanh vien",
+    reads_none=True,
 )
 CHAIR: Final = ColumnSpec(
     "chair",
@@ -119,6 +128,7 @@ _MEMBERS: Final = ColumnSpec(
 _CROSSED: Final = ColumnSpec(
     "crossed",
     Word("Đánh dấu thuộc cụm ghi ở tên cột", "A cross for the cluster in the heading"),
+    reads_none=True,
     repeats=True,
 )
 _HARMLESS: Final = "don vi, co quan, cum, khoi, thanh vien, phan cong"
@@ -141,11 +151,6 @@ FIELDS: Final = (
 _MAX_CODE: Final = 16
 _CODE: Final = re.compile(r"[A-Z0-9][A-Z0-9-]{1,15}")
 _CLUSTER_NAME: Final = re.compile(r"(?:cụm|khối)\s+(?!trưởng|phó)\S.*", re.IGNORECASE)
-_CLUSTER_SUFFIX: Final = re.compile(
-    r"\s*(?:[(:,]\s*(?:gồm|có)?\s*\d+\s+[^\d)]+\)?|,?\s+gồm\b.*)?:?$",
-    re.IGNORECASE,
-)
-_CLUSTER_YEAR: Final = re.compile(r",? năm (?:học )?\d{4}(?: ?[-–] ?\d{4})?\.?", re.IGNORECASE)
 _OFFICE_WORDS: Final = rf"(?:các )?(?:{OFFICE_WORDS}|(?:đơn vị\s+)?thành viên)"
 _OFFICE: Final = re.compile(rf"\s*[(:,–—-]\s*{_OFFICE_WORDS}\)?\.?$", re.IGNORECASE)
 _OFFICE_FIRST: Final = re.compile(rf"{_OFFICE_WORDS}(?: gồm)?\s*:\s*", re.IGNORECASE)
@@ -334,18 +339,21 @@ def read_units(
     its column, a section row, *default_cluster* or the title above the table, in that order. *first_names*
     returns the codes by the ``name_key`` of the names that corrections have replaced.
     """
-    reader, tables = (
-        _UnitListReader(account, registry, taken, first_names),
-        find_tables(account, FIELDS, _find_member_columns, harmless=_HARMLESS, is_list=True),
-    )
+    reader = _UnitListReader(account, registry, taken, first_names)
+    tables = _find_unit_tables(account)
     lines: list[_Line] = []
+    sections: dict[Table, str] = {}
     for table in tables:
         # A table that continues another has no title of its own.
         before = lines[-1].cluster if lines and table.grid.paragraphs == 0 else ""
+        carried = carried_over(table, sections)
+        before = carried or before
         titled, start = "" if before or default_cluster else _titled_cluster(table), len(lines)
-        _add_lines(
+        last = _add_lines(
             lines, table, before or default_cluster or titled or _sheet_cluster(table, tables)
         )
+        if table.headings or carried:
+            sections[table] = last
         if titled and any(line.cluster == titled for line in lines[start:]):
             account.note(
                 f"Tên cụm “{titled}” lấy từ tiêu đề hoặc tên trang tính.",
@@ -366,12 +374,29 @@ def read_units(
         account.ask(Problem("Không thấy đơn vị nào.", "No unit was found."))
     for table in tables:
         own = [unit for unit in reader.units if unit.cell.grid is table.grid]
+        offer_heading_fields(table, CLUSTER.label)
         clusters = len({unit.cluster for unit in own} - {""})
         account.contents[table.grid.number] = Word(
             f"{len(own)} đơn vị" + f" thuộc {clusters} cụm" * bool(clusters),
             f"{len(own)} units" + f" in {clusters} clusters" * bool(clusters),
         )
     return ParsedUnits(reader.units, reader.clusters)
+
+
+def _find_unit_tables(account: Account) -> list[Table]:
+    tables = find_tables(
+        account,
+        FIELDS,
+        _find_member_columns,
+        is_part=lambda _: True,
+        harmless=_HARMLESS,
+        is_list=True,
+    )
+    doubt_planned_parts(tables)
+    for table in tables:
+        split_columns(table)
+    fill_from_headings(tables)
+    return tables
 
 
 def _edited(account: Account, line: _Line) -> _Line:
@@ -473,8 +498,7 @@ def _check_clusters(account: Account, lines: Sequence[_Line]) -> None:
 
 def _cluster_name(text: str) -> str:
     """Return a cluster's name without its numbering, year or count of members."""
-    name = _CLUSTER_SUFFIX.sub("", split_number(text.replace("\n", " ")).text, count=1)
-    name = " ".join(_CLUSTER_YEAR.sub("", name).split())
+    name = "" if is_none_mark(text) else read_caption(text).name
     return f"Cụm {name}" if re.fullmatch(r"\d+|[IVX]+", name) else name.strip("-–—")
 
 
@@ -560,12 +584,16 @@ def _sheet_cluster(table: Table, tables: Sequence[Table]) -> str:
         len(tables) == 1
         or table.grid.paragraphs is not None
         or table.columns.keys() & {CLUSTER.key, _CROSSED.key, _MEMBERS.key}
-        or re.fullmatch(r"(?i:sheet|trang.*)? ?\d*", name)
+        or table.derived
+        or UNNAMED_SHEET.fullmatch(name)
     ):
         return ""
-    problem = Problem(f"“{name}” có phải là tên cụm không?", f"Is “{name}” the name of a cluster?")
+    problem = Problem(
+        f"Tên các trang tính, như “{name}”, có phải là tên cụm không?",
+        f"Are the sheets, such as “{name}”, named after clusters?",
+    )
     options = {"co": Word("Phải", "Yes"), "khong": Word("Không", "No")}
-    answer = table.account.ask(problem, options, table_key(table.grid, "ten-cum"))
+    answer = table.account.ask(problem, options, table_key(tables[0].grid, "ten-cum"))
     return name if answer == "co" else ""
 
 
@@ -667,8 +695,8 @@ def _column_by_column(
             yield line
 
 
-def _add_lines(lines: list[_Line], table: Table, default: str) -> None:
-    """Add the units of a table to *lines*, and check the numbers of units that it states."""
+def _add_lines(lines: list[_Line], table: Table, default: str) -> str:
+    """Add the units of a table to *lines*, check the numbers of units that it states, and return its last cluster."""
     start = len(lines)
     for column in table.columns.get(_MEMBERS.key, ()):
         lines += _lines_in_column(table, column, default)
@@ -704,6 +732,7 @@ def _add_lines(lines: list[_Line], table: Table, default: str) -> None:
         lines[start:] = _column_by_column(lines[start:], default, clusters)
     table.account.totals |= {str(len(lines)), str(len(lines) - start)}
     _check_counts(table.account, lines, sections, counts)
+    return cluster
 
 
 def _check_counts(
@@ -772,7 +801,9 @@ def _doubt_unit(row: Row, cell: Cell) -> None:
     )
     is_heading = "".join(parts).isupper() or (text.isupper() and not parts)
     is_unit = parts or re.match(UNIT_WORD, text)
-    row.doubt_role(problem, HEADING if is_heading else ITEM if is_unit else JOIN)
+    # With a capital, it may be a unit, which joining would lose.
+    other = JOIN if text[:1].islower() else ""
+    row.doubt_role(problem, HEADING if is_heading else ITEM if is_unit else other)
 
 
 def _check_total(row: Row, lines: Sequence[_Line], cluster: str) -> None:

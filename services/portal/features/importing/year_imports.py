@@ -306,21 +306,29 @@ def _preview_scores(year: YearEditor, account: Account) -> Preview:
 
 
 def _describe_scores(account: Account, scores: Scores) -> None:
-    """Say in the summary whose scores each table gives, and who gave them."""
+    """Say in the summary whose scores each table gives, who gave them, and for how many criteria."""
     scored: dict[int, dict[str, set[str]]] = {}
+    names: dict[int, set[str]] = {}
     for key, entry in scores.entries.items():
-        side, unit, _ = key.split("/")
+        side, unit, name = key.split("/")
         if side in SIDES:
             scored.setdefault(entry.cell.grid.number, {}).setdefault(side, set()).add(unit)
+            names.setdefault(entry.cell.grid.number, set()).add(name)
+    lines = scores.table.lines
     for number, sides in scored.items():
-        account.contents[number] = Word(
-            "; ".join(
-                f"điểm {SIDES[side].vi} của {len(own)} đơn vị" for side, own in sides.items()
-            ),
-            "; ".join(
-                f"{SIDES[side].en.lower()}s of {len(own)} units" for side, own in sides.items()
-            ),
+        found = len(names[number] & lines.keys())
+        vi = "; ".join(
+            f"điểm {SIDES[side].vi} của {len(own)} đơn vị" for side, own in sides.items()
         )
+        en = "; ".join(
+            f"{SIDES[side].en.lower()}s of {len(own)} units" for side, own in sides.items()
+        )
+        account.contents[number] = Word(
+            f"{vi}; {found}/{len(lines)} tiêu chí", f"{en}; {found} of {len(lines)} criteria"
+        )
+    for number, table in account.tables.items():
+        if scored and number not in scored:
+            table.doubt_empty_result()
 
 
 def _is_left_over(key: str, filled: set[str], scores: Scores) -> bool:

@@ -91,8 +91,6 @@ def test_a_cell_that_is_understood_whole_needs_no_question(heading, text, field,
         ("Xác nhận GK", "xem lại", "entries", {"GK": Entry()}),
         ("Giới tính", "N", "sex", ""),
         ("Sáng kiến", "xem sau", "initiatives", {2026: []}),
-        ("Sáng kiến dự kiến", "1", "initiatives", {}),
-        ("Xếp loại học kỳ I 2025", "Tốt", "classes", {2026: "good"}),
         ("Xếp loại 2025", "92,5", "classes", {2026: "good"}),
         ("Ngày sinh", "12/05/2025", "birth", ""),
         ("Danh hiệu 2025", "CSTĐCS (đã thu hồi)", "titles", {2025: []}),
@@ -216,16 +214,25 @@ def test_a_post_after_a_name_is_the_post(heading, questions):
     assert asked == questions
 
 
-def test_a_second_list_of_other_persons_is_one_highlight_until_it_is_called_a_list():
+@pytest.mark.parametrize(
+    ("heading", "text"),
+    [("Sáng kiến dự kiến", "1"), ("Xếp loại học kỳ I 2025", "Tốt"), ("Xếp loại quý III", "Tốt")],
+)
+def test_the_user_decides_about_a_column_whose_heading_qualifies_it(heading, text):
+    [person], asked = with_guesses("-", DS=[["Họ tên", heading], ["Lê A", text]])
+    assert (person.classes, person.initiatives, asked) == ({}, {}, 1)
+
+
+def test_sheets_of_other_persons_are_one_list_and_one_choice_makes_them_divisions():
     head = ["Họ tên", "Xếp loại 2026"]
     sheets = {
         "BC": [head, ["Lê A", "Tốt"], ["Lê B", "Tốt"], ["Lê C", "Tốt"]],
         "HD": [head, ["Lê D", "Tốt"], ["Lê E", "HTNV"]],
     }
-    records, asked = with_guesses(**sheets)
-    assert (len(records), asked) == (3, 1)
-    records, doubts = reviewed_staff({"bang/1/loai": "danh-sach"}, **sheets)
-    assert ([each.classes[2026] for each in records], doubts) == (["good"] * 4 + ["completed"], [])
+    records, asked = with_guesses("no", **sheets)
+    assert ([each.classes[2026] for each in records], asked) == (["good"] * 4 + ["completed"], 1)
+    records, _ = with_guesses("yes", **sheets)
+    assert [each.division for each in records[:5]] == ["BC"] * 3 + ["HD"] * 2
 
 
 @pytest.mark.parametrize(
@@ -256,8 +263,8 @@ def test_each_time_worked_below_a_year_is_highlighted_and_changes_nothing_by_its
     assert [each.classes[2026] for each in records] == ["good", "none", "good"]
 
 
-def test_who_is_only_in_an_earlier_years_sheet_is_first_offered_as_left_out():
+def test_who_is_only_in_an_earlier_years_sheet_is_left_out_only_by_the_user():
     head = ["Mã", "Họ tên", "Xếp loại"]
     earlier = [head, LIST[1], ["2", "Lê B", "Tốt"]]
-    records, _ = with_guesses(**{"2025": earlier, "2026": [head, LIST[1]]})
+    records, _ = with_guesses("-", **{"2025": earlier, "2026": [head, LIST[1]]})
     assert [each.name for each in records] == ["Lê A"]

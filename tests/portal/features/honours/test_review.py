@@ -105,8 +105,8 @@ def test_the_user_decides_about_a_table_whose_title_qualifies_it(title, is_doubt
     assert [(doubt.key, doubt.guess) for doubt in doubts] == [("bang/0", "")] * is_doubted
 
 
-@pytest.mark.parametrize("words", ["tháng 4/2026", "T4/2026", "quý III", "học kỳ I", "dự kiến"])
-def test_a_column_whose_heading_qualifies_it_is_in_doubt_and_gives_no_class(words):
+@pytest.mark.parametrize("words", ["tháng 4/2026", "T4/2026"])
+def test_a_months_column_is_in_doubt_and_gives_no_class(words):
     [person], [doubt] = reviewed_staff(DS=[[*HEAD[:2], f"Xếp loại {words}"], [1, "Lê An", "Tốt"]])
     assert (person.classes, doubt.is_structural) == ({}, True)
 

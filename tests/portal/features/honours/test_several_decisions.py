@@ -164,7 +164,6 @@ async def test_a_workbook_without_the_sheet_of_a_decision_in_force_is_refused(cl
             assert "data-events" not in page
 
     await clerk.open(first, SECOND, to_xlsx({"DS": rows}))
-    await clerk.answer({re.search(r'data-answer="(hoi/[^"]*)"', clerk.page)[1]: "moi"})
     _, [event] = await (await clerk.show(2)).sign()
     assert event["data"]["reward"] == 760_000
 

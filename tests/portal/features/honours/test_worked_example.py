@@ -340,7 +340,7 @@ async def test_a_sheet_that_was_never_signed_fails_and_is_replaced(clerk, audit)
 
 async def test_a_name_stays_text_in_every_output(clerk):
     names = NAMES | {"S01": "=1+1", "S02": "<b>&amp;"}
-    await clerk.open(workbook(names=names), DETAILS)
+    await clerk.open(workbook(names=names), DETAILS | {"hoi/ho-ten-0": "co"})
     frozen, _ = await (await clerk.answer({clerk.key("S01", "choice/BK"): "yes"})).sign()
     assert "<b>" not in clerk.page
     assert "&lt;b&gt;&amp;amp;" in clerk.page

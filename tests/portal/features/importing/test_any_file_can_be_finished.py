@@ -7,7 +7,7 @@ from contextlib import contextmanager
 
 import pytest
 
-from services.portal.core.tables import tables
+from services.portal.core.tables import finding, tables
 from services.portal.core.tables.account import Account
 from services.portal.core.tables.headers import Header
 from services.portal.core.tables.source_view import SourceView
@@ -49,8 +49,8 @@ def offered(review):
 def guesses_replaced(seed, *, is_wrong):
     """Replace the header, the columns' meanings, the totals and the coded values' meanings: with wrong ones, or with none."""
     find_header, apply_answers, decode = (
-        tables.find_header,
-        tables.Table._apply_answers,
+        finding.find_header,
+        tables.Table.apply_answers,
         Account.decode,
     )
 
@@ -73,9 +73,9 @@ def guesses_replaced(seed, *, is_wrong):
         return decode(account, cell, kind, options, pick(options, cell.text) if is_wrong else None)
 
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(tables, "find_header", header)
+        patch.setattr(finding, "find_header", header)
         patch.setattr(tables, "is_total", lambda texts: is_wrong and pick((True, False), texts))
-        patch.setattr(tables.Table, "_apply_answers", meanings)
+        patch.setattr(tables.Table, "apply_answers", meanings)
         patch.setattr(Account, "decode", decoded)
         yield
 

@@ -53,7 +53,7 @@ def test_a_name_loses_the_closing_mark_and_another_sign_is_a_question(read, text
 def test_a_scorer_that_the_file_does_not_name_can_be_changed():
     account = opened(ACROSS)
     assert (read_scores(account)["cum-cham/TC/1"], questions(account)) == (50, [])
-    [key] = account.settled
+    [key] = [key for key, control in account.settled.items() if "tu-cham" in control.options]
     assert read_scores(opened(ACROSS, {key: "tu-cham"}))["tu-cham/TC/1"] == 50
 
 
@@ -92,10 +92,10 @@ def test_an_office_written_in_initials_is_a_choice():
     )
 
 
-def test_a_sheet_for_part_of_the_year_is_left_out_at_first():
+def test_a_sheet_for_part_of_the_year_is_left_out_only_by_the_user():
     whole = f"ĐIỂM KHỐI CHẤM\n{ACROSS}".replace("|", "\t")
     half = whole.replace("CHẤM", "CHẤM 6 THÁNG").replace("50", "20")
     files = {"a.csv": half.encode(), "b.csv": whole.encode()}
-    review = reviewed(read_scores, files)
+    assert reviewed(read_scores, files).doubts["bang/0"].guess == ""
+    review = reviewed(read_scores, files, {"bang/0": "-"})
     assert (review.result["cum-cham/TC/1"], review.is_complete) == (50, True)
-    assert {key: doubt.guess for key, doubt in review.doubts.items()} == {"bang/0": "-"}

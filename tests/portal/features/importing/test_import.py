@@ -284,3 +284,15 @@ def test_a_cell_is_split_and_a_missing_value_is_given_on_the_page(page, clerk):
         ("XA-A", "Cờ thi đua"),
         ("XA-C", "Cờ thi đua"),
     ]
+
+
+def test_a_list_is_put_under_the_decision_that_it_comes_with_and_its_titles_are_folded(clerk):
+    for title, basis in (
+        ("(Kèm theo Quyết định số 215/QĐ-UBND)", "Quyết định số 215/QĐ-UBND"),
+        ("Số: 9/TB-SNV", ""),
+    ):
+        preview = clerk.upload("don-vi", xlsx(rows_of(f"{title}\n{UNITS}")))
+        assert Form(preview).values.get("basis", [""]) == [basis]
+        assert (
+            title in preview.partition('<details class="letterhead">')[2].partition("</details>")[0]
+        )

@@ -92,7 +92,7 @@ def test_a_question_about_a_column_offers_the_whole_menu_and_the_likely_meaning_
     [question] = account.doubts
     assert question.options.keys() == {"-", *account.tables[0].fields}
     # A code is permanent, so a doubtful column is not one until the user says so.
-    assert (next(iter(question.options)), question.guess) == ("code", "-")
+    assert (next(iter(question.options)), question.guess) == ("code", "")
 
 
 @pytest.mark.parametrize(
@@ -121,18 +121,24 @@ def test_rows_beside_an_empty_first_column_are_not_headings():
 
 def test_an_unknown_name_in_many_rows_is_one_question():
     source = "Đơn vị|Năm|Danh hiệu\nXã B mới|2022|Cờ\nXã B mới|2023|Cờ"
-    assert answered(read_awards, source, "XB") == [("XB", 2022, "Cờ"), ("XB", 2023, "Cờ")]
+    first = reviewed(read_awards, pasted(rows_of(source)))
+    [key] = first.account.settled
+    review = reviewed(read_awards, pasted(rows_of(source)), {key: "XB"})
+    assert (len(first.doubts), review.doubts) == (1, {})
+    assert review.result == [("XB", 2022, "Cờ"), ("XB", 2023, "Cờ")]
 
 
 def test_many_unknown_names_are_left_out_by_one_confirmation():
     rows = "".join(f"\nTrường số {number}|2022|Cờ" for number in range(9))
     source = f"Đơn vị|Năm|Danh hiệu\nXã A|2022|Cờ{rows}"
-    review = reviewed(read_awards, pasted(rows_of(source)))
-    assert (review.result, len(review.doubts), review.is_complete) == (
-        [("XA", 2022, "Cờ")],
-        9,
-        True,
-    )
+    assert not reviewed(read_awards, pasted(rows_of(source))).is_complete
+    assert answered(read_awards, source, "-") == [("XA", 2022, "Cờ")]
+
+
+def test_a_column_of_wrong_totals_is_one_highlight():
+    source = "Đơn vị|Thu ngân sách|Tổng điểm\nSở Tài chính|50|51\nSở Xây dựng|55|57"
+    [shown] = SourceView(reviewed(scores, pasted(rows_of(source))), None).doubts
+    assert [cell.text for cell in shown.alike] == ["57"]
 
 
 def test_a_list_of_awards_without_a_year_is_asked_for_one():

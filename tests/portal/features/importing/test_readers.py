@@ -254,10 +254,10 @@ def test_a_value_is_edited_and_a_row_left_out_on_the_page():
     )
 
 
-def test_a_further_sheet_is_imported_only_on_request():
+def test_a_further_sheet_with_other_criteria_is_imported_unless_it_is_left_out():
     one, two = (rows_of(f"TT | Nội dung | Điểm\n{n} | Việc {n} | {n}") for n in (1, 2))
-    assert outline(answered(read_criteria, xlsx(one, two), "-")) == "1=1"
-    assert outline(answered(read_criteria, xlsx(one, two), "co")) == "1=1 2=2"
+    assert outline(exactly(read_criteria, xlsx(one, two), answers={"bang/1": "-"})) == "1=1"
+    assert outline(exactly(read_criteria, xlsx(one, two))) == "1=1 2=2"
 
 
 @pytest.mark.parametrize(
@@ -601,7 +601,7 @@ def test_a_minimum_and_a_maximum_column_are_both_read():
     found = exactly(read_targets, xlsx(rows_of(rows)))
     assert found == ["at-least 42.5 %", "at-most 0 vụ", "at-least 3 tỷ"]
     [question] = asked(read_targets, xlsx(rows_of(rows.replace("| -", "| 50"))))
-    assert question.endswith("D2: Chưa hiểu “50”.")
+    assert "D2: Chưa hiểu “50”." in question
 
 
 def test_clusters_side_by_side_are_all_read_and_a_mark_after_a_name_is_a_question():

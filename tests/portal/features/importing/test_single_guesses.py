@@ -6,7 +6,7 @@ from decimal import Decimal
 
 import pytest
 
-from services.portal.core.tables.tables import find_tables
+from services.portal.core.tables.finding import find_tables
 from services.portal.features.importing import (
     awards,
     criteria,

@@ -49,6 +49,10 @@ export function startControls(form, answers) {
     });
   }
 
+  form.addEventListener("input", ({ target }) => {
+    if (target.matches(".wrapping > select")) target.parentElement.dataset.chosen = target.selectedOptions[0].text;
+  });
+
   // A row's cells become stops for the keyboard only when the row is reached, so that a large table has few.
   for (const row of form.querySelectorAll(".import-result tr")) row.querySelector("[data-cell]")?.setAttribute("tabindex", "0");
   form.addEventListener("focusin", ({ target }) => {

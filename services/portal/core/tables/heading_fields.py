@@ -1,0 +1,158 @@
+"""The fields that a sheet's name, a title or a heading fills for the rows under it."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, NamedTuple
+
+from services.portal.core.tables.answers import IGNORE, digest, table_key
+from services.portal.core.tables.captions import Caption, read_caption
+from services.portal.core.tables.cells import Problem
+from services.portal.core.tables.headers import NUMBER
+from services.portal.core.tables.numbering import ROW_NUMBER, number_style, split_number
+from services.portal.core.tables.parts import UNNAMED_SHEET, carried_over
+from services.portal.core.tables.tables import is_sheet
+from services.portal.core.tables.titles import PLANNED
+from thidua.excel.faults import quoted
+from thidua.words.codes import Word
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Sequence
+
+    from services.portal.core.tables.cells import Cell
+    from services.portal.core.tables.tables import Row, Table
+
+    Guess = Callable[[Table, Caption], str]
+    """A function that returns the key of the field that a caption names, or nothing."""
+
+
+class _Scope(NamedTuple):
+    """A heading that applies until the next of its style. It may fill no field."""
+
+    style: str
+    key: str
+    caption: Caption
+
+
+def _no_field(_table: Table, _caption: Caption) -> str:
+    return ""
+
+
+def fill_from_headings(
+    tables: Sequence[Table], of_label: Guess = _no_field, of_heading: Guess = _no_field
+) -> None:
+    """Add a column for each field that a table's label or headings fill, by the user's choice or else the guess."""
+    labels = {table: _label_scope(table, of_label) for table in tables}
+    scopes: dict[Table, list[_Scope]] = {}
+    for table, label in labels.items():
+        own = [label] if label else list(carried_over(table, scopes) or ())
+        filled: dict[str, dict[int, str]] = {}
+        for row, scope in _scoped_rows(table, own, of_heading):
+            filled.setdefault(scope.key, {})[row.index] = _text_for(table, scope)
+        if any(scope.key for scope in own):
+            scopes[table] = own
+        for key, texts in filled.items():
+            table.derive_column(key, texts)
+
+
+def labels_of(table: Table) -> list[Caption]:
+    """Return the sheet's name, if somebody gave it one, and the nearest title."""
+    titles = (read_caption(cell.text) for cell in table.titles if cell.grid is table.grid)
+    labels = [title for title in titles if title.dated_name][:1]
+    if is_sheet(table) and not UNNAMED_SHEET.fullmatch(table.grid.name):
+        labels.insert(0, read_caption(table.grid.name)._replace(parts=()))
+    return labels
+
+
+def heading_key(row: Row) -> str:
+    """Return the key of the answer that says what a heading means for the rows below it."""
+    return f"hoi/{digest('heading', row.table.grid.number, _words(row)[0].text)}"
+
+
+def field_options(table: Table) -> dict[str, Word]:
+    return {
+        key: Word(f"Điền vào mục: {label.vi}", f"Fill in: {label.en}")
+        for key, label in table.free_fields.items()
+        if key != NUMBER.key and table.fields[key].headings
+    }
+
+
+def offer_heading_fields(table: Table, usual: Word) -> None:
+    """Let the user make each row that was read as a heading fill a field, instead of its *usual* meaning."""
+    options = {IGNORE: usual} | field_options(table)
+    for row in table.body:
+        if row.index in table.headings:
+            problem = _words(row)[0].problem("Đề mục này", "This heading")
+            table.account.assume(
+                problem, options, table.fillers.get(row.index, IGNORE), heading_key(row)
+            )
+
+
+def _label_scope(table: Table, guess: Guess) -> _Scope | None:
+    guesses = [(label, guess(table, label)) for label in labels_of(table)]
+    if not guesses:
+        return None
+    options = {IGNORE: Word("Chỉ là tên bảng", "Only names the table")} | field_options(table)
+    label, key = next((each for each in guesses if each[1] in options), (guesses[0][0], IGNORE))
+    text = f"“{quoted(label.dated_name)}”"
+    key = table.account.assume(Problem(text, text), options, key, table_key(table.grid, "ten"))
+    # A numbered title is the first of the table's headings.
+    return None if key == IGNORE else _Scope(_style(label.parts) or "table", key, label)
+
+
+def _scoped_rows(table: Table, scopes: list[_Scope], guess: Guess) -> Iterator[tuple[Row, _Scope]]:
+    """Yield each item with every heading that fills one of its fields, the outermost first. *scopes* keeps the open ones."""
+    for row in table.body:
+        if heading := _heading_scope(row, guess):
+            styles = [scope.style for scope in scopes]
+            if heading.style in styles:
+                del scopes[styles.index(heading.style) :]
+            scopes.append(heading)
+        if heading and heading.key:
+            table.fillers[row.index] = heading.key
+            row.use_as_heading()
+        elif not (row.is_total or row.is_heading or (heading and heading.style == "I")):
+            yield from ((row, scope) for scope in scopes if scope.key)
+
+
+def _heading_scope(row: Row, guess: Guess) -> _Scope | None:
+    """Return the scope that a row opens, if it may be a heading."""
+    table = row.table
+    cell, *others = _words(row)
+    is_certain = row.is_heading or row.number.isupper()
+    if row.is_data or row.is_total or (others and not is_certain):
+        return None
+    caption = read_caption(cell.text)
+    style = _style(split_number(cell.text, row.number).parts)
+    is_likely = is_certain or style in {"A", "I"} or _reads_like_heading(row, cell)
+    likely = guess(table, caption) if is_likely and not PLANNED.search(cell.text) else ""
+    key = table.account.answers.get(heading_key(row), likely)
+    if key in table.free_fields:
+        return _Scope(style, key, caption)
+    return _Scope(style, "", caption) if is_likely else None
+
+
+def _reads_like_heading(row: Row, cell: Cell) -> bool:
+    """Return whether a row's only text is neither a further fact about the row above nor somebody's name."""
+    table = row.table
+    is_name = cell.text.istitle() and not re.search(r"\d{4}", cell.text)
+    if cell.column == table.name_column:
+        return not (is_name or table.is_own)
+    return cell.column < (table.name_column or 0)
+
+
+def _words(row: Row) -> list[Cell]:
+    filled = row.filled
+    return filled[1:] if filled[1:] and ROW_NUMBER.fullmatch(filled[0].text) else filled
+
+
+def _style(parts: tuple[str, ...]) -> str:
+    return ".".join(map(number_style, parts))
+
+
+def _text_for(table: Table, scope: _Scope) -> str:
+    caption = scope.caption
+    if scope.key == "year":
+        return caption.dated_name.replace(caption.name, "").strip(" ,()-–")
+    # A field that repeats has a value for each year.
+    return caption.dated_name if table.fields[scope.key].repeats else caption.name
