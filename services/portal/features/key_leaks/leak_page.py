@@ -79,6 +79,7 @@ class _LeakPages(DeskPages):
                 code=code,
                 founder=request.ledger.root_authority,
                 keys=keys,
+                key_offices=request.ledger.registry(code).key_offices,
                 kid=kid,
                 day_text=day_text,
                 has_key_error=bool(typed) and kid not in keys,

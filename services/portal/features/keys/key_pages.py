@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from services.portal.core.history_cache import ReadModelProvider
     from services.portal.core.ledger.ledger import Ledger, LiveLedger
     from services.portal.core.rendering.renderer import Renderer
+    from thidua.deciding.registry import Key
 
 PATH: Final = "/khoa"
 TEMPLATES: Final = {
@@ -103,6 +104,7 @@ class _KeyPages:
                     "spki": key.spki,
                     "use": key.use,
                     "status": key.status,
+                    "works_at": _workplace(ledger, key, formatter),
                 }
                 for authority in ledger.authorities()
                 for key in ledger.registry(authority).keys.values()
@@ -145,3 +147,9 @@ class _KeyPages:
             if code not in registry.referenced and (unit.ended is None or day < unit.ended)
         ]
         return [*authorities, *sorted(units, key=lambda owner: name_key(owner.name))]
+
+
+def _workplace(ledger: Ledger, key: Key, formatter: Formatter) -> str | None:
+    """Return the unit whose secretary holds a key of the authority, which tells two secretaries apart."""
+    unit = ledger.registry(key.owner.rpartition("/")[2]).key_offices.get(key.kid)
+    return formatter.name(unit) if unit else None

@@ -38,7 +38,7 @@ function offer({ open, held }) {
   own = held.filter((key) => isActive(key) && key.use !== "prepare");
   const offered = revocable();
   for (const { key, note } of offered) {
-    note.textContent = `(${[key.kid, key.use === "prepare" && words.prepares, isOwn(key) && words.own].filter(Boolean).join(", ")})`;
+    note.textContent = `(${[key.works_at, key.kid, key.use === "prepare" && words.prepares, isOwn(key) && words.own].filter(Boolean).join(", ")})`;
   }
   at("revocable").replaceChildren(...offered.map(({ label }) => label));
   at("search").parentElement.hidden = offered.length < LONG_LIST;
