@@ -29,6 +29,9 @@ from thidua.service.embedded_redis import free_port
 from thidua.signing import parse_jws
 from thidua.tlog._key_fingerprint import read_claimed_policy
 
+# New events must arrive after the recorded ones, which may be later than the fixed date.
+pytestmark = pytest.mark.real_clock
+
 
 class ResumedDoor(PureDoor):
     """A door that starts from recorded entries instead of a new log's first ones."""
@@ -186,6 +189,7 @@ async def test_its_workbook_with_several_decisions_opens_and_verifies(release, t
             row[column].value = "Tốt"
 
     await clerk.open(edited(workbook.read_bytes(), appraise_next_year))
-    [hold] = clerk.questions
-    assert "Tạm dừng xét" in hold
+    # Only 0.5.0 wrote a hold without its year.
+    expected = [True] if release == "0.5.0" else []
+    assert ["Tạm dừng xét" in question for question in clerk.questions] == expected
     assert "Tạm dừng xét" not in (await clerk.confirm()).table["S10"].values()

@@ -27,7 +27,8 @@ AT = "2020-11-02 08:00"
 STATE = [
     projection
     for projection in ALL
-    if projection.withdrawal_handlers and projection.name not in {"timeline", "corrections"}
+    if projection.withdrawal_handlers
+    and projection.name not in {"timeline", "corrections", "name_versions"}
 ]
 
 

@@ -269,7 +269,9 @@ async def test_staff_titles_of_an_older_log_are_assumed_until_the_office_states_
         "năm học 2025–2026 .* chưa ghi rõ năm học", await page_text(office, "/thong-ke")
     )
 
-    publish(office, u.JudgeActivatedV2(at_once=True, service="units", version=NEWEST))
+    publish(
+        office, u.JudgeActivatedV2(at_once=True, service="units", version=u.HonourRulesSetV2.SINCE)
+    )
     for answers, name in (({}, "học 2025–2026"), ({"loai-nam/CC": "calendar"}, "2026")):
         _, events = await (await clerk.open(frozen, answers)).sign()
         assert [event["type"] for event in events] == [u.HonourRulesSetV2.TYPE]
