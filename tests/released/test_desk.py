@@ -190,6 +190,8 @@ async def test_its_workbook_with_several_decisions_opens_and_verifies(release, t
 
     await clerk.open(edited(workbook.read_bytes(), appraise_next_year))
     # Only 0.5.0 wrote a hold without its year.
-    expected = [True] if release == "0.5.0" else []
-    assert ["Tạm dừng xét" in question for question in clerk.questions] == expected
-    assert "Tạm dừng xét" not in (await clerk.confirm()).table["S10"].values()
+    if release == "0.5.0":
+        [hold] = clerk.questions
+        assert "Tạm dừng xét" in hold
+        await clerk.confirm()
+    assert "Tạm dừng xét" not in clerk.table["S10"].values()

@@ -55,6 +55,8 @@ if TYPE_CHECKING:
 
 SIGNING_STARTED_KEY: Final = "ky/dang-ky"
 """The key that marks a draft whose signing has begun."""
+SUGGESTION_PREFIX: Final = "goi-y/"
+"""Begins the key under which an import suggests a cell's value. Unlike an edit, it gives way to what is recorded meanwhile."""
 TYPING_ERROR_KEY: Final = "ky/go-nham"
 """The key of the statement that the draft corrects a typing error."""
 ANSWER_LENGTH: Final = range(5, 301)
@@ -541,7 +543,9 @@ class YearEditor:
         return {
             key: change.typed
             for key, change in self.draft.items()
-            if change.typed and key not in self.cells and not key.startswith("ky/")
+            if change.typed
+            and key not in self.cells
+            and not key.startswith(("ky/", SUGGESTION_PREFIX))
         }
 
     def describe_text_without_cell(self, key: str, text: str) -> str:

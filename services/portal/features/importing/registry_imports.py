@@ -13,6 +13,7 @@ from services.portal.core.tables.captions import periods_in
 from services.portal.core.tables.cells import Problem
 from services.portal.core.tables.titles import years_in
 from services.portal.core.tables.values import parse_references
+from services.portal.core.workspace.editor import SUGGESTION_PREFIX
 from services.portal.features.importing import awards, units
 from services.portal.features.importing.preview import (
     DraftChange,
@@ -243,7 +244,7 @@ def _officer_drafts(
         ):
             seats.add((cycle, unit.office))
             drafts.setdefault(cycle, []).append(
-                (f"lanh-dao/{int(unit.office == 'deputy')}", unit.code)
+                (f"{SUGGESTION_PREFIX}lanh-dao/{int(unit.office == 'deputy')}", unit.code)
             )
     if drafts:
         account.note(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
-from services.portal.core.workspace.editor import AUTHORITY
+from services.portal.core.workspace.editor import AUTHORITY, SUGGESTION_PREFIX
 from services.portal.core.workspace.facts import Fact
 from services.reporting.projections.conference.conferences import list_conferences
 from thidua.contracts import ballots as b
@@ -105,6 +105,10 @@ def _seats(year: YearEditor, basis: Basis, *, suggests_former: bool) -> Iterator
                 "Last year's conference elected this unit; change it there.",
             )
         stays = suggests_former and not held and earlier and earlier.unit in names
+        suggested = earlier.unit if earlier and stays else None
+        imported = year.draft.get(SUGGESTION_PREFIX + key)
+        if imported and basis.is_starting and not held and imported.typed in names:
+            suggested = imported.typed
         label = t("Cụm trưởng", "Chair") if office == "chair" else t("Cụm phó", "Deputy")
         holder = year.cell(
             key,
@@ -114,7 +118,7 @@ def _seats(year: YearEditor, basis: Basis, *, suggests_former: bool) -> Iterator
             lock,
             recorded_item=old,
             options=names | ({unit: year.formatter.name(unit)} if unit else {}),
-            suggested=earlier.unit if earlier and stays else None,
+            suggested=suggested,
             is_required=office == "chair",
         )
         day = year.copied_cell(

@@ -98,6 +98,9 @@ async def test_two_secretaries_overlap_until_the_old_year_is_closed(tmp_path):
     successor = secretary(authority, "moi")
     assert "recording-granted" not in await hand_over(successor, {"ban-giao/don-vi": "CC"})
 
+    keys = (await former.client.get("/ban-lam-viec/khoa/da-dang-ky.json")).json()["keys"]
+    assert {key["kid"]: key["works_at"] for key in keys}[successor.signer.kid] == "Đơn vị CC"
+
     for office, own, other in ((former, "AA", "CC"), (successor, "CC", "AA")):
         assert f"Đơn vị {own} là bên nhập" in await office.obstacles(report(own), NEXT)
         await office.plan(report(other), NEXT)
