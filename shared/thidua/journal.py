@@ -15,6 +15,7 @@ from contextlib import ExitStack, contextmanager, suppress
 from typing import TYPE_CHECKING, Any, Final
 
 from thidua._language import both, concat
+from thidua._os_errors import os_reason
 from thidua.errors import RetryError, StopError
 from thidua.operating_system import locked, open_private, sync_folder
 
@@ -107,7 +108,7 @@ class Journal:
         except FileNotFoundError:
             return []
         except OSError as error:
-            raise JournalUnwritableError(self.path, error.strerror or str(error)) from None
+            raise JournalUnwritableError(self.path, os_reason(error)) from None
         records: list[dict[str, Any]] = []
         # Release 0.1.0 wrote CRLF line endings on Windows. Neither byte can occur inside a line.
         lines = fresh.splitlines(keepends=True)
@@ -141,7 +142,7 @@ class Journal:
             if is_new:
                 sync_folder(self.path.parent)
         except OSError as error:
-            raise JournalUnwritableError(self.path, error.strerror or str(error)) from None
+            raise JournalUnwritableError(self.path, os_reason(error)) from None
         self._offset += len(line)
 
 
@@ -175,5 +176,5 @@ def held(path: Path, *, wait: bool) -> Iterator[None]:
         except BlockingIOError:
             raise LockedError(path) from None
         except OSError as error:
-            raise JournalUnwritableError(path, error.strerror or str(error)) from None
+            raise JournalUnwritableError(path, os_reason(error)) from None
         yield

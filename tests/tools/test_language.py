@@ -10,9 +10,12 @@ from services.tools.operations.restore_log import NotRestoredError
 from services.tools.setup.commands import setup_link_lines
 from services.tools.setup.link import InvitationLink
 from thidua._language import Language, both, concat, fill, in_language
+from thidua.audit.verifying import policy_in
 from thidua.cli._progress import progress_bar
 from thidua.cli._terminal import preferred_language
-from thidua.errors import RejectError
+from thidua.cli.events import sign_event
+from thidua.client.validation import FormFaultsError
+from thidua.errors import RejectError, ThiduaError
 
 
 @pytest.mark.parametrize(
@@ -66,3 +69,28 @@ def test_progress_is_shown_only_on_a_terminal(is_terminal, monkeypatch):
     with progress_bar("work", animated=False) as progress:
         progress(1, 4)
     assert "25%" in screen.getvalue() if is_terminal else screen.getvalue() == ""
+
+
+@pytest.mark.parametrize(
+    "read",
+    [
+        sign_event,
+        lambda path: policy_in(path, path.with_name("archive")),
+        lambda path: load_trust_policy(None, path, path),
+    ],
+    ids=["event", "policy", "genesis record"],
+)
+def test_a_missing_file_is_explained_in_vietnamese_only_if_that_is_chosen(read, tmp_path):
+    with pytest.raises(ThiduaError) as refused:
+        read(tmp_path / "missing")
+    message = str(refused.value)
+    assert "No such file" in message
+    assert "không có tệp" not in message
+    assert "No such file" not in in_language(message, Language.VI)
+    assert "không có tệp" in in_language(message, Language.VI)
+
+
+@pytest.mark.parametrize("language", [None, *Language])
+def test_an_invalid_event_points_to_the_examples_if_a_language_is_chosen(language):
+    advice = in_language(FormFaultsError([]).diagnostics(), language)
+    assert ("/tro-giup/su-kien" in advice) == (language is not None)

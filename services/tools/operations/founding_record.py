@@ -13,7 +13,8 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from services.tools.operations.init import CHECKPOINT_KEY, RECORD
-from thidua._language import both, concat
+from thidua._language import both, concat, english
+from thidua._os_errors import os_reason
 from thidua.errors import RejectError
 from thidua.signing import SigningKey
 from thidua.tlog.notes import NoteKey, NoteSigner
@@ -86,7 +87,12 @@ class GenesisRecord:
             signer = NoteSigner(record.origin, SigningKey.from_pem(key.read_bytes()))
         except KeyError as error:
             raise RecordUnreadableError(path, f"{error} ?") from None
-        except (OSError, ValueError, TypeError, AttributeError) as error:
+        except OSError as error:
+            # The unreadable file may be the key instead of the record.
+            where = "" if error.filename in (None, str(path)) else f"{error.filename}: "
+            reason = english(str(error), vi_alone=concat(where, os_reason(error)))
+            raise RecordUnreadableError(path, reason) from None
+        except (ValueError, TypeError, AttributeError) as error:
             raise RecordUnreadableError(path, str(error)) from None
         return cls(
             record.origin, record.entries, record.root_kid, record.root_spki, signer.public.vkey

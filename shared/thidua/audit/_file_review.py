@@ -7,6 +7,7 @@ import re
 from typing import TYPE_CHECKING, Final
 
 from thidua._language import both
+from thidua._os_errors import os_reason
 from thidua.audit._caveats import Caveat, Severity, printable
 from thidua.signing import payload_of
 from thidua.tlog.faults import ArchiveUnreadableError
@@ -34,7 +35,7 @@ def hash_files(paths: Iterable[Path]) -> dict[Path, str]:
                 with path.open("rb") as file:
                     hashes[path] = hashlib.file_digest(file, "sha256").hexdigest()
             except OSError as error:
-                raise ArchiveUnreadableError(str(path), error.strerror or str(error)) from None
+                raise ArchiveUnreadableError(str(path), os_reason(error)) from None
     return hashes
 
 

@@ -11,6 +11,7 @@ from thidua._honours.decisions import SignedSheet, match_records
 from thidua._honours.evaluation import count_awards, evaluate
 from thidua._honours.frozen import read_frozen
 from thidua._language import both, concat
+from thidua._os_errors import os_reason
 from thidua.audit._caveats import Caveat, Severity, printable
 from thidua.audit.workers import entries_of
 from thidua.contracts import units as u
@@ -44,7 +45,7 @@ def read_workbook(path: Path) -> list[FrozenSheet]:
     try:
         book = open_book(path.read_bytes())
     except OSError as error:
-        raise ArchiveUnreadableError(str(path), error.strerror or str(error)) from None
+        raise ArchiveUnreadableError(str(path), os_reason(error)) from None
     except WorkbookError as error:
         problem = both(error.fault.title_vi, error.fault.title_en)
         raise ArchiveUnreadableError(str(path), problem) from None

@@ -6,6 +6,7 @@ import json
 from typing import TYPE_CHECKING
 
 from thidua._language import both, concat
+from thidua._os_errors import os_reason
 from thidua.audit._caveats import Caveat, Severity
 from thidua.audit.checks import CHECKS, Result, Verdict
 from thidua.errors import StopError
@@ -140,4 +141,4 @@ class Done:
                 temporary.write_text(json.dumps(state), encoding="utf-8")
                 temporary.replace(self._path)
             except OSError as error:
-                raise ResumeFileError(self._path, error.strerror or str(error)) from None
+                raise ResumeFileError(self._path, os_reason(error)) from None

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from thidua._honours.frozen import FrozenSheet
 from thidua._language import both, concat, english
+from thidua._os_errors import os_reason
 from thidua._worker_pools import reporting_lost_workers
 from thidua.audit import workers as parts
 from thidua.audit._honours import check_workbooks
@@ -130,7 +131,7 @@ def policy_in(path: Path, folder: Path) -> Policy:
         raw = path.read_bytes()[: MOST_POLICY_BYTES + 1]
         return read_policy(as_utf8(raw).decode())
     except OSError as error:
-        raise PolicyFileError(path, error.strerror or str(error)) from None
+        raise PolicyFileError(path, os_reason(error)) from None
     except UnicodeDecodeError:
         raise PolicyFileError(path, both("không phải UTF-8", "it is not UTF-8")) from None
     except ArchiveFaultError as error:

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 import typer
 
 from thidua._language import both, concat, join
+from thidua._os_errors import os_reason
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import NotFollowingError
 from thidua.cli._terminal import echo, localised
@@ -186,8 +187,8 @@ class MachineFaultError(ThiduaError):
         # OpenSSL does not report which file is missing.
         if not filename and isinstance(error, FileNotFoundError) and not Path(ca_file).exists():
             filename = f"SSL_CERT_FILE={ca_file}"
-        parts = [str(part) for part in (filename, error.strerror or error) if part]
-        super().__init__(": ".join(parts))
+        parts = [str(part) for part in (filename, os_reason(error)) if part]
+        super().__init__(join(": ", parts))
 
 
 class LostLettersError(RejectError):

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from thidua._language import Message, both, concat, english
+from thidua._os_errors import os_reason
 from thidua.cli._follow import follow_events
 from thidua.cli._help import command_help
 from thidua.cli.answers import (
@@ -97,7 +98,7 @@ def _read_events(path: Path) -> list[dict[str, Any]]:
     try:
         raw = sys.stdin.buffer.read() if str(path) == "-" else path.read_bytes()
     except OSError as error:
-        raise NoEventFileError(path, error.strerror or str(error)) from None
+        raise NoEventFileError(path, os_reason(error)) from None
     try:
         document = parse_payload(as_utf8(raw).strip())
     except MalformedError as error:

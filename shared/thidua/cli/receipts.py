@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from thidua._language import both
+from thidua._os_errors import os_reason
 from thidua.cli._help import command_help
 from thidua.cli.answers import (
     AsJson,
@@ -63,7 +64,7 @@ def token_in(path: Path) -> bytes:
         with path.open("rb") as file:
             return as_utf8(file.read(2 * MAX_TOKEN_BYTES + 4)).strip()
     except OSError as error:
-        raise ReceiptFileError(path, error.strerror or str(error)) from None
+        raise ReceiptFileError(path, os_reason(error)) from None
 
 
 @app.command("show", context_settings=_ALLOW_LEADING_HYPHEN)

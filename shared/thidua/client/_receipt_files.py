@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Annotated, Final, NamedTuple, TypeVar
 from pydantic import AfterValidator, BaseModel, ConfigDict, Field, ValidationError
 
 from thidua._language import both, concat
+from thidua._os_errors import os_reason
 from thidua.client.receipts import RECEIPT_TYP, SignedReceipt, parse_receipt
 from thidua.clock import parse_ms
 from thidua.contracts.envelope import EventHash
@@ -124,7 +125,7 @@ def read_receipt_files(paths: Iterable[Path]) -> KeptReceipts:
         try:
             lines = [line.strip() for line in as_utf8(path.read_bytes()).splitlines()]
         except OSError as error:
-            raise ReceiptFileError(path, error.strerror or str(error)) from None
+            raise ReceiptFileError(path, os_reason(error)) from None
         if not any(lines):
             raise ReceiptFileError(path, both("tệp trống", "the file is empty"))
         for number, line in enumerate(lines, 1):

@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from thidua._language import both, concat
+from thidua._os_errors import os_reason
 from thidua.client._access import sign_session
 from thidua.client.client_proof import ClientProof, read_certificate, read_token
 from thidua.client.door_client import DoorClient, Publisher
@@ -343,7 +344,7 @@ def read_key(path: Path, ask: Callable[[Path], str] | None = None) -> SigningKey
     try:
         pem = as_utf8(path.read_bytes())
     except OSError as error:
-        raise KeyFileError(path, error.strerror or str(error)) from None
+        raise KeyFileError(path, os_reason(error)) from None
     is_encrypted = _ENCRYPTED_KEY_HEADER in pem and ask is not None
     try:
         return SigningKey.from_pem(pem, passphrase=ask(path) if ask and is_encrypted else None)
@@ -357,7 +358,7 @@ def _read_first_line(path: Path) -> str:
     try:
         return as_utf8(path.read_bytes()).decode().splitlines()[0]
     except OSError as error:
-        raise KeyFileError(path, error.strerror or str(error)) from None
+        raise KeyFileError(path, os_reason(error)) from None
     except (UnicodeDecodeError, IndexError):
         raise KeyFileError(
             path, both("cần một dòng chữ", "a line of text", en_alone="expected a line of text")
@@ -396,7 +397,7 @@ def _read_settings_file(path: Path) -> dict[str, str]:
     except FileNotFoundError:
         return {}
     except OSError as error:
-        raise SettingsFileError(path, error.strerror or str(error)) from None
+        raise SettingsFileError(path, os_reason(error)) from None
     except UnicodeDecodeError:
         reason = both(
             "không phải UTF-8, hãy lưu lại với mã UTF-8", "not UTF-8, save it again as UTF-8"

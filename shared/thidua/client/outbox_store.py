@@ -14,6 +14,7 @@ from contextlib import closing, contextmanager
 from typing import TYPE_CHECKING, Final
 
 from thidua._language import both, concat
+from thidua._os_errors import os_reason
 from thidua.client.outbox_state import Holding, NewerOutboxError
 from thidua.clock import format_instant
 from thidua.errors import StopError
@@ -121,7 +122,7 @@ class OutboxStore:
         except sqlite3.DatabaseError as error:
             raise OutboxDamagedError(self.path, str(error)) from None
         except OSError as error:
-            raise JournalUnwritableError(self.path, error.strerror or str(error)) from None
+            raise JournalUnwritableError(self.path, os_reason(error)) from None
 
     def _is_database_created(self) -> bool:
         exists = self.path.exists()

@@ -15,7 +15,7 @@ from typing import Any, Final
 
 from pydantic import TypeAdapter, ValidationError
 
-from thidua._language import both, concat
+from thidua._language import Message, both, concat
 from thidua.client._pattern_messages import describe_pattern
 from thidua.client._type_names import closest_type
 from thidua.contracts import CONTRACTS, Scope, service_of, wire_names
@@ -74,6 +74,10 @@ class FormFaultsError(RejectError):
 
     remedy = both(
         "Hãy sửa rồi làm lại; chưa có gì được gửi.", "Correct it and try again; nothing was sent."
+    ) + Message(
+        "",
+        vi="\nXem các trường và ví dụ của từng loại sự kiện ở trang /tro-giup/su-kien.",
+        en="\nThe site's page /en/tro-giup/su-kien has the fields and an example of each event type.",
     )
 
     def __init__(self, faults: list[FormFault]) -> None:

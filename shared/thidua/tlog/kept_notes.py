@@ -14,6 +14,7 @@ import zlib
 from gzip import compress
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+from thidua._os_errors import os_reason
 from thidua.tlog.faults import ArchiveCutError, ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.notes import MOST_NOTE_BYTES
 from thidua.tlog.tiles import read_inside
@@ -156,7 +157,7 @@ class KeptNotes:
         except FileNotFoundError:
             return []
         except OSError as error:
-            raise ArchiveUnreadableError(self._folder, error.strerror or str(error)) from None
+            raise ArchiveUnreadableError(self._folder, os_reason(error)) from None
 
 
 def write_pack(notes: Mapping[int, bytes]) -> bytes:

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from thidua._language import both, english
+from thidua._os_errors import os_reason
 from thidua.log.entry import MAX_ENTRY_BYTES
 from thidua.operating_system import open_untrusted
 from thidua.tlog.faults import ArchiveCutError, ArchiveFaultError, ArchiveUnreadableError
@@ -302,4 +303,4 @@ def read_inside(folder: Path, relative: str, most: int) -> bytes:
     except FileNotFoundError:
         raise ArchiveUnreadableError(relative, both("không có", "is missing")) from None
     except OSError as error:
-        raise ArchiveUnreadableError(relative, error.strerror or str(error)) from None
+        raise ArchiveUnreadableError(relative, os_reason(error)) from None
