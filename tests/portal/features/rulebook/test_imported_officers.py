@@ -8,8 +8,10 @@ IMPORTED = {"goi-y/lanh-dao/0": "DD"}
 
 async def test_an_imported_chair_fills_a_free_seat(tmp_path):
     office = new_cluster(tmp_path)
-    await office.sign({key: text for key, text in SET_UP.items() if key != "lanh-dao/0"} | IMPORTED)
-    assert (await office.values("quy-che"))["lanh-dao/0"] == "DD"
+    events, _ = await office.plan(
+        {key: text for key, text in SET_UP.items() if key != "lanh-dao/0"} | IMPORTED
+    )
+    assert [one["data"]["unit"] for one in events if one["data"].get("office") == "chair"] == ["DD"]
 
 
 async def test_an_imported_chair_gives_way_to_an_elected_one(tmp_path):
