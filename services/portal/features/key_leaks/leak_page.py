@@ -68,8 +68,12 @@ class _LeakPages(DeskPages):
                     problem = request.formatter.explain_refusal(facts)
                 else:
                     title = request.formatter.t("Báo lộ khóa", "Report a leaked key")
+                    label = request.formatter.t(
+                        "Xem các mục cần xem lại", "See the entries that need review"
+                    )
+                    events = (request.formatter.timeline_url(), label)
                     return render_batch_review(
-                        self, request, plan, title=title, back=_PATH, typed=typed
+                        self, request, plan, title=title, back=_PATH, typed=typed, next_page=events
                     )
             response = self.render_page(
                 "key_leak.html",

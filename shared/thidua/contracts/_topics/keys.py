@@ -21,6 +21,7 @@ from thidua.contracts.base import (
     Source,
     Value,
 )
+from thidua.words._field_words import FieldWords
 
 _KEY_REPLACED: Final = Bilingual(
     "Sự kiện đã ký bằng khóa cũ vẫn được lưu và được sửa riêng từng sự kiện.",
@@ -132,6 +133,10 @@ class KeyRevoked(RegistryEvent):
                     "A revoked key stays revoked; its owner signs with the new key.",
                 ),
             ),
+            labels={
+                "kid": FieldWords("Khóa", "Key"),
+                "suspect_from": FieldWords("Nghi bị lộ từ ngày", "Possibly leaked since"),
+            },
             is_task=False,
         )
 
@@ -217,6 +222,7 @@ class InvitationRevoked(RegistryEvent):
             name="thu hồi giấy mời",
             vi="{who} thu hồi giấy mời {invitation}",
             en="{who} revoked the invitation {invitation}",
+            labels={"invitation": FieldWords("Giấy mời", "Invitation")},
             remedy=Remedy(superseded_by=(InvitationIssued,), until=ANY_TIME, effect=NO_EFFECT),
             is_task=False,
         )
@@ -296,6 +302,7 @@ class ReadTokenRevoked(RegistryEvent):
             name="thu hồi mã xem",
             vi="{who} thu hồi một mã xem",
             en="{who} revoked a read token",
+            labels={"digest": FieldWords("Mã băm của mã xem", "The read token's hash")},
             remedy=Remedy(superseded_by=(ReadTokenIssued,), until=ANY_TIME, effect=NO_EFFECT),
             is_task=False,
         )

@@ -67,6 +67,7 @@ async def test_the_page_lists_every_descendant_and_revokes_only_the_ticked(offic
     assert page.xpath("//input[@checked]") == []
 
     review = await submit(office, ky="1", **{"thu-hoi": ["BB/moi-1", SUCCESSOR, TOKEN, "CC/1"]})
+    assert review.xpath("//main//a[@href='/su-kien']")
     office.send(json.loads(review.xpath("//@data-events")[0]))
 
     page = await submit(office)

@@ -125,9 +125,7 @@ def _hands_step(screen: Screen, ballot: ballots.Ballot, units: Collection[str]) 
     by_hand = {screen.code, *screen.keyless}
     groups = {
         t("Giơ tay", "By hand"): [row for row in rows if row.unit in by_hand],
-        t("Đang chờ tự ký", "Yet to sign"): [
-            row for row in rows if row.unit not in by_hand
-        ],
+        t("Đang chờ tự ký", "Yet to sign"): [row for row in rows if row.unit not in by_hand],
     }
     notes = [f"{t('Lý do ghi thêm', 'Reason for a further record')}: {reason}."] if reason else []
     if screen.conference.remote.intersection(units):
@@ -139,7 +137,10 @@ def _hands_step(screen: Screen, ballot: ballots.Ballot, units: Collection[str]) 
         details={"hands": groups, "nominees": ballot.nominees},
         button=t("Ký ý kiến giơ tay", "Sign the show of hands"),
         facts=[*faults, recorded],
-        other_links=screen.links(screen.tasks(b.VoteCast, ballot=ballot.name), t("Biểu quyết bằng khóa của đơn vị mình", "Vote with your own key")),
+        other_links=screen.links(
+            screen.tasks(b.VoteCast, ballot=ballot.name),
+            t("Biểu quyết bằng khóa của đơn vị mình", "Vote with your own key"),
+        ),
     )
 
 
