@@ -33,7 +33,7 @@ def _typed(text):
         return text or None
 
 
-def xlsx(*tables, names=(), hidden_columns=""):
+def xlsx(*tables, names=(), hidden_columns="", hidden_rows=()):
     """Return a workbook. A cell that starts with ``~`` is struck out, and so is ``~text~`` within one."""
     book = Workbook()
     book.remove(book.active)
@@ -41,6 +41,8 @@ def xlsx(*tables, names=(), hidden_columns=""):
         sheet = book.create_sheet(names[number] if names else f"Sheet{number + 1}")
         for letter in hidden_columns:
             sheet.column_dimensions[letter].hidden = True
+        for row in hidden_rows:
+            sheet.row_dimensions[row].hidden = True
         origins, areas = {}, {}
         for row, cells in enumerate(rows, 1):
             for column, text in enumerate(cells, 1):

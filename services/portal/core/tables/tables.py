@@ -711,6 +711,19 @@ class Table:
             )
             row.doubt_role(problem, JOIN if cell.text[0].islower() else ITEM)
 
+    def _hides_data(self) -> bool:
+        """Return whether a hidden row or column has more than marks for "none" below the header."""
+        grid = self.grid
+        hidden_rows = set(grid.hidden)
+        # This software's workbooks keep their own references in hidden columns.
+        hidden_columns = set() if self.is_own else set(grid.hidden_columns)
+        return any(
+            not is_none_mark(text)
+            for row in range(self.header.end, len(grid.rows))
+            for column, text in enumerate(grid.rows[row])
+            if row in hidden_rows or column in hidden_columns
+        )
+
     def account_for_columns(self) -> None:
         if self.is_header_doubtful and len(top := self.grid.filled_cells(self.header.top)) > 1:
             self.account.ask(
@@ -722,10 +735,7 @@ class Table:
                 row_key(self.grid, self.header.top),
                 COLUMN_NAMES,
             )
-        has_hidden_items = any(
-            row >= self.header.end and any(self.grid.rows[row]) for row in self.grid.hidden
-        )
-        self.account.offer_hidden_cells(self.grid, is_doubt=self.is_list and has_hidden_items)
+        self.account.offer_hidden_cells(self.grid, is_doubt=self._hides_data())
         self._doubt_misfits()
         # A line across the table starts in any column.
         cells = [

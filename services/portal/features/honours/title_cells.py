@@ -104,8 +104,10 @@ class TitleReader:
     def _decode(self, fact: SourceCell, text: str, known: str | None) -> str:
         """Return the title that a text means. The guess for an unknown one is at most an award that is only kept."""
         recipient, heading = fact.record.recipient, fact.column.heading
-        is_award = not known and any(map(str.isalpha, text)) and not words.DOUBT.search(text)
+        is_award = not known and sum(map(str.isalpha, text)) > 1 and not words.DOUBT.search(text)
         if self._names.find(recipient, heading):
+            # One unknown word in a column of ticks is a mark, such as "Ko".
+            is_award = is_award and " " in text
             # Under a title's heading, the same text in another column means another title.
             text = f"{heading} – {text}" if text else heading
         guess = OTHER if is_award else _NOT_AWARDED

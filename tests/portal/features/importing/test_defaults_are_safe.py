@@ -7,6 +7,7 @@ from itertools import pairwise
 
 import pytest
 
+from services.portal.core.tables.answers import IGNORE, YES
 from services.portal.core.tables.source_view import SourceView
 from services.portal.core.tables.summary import summarise
 from services.portal.features.honours.table_contents import describe_grants
@@ -142,6 +143,49 @@ def test_the_summary_names_those_whom_the_user_leaves_out():
     for answers in ({key: "-"}, {"bang/1": "-"}):
         _, summary = summarise(accepted(staff, file, answers).account)
         assert [each.text for each in summary.left_out] == ["Vũ Cao"]
+
+
+def scores(account):
+    criteria = reviewed(read_criteria, book(S="Nội dung|Điểm\nThu|5\nChi|5")).result
+    return read_scores(account, table_of(criteria))
+
+
+@pytest.mark.parametrize(
+    ("read", "source", "rows", "columns"),
+    [
+        (read_criteria, "Nội dung|Điểm\nThu|6\nChi|4", [2], ""),
+        (read_criteria, "1|Thu|6\n2|Chi|4\n3|Họp|2", [1], ""),
+        (scores, "Nội dung|Sở Tài chính\nThu|4\nChi|3", [3], ""),
+        (scores, "Đơn vị|Thu|Chi|Điểm thưởng\nSở Tài chính|4|3|1", [], "D"),
+        (read_awards, "Đơn vị|Năm|Danh hiệu\nXã A|2020|Cờ\nXã B|2020|Cờ", [3], ""),
+        (staff, "Họ tên|Xếp loại 2026|Kỷ luật\nLê An|Tốt|Khiển trách", [], "C"),
+    ],
+)
+def test_only_the_user_leaves_out_hidden_data(read, source, rows, columns):
+    file = xlsx(rows_of(source), hidden_rows=rows, hidden_columns=columns)
+    review = accepted(read, file)
+    assert "hidden" in required(review)
+    [key] = review.doubts
+    whole = facts(accepted(read, xlsx(rows_of(source))).result)
+    assert facts(accepted(read, file, {key: YES}).result) == whole
+    without = accepted(read, file, {key: IGNORE})
+    assert without.is_complete
+    assert facts(without.result) != whole
+
+
+def test_hidden_cells_without_data_need_no_choice():
+    rows = rows_of("BẢNG ĐIỂM\nNội dung|Điểm|Ghi chú\nThu|6|/\n-|-\nChi|4")
+    review = reviewed(read_criteria, xlsx(rows, hidden_rows=[1, 4], hidden_columns="C"))
+    assert (review.result.total, review.doubts) == (10, {})
+
+
+@pytest.mark.parametrize(
+    ("heading", "mark"), [("CSTĐCS", "o"), ("CSTĐCS", "Ko"), ("Danh hiệu", "K")]
+)
+def test_an_unknown_mark_is_highlighted_and_is_no_award(heading, mark):
+    file = book(DS=f"Họ tên|Xếp loại 2026|{heading} 2025\nLê An|Tốt|{mark}")
+    assert len(reviewed(staff, file).doubts) == 1
+    assert persons(accepted(staff, file), "titles") == [{2025: []}]
 
 
 def test_the_rest_of_a_word_table_may_have_another_grid():

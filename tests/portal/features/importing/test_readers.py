@@ -217,9 +217,10 @@ def test_the_paragraphs_above_tables_are_their_sections(save):
     assert (outline(reading), reading.bonus_cap) == ("§ I.1=40 I.2=20 § II.1=40", 5)
 
 
-def test_hidden_and_struck_cells_of_a_workbook_are_not_read():
+def test_struck_cells_and_the_hidden_ones_that_the_user_leaves_out_are_not_read():
     table = "TT | Nội dung | Điểm chuẩn | Điểm chuẩn\n1 | A | 30 | 40\n~2 | ~Cũ | ~1 | ~1\n2 | B | 70 | ~5~60"
-    assert outline(exactly(read_criteria, xlsx(rows_of(table), hidden_columns="C"))) == "1=40 2=60"
+    file = xlsx(rows_of(table), hidden_columns="C")
+    assert outline(answered(read_criteria, file, "-")) == "1=40 2=60"
 
 
 def test_two_columns_that_could_be_the_maximum_are_a_question_and_its_answer_fits_the_next_file():
