@@ -277,7 +277,17 @@ def test_nonsense_in_an_address_never_breaks_the_site(
 @pytest.mark.parametrize(
     ("kind", "codes"),
     [
-        ("step", {*STEPS, "pledge-sent", "cluster-report", "period-report", "shortcoming"}),
+        (
+            "step",
+            {
+                *STEPS,
+                "pledge-sent",
+                "cluster-report",
+                "period-report",
+                "shortcoming",
+                "target-results",
+            },
+        ),
         ("milestone", set(MILESTONES.values())),
         ("mode", set(b.Mode.__args__)),
         ("answer", set(b.Answer.__args__)),

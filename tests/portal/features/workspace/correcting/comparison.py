@@ -132,7 +132,7 @@ class Trial:
         self.fixed = {
             key
             for key, cell in ours.items()
-            if cell.lock_reason and not _is_ordinarily_editable(theirs[key])
+            if cell.lock_reason and not _is_ordinarily_editable(self.year, theirs[key])
         }
         """The cells that no office can simply edit, such as a vote that the chair signed."""
         if clerk == CHAIR:
@@ -306,7 +306,7 @@ class _Correction:
         for_authority = {
             k: v
             for k, v in typed.items()
-            if k in before and (k not in clerks or not _is_ordinarily_editable(clerks[k]))
+            if k in before and (k not in clerks or not _is_ordinarily_editable(year, clerks[k]))
         }
         # A cell that an edit brings up belongs to the same office. So do the signatures that the authority recorded.
         rows = tuple(f"{key.rpartition('/')[0]}/" for key in for_authority)
@@ -415,9 +415,9 @@ class _Correction:
         self.edit(draft)
 
 
-def _is_ordinarily_editable(cell):
-    """Return whether a unit can change a cell without stating a typing error."""
+def _is_ordinarily_editable(year, cell):
+    """Return whether the year's clerk can change a cell without stating a typing error."""
     is_count = (
         cell.key.startswith("phieu/") and cell.recorded_item and not cell.key.endswith("/bien-ban")
     )
-    return not (cell.lock_reason or is_count)
+    return not (cell.lock_reason or (is_count and year.clerk is not year.authority))
