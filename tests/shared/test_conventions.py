@@ -127,6 +127,7 @@ ABOUT_THIS_YEAR = {
     "portal/features/home/test_homes.py",
     "portal/features/registry/test_pickers.py",
     "portal/journeys/test_first_afternoon.py",
+    "portal/journeys/test_live_conference.py",
     "system/test_real_log.py",
 }
 """The tests that need the current year. Each must hold on 1 January and on 29 February too."""

@@ -192,7 +192,7 @@ def test_the_readme_leads_an_auditor_to_the_explanation_of_second_place(demo):
     printed = run(audit)
     assert "V13 ✓" in printed
     assert "as of position" in printed
-    assert "2. LCH 98.5" in run(explain, Path(copy).parent)
+    assert "2. LCH (Sở VHTTDL Lai Châu) 98.5" in run(explain, Path(copy).parent)
     _, command, archive, *result, policy = shlex.split(demo.after("why second"))
     assert [command, "audit/archive", *result, "audit/policy.txt"] == explain.split()[1:]
     assert (Path(archive) / "checkpoint").exists()
