@@ -10,6 +10,7 @@ from playwright.sync_api import expect
 from tests.portal.site.test_bad_days import WORDS, pledge_is_open, said, sits_down
 from tests.portal.support.open_desk import OpenDesk
 from thidua.contracts import pledges as p
+from thidua.testing.waiting import wait_until
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -57,7 +58,7 @@ def opens_key(page: Page) -> None:
     page.keyboard.insert_text(WORDS)
     page.keyboard.press("Enter")
     expect(page.locator("#sign")).to_be_enabled()
-    assert not page.evaluate(HERE)["lost"]
+    wait_until(lambda: not page.evaluate(HERE)["lost"], "the focus")
 
 
 @pytest.mark.usefixtures("allow_errors")
@@ -79,7 +80,7 @@ def test_the_pledge_is_signed_by_keyboard_alone(page: Page, tmp_path: Path) -> N
         goes_to(page, "Đăng xuất")
         page.keyboard.press("Space")
         expect(page.locator("#sign")).to_be_disabled()
-        assert not page.evaluate(HERE)["lost"]
+        wait_until(lambda: not page.evaluate(HERE)["lost"], "the focus")
         opens_key(page)
         goes_to(page, "Ký và nộp")
         page.keyboard.press("Space")
