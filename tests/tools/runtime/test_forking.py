@@ -106,6 +106,6 @@ def test_the_demo_names_a_crashed_process_and_keeps_its_traceback(tmp_path):
         ballots.send_signal(signal.SIGSEGV)
         output = demo.stderr.read()
     assert demo.returncode == 1
-    log = re.search(r"ballots .* was ended by signal SIGSEGV; (.+)", output)[1]
+    log = re.search(r"ballots was ended by signal SIGSEGV; (.+)", output)[1]
     assert "Segmentation fault" in Path(log).read_text()
     assert not any(map(is_alive, children))
