@@ -269,8 +269,11 @@ def score_itself_on_a_phone(unit, link):
     expect(unit.page.locator("body.ready")).to_be_attached()
     for field in unit.main.get_by_label(re.compile(r"\d: tự chấm$")).all():
         unit.fill(field, "50")
-    unit.fill("Điểm thưởng: tự chấm", "15")
-    unit.fill("Điểm thưởng: lý do", "Mô hình một cửa điện tử")
+    unit.fill(unit.main.get_by_label(re.compile("Có mô hình mới.*: tự chấm")).first, "15")
+    unit.fill(
+        unit.main.get_by_label(re.compile("Có mô hình mới.*: lý do")).first,
+        "Mô hình một cửa điện tử",
+    )
     total = unit.main.locator("tr.total").first
     expect(total).to_contain_text("365")
     assert unit.page.evaluate("document.documentElement.scrollWidth - innerWidth") <= 0
