@@ -9,7 +9,7 @@ from services.portal.core.workspace.facts import Fact
 from services.reporting.projections.conference.conferences import list_conferences
 from thidua.contracts import ballots as b
 from thidua.contracts.recording import RecordingEnded, RecordingGranted
-from thidua.deciding.registry import more_deputies
+from thidua.deciding.registry import cycle_date_range, more_deputies
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -78,6 +78,10 @@ def _is_election_ahead(year: YearEditor) -> bool:
     if leadership != "vote" or not before.opened or before.closed:
         return False
     conferences = list_conferences(year.request.read, before.subject)
+    if not conferences:
+        # Once this year has begun, last year may simply have been entered without its conference.
+        first_day, _ = cycle_date_range(year.registry, frame)
+        return year.today < first_day
     return not any(conference.state == "closed" for conference in conferences)
 
 

@@ -6,7 +6,8 @@ from tests.portal.features.workspace.correcting.finished_year import votes
 from tests.portal.features.workspace.office import RANKED, new_cluster
 
 
-async def test_a_year_that_is_set_up_early_leaves_its_chair_to_the_election(tmp_path):
+async def test_a_year_that_is_set_up_early_leaves_its_chair_to_the_election(tmp_path, time_machine):
+    time_machine.move_to("2025-12-01T03:00:00+00:00")
     authority = new_cluster(tmp_path)
     await authority.sign(RANKED)
     events = await authority.sign({}, NEXT)
