@@ -134,7 +134,6 @@ ORDINARY = [
     *cell("chi-tieu/ct-1/sense", "at-most"),
     *cell("chi-tieu/ct-1/value", "6"),
     *cell("chi-tieu/ct-1/measure", "sáng kiến"),
-    Edit(NEW_PASS_FAIL, dict.fromkeys(NEW_PASS_FAIL) | row("chi-tieu/ct-2", name_vi="", value="")),
     Edit(NEW_TARGET, dict.fromkeys(NEW_TARGET) | row("chi-tieu/ct-2", name_vi="", value="")),
     *dated("bao-cao/yearly/CC/ngay", "5/11", "13/11"),
     *cell("bao-cao/yearly/CC/tep", file("d1"), ""),
@@ -201,6 +200,7 @@ ORDINARY = [
     # Evidence, whose cells exist only while one unit is shown.
     *cell("minh-chung/CC/1.1", file("d8")),
     *cell("minh-chung/CC/sang-kien", file("d9")),
+    Edit(NEW_PASS_FAIL, dict.fromkeys(NEW_PASS_FAIL) | row("chi-tieu/ct-2", name_vi="", value="")),
 ]
 """Edits that must be accepted, and that change no winner."""
 
