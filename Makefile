@@ -44,7 +44,7 @@ help:
 	@echo "make test-failover  three hosts in network namespaces, under faults; Linux only (ARGS=--short)"
 	@echo "make test-deploy    the Compose stack; needs a Docker engine (ARGS=--short)"
 	@echo "make check          lint, type checks and import rules"
-	@echo "make check-scripts  check the browser scripts against the supported browsers (part of test-system; needs npm)"
+	@echo "make check-scripts  lint the scripts, also against the supported browsers (part of test-system; needs npm)"
 	@echo "make fix            format the code and apply automatic lint fixes"
 	@echo "make coverage       the tests of make test-all with a branch coverage report"
 	@echo "make bench          benchmarks (ARGS=--short; docs/performance.md lists the other options)"
@@ -142,8 +142,8 @@ $(ESLINT)/.installed: $(wildcard requirements/eslint/*)
 	@touch $@
 
 check-scripts: $(ESLINT)/.installed
-	@$(ESLINT)/node_modules/.bin/eslint --config $(ESLINT)/eslint.config.mjs --max-warnings 0 "services/**/*.js" "shared/thidua/browser/*.js" \
-	  "shared/verifiers/page/*.mjs" "shared/verifiers/core/*.mjs"
+	@$(ESLINT)/node_modules/.bin/eslint --config $(ESLINT)/eslint.config.mjs --max-warnings 0 \
+	  "{deploy,docs,examples,requirements,services,shared,tests}/**/*.{js,cjs,mjs}"
 
 fix: $(STAMP)
 	@$(BIN)/ruff check --fix-only .

@@ -1,11 +1,16 @@
-/** The check of the browser scripts against the browsers listed in package.json; `make check-scripts` runs it. */
+/** The lint of all new scripts, and the check of browser scripts against the browsers in package.json; `make check-scripts` runs both. */
 
 import { readFileSync } from "node:fs";
 
+import js from "@eslint/js";
 import compat from "eslint-plugin-compat";
 import esx from "eslint-plugin-es-x";
+import globals from "globals";
 
-const { browserslist } = JSON.parse(readFileSync(new URL("package.json", import.meta.url), "utf8"));
+const read = (name) => readFileSync(new URL(name, import.meta.url), "utf8");
+const { browserslist } = JSON.parse(read("package.json"));
+const OLDER_SCRIPTS = read("older-scripts.txt").split("\n").filter((line) => line && !line.startsWith("#"));
+const BROWSER_SCRIPTS = ["services/**/*.js", "shared/thidua/browser/*.js", "shared/verifiers/{core,page}/*.mjs"];
 
 /** Methods of DOM objects, which eslint-plugin-compat misses because it cannot infer an object's type. */
 const NEWER_METHODS = [
@@ -16,10 +21,14 @@ const NEWER_STATIC_METHODS = ["AbortSignal.timeout", "AbortSignal.any", "URL.can
 const message = "It is missing in a supported browser (docs/deployment.md).";
 
 export default [
+  { ...js.configs.recommended, ignores: OLDER_SCRIPTS },
+  { ignores: BROWSER_SCRIPTS, languageOptions: { globals: globals.nodeBuiltin } },
   // The supported browsers implement ES2022, but iOS 15 lacks the two features that are forbidden below.
-  esx.configs["flat/restrict-to-es2022"],
-  compat.configs["flat/recommended"],
+  { ...esx.configs["flat/restrict-to-es2022"], files: BROWSER_SCRIPTS },
+  { ...compat.configs["flat/recommended"], files: BROWSER_SCRIPTS },
   {
+    files: BROWSER_SCRIPTS,
+    languageOptions: { globals: globals.browser },
     settings: { browsers: browserslist, "es-x": { aggressive: true } },
     rules: {
       "es-x/no-class-static-block": "error",
