@@ -158,3 +158,16 @@ def untold(code: Code, facts: RefusalFacts) -> list[str]:
         for text in (fact if isinstance(fact, (list, tuple)) else [fact])
         if isinstance(text, str) and PHRASE.search(text) and translate_fact(name, text) is None
     ]
+
+
+@pytest.fixture
+def install_version(tmp_path_factory, monkeypatch):
+    """Return a function that puts package metadata with another version before the library's own."""
+
+    def install(version):
+        folder = tmp_path_factory.mktemp("packages") / f"thidua-{version}.dist-info"
+        folder.mkdir()
+        (folder / "METADATA").write_text(f"Name: thidua\nVersion: {version}\n")
+        monkeypatch.syspath_prepend(folder.parent)
+
+    return install

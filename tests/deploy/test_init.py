@@ -45,7 +45,7 @@ def test_founding_writes_the_first_entries_and_keeps_the_root_keys_public_half(
     record = json.loads((tmp_path / RECORD).read_text(encoding="utf-8"))
     assert record["origin"] == ORIGIN
     assert record["entries"] == len(entries(redis_url))
-    assert record == json.loads(done.output)
+    assert record == json.loads(done.stdout)
 
 
 def test_founding_the_same_log_once_more_changes_nothing(
@@ -134,3 +134,16 @@ def test_a_name_or_a_moment_that_no_log_can_have_is_named_in_vietnamese_too(
     assert named in " ".join(told.output.split())
     assert "pydantic" not in told.output
     assert entries(redis_url) == []
+
+
+@pytest.mark.parametrize(
+    ("version", "origin", "warns"),
+    [("9.0.dev0", ORIGIN, True), ("9.0.dev0", f"sandbox/{ORIGIN}", False), ("9.0", ORIGIN, False)],
+)
+def test_only_a_real_log_of_a_development_version_gets_a_warning(
+    found, install_version, version, origin, warns
+):
+    install_version(version)
+    done = found(origin=origin)
+    assert done.exit_code == 0, done.output
+    assert ("may still change" in done.stderr) == warns

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from tests.deploy.stack import DEPLOY
+from thidua._release import development_warning
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -26,6 +27,7 @@ case $* in
   "network inspect "*" thidua_backend") echo true ;;
   *" ps --quiet $ELSEWHERE") ;;
   *" ps --quiet "*) echo 0a1b2c ;;
+  *" logs "*" init") echo "${INIT_LOG:-}" ;;
   *" port "*) echo 127.0.0.1:8443 ;;
   *" printenv THIDUA_DOMAIN") echo thidua.example ;;
 esac
@@ -142,3 +144,10 @@ def test_nothing_changes_if_the_projects_volume_fails_the_check_of_the_keys(
     assert bool(done.returncode) == is_refused
     assert bool(changes) != is_refused
     assert settings.exists() == (not is_refused and not options)
+
+
+def test_the_warning_of_a_development_version_reaches_the_operator(tmp_path, install_version):
+    install_version("9.0.dev0")
+    for warning in development_warning():
+        done, _ = up(tmp_path, INIT_LOG=warning)
+        assert warning in done.stderr

@@ -208,8 +208,9 @@ def test_its_draft_is_still_served(system: System) -> None:
 
 @pytest.mark.redis
 def test_its_log_moves_to_todays_judge_version(
-    release: str, system: System, tmp_path: Path
+    release: str, system: System, tmp_path: Path, install_version
 ) -> None:
+    install_version("9.0.dev0")
     kid = Outbox(unpacked("outbox", tmp_path, release)).items[0].signed.kid
     founded = {
         "origin": system.environment["THIDUA_ORIGIN"],
@@ -227,6 +228,8 @@ def test_its_log_moves_to_todays_judge_version(
     assert asked.exit_code == 0, asked.output
     newer = range(JUDGE_VERSIONS[release] + 1, NEWEST + 1)
     assert all(CHANGES[version][0].vi in asked.stderr for version in newer)
+    assert "may still change" in asked.stderr
+    assert "may still change" not in again.stderr
     assert told.exit_code == 0, told.output
     assert [one["judge"] for one in json.loads(told.stdout)["activated"]] == [
         f"{service}/{version}" for service in SERVICES for version in newer

@@ -38,8 +38,9 @@ from services.tools.operations.redis_connection import ANSWER_SECONDS
 from services.tools.operations.restore_log import CLIENT_NAME_PREFIX
 from services.tools.operations.suggestions import Installation
 from thidua._language import both
+from thidua._release import development_warning
 from thidua.cli._help import command_help
-from thidua.cli.answers import AsJson, show
+from thidua.cli.answers import AsJson, note, show
 from thidua.clock import WallClock
 from thidua.errors import RejectError, StopError
 from thidua.service.stream_reader import new_client, wait_for_redis
@@ -130,6 +131,8 @@ def upgrade(
 
     Run this from the new release while the old one is running; it changes nothing that the old release uses.
     """
+    if not back and (warning := development_warning()):
+        note(both(*warning))
     with exit_on_error():
         settings = BackupSettings.with_overrides(
             origin="unknown",

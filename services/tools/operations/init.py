@@ -14,7 +14,9 @@ from pydantic import ValidationError
 
 from services.tools.operations.redis_connection import ANSWER_SECONDS, describe_store_error
 from thidua._language import both, concat
+from thidua._release import development_warning
 from thidua.cli._help import command_help
+from thidua.cli.answers import note
 from thidua.client.door_client import Publisher
 from thidua.client.receipts import DOOR
 from thidua.clock import WallClock, from_ms, parse_rfc3339, to_ms
@@ -154,6 +156,8 @@ async def write_genesis_entries(founding: Founding, redis_url: str, *set_up: Eve
     The events of the *set_up*, such as the first user's invitation, are appended in the same write, so that no
     service has to be running.
     """
+    if not founding.is_sandbox and (warning := development_warning()):
+        note(both(*warning))
     client = new_client(redis_url)
     try:
         await wait_for_redis(client, seconds=ANSWER_SECONDS)

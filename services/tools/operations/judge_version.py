@@ -11,8 +11,9 @@ import typer
 
 from services.tools.operations.root_key import find_pages_url, publisher_with_root_key
 from thidua._language import both
+from thidua._release import development_warning
 from thidua.cli._help import command_help
-from thidua.cli.answers import Exit
+from thidua.cli.answers import Exit, note
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.identity import DEFAULT_URL
 from thidua.contracts import SERVICES
@@ -112,6 +113,8 @@ def judge_version(
         ]
         for line in _describe_changes(steps):
             typer.echo(line, err=True)
+        if steps and version == NEWEST and (warning := development_warning()):
+            note(both(*warning))
         if steps and not yes:
             typer.echo(
                 "Chưa gửi gì; báo cho người kiểm toán rồi chạy lại với --yes. / "

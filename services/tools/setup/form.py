@@ -24,10 +24,12 @@ from services.tools.setup.identity import (
     AUTHORITY,
     NAME,
     OFFICE,
+    ORIGIN,
     InvalidIdentityError,
     complete_identity,
 )
 from services.tools.setup.link import JOIN_PATH, SETUP_PATH
+from thidua._release import development_warning
 from thidua.contracts.units import RecordingOfficeNamed
 
 if TYPE_CHECKING:
@@ -109,6 +111,7 @@ def setup_app(
     templates = Environment(
         loader=FileSystemLoader(_HERE), autoescape=True, undefined=StrictUndefined
     )
+    is_sandbox = given.get(ORIGIN, "").startswith("sandbox/")
 
     def show(request: Request) -> Response:
         is_english, nonce = request.url.path.startswith("/en/"), secrets.token_hex(16)
@@ -119,6 +122,7 @@ def setup_app(
             asks_code=AUTHORITY not in given,
             asks_access=ACCESS not in given,
             setup_path=SETUP_PATH,
+            development_warning=None if is_sandbox else development_warning(),
         )
         policy = (
             f"default-src 'none'; script-src 'nonce-{nonce}'; style-src 'nonce-{nonce}'; "

@@ -11,6 +11,7 @@ from services.portal.core.desk.request_context import BACK_TO_FORM_FIELD, ROOT, 
 from services.portal.core.rendering import parameters as given
 from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.signing.batch_review import render_batch_review
+from thidua._release import development_warning
 from thidua.contracts import SERVICES
 from thidua.contracts.units import JudgeActivatedV2
 from thidua.deciding.judge_versions import CHANGES, NEWEST
@@ -86,6 +87,7 @@ class _UpgradePages(DeskPages):
                 code=code,
                 founder=ledger.root_authority,
                 changes=pending_rule_changes(ledger),
+                development_warning=development_warning(),
                 problem=problem,
             )
             response.status_code = 422 if problem else 200
