@@ -36,14 +36,13 @@ class Checkout:
 
     @classmethod
     def clone(cls, stack: Stack, name: str, commit: str = "HEAD") -> Checkout:
-        """Check out *commit*, from which ``git pull`` leads to the last commit of this repository."""
+        """Check out *commit*; the branch ``newest`` is the last commit of this repository."""
         folder = stack.folder / "clone" / name
         # Hard links would give this repository's own files to the operator.
         run("git", "clone", "--quiet", "--no-hardlinks", str(ROOT), str(folder))
         git = ("git", "-C", str(folder))
         run(*git, "branch", "newest")
         run(*git, "switch", "--quiet", "--create", "installed", commit)
-        run(*git, "branch", "--set-upstream-to", "newest")
         stack.write_settings(folder / "deploy")
         lines = stack.settings.read_text(encoding="utf-8").splitlines(keepends=True)
         settings = [line for line in lines if line.partition("=")[0] not in FOLDER_SETTINGS]

@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 
 from services.tools.operations.health import PROCESSES
-from tests.deploy.manual import BLOCK, LOST, MANUAL, NOT_RUN, ROOT, TLS, commands
+from tests.deploy.manual import BLOCK, LOST, MANUAL, NOT_RUN, ROOT, TLS, commands, find_command
 from tests.deploy.stack import run
 from tests.deploy.upgrading import upgrade_blocks
 
@@ -40,8 +40,31 @@ def test_to_restore_everything_of_ours_is_stopped() -> None:
 
 def test_the_suite_finds_one_upgrade_and_one_rollback() -> None:
     forward, back = upgrade_blocks()
-    assert forward.startswith("git pull")
+    assert forward.startswith("git switch --detach RELEASE-COMMIT")
     assert "RELEASE-COMMIT" in back
+
+
+def test_a_clone_without_tags_finds_and_checks_out_a_later_release(tmp_path) -> None:
+    def shell(script: str) -> list[str]:
+        return run("bash", "-ec", f"cd '{tmp_path}'\n{script}").splitlines()
+
+    shell("""
+        commit() { git -C origin -c user.name=test -c user.email=test@example.vn commit -q --allow-empty -m "$1"; }
+        git init -q origin
+        commit "Release 0.7.0"
+        git clone -q origin clone
+        git -C clone switch -q --detach
+        commit "Release 0.8.0"
+        commit "Release the lock earlier"
+    """)
+    listing, _, choosing = find_command("--grep").partition("\n")
+
+    releases = shell(f"cd clone\n{listing}")
+    commits = {line.split()[-1]: line.split()[0] for line in releases}
+    shown = shell("cd clone\n" + choosing.replace("RELEASE-COMMIT", commits["0.8.0"]))
+
+    assert commits.keys() == {"0.7.0", "0.8.0"}
+    assert shown == [f"{commits['0.8.0']} Release 0.8.0"]
 
 
 def test_the_manuals_make_commands_do_not_inherit_the_arguments_of_the_suite(tmp_path) -> None:

@@ -34,7 +34,7 @@ def prove_upgrade(stack: Stack, steps: Steps, *, release: str) -> None:
             clone.run(f"{COMPOSE} exec caretaker thidua backups run")
         before = clone.entries()
     with steps.step("the manual: upgraded to this release") as notes:
-        report = clone.run(forward)
+        report = clone.run(forward.replace("RELEASE-COMMIT", "newest"))
         clone.run("git diff --quiet newest")
         require(clone.entries() == before, "the log has changed")
         clone.register_unit("DVB")
