@@ -1,0 +1,81 @@
+"""The services' READMEs and the architecture name the events and processes that the code has."""
+
+from __future__ import annotations
+
+import re
+from importlib import import_module
+from pathlib import Path
+
+import pytest
+
+from services.__main__ import PORTS
+from services.door.evidence import announcer
+from services.tools.runtime.factories import FACTORIES
+from thidua.contracts.base import DerivedEventData
+from thidua.contracts.registry import CONTRACTS
+
+ROOT = Path(__file__).parents[2]
+EVENT = re.compile(r"`([a-z]+(?:-[a-z]+)+)`")
+TYPES = [contract.data for contract in CONTRACTS.values()]
+EACH_JUDGE = pytest.mark.parametrize("service", ["units", "ballots", "pledges"])
+
+
+def readme(folder: str) -> str:
+    return (ROOT / "services" / folder / "README.md").read_text(encoding="utf-8")
+
+
+def section(service: str, heading: str) -> str:
+    return readme(service).split(f"# {heading}\n")[1].partition("\n#")[0]
+
+
+def emitted(service: str) -> set[str]:
+    first_cells = re.findall(r"^\|([^|]+)", section(service, "Emits"), re.MULTILINE)
+    return set(EVENT.findall(" ".join(first_cells)))
+
+
+def own_events(service: str, *, derived: bool) -> set[str]:
+    return {
+        kind.word()
+        for kind in TYPES
+        if f".{service}." in kind.TYPE and issubclass(kind, DerivedEventData) == derived
+    }
+
+
+@EACH_JUDGE
+def test_a_readme_lists_the_events_that_its_service_decides(service: str) -> None:
+    listed = set(EVENT.findall(section(service, "From its inbox")))
+    assert listed == own_events(service, derived=False)
+
+
+@EACH_JUDGE
+def test_a_readme_lists_the_other_services_events_that_its_judge_reads(service: str) -> None:
+    parsed = import_module(f"services.{service}.domain").JUDGE.parsed_event_types
+    listed = set(EVENT.findall(section(service, "From the log")))
+    assert listed == {kind.word() for kind in parsed if f".{service}." not in kind.TYPE}
+
+
+@EACH_JUDGE
+def test_a_readme_has_a_row_for_every_derived_event(service: str) -> None:
+    # A service also emits a few types that publishers can send, such as withdrawals.
+    only_derived = emitted(service) - own_events(service, derived=False)
+    assert only_derived == own_events(service, derived=True)
+
+
+def test_the_doors_readme_lists_the_events_that_it_announces() -> None:
+    assert emitted("door") == {kind.word() for kind in TYPES if hasattr(announcer, kind.__name__)}
+
+
+# The process ``reporting`` only combines three of the others.
+@pytest.mark.parametrize("process", sorted(FACTORIES.keys() - {"reporting"}))
+def test_every_process_is_on_the_map_with_its_port_and_commands(process: str) -> None:
+    folder = FACTORIES[process].split(".")[1]
+    architecture = (ROOT / "docs" / "architecture.md").read_text(encoding="utf-8")
+    commands = section(folder, "Run and test")
+    [tests] = re.findall(r"ARGS=(\S+)", commands)
+
+    assert re.search(
+        rf"^\|[^|]*`services/{folder}/`[^|]*\|[^|]*`{process}`", architecture, re.MULTILINE
+    )
+    assert f"`{process}` {PORTS[process]}" in readme(".")
+    assert f"python -m services run {process}\n" in commands
+    assert any((ROOT / tests).rglob("test_*.py"))
