@@ -21,6 +21,9 @@ COMMITS: Final = {
     "0.5.0": "4b40f478",
     "0.6.0": "3192cd96",
 }
+LAST_RELEASE: Final = [*COMMITS][-1]
+MOST_GROWTH: Final = 1.1
+"""The limit of a cost, relative to the last release."""
 _REPOSITORY: Final = Path(__file__).parents[2]
 _PREPARE: Final = """
 import asyncio, json, sys

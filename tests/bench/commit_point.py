@@ -23,7 +23,7 @@ import psutil
 from services.archive.fingerprint_publishing import are_fingerprints_published
 from services.archive.store import SealedLog
 from services.tools.runtime.processes import DECIDING, System
-from tests.bench.baseline import Baseline
+from tests.bench.baseline import LAST_RELEASE, MOST_GROWTH, Baseline
 from tests.bench.door import by_publisher, publish, requests
 from tests.bench.load import OCTOBER, ORIGIN
 from tests.bench.measures import DEADLINE, cpu_seconds
@@ -42,7 +42,6 @@ if TYPE_CHECKING:
 PROCESSES: Final = ("door", *DECIDING, "projector", "archive")
 STORE: Final = "SeaweedFS"
 PLAIN, COMMITTING = "this release", "with a commit point"
-LEAST_GAIN: Final = 1.5
 LEAST_THROUGHPUT: Final = 0.7
 MOST_CPU: Final = 1.15
 POLL_SECONDS: Final = 0.01
@@ -82,12 +81,12 @@ def measure_commit_point(report: Report, folder: Path, sizes: Sizes) -> None:
 
 
 def measure_rate(report: Report, folder: Path, sizes: Sizes) -> None:
-    """Report this release's highest rate and its CPU time per event, relative to release 0.4.0."""
-    pairs = list(zip(*_take_turns(report, folder, sizes, "0.4.0"), strict=True))
+    """Report this release's highest rate and its CPU time per event, relative to the last release."""
+    pairs = list(zip(*_take_turns(report, folder, sizes, LAST_RELEASE), strict=True))
     rates = [new.rate / old.rate for old, new in pairs]
-    report.add("rate, this release to 0.4.0", "×", rates, at_least=LEAST_GAIN)
+    report.add(f"rate, this release to {LAST_RELEASE}", "×", rates)
     costs = [new.total_cpu / old.total_cpu for old, new in pairs]
-    report.add("CPU, this release to 0.4.0", "×", costs)
+    report.add(f"CPU, this release to {LAST_RELEASE}", "×", costs, at_most=MOST_GROWTH)
 
 
 def _take_turns(

@@ -30,7 +30,8 @@ if TYPE_CHECKING:
 
     from tests.bench.figures import Report
 
-MOST_MS: Final = 200
+MOST_MS: Final = 100
+"""The limit on a machine where the part ``peers`` verifies a signature in 135 µs."""
 MOST_RATIO: Final = 2
 MOST_KB: Final = 100
 _RUNS: Final = 4
@@ -62,6 +63,7 @@ _UNLINKED_PAGES: Final = (
     ),
     *(f"{ROOT}/{AUTHORITY}/nhap-thay/{_CYCLE}/{step}" for step in ("tu-cham", "chot-diem")),
     *(f"{ROOT}/{AUTHORITY}/{path}" for path in ("thiet-lap", "thiet-lap/nam")),
+    f"{ROOT}/giua-nam",
     "/cai-dat",
     "/dang-nhap",
     "/in-thu",
@@ -101,7 +103,7 @@ def _get_routes(routes: Iterable[Any], prefix: str = "") -> Iterator[str]:
 
 def _is_page(route: str) -> bool:
     """Return whether a route serves Vietnamese HTML; the English pages have the same handlers."""
-    is_other = re.match(rf"/(en|v1|static)(/|$)|{ROOT}/tep/|/dang-nhap/", route)
+    is_other = re.match(rf"/(en|v1|static)(/|$)|{ROOT}/tep/|/dang-nhap/|/tro-giup/pictures/", route)
     return not is_other and "." not in route.rpartition("/")[2]
 
 

@@ -1,4 +1,4 @@
-"""What ``thidua serve`` costs with one small cluster, beside release 0.3.0: CPU to start, memory, and CPU when idle."""
+"""What ``thidua serve`` costs with one small cluster, beside the last release: CPU to start, memory, and CPU when idle."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 import psutil
 
-from tests.bench.baseline import Baseline, start_interpreter
+from tests.bench.baseline import LAST_RELEASE, MOST_GROWTH, Baseline, start_interpreter
 from tests.bench.starting import THIDUA
 from thidua.testing.waiting import wait_until
 
@@ -22,7 +22,6 @@ if TYPE_CHECKING:
 
     from tests.bench.figures import Report
 
-RELEASE: Final = "0.3.0"
 SETTLE_SECONDS: Final = 5
 _PLAY: Final = """
 import sys
@@ -48,9 +47,9 @@ FIGURES: Final = (("CPU to start", "s"), ("memory, PSS", "MB"), ("CPU when idle"
 
 def measure_serve(report: Report, folder: Path, runs: int, idle_seconds: float) -> None:
     """Start both versions in turn on copies of the example year, and report each figure and its ratio."""
-    baseline = Baseline(folder / "baseline", RELEASE)
+    baseline = Baseline(folder / "baseline", LAST_RELEASE)
     year = _prepare_data_folder(baseline, folder / "year")
-    versions = {RELEASE: baseline.spawn, "now": start_interpreter}
+    versions = {LAST_RELEASE: baseline.spawn, "now": start_interpreter}
     costs: dict[str, list[Cost]] = {version: [] for version in versions}
     for version, spawn in versions.items():
         year = shutil.copytree(year, folder / version)
@@ -66,8 +65,8 @@ def measure_serve(report: Report, folder: Path, runs: int, idle_seconds: float) 
     for index, (name, unit) in enumerate(FIGURES):
         then, now = ([cost[index] for cost in costs[version]] for version in versions)
         report.add(f"serve, {name}", unit, now)
-        report.add(f"… of {RELEASE}", unit, then)
-        report.add("… ratio", "×", [median(now) / median(then)], at_most=0.5)
+        report.add(f"… of {LAST_RELEASE}", unit, then)
+        report.add("… ratio", "×", [median(now) / median(then)], at_most=MOST_GROWTH)
 
 
 def _prepare_data_folder(baseline: Baseline, data: Path) -> Path:
