@@ -119,6 +119,8 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
         roles |= {Role.PRESIDING}
     context = replace(context, roles=roles)
     judgement = _check_publisher(context) or _run_validation_rule(context)
+    if isinstance(judgement, Recorded):
+        return judgement
     presiding = _presiding_unit(event, cycle)
     return with_officer_names(judgement, registry, frame, before, day, version, presiding)
 

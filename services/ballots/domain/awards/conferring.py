@@ -441,9 +441,13 @@ def _available_award_actions(context: EventContext, cycle: Cycle) -> Iterator[Of
         },
         **{pair: vote.held_on for pair, vote in decisions.council.items()},
     }
+    rewards = {
+        code: current_reward_amount(context, context.titles[code])
+        for code in {code for _, code in (*held_on, *cycle.proposed_unit_titles)}
+        if code in context.titles
+    }
     for (unit, code), voted_on in held_on.items():
-        title = context.titles.get(code)
-        if title is None or (money := current_reward_amount(context, title)) is None:
+        if (money := rewards.get(code)) is None:
             continue
         decided = b.AwardDecidedV2(
             unit=unit, award=code, decision=TEXT, decided_on=today, reward=money
@@ -452,8 +456,7 @@ def _available_award_actions(context: EventContext, cycle: Cycle) -> Iterator[Of
         refused = (unit, code) in decisions.refused
         yield Offer(decided, subject, DECISION_FIELDS, until, is_required=not refused)
     for unit, code in sorted(cycle.proposed_unit_titles):
-        title = context.titles.get(code)
-        if title is not None and (money := current_reward_amount(context, title)) is not None:
+        if (money := rewards.get(code)) is not None:
             recorded = b.AwardDecidedV2(
                 unit=unit, award=code, decision=TEXT, decided_on=today, reward=money, document=HASH
             )

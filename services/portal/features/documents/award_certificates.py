@@ -13,7 +13,7 @@ from services.portal.core.documents.signatures import issuer_signer
 from services.portal.features.commendations.documents import commended_person
 from services.reporting.projections.awards.award_queries import Award, read_awards
 from services.reporting.projections.commendations import Commendation, list_commendations
-from services.reporting.projections.log.corrections import item_events
+from services.reporting.projections.log.corrections import items_in_order
 from services.reporting.projections.year.cycles import all_cycles
 from thidua.contracts import ballots as b
 from thidua.contracts.commendations import CommendationDecided
@@ -82,23 +82,17 @@ def _serials(data: DocumentData) -> dict[tuple[str, str, str, str], int]:
     cycles = {
         c.cycle for c in all_cycles(data.read, authority=data.authority) if c.year == data.year
     }
-    conferring = {
-        kind.word() for kind in (b.AwardDecidedV2, b.AwardDowngraded, CommendationDecided)
-    }
+    conferring = (b.AwardDecidedV2, b.AwardDowngraded, CommendationDecided)
     serials: dict[tuple[str, str, str, str], int] = {}
-    for _, cycle, item in sorted(
-        data.read.values(item_events, "position", "subject", "item", subject=cycles)
-    ):
-        word, *pairs = item.split(" ")
-        if word in conferring:
-            named: dict[str, str] = dict(pair.split("=") for pair in pairs)
-            key = (
-                cycle,
-                named["unit"],
-                named.get("commendation", ""),
-                named.get("to", named.get("award", "")),
-            )
-            serials.setdefault(key, len(serials) + 1)
+    for cycle, item in items_in_order(data.read, cycles, conferring):
+        named: dict[str, str] = dict(pair.split("=") for pair in item.split(" ")[1:])
+        key = (
+            cycle,
+            named["unit"],
+            named.get("commendation", ""),
+            named.get("to", named.get("award", "")),
+        )
+        serials.setdefault(key, len(serials) + 1)
     return serials
 
 

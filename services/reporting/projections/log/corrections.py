@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from itertools import groupby
 from typing import TYPE_CHECKING, Final, Literal
 
-from sqlalchemy import Index, select, tuple_
+from sqlalchemy import Index, func, or_, select
 
 from services.reporting.columns import (
     boolean_column,
@@ -28,8 +28,6 @@ from thidua.contracts.withdrawal import Withdrawal
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Sequence
-
-    from sqlalchemy import ColumnElement
 
     from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import BufferedRows, Row
@@ -132,16 +130,28 @@ def replacements_at_positions(read: ReadSnapshot, positions: Collection[int]) ->
 
     A change is a correction, a withdrawal, or a replacement by a newer event.
     """
-    columns = read.table(item_events).alias().c
-    items = select(columns.subject, columns.item).where(columns.position.in_(positions))
-    outer = read.table(item_events).c
-    rows = _read_item_histories(read, tuple_(outer.subject, outer.item).in_(items))
-    return [replacement for history in rows for replacement in _find_replacements(history)]
+    items = set(read.values(item_events, "subject", "item", position=set(positions)))
+    histories = _read_item_histories(
+        read, subject={subject for subject, _ in items}, item={item for _, item in items}
+    )
+    return [
+        replacement
+        for history in histories
+        if (history[0]["subject"], history[0]["item"]) in items
+        for replacement in _find_replacements(history)
+    ]
 
 
 def list_replacements(read: ReadSnapshot, subject: str) -> list[Replacement]:
     """Return the corrections, withdrawals and replacements by newer events in a cycle or registry, in log order."""
-    rows = _read_item_histories(read, read.table(item_events).c.subject == subject)
+    # A generation built by an older release lacks the table.
+    if not read.has_table(item_events):
+        return []
+    # A registry has thousands of items, and nearly all have a single event.
+    columns = read.table(item_events).c
+    items = select(columns.item).where(columns.subject == subject).group_by(columns.item)
+    changed = set(read.connection.scalars(items.having(func.count() > 1)))
+    rows = _read_item_histories(read, subject=subject, item=changed)
     found = (replacement for history in rows for replacement in _find_replacements(history))
     return sorted(found, key=lambda item: item.position)
 
@@ -157,25 +167,31 @@ def latest_event_per_item(read: ReadSnapshot, subject: str) -> list[Row]:
 
     Withdrawn facts are omitted.
     """
-    latest = (
-        history[-1]
-        for history in _read_item_histories(read, read.table(item_events).c.subject == subject)
-    )
+    latest = (history[-1] for history in _read_item_histories(read, subject=subject))
     return sorted(
         (row for row in latest if row["action"] != "withdrawn"), key=lambda row: -row["position"]
     )
 
 
-def _read_item_histories(
-    read: ReadSnapshot, condition: ColumnElement[bool]
-) -> Iterator[Sequence[Row]]:
-    """Yield the rows that match *condition*, grouped by the recorded fact that they concern and sorted in log order."""
-    # A generation built by an older release lacks the table.
+def items_in_order(
+    read: ReadSnapshot, subjects: Collection[str], kinds: Iterable[type[EventData]]
+) -> list[tuple[str, str]]:
+    """Return the subject and item key of each event of the given *kinds*, in log order. The kinds must have key fields."""
     if not read.has_table(item_events):
-        return
-    result = read.connection.execute(select(read.table(item_events)).where(condition))
+        return []
+    columns = read.table(item_events).c
+    is_wanted = or_(*(columns.item.startswith(f"{kind.word()} ") for kind in kinds))
+    query = select(columns.subject, columns.item).where(columns.subject.in_(subjects), is_wanted)
+    return [
+        (row.subject, row.item) for row in read.connection.execute(query.order_by(columns.position))
+    ]
+
+
+def _read_item_histories(read: ReadSnapshot, **equals: object) -> Iterator[Sequence[Row]]:
+    """Yield the matching rows, grouped by the recorded fact that they concern and sorted in log order."""
+    names = item_events.columns.keys()
     rows = sorted(
-        (read.mask.mask_row(item_events, dict(row)) for row in result.mappings()),
+        (dict(zip(names, row, strict=True)) for row in read.values(item_events, *names, **equals)),
         key=lambda row: (row["subject"], row["item"], row["position"]),
     )
     for _, history in groupby(rows, key=lambda row: (row["subject"], row["item"])):
