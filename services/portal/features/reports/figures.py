@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass
 from decimal import ROUND_HALF_UP, Decimal
 from typing import TYPE_CHECKING, Final
@@ -21,6 +22,8 @@ if TYPE_CHECKING:
 PAPER_REPORT_SUMMARY: Final = "Báo cáo được gửi bằng văn bản giấy."
 """The text of a recorded report without a file. A report without any content would count as not done."""
 _HUNDREDTH: Final = Decimal("0.01")
+_NUMBERED_CODE: Final = re.compile(r"(ct|chi-tieu)-\d+")
+"""The desk and the importer number each year's targets anew, so such a code says nothing about what is measured."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,13 +70,28 @@ def collect_reported_figures(data: DocumentData) -> list[ReportedFigure]:
     old_targets, old_values = _year_figures(data, data.cycle_at_year_offset(-1), lambda _: True)
     figures = []
     for code in dict.fromkeys([*targets, *values]):
-        target, old_target = targets.get(code), old_targets.get(code)
-        is_comparable = not (target and old_target) or target.measure == old_target.measure
-        previous = old_values.get(code, {}) if is_comparable else {}
+        target = targets.get(code)
+        old_code = comparable_code(target, old_targets) if target else code
+        previous = old_values.get(old_code, {}) if old_code else {}
         figures.append(
             ReportedFigure(figure_name(code, target), target, values.get(code, {}), previous)
         )
     return figures
+
+
+def comparable_code(target: PledgeTarget, old_targets: Mapping[str, PledgeTarget]) -> str | None:
+    """Return the code under which last year reported the same figure as *target*, if it can have."""
+    namesakes = [
+        code
+        for code, old in old_targets.items()
+        if (old.name_vi.casefold(), old.measure) == (target.name_vi.casefold(), target.measure)
+    ]
+    if target.target in namesakes:
+        return target.target
+    if _NUMBERED_CODE.fullmatch(target.target):
+        return namesakes[0] if len(namesakes) == 1 else None
+    old_target = old_targets.get(target.target)
+    return None if old_target and old_target.measure != target.measure else target.target
 
 
 def _year_figures(
