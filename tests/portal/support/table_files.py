@@ -33,12 +33,14 @@ def _typed(text):
         return text or None
 
 
-def xlsx(*tables, names=(), hidden_columns="", hidden_rows=()):
+def xlsx(*tables, names=(), hidden_columns="", hidden_rows=(), hidden_sheets=()):
     """Return a workbook. A cell that starts with ``~`` is struck out, and so is ``~text~`` within one."""
     book = Workbook()
     book.remove(book.active)
     for number, rows in enumerate(tables):
         sheet = book.create_sheet(names[number] if names else f"Sheet{number + 1}")
+        if number in hidden_sheets:
+            sheet.sheet_state = "hidden"
         for letter in hidden_columns:
             sheet.column_dimensions[letter].hidden = True
         for row in hidden_rows:

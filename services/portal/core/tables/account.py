@@ -29,7 +29,7 @@ from services.portal.core.tables.answers import (
     table_key,
     text_keys,
 )
-from services.portal.core.tables.cells import NUMERIC, PICTURE, CellError, Problem
+from services.portal.core.tables.cells import PICTURE, POINTS, CellError, Problem
 from services.portal.core.tables.edits import edited, rearranged
 from services.portal.core.tables.prose import is_label
 from thidua.excel.faults import quoted
@@ -51,6 +51,10 @@ _MAX_QUOTED: Final = 8
 _SENTENCE_END: Final = re.compile(r"(?:[;,]|(?<!\.)(?<!v\.v)\.)$")
 _ODD_END: Final = re.compile(r"[^\w)\]>%‰+”’\"'…?.]$|_$|[^\w.)%”\"…]\.$")
 _HIDDEN: Final = Word("Ẩn trong tệp", "Hidden in the file")
+_HIDDEN_CHOICES: Final = {
+    IGNORE: Word("Bỏ phần bị ẩn", "Leave them out"),
+    YES: Word("Đọc cả phần bị ẩn", "Read them too"),
+}
 
 
 class Control(NamedTuple):
@@ -289,14 +293,21 @@ class Account:
             "Bảng có dòng, cột bị ẩn hoặc bị lọc.",
             "The table has hidden or filtered rows or columns.",
         )
-        options = {
-            IGNORE: Word("Bỏ phần bị ẩn", "Leave them out"),
-            YES: Word("Đọc cả phần bị ẩn", "Read them too"),
-        }
         if is_doubt:
-            self.ask(problem, options, table_key(grid, HIDDEN), "")
+            self.ask(problem, _HIDDEN_CHOICES, table_key(grid, HIDDEN), "")
         else:
-            self.assume(problem, options, IGNORE, table_key(grid, HIDDEN))
+            self.assume(problem, _HIDDEN_CHOICES, IGNORE, table_key(grid, HIDDEN))
+
+    def reads_hidden_sheet(self, grid: Grid) -> bool:
+        """Return whether the user wants a hidden sheet read. One answer serves all that have none of their own."""
+        if answer := self.answers.get(table_key(grid)):
+            return answer == YES
+        hidden = [each for each in self.grids if each.is_hidden]
+        names = _listed(each.name for each in hidden)
+        problem = Problem(
+            f"Tệp có trang tính bị ẩn: {names}.", f"The file has hidden sheets: {names}."
+        )
+        return self.ask(problem, _HIDDEN_CHOICES, table_key(hidden[0], "trang-an"), "") == YES
 
     def tidy_name(self, cell: Cell) -> str:
         """Return a name without the punctuation of the list that it is in, and ask about any other sign at its end."""
@@ -368,14 +379,15 @@ class Account:
             options = {IGNORE: Word("Bỏ qua ô này", "Leave it out"), JOIN: JOIN_LABEL}
             guess = JOIN if cell.text[0].islower() else ""
             return bool(self.ask(problem, options, row_key(cell.grid, cell.row), guess))
-        if NUMERIC.fullmatch(cell.text):
+        if POINTS.fullmatch(cell.text):
             figures = {
                 YES: Word(
                     "Bỏ qua các số tô vàng ở cột này", "Leave out this column's highlighted figures"
                 )
             }
             return bool(self.ask(problem, figures, f"hoi/so-{cell.grid.number}-{cell.column}", ""))
-        return self.confirm(problem, "Bỏ qua ô này", "Leave it out")
+        is_name = cell.column == self.tables[cell.grid.number].name_column
+        return self.confirm(problem, "Bỏ qua ô này", "Leave it out", is_safe=not is_name)
 
     def _with_others(self, doubt: Control) -> Control:
         return doubt._replace(others=tuple(self._asked[doubt.key].values())[1:])

@@ -16,6 +16,8 @@ UNCALCULATED: Final = "#FORMULA!"
 PICTURE: Final = "#PICTURE!"
 """The entry among a grid's unseen texts that says that its file has pictures."""
 NUMERIC: Final = re.compile(r"[+-]?\d[\d.,]*")
+POINTS: Final = re.compile(rf"{NUMERIC.pattern} ?(?:điểm|đ|/ ?\d{{1,3}})?", re.IGNORECASE)
+"""A figure that may be points, such as 38, "38 điểm" or 38/40."""
 _FORMULA_ERROR: Final = re.compile(r"#[A-Z/0_]+[!?]?")
 _THOUSANDS: Final = re.compile(r"[+-]?[1-9]\d{0,2}\.\d{3}")
 _POINTS_WORDS: Final = re.compile(r"\s*(?:điểm|đ)[.;]?$", re.IGNORECASE)
@@ -33,7 +35,7 @@ class Grid(NamedTuple):
     ``comments`` has the cells' comments in the same form, and ``displayed``, in order, the text that a spreadsheet shows
     for a formula whose stored result, which is in the rows, has more decimals.
 
-    The last two fields follow from the user's edits. ``sources`` gives each row's index in the file and, if that
+    Two fields follow from the user's edits. ``sources`` gives each row's index in the file and, if that
     row was split, its part. ``added`` has the column and field of each value that was given for all rows.
     """
 
@@ -51,6 +53,7 @@ class Grid(NamedTuple):
     displayed: tuple[tuple[int, int, str], ...] = ()
     sources: tuple[tuple[int, int], ...] = ()
     added: tuple[tuple[int, str], ...] = ()
+    is_hidden: bool = False
 
     @property
     def width(self) -> int:

@@ -31,6 +31,7 @@ if TYPE_CHECKING:
     from services.portal.core.tables.headers import ColumnSpec
 
 _INSTRUCTIONS: Final = Word("Hướng dẫn điền mẫu", "A template's instructions")
+_HIDDEN_SHEET: Final = Word("Trang tính bị ẩn", "A hidden sheet")
 _REPEATED: Final = Word("Lặp lại bảng trước", "Repeats an earlier table")
 
 
@@ -61,9 +62,7 @@ def find_tables(
             table.clear_none_marks()
             table.account_for_columns()
         else:
-            account.skipped[table.grid.number] = table
-            for row in range(len(table.grid.rows)):
-                account.ignore(reason, table.grid.filled_cells(row))
+            _skip(table, reason)
     tables = list(account.tables.values())
     missing = [(table, spec) for table in tables for spec in table.missing_fields()]
     for table, spec in missing:
@@ -77,6 +76,12 @@ def find_tables(
     return [] if missing else tables
 
 
+def _skip(table: Table, reason: Word) -> None:
+    table.account.skipped[table.grid.number] = table
+    for row in range(len(table.grid.rows)):
+        table.account.ignore(reason, table.grid.filled_cells(row))
+
+
 def _candidates(
     account: Account, specs: Sequence[ColumnSpec], refine: Callable[[Table], None]
 ) -> list[Table]:
@@ -86,6 +91,9 @@ def _candidates(
     letterheads: dict[str, list[Cell]] = {}
     for grid in account.grids:
         table = _find_table(account, grid, fields, candidates[-1] if candidates else None)
+        if grid.is_hidden and not (is_guide(grid) or account.reads_hidden_sheet(grid)):
+            _skip(table, _HIDDEN_SHEET)
+            continue
         refine(table)
         table.apply_answers()
         cells = [cell for row in range(len(grid.rows)) for cell in grid.filled_cells(row)]

@@ -21,6 +21,7 @@ from thidua.excel.cells import CellFaultError, Shown, exact
 from thidua.excel.container import bounded, unpacked
 from thidua.excel.delimited import _decode_unicode_text, _parse_rows
 from thidua.excel.faults import SheetCode, WorkbookError
+from thidua.excel.forms import RULES_SHEET
 from thidua.excel.scanning import Bounds
 from thidua.text import display_date
 
@@ -40,7 +41,7 @@ _POINTS_HEADING: Final = re.compile(r"(.+?) ((?:thang |khung |số |mức )?đi�
 
 def parse_grids(raw: bytes) -> tuple[Grid, ...]:
     """
-    Return the visible sheets or tables of a workbook, a Word document, HTML or delimited text.
+    Return the sheets or tables of a workbook, a Word document, HTML or delimited text.
 
     Raise ``WorkbookError`` if the file cannot be read or exceeds the limits of :mod:`thidua.excel`.
     """
@@ -61,12 +62,19 @@ def parse_grids(raw: bytes) -> tuple[Grid, ...]:
         text = _decode_unicode_text(raw)
         sheet = _sheet_grid(_delimited_sheet(text))._replace(name="")
         grids = [_with_lost_columns(sheet) if sheet.width == 1 else sheet]
-    parted = (part for grid in normalise_grids(grids) for part in _stacked_tables(grid))
+    parted = (part for grid in _normalised(grids) for part in _stacked_tables(grid))
     return tuple(
         grid._replace(rows=tuple(tuple(map(_without_closing_mark, row)) for row in grid.rows))
         for grid in parted
         if any(map(any, grid.rows))
     )
+
+
+def _normalised(grids: list[Grid]) -> list[Grid]:
+    """Normalise hidden sheets apart, because one that is left over in an old font must not decide the others' encoding."""
+    shown = iter(normalise_grids([grid for grid in grids if not grid.is_hidden]))
+    hidden = iter(normalise_grids([grid for grid in grids if grid.is_hidden]))
+    return [next(hidden if grid.is_hidden else shown) for grid in grids]
 
 
 def _without_closing_mark(text: str) -> str:
@@ -219,11 +227,10 @@ def _workbook_grids(
 
 def _sheet_grids(sheets: Iterable[Sheet]) -> list[Grid]:
     sheets = list(sheets)
-    hidden = tuple(
-        sheet.name for sheet in sheets if sheet.hidden and not sheet.name.startswith("_")
-    )
-    grids = [_sheet_grid(sheet) for sheet in sheets if not sheet.hidden]
-    return [grid._replace(unseen=(*grid.unseen, *hidden)) for grid in grids]
+    if any(sheet.name == RULES_SHEET for sheet in sheets):
+        # This software's templates keep their rules and menus in such sheets.
+        sheets = [sheet for sheet in sheets if not (sheet.hidden and sheet.name.startswith("_"))]
+    return list(map(_sheet_grid, sheets))
 
 
 def _sheet_grid(sheet: Sheet) -> Grid:
@@ -254,7 +261,7 @@ def _sheet_grid(sheet: Sheet) -> Grid:
         if row <= len(rows) and (text := _displayed_result(sheet, row, column))
     )
     grid = Grid(sheet.name, rows, merged, hidden_rows, hidden_columns, unseen=struck)
-    return grid._replace(comments=comments, displayed=displayed)
+    return grid._replace(comments=comments, displayed=displayed, is_hidden=sheet.hidden)
 
 
 def _displayed_result(sheet: Sheet, row: int, column: int) -> str:

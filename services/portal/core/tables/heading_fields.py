@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
     from services.portal.core.tables.cells import Cell
+    from services.portal.core.tables.headers import ColumnSpec
     from services.portal.core.tables.tables import Row, Table
 
     Guess = Callable[[Table, Caption], str]
@@ -39,15 +40,23 @@ def _no_field(_table: Table, _caption: Caption) -> str:
 
 
 def fill_from_headings(
-    tables: Sequence[Table], of_label: Guess = _no_field, of_heading: Guess = _no_field
+    tables: Sequence[Table],
+    of_label: Guess = _no_field,
+    of_heading: Guess = _no_field,
+    *,
+    is_outline: bool = False,
 ) -> None:
-    """Add a column for each field that a table's label or headings fill, by the user's choice or else the guess."""
+    """
+    Add a column for each field that a table's label or headings fill, by the user's choice or else the guess.
+
+    In a table that *is_outline*, the other headings are lines with points, so their fields are filled too.
+    """
     labels = {table: _label_scope(table, of_label) for table in tables}
     scopes: dict[Table, list[_Scope]] = {}
     for table, label in labels.items():
         own = [label] if label else list(carried_over(table, scopes) or ())
         filled: dict[str, dict[int, str]] = {}
-        for row, scope in _scoped_rows(table, own, of_heading):
+        for row, scope in _scoped_rows(table, own, of_heading, is_outline=is_outline):
             filled.setdefault(scope.key, {})[row.index] = _text_for(table, scope)
         if any(scope.key for scope in own):
             scopes[table] = own
@@ -73,15 +82,20 @@ def field_options(table: Table) -> dict[str, Word]:
     return {
         key: Word(f"Điền vào mục: {label.vi}", f"Fill in: {label.en}")
         for key, label in table.free_fields.items()
-        if key != NUMBER.key and table.fields[key].headings
+        if key != NUMBER.key and not _needs_own_heading(table.fields[key])
     }
+
+
+def _needs_own_heading(spec: ColumnSpec) -> bool:
+    """Return whether a field stands for the unit, year or award that its column's heading names."""
+    return not spec.headings and (spec.repeats or "/" in spec.key)
 
 
 def offer_heading_fields(table: Table, usual: Word) -> None:
     """Let the user make each row that was read as a heading fill a field, instead of its *usual* meaning."""
     options = {IGNORE: usual} | field_options(table)
     for row in table.body:
-        if row.index in table.headings:
+        if row.is_heading or (row.index in table.headings and _may_fill(row)):
             problem = _words(row)[0].problem("Đề mục này", "This heading")
             table.account.assume(
                 problem, options, table.fillers.get(row.index, IGNORE), heading_key(row)
@@ -100,7 +114,9 @@ def _label_scope(table: Table, guess: Guess) -> _Scope | None:
     return None if key == IGNORE else _Scope(_style(label.parts) or "table", key, label)
 
 
-def _scoped_rows(table: Table, scopes: list[_Scope], guess: Guess) -> Iterator[tuple[Row, _Scope]]:
+def _scoped_rows(
+    table: Table, scopes: list[_Scope], guess: Guess, *, is_outline: bool
+) -> Iterator[tuple[Row, _Scope]]:
     """Yield each item with every heading that fills one of its fields, the outermost first. *scopes* keeps the open ones."""
     for row in table.body:
         if heading := _heading_scope(row, guess):
@@ -108,20 +124,27 @@ def _scoped_rows(table: Table, scopes: list[_Scope], guess: Guess) -> Iterator[t
             if heading.style in styles:
                 del scopes[styles.index(heading.style) :]
             scopes.append(heading)
+        is_section = row.is_heading or (heading and heading.style == "I")
         if heading and heading.key:
             table.fillers[row.index] = heading.key
             row.use_as_heading()
-        elif not (row.is_total or row.is_heading or (heading and heading.style == "I")):
+        elif not row.is_total and (is_outline or not is_section):
             yield from ((row, scope) for scope in scopes if scope.key)
+
+
+def _may_fill(row: Row) -> bool:
+    if row.is_data or row.is_total:
+        return False
+    return row.is_heading or row.number.isupper() or len(_words(row)) == 1
 
 
 def _heading_scope(row: Row, guess: Guess) -> _Scope | None:
     """Return the scope that a row opens, if it may be a heading."""
-    table = row.table
-    cell, *others = _words(row)
-    is_certain = row.is_heading or row.number.isupper()
-    if row.is_data or row.is_total or (others and not is_certain):
+    if not _may_fill(row):
         return None
+    table = row.table
+    cell = _words(row)[0]
+    is_certain = row.is_heading or row.number.isupper()
     caption = read_caption(cell.text)
     style = _style(split_number(cell.text, row.number).parts)
     is_likely = is_certain or style in {"A", "I"} or _reads_like_heading(row, cell)

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final, TypeVar
 from services.portal.core.tables.answers import IGNORE, YES, table_key
 from services.portal.core.tables.cells import Problem
 from services.portal.core.tables.headers import has_letters
-from services.portal.core.tables.numbering import ROW_NUMBER
+from services.portal.core.tables.numbering import ROW_NUMBER, split_number
 from thidua.excel.faults import quoted
 from thidua.words.codes import Word
 
@@ -29,6 +29,19 @@ def link_parts(table: Table, before: Table) -> None:
         table.previous = before
         if table.grid.paragraphs == 0 and table.header.top == 0:
             table.letterhead = before.titles[::-1]
+    if _is_next_section(table, before):
+        table.letterhead = [
+            cell for cell in before.titles[::-1] if not split_number(cell.text).parts
+        ]
+
+
+def _is_next_section(table: Table, before: Table) -> bool:
+    """Return whether only numbered headings separate two tables of a document, so that one title is over both."""
+    if not table.grid.paragraphs or table.grid.file != before.grid.file:
+        return False
+    between = (cell for cell in table.titles if cell.grid is table.grid)
+    is_section = any(split_number(cell.text).parts for cell in before.titles[:1])
+    return is_section and all(split_number(cell.text).parts for cell in between)
 
 
 def _has_new_title(table: Table, previous: Table) -> bool:

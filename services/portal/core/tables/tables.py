@@ -21,7 +21,7 @@ from services.portal.core.tables.answers import (
     row_key,
 )
 from services.portal.core.tables.captions import periods_in, read_caption
-from services.portal.core.tables.cells import NUMERIC, Cell, Problem, is_none_mark
+from services.portal.core.tables.cells import NUMERIC, POINTS, Cell, Problem, is_none_mark
 from services.portal.core.tables.headers import (
     NUMBER,
     has_letters,
@@ -37,7 +37,9 @@ from services.portal.core.tables.values import (
     unknown_words,
 )
 from thidua.excel._layout import is_note_row, is_signature_row, normalise_words
+from thidua.excel.columns import CODE_OF
 from thidua.excel.faults import quoted
+from thidua.excel.forms import FORMS
 from thidua.excel.scanning import MAX_COLUMNS
 from thidua.words.codes import Word
 
@@ -68,6 +70,12 @@ _ENDS_TABLE: Final = re.compile(
 )
 _OWN_GUIDE: Final = "Hướng dẫn: "
 """The start of the sheet of instructions in this software's templates."""
+_OWN_REFERENCES: Final = frozenset(
+    column.heading if column.hidden else CODE_OF + column.heading
+    for form in FORMS.values()
+    for column in form.columns
+    if column.hidden or column.choice
+)
 _MAX_SIGNATURE_ROWS: Final = 8
 _HARMLESS: Final = (
     "va, hoac, cua, cac, ve, theo, trong, ten, so, nam, nam hoc, thi dua, noi dung, thong tin, neu co, ghi ro, day du, "
@@ -538,9 +546,15 @@ class Table:
                 f"Tên cột là “{spec.label.vi}”, nhưng các ô ghi “{quoted(texts[0])}”…",
                 f"The heading means “{spec.label.en}”, but the cells say “{quoted(texts[0])}”…",
             )
-            self.account.ask(
-                problem, self._column_options([column]), self.column_key(column), IGNORE
-            )
+            self.doubt_meaning(column, problem)
+            # Until the user answers, each of its cells would be a doubt of its own.
+            self.meanings[column] = IGNORE
+
+    def doubt_meaning(self, column: int, problem: Problem) -> None:
+        """Make the user say what a recognised column holds. Keeping it may grant something, and leaving it out loses data."""
+        if not self.account.ask(
+            problem, self._column_options([column]), self.column_key(column), ""
+        ):
             self.unclear.add(column)
 
     def _unknown_words(self, column: int) -> str:
@@ -600,7 +614,7 @@ class Table:
         """Return the meaning to fill in for a column in doubt. Only the user leaves out points or a recognised field."""
         likely = self._likely_meaning(column, options)
         takes_points = any(spec.is_numeric for spec in self.fields.values())
-        has_points = takes_points and mostly(NUMERIC, self.texts.get(column, ()))
+        has_points = takes_points and mostly(POINTS, self.texts.get(column, ()))
         is_dropped = likely == IGNORE or (likely in self.fields and self.fields[likely].is_ignored)
         return "" if is_dropped and (has_points or column in self.meanings) else likely
 
@@ -711,12 +725,18 @@ class Table:
             )
             row.doubt_role(problem, JOIN if cell.text[0].islower() else ITEM)
 
+    def _is_reference(self, column: int) -> bool:
+        """Return whether a column is one that this software's templates hide."""
+        texts = (self.grid.cell_text(row, column) for row in range(len(self.grid.rows)))
+        return self.is_own and not _OWN_REFERENCES.isdisjoint(texts)
+
     def _hides_data(self) -> bool:
         """Return whether a hidden row or column has more than marks for "none" below the header."""
         grid = self.grid
         hidden_rows = set(grid.hidden)
-        # This software's workbooks keep their own references in hidden columns.
-        hidden_columns = set() if self.is_own else set(grid.hidden_columns)
+        hidden_columns = {
+            column for column in grid.hidden_columns if not self._is_reference(column)
+        }
         return any(
             not is_none_mark(text)
             for row in range(self.header.end, len(grid.rows))

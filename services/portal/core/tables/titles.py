@@ -9,7 +9,7 @@ from services.portal.core.tables.answers import table_key
 from services.portal.core.tables.captions import periods_in
 from services.portal.core.tables.cells import Problem
 from services.portal.core.tables.prose import STOCK_PHRASE, TITLE_LINE
-from services.portal.core.tables.tables import TABLE_CHOICES
+from services.portal.core.tables.tables import TABLE_CHOICES, is_sheet
 from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
 from thidua.words._years import CALENDAR, YearKind
@@ -45,8 +45,13 @@ def doubt_qualified_tables(tables: Sequence[Table], status: re.Pattern[str] | No
         for text in (*(cell.single_line_text for cell in table.titles[::-1]), table.grid.name)
         if (found := _PART_OF_YEAR.search(text) or (status and status.search(text)))
     }
+    asked = set()
     for table, found in limits.items():
-        _ask_about_limit(table, found)
+        # Of the tables under one title, the first that is not left out stands for all.
+        title = (table.grid.file, found.string)
+        if title not in asked or is_sheet(table):
+            _ask_about_limit(table, found)
+        asked.add(title)
 
 
 def doubt_planned_parts(tables: Sequence[Table]) -> None:

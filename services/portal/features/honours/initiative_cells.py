@@ -89,10 +89,20 @@ def _parse(text: str) -> _Stated:
     return _Stated(number, reach, tuple(period.last for period in periods), unknown, written=text)
 
 
+def _is_unknown_mark(stated: _Stated) -> bool:
+    """Return whether all that is unknown in a text is a mark at its start, as in "Ko có", which is no name."""
+    first = stated.unknown[:1]
+    return (
+        first.isalpha() and stated.written.startswith(first) and words.may_be_mark(stated.unknown)
+    )
+
+
 def _parse_named(text: str, *, is_name: bool) -> _Stated:
     """Parse a text that may start with an initiative's name, in which figures and levels mean nothing."""
     stated = _parse(text)
     if not stated.unknown and not (is_name and stated.number):
+        return stated
+    if _is_unknown_mark(stated):
         return stated
     ends = [(match.start(), match.end()) for match in _AFTER_NAME.finditer(text)]
     for start, end in (*ends, (len(text), len(text))):

@@ -7,11 +7,10 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.portal.core.tables.answers import IGNORE, column_property_key, table_key
+from services.portal.core.tables.answers import column_property_key, table_key
 from services.portal.core.tables.captions import periods_in
 from services.portal.core.tables.cells import Problem
 from services.portal.core.tables.prose import CITATION
-from services.portal.core.tables.tables import LEAVE_OUT
 from services.portal.core.tables.titles import (
     doubt_other_year,
     doubt_qualified_tables,
@@ -48,10 +47,14 @@ _AS_TABLE: Final = Word("Theo ô, dòng hoặc bảng", "That of the cell, row o
 _YEAR: Final = re.compile(r"(?:19|20)\d\d")
 _MONTH: Final = re.compile(r"(?:\btháng |\bT|(?<![\w/.-]))\d\d?(?:/| năm )20\d\d", re.IGNORECASE)
 # The exceptions are a letter's date, its stock phrases and the name of the land registry.
+_PROPOSED: Final = re.compile(
+    r"\b(?:(?<!phòng )đăng k[ýí]|dự kiến|đề xuất|(?<!theo )đề nghị(?! của)"
+    r"|kế hoạch (?:sáng kiến|khen thưởng|thi đua))\b",
+    re.IGNORECASE,
+)
 _STATUS: Final = re.compile(
     r"(?<![\d.…_] )(?<![.…_])(?<!ngày )(?<!đến )\btháng \d\d?\b|^(?:T\d\d?|Q[1-4]|HK ?(?:[12]|II?))\b"
-    r"|\b(?:đảng viên|(?<!phòng )đăng k[ýí]|dự kiến|đề xuất|(?<!theo )đề nghị(?! của)"
-    r"|kế hoạch (?:sáng kiến|khen thưởng|thi đua))\b",
+    rf"|\bđảng viên\b|{_PROPOSED.pattern}",
     re.IGNORECASE,
 )
 _OF_FEW: Final = frozenset({columns.INITIATIVES.key, columns.TITLES.key, columns.DISCIPLINED.key})
@@ -108,6 +111,12 @@ class Layout:
     @cached_property
     def names(self) -> set[tuple[str, ...]]:
         return set(map(name_identity, self.persons.values()))
+
+    @cached_property
+    def is_proposal(self) -> bool:
+        """Whether a title or the sheet's name says that the list is only planned or proposed."""
+        titles = (cell.single_line_text for cell in self.table.titles)
+        return any(map(_PROPOSED.search, (self.table.grid.name, *titles)))
 
     @property
     def repeats_persons(self) -> bool:
@@ -384,5 +393,4 @@ def _doubt_month(table: Table, column: Column) -> None:
             f"Tên cột ghi “{month[0]}”, nên có thể không phải kết quả của cả năm.",
             f"The heading says “{month[0]}”, so these may not be the year's results.",
         )
-        options = {IGNORE: LEAVE_OUT, spec.key: spec.label}
-        table.account.ask(problem, options, table.column_key(column.number), IGNORE)
+        table.doubt_meaning(column.number, problem)

@@ -81,6 +81,11 @@ def mark_in(text: str) -> str | None:
     return "no" if is_none_mark(text) else meaning_of(text, MARKS)
 
 
+def may_be_mark(text: str) -> bool:
+    """Return whether a text has too few letters to name anything, as "Ko" and "N/A" do."""
+    return sum(map(str.isalpha, text)) <= len("Ko")
+
+
 def lists_nothing(text: str) -> bool:
     """Return whether a cell for titles or initiatives says that there are none."""
     return mark_in(text) == "no" or text.casefold() in _NOTHING

@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
-from services.portal.core.tables.answers import column_property_key
+from services.portal.core.tables.answers import column_property_key, table_key
+from services.portal.core.tables.cells import Problem
 from services.portal.features.honours import columns
 from services.portal.features.honours import spellings as words
 from services.portal.features.honours.source_cells import (
@@ -14,6 +15,7 @@ from services.portal.features.honours.source_cells import (
     years_of_row,
 )
 from services.portal.features.honours.title_names import TitleNames
+from services.portal.features.importing.awards import AWARD
 from thidua._honours.records import UNDATED
 from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
@@ -34,6 +36,12 @@ _KEPT: Final = Word("Khen thưởng khác, chỉ lưu vào sổ", "Another award
 _KINDS: Final = {
     "individual": Word("Danh hiệu, khen thưởng cá nhân", "A person's title"),
     "division": Word("Danh hiệu, khen thưởng tập thể", "A division's title"),
+}
+_ONLY_PROPOSED: Final = "de-nghi"
+_AWARDED: Final = "da-tang"
+_STANDINGS: Final = {
+    _ONLY_PROPOSED: Word("Mới đề nghị, chưa được tặng", "Only proposed"),
+    _AWARDED: Word("Đã được tặng", "Already awarded"),
 }
 _DENIED: Final = re.compile(r"(?:không|chưa) (?:xét|đạt) (.+)", re.IGNORECASE)
 _PROPOSAL: Final = re.compile(rf"^(?:đang |đã )?{words.PROPOSED}", re.IGNORECASE)
@@ -57,6 +65,7 @@ class TitleReader:
             for recipient in _KINDS
         }
         self._of_entries: dict[str, str] = {}
+        self._first_words = {name.partition(" ")[0] for _, name in self._names.spelt}
 
     def read(self, fact: SourceCell) -> None:
         """Add the titles and proposals in a cell to its record."""
@@ -79,11 +88,27 @@ class TitleReader:
         # This year's titles are what is being decided.
         now = min(fact.table_year, fact.decided_year - 1)
         for part in fact.items():
-            if part.startswith("(") and part.endswith(")"):
+            if self._is_kept_award(fact, part):
                 record.titles.setdefault(fact.year or UNDATED, []).append(part)
                 continue
             for text, spans in self._years.dated_names(fact, part, now, find, is_yearly):
                 self._add(fact, text, spans)
+
+    def _is_kept_award(self, fact: SourceCell, text: str) -> bool:
+        """Return whether a text is an award outside the rules, which this software writes in brackets."""
+        is_bracketed = text.startswith("(") and text.endswith(")")
+        return is_bracketed and (fact.row.table.is_own or self._guess(text) == OTHER)
+
+    def _guess(self, text: str) -> str:
+        """Return the meaning to fill in for an unknown text. It is kept only if it is worded like an award."""
+        if words.DOUBT.search(text):
+            return _NOT_AWARDED
+        if (
+            AWARD.match(text.lstrip("("))
+            or normalise_words(text).partition(" ")[0] in self._first_words
+        ):
+            return OTHER
+        return _NOT_AWARDED if words.may_be_mark(text) else ""
 
     def _add(self, fact: SourceCell, text: str, spans: Sequence[Period]) -> None:
         record = fact.record
@@ -104,13 +129,10 @@ class TitleReader:
     def _decode(self, fact: SourceCell, text: str, known: str | None) -> str:
         """Return the title that a text means. The guess for an unknown one is at most an award that is only kept."""
         recipient, heading = fact.record.recipient, fact.column.heading
-        is_award = not known and sum(map(str.isalpha, text)) > 1 and not words.DOUBT.search(text)
+        guess = known or self._guess(text)
         if self._names.find(recipient, heading):
-            # One unknown word in a column of ticks is a mark, such as "Ko".
-            is_award = is_award and " " in text
             # Under a title's heading, the same text in another column means another title.
             text = f"{heading} – {text}" if text else heading
-        guess = OTHER if is_award else _NOT_AWARDED
         return fact.decode(text, _KINDS[recipient], self._options[recipient], known, guess)
 
     def _record(
@@ -128,10 +150,11 @@ class TitleReader:
             return
         for year in self._years_of_award(fact, title, spans):
             record.titles.setdefault(year, [])
-            held = (record.proposed if is_proposed else record.titles).setdefault(year, [])
+            is_pending = is_proposed or _is_only_proposed(fact, year)
+            held = (record.proposed if is_pending else record.titles).setdefault(year, [])
             held += [label] * (label not in held)
             shown = (
-                words.PROPOSED * is_proposed,
+                words.PROPOSED * is_pending,
                 label,
                 fact.year_kind.span(year) * (year != UNDATED),
             )
@@ -171,6 +194,8 @@ class TitleReader:
             ]
         if fact.year or (fact.layout.is_dated and fact.table_year != fact.decided_year):
             return [fact.likely_year]
+        if _is_only_proposed(fact, fact.table_year):
+            return [fact.table_year]
         if title is None or title.repeats == "never":
             return [UNDATED]
         last = fact.decided_year - 1
@@ -217,6 +242,25 @@ class TitleReader:
         if known:
             return fact.account.assume(problem, options, known, key)
         return fact.account.ask(problem, options, key, "")
+
+
+def _is_only_proposed(fact: SourceCell, year: int) -> bool:
+    """Return whether a list of proposals asks for a title of *year*. Its columns may also give the titles that support them."""
+    layout = fact.layout
+    if not layout.is_proposal:
+        return False
+    key = table_key(fact.cell.grid, f"de-nghi-{fact.column.number}")
+    if fact.column.number in layout.table.derived:
+        problem = Problem("Danh hiệu ở đề mục, tên bảng", "The titles in its headings or name")
+        return fact.account.assume(problem, _STANDINGS, _ONLY_PROPOSED, key) != _AWARDED
+    if layout.is_dated and year < layout.year:
+        return False
+    name = quoted(fact.column.whole or fact.cell.single_line_text)
+    problem = Problem(
+        f"Đây là danh sách đề nghị. Danh hiệu ở cột “{name}” đã được tặng chưa?",
+        f"This is a list of proposals. Have the titles in the column “{name}” been awarded?",
+    )
+    return fact.account.ask(problem, _STANDINGS, key, "") != _AWARDED
 
 
 def levels_of_awards(row: Row) -> list[Cell]:

@@ -123,13 +123,13 @@ _RECEIVED: Final = {
     "no": Word("Không phải khen thưởng đã nhận", "No award that was received"),
 }
 _NONE: Final = re.compile(r"không(?: có| đạt| xét| được khen.*)?|chưa có|0|[-–—/]*", re.IGNORECASE)
-_AWARD: Final = re.compile(
+AWARD: Final = re.compile(
     r"(?:Cờ|Bằng khen|Giấy khen|Huân chương|Huy chương|Kỷ niệm chương|Tập thể|Danh hiệu|Anh hùng|Giải thưởng|Đơn vị (?:quyết|tiên|văn)"
     r"|BK|GK|CTĐ|HCLĐ|TT ?LĐ\w*)\b",
     re.IGNORECASE,
 )
 _NEXT_AWARD: Final = re.compile(
-    rf";|\n(?=[-+•]|\d[.)] )|(?:\n|, | và | \+ )(?={_AWARD.pattern})", re.IGNORECASE
+    rf";|\n(?=[-+•]|\d[.)] )|(?:\n|, | và | \+ )(?={AWARD.pattern})", re.IGNORECASE
 )
 _DECISION_IN_TITLE: Final = re.compile(
     r"\s*[(,–-]\s*(?:theo )?(?:QĐ|Quyết định)(?: số)?:? ?(\d[^()]*)\)?$", re.IGNORECASE
@@ -218,7 +218,7 @@ def read_awards(account: Account, registry: Registry) -> list[ListedAward]:
 def _field_of_label(table: Table, label: Caption) -> str:
     """Return the field of awards if a sheet's name or a title is an award, and no column gives one."""
     has_awards = table.columns.keys() & {TITLE.key, _OF_YEAR.key, _OF_TITLE.key, _WINNERS.key}
-    is_award = _AWARD.match(label.name) and unknown_words(label.name, _HARMLESS, TITLE.headings)
+    is_award = AWARD.match(label.name) and unknown_words(label.name, _HARMLESS, TITLE.headings)
     return TITLE.key if is_award and not has_awards else ""
 
 
@@ -245,7 +245,7 @@ def _heading_in(row: Row) -> Cell | None:
         return None
     caption = read_caption(cell.text)
     text = caption.dated_name
-    if row.is_heading or _is_year(text) or (_AWARD.match(text) and not _names_awards(row.table)):
+    if row.is_heading or _is_year(text) or (AWARD.match(text) and not _names_awards(row.table)):
         return cell._replace(
             text=f"{text} ({caption.decision})" if caption.decision and caption.name else text
         )
@@ -321,7 +321,7 @@ def _is_received(account: Account, title: Cell) -> bool:
     """Return whether a text names an award that was received. Only a recognised name does, unless the user says so."""
     name = title._replace(text=_DECISION_IN_TITLE.sub("", title.text))
     is_denied = CHANGE.search(name.text) or PLANNED.search(name.text)
-    known = "yes" if _AWARD.search(name.text) and not is_denied else None
+    known = "yes" if AWARD.search(name.text) and not is_denied else None
     return account.decode(name, TITLE.label, _RECEIVED, known, "no" if is_denied else "") == "yes"
 
 
@@ -388,7 +388,7 @@ def _find_year_columns(table: Table) -> None:
             table.meanings[column], table.understood[column] = _OF_YEAR.key, TITLE.headings
         values = table.texts.get(column, [])
         if (
-            any(map(_AWARD.match, texts))
+            any(map(AWARD.match, texts))
             and values
             and all(TICK_OR_BOX.fullmatch(text) or _years(text) for text in values)
         ):
@@ -397,9 +397,7 @@ def _find_year_columns(table: Table) -> None:
     by_award = [
         column
         for column, texts in enumerate(table.header.levels)
-        if texts
-        and _AWARD.match(texts[-1])
-        and table.meanings.get(column) in {None, units.NAME.key}
+        if texts and AWARD.match(texts[-1]) and table.meanings.get(column) in {None, units.NAME.key}
     ]
     if len(by_award) > 1 and all(
         column in by_award for column, key in table.meanings.items() if key == units.NAME.key
@@ -410,7 +408,7 @@ def _find_year_columns(table: Table) -> None:
 
 def _award_above(headings: Sequence[str]) -> str:
     """Return the award that a column's headings name, with the headings below it."""
-    return " ".join(dropwhile(lambda text: not _AWARD.match(text), headings)) or " ".join(headings)
+    return " ".join(dropwhile(lambda text: not AWARD.match(text), headings)) or " ".join(headings)
 
 
 def _awards_under(row: Row, spec: ColumnSpec) -> Iterator[Cell]:

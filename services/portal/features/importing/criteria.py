@@ -17,7 +17,7 @@ from services.portal.core.tables.answers import IGNORE
 from services.portal.core.tables.cells import Problem, format_number
 from services.portal.core.tables.finding import find_tables
 from services.portal.core.tables.headers import ignored_columns
-from services.portal.core.tables.heading_fields import fill_from_headings
+from services.portal.core.tables.heading_fields import fill_from_headings, offer_heading_fields
 from services.portal.core.tables.numbering import BULLET, HEADING
 from services.portal.core.tables.tables import LEAVE_OUT, is_sheet
 from services.portal.features.importing.outline import (
@@ -82,6 +82,7 @@ FIELDS: Final = (
     ignored_columns("other", Word("Không thuộc tiêu chí", "Not part of a criterion"), OTHER_WORDS),
 )
 SEPARATE: Final = Word("Điểm thưởng, điểm trừ", "Bonus or minus points")
+SECTION: Final = Word("Một phần của bảng", "A section of the table")
 ITEM_STEMS: Final = {"bonus": "muc-thuong", "minus": "muc-tru"}
 
 _MAX_GROUPS: Final = 16
@@ -132,13 +133,14 @@ def find_scoring_tables(account: Account, is_unit: Callable[[str], object]) -> l
 
     tables = find_tables(account, FIELDS, refine, is_part=is_sheet, harmless=HARMLESS)
     sheets = list(filter(is_sheet, tables))
-    if len(sheets) > 1:
-        fill_from_headings(sheets, partial(_field_of_sheet, sheets))
+    fill_from_headings(tables, partial(_field_of_sheet, sheets), is_outline=True)
     return tables
 
 
 def _field_of_sheet(sheets: Sequence[Table], table: Table, label: Caption) -> str:
     """Return the field of groups if a sheet without a heading has bonus or minus points, or several start with number 1."""
+    if not (is_sheet(table) and sheets[1:]):
+        return ""
     if any(row.is_caption or row.number.isupper() for row in table.rows(is_caption)):
         return ""
     starts = [row.number for sheet in sheets for row in sheet.body[:1]]
@@ -148,6 +150,8 @@ def _field_of_sheet(sheets: Sequence[Table], table: Table, label: Caption) -> st
 def read_criteria(source: CriteriaOutline) -> ParsedCriteria:
     """Read a scoring table, and check that every heading and total agrees with its criteria."""
     source.adopt_notes()
+    for table in source.account.tables.values():
+        offer_heading_fields(table, SECTION)
     return _CriteriaReader(source).read()
 
 
@@ -265,10 +269,12 @@ class _CriteriaReader:
     def _note_minus_limit(self, part: Item, items: list[AdjustmentItem]) -> None:
         """Say that a limit on all minus points is not applied, unless the items' ceilings imply it."""
         limit, ceilings = abs(part.points or _ZERO), [item.maximum for item in items]
-        if limit and (None in ceilings or sum(filter(None, ceilings)) > limit):
+        is_implied = items and None not in ceilings and sum(filter(None, ceilings)) <= limit
+        if (limit or part.is_cap) and not is_implied:
+            stated = quoted(f"{part.name_cell.single_line_text} {part.points_cell.text}".strip())
             self._account.note(
-                f"Sổ chỉ giới hạn từng mục điểm trừ, không giới hạn tổng {format_number(limit)} điểm của “{quoted(part.name)}”.",
-                f"Only each minus item is limited, and not the sum of “{quoted(part.name)}” to {limit.normalize():f} points.",
+                f"Mức tối đa ở “{stated}” không được lưu: sổ chỉ giới hạn từng mục điểm trừ, không giới hạn tổng điểm trừ.",
+                f"The limit in “{stated}” is not stored: the rules limit each minus item, and not their sum.",
             )
 
     def _add_items(self, part: Node, kind: Literal["bonus", "minus"]) -> None:

@@ -22,13 +22,25 @@ from services.portal.core.tables.answers import (
 )
 from services.portal.core.tables.cells import NUMERIC, Problem, format_number
 from services.portal.core.tables.finding import find_tables
-from services.portal.core.tables.headers import ColumnSpec, has_letters, ignored_columns, mostly
+from services.portal.core.tables.headers import (
+    ColumnSpec,
+    assign_columns,
+    has_letters,
+    ignored_columns,
+    mostly,
+)
+from services.portal.core.tables.heading_fields import fill_from_headings, offer_heading_fields
 from services.portal.core.tables.numbering import split_number
 from services.portal.core.tables.prose import is_total
 from services.portal.core.tables.tables import LEAVE_OUT
 from services.portal.core.tables.unit_names import UnitMatcher
 from services.portal.core.tables.values import parse_periods, unknown_words
-from services.portal.features.importing.criteria import AGREED_WORDS, OTHER_WORDS, OWN_WORDS
+from services.portal.features.importing.criteria import (
+    AGREED_WORDS,
+    OTHER_WORDS,
+    OWN_WORDS,
+    SECTION,
+)
 from services.portal.features.importing.outline import (
     CODE,
     GROUP,
@@ -52,6 +64,7 @@ if TYPE_CHECKING:
     from collections.abc import Container, Iterator, Mapping, Sequence
 
     from services.portal.core.tables.account import Account
+    from services.portal.core.tables.captions import Caption
     from services.portal.core.tables.cells import Cell
     from services.portal.core.tables.tables import Row, Table
     from services.portal.features.importing.outline import Item, Kind
@@ -356,6 +369,19 @@ def _find_criteria_across(table: Table, unit_column: int) -> None:
             table.meanings.setdefault(column, _ACROSS.key)
 
 
+def _settle_headed_criteria(table: Table) -> None:
+    """Read the figures beside the units as scores, if a heading or the sheet's name gives their criterion."""
+    if not any(table.meanings[column] == NAME.key for column in table.derived):
+        return
+    for column, key in sorted(table.meanings.items()):
+        if key == CODE.key:
+            table.meanings[column] = _NOT_NEEDED.key
+        elif key == _ACROSS.key:
+            found = assign_columns([table.header.levels[column]], _FIELDS)
+            # A second column for one field stays unexplained, and so becomes a question.
+            table.meanings[column] = found[0][0] if found else _SCORE.key
+
+
 def _meaning_of_plain_points(heading: str, columns: Mapping[str, int]) -> str | None:
     """Return the field of a column such as "Điểm" beside one that says who scored."""
     if columns[_SCORE.key] > min(columns.get(side, MAX_COLUMNS) for side in SIDES):
@@ -435,6 +461,14 @@ class ScoreLayouts:
             for side, label in SIDES.items()
         )
         self.tables = find_tables(account, (*_FIELDS, *by_unit), self._refine, harmless=_HARMLESS)
+        fill_from_headings(self.tables, of_heading=self._field_of_heading, is_outline=True)
+        for table in self.tables:
+            _settle_headed_criteria(table)
+
+    def _field_of_heading(self, table: Table, caption: Caption) -> str:
+        """Return the field of units if a heading is a member's name, written out."""
+        is_member = normalise_words(caption.name) in self._written - {""}
+        return _UNIT.key if is_member and not table.has_unit_columns else ""
 
     def _refine(self, table: Table) -> None:
         """Settle whose scores each column holds, whether the units head columns or rows."""
@@ -649,6 +683,8 @@ class ScoreLayouts:
             else:
                 source = CriteriaOutline.of_tables(tables, _is_line)
                 yield self._sheet_down(source, tables, None)
+        for table in self.tables:
+            offer_heading_fields(table, SECTION)
 
     def _check_subject(self, table: Table) -> None:
         """Ask about a title that says that the figures are deductions, or that the columns are those who scored."""

@@ -524,7 +524,7 @@ class _Column:
                 problem = entry.cell.problem(
                     "Đơn vị này được miễn tiêu chí này.", "This unit is exempt from this criterion."
                 )
-                self._account.confirm(problem, LEAVE_OUT.vi, LEAVE_OUT.en)
+                self._account.confirm(problem, LEAVE_OUT.vi, LEAVE_OUT.en, is_safe=False)
                 self._account.ignore(BY_USER, [entry.cell])
             return {}
         if (

@@ -106,9 +106,13 @@ def test_the_user_decides_about_a_table_whose_title_qualifies_it(title, is_doubt
 
 
 @pytest.mark.parametrize("words", ["tháng 4/2026", "T4/2026"])
-def test_a_months_column_is_in_doubt_and_gives_no_class(words):
-    [person], [doubt] = reviewed_staff(DS=[[*HEAD[:2], f"Xếp loại {words}"], [1, "Lê An", "Tốt"]])
-    assert (person.classes, doubt.is_structural) == ({}, True)
+def test_the_user_decides_about_a_months_column(words):
+    rows = [[*HEAD[:2], f"Xếp loại {words}"], [1, "Lê An", "Tốt"]]
+    _, [doubt] = reviewed_staff(DS=rows)
+    assert (doubt.guess, doubt.is_structural) == ("", True)
+    for answer, classes in (("-", {}), ("class", {2026: "good"})):
+        [person], [] = reviewed_staff({doubt.key: answer}, DS=rows)
+        assert person.classes == classes
 
 
 def test_each_value_is_one_control_that_can_be_overruled():

@@ -180,12 +180,104 @@ def test_hidden_cells_without_data_need_no_choice():
 
 
 @pytest.mark.parametrize(
-    ("heading", "mark"), [("CSTĐCS", "o"), ("CSTĐCS", "Ko"), ("Danh hiệu", "K")]
+    ("heading", "mark"),
+    [("CSTĐCS", "o"), ("CSTĐCS", "Ko"), ("Danh hiệu", "Ko"), ("Danh hiệu", "(Ko)")],
 )
 def test_an_unknown_mark_is_highlighted_and_is_no_award(heading, mark):
     file = book(DS=f"Họ tên|Xếp loại 2026|{heading} 2025\nLê An|Tốt|{mark}")
     assert len(reviewed(staff, file).doubts) == 1
     assert persons(accepted(staff, file), "titles") == [{2025: []}]
+
+
+def test_one_choice_reads_the_hidden_sheets_or_names_those_in_them():
+    sheets = [rows_of(f"Họ tên|Xếp loại 2026\n{name}|Tốt") for name in ("Lê An", "Hồ Bé", "Vũ Cao")]
+    file = xlsx(*sheets, hidden_sheets=[1, 2])
+    review = accepted(staff, file)
+    assert "hidden sheets" in required(review)
+    [key] = review.doubts
+    assert persons(accepted(staff, file, {key: YES}), "name") == ["Lê An", "Hồ Bé", "Vũ Cao"]
+    review = accepted(staff, file, {key: IGNORE, "bang/2": YES})
+    assert persons(review, "name") == ["Lê An", "Vũ Cao"]
+    assert [one.text for each in summarise(review.account) for one in each.left_out] == ["Hồ Bé"]
+
+
+@pytest.mark.parametrize(("heading", "choices"), [("Kỷ luật", 1), ("Bảng điểm số", 0)])
+def test_only_a_templates_own_hidden_columns_need_no_choice(heading, choices):
+    file = xlsx(rows_of(f"Họ tên|{heading}\nLê An|1"), [["Hướng dẫn: sổ"]], hidden_columns="B")
+    assert len(accepted(staff, file).doubts) == choices
+
+
+@pytest.mark.parametrize(
+    ("heading", "text", "cause"),
+    [
+        ("Xếp loại 2025", "92,5", "but the cells say"),
+        ("Ngày sinh", "12/05/2025", "but the cells say"),
+        ("Danh hiệu 2025", "Ko có", "title"),
+    ],
+)
+def test_a_text_that_does_not_fit_its_column_is_neither_dropped_nor_granted(heading, text, cause):
+    file = book(DS=f"Họ tên|Xếp loại 2026|{heading}\nLê An|Tốt|{text}")
+    assert cause in required(accepted(staff, file))
+
+
+def test_the_headings_in_a_list_of_proposals_give_no_title():
+    file = docx(
+        "DANH SÁCH ĐỀ NGHỊ NĂM 2026",
+        "I. Chiến sĩ thi đua cơ sở",
+        rows_of("TT|Họ tên|Xếp loại|Sáng kiến\n1|Lê An|Tốt|x"),
+        "II. Lao động tiên tiến",
+        rows_of("TT|Họ tên|Xếp loại\n1|Hồ Bé|Tốt"),
+    )
+    for answers in ({}, {"bang/0": IGNORE}):
+        assert "đề nghị" in required(accepted(staff, file, answers))
+    review = accepted(staff, file, {"bang/0": YES})
+    assert persons(review, "titles") == [{2026: []}] * 2
+    assert persons(review, "proposed") == [{2026: ["CSTĐCS"]}, {2026: ["LĐTT"]}]
+
+
+@pytest.mark.parametrize(("answer", "held"), [("de-nghi", []), ("da-tang", ["CSTĐCS"])])
+def test_the_user_says_whether_a_column_in_a_list_of_proposals_was_awarded(answer, held):
+    file = book(DS="ĐỀ NGHỊ NĂM 2025\nHọ tên|Danh hiệu 2024|Danh hiệu\nLê An|LĐTT|CSTĐCS")
+    [key] = accepted(staff, file, {"bang/0": YES}).doubts
+    review = accepted(staff, file, {"bang/0": YES, key: answer})
+    assert persons(review, "titles") == [{2024: ["LĐTT"], 2025: held}]
+
+
+@pytest.mark.parametrize("line", ["Điểm trừ|Tối đa 10", "Điểm trừ (tối đa 10)"])
+def test_a_limit_on_all_minus_points_is_said_not_to_be_stored(line):
+    review = reviewed(read_criteria, book(S=f"TT|Nội dung|Điểm\nI|Thu|60\nII|{line}"))
+    assert any("10" in note.en and "not stored" in note.en for note in review.account.notes)
+
+
+def test_a_heading_and_a_sheets_name_fill_fields_of_criteria():
+    file = book(**{"Chuyên môn": "TT|Nội dung|Điểm\nI|Theo báo cáo\n1|Thu|6"})
+    label, heading = reviewed(read_criteria, file).account.settled
+    [line] = reviewed(read_criteria, file, {label: "group", heading: "guidance"}).result.criteria
+    assert (line.section, line.guidance) == ("A. Chuyên môn", "Theo báo cáo")
+
+
+@pytest.mark.parametrize(
+    ("sheets", "answers"),
+    [
+        (
+            {
+                "S": "TT|Nội dung|Cụm chấm\nA|Sở Tài chính\nI|Thu|4\nII|Chi|3\nB|Sở Xây dựng\nI|Thu|2"
+            },
+            {},
+        ),
+        (
+            {
+                "Thu": "TT|Đơn vị|Cụm chấm\n1|Sở Tài chính|4\n2|Sở Xây dựng|2",
+                "Chi": "TT|Đơn vị|Cụm chấm\n1|Sở Tài chính|3",
+            },
+            {"bang/0/ten": "name", "bang/1/ten": "name"},
+        ),
+    ],
+)
+def test_a_heading_or_a_sheets_name_gives_the_unit_or_criterion_of_scores(sheets, answers):
+    review = reviewed(scores, book(**sheets), answers)
+    found = {key.partition("/")[2]: points for key, points in review.result.items()}
+    assert (found, review.doubts) == ({"TC/1": 4, "TC/2": 3, "XD/1": 2}, {})
 
 
 def test_the_rest_of_a_word_table_may_have_another_grid():
@@ -208,6 +300,7 @@ def test_sheets_of_criteria_that_each_start_at_one_are_sections():
         ("Đơn vị|Chuyên môn|Phong trào|Điểm thưởng\nSở Tài chính|9|8|1", "only their sum"),
         ("Đơn vị|Thu|Văn nghệ\nSở Tài chính|4|3", "Which criterion"),
         ("Nội dung|Sở Tài chính|Bên A\nThu|4|3", "Whose scores"),
+        ("Nội dung|Sở Tài chính|Bên A\nThu|4|3 điểm", "not recognised"),
     ],
 )
 def test_only_the_user_leaves_out_points(source, cause):
