@@ -721,10 +721,12 @@ class _Column:
             reason = Word("Điểm trừ do Cụm ghi", "The cluster enters minus points")
             self._account.marks[entry.cell.position] = reason
             if points:
-                self._account.note(
+                problem = entry.cell.problem(
                     "Điểm trừ ở cột tự chấm không được nhập; Cụm ghi điểm trừ.",
                     "Minus points in a self-score are not imported; the cluster enters them.",
                 )
+                self._account.note(problem.vi, problem.en)
+                self._account.confirm(problem, "Bỏ qua điểm trừ", "Leave them out", is_safe=False)
             return
         self._scores.put(self._key(BONUS if is_bonus else MINUS), max(rest, _ZERO), entry.cell)
         if is_bonus and rest > 0 and reasons and self._side == OWN:

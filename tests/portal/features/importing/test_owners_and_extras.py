@@ -140,3 +140,11 @@ def test_a_target_merged_across_units_is_that_of_each():
     account = account_of(xlsx(rows_of("TT|Chỉ tiêu|ĐVT|Sở Tài chính|Sở Xây dựng\n1|Thu|%|90|<")))
     found = read_targets(account)
     assert (found, questions(account)) == (["at-least 90 % @TC", "at-least 90 % @XD"], [])
+
+
+def test_only_the_user_leaves_out_the_minus_points_of_a_self_score():
+    rows = "TT|Nội dung|Điểm chuẩn|Tự chấm\nI|Thu|40|39\nII|Điểm trừ||2"
+    scores(account := opened(f"Sở Tài chính tự chấm\n{rows}"))
+    [doubt] = account.doubts
+    assert (doubt.problem.place.text, doubt.guess) == ("2", "")
+    assert "the cluster enters them" in doubt.problem.en
