@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple, TypeAlias
 
 from services.ballots.domain import JUDGE
 from services.ballots.domain.awards.conferring import current_reward_amount, reward_amount
@@ -25,6 +25,7 @@ from services.ballots.domain.voting.early_closing import earliest_closing, units
 from services.ballots.domain.voting.opening import voter_roll
 from thidua.contracts.ballots import ConferenceOpened, Divergence
 from thidua.contracts.base import next_year
+from thidua.deciding._opaque_state import OpaqueState, unwrap
 from thidua.deciding._steps import step_key
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import NOTHING, free_name, hypothetical_event
@@ -38,7 +39,6 @@ if TYPE_CHECKING:
     from services.ballots.domain.nominations.eligibility import Ranking
     from thidua.contracts.rulebook import Question
     from thidua.contracts.units import RequiredPaper
-    from thidua.deciding.state import Folded
 
 __all__ = [
     "JUDGE",
@@ -48,14 +48,19 @@ __all__ = [
     "Conference",
     "DifferingResult",
     "NextVote",
+    "State",
     "YearEndState",
     "commendation_titles",
     "earliest_closing",
+    "has_results",
+    "has_stated_typing_error",
     "has_unclosed_conference",
     "results_that_differ",
     "reward_amount",
     "units_awaited",
 ]
+
+State: TypeAlias = OpaqueState["Cycle"]
 
 
 class DifferingResult(NamedTuple):
@@ -79,15 +84,14 @@ class DifferingResult(NamedTuple):
         return self.cause not in {"ranking", "eligibility"}
 
 
-def results_that_differ(
-    state: Folded[Cycle], subject: str, at: datetime
-) -> frozenset[DifferingResult]:
+def results_that_differ(state: State, subject: str, at: datetime) -> frozenset[DifferingResult]:
     """Return the published results of a cycle that the facts now give differently, under any judge version."""
-    published = published_results(state.cycle(subject))
+    fold = unwrap(state)
+    published = published_results(fold.cycle(subject))
     # These only list the nominees in the order of the ranking.
     by_rank = {"outcome": {"reached", "passed", "tie_by"}}
     differing = set()
-    for key, now in results_by_facts(state.view(), subject, at).items():
+    for key, now in results_by_facts(fold.view(), subject, at).items():
         if now != published[key]:
             old, new = (
                 one.figures.model_dump_json(exclude=by_rank) if one.figures else ""
@@ -98,26 +102,40 @@ def results_that_differ(
 
 
 def commendation_titles(
-    state: Folded[Cycle], subject: str, commendation: str, now: datetime
+    state: State, subject: str, commendation: str, now: datetime
 ) -> frozenset[str]:
     """Return the codes of the award titles that can still be proposed or granted for an ad hoc *commendation*."""
-    context = build_event_context(hypothetical_event("", subject, now, NOTHING), state.view(), now)
+    context = build_event_context(
+        hypothetical_event("", subject, now, NOTHING), unwrap(state).view(), now
+    )
     return available_titles(context, commendation)
 
 
-def has_unclosed_conference(state: Folded[Cycle], subject: str) -> bool:
-    return any(one.state != "closed" for one in state.cycle(subject).conferences.values())
+def has_unclosed_conference(state: State, subject: str) -> bool:
+    return any(one.state != "closed" for one in unwrap(state).cycle(subject).conferences.values())
+
+
+def has_results(state: State, subject: str) -> bool:
+    """Return whether a cycle has a ranking or a ballot."""
+    cycle = unwrap(state).cycle(subject)
+    return cycle.considered.ranking is not None or bool(cycle.ballots)
+
+
+def has_stated_typing_error(state: State, subject: str, source: str, at: datetime) -> bool:
+    """Return whether *source* has stated a typing error that it can still confirm."""
+    return bool(unwrap(state).cycle(subject).typing_errors.statement_of(source, at))
 
 
 class YearEndState:
     """A read-only view of a cluster's year-end conference and award proposals at one moment."""
 
-    def __init__(self, state: Folded[Cycle], subject: str, at: datetime) -> None:
+    def __init__(self, state: State, subject: str, at: datetime) -> None:
+        fold = unwrap(state)
         self._context = build_event_context(
-            hypothetical_event("", subject, at, NOTHING), state.view(), at
+            hypothetical_event("", subject, at, NOTHING), fold.view(), at
         )
-        self._cycle, self._state, self._at = self._context.cycle, state, at
-        self._next = state.cycle(next_year(subject, self._cycle.frame.year + 1)).frame
+        self._cycle, self._state, self._at = self._context.cycle, fold, at
+        self._next = fold.cycle(next_year(subject, self._cycle.frame.year + 1)).frame
 
     @property
     def members(self) -> tuple[str, ...]:

@@ -2,23 +2,24 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, TypeAlias
 
 from services.pledges.domain import JUDGE
 from services.pledges.domain.context import pledge_members
 from services.pledges.domain.pledge.signing import check_pledge_in_force
 from services.pledges.domain.pledge.targets import cycle_with_targets
 from thidua.clock import local_day
+from thidua.deciding._opaque_state import OpaqueState, unwrap
 
 if TYPE_CHECKING:
     from datetime import datetime
 
     from services.pledges.domain.state import Cycle
     from thidua.contracts.pledges import PledgeDraftedV3, Target
-    from thidua.deciding.state import Folded
 
 __all__ = [
     "JUDGE",
+    "State",
     "has_pledge",
     "latest_draft",
     "may_report_results",
@@ -28,48 +29,53 @@ __all__ = [
     "version_open_for_signing",
 ]
 
+State: TypeAlias = OpaqueState["Cycle"]
 
-def latest_draft(state: Folded[Cycle], subject: str) -> PledgeDraftedV3 | None:
+
+def latest_draft(state: State, subject: str) -> PledgeDraftedV3 | None:
     """Return the latest draft of a cluster's pledge for one year, or ``None`` if there is none."""
-    draft = state.cycle(subject).draft
+    draft = unwrap(state).cycle(subject).draft
     return None if draft is None else draft.data
 
 
-def next_version(state: Folded[Cycle], subject: str) -> int:
+def next_version(state: State, subject: str) -> int:
     """Return the version number that the next draft of a cycle's pledge must have."""
-    return state.cycle(subject).pledge_version + 1
+    return unwrap(state).cycle(subject).pledge_version + 1
 
 
-def has_pledge(state: Folded[Cycle], subject: str) -> bool:
+def has_pledge(state: State, subject: str) -> bool:
     """Return whether a cluster's year has a drafted pledge, or is covered by a multi-year pledge from the previous year."""
-    cycle = state.cycle(subject)
-    before = state.cycle(cycle.frame.before)
+    fold = unwrap(state)
+    cycle = fold.cycle(subject)
+    before = fold.cycle(cycle.frame.before)
     return cycle.pledge_version > 0 or (
         before.is_pledge_in_force and before.pledge_year_range[1] >= cycle.frame.year
     )
 
 
-def targets_in_force(state: Folded[Cycle], subject: str) -> tuple[Target, ...]:
+def targets_in_force(state: State, subject: str) -> tuple[Target, ...]:
     """Return the targets of the pledge that is open or in force, with their latest values."""
-    return tuple(cycle_with_targets(state.view(), subject).targets.values())
+    return tuple(cycle_with_targets(unwrap(state).view(), subject).targets.values())
 
 
-def version_open_for_signing(state: Folded[Cycle], subject: str) -> int | None:
+def version_open_for_signing(state: State, subject: str) -> int | None:
     """Return the version of the pledge that members can sign now, or ``None`` if no version is open for signing."""
-    opened = state.cycle(subject).opened
+    opened = unwrap(state).cycle(subject).opened
     return None if opened is None else opened.version
 
 
-def units_yet_to_sign(state: Folded[Cycle], subject: str, at: datetime) -> tuple[str, ...]:
+def units_yet_to_sign(state: State, subject: str, at: datetime) -> tuple[str, ...]:
     """Return the members that have neither signed nor declined a cycle's pledge."""
-    cycle, view = state.cycle(subject), state.view()
+    fold = unwrap(state)
+    cycle, view = fold.cycle(subject), fold.view()
     members = pledge_members(view.registry(subject), cycle.frame, local_day(at), view.version)
     return tuple(unit for unit in members if unit not in cycle.responded_units)
 
 
-def may_report_results(state: Folded[Cycle], subject: str, unit: str, at: datetime) -> bool:
+def may_report_results(state: State, subject: str, unit: str, at: datetime) -> bool:
     """Return whether a unit has signed a pledge that is in force."""
-    cycle = state.cycle(subject)
-    view = state.view()
+    fold = unwrap(state)
+    cycle = fold.cycle(subject)
+    view = fold.view()
     refusal = check_pledge_in_force(cycle, view.registry(subject), at, view.version)
     return refusal is None and unit in cycle.signed

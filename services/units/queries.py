@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from decimal import Decimal
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple, TypeAlias
 
 from services.units.domain import JUDGE
 from services.units.domain.event_context import CycleContext, cycle_context
@@ -14,6 +14,7 @@ from services.units.domain.scoring.entrants import entrants_at_closing
 from services.units.domain.scoring.score_checks import verified_scores
 from services.units.domain.scoring.standings import rank
 from thidua.contracts.units import RankingRechecked
+from thidua.deciding._opaque_state import OpaqueState, unwrap
 from thidua.deciding._points import Score, computed_points, points_of, sum_for_unit
 from thidua.deciding.offers import NOTHING, hypothetical_event
 
@@ -24,6 +25,7 @@ if TYPE_CHECKING:
     from services.units.domain import Cycle
     from services.units.domain.scoring.adjustments import Adjustment
     from thidua.contracts import Event
+    from thidua.contracts.classes import ClassesAdopted
     from thidua.contracts.rulebook import CriterionV3
     from thidua.contracts.units import CrossCheckPlanned, RankingConsolidatedV3
     from thidua.deciding.state import Folded
@@ -31,8 +33,11 @@ if TYPE_CHECKING:
 __all__ = [
     "JUDGE",
     "Standings",
+    "State",
     "UnitPoints",
+    "adopted_classes",
     "available_actions_in_scope",
+    "awaits_approval",
     "classes_by_unit",
     "counted_scores",
     "cross_check_plan",
@@ -48,6 +53,8 @@ __all__ = [
     "unit_points",
 ]
 
+State: TypeAlias = OpaqueState["Cycle"]
+
 
 class Standings(NamedTuple):
     """A provisional ranking, and each ranked unit's score by criterion; its ``points`` are ``None`` if it is missing."""
@@ -57,7 +64,7 @@ class Standings(NamedTuple):
 
 
 def standings(
-    state: Folded[Cycle], subject: str, at: datetime, draft: Iterable[Event] = ()
+    state: State, subject: str, at: datetime, draft: Iterable[Event] = ()
 ) -> Standings | None:
     """
     Return the ranking that closing would calculate at the time *at*, or ``None`` if there is no rulebook.
@@ -65,7 +72,7 @@ def standings(
     The events of *draft* are applied to a copy of the state without being judged. Missing points count as
     zero, and open protests, claims and disputes are ignored.
     """
-    drafted = state.branch()
+    drafted = unwrap(state).branch()
     drafted.apply_all(draft)
     context = _build_cycle_context(drafted, subject, at)
     rulebook = context.shared_cycle_state.rulebook
@@ -86,15 +93,16 @@ class UnitPoints(NamedTuple):
     adjustments: dict[str, Adjustment]
 
 
-def unit_points(state: Folded[Cycle], subject: str, unit: str) -> UnitPoints:
+def unit_points(state: State, subject: str, unit: str) -> UnitPoints:
     """Return a unit's self-assessed points, verified points, bonuses and penalties in a cycle."""
-    cycle, version = state.cycle(subject), state.version()
+    fold = unwrap(state)
+    cycle, version = fold.cycle(subject), fold.version()
     own, verified = Decimal(0), None
     if cycle.frame.rulebook is not None:
         table, marks = cycle.frame.rulebook.scoring, cycle.sheets.get(unit, {})
         own = sum_for_unit(table, unit, {code: mark.points for code, mark in marks.items()})
         if unit in cycle.checks:
-            deadlines = deadlines_in_force(state.view().registry(subject), cycle.frame)
+            deadlines = deadlines_in_force(fold.view().registry(subject), cycle.frame)
             scores = cycle.verified_scores(table, unit, deadlines, version)
             verified = sum_for_unit(table, unit, points_of(scores))
     return UnitPoints(
@@ -106,35 +114,42 @@ def unit_points(state: Folded[Cycle], subject: str, unit: str) -> UnitPoints:
     )
 
 
-def counted_scores(state: Folded[Cycle], subject: str, unit: str) -> dict[str, Score]:
+def counted_scores(state: State, subject: str, unit: str) -> dict[str, Score]:
     """Return the score that counts for each criterion that the cluster has scored for *unit*."""
-    cycle = state.cycle(subject)
+    fold = unwrap(state)
+    cycle = fold.cycle(subject)
     if cycle.frame.rulebook is None or unit not in cycle.checks:
         return {}
-    deadlines = deadlines_in_force(state.view().registry(subject), cycle.frame)
-    return cycle.verified_scores(cycle.frame.rulebook.scoring, unit, deadlines, state.version())
+    deadlines = deadlines_in_force(fold.view().registry(subject), cycle.frame)
+    return cycle.verified_scores(cycle.frame.rulebook.scoring, unit, deadlines, fold.version())
 
 
 def prescribed_points(
-    state: Folded[Cycle], subject: str, unit: str, line: CriterionV3, value: Decimal | None
+    state: State, subject: str, unit: str, line: CriterionV3, value: Decimal | None
 ) -> Decimal | None:
     """Return the points that a criterion gives *unit* for the date of its report or for a measured *value*."""
-    cycle = state.cycle(subject)
+    fold = unwrap(state)
+    cycle = fold.cycle(subject)
     if cycle.frame.rulebook is None:
         return None
-    deadlines = deadlines_in_force(state.view().registry(subject), cycle.frame)
-    reporting = cycle.reporting(unit, deadlines, state.version())
+    deadlines = deadlines_in_force(fold.view().registry(subject), cycle.frame)
+    reporting = cycle.reporting(unit, deadlines, fold.version())
     return computed_points(cycle.frame.rulebook.scoring, line, value, reporting)
 
 
-def published_ranking(state: Folded[Cycle], subject: str) -> RankingConsolidatedV3 | None:
+def published_ranking(state: State, subject: str) -> RankingConsolidatedV3 | None:
     """Return the cycle's latest ranking, even if scoring was reopened since."""
-    return state.cycle(subject).ranking
+    return unwrap(state).cycle(subject).ranking
 
 
-def classes_by_unit(state: Folded[Cycle], subject: str) -> dict[str, str]:
+def adopted_classes(state: State, subject: str) -> ClassesAdopted | None:
+    """Return the cycle's performance classes, or ``None`` if it has none."""
+    return unwrap(state).cycle(subject).classes
+
+
+def classes_by_unit(state: State, subject: str) -> dict[str, str]:
     """Return each unit's performance class, by a decision or else by its published total."""
-    cycle = state.cycle(subject)
+    cycle = unwrap(state).cycle(subject)
     ranking = published_ranking(state, subject)
     if cycle.classes is None or ranking is None:
         return dict(cycle.classed)
@@ -142,40 +157,41 @@ def classes_by_unit(state: Folded[Cycle], subject: str) -> dict[str, str]:
     return {**reached, **cycle.classed}
 
 
-def is_ranking_outdated(state: Folded[Cycle], subject: str, at: datetime) -> bool:
+def is_ranking_outdated(state: State, subject: str, at: datetime) -> bool:
     """Return whether scoring is closed, and the facts give a ranking other than the published one."""
-    cycle, due = state.cycle(subject), JUDGE.due(state.view(), subject, at)
+    fold = unwrap(state)
+    cycle, due = fold.cycle(subject), JUDGE.due(fold.view(), subject, at)
     compared = [own.data.units for own in due if isinstance(own.data, RankingRechecked)]
     return cycle.scoring_closed and bool(compared[0] if compared else cycle.outdated_units)
 
 
-def awaits_approval(state: Folded[Cycle], subject: str, unit: str, adjustment: str) -> bool:
+def awaits_approval(state: State, subject: str, unit: str, adjustment: str) -> bool:
     """Return whether an officer gave its own unit this bonus, and no second party has approved it."""
-    return (unit, adjustment) in state.cycle(subject).unapproved_bonuses()
+    return (unit, adjustment) in unwrap(state).cycle(subject).unapproved_bonuses()
 
 
-def is_scoring_closed(state: Folded[Cycle], subject: str) -> bool:
+def is_scoring_closed(state: State, subject: str) -> bool:
     """Return whether the cycle's scoring is closed."""
-    return state.cycle(subject).scoring_closed
+    return unwrap(state).cycle(subject).scoring_closed
 
 
-def cross_check_plan(state: Folded[Cycle], subject: str) -> CrossCheckPlanned | None:
+def cross_check_plan(state: State, subject: str) -> CrossCheckPlanned | None:
     """Return the cycle's cross-check plan, or ``None`` if there is none yet."""
-    return state.cycle(subject).plan
+    return unwrap(state).cycle(subject).plan
 
 
-def cross_check_teams_by_unit(state: Folded[Cycle], subject: str) -> dict[str, str]:
+def cross_check_teams_by_unit(state: State, subject: str) -> dict[str, str]:
     """Return, for each unit that has been cross-checked, the team that checked it."""
-    return state.cycle(subject).checking_teams
+    return unwrap(state).cycle(subject).checking_teams
 
 
-def scored_members(state: Folded[Cycle], subject: str, at: datetime) -> tuple[str, ...]:
+def scored_members(state: State, subject: str, at: datetime) -> tuple[str, ...]:
     """Return the members that take part in the cycle's scoring at the given time."""
-    return _build_cycle_context(state, subject, at).scored_members
+    return _build_cycle_context(unwrap(state), subject, at).scored_members
 
 
 def punctuality_point_changes(
-    state: Folded[Cycle], subject: str, unit: str, at: datetime
+    state: State, subject: str, unit: str, at: datetime
 ) -> dict[str, Decimal]:
     """
     Return the corrections that a unit's self-assessed score needs for the date on which it submitted its report.
@@ -183,7 +199,7 @@ def punctuality_point_changes(
     The result maps each criterion that scores punctuality to the points that the rules prescribe, if the unit
     gave itself different points.
     """
-    context = _build_cycle_context(state, subject, at)
+    context = _build_cycle_context(unwrap(state), subject, at)
     rulebook, sheet = context.shared_cycle_state.rulebook, context.cycle.sheets.get(unit, {})
     if rulebook is None:
         return {}

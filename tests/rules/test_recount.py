@@ -28,6 +28,7 @@ from thidua.contracts.base import Share
 from thidua.contracts.organisation import Organisation
 from thidua.contracts.rulebook import Deadlines, TieRule
 from thidua.deciding import Recorded, Refused
+from thidua.deciding._opaque_state import OpaqueState
 from thidua.testing.story import local
 
 MET, FILE = "2020-11-21 12:00", "a" * 64
@@ -392,7 +393,7 @@ def test_the_query_lists_what_judge_4_cannot_mark():
     together = played(judge=4)
 
     def differing():
-        found = results_that_differ(together.stories["ballots"].fold, CYCLE, local(AT))
+        found = results_that_differ(OpaqueState(together.stories["ballots"].fold), CYCLE, local(AT))
         return {(one.kind, one.unit, one.cause, one.needs_activation) for one in found}
 
     assert differing() == set()

@@ -12,6 +12,7 @@ from tests.units import year_2020 as year
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused
+from thidua.deciding._opaque_state import OpaqueState
 from thidua.deciding.judge_versions import NEWEST
 from thidua.testing.story import Story, told_once
 
@@ -88,7 +89,7 @@ def with_versions(story: Story[Cycle]) -> Iterator[tuple[int, Event]]:
 
 def points(story: Story[Cycle], unit: str) -> dict[str, Decimal | None]:
     """Return the points of a unit that has been scored, by criterion."""
-    scores = standings(story.fold, story.cycle, story.events[-1].rx).scores[unit]
+    scores = standings(OpaqueState(story.fold), story.cycle, story.events[-1].rx).scores[unit]
     return {code: score.points for code, score in scores.items()}
 
 

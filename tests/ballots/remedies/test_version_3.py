@@ -22,6 +22,7 @@ from thidua.contracts import units as u
 from thidua.contracts.organisation import Organisation
 from thidua.contracts.registry import upcast
 from thidua.contracts.rulebook import Share, TieRule, TieRuleV2
+from thidua.deciding._opaque_state import OpaqueState
 from thidua.deciding.offers import offers
 from thidua.testing.story import local
 
@@ -249,7 +250,7 @@ def test_a_commendations_form_lists_only_titles_with_a_free_place_that_suit_its_
     story = year.initial_story()
 
     def listed():
-        return commendation_titles(story.fold, CYCLE, "kt-lca-1", local(MORNING))
+        return commendation_titles(OpaqueState(story.fold), CYCLE, "kt-lca-1", local(MORNING))
 
     story = judged_by(story, 3)
     accept(story, MORNING, RESCUE, "/units/LCA")

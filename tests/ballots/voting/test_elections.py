@@ -23,6 +23,7 @@ from tests.ballots.year_2020 import (
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.deciding import Recorded
+from thidua.deciding._opaque_state import OpaqueState
 from thidua.refusals import Code
 from thidua.testing.story import Story, local
 
@@ -244,6 +245,8 @@ def test_an_office_whose_unit_was_merged_is_elected_anew() -> None:
 
 def test_the_agenda_offers_no_unit_of_the_counting_board_for_an_office() -> None:
     story = ready()
-    item = YearEndState(story.fold, CYCLE, story.events[-1].rx).agenda_item(conf.question("chair"))
+    item = YearEndState(OpaqueState(story.fold), CYCLE, story.events[-1].rx).agenda_item(
+        conf.question("chair")
+    )
     barred = {one.unit: one.obstacle.code for one in item.next_vote.candidates if one.obstacle}
     assert barred == {member.unit: Code.BOARD_INVALID for member in conf.BOARD}

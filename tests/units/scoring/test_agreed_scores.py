@@ -34,6 +34,7 @@ from tests.units.test_cycle_remedies import withdrawal
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import BonusItem
+from thidua.deciding._opaque_state import OpaqueState
 from thidua.deciding.offers import offers
 from thidua.refusals import Code
 from thidua.testing.story import local
@@ -147,7 +148,7 @@ def test_partial_scores_have_standings_but_closing_waits_and_takes_nothing_from_
     )
 
     draft = [story.event(AT, CHAIR, agreed("CBG", "40", band=None))]
-    found = standings(story.fold, story.cycle, local(AT), draft)
+    found = standings(OpaqueState(story.fold), story.cycle, local(AT), draft)
 
     assert [(row.unit, row.total) for row in found.ranking.rows] == [
         ("LCH", 65),

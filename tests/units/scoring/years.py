@@ -19,6 +19,7 @@ from thidua.contracts import units as u
 from thidua.contracts import upcast
 from thidua.contracts.rulebook import Band, CriterionV3, ScoringTableV5
 from thidua.deciding import Recorded
+from thidua.deciding._opaque_state import OpaqueState
 from thidua.testing.story import told_once
 
 AT, WHY = "2020-11-07 09:00", "Nhập nhầm số liệu"
@@ -147,7 +148,7 @@ def read_models(story):
 def close(story):
     """Close scoring and return the totals, after checking that every reader agrees with the ranking."""
     if not story.state.scoring_closed:
-        preview = standings(story.fold, story.cycle, story.events[-1].rx).ranking
+        preview = standings(OpaqueState(story.fold), story.cycle, story.events[-1].rx).ranking
         accept(story, AT, CHAIR, u.ScoringClosed())
         assert ranking(story).model_dump() == preview.model_dump()
     explained(story)

@@ -10,6 +10,7 @@ from services.portal.core.desk.resubmission import (
     RESUBMISSION_TITLES,
     position_of_replaced_submission,
 )
+from services.portal.core.field_names import event_field
 from services.portal.core.forms.criterion_sections import criterion_notes
 from services.reporting.name_order import sorted_by_name
 from services.reporting.projections.classes import read_performance_classes
@@ -36,6 +37,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import recording as r
 from thidua.contracts import upcast
 from thidua.contracts._declared import ABOUT, BY_WORD
+from thidua.contracts._subject import parse_subject
 from thidua.contracts.rulebook import Holder
 from thidua.contracts.units import CycleOpened, PaperAttached, ProtestResolvedV2, ScoreProtestedV3
 from thidua.deciding.registry import Frame, regulation_in_force
@@ -75,7 +77,7 @@ class DisplayNames:
     ) -> None:
         self._ledger, self._read, self._formatter = ledger, read, formatter
         self._subject, self._day = subject, local_day(now)
-        self.cycle = subject if "/" in subject else None
+        self.cycle = subject if parse_subject(subject).is_cycle else None
         self._events: dict[str, TimelineEntry] = {}
 
     def options(self, kind: str) -> Mapping[str, str]:  # noqa: C901, PLR0911, PLR0912 - one line per kind
@@ -85,10 +87,10 @@ class DisplayNames:
                 return self.units
             case "cluster":
                 return sorted_by_name(
-                    self._ledger.registry(self._subject.partition("/")[0]).clusters
+                    self._ledger.registry(parse_subject(self._subject).authority).clusters
                 )
             case "authority":
-                others = set(self._ledger.authorities()) - {self._subject.partition("/")[0]}
+                others = set(self._ledger.authorities()) - {parse_subject(self._subject).authority}
                 return self._unit_names(others)
             case "tied":
                 return self._unit_names(self._tied_units)
@@ -110,11 +112,11 @@ class DisplayNames:
             case "ballot":
                 return self.ballots
             case "holder":
-                authority = self._subject.partition("/")[0]
+                authority = parse_subject(self._subject).authority
                 units = {f"/units/{code}": name for code, name in self.units.items()}
                 return {f"/authorities/{authority}": self._formatter.name(authority), **units}
             case "recorder":
-                authority = self._subject.partition("/")[0]
+                authority = parse_subject(self._subject).authority
                 return {authority: self._formatter.name(authority), **self.units}
             case "scorer":
                 return self.scorers
@@ -158,7 +160,7 @@ class DisplayNames:
     @cached_property
     def units(self) -> Mapping[str, str]:
         """The names of the cluster's members, or of all units in the registry."""
-        registry = self._ledger.registry(self._subject.partition("/")[0])
+        registry = self._ledger.registry(parse_subject(self._subject).authority)
         if self.cycle is not None:
             return self._unit_names(self._ledger.members(self.cycle, self._day))
         # The registry is in memory, and can hold a thousand units.
@@ -174,7 +176,7 @@ class DisplayNames:
     @cached_property
     def scorers(self) -> Mapping[str, str]:
         """The names of the members and, after them, of the other units if the regulation lets those score."""
-        registry = self._ledger.registry(self._subject.partition("/")[0])
+        registry = self._ledger.registry(parse_subject(self._subject).authority)
         regulation = regulation_in_force(registry, Frame(self.cycle)) if self.cycle else None
         if regulation is None or not regulation.outside_scorers:
             return self.units
@@ -190,7 +192,7 @@ class DisplayNames:
     @cached_property
     def titles(self) -> Mapping[str, str]:
         """The names of the year's titles and commendations, by code."""
-        registry = self._ledger.registry(self._subject.partition("/")[0])
+        registry = self._ledger.registry(parse_subject(self._subject).authority)
         if self.cycle is None:
             regulations = (*registry.regulations.values(), *registry.group_regulations.values())
             year = max((regulation.year for regulation in regulations), default=0)
@@ -208,8 +210,8 @@ class DisplayNames:
         """The authority's names for the year's dossier documents, by kind."""
         if self.cycle is None:
             return {}
-        authority, _, year = self.cycle.split("/")
-        requirements = self._ledger.registry(authority).papers.get(int(year))
+        subject = parse_subject(self.cycle)
+        requirements = self._ledger.registry(subject.authority).papers.get(subject.year)
         return {paper.kind: paper.name_vi for paper in requirements.papers} if requirements else {}
 
     @cached_property
@@ -421,7 +423,7 @@ class DisplayNames:
         The options are those of :meth:`options`, except that a commendation's form lists only the titles allowed
         for it.
         """
-        commendation = getattr(task.offer.data, "commendation", None)
+        commendation = event_field(task.offer.data, "commendation")
         if commendation is None:
             return self.options
         allowed = self._ledger.commendation_titles(self._subject, commendation)
@@ -434,7 +436,7 @@ class DisplayNames:
 
         Return ``None`` if voters answer separately for each nominee.
         """
-        name = getattr(task.offer.data, "ballot", None)
+        name = event_field(task.offer.data, "ballot")
         opened = list_ballots(self._read, self.cycle) if self.cycle and name else []
         about = next((item for item in opened if item.ballot == name), None)
         rulebook = self._ledger.shared_cycle_state(self._subject).rulebook
@@ -481,7 +483,7 @@ def _title_text_for_field(task: Task, names: DisplayNames, member: str) -> str |
 
     Return ``None`` if the field only names the submitter, and so adds nothing.
     """
-    code = getattr(task.offer.data, member, None)
+    code = event_field(task.offer.data, member)
     if member in {"year", "for_year"} and code is not None:
         return names.year_name(task, code)
     if not isinstance(code, str) or code == (task.represented or task.source.rpartition("/")[2]):
@@ -491,12 +493,12 @@ def _title_text_for_field(task: Task, names: DisplayNames, member: str) -> str |
     if member == "period":
         return names._formatter.terms.period(code)
     if member == "inspection":
-        return names.inspections.get((code, getattr(task.offer.data, "shortcoming", "")))
+        return names.inspections.get((code, event_field(task.offer.data, "shortcoming", "")))
     if member == "commendation":
         commendation = names.commendations.get(code)
         return commendation.name_vi if commendation else None
     if member == "adjustment":
-        return names.describe_adjustment(getattr(task.offer.data, "unit", ""), code)
+        return names.describe_adjustment(event_field(task.offer.data, "unit", ""), code)
     if member == "event":
         return names.describe_event(code)
     if member == "ballot":

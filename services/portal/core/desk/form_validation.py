@@ -6,6 +6,7 @@ import json
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from services.portal.core.field_names import with_fields
 from services.portal.core.forms.field_specs import FieldSpec, field_specs
 from services.portal.core.forms.form_parsing import FieldError, ParsedForm, parse_form
 from services.portal.core.forms.record_source import (
@@ -194,7 +195,7 @@ def validate_form(ledger: Ledger, task: Task, typed: FormInput, at: datetime) ->
         # The user does not enter the reward: it depends on the decision date, and the refusal reports the
         # amount.
         data["reward"] = tried.refused.facts["expected"]
-        parsed = parsed.model_copy(update={"reward": data["reward"]})
+        parsed = with_fields(parsed, {"reward": data["reward"]})
         tried = try_event(ledger, task.source, event.subject, parsed, at, **event.attributes())
     return FormResult(event._replace(data=data), tried)
 

@@ -16,6 +16,7 @@ from services.portal.core.forms.record_source import (
     first_attachment,
     source_field_values,
 )
+from thidua.contracts._subject import parse_subject
 from thidua.contracts.ballots import SlipsIssued
 from thidua.contracts.commendations import CommendationDecided
 from thidua.contracts.scoring import BonusClaimed, ScoresAgreed
@@ -181,7 +182,9 @@ def _lists_dossier_documents(shape: FieldSpec) -> bool:
 
 def _criteria_scored_by_report_date(ledger: Ledger, subject: str) -> frozenset[str]:
     """Return the criteria whose points are computed from a report's submission date."""
-    rulebook = ledger.shared_cycle_state(subject).rulebook if "/" in subject else None
+    rulebook = (
+        ledger.shared_cycle_state(subject).rulebook if parse_subject(subject).is_cycle else None
+    )
     lines = rulebook.scoring.lines if rulebook is not None else {}
     return frozenset(code for code, line in lines.items() if line.ladder is not None)
 

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING
 from services.portal.core.desk.tasks import available_tasks, cached_task_scope, sort_by_urgency
 from thidua.clock import local_day, start_of_local_day
 from thidua.contracts import service_of, upcast
+from thidua.contracts._subject import parse_subject
 from thidua.contracts.recording import RecordingGranted
 from thidua.contracts.remedies import identifying_fields
 from thidua.deciding._recording import is_recordable
@@ -66,7 +67,7 @@ def tasks_for_same_unit(ledger: Ledger, source: str, name: str, now: datetime) -
     fold = next(iter(ledger.folds.values()))
     cycles = (scope,) if scope else subjects_of(fold, actor, date.min)
     for cycle in cycles:
-        if "/" in cycle:
+        if parse_subject(cycle).is_cycle:
             yield from tasks_on_behalf_of_unit(ledger, source, cycle, unit, now)
 
 
@@ -80,7 +81,7 @@ def _sample_times_in_year(
     had passed yet.
     """
     frame = ledger.shared_cycle_state(cycle)
-    registry, version = ledger.registry(frame.authority), ledger.folds["units"].version()
+    registry, version = ledger.registry(frame.authority), ledger.units.version()
     first, last = cycle_date_range(registry, frame)
     own = [
         item for item in registry.memberships if (item.cluster, item.unit) == (frame.cluster, unit)

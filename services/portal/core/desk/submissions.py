@@ -10,6 +10,7 @@ from services.reporting.projections.log.timeline import timeline_entries_at_posi
 from services.reporting.projections.reports.period_reports import period_reports
 from services.reporting.projections.scoring.scores import reports
 from thidua.contracts import CONTRACTS
+from thidua.contracts._subject import parse_subject
 from thidua.contracts.remedies import REMEDIES, Remedy
 
 if TYPE_CHECKING:
@@ -51,7 +52,7 @@ def submissions_at_positions(
         data = event.data.model_dump(mode="json", exclude_none=True)
         kind = document_kind(entry.type, data, local)
         unit = local.name(entry.unit) if entry.unit else ""
-        year = local.year_span(entry.subject) if "/" in entry.subject else ""
+        year = local.year_span(entry.subject) if parse_subject(entry.subject).is_cycle else ""
         title = " - ".join(filter(None, (unit, kind, year)))
         fields = describe_event(entry.type, entry.subject, data, read, local)
         submissions.append(Submission(entry, event.data, kind, title, fields))
@@ -89,5 +90,5 @@ def publishers_that_can_correct(entry: TimelineEntry) -> list[str]:
     represented = entry.record.unit if entry.record else None
     # A service opens the ballot of a recorded count, and has no desk.
     publisher = None if entry.source.startswith("/services/") else entry.source.rpartition("/")[2]
-    codes = (publisher, represented, entry.subject.partition("/")[0])
+    codes = (publisher, represented, parse_subject(entry.subject).authority)
     return [code for code in dict.fromkeys(codes) if code]

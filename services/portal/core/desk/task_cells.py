@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from urllib.parse import quote
 
+from services.portal.core.field_names import dumped_event_field
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import scoring as s
@@ -86,7 +87,7 @@ def find_cell(ledger: Ledger, offer: Offer) -> TaskCell | None:
         return None
     fields = dict(data)
     if "adjustment" in fields and not _has_row(ledger, offer.subject, fields):
-        fields["adjustment"] = MINUS if fields.get("kind") == "minus" else BONUS
+        fields["adjustment"] = MINUS if dumped_event_field(fields, "kind") == "minus" else BONUS
     return cell._replace(
         key=cell.key.format(**fields),
         page=cell.page.format(**fields),

@@ -31,6 +31,7 @@ from services.reporting.projections.scoring.ranking import (
 from services.reporting.projections.voting.ballot_queries import list_nominations
 from services.reporting.projections.year.cycles import steps
 from thidua.clock import local_day, start_of_local_day
+from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import next_year
 
 if TYPE_CHECKING:
@@ -102,7 +103,7 @@ class DocumentData:
     @cached_property
     def authority(self) -> str:
         """The code of the authority."""
-        return self.cycle.split("/")[0]
+        return parse_subject(self.cycle).authority
 
     @cached_property
     def authority_name(self) -> str:
@@ -133,17 +134,17 @@ class DocumentData:
     @cached_property
     def cluster(self) -> str:
         """The cluster's code."""
-        return self.cycle.split("/")[1]
+        return parse_subject(self.cycle).cluster
 
     @cached_property
     def cluster_name(self) -> str:
         """The cluster's name."""
-        return self.formatter.full_name(self.cycle.rpartition("/")[0])
+        return self.formatter.full_name(parse_subject(self.cycle).cluster_path)
 
     @cached_property
     def year(self) -> int:
         """The cycle's year."""
-        return int(self.cycle.split("/")[2])
+        return parse_subject(self.cycle).year
 
     @cached_property
     def year_label(self) -> str:

@@ -6,6 +6,7 @@ import re
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from services.portal.core.field_names import dumped_event_field
 from services.portal.core.forms.field_specs import COMMITMENTS
 from services.portal.core.forms.thresholds import format_proportion
 from services.reporting.projections.pledge.pledge_queries import target_names
@@ -190,7 +191,9 @@ class _EventDescriber:
 
     @cached_property
     def _criterion_names(self) -> dict[str, str]:
-        adopted = find_rulebook(self._read, self._subject, self._data.get("rulebook"))
+        adopted = find_rulebook(
+            self._read, self._subject, dumped_event_field(self._data, "rulebook")
+        )
         criteria = adopted.rules.scoring.criteria if adopted else ()
         return {line.code: f"{line.code} {line.name_vi}" for line in criteria}
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final
 
+from services.portal.core.field_names import dumped_event_field
 from services.portal.core.forms.field_specs import FieldSpec
 from services.portal.core.forms.form_parsing import FieldError
 from thidua.deciding._recording import is_file_hash
@@ -83,7 +84,11 @@ def source_field_values(document: str | None, stated: str | None) -> dict[str, s
 
 def first_attachment(data: Mapping[str, Any]) -> str | None:
     """Return the hash of the first file attached at the top level of an event's data, or ``None`` if there is none."""
-    for value in (data.get("document"), *data.get("evidence", ()), *data.get("documents", ())):
+    for value in (
+        dumped_event_field(data, "document"),
+        *dumped_event_field(data, "evidence", ()),
+        *dumped_event_field(data, "documents", ()),
+    ):
         found = value.get("sha256") if isinstance(value, dict) else value
         if isinstance(found, str) and is_file_hash(found):
             return found

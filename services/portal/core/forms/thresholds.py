@@ -5,6 +5,9 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, Final
 
+from services.portal.core.field_names import dumped_field
+from thidua.contracts.base import Share
+
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
@@ -34,6 +37,6 @@ def parse_proportion(text: str) -> dict[str, Any] | None:
 def format_proportion(share: Mapping[str, Any], *, english: bool = False) -> str:
     """Format a threshold as text that :func:`parse_proportion` accepts."""
     more, least = ("more than", "at least") if english else ("trên", "từ")
-    words = more if share.get("op") == "more-than" else least
+    words = more if dumped_field(Share, share, "op") == "more-than" else least
     number, whole = share["num"], share["den"]
     return f"{words} {number} %" if whole == _PERCENT else f"{words} {number}/{whole}"

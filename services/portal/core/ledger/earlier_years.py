@@ -12,6 +12,7 @@ from collections.abc import Mapping
 from itertools import groupby
 from typing import TYPE_CHECKING, Any
 
+from thidua.contracts._subject import parse_subject
 from thidua.deciding.log_index import recorded_event
 from thidua.deciding.state import Folded, touched
 from thidua.log.entry import read_entry
@@ -44,7 +45,7 @@ class LazyCycleStateLoader:
             for subject in touched(event)[1:]:
                 self._from_elsewhere.setdefault(subject, []).append(position)
         subjects = {*index.under, *self._from_elsewhere}
-        self.cycles = frozenset(name for name in subjects if "/" in name)
+        self.cycles = frozenset(name for name in subjects if parse_subject(name).is_cycle)
         self._registries = subjects - self.cycles
         self._loaded: dict[str, dict[str, Any]] = {}
         self._lock = threading.Lock()

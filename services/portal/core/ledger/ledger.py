@@ -10,7 +10,7 @@ import threading
 from dataclasses import dataclass
 from datetime import UTC, date, datetime
 from functools import lru_cache, partial
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, Protocol, TypeVar
 
 import structlog
 
@@ -25,7 +25,9 @@ from services.reporting.withholding import TextMask, load_mask
 from services.units import queries as units
 from thidua.client.receipts import hash_in
 from thidua.clock import from_ms
+from thidua.contracts import service_of
 from thidua.contracts.envelope import outline
+from thidua.deciding._opaque_state import OpaqueState
 from thidua.deciding.log_index import recorded_event
 from thidua.deciding.registry import Frame, members_in_cycle_year
 from thidua.deciding.state import Folded
@@ -38,9 +40,10 @@ if TYPE_CHECKING:
     from sqlalchemy import Engine
 
     from services.archive.store import SealedLog
-    from thidua.contracts import Event
+    from thidua.contracts import Event, EventData
     from thidua.contracts.units import CrossCheckPlanned
     from thidua.deciding import Judge
+    from thidua.deciding._steps import Steps
     from thidua.deciding.registry import Registry
     from thidua.tlog.tiles import TileFolder
 
@@ -54,25 +57,55 @@ SKIP_AHEAD_ENTRIES: Final = 20_000
 """The backlog, in entries, beyond which the reader skips to the read models' position (a second or two of reading)."""
 
 
+S = TypeVar("S")
+
+
+class FramedCycle(Protocol):
+    """The only part of a service's cycle that the portal may read without a query."""
+
+    @property
+    def frame(self) -> Frame: ...
+
+
 @dataclass(frozen=True, slots=True)
 class Ledger:
     """
     An immutable snapshot of the services' decision state after ``position`` log entries.
 
-    ``clock`` is the arrival time of the latest entry; a sandbox uses it as the current time. ``folds`` holds
-    the state of each service.
+    ``clock`` is the arrival time of the latest entry; a sandbox uses it as the current time. ``units``,
+    ``ballots`` and ``pledges`` are the states to pass to each service's ``queries``.
     """
 
     position: int
     clock: datetime
-    folds: Mapping[str, Folded[Any]]
+    _folds: Mapping[str, Folded[Any]]
     signing_kid: str = ""
     """The key that signs the events of a dry run on this snapshot, if it is known."""
 
     @property
+    def folds(self) -> Mapping[str, Folded[FramedCycle]]:
+        """The states by service, for code that treats all services alike."""
+        return self._folds
+
+    @property
+    def units(self) -> units.State:
+        return self._state_of(units.JUDGE)
+
+    @property
+    def ballots(self) -> ballots.State:
+        return self._state_of(ballots.JUDGE)
+
+    @property
+    def pledges(self) -> pledges.State:
+        return self._state_of(pledges.JUDGE)
+
+    def _state_of(self, judge: Judge[S]) -> OpaqueState[S]:
+        return OpaqueState(self._folds[judge.service])
+
+    @property
     def root_authority(self) -> str:
         """The authority that initialised the log."""
-        return next(iter(self.folds.values())).root_authority
+        return next(iter(self._folds.values())).root_authority
 
     @property
     def is_sandbox(self) -> bool:
@@ -92,31 +125,34 @@ class Ledger:
 
     def shared_cycle_state(self, subject: str) -> Frame:
         """Return the part of a cycle's state that all services share, such as its officers and rulebook."""
-        frame: Frame = next(iter(self.folds.values())).cycle(subject).frame
+        frame: Frame = next(iter(self._folds.values())).cycle(subject).frame
         return frame
+
+    def steps(self, subject: str, kind: type[EventData]) -> Steps:
+        """Return a cycle's dated steps that are in force in the service that decides *kind*."""
+        return self.folds[service_of(kind.TYPE) or ""].cycle(subject).frame.recording.steps
 
     def members(self, subject: str, day: date) -> tuple[str, ...]:
         """Return the units that are members of a cycle's cluster in that year, as known on the given day."""
-        frame, version = Frame(subject), self.folds[units.JUDGE.service].version()
+        frame, version = Frame(subject), self.units.version()
         return members_in_cycle_year(self.registry(frame.authority), frame, day, version)
 
     def commendation_titles(self, subject: str, commendation: str) -> frozenset[str]:
         """Return the codes of the titles with which a commendation may be proposed or granted."""
-        state = self.folds[ballots.JUDGE.service]
-        return ballots.commendation_titles(state, subject, commendation, self.clock)
+        return ballots.commendation_titles(self.ballots, subject, commendation, self.clock)
 
     def cross_check_plan_and_teams(
         self, subject: str
     ) -> tuple[CrossCheckPlanned | None, dict[str, str]]:
         """Return a year's plan for units to check each other's scores, and the team that checks each unit."""
-        state = self.folds[units.JUDGE.service]
+        state = self.units
         return units.cross_check_plan(state, subject), units.cross_check_teams_by_unit(
             state, subject
         )
 
     def registry(self, authority: str) -> Registry:
         """Return an authority's registry of units, clusters, keys and yearly rules."""
-        return next(iter(self.folds.values())).registry(authority)
+        return next(iter(self._folds.values())).registry(authority)
 
     def authorities(self) -> tuple[str, ...]:
         """Return all authorities, starting with the one that initialised the log."""
@@ -302,7 +338,7 @@ class LiveLedger:
         return Ledger(index.position, index.clock, years.service_states())
 
 
-def _apply_to_all_services(folds: Iterable[Folded[Any]], event: Event) -> None:
+def _apply_to_all_services(folds: Iterable[Folded[FramedCycle]], event: Event) -> None:
     name = event.data.TYPE.encode()
     for fold in folds:
         if name in fold.wanted or event.onbehalfof:

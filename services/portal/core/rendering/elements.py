@@ -14,6 +14,7 @@ from services.portal.core.rendering.fragments import (
     page_only,
     separated,
 )
+from thidua.contracts._subject import parse_subject
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
@@ -155,7 +156,7 @@ class Elements:
         self, sha256: str, label: Part, unit: str | None = None, cycle: str | None = None
     ) -> Fragment:
         """Return a link to a stored file. The log does not hold its name, so it is named after unit, label and year."""
-        year = self._s.year_span(cycle) if cycle and "/" in cycle else None
+        year = self._s.year_span(cycle) if cycle and parse_subject(cycle).is_cycle else None
         words = unit and self._s.name(unit), join(label).striptags(), year
         name = " - ".join(filter(None, words))[:_MAX_FILE_NAME]
         url = f"{self._s.root}/ban-lam-viec/mo-tep/{sha256}?{urlencode({'ten': name})}"

@@ -42,6 +42,7 @@ from services.reporting.projections.year.cycles import find_cycle
 from thidua.clock import LOCAL, format_instant, parse_instant, parse_rfc3339
 from thidua.contracts import CONTRACTS
 from thidua.contracts._pass_fail import PASSED, is_pass_fail_limit
+from thidua.contracts._subject import parse_subject
 from thidua.refusals import CATALOGUE, Code
 from thidua.text import display_date, display_number
 from thidua.words._years import YearKind, joint_name, joint_span
@@ -87,7 +88,9 @@ class Formatter:
         self._names = get_name_lookup(read) if read else None
         self._read = read
         self._record_subject = cycle
-        self._scope = scope = cluster or (cycle if cycle and "/" in cycle else None)
+        self._scope = scope = cluster or (
+            cycle if cycle and parse_subject(cycle).is_cycle else None
+        )
         self.terms = CLUSTER
         if read is not None:
             self.terms = (
@@ -102,7 +105,7 @@ class Formatter:
 
     def _cycle_names(self, cycle: str | None) -> tuple[dict[str, str], dict[str, str]]:
         """Return the names of a cycle's titles and of its ballots, by code."""
-        if self._read is None or cycle is None or "/" not in cycle:
+        if self._read is None or cycle is None or not parse_subject(cycle).is_cycle:
             return {}, {}
         ballots = ballot_names(self._read, cycle, english=self.english)
         return title_names(self._read, cycle, english=self.english), ballots
@@ -139,12 +142,12 @@ class Formatter:
         """Return the kind of year of any cycle."""
         if self._read is None or cycle == self._scope:
             return self.terms.year_kind
-        authority, cluster, year = cycle.split("/")
-        return cluster_year_kind(self._read, authority, cluster, int(year))
+        subject = parse_subject(cycle)
+        return cluster_year_kind(self._read, subject.authority, subject.cluster, subject.year)
 
     def year_span(self, cycle: str) -> str:
         """Format the calendar year or years that a cycle spans, such as ``2020`` or ``2024–2025``."""
-        return self.year_kind(cycle).span(int(cycle.rpartition("/")[2]))
+        return self.year_kind(cycle).span(parse_subject(cycle).year)
 
     def label(self, kind: str, code: str | None) -> str:
         """Return the display label of a code stored in the read models, or a dash for ``None``."""
@@ -218,7 +221,11 @@ class Formatter:
     @cached_property
     def _title_names(self) -> dict[str, str]:
         read, cycle = self._read, self._record_subject or ""
-        return title_names(read, cycle, english=self.english) if read and "/" in cycle else {}
+        return (
+            title_names(read, cycle, english=self.english)
+            if read and parse_subject(cycle).is_cycle
+            else {}
+        )
 
     def display_name(self, code: str) -> str | None:
         """Return the display name for the identifier of a ballot, title, office or unit; ``None`` if it is none of these."""
@@ -302,14 +309,14 @@ class Formatter:
         """
         titles, ballots = self._cycle_names(subject) if subject else self._current_cycle_names
         terms, rulebook, cycle = self.terms, None, subject or self._record_subject
-        if self._read is not None and cycle is not None and "/" in cycle:
+        if self._read is not None and cycle is not None and parse_subject(cycle).is_cycle:
             terms = read_cluster_terminology(self._read, cycle)
             rulebook = find_rulebook(self._read, cycle)
         items = names_in((rulebook and rulebook.rules, *unrecorded), english=self.english)
         names = {**ballots, **titles, **dict(items)}
         facts = problem["facts"]
         if self._read is not None:
-            authority = (cycle or "").partition("/")[0]
+            authority = parse_subject(cycle or "").authority
             facts = {
                 name: name_office_year(
                     self._read, authority, fact, self.full_name, english=self.english
@@ -489,10 +496,10 @@ class Formatter:
 
     def cycle_name(self, cycle: str) -> str:
         """Format a cycle as its cluster's name and year."""
-        cluster, _, year = cycle.rpartition("/")
+        subject = parse_subject(cycle)
         kind = self.year_kind(cycle)
-        named = kind.span(int(year)) if self.english else f"năm {kind.name(int(year))}"
-        return f"{self.full_name(cluster)}, {named}"
+        named = kind.span(subject.year) if self.english else f"năm {kind.name(subject.year)}"
+        return f"{self.full_name(subject.cluster_path)}, {named}"
 
     def subject_link(self, subject: str) -> Fragment:
         """
@@ -500,7 +507,7 @@ class Formatter:
 
         A cycle that is not opened has no page, so it is returned as plain text.
         """
-        if "/" in subject:
+        if parse_subject(subject).is_cycle:
             label = self.cycle_name(subject)
             has_page = self._read is not None and find_cycle(self._read, subject) is not None
             return self.link(f"/nam/{subject}", label) if has_page else join(label)

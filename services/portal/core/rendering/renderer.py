@@ -30,6 +30,7 @@ from services.reporting.projections.log.timeline import last_arrival_time
 from services.reporting.projections.registry.units import authorities
 from thidua.clock import format_instant
 from thidua.contracts._declared import BY_WORD
+from thidua.contracts._subject import parse_subject
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 
 if TYPE_CHECKING:
@@ -53,6 +54,7 @@ def _environment(folders: tuple[Path, ...]) -> Environment:
     )
     # A template names an event type by its class, so that a search finds it and a misspelling fails.
     environment.globals["event_types"] = {kind.__name__: name for name, kind in BY_WORD.items()}
+    environment.globals["parse_subject"] = parse_subject
     environment.globals.update(Column=Column, PageTable=PageTable, TableCell=TableCell)
     return environment
 
@@ -177,7 +179,7 @@ class Renderer:
 
 def _authority_name(read: ReadSnapshot, cycle: str | None, *, english: bool) -> str | None:
     """Return the name of the cycle's authority, or else of the authority that was registered first."""
-    code = (cycle or "").partition("/")[0]
+    code = parse_subject(cycle or "").authority
     row = min(
         read.rows(authorities),
         key=lambda row: (row["authority"] != code, row["position"]),

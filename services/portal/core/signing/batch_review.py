@@ -9,11 +9,13 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.portal.core.desk.display_names import DisplayNames
 from services.portal.core.desk.request_context import ROOT
+from services.portal.core.field_names import dumped_event_field
 from services.portal.core.forms.field_specs import field_specs
 from services.portal.core.forms.personal_data import PersonalDataMatch, find_personal_data_in_text
 from services.reporting.projections.registry.year_kinds import own_year_kind
 from thidua.clock import format_instant
 from thidua.contracts import CONTRACTS
+from thidua.contracts._subject import parse_subject
 from thidua.contracts.units import HonourRulesSetV2
 from thidua.words._years import joint_span
 from thidua.words.events import event_name
@@ -186,26 +188,35 @@ class _NameLookup:
         ):
             # The read models do not know a kind of year that the batch itself sets.
             kind = own_year_kind(self._request.read, model.word(), subject, self._staff_kind | data)
-            authority, cluster, *_ = f"{subject}/{data.get('cluster', '')}".split("/")
-            registry = self._plan.ledger.registry(authority)
-            clusters = [cluster] if cluster else data.get("clusters") or registry.clusters
+            parsed = parse_subject(subject)
+            cluster = parsed.cluster if parsed.is_cycle else dumped_event_field(data, "cluster")
+            registry = self._plan.ledger.registry(parsed.authority)
+            clusters = (
+                [cluster] if cluster else dumped_event_field(data, "clusters") or registry.clusters
+            )
             kinds = {kind} if kind else {registry.terms(code, year).year_kind for code in clusters}
             vocabulary = " ".join(
-                (envelope["type"], data.get("unit", ""), data.get("year_kind", ""))
+                (
+                    envelope["type"],
+                    dumped_event_field(data, "unit", ""),
+                    dumped_event_field(data, "year_kind", ""),
+                )
             )
             self.names[subject].setdefault(vocabulary, {})[str(year)] = joint_span(kinds, year)
         if issubclass(model, HonourRulesSetV2):
-            self._staff_kind = {"year_kind": data.get("year_kind")}
+            self._staff_kind = {"year_kind": dumped_event_field(data, "year_kind")}
 
     def look_up(self, subject: str, vocabulary: str, code: str) -> None:
         """Look up and store the display names of an event's cycle or registry, and of one code that the event uses."""
-        authority, _, cycle = subject.partition("/")
-        registry, formatter = self._plan.ledger.registry(authority), self._request.formatter
+        parsed = parse_subject(subject)
+        registry, formatter = self._plan.ledger.registry(parsed.authority), self._request.formatter
         if subject not in self.names:
-            cluster, _, year = cycle.partition("/")
-            span = cycle and registry.terms(cluster, int(year)).span(int(year))
-            title = f"{registry.clusters.get(cluster, cluster)}, {span}" if cycle else ""
-            self.names[subject] = {"subject": {subject: title or formatter.name(authority)}}
+            if parsed.is_cycle:
+                span = registry.terms(parsed.cluster, parsed.year).span(parsed.year)
+                title = f"{registry.clusters.get(parsed.cluster, parsed.cluster)}, {span}"
+            else:
+                title = formatter.name(parsed.authority)
+            self.names[subject] = {"subject": {subject: title}}
         if not vocabulary or not code:
             return
         if vocabulary in {"unit", "tied"} and code in registry.units:

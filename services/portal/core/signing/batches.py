@@ -11,6 +11,7 @@ from services.portal.core.desk.tasks import available_tasks
 from services.portal.core.forms.forms import MAX_LISTED_OPTIONS
 from services.portal.core.ledger.dry_run import try_in_order
 from thidua.clock import local_day
+from thidua.contracts._subject import parse_subject
 from thidua.contracts.ballots import AwardDecidedV2, OfficerRecognised
 from thidua.contracts.units import CycleOpened
 from thidua.deciding.duties import YEARS
@@ -57,7 +58,7 @@ def find_batches(tasks: Iterable[Task]) -> tuple[Batch, ...]:
     batches: dict[str, list[Task]] = {}
     for task in tasks:
         if task.event_name in _BATCHABLE_EVENTS:
-            year = task.offer.subject.rpartition("/")[2]
+            year = parse_subject(task.offer.subject).year
             batches.setdefault(f"{task.event_name}.{year}", []).append(task)
     return tuple(
         Batch(name, tuple(members)) for name, members in batches.items() if len(members) > 1
@@ -93,7 +94,9 @@ def tasks_outside_clusters(
     ledger: Ledger, group: Batch, excluded: Collection[str], at: datetime
 ) -> frozenset[str]:
     """Return the names of the tasks in a batch that would be accepted, leaving out those of the *excluded* clusters."""
-    kept = tuple(task for task in group.tasks if task.offer.subject.split("/")[1] not in excluded)
+    kept = tuple(
+        task for task in group.tasks if parse_subject(task.offer.subject).cluster not in excluded
+    )
     return tasks_that_would_be_accepted(ledger, group._replace(tasks=kept), at)
 
 

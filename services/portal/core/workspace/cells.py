@@ -21,6 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from services.portal.core.workspace.recorded import RecordedItem
+    from thidua.contracts import EventData
 
 Kind = Literal[
     "line", "text", "number", "whole", "day", "time", "share", "yes", "choice", "file", "data"
@@ -79,7 +80,7 @@ class Cell:
     url: str = ""
     lock_reason: str = ""
     """Why the signer cannot change the value, or empty if it can."""
-    recorded_item: RecordedItem | None = None
+    recorded_item: RecordedItem[EventData] | None = None
     is_changed: bool = False
     is_assumed: bool = False
     """Whether its value, or the placeholder that stands for a blank, is neither the user's nor the log's."""

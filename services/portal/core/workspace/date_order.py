@@ -5,9 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, NamedTuple
 
 from services.portal.core.workspace.cells import format_value
-from thidua.contracts import service_of
 from thidua.contracts._declared import BY_WORD
-from thidua.deciding._steps import PassedStep, Steps, passed_step, step_key, steps_out_of_order
+from thidua.deciding._steps import PassedStep, passed_step, step_key, steps_out_of_order
 from thidua.deciding.offers import hypothetical_event
 from thidua.words.events import event_name
 
@@ -32,7 +31,7 @@ class WaitingDate(NamedTuple):
 
     def still_waiting(self, year: YearEditor) -> WaitingDate | None:
         """Return the correction with the step that it passes now, or ``None`` if it can be planned."""
-        later = _steps(year, self.data).get(self.passed.later)
+        later = year.ledger.steps(year.cycle, type(self.data)).get(self.passed.later)
         if later is not None and later.day == self.passed.later_day:
             return self
         return find_waiting_date(year, self.fact, self.data, self.actor)
@@ -43,7 +42,7 @@ def find_waiting_date(
 ) -> WaitingDate | None:
     """Return the correction with the step that its date passes, or ``None`` if it passes none."""
     event = hypothetical_event(year.request.source, year.cycle, year.request.now, data)
-    steps = _steps(year, data)
+    steps = year.ledger.steps(year.cycle, type(data))
     passed = passed_step(steps, event._replace(correction="", onbehalfof=actor, stated=fact.day))
     return (
         None
@@ -70,13 +69,6 @@ def check_dates(year: YearEditor, waiting: Sequence[WaitingDate]) -> None:
                 _refuse(
                     year, dates, PassedStep(after[later].day, later, after[earlier].day, earlier)
                 )
-
-
-def _steps(year: YearEditor, data: EventData) -> Steps:
-    steps: Steps = (
-        year.ledger.folds[service_of(data.TYPE) or ""].cycle(year.cycle).frame.recording.steps
-    )
-    return steps
 
 
 def _refuse(year: YearEditor, cells: Sequence[Cell], passed: PassedStep) -> None:

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
+from dataclasses import dataclass, field, replace
 from decimal import Decimal
 from functools import cached_property
 from itertools import pairwise
-from typing import TYPE_CHECKING, Any, Final, get_args
+from typing import TYPE_CHECKING, Any, Final, TypeVar, get_args
 
 from pydantic import BaseModel, ValidationError
 from pydantic_core import to_json
@@ -27,6 +27,7 @@ from services.portal.core.workspace.recorded import RecordedYear
 from thidua.client.validation import faults_in
 from thidua.clock import local_day
 from thidua.contracts import Role
+from thidua.contracts._subject import parse_subject
 from thidua.contracts.ballots import Office
 from thidua.contracts.base import next_year
 from thidua.deciding._recording_state import signer_code
@@ -44,7 +45,8 @@ if TYPE_CHECKING:
     from datetime import date
 
     from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.ledger.ledger import LiveLedger
+    from services.portal.core.ledger.ledger import Ledger, LiveLedger
+    from services.portal.core.rendering.formatting import Formatter
     from services.portal.core.workspace.draft import Draft
     from services.portal.core.workspace.facts import Fact, Fault
     from services.portal.core.workspace.recorded import RecordedItem
@@ -65,6 +67,27 @@ OFFICER: Final = "@officer"
 """With ``AUTHORITY`` and a unit's code, the values that say whose act a fact is."""
 
 
+M = TypeVar("M", bound=BaseModel)
+
+
+@dataclass(slots=True)
+class _EditorState:
+    """What an editor reads and collects. Facts must not depend on it, because they are compared between two editors."""
+
+    request: DeskRequest
+    live: LiveLedger
+    draft: Draft
+    formatter: Formatter
+    recorded: RecordedYear
+    ledger: Ledger
+    unedited: YearEditor
+    cells: dict[str, Cell] = field(default_factory=dict)
+    tab_of: dict[str, str] = field(default_factory=dict)
+    errors: dict[str, ErrorMessage] = field(default_factory=dict)
+    sources: dict[str, object] = field(default_factory=dict)
+    refused_events: list[EventData] = field(default_factory=list)
+
+
 class YearEditor:
     """
     The cells of a year with a draft applied. A reader's request has no signer's code, and can change nothing.
@@ -81,13 +104,9 @@ class YearEditor:
         draft: Draft,
         unit: str | None = None,
     ) -> None:
-        self.request, self.cycle, self.draft = request, cycle, draft
-        self.live = live
+        self.cycle: Final = cycle
         self.unit: Final = unit
         """The unit that the user chose to see alone."""
-        self.formatter = request.formatter.for_cycle(cycle)
-        self.recorded = RecordedYear(request.ledger, live, request.read, cycle)
-        self.ledger = request.ledger
         self.today = local_day(request.now)
         self.is_typing_error = False
         """Whether the draft is planned as one, so that no vote is annulled."""
@@ -95,34 +114,83 @@ class YearEditor:
         """The tab whose cells are being declared."""
         self.is_declaring = True
         """False once every tab has declared its cells."""
-        self._cells: dict[str, Cell] = {}
-        self.cells: Final[Mapping[str, Cell]] = self._cells
-        self._errors: dict[str, ErrorMessage] = {}
-        self.tab_of: dict[str, str] = {}
-        self.refused_events: list[EventData] = []
-        self.unedited = self
-        """The same year with its recorded values."""
-        self._sources: dict[str, object] = {}
+        self._is_computing_facts = False
+        self._guarded_state = _EditorState(
+            request=request,
+            live=live,
+            draft=draft,
+            formatter=request.formatter.for_cycle(cycle),
+            recorded=RecordedYear(request.ledger, live, request.read, cycle),
+            ledger=request.ledger,
+            unedited=self,
+        )
 
     def create_unedited(self) -> YearEditor:
         """Return an editor of the recorded values alone. Its cells must be declared before this editor's."""
-        self.unedited = YearEditor(self.request, self.live, self.cycle, {}, self.unit)
-        self.unedited.recorded = self.recorded
+        self._state.unedited = YearEditor(self.request, self.live, self.cycle, {}, self.unit)
+        self.unedited._state.recorded = self.recorded
         self.unedited.is_typing_error = self.is_typing_error
         return self.unedited
 
     def compute_facts(self, facts: Callable[[], Iterable[Fact | Fault]]) -> list[Fact | Fault]:
-        """Call a part's *facts* while this editor has no attributes, so that they cannot reach the ledger or the draft."""
-        attributes, self.__dict__ = self.__dict__, {}
+        """Call a part's *facts*, which raise an error if they reach the log, the draft or the cells through this editor."""
+        self._is_computing_facts = True
         try:
             return list(facts())
-        except AttributeError as error:
-            if error.obj is not self:
-                raise
-            message = "Facts cannot use the editor. Read the value where the cells are declared."
-            raise RuntimeError(message) from error
         finally:
-            self.__dict__ = attributes
+            self._is_computing_facts = False
+
+    @property
+    def _state(self) -> _EditorState:
+        if self._is_computing_facts:
+            message = "Facts cannot use the editor. Read the value where the cells are declared."
+            raise RuntimeError(message)
+        return self._guarded_state
+
+    @property
+    def request(self) -> DeskRequest:
+        return self._state.request
+
+    @property
+    def live(self) -> LiveLedger:
+        return self._state.live
+
+    @property
+    def draft(self) -> Draft:
+        return self._state.draft
+
+    @property
+    def formatter(self) -> Formatter:
+        return self._state.formatter
+
+    @property
+    def recorded(self) -> RecordedYear:
+        return self._state.recorded
+
+    @property
+    def unedited(self) -> YearEditor:
+        """The same year with its recorded values."""
+        return self._state.unedited
+
+    @property
+    def cells(self) -> Mapping[str, Cell]:
+        return self._state.cells
+
+    @property
+    def tab_of(self) -> Mapping[str, str]:
+        return self._state.tab_of
+
+    @property
+    def refused_events(self) -> list[EventData]:
+        return self._state.refused_events
+
+    @property
+    def ledger(self) -> Ledger:
+        return self._state.ledger
+
+    @ledger.setter
+    def ledger(self, ledger: Ledger) -> None:
+        self._state.ledger = ledger
 
     @property
     def is_editing(self) -> bool:
@@ -136,7 +204,7 @@ class YearEditor:
 
     def t(self, vietnamese: str, english: str) -> str:
         """Return a text in the page's language and the cluster's terms."""
-        return self.formatter.t(vietnamese, english)
+        return self._state.formatter.t(vietnamese, english)
 
     @property
     def frame(self) -> Frame:
@@ -144,7 +212,7 @@ class YearEditor:
 
     @property
     def registry(self) -> Registry:
-        return self.ledger.registry(self.cycle.partition("/")[0])
+        return self.ledger.registry(parse_subject(self.cycle).authority)
 
     @property
     def regulation(self) -> RegulationIssuedV4 | None:
@@ -175,7 +243,7 @@ class YearEditor:
 
     @cached_property
     def is_authority(self) -> bool:
-        return self.request.source == f"/authorities/{self.cycle.partition('/')[0]}"
+        return self.request.source == f"/authorities/{parse_subject(self.cycle).authority}"
 
     @cached_property
     def judge_version(self) -> int:
@@ -215,12 +283,12 @@ class YearEditor:
             return self.frame.authority if actor == AUTHORITY else actor
         ledger = self.ledger
         state = (self.registry, self.frame, ledger.shared_cycle_state(self.frame.before))
-        version = ledger.folds["units"].version()
+        version = ledger.units.version()
         if roles_held(self.request.source, *state, self.today, version) & {Role.CHAIR, Role.DEPUTY}:
             return self.request.code
         return acting_chair(*state, day or self.today, version)
 
-    def lock_reason(self, actor: str, item: RecordedItem | None = None) -> str:
+    def lock_reason(self, actor: str, item: RecordedItem[EventData] | None = None) -> str:
         """Return who can change an *item* of *actor*, or nothing if the signer can."""
         code, acting, name = self.request.code, self.actor_code(actor), self.formatter.name
         signer = item and item.signer
@@ -261,7 +329,7 @@ class YearEditor:
         recorded: Any,
         lock_reason: str,
         *,
-        recorded_item: RecordedItem | None = None,
+        recorded_item: RecordedItem[EventData] | None = None,
         options: Mapping[str, str] = NO_OPTIONS,
         suggested: Any = None,
         default: str = "",
@@ -293,7 +361,7 @@ class YearEditor:
             recorded_item=recorded_item,
             needs_event=needs_event,
         )
-        self._errors.pop(key, None)
+        self._state.errors.pop(key, None)
         change = self.draft.get(key)
         if change is None and suggested is not None and not lock_reason and self.is_editing:
             change, is_assumed = Change(format_value(kind, suggested)), True
@@ -308,7 +376,9 @@ class YearEditor:
         """Add a cell to the year, in place of any with the same key."""
         if not self.is_declaring:
             raise RuntimeError(f"Layout cannot declare the cell {cell.key}.")
-        self._cells[cell.key], self.tab_of[cell.key] = cell, self.tab
+        state = self._state
+        state.cells[cell.key] = cell
+        state.tab_of[cell.key] = self.tab
         return cell
 
     def question(self, key: str, kind: Kind, label: str) -> Cell:
@@ -330,7 +400,7 @@ class YearEditor:
         lock_reason: str,
         source: Cell,
         *,
-        recorded_item: RecordedItem | None = None,
+        recorded_item: RecordedItem[EventData] | None = None,
         options: Mapping[str, str] = NO_OPTIONS,
         warns_if_locked: bool = True,
     ) -> Cell:
@@ -342,8 +412,8 @@ class YearEditor:
         signer cannot change the copy, unless *warns_if_locked* is false.
         """
         own, wanted = _identity(kind, recorded), _identity(kind, source.value)
-        self._sources[key] = wanted
-        before = self.unedited._sources.get(key, own)
+        self._state.sources[key] = wanted
+        before = self.unedited._state.sources.get(key, own)
         is_recorded = recorded is not None or recorded_item is not None
         apart = None if own == before else recorded
         cell = self.cell(
@@ -377,13 +447,13 @@ class YearEditor:
         label: str,
         recorded: Any,
         lock_reason: str,
-        item: RecordedItem | None,
+        item: RecordedItem[EventData] | None,
     ) -> Cell:
         """Return the cell of a recorded value that has no row. It is emptied if the draft removes that row."""
         return self.copied_cell(key, kind, label, recorded, lock_reason, Cell(), recorded_item=item)
 
     def date_cell(
-        self, key: str, label: str, actor: str, item: RecordedItem | None, source: Cell
+        self, key: str, label: str, actor: str, item: RecordedItem[EventData] | None, source: Cell
     ) -> Cell:
         """Return the cell of the date on which *actor* did something that usually happens on the date in *source*."""
         lock_reason = self.lock_reason(actor, item)
@@ -409,7 +479,7 @@ class YearEditor:
             value = parse_value(cell.kind, change.typed, cell.options)
         except ValueError:
             expected = self.t(*EXPECTED[cell.kind][:2])
-            self._errors[cell.key] = ErrorMessage(expected, is_unparsable=True)
+            self._state.errors[cell.key] = ErrorMessage(expected, is_unparsable=True)
             return replace(cell, text=change.typed)
         text = format_value(cell.kind, value)
         is_same_file = (
@@ -418,14 +488,14 @@ class YearEditor:
         if text == cell.recorded_text or is_same_file:
             return cell
         if cell.lock_reason:
-            self._errors[cell.key] = ErrorMessage(cell.lock_reason)
+            self._state.errors[cell.key] = ErrorMessage(cell.lock_reason)
         elif change.base_text not in {None, cell.recorded_text}:
             now = cell.display(cell.recorded_text) or self.t("để trống", "blank")
             message = self.t(
                 f"Người khác vừa sửa ô này thành: {now}.",
                 f"Somebody else has changed this to: {now}.",
             )
-            self._errors[cell.key] = ErrorMessage(message, is_conflict=True)
+            self._state.errors[cell.key] = ErrorMessage(message, is_conflict=True)
         else:
             return replace(cell, text=text, value=value, is_changed=True)
         return replace(cell, text=text)
@@ -435,7 +505,7 @@ class YearEditor:
         key: str,
         label: str,
         actor: str,
-        item: RecordedItem | None,
+        item: RecordedItem[EventData] | None,
         *,
         is_final: bool = False,
         implied_by: Sequence[str] = (),
@@ -465,7 +535,7 @@ class YearEditor:
         value = (day or self.today) if cell.value else None
         return self.declare(replace(cell, value=value, note=format_value("day", day)))
 
-    def validate(self, cells: Sequence[Cell], kind: type[BaseModel], values: object) -> Any:
+    def validate(self, cells: Sequence[Cell], kind: type[M], values: object) -> M | None:
         """Return the event data with these *values*, or ``None`` after showing why they are invalid."""
         if isinstance(values, dict):
             values = {name: value for name, value in values.items() if value is not None}
@@ -490,11 +560,11 @@ class YearEditor:
             *(cell for cell in shown if cell.changes_with_source),
             *(shown or self.changed_cells or [*self.cells.values()]),
         )
-        self._errors.setdefault(cell.key, ErrorMessage(message, refusal))
+        self._state.errors.setdefault(cell.key, ErrorMessage(message, refusal))
         return False
 
     def error_of(self, cell: Cell) -> ErrorMessage | None:
-        return self._errors.get(cell.key)
+        return self._state.errors.get(cell.key)
 
     def locked_warning(self, cell: Cell) -> str:
         """Return the warning about a locked value that the draft would otherwise change."""
@@ -507,7 +577,7 @@ class YearEditor:
         for cell in cells:
             if cell.key and cell.value is None:
                 message = self.t("Cần điền ô này.", "This has to be filled in.")
-                self._errors.setdefault(cell.key, ErrorMessage(message))
+                self._state.errors.setdefault(cell.key, ErrorMessage(message))
         return all(cell.value is not None for cell in cells)
 
     def has_values_on_behalf(self, tab: str) -> bool:
@@ -525,7 +595,8 @@ class YearEditor:
 
     @property
     def invalid_cells(self) -> list[Cell]:
-        return [cell for key, cell in self.cells.items() if key in self._errors]
+        errors = self._state.errors
+        return [cell for key, cell in self.cells.items() if key in errors]
 
     @property
     def texts_without_cell(self) -> dict[str, str]:

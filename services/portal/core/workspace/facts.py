@@ -33,7 +33,7 @@ class Fact(NamedTuple):
     actor: str
     """A unit's code, ``AUTHORITY`` or ``OFFICER``."""
     values: Mapping[str, Any]
-    recorded_item: RecordedItem | None = None
+    recorded_item: RecordedItem[EventData] | None = None
     day: date | None = None
     """The date of the act, if it is recorded on the actor's behalf."""
     document: str | None = None

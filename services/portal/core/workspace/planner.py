@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, Final
 from pydantic import ValidationError
 from pydantic_core import to_json
 
+from services.portal.core.field_names import check_field_names, event_field
 from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.workspace.cells import YES, format_value
 from services.portal.core.workspace.date_order import WaitingDate, find_waiting_date
@@ -33,7 +34,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Mapping, Sequence
 
     from services.portal.core.workspace.cells import Cell, Kind
     from services.portal.core.workspace.editor import YearEditor
@@ -74,6 +75,9 @@ class Planner:
 
     def plan(self, before: Sequence[Fact | Fault], after: Sequence[Fact | Fault]) -> None:
         """Plan what turns the facts *before* into those *after*. Withdrawals come first, the latest item before the earlier ones."""
+        for stated in (*before, *after):
+            if isinstance(stated, Fact):
+                check_field_names(stated.event_type, stated.values)
         known = {(one.cell.key, one.message) for one in before if isinstance(one, Fault)}
         faults = [x for x in after if isinstance(x, Fault) and (x.cell.key, x.message) not in known]
         for fault in faults:
@@ -100,6 +104,7 @@ class Planner:
 
     def add_statement(self, kind: type[EventData], **values: object) -> bool:
         """Add the signer's own statement, which has no cell, and return whether it would be recorded."""
+        check_field_names(kind, values)
         try:
             data = kind.model_validate_json(to_json(values))
         except ValidationError:
@@ -335,7 +340,7 @@ class Planner:
             fact._replace(actor=AUTHORITY if is_direct else fact.actor, day=day), data
         )
 
-    def _build(self, fact: Fact, values: Any) -> Any:
+    def _build(self, fact: Fact, values: Mapping[str, object]) -> EventData | None:
         if self.year.judge_version < fact.since:
             self._ask_for_newer_rules(fact)
             return None
@@ -399,7 +404,7 @@ class Planner:
             return self._postpone(waiting, old)
         return self._explain_refusal(fact, data, refused, is_correction=is_correction)
 
-    def _postpone(self, waiting: WaitingDate, old: RecordedItem) -> bool:
+    def _postpone(self, waiting: WaitingDate, old: RecordedItem[EventData]) -> bool:
         """Let a corrected date wait for a later step. The rest of the correction comes now, because that step may rest on it."""
         fact = waiting.fact
         if waiting.data != old.data or waiting.actor != old.event.unit:
@@ -511,13 +516,13 @@ class Planner:
     def _reopen(self, fact: Fact, data: EventData, refused: Refused) -> bool:
         """Withdraw the closing that stands in the way of *data*, if any. The part that states the closing then enters it again."""
         find = self.year.recorded.find
-        old: RecordedItem | None = None
+        old: RecordedItem[EventData] | None = None
         if refused.code is Code.CYCLE_CLOSED:
             old = find(u.CycleClosed)
         elif refused.facts.get("needed") in _NEEDS_OPEN_SCORING:
             old = find(u.ScoringClosed)
         elif refused.facts.get("state") == Phrase.CONFERENCE_CLOSED:
-            old = find(b.ConferenceClosed, conference=getattr(data, "conference", None))
+            old = find(b.ConferenceClosed, conference=event_field(data, "conference"))
         if old is None or old.position in self._withdrawn_positions:
             return False
         kind = type(old.data)

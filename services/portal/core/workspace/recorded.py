@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar
 
+from services.portal.core.field_names import check_field_names
 from services.reporting.projections.log.timeline import timeline
-from thidua.contracts import service_of, wire_names
+from thidua.contracts import wire_names
+from thidua.contracts._subject import parse_subject
 from thidua.deciding._steps import Step, step_key
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
     from datetime import date
 
     from services.portal.core.ledger.ledger import Ledger, LiveLedger
@@ -18,16 +19,21 @@ if TYPE_CHECKING:
     from thidua.contracts import Event, EventData
 
 
-class RecordedItem(NamedTuple):
+E = TypeVar("E", bound="EventData")
+E_co = TypeVar("E_co", bound="EventData", covariant=True)
+
+
+class RecordedItem(NamedTuple, Generic[E_co]):
     """The latest event about one item of a year, with its log position and the item's date and origin."""
 
     position: int
     event: Event
     step: Step
+    data: E_co
 
-    @property
-    def data(self) -> Any:
-        return self.event.data
+    def data_as(self, kind: type[E]) -> E:
+        """Return the data of an item whose type is not declared, such as a cell's. Raise ``TypeError`` if it is no *kind*."""
+        return _data_of(self.event, kind)
 
     @property
     def day(self) -> date:
@@ -45,22 +51,26 @@ class RecordedYear:
 
     def __init__(self, ledger: Ledger, live: LiveLedger, read: ReadSnapshot, cycle: str) -> None:
         self._ledger, self._live, self._read, self._cycle = ledger, live, read, cycle
-        self._items: dict[str, RecordedItem | None] = {}
+        self._events: dict[int, Event | None] = {}
 
-    def find(self, kind: type[EventData], /, **item: object) -> RecordedItem | None:
+    def find(self, kind: type[E], /, **item: object) -> RecordedItem[E] | None:
         """Return the item in force of type *kind* that has these identifying fields."""
-        step = self._steps(kind).get(step_key(kind.model_construct(None, **item)))
-        return None if step is None else self._item(step)
+        check_field_names(kind, item)
+        step = self._ledger.steps(self._cycle, kind).get(
+            step_key(kind.model_construct(None, **item))
+        )
+        return None if step is None else self._item(kind, step)
 
-    def all(self, kind: type[EventData]) -> list[RecordedItem]:
+    def all(self, kind: type[E]) -> list[RecordedItem[E]]:
         """Return all items of a type that are in force."""
         word = kind.word()
-        found = (self._item(step) for key, step in self._steps(kind).items() if key[0] == word)
+        steps = self._ledger.steps(self._cycle, kind)
+        found = (self._item(kind, step) for key, step in steps.items() if key[0] == word)
         return [item for item in found if item is not None]
 
-    def history(self, kind: type[EventData]) -> list[Any]:
+    def history(self, kind: type[E]) -> list[E]:
         """Return the data of every recorded event of a type, including those that are no longer in force."""
-        subject = self._cycle if kind.SCOPE == "cycle" else self._cycle.partition("/")[0]
+        subject = self._cycle if kind.SCOPE == "cycle" else parse_subject(self._cycle).authority
         rows = sorted(
             row
             for name in wire_names(kind)
@@ -69,19 +79,14 @@ class RecordedYear:
             )
         )
         events = (self._live.recorded_event(position) for (position,) in rows)
-        return [event.data for event in events if event is not None]
+        return [_data_of(event, kind) for event in events if event is not None]
 
-    def _steps(self, kind: type[EventData]) -> Mapping[Any, Step]:
-        fold = self._ledger.folds[service_of(kind.TYPE) or ""]
-        steps: Mapping[Any, Step] = fold.cycle(self._cycle).frame.recording.steps
-        return steps
-
-    def _item(self, step: Step) -> RecordedItem | None:
-        if step.event not in self._items:
-            position = self._positions.get(step.event) or self._latest_positions.get(step.event, 0)
-            event = self._live.recorded_event(position)
-            self._items[step.event] = None if event is None else RecordedItem(position, event, step)
-        return self._items[step.event]
+    def _item(self, kind: type[E], step: Step) -> RecordedItem[E] | None:
+        position = self._positions.get(step.event) or self._latest_positions.get(step.event, 0)
+        if position not in self._events:
+            self._events[position] = self._live.recorded_event(position)
+        event = self._events[position]
+        return None if event is None else RecordedItem(position, event, step, _data_of(event, kind))
 
     @cached_property
     def _positions(self) -> dict[str, int]:
@@ -96,3 +101,9 @@ class RecordedYear:
         positions = range(self._read.position + 1, self._ledger.position + 1)
         events = ((self._live.recorded_event(position), position) for position in positions)
         return {event.hash: position for event, position in events if event is not None}
+
+
+def _data_of(event: Event, kind: type[E]) -> E:
+    if not isinstance(event.data, kind):
+        raise TypeError(f"The event {event.hash} is no {kind.__name__}.")
+    return event.data

@@ -20,6 +20,7 @@ from services.portal.features.home.cycle_view import (
     current_cycle_views,
     registries_and_cycles_of_unit,
 )
+from thidua.contracts._subject import parse_subject
 
 if TYPE_CHECKING:
     from services.portal.core.desk.request_context import DeskRequest
@@ -64,7 +65,7 @@ def agenda_api(site: Site) -> APIRouter:
             request = build_request_for_unit(code, language, read)
             available = [task for view in current_cycle_views(request) for task in view.tasks]
             for subject in registries_and_cycles_of_unit(request):
-                if "/" not in subject:
+                if not parse_subject(subject).is_cycle:
                     available += request.tasks(request.now, subject)
             data = [_describe_task(request, task) for task in sort_by_urgency(available)]
             ledger = request.ledger

@@ -16,6 +16,7 @@ from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
+from thidua.contracts._subject import parse_subject
 from thidua.deciding.duties import YEARS
 
 if TYPE_CHECKING:
@@ -39,7 +40,7 @@ def calendar_entries(request: DeskRequest) -> Iterator[CalendarEntry]:
     """Yield the calendar entries of the user's unit for recent and coming years, in all of its clusters."""
     earliest = local_day(request.now).year - YEARS
     for subject in registries_and_cycles_of_unit(request):
-        if "/" in subject and int(subject[-4:]) >= earliest:
+        if parse_subject(subject).is_cycle and parse_subject(subject).year >= earliest:
             view = CycleView(request, subject)
             if view.cycle_row.opened and view.own_progress_row is not None:
                 cycle = _CycleCalendarBuilder(view)

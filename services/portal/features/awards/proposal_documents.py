@@ -49,6 +49,7 @@ from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.dossiers import dossiers, list_dossiers
 from services.reporting.projections.voting.ballot_queries import list_ballots
+from thidua.contracts._subject import parse_subject
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import Block, OfficialDocument
@@ -238,17 +239,15 @@ def achievement_report(data: DocumentData) -> OfficialDocument | None:
 
 def _earlier_awards(data: DocumentData) -> tuple[Block, ...]:
     """Return the unit's awards in earlier years, and those that the user adds to the log's."""
-    authority, cluster, _ = data.cycle.split("/")
+    cluster = parse_subject(data.cycle).cluster_path
     rows = [
         (
             data.formatter.terms.span(year),
-            data.formatter.for_cycle(f"{authority}/{cluster}/{year}").title_or_office_name(
-                item.award
-            ),
+            data.formatter.for_cycle(f"{cluster}/{year}").title_or_office_name(item.award),
             data.formatter.format_decision(item.decision, item.decided_on).striptags(),
         )
         for year in range(data.year - _YEARS_BACK, data.year)
-        for item in read_awards(data.read, f"{authority}/{cluster}/{year}").rows
+        for item in read_awards(data.read, f"{cluster}/{year}").rows
         if item.unit == data.about and item.paid
     ]
     columns = (Column("Năm", 20, figures=True), Column("Hình thức", 70), Column("Số, ngày quyết định", 70))  # fmt: skip

@@ -231,7 +231,7 @@ class Dossier:
             self._unit,
             {
                 "unit": self._unit,
-                "titles": self.titles or (old and old.data.titles),
+                "titles": self.titles or (old and old.data_as(b.DossierSubmitted).titles),
                 "documents": [*documents.values()],
             },
             old,

@@ -44,7 +44,7 @@ _ATTACH: Final = Word(
 
 def _state(year: YearEditor, day: date | None = None) -> ballots.YearEndState:
     at = start_of_local_day(day) if day else year.request.now
-    return ballots.YearEndState(year.ledger.folds["ballots"], year.cycle, at)
+    return ballots.YearEndState(year.ledger.ballots, year.cycle, at)
 
 
 def _labels(year: YearEditor) -> tuple[str, str, str, str]:
@@ -73,7 +73,7 @@ class _Decision:
         self.cells = number, day, file = [
             cell(f"{key}/so", "line", labels[0], data and data.decision),
             cell(f"{key}/ngay", "day", labels[1], data and data.decided_on),
-            cell(f"{key}/tep", "file", labels[2], stored_file(data and data.document)),
+            cell(f"{key}/tep", "file", labels[2], stored_file(data.document if data else None)),
         ]
         due = day.value and (state.reward(title, day.value) or 0)
         # The judge accepts no correction of an award that has ended or lost its proposal or its title; that is marked instead.

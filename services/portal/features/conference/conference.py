@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from services.portal.core.field_names import event_field
 from services.portal.features.secret_ballots.secret_drafts import ELECTION_DRAFTED
 from services.portal.features.secret_ballots.secret_setup import ballot_setups
 from services.reporting.projections.awards.award_queries import read_awards
@@ -24,6 +25,7 @@ from services.reporting.projections.voting.ballot_queries import (
 )
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
+from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import next_year
 from thidua.deciding.registry import heirs
 
@@ -150,7 +152,7 @@ class ConferenceView:
 
 def conference_view(read: ReadSnapshot, cycle: str, members: tuple[str, ...]) -> ConferenceView:
     """Return the view of a cycle's latest conference; *members* are the cluster's current units."""
-    year = int(cycle.rpartition("/")[2])
+    year = parse_subject(cycle).year
     conferences = list_conferences(read, cycle)
     rules, ranked = find_rulebook(read, cycle), find_ranking(read, cycle)
     voting = None if rules is None else rules.rules.voting
@@ -201,8 +203,8 @@ def conference_view(read: ReadSnapshot, cycle: str, members: tuple[str, ...]) ->
 
 
 def _titles_awarded_by_consensus(read: ReadSnapshot, cycle: str) -> dict[str, list[str]]:
-    authority, cluster, year = cycle.split("/")
-    organised = find_cluster_organisation(read, cluster, int(year), authority)
+    subject = parse_subject(cycle)
+    organised = find_cluster_organisation(read, subject.cluster, subject.year, subject.authority)
     if organised is None:
         return {}
     proposed = read_awards(read, cycle).rows
@@ -219,7 +221,7 @@ def is_conference_task(task: Task) -> bool:
     data = task.offer.data
     return (
         task.event_name in _STEPS
-        or hasattr(data, "ballot")
+        or event_field(data, "ballot") is not None
         or task.event_name == b.NominationSubmitted.word()
     )
 
@@ -238,11 +240,11 @@ def group_by_step(
         tasks, key=lambda item: order.index(item.event_name) if item.event_name in order else 0
     ):
         data = task.offer.data
-        over = task.event_name in _BEFORE_VOTING and getattr(data, "about", "") in settled
+        over = task.event_name in _BEFORE_VOTING and event_field(data, "about", "") in settled
         if over or (is_convened and task.event_name == b.ConferenceConvened.word()):
             continue
-        step = _STEPS.get(task.event_name) or about.get(getattr(data, "ballot", ""))
-        step = step or getattr(data, "about", None)
+        step = _STEPS.get(task.event_name) or about.get(event_field(data, "ballot", ""))
+        step = step or event_field(data, "about")
         wanted = ahead if step == _NEXT_YEAR else cycle
         if step is not None and task.offer.subject == wanted:
             grouped.setdefault(step, []).append(task)
@@ -285,9 +287,9 @@ def cycle_with_open_conference(read: ReadSnapshot, subject: str) -> str | None:
     The cycle named by the argument *subject* is checked first, then the year before it. A conference is
     unfinished until it is closed and has minutes.
     """
-    if "/" not in subject:
+    if not parse_subject(subject).is_cycle:
         return None
-    year = int(subject.rpartition("/")[2])
+    year = parse_subject(subject).year
     for cycle in (subject, next_year(subject, year - 1)):
         if any(
             conference.state != "closed" or conference.minutes is None

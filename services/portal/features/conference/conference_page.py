@@ -27,6 +27,7 @@ from services.portal.features.conference.steps.agenda import Agenda
 from services.portal.features.conference.steps.step import Screen, plan_step
 from services.reporting.projections.year.cycles import find_cycle
 from thidua.clock import local_day
+from thidua.contracts._subject import parse_subject
 from thidua.contracts.ballots import RollCallClosed
 from thidua.contracts.units import ClockAdvanced
 
@@ -67,7 +68,11 @@ class _ConferencePage(DeskPages):
         require_found(ledger.shared_cycle_state(cycle).opened or None, cycle)
         members = ledger.members(cycle, local_day(ledger.now(self.clock.now())))
         reader = READER.get()
-        key = ledger.registry(cycle.partition("/")[0]).keys.get(reader.name) if reader else None
+        key = (
+            ledger.registry(parse_subject(cycle).authority).keys.get(reader.name)
+            if reader
+            else None
+        )
         if key and (unit := key.owner.removeprefix("/units/")) in members:
             prefix = "/en" if self.language == "en" else ""
             return RedirectResponse(f"{prefix}{ROOT}/{unit}/hoi-nghi/{cycle}", 303)
@@ -177,7 +182,7 @@ class _ConferencePage(DeskPages):
                     (
                         step_task
                         for step_task in desk_request.tasks(
-                            desk_request.now, cycle.partition("/")[0]
+                            desk_request.now, parse_subject(cycle).authority
                         )
                         if step_task.event_name == ClockAdvanced.word()
                     ),

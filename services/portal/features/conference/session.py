@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from services.portal.core.workspace.editor import YearEditor
-    from services.portal.core.workspace.recorded import RecordedItem
+    from services.portal.core.workspace.recorded import E, RecordedItem
     from thidua.contracts import EventData
 
 _USUAL_START: Final = time(8)
@@ -99,7 +99,7 @@ class Session:
         self.attendance = self._attendance_cells(year, state.members)
         # The judge reads the signer's own list against the members on the day of signing.
         is_own = not self._attended and year.actor_code(self.by) == year.request.code
-        today = ballots.YearEndState(year.ledger.folds["ballots"], year.cycle, year.request.now)
+        today = ballots.YearEndState(year.ledger.ballots, year.cycle, year.request.now)
         self._joined_since = [
             year.formatter.name(unit)
             for unit in today.members
@@ -200,16 +200,16 @@ class Session:
         """Return the conference and its results, with the events planned so far, as on the day of the conference."""
         day = self.day.value
         at = start_of_local_day(day) if day and day <= self._today else year.request.now
-        return ballots.YearEndState(year.ledger.folds["ballots"], year.cycle, at)
+        return ballots.YearEndState(year.ledger.ballots, year.cycle, at)
 
-    def find(self, year: YearEditor, kind: type[EventData]) -> RecordedItem | None:
+    def find(self, year: YearEditor, kind: type[E]) -> RecordedItem[E] | None:
         return year.recorded.find(kind, conference=self.name)
 
     def act(
         self,
         at: Sequence[Cell],
         kind: type[EventData],
-        old: RecordedItem | None = None,
+        old: RecordedItem[EventData] | None = None,
         /,
         **values: Any,
     ) -> Fact:
@@ -282,7 +282,7 @@ class Session:
                 required_cells=added
             )
 
-    def _opening(self, old: RecordedItem | None, cells: Sequence[Cell]) -> Fact:
+    def _opening(self, old: RecordedItem[EventData] | None, cells: Sequence[Cell]) -> Fact:
         absence = self.reason.value or _NO_REASON
         return Fact(
             [

@@ -167,9 +167,7 @@ def _notes(year: YearEditor, session: Session, approved: Cell | None) -> Iterato
     t, formatter, state = year.t, year.formatter, session.state(year)
     if state.conference and state.conference.state in {"open", "closed"}:
         yield _minutes(year, session)
-    recorded = ballots.YearEndState(
-        year.request.ledger.folds["ballots"], year.cycle, year.request.now
-    )
+    recorded = ballots.YearEndState(year.request.ledger.ballots, year.cycle, year.request.now)
     if state.ranking is None or approved is None:
         return
     is_replaced = recorded.ranking is not None and recorded.ranking.version != state.ranking.version

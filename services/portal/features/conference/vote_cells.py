@@ -19,6 +19,7 @@ if TYPE_CHECKING:
     from services.portal.core.workspace.editor import YearEditor
     from services.portal.core.workspace.recorded import RecordedItem
     from services.portal.features.conference.session import Session
+    from thidua.contracts import EventData
     from thidua.contracts.rulebook import Question
 
 
@@ -33,7 +34,7 @@ def question_title(year: YearEditor, about: str) -> str:
     return f"{year.t('Bầu', 'Election of the')} {year.formatter.inline_label('office', about)} {following}"
 
 
-def _result_lock(year: YearEditor, session: Session, old: RecordedItem | None) -> str:
+def _result_lock(year: YearEditor, session: Session, old: RecordedItem[EventData] | None) -> str:
     """Return who can change a result. Once it is recorded, that takes an annulment."""
     if old and old.signer and year.is_editable:
         name = year.formatter.name(old.signer)
@@ -55,7 +56,9 @@ def _result_lock(year: YearEditor, session: Session, old: RecordedItem | None) -
     return year.lock_reason(AUTHORITY) if old else session.lock_reason
 
 
-def _is_own_count(year: YearEditor, session: Session, old: RecordedItem | None) -> bool:
+def _is_own_count(
+    year: YearEditor, session: Session, old: RecordedItem[b.VoteRecorded] | None
+) -> bool:
     """Return whether the signer is a unit that recorded this count itself, and so may retype but not annul it."""
     if old is None or year.is_authority or not year.is_editable or year.frame.closed:
         return False
@@ -74,7 +77,7 @@ class Count:
         question: Question,
         number: int,
         units: Iterable[str],
-        old: RecordedItem | None,
+        old: RecordedItem[b.VoteRecorded] | None,
         *,
         is_live: bool = False,
     ) -> None:
@@ -314,7 +317,7 @@ class Tie:
         session: Session,
         ballot: Ballot,
         number: int,
-        old: RecordedItem | None,
+        old: RecordedItem[b.TieDecided] | None,
     ) -> None:
         self._session, self.ballot, self.old = session, ballot, old
         self.title = f"{question_title(year, ballot.about)}: {year.t('phân định', 'the tie')}"

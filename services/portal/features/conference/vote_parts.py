@@ -107,15 +107,19 @@ class Votes:
                 yield Part(tables=partial(count_tables, year, session, step, ballot.name, {}))
             else:
                 yield Part(tables=partial(tie_tables, year, step))
-        annulled = {step.cells[0].key: step.old for step, _ in held.steps if step.cells}
+        annulled = {
+            step.cells[0].key: step.old
+            for step, _ in held.steps
+            if isinstance(step, Tie) and step.cells
+        }
         rounds = [step for step, _ in held.steps if isinstance(step, Count)]
         while self._is_open(year, question):
             state, name = session.state(year), f"{question.about} {number}"
             item = state.agenda_item(question)
             if item.open_tie is not None:
                 key = f"phieu/{question.about}/{number}/chon/"
-                old = next((x for cell, x in annulled.items() if cell.startswith(key)), None)
-                tie = Tie(year, session, item.open_tie, number, old)
+                decision = next((x for cell, x in annulled.items() if cell.startswith(key)), None)
+                tie = Tie(year, session, item.open_tie, number, decision)
                 yield Part(f"{name} tie", tie.facts, partial(tie_tables, year, tie))
                 item = session.state(year).agenda_item(question)
             vote = item.next_vote

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.desk.remedy_labels import FINAL_RESULTS
 from services.portal.core.desk.request_context import ROOT
+from services.portal.core.field_names import event_field
 from services.reporting.projections.log.corrections import latest_event_per_item
 from services.reporting.projections.log.timeline import find_timeline_entry
 from thidua.contracts import units as u
@@ -36,7 +37,7 @@ def find_blocking_entry(
     """Return a link to the log entry that must be corrected or withdrawn before a refused action can succeed, if there is one."""
     if refused is None:
         return None
-    needed, unit = refused.facts.get("needed"), getattr(offer.data, "unit", "")
+    needed, unit = refused.facts.get("needed"), event_field(offer.data, "unit", "")
     if isinstance(offer.data, DisputeAnswered) and needed == Phrase.RECORD_CORRECTED_FIRST:
         record = find_timeline_entry(request.read, event=offer.data.record)
         return None if record is None else _link(request, _CORRECT_RECORD, record.position)

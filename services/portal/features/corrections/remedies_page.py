@@ -27,6 +27,7 @@ from services.reporting.projections.log.timeline import (
     timeline_entries_at_positions,
 )
 from services.reporting.projections.typing_errors import list_typing_errors
+from thidua.contracts._subject import parse_subject
 from thidua.contracts.remedies import REMEDIES, NoRemedy, Remedy
 from thidua.deciding._rule_versions import TABS_EDITABLE_SINCE
 from thidua.deciding.duties import subjects_of
@@ -162,7 +163,8 @@ class _CorrectionsPage(DeskPages):
                 is_single=single is not None,
                 of_others=khac,
                 is_authority=is_authority,
-                tables_reopen=desk_request.source == f"/authorities/{subject.partition('/')[0]}"
+                tables_reopen=desk_request.source
+                == f"/authorities/{parse_subject(subject).authority}"
                 and fold.version() >= TABS_EDITABLE_SINCE,
                 submissions=submissions,
                 blocking=next(filter(None, blocking), None),
@@ -212,4 +214,4 @@ class _CorrectionsPage(DeskPages):
 
 def _newest_year_first_key(subject: str) -> tuple[int, str]:
     """Return a sort key that puts the latest year first and the registry last."""
-    return (-int(subject.rpartition("/")[2]) if "/" in subject else 0), subject
+    return (-parse_subject(subject).year if parse_subject(subject).is_cycle else 0), subject

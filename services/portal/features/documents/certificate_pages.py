@@ -30,6 +30,7 @@ from services.portal.features.documents.award_certificates import (
 )
 from services.portal.features.documents.downloads import download
 from services.reporting.projections.year.cycles import find_cycle
+from thidua.contracts._subject import parse_subject
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site
@@ -103,7 +104,8 @@ def certificate_files(site: Site) -> APIRouter:
             certificates = award_certificates(data, chosen.which)
         require_found(certificates or None, chosen.which or cycle)
         content = certificates_file(certificates, chosen, sandbox=site.sandbox)
-        name = "-".join(("bang-khen", *cycle.split("/")[1:]))
+        subject = parse_subject(cycle)
+        name = f"bang-khen-{subject.cluster}-{subject.year}"
         return download(content, f"{name}.docx", MEDIA["docx"], details)
 
     @routes.get("/in-thu.docx")

@@ -29,6 +29,7 @@ from services.reporting.projections.rulebook.requirements import (
 )
 from services.reporting.projections.scoring.scores import evidence
 from services.reporting.projections.takedowns import files_taken_down
+from thidua.contracts._subject import parse_subject
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -89,7 +90,9 @@ def uploaded_files(read: ReadSnapshot, cycle: str, unit: str) -> tuple[Attachmen
     documents = [*dossier.documents, *dossier.added] if dossier else []
     attached = []
     for place, item in enumerate(documents, 1):
-        if read.first(files_taken_down, authority=cycle.partition("/")[0], sha256=item["sha256"]):
+        if read.first(
+            files_taken_down, authority=parse_subject(cycle).authority, sha256=item["sha256"]
+        ):
             continue
         stored = read.rows(evidence, sha256=item["sha256"])
         # The extension of the stored name is the file type that the evidence store detected.
@@ -157,9 +160,9 @@ def build_dossier(
     hashes = [(index_file.name, sha256(index_file.content).hexdigest()), *hashes]
     sums = [*hashes, *((item.name, item.sha256) for item in attached)]
     text = "".join(f"{digest}  {name}\n" for name, digest in sums)
-    _, cluster, year = cycle.split("/")
+    subject = parse_subject(cycle)
     return Dossier(
-        f"ho-so-{cluster}-{year}-{unit}-{footing.position}.zip",
+        f"ho-so-{subject.cluster}-{subject.year}-{unit}-{footing.position}.zip",
         (index_file, File("SHA256SUMS", text.encode()), *papers),
         attached,
         missing,
@@ -199,7 +202,7 @@ def _build_index(
         state = (Paragraph("Còn thiếu theo quy định của cơ quan chủ trì:"), BulletList(missing))
     else:
         state = (Paragraph("Đủ thành phần theo quy định của cơ quan chủ trì."),)
-    year = read_cluster_terminology(read, cycle).year(int(cycle.rpartition("/")[2]))
+    year = read_cluster_terminology(read, cycle).year(parse_subject(cycle).year)
     moment = last_arrival_time(read)
     if moment is None:
         msg = f"{cycle} is known from entries, and each has its moment"

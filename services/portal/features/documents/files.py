@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from services.portal.core.documents.packing import MEDIA
 from services.portal.features.documents.catalogue import available_documents, build_document
+from thidua.contracts._subject import parse_subject
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -45,8 +46,8 @@ def render_file(
         from services.portal.core.documents.word import to_word as write  # noqa: PLC0415 - keeps office libraries out of startup
     else:
         from services.portal.core.documents.workbook import to_workbook as write  # noqa: PLC0415 - keeps office libraries out of startup
-    _, cluster, year = cycle.split("/")
-    name = f"{kind.code}-{cluster}-{year}-{about}-{footing.position}.{ending}"
+    subject = parse_subject(cycle)
+    name = f"{kind.code}-{subject.cluster}-{subject.year}-{about}-{footing.position}.{ending}"
     return File(name, write(paper, footing))
 
 

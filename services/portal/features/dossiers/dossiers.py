@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from services.portal.core.field_names import event_field
 from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.dossiers import list_dossiers
 from services.reporting.projections.rulebook.requirements import missing_required_documents
@@ -135,6 +136,6 @@ def group_by_section(tasks: Iterable[Task], cycle: str) -> Mapping[str, list[Tas
     for task in tasks:
         step = SECTION_BY_EVENT.get(task.event_name) if task.offer.subject == cycle else None
         if step is not None:
-            section = getattr(task.offer.data, "unit", step) if step == "unit" else step
+            section = event_field(task.offer.data, "unit", step) if step == "unit" else step
             grouped.setdefault(section, []).append(task)
     return grouped

@@ -17,6 +17,7 @@ from services.portal.features.documents.dossier import uploaded_files
 from services.portal.features.dossiers.dossiers import group_by_section, proposed_units
 from services.reporting.projections.evidence.file_signatures import read_signature_findings
 from services.reporting.projections.year.cycles import find_cycle
+from thidua.contracts._subject import parse_subject
 from thidua.contracts.units import DossierRequirementsSet
 
 if TYPE_CHECKING:
@@ -47,10 +48,10 @@ class _DossierPages(DeskPages):
         with self.read_models.open_snapshot() as read:
             desk_request = self.build_request_context(code, read)
             of_year = require_found(find_cycle(read, cycle), cycle)
-            authority, _, year = cycle.split("/")
+            subject = parse_subject(cycle)
             open_tasks = (
                 *desk_request.tasks(desk_request.now, cycle),
-                *desk_request.tasks(desk_request.now, authority),
+                *desk_request.tasks(desk_request.now, subject.authority),
             )
             steps = {
                 step: [
@@ -59,7 +60,7 @@ class _DossierPages(DeskPages):
                 ]
                 for step, step_tasks in group_by_section(open_tasks, cycle).items()
             }
-            required = desk_request.ledger.registry(authority).papers.get(int(year))
+            required = desk_request.ledger.registry(subject.authority).papers.get(subject.year)
             return self.render_page(
                 "officer.html",
                 f"{ROOT}/{code}/ho-so/{cycle}",
@@ -79,7 +80,7 @@ class _DossierPages(DeskPages):
                         item
                         for item in open_tasks
                         if item.event_name == DossierRequirementsSet.word()
-                        and dict(item.offer.data)["year"] == int(year)
+                        and dict(item.offer.data)["year"] == subject.year
                     ),
                     None,
                 ),
@@ -88,7 +89,7 @@ class _DossierPages(DeskPages):
                     (
                         item
                         for item in find_batches(open_tasks)
-                        if item.name == f"award-decided.{year}"
+                        if item.name == f"award-decided.{subject.year}"
                     ),
                     None,
                 ),

@@ -9,6 +9,7 @@ from services.portal.features.dossiers.dossiers import proposed_units
 from services.reporting.projections.awards.awards import proposals
 from services.reporting.projections.evidence.file_signatures import read_signature_findings
 from services.reporting.projections.evidence.signed_papers import list_signed_documents
+from thidua.contracts._subject import parse_subject
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -37,8 +38,8 @@ class UnitFiles(NamedTuple):
 def unit_files(request: DeskRequest, cycle: str) -> UnitFiles | None:
     """Return the requesting unit's award files in a cycle, or ``None`` if it has none."""
     read, code = request.read, request.code
-    authority, _, year = cycle.split("/")
-    required = request.ledger.registry(authority).papers.get(int(year))
+    subject = parse_subject(cycle)
+    required = request.ledger.registry(subject.authority).papers.get(subject.year)
     is_proposed = any(row["unit"] == code for row in read.rows(proposals, cycle=cycle))
     files = proposed_units(read, cycle, request.now, required) if is_proposed else ()
     dossier = next((item for item in files if item.unit == code), None)

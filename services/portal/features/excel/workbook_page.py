@@ -24,6 +24,7 @@ from services.portal.core.tables.excel_files import (
 )
 from services.portal.core.tables.parsers import FormValidationResult, check_task_form
 from services.portal.features.excel.workbooks import match_to_tasks, workbook_rules_for_unit
+from thidua.contracts._subject import parse_subject
 from thidua.deciding._rule_versions import TABS_EDITABLE_SINCE
 from thidua.excel.checking import Report
 from thidua.excel.container import MAX_FILE
@@ -85,7 +86,7 @@ class _WorkbookPages(DeskPages):
 
         with self.read_models.open_snapshot() as read:
             rules = self._task_context(read, code, task).rules
-        name = f"{rules.kind}-{code}-{rules.subject.rpartition('/')[2]}.xlsx"
+        name = f"{rules.kind}-{code}-{parse_subject(rules.subject).year}.xlsx"
         headers = {"content-disposition": f'attachment; filename="{name}"'}
         return Response(template(rules), media_type=XLSX, headers=headers)
 
@@ -103,7 +104,7 @@ class _WorkbookPages(DeskPages):
         if (
             rules.kind == "tu-cham"
             and is_own_layout
-            and self.live.latest_snapshot().folds["units"].version() >= TABS_EDITABLE_SINCE
+            and self.live.latest_snapshot().units.version() >= TABS_EDITABLE_SINCE
         ):
             # The browser sends the file again, to the reader of any layout.
             root = request.url.path.partition(ROOT)[0]

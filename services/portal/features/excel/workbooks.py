@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, NamedTuple
 
 from services.portal.core.desk.form_validation import input_field_specs
+from services.portal.core.field_names import with_fields
 from services.portal.core.forms.form_parsing import PENDING_FILE_PREFIX, to_form_input
 from services.portal.features.excel.excel_rules import form_rules
 from thidua.contracts import event_of
@@ -48,7 +49,7 @@ def workbook_rules_for_unit(read: ReadSnapshot, task: Task, code: str) -> Rules 
     if rules is None or form is None or all(item.key != "unit" for item in form.columns):
         return rules
     own = tuple(item for item in rules.units if item.code == code)
-    return rules.model_copy(update={"units": own})
+    return with_fields(rules, {"units": own})
 
 
 def match_to_tasks(report: Report, tasks: Iterable[Task]) -> list[WorkbookEvent]:

@@ -17,6 +17,7 @@ from services.portal.core.signing.batch_review import render_batch_review
 from services.portal.core.workspace.cells import YES
 from services.portal.features.hand_over.plan import LETS_RECORD, HandOverPlan
 from services.portal.features.officers.hand_over import PATH
+from thidua.contracts._subject import parse_subject
 
 if TYPE_CHECKING:
     from services.portal.core.forms.form_parsing import FormInput
@@ -64,7 +65,7 @@ class _HandOverPages(DeskPages):
     ) -> Response:
         with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
-            if code != cycle.partition("/")[0]:
+            if code != parse_subject(cycle).authority:
                 return RedirectResponse(f"{request.formatter.root}{ROOT}/{code}/nam/{cycle}", 303)
             texts = {name: normalize("NFC", values[0]).strip() for name, values in typed.items()}
             plan = HandOverPlan(request, self.live, cycle, texts)

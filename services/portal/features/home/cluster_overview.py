@@ -18,6 +18,7 @@ from services.reporting.projections.year.cycles import Cycle, cycles
 from services.reporting.stages import cycle_stages
 from services.reporting.unused_steps import unused_steps
 from thidua.clock import local_day
+from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import next_year
 from thidua.deciding.duties import YEARS
 from thidua.words._years import SCHOOL
@@ -132,7 +133,8 @@ class OverdueCycleCache:
 
 def _cluster_of_cycle(subject: str) -> str:
     """Return a cycle's ``<authority>/<cluster>``, or an empty string for a registry."""
-    return subject.rpartition("/")[0]
+    parsed = parse_subject(subject)
+    return parsed.cluster_path if parsed.is_cycle else ""
 
 
 def _has_overdue_step(board: Board) -> bool:

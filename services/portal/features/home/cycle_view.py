@@ -38,6 +38,7 @@ from thidua.clock import local_day
 from thidua.contracts import CONTRACTS
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
+from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import Role
 from thidua.deciding.duties import YEARS, subjects_of
 from thidua.deciding.registry import cycle_date_range
@@ -97,8 +98,10 @@ class CycleView:
     @cached_property
     def cycle_row(self) -> Cycle:
         """The cycle's database row, or an empty row if the year is not opened and has no elected officers."""
-        authority, cluster, year = self.cycle.split("/")
-        blank = Cycle(self.cycle, authority, cluster, int(year), None, None, None)
+        subject = parse_subject(self.cycle)
+        blank = Cycle(
+            self.cycle, subject.authority, subject.cluster, subject.year, None, None, None
+        )
         return find_cycle(self.request.read, self.cycle) or blank
 
     @property
@@ -417,8 +420,8 @@ def current_cycle_views(request: DeskRequest) -> list[CycleView]:
     """
     earliest = local_day(request.now).year - YEARS
     cycles = sorted(
-        (name for name in registries_and_cycles_of_unit(request) if "/" in name),
-        key=lambda name: name[-4:],
+        (name for name in registries_and_cycles_of_unit(request) if parse_subject(name).is_cycle),
+        key=lambda name: parse_subject(name).year,
     )
     views = [CycleView(request, cycle) for cycle in cycles]
     active = [

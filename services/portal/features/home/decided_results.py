@@ -15,6 +15,7 @@ from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.awards.awards import awards
 from services.reporting.projections.scoring.ranking import find_ranking, rankings
 from services.reporting.projections.voting.outdated import outdated_results
+from thidua.contracts._subject import parse_subject
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site
@@ -42,7 +43,7 @@ def decided_results_page(site: Site, language: str) -> APIRouter:
     def decided_results(year: YearFilter = "", page: PageNumber = 1) -> HTMLResponse:
         with site.read_models.open_snapshot() as read:
             cycles = _cycles_with_decisions(read)
-            years = sorted({cycle.rpartition("/")[2] for cycle in cycles}, reverse=True)
+            years = sorted({str(parse_subject(cycle).year) for cycle in cycles}, reverse=True)
             year = year if year in years else next(iter(years), "")
             of_year = [cycle for cycle in cycles if cycle.endswith(f"/{year}")]
             shown = paginate(of_year, page, CLUSTERS_PER_PAGE)

@@ -36,6 +36,7 @@ from services.reporting.filed_papers import outdated_results_and_papers
 from services.reporting.projections.keys.invitations import find_invitations
 from services.reporting.projections.log.timeline import timeline_entries
 from thidua.clock import local_day
+from thidua.contracts._subject import parse_subject
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -129,7 +130,7 @@ class _HomePages(DeskPages):
                 hand_over=HandOver(request, cycle),
                 hand_overs=[
                     one
-                    for one in hand_overs(request, [cycle.rpartition("/")[0]])
+                    for one in hand_overs(request, [parse_subject(cycle).cluster_path])
                     if cycle in {one.cycle, one.before.subject}
                 ],
                 former_secretaries=former_secretaries(request, registry.authority),
@@ -182,26 +183,37 @@ class _HomePages(DeskPages):
         registry_tasks = [
             task
             for authority in subjects
-            if "/" not in authority
+            if not parse_subject(authority).is_cycle
             for task in request.tasks(request.now, authority)
         ]
         return self._render(
             "unit_home.html",
             f"{ROOT}/{request.code}",
             request,
-            **({"cluster": views[0].cycle} if len({cycle[:-5] for cycle in shown}) == 1 else {}),
+            **(
+                {"cluster": views[0].cycle}
+                if len({parse_subject(cycle).cluster_path for cycle in shown}) == 1
+                else {}
+            ),
             views=views,
             hand_overs=hand_overs(
-                request, (cycle.rpartition("/")[0] for cycle in subjects if "/" in cycle)
+                request,
+                (
+                    parse_subject(cycle).cluster_path
+                    for cycle in subjects
+                    if parse_subject(cycle).is_cycle
+                ),
             ),
             former_secretaries=[
                 former
                 for authority in subjects
-                if "/" not in authority
+                if not parse_subject(authority).is_cycle
                 for former in former_secretaries(request, authority)
             ],
             urgent=most_urgent_task(views),
-            other_cycles=[cycle for cycle in subjects if "/" in cycle and cycle not in shown],
+            other_cycles=[
+                cycle for cycle in subjects if parse_subject(cycle).is_cycle and cycle not in shown
+            ],
             registry_tasks=_tasks_with_titles(request, registry_tasks),
             most_bytes=MAX_DOSSIER_BYTES,
             recent=timeline_entries(request.read, most=_RECENT_EVENTS_SHOWN, source=request.source),

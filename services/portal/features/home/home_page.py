@@ -20,6 +20,7 @@ from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.voting.outdated import outdated_results
 from services.reporting.projections.year.board import read_progress_board
 from services.reporting.projections.year.cycles import all_cycles, cycles, find_cycle, milestones
+from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import next_year
 
 if TYPE_CHECKING:
@@ -84,13 +85,18 @@ def _home_context(read: ReadSnapshot, year: int | None, cluster: str, page: int)
     years = {cycle: int(number) for cycle, number in read.values(cycles, "cycle", "year")}
     results = read.values(milestones, "last_at", "cycle", milestone={"ranking", "award"})
     latest_result = {cycle: position for position, cycle in sorted(results)}
-    matching = [cycle for cycle in years if not cluster or _cluster_from_cycle(cycle) == cluster]
+    matching = [
+        cycle for cycle in years if not cluster or parse_subject(cycle).cluster_path == cluster
+    ]
     if year is None:
         with_results = [cycle for cycle in matching if cycle in latest_result]
         year = max((years[cycle] for cycle in with_results or matching), default=None)
     selected = sorted(
         (cycle for cycle in matching if years[cycle] == year),
-        key=lambda cycle: (-latest_result.get(cycle, 0), places.get(_cluster_from_cycle(cycle), 0)),
+        key=lambda cycle: (
+            -latest_result.get(cycle, 0),
+            places.get(parse_subject(cycle).cluster_path, 0),
+        ),
     )
     shown = paginate(selected, page, CLUSTERS_PER_PAGE)
     found = (find_cycle(read, cycle) for cycle in shown.items)
@@ -120,10 +126,6 @@ def _tables_context(read: ReadSnapshot) -> dict[str, Any]:
         "late_reports": late_reports,
         "latest": timeline_entries(read, most=_LATEST_ENTRIES),
     }
-
-
-def _cluster_from_cycle(cycle: str) -> str:
-    return cycle.rpartition("/")[0]
 
 
 def _read_cycle_results(read: ReadSnapshot, cycle: Cycle) -> CycleResults:

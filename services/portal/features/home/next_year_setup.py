@@ -5,10 +5,12 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.desk.tasks import available_tasks
+from services.portal.core.field_names import event_field
 from services.portal.core.signing.batches import find_batches
 from thidua.clock import local_day
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
+from thidua.contracts._subject import parse_subject
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -85,7 +87,7 @@ def _form_url(open_tasks: Collection[Task], event: str, year: int) -> str | None
         task
         for task in open_tasks
         if task.event_name == event
-        and year in {getattr(task.offer.data, "year", None), _year_from_subject(task.offer.subject)}
+        and year in {event_field(task.offer.data, "year"), _year_from_subject(task.offer.subject)}
     ]
     group = next(iter(find_batches(of_year)), None)
     if group is not None:
@@ -94,4 +96,4 @@ def _form_url(open_tasks: Collection[Task], event: str, year: int) -> str | None
 
 
 def _year_from_subject(subject: str) -> int | None:
-    return int(subject.rpartition("/")[2]) if "/" in subject else None
+    return parse_subject(subject).year if parse_subject(subject).is_cycle else None

@@ -25,6 +25,7 @@ from services.portal.core.documents.signers import (
     signer_title_for_organisation,
     submission_addressee,
 )
+from services.portal.core.field_names import with_fields
 from services.portal.features.honours.reasons import describe_condition, outcome_words
 from services.portal.features.honours.year_decisions import certified_titles
 from thidua._honours.eligibility import Verdict
@@ -96,7 +97,7 @@ def _achievement(check: Check, record: Record, sitting: Sitting, names: Mapping[
     elif condition.kind == "initiative":
         what = f"có sáng kiến {WORDS['reach'][condition.reach].vi.lower().partition(',')[0]}"
     else:
-        what = describe_condition(condition.model_copy(update={"members": None})).vi.lower()
+        what = describe_condition(with_fields(condition, {"members": None})).vi.lower()
     if condition.members is not None:
         return f"{len(met)}/{len(check.found)} thành viên {what}"
     kind, years = sitting.year_kind, [when for when in met if isinstance(when, int)]
@@ -430,7 +431,7 @@ class Papers:
             if unknown := [
                 self._named(row.record) for row in sitting.unknown_rows if _lacks_data(row, title)
             ]:
-                award = _award(title.model_copy(update={"name_vi": self._full_name(title)}))
+                award = _award(with_fields(title, {"name_vi": self._full_name(title)}))
                 yield a.Paragraph(f"Chưa đủ số liệu để xét {award} đối với: {'; '.join(unknown)}.")
         if held := [self._named(row.record) for row in sitting.rows.values() if row.record.on_hold]:
             yield a.Paragraph(f"Chưa xét trong đợt này: {'; '.join(held)}.")
@@ -569,7 +570,7 @@ class Papers:
         own, lines, steps = signer_title_for_organisation(issuing_body(superior)).in_full, [], {}
         for title, rows in self._upward:
             name, issuer = self._conferred(title)
-            award = _counted(title.model_copy(update={"name_vi": name}), rows)
+            award = _counted(with_fields(title, {"name_vi": name}), rows)
             is_own = is_same_name(issuer, own)
             lines.append(f"Quyết định tặng {award}" if is_own else f"Trình {issuer} tặng {award}")
             steps[is_own] = "quyết định" if is_own else "trình cấp có thẩm quyền khen thưởng"

@@ -223,7 +223,7 @@ class _HonourPages(DeskPages):
             return self._render(
                 request, "honours_start.html", errors, reading_of=reading_of, year_kind=reading_of(code, year).kind,
                 year=year, decisions=decisions, most=MAX_PERSONS,
-                rules=honour_rules_for(registry, code, year, request.ledger.folds["units"].version()), accept=f"{ACCEPTED_EXTENSIONS},.docx",
+                rules=honour_rules_for(registry, code, year, request.ledger.units.version()), accept=f"{ACCEPTED_EXTENSIONS},.docx",
             )  # fmt: skip
 
     def _render_import_review(self, review: Review[Sitting], typed: FormInput) -> Response:
@@ -350,7 +350,7 @@ class _HonourPages(DeskPages):
     ) -> Response:
         path, is_old = (
             f"{ROOT}/{request.code}/{_PAGE}",
-            request.ledger.folds["units"].version() < STAFF_TITLES_SINCE,
+            request.ledger.units.version() < STAFF_TITLES_SINCE,
         )
         registry = home_registry(request)
         tasks = request.tasks(request.now, registry.authority) if not is_old else ()

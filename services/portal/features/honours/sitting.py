@@ -29,6 +29,7 @@ from services.portal.core.documents.dates import to_day
 from services.portal.core.documents.details import Details
 from services.portal.core.documents.letterheads import complete_number
 from services.portal.core.documents.signers import symbol_by_name
+from services.portal.core.field_names import with_fields
 from services.portal.core.tables.account import Account
 from services.portal.core.tables.cells import Problem
 from services.portal.features.honours.details import LABELS, DecisionDetails, plain, stored_details
@@ -102,7 +103,7 @@ class Sitting:
         paper_details: Details | None = None,
     ) -> None:
         self.request, self.registry, self._seed = request, home_registry(request), seed
-        self.version = request.ledger.folds["units"].version()
+        self.version = request.ledger.units.version()
         self._paper_details = paper_details or Details()
         self.today = local_day(request.now)
         self.sheets: list[FrozenSheet] = []
@@ -278,7 +279,7 @@ class Sitting:
             or self.year_kind != logged.kind
             or (logged.is_assumed and not keeps_shared_rules)
         ):
-            self.rules = self.rules.model_copy(update={"unit": self.office, "year_kind": code})
+            self.rules = with_fields(self.rules, {"unit": self.office, "year_kind": code})
 
     @property
     def records_year_kind(self) -> bool:
@@ -570,7 +571,7 @@ class Sitting:
             "decided_on": day,
         }
         if self._unchanged:
-            return self._unchanged.decision.model_copy(update=heading)
+            return with_fields(self._unchanged.decision, heading)
         serials = (serial for facts in self._facts.values() for serial in facts.serials.values())
         return u.HonoursDecidedV2(
             **heading,

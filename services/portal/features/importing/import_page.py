@@ -181,7 +181,7 @@ class _ImportPages(DeskPages):
         """Return why nothing can be imported; a code that is not an authority's results in a 404."""
         require_found(request.code in request.ledger.authorities() or None, request.code)
         needed = u.UnitRegisteredV2.SINCE if self.kind is UNITS else AWARDS_IMPORTED_SINCE
-        is_old = request.ledger.folds["units"].version() < needed
+        is_old = request.ledger.units.version() < needed
         return request.formatter.t(*OLD_RULES) if is_old else ""
 
     def _render_review(

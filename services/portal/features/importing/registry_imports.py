@@ -8,6 +8,7 @@ from datetime import date
 from hashlib import sha256
 from typing import TYPE_CHECKING, Any, Final, NamedTuple, cast
 
+from services.portal.core.field_names import event_field
 from services.portal.core.tables.answers import table_key
 from services.portal.core.tables.captions import periods_in
 from services.portal.core.tables.cells import Problem
@@ -81,7 +82,7 @@ class ImportContext(NamedTuple):
             )
         )
         event = self.live.recorded_event(max(positions, default=0))
-        return "" if event is None else str(getattr(event.data, "basis", None) or "")
+        return "" if event is None else str(event_field(event.data, "basis") or "")
 
     def first_names(self) -> dict[str, str]:
         """Return the units' codes by every name under which they were registered, including those that were corrected since."""
@@ -313,7 +314,7 @@ def _preview_awards(context: ImportContext, account: Account) -> Preview:
         and not _is_recorded_otherwise(context, award, names[key], listed)
     }
 
-    version = context.request.ledger.folds["units"].version()
+    version = context.request.ledger.units.version()
     has_kinds = version >= u.AwardImportedV2.SINCE
     kinds = {key: _year_kind(context, account, award) for key, award in new.items() if has_kinds}
 

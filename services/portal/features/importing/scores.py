@@ -10,6 +10,7 @@ from textwrap import shorten
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.desk.task_cells import BONUS, MINUS
+from services.portal.core.field_names import with_fields
 from services.portal.core.tables.account import BY_USER, CHECKED, REMARK
 from services.portal.core.tables.answers import IGNORE, YES, digest
 from services.portal.core.tables.captions import read_caption
@@ -454,7 +455,7 @@ class _Column:
                 for key, value in self._read_node(child).items()
             }
         own = tuple(cap for cap in table.capped if code is None or cap not in parents(code))
-        caps = table.model_copy(update={"capped": own}) if table.capped else table
+        caps = with_fields(table, {"capped": own}) if table.capped else table
         self._sums[node] = caps.sum_points(found)
         if (
             code not in table.lines

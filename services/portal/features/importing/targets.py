@@ -7,6 +7,7 @@ from decimal import Decimal
 from itertools import zip_longest
 from typing import TYPE_CHECKING, Final, Literal
 
+from services.portal.core.field_names import with_fields
 from services.portal.core.tables.account import BY_USER, REMARK
 from services.portal.core.tables.answers import TOTAL, digest
 from services.portal.core.tables.cells import CellError, Problem, format_number, is_none_mark
@@ -279,7 +280,7 @@ def _add_targets(targets: list[TargetV2], row: Row, full_name: str, scopes: Scop
         with account.asking():
             read = _read_pass_fail if full_name and means_pass(cell.text) else _read_target
             target = read(row, cell, full_name, len(targets) + 1)
-            targets.append(target.model_copy(update={"of": of}))
+            targets.append(with_fields(target, {"of": of}))
 
 
 def _unit_cells(row: Row) -> dict[str, Cell]:

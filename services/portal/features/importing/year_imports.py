@@ -13,6 +13,7 @@ from pydantic_core import to_json
 
 from services.pledges import queries as pledges
 from services.portal.core.desk.task_cells import BONUS, MINUS
+from services.portal.core.field_names import event_field, with_fields
 from services.portal.core.tables.cells import Problem, format_number
 from services.portal.core.tables.titles import check_titles
 from services.portal.core.tables.unit_names import UnitMatcher
@@ -115,7 +116,7 @@ def _read_table(year: YearEditor, source: CriteriaOutline) -> ScoringTableV5 | N
         same = old.get((comparable(line.name_vi), line.maximum), line)
         kept = {name: getattr(same, name) for name in _COMPUTED_SCORING}
         kept["exempt"] = tuple(unit for unit in same.exempt if unit in members)
-        lines.append(line.model_copy(update=kept))
+        lines.append(with_fields(line, kept))
     fits = earlier and not any(line.maximum % earlier.step for line in lines)
     # Iterating over a model would also yield its cached properties.
     values = (earlier.model_dump(exclude_none=True) if earlier else {}) | {
@@ -159,7 +160,7 @@ def _with_known_codes(
         codes = (f"{criteria.ITEM_STEMS[item.kind]}-{number}" for number in count(1))
         free = next(code for code in codes if code not in used)
         used.add(code := old.pop((item.kind, comparable(item.name_vi)), free))
-        result.append(item.model_copy(update={"code": code}))
+        result.append(with_fields(item, {"code": code}))
     return result
 
 
@@ -247,7 +248,7 @@ def _preview_scores(year: YearEditor, account: Account) -> Preview:
     def computed(unit: str, side: str, line: CriterionV3, value: Decimal | None) -> Decimal | None:
         cell = year.cells.get(f"{side}/{unit}/{line.code}")
         value = cell.value if value is None and cell else value
-        return units.prescribed_points(year.ledger.folds["units"], year.cycle, unit, line, value)
+        return units.prescribed_points(year.ledger.units, year.cycle, unit, line, value)
 
     scores = Scores(account, table, computed, _FINEST_STEP if is_from_file else None)
     for sheet in sheets:
@@ -256,7 +257,7 @@ def _preview_scores(year: YearEditor, account: Account) -> Preview:
     _describe_scores(account, scores)
     numbers = [entry.value for entry in scores.entries.values() if isinstance(entry.value, Decimal)]
     if is_from_file and any(number % table.step for number in numbers):
-        table = table.model_copy(update={"step": _FINEST_STEP})
+        table = with_fields(table, {"step": _FINEST_STEP})
     values = list(_permitted_values(year, scores))
     filled = {key for key, *_ in values}
     stale = [(key,) for key in year.draft if _is_left_over(key, filled, scores)]
@@ -363,18 +364,14 @@ def _add_recorded_points(year: YearEditor, scores: Scores) -> None:
             value = parse_value(cell.kind, cell.recorded_text, cell.options)
             if name in points or not value:
                 continue
+            kind = event_field(cell.recorded_item.data, "kind") if cell.recorded_item else None
             if name in lines:
                 line = lines[name]
                 value = scores.computed(unit, side, line, value) if is_measured(line) else value
                 points[name] = value or Decimal(0)
-            elif (
-                side == OWN
-                or getattr(cell.recorded_item and cell.recorded_item.data, "kind", "") == "bonus"
-            ):
+            elif side == OWN or kind == "bonus":
                 bonus += value
-            elif name not in table.lines and hasattr(
-                cell.recorded_item and cell.recorded_item.data, "kind"
-            ):
+            elif name not in table.lines and kind is not None:
                 minus += value
             listed.append(f"{cell.label} {cell.recorded_text}")
         if listed:
@@ -464,7 +461,7 @@ def _ranks_with(
         draft |= {key: Change(text[0])} if text else {}
     after = YearEditor(year.request, year.live, year.cycle, draft)
     plan_draft(after)
-    standings = units.standings(after.ledger.folds["units"], year.cycle, year.request.now)
+    standings = units.standings(after.ledger.units, year.cycle, year.request.now)
     rows = standings.ranking.rows if standings else ()
     return {
         row.unit: row.rank for row in rows if row.total == scores.totals.get((row.unit, AGREED))
@@ -472,7 +469,7 @@ def _ranks_with(
 
 
 def _preview_targets(year: YearEditor, account: Account) -> Preview:
-    state = year.request.ledger.folds[pledges.JUDGE.service]
+    state = year.request.ledger.pledges
     current = pledges.latest_draft(state, year.cycle)
     earlier = current or pledges.latest_draft(state, year.frame.before)
     members = _named_members(year)
@@ -534,7 +531,7 @@ def _reuse_existing_codes(
                 "of": tuple(unit for unit in same.of if unit in members),
             }
         )
-        result.append(target.model_copy(update=update))
+        result.append(with_fields(target, update))
     return tuple(result)
 
 

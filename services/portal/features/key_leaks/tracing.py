@@ -47,7 +47,7 @@ def trace_leak(read: ReadSnapshot, live: LiveLedger, kid: str, since: date) -> K
 
     key = ledger.registry(authority).keys[kid]
     report: Literal["possible", "recorded", "needs-judge-version"] = "recorded"
-    if is_revocation_new(key, since, ledger.folds["units"].version()):
+    if is_revocation_new(key, since, ledger.units.version()):
         report = "possible"
     elif is_revocation_new(key, since, NEWEST):
         report = "needs-judge-version"
@@ -88,7 +88,7 @@ def _credential_from(event: Event, position: int, ledger: Ledger, since: date) -
             if key is None or key.spki != spki:
                 # It was never confirmed, so its invitation stands for it.
                 return None
-            is_revocable = is_revocation_new(key, since, ledger.folds["units"].version())
+            is_revocable = is_revocation_new(key, since, ledger.units.version())
             return credential("key", kid, key.owner, is_revocable=is_revocable)
         case u.InvitationIssued(kid=kid, owner=owner):
             invitation = registry.invitations[kid]

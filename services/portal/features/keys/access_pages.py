@@ -136,6 +136,6 @@ class _AccessPages(DeskPages):
                 ledger,
                 code=code,
                 tokens={digest: token for digest, token in issued.items() if token.is_valid(today)},
-                is_available=ledger.folds["units"].version() >= ReadTokenIssued.SINCE,
+                is_available=ledger.units.version() >= ReadTokenIssued.SINCE,
                 time=format_instant(request.now) if ledger.is_sandbox else None,
             )

@@ -181,7 +181,7 @@ class _InvitationPages(DeskPages):
                 waiting=[invitees[source] for source in waiting],
                 page=shown,
                 page_address=request_address(http_request),
-                is_available=ledger.folds["units"].version() >= InvitationIssued.SINCE,
+                is_available=ledger.units.version() >= InvitationIssued.SINCE,
                 time=_sandbox_time(ledger),
             )
 

@@ -65,7 +65,7 @@ def _offers(ledger: Ledger, read: ReadSnapshot, key: Key, day: date) -> dict[str
     """Return whether a key's holder can add a ``code``, and the ``unit`` of which an authority's secretary can take a key."""
     is_personal = key.spki != ledger.root_spki
     can_sign = key.status == "active" and key.use == "sign"
-    if not (is_personal and can_sign) or ledger.folds["units"].version() < KeyRegisteredV2.SINCE:
+    if not (is_personal and can_sign) or ledger.units.version() < KeyRegisteredV2.SINCE:
         return {}
     offers: dict[str, Any] = {"code": True}
     _, kind, code = key.owner.split("/")

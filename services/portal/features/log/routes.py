@@ -36,6 +36,7 @@ from services.reporting.projections.registry.units import memberships
 from services.reporting.projections.registry.units import units as unit_table
 from services.reporting.projections.year.cycles import all_cycles
 from services.reporting.snapshot import ReadSnapshot
+from thidua.contracts._subject import parse_subject
 from thidua.text import collation_key
 from thidua.words.events import event_name
 from thidua.words.terms import CLUSTER
@@ -170,9 +171,9 @@ def _pages(site: Site, language: str) -> APIRouter:
 
 def _unit_choices(read: ReadSnapshot, query: given.ListQuery) -> list[str]:
     """Return the units to offer in the timeline's filter: the members of the selected cycle, or all units if there are few."""
-    if query.subject and "/" in query.subject:
-        authority, cluster, _ = query.subject.split("/")
-        rows = read.rows(memberships, authority=authority, cluster=cluster)
+    if query.subject and parse_subject(query.subject).is_cycle:
+        subject = parse_subject(query.subject)
+        rows = read.rows(memberships, authority=subject.authority, cluster=subject.cluster)
     else:
         rows = read.rows(unit_table) if read.count(unit_table) <= UNITS_PER_PAGE else []
     return get_name_lookup(read).sort_by_name(

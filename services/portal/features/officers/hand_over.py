@@ -44,7 +44,7 @@ class HandOver:
     def officers(self) -> list[tuple[str, Officer]]:
         """The offices that are filled, each with its holder."""
         frame = self.frame
-        version = self._request.ledger.folds["ballots"].version()
+        version = self._request.ledger.ballots.version()
         further = more_deputies(self.registry, frame, local_day(self._request.now), version)
         seats = [("chair", frame.chair), ("deputy", frame.deputy)]
         seats += [("deputy", holder) for holder in frame.further if holder.unit in further]

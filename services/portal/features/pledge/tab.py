@@ -74,7 +74,7 @@ class _Pledge:
     """The pledge's text, the units' signatures and its sending."""
 
     def __init__(self, year: YearEditor) -> None:
-        t, state = year.t, year.ledger.folds["pledges"]
+        t, state = year.t, year.ledger.pledges
         self.version = pledges.version_open_for_signing(state, year.cycle)
         signed = {
             old.data.unit: old
@@ -111,7 +111,7 @@ class _Pledge:
                 f"chuc-vu-ky/{unit}",
                 "line",
                 f"{year.formatter.name(unit)}: {self.role.label}",
-                cell.recorded_item and cell.recorded_item.data.signer_role,
+                cell.recorded_item and cell.recorded_item.data_as(p.PledgeSigned).signer_role,
                 year.lock_reason(unit, cell.recorded_item),
                 self.role,
                 recorded_item=cell.recorded_item,
@@ -203,7 +203,7 @@ def _signing_page(year: YearEditor, pledge: _Pledge) -> Table:
     """Return the pledge to read, also for an officer who could edit it, and the signer's own signature."""
     t, code, text = year.t, year.request.code, pledge.text
     signature, targets = pledge.signatures[code], []
-    for target in pledges.targets_in_force(year.ledger.folds["pledges"], year.cycle):
+    for target in pledges.targets_in_force(year.ledger.pledges, year.cycle):
         if code in (target.of or [code]):
             aim = year.formatter.format_pledge_target(
                 target.sense, str(target.value), target.measure

@@ -6,6 +6,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final
 
 from services.pledges import queries as pledges
+from services.portal.core.field_names import dumped_field
 from services.portal.core.workspace.cells import Cell, Heading, Kind, Row, Table, format_value
 from services.portal.core.workspace.editor import OFFICER
 from services.portal.core.workspace.facts import Fact
@@ -19,6 +20,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.workspace.editor import YearEditor
     from services.portal.core.workspace.recorded import RecordedItem
+    from thidua.contracts import EventData
 
 IMPORTED_TARGETS: Final = "giao-uoc/chi-tieu"
 """The cell that holds imported targets: the JSON list of ``TargetV2``. Keys below ``chi-tieu/`` edit its rows."""
@@ -33,9 +35,12 @@ class PledgeText:
     """The pledge's text as a draft changes it. A row of ``targets`` without a name and a figure is removed."""
 
     def __init__(
-        self, year: YearEditor, signed: Mapping[str, RecordedItem], signatures: Sequence[Cell]
+        self,
+        year: YearEditor,
+        signed: Mapping[str, RecordedItem[EventData]],
+        signatures: Sequence[Cell],
     ) -> None:
-        t, state = year.t, year.ledger.folds["pledges"]
+        t, state = year.t, year.ledger.pledges
         old = year.recorded.find(p.PledgeDraftedV3)
         # The step keeps the date of the first version.
         self._old = old and old._replace(step=old.step._replace(day=old.event.day))
@@ -122,14 +127,16 @@ class PledgeText:
         is_worded = figure is not None and means_pass(figure.typed)
         if is_worded:
             columns["value"] = ("line", columns["value"][1])
-            shown["value"] = format_value("number", shown.get("value")) or None
+            shown["value"] = (
+                format_value("number", dumped_field(p.TargetV2, shown, "value")) or None
+            )
         cells = {
             name: self._cell(
                 year,
                 f"chi-tieu/{key}/{name}",
                 kind,
-                f"{old.get('name_vi', t('Chỉ tiêu mới', 'New target'))}: {label}",
-                shown.get(name),
+                f"{dumped_field(p.TargetV2, old, 'name_vi', t('Chỉ tiêu mới', 'New target'))}: {label}",
+                dumped_field(p.TargetV2, shown, name),
                 options=senses if name == "sense" else {},
                 suggested=_PASS if name == "sense" and is_worded else None,
             )
@@ -214,7 +221,9 @@ def target_table(year: YearEditor, text: PledgeText) -> Table:
     t, rows, whose = year.t, [], ""
     for known, cells in text.targets:
         # Several units may have a target of the same name.
-        if (names := ", ".join(map(year.formatter.name, known.get("of", ())))) != whose:
+        if (
+            names := ", ".join(map(year.formatter.name, dumped_field(p.TargetV2, known, "of", ())))
+        ) != whose:
             rows.append(Row(names or t("Mọi đơn vị", "Every unit"), [], "section"))
         whose = names
         rows.append(Row("", list(cells.values())))

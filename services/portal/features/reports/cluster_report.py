@@ -125,7 +125,7 @@ def _member_summaries(data: DocumentData, figures: list[ReportedFigure]) -> list
     lines = [Paragraph(received)] if reports else []
     lines += describe_units_on_target(data, figures)
     for unit in data.sort_as_listed({*data.units, *reports}):
-        summary = reports.get(unit, {}).get("summary")
+        summary = reports[unit]["summary"] if unit in reports else None
         texts = (
             describe_missed_targets(data, figures, unit),
             summary != PAPER_REPORT_SUMMARY and summary,

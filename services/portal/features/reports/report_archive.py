@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.portal.core.documents.blocks import Heading, OfficialDocument, Paragraph, Title
 from services.portal.core.documents.packing import reproducible_zip
+from services.portal.core.field_names import event_field
 from services.reporting.projections.scoring.scores import evidence
 from thidua.clock import parse_instant
 from thidua.text import search_form
@@ -79,7 +80,7 @@ def _report_blocks(
         f"{formatter.cycle_name(entry.subject)}. Nhận lúc {formatter.timestamp(entry.rx)}."
     )
     yield Paragraph(f"{entry.vi}.")
-    summary = getattr(report.data, "summary", None)
+    summary = event_field(report.data, "summary")
     for field in report.fields:
         if field.text and field.text != summary:
             continue

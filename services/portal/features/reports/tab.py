@@ -28,7 +28,10 @@ if TYPE_CHECKING:
     from collections.abc import Generator, Iterator, Mapping, Sequence
 
     from services.portal.core.workspace.editor import YearEditor
+    from services.portal.core.workspace.recorded import RecordedItem
     from thidua.contracts.base import Deadline, Evidence
+
+_ReportData = u.ReportSubmittedV3 | u.PeriodReportedV2
 
 
 def _labels(year: YearEditor) -> tuple[str, str, str]:
@@ -39,9 +42,12 @@ class _Report:
     """One unit's report of the kind or period that *item* names."""
 
     def __init__(self, year: YearEditor, unit: str, title: str, item: Mapping[str, str]) -> None:
-        self._kind = u.ReportSubmittedV3 if "kind" in item else u.PeriodReportedV2
+        self._kind: type[_ReportData] = (
+            u.ReportSubmittedV3 if "kind" in item else u.PeriodReportedV2
+        )
         self._item, self._is_own = {"unit": unit, **item}, unit == year.request.code
-        old, [name] = year.recorded.find(self._kind, **self._item), item.values()
+        old: RecordedItem[_ReportData] | None = year.recorded.find(self._kind, **self._item)
+        [name] = item.values()
         key, data, lock_reason = (
             f"bao-cao/{name}/{unit}",
             old and old.data,
@@ -211,7 +217,7 @@ def _report_page(year: YearEditor, title: str, deadline: Deadline | None, own: _
 
 
 def _result_parts(year: YearEditor, reports: Mapping[str, _Report]) -> Iterator[Part]:
-    targets = pledges.targets_in_force(year.ledger.folds["pledges"], year.cycle)
+    targets = pledges.targets_in_force(year.ledger.pledges, year.cycle)
     pledged: dict[tuple[str, str], p.Target | None] = {
         (old.data.unit, old.data.target): None
         for old in year.recorded.all(p.TargetResultReportedV2)
@@ -234,9 +240,7 @@ def _result_parts(year: YearEditor, reports: Mapping[str, _Report]) -> Iterator[
         if (code, target.target) in results and code in (target.of or reports)
     ]:
         pages = ["ket-qua"]
-        if pledges.may_report_results(
-            year.ledger.folds["pledges"], year.cycle, code, year.request.now
-        ):
+        if pledges.may_report_results(year.ledger.pledges, year.cycle, code, year.request.now):
             pages.append("nop-yearly")
         yield Part(pages=dict.fromkeys(pages, lambda: [Table(_result_title(year), own)]))
 

@@ -13,6 +13,7 @@ if TYPE_CHECKING:
     from services.portal.core.workspace.cells import Cell
     from services.portal.core.workspace.editor import YearEditor
     from services.portal.core.workspace.recorded import RecordedItem
+    from thidua.contracts.classes import ClassesAdopted
 
 
 class Basis:
@@ -61,7 +62,15 @@ class Basis:
             year.require(self.document, self.day)
 
     def copy(
-        self, year: YearEditor, group: str, label: str, lock: str, old: RecordedItem | None
+        self,
+        year: YearEditor,
+        group: str,
+        label: str,
+        lock: str,
+        old: RecordedItem[
+            u.CycleOpened | u.RulebookAdoptedV5 | b.OfficerCarriedOver | ClassesAdopted
+        ]
+        | None,
     ) -> Cell:
         """Return the cell of the legal basis that the item *old* cites."""
         label = f"{label}: {year.t('văn bản căn cứ', 'legal basis')}"

@@ -4,14 +4,15 @@ from __future__ import annotations
 
 from collections import Counter
 from itertools import zip_longest
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Final
 
 from services.portal.core.documents.names import slug
 from services.portal.core.workspace.cells import Cell, Heading, Row, Table, is_row_filled
 from services.portal.core.workspace.editor import ANSWER_LENGTH, AUTHORITY, OFFICER
 from services.portal.core.workspace.facts import Fact
 from services.portal.features.rulebook.spare_rows import spare_keys
-from thidua.contracts.classes import ClassesAdopted
+from services.units import queries as units
+from thidua.contracts.classes import ClassesAdopted, UnitClass
 from thidua.deciding._rule_versions import CLASSES_REDATED_SINCE
 
 if TYPE_CHECKING:
@@ -30,7 +31,7 @@ class ClassCells:
 
     def __init__(self, year: YearEditor, basis: Basis, *, keeps_last_year: bool) -> None:
         t, old = year.t, year.recorded.find(ClassesAdopted)
-        earlier = year.ledger.folds["units"].cycle(year.frame.before).classes
+        earlier = units.adopted_classes(year.ledger.units, year.frame.before)
         kept = earlier if keeps_last_year and old is None else None
         model = old.data if old else kept
         self._old, self._basis = old, basis
@@ -41,7 +42,9 @@ class ClassCells:
         self._labels = t("Tên loại", "Class"), t("Từ số điểm", "From a total of")
         self._rows: list[tuple[Cell, Cell]] = []
 
-        def add_row(key: str, recorded: Any = None, suggested: Any = None) -> None:
+        def add_row(
+            key: str, recorded: UnitClass | None = None, suggested: UnitClass | None = None
+        ) -> None:
             label = f"{self._title} {len(self._rows) + 1}"
             name = year.cell(
                 f"{key}/ten",

@@ -5,8 +5,9 @@ from __future__ import annotations
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from services.portal.core.field_names import dumped_field
 from services.portal.features.rulebook.spare_rows import spare_keys
-from thidua.contracts.rulebook import parents
+from thidua.contracts.rulebook import ScoringTableV5, parents
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -35,7 +36,7 @@ class CriteriaCells:
             t("Điểm tối đa", "Maximum"),
         )
         self.headings = {parent for line in scoring["criteria"] for parent in parents(line["code"])}
-        sums = self.headings - set(scoring.get("capped", ()))
+        sums = self.headings - set(dumped_field(ScoringTableV5, scoring, "capped", ()))
         self.rows = [
             Criterion(
                 line,

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, cast
 
+from services.portal.core.field_names import with_fields
 from thidua.contracts import taken_by, upcast
 from thidua.contracts import units as u
 from thidua.deciding._rule_versions import STAFF_TITLES_SINCE
@@ -22,7 +23,7 @@ def honour_rules_for(
         return in_force
     for earlier in sorted({of for _, of in registry.honour_rules if of < year}, reverse=True):
         if rules := registry._honour_rules_of(office, earlier):
-            return rules.model_copy(update={"unit": office, "year": year})
+            return with_fields(rules, {"unit": office, "year": year})
     accepted = taken_by(honour_template(office, year), max(version, STAFF_TITLES_SINCE))
     return cast("u.HonourRulesSetV2", upcast(accepted))
 

@@ -16,6 +16,7 @@ from services.portal.features.rulebook.honour_rules import honour_rules_for
 from thidua.clock import local_day
 from thidua.contracts import units as u
 from thidua.contracts import upcast
+from thidua.contracts._subject import parse_subject
 from thidua.deciding.registry import regulation_in_force
 from thidua.deciding.working_days import is_weekend
 from thidua.law import in_force as law
@@ -77,7 +78,7 @@ def initial_rules(
     """
     if task.original is not None:
         return None
-    registry = ledger.registry(task.offer.subject.partition("/")[0])
+    registry = ledger.registry(parse_subject(task.offer.subject).authority)
     match upcast(task.offer.data):
         case u.CalendarPublishedV2(year=year):
             published = registry.calendars.get(year)
@@ -108,7 +109,7 @@ def initial_rules(
         case u.RulebookAdoptedV5() as offered:
             return _initial_rulebook(ledger, task, offered)
         case u.HonourRulesSetV2(unit=office, year=year):
-            rules = honour_rules_for(registry, office, year, ledger.folds["units"].version())
+            rules = honour_rules_for(registry, office, year, ledger.units.version())
             data = rules.model_dump(mode="json", exclude_none=True)
             # Most parameters do not apply to a given kind of condition, so their defaults are not shown.
             data["conditions"] = [

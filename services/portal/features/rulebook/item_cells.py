@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
+from functools import partial
 from itertools import count
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.core.desk.task_cells import BONUS, MINUS
 from services.portal.core.documents.names import slug
+from services.portal.core.field_names import dumped_field
 from services.portal.core.workspace.cells import Heading, Row, Table, is_row_filled
 from services.portal.features.rulebook.spare_rows import spare_keys
-from thidua.contracts.rulebook import AdjustmentItem, BonusItem
+from thidua.contracts.rulebook import AdjustmentItem, BonusItem, ScoringTableV5
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -44,29 +46,30 @@ class ItemCells:
         )
         kinds = {"bonus": t("Thưởng", "Bonus"), "minus": t("Trừ", "Minus")}
         fixed = (
-            BonusItem.model_validate(one, strict=False) for one in scoring.get("bonus_items", ())
+            BonusItem.model_validate(one, strict=False)
+            for one in dumped_field(ScoringTableV5, scoring, "bonus_items", ())
         )
         listed = [
             *(dict(AdjustmentItem.from_fixed(one)) for one in fixed),
-            *scoring.get("adjustment_items", ()),
+            *dumped_field(ScoringTableV5, scoring, "adjustment_items", ()),
         ]
         olds = {f"{ITEMS}/{one['code']}": one for one in listed}
         self._taken = {BONUS, MINUS, *(one["code"] for one in listed)}
         self._rows: list[_Row] = []
         self._items: list[AdjustmentItem] = []
         for key in (*olds, *spare_keys(year, ITEMS, lock)):
-            old = olds.get(key, {})
-            title = old.get("name_vi") or t("Mục thưởng, trừ mới", "New bonus or minus item")
+            old = partial(dumped_field, AdjustmentItem, olds.get(key, {}))
+            title = old("name_vi") or t("Mục thưởng, trừ mới", "New bonus or minus item")
             name, kind, each, most = (f"{title}: {label}" for label in self._labels)
             row = _Row(
-                cell(f"{key}/ten", "line", name, old.get("name_vi")),
-                cell(f"{key}/loai", "choice", kind, old.get("kind"), options=kinds),
-                cell(f"{key}/moi-lan", "number", each, old.get("points")),
-                cell(f"{key}/toi-da", "number", most, old.get("maximum")),
+                cell(f"{key}/ten", "line", name, old("name_vi")),
+                cell(f"{key}/loai", "choice", kind, old("kind"), options=kinds),
+                cell(f"{key}/moi-lan", "number", each, old("points")),
+                cell(f"{key}/toi-da", "number", most, old("maximum")),
             )
             self._rows.append(row)
             if is_row_filled(*row) and year.require(row.name, row.kind):
-                self._add(year, row, old.get("code"))
+                self._add(year, row, old("code"))
 
     def _add(self, year: YearEditor, row: _Row, code: str | None) -> None:
         names = ("name_vi", "kind", "points", "maximum")

@@ -6,6 +6,7 @@ from dataclasses import replace
 from datetime import date
 from typing import TYPE_CHECKING, Any, Final, get_args
 
+from services.portal.core.field_names import dumped_field
 from services.portal.core.workspace.cells import Cell, Kind, Table, fields
 from services.portal.core.workspace.editor import AUTHORITY
 from services.portal.core.workspace.facts import Fact, Fault
@@ -13,6 +14,7 @@ from services.portal.features.rulebook.default_rules import default_regulation, 
 from services.reporting.projections.registry.organisations import organisations
 from thidua.contracts import units as u
 from thidua.contracts.organisation import UNSAID, Leadership
+from thidua.contracts.rulebook import TitleV2
 from thidua.deciding._steps import ABOUT_THE_YEAR
 from thidua.law import in_force as law
 from thidua.text import display_date
@@ -101,7 +103,7 @@ class OrganisationCells:
                 title["code"] in self._start["by_consent"] or None,
             )
             for title in regulation["titles"]
-            if not title.get("state_level")
+            if not dumped_field(TitleV2, title, "state_level")
         }
         row = year.request.read.first(organisations, authority=frame.authority, **self._item)
         label = f"{t('Cách tổ chức', 'Organisation')}: {t('văn bản căn cứ', 'legal basis')}"

@@ -8,6 +8,7 @@ from decimal import Decimal
 from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple, get_args
 
+from services.portal.core.field_names import dumped_field
 from services.portal.core.workspace.cells import Cell, Heading, Kind, Row, Table, fields
 from services.portal.core.workspace.editor import AUTHORITY
 from services.portal.core.workspace.facts import AskedInReview, Fact
@@ -17,7 +18,7 @@ from services.portal.features.rulebook.further_rules import OF_REGULATION, RuleC
 from services.portal.features.rulebook.title_cells import TitleCells
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-from thidua.contracts.rulebook import DeadlineName
+from thidua.contracts.rulebook import DeadlineName, TitleV2
 from thidua.law import in_force as law
 
 if TYPE_CHECKING:
@@ -66,7 +67,7 @@ class _RegulationCells:
                 "Ghi thẳng điểm Cụm thống nhất, không cần kế hoạch chấm chéo",
                 "Record the cluster's agreed scores without a cross-check plan",
             ),
-            self.data.get("agreed_scores"),
+            dumped_field(u.RegulationIssuedV4, self.data, "agreed_scores"),
         )
         self.further = RuleCells(year, OF_REGULATION, self.data, partial(self._cell, year))
 
@@ -86,9 +87,11 @@ class _RegulationCells:
                 f"{key}/so-luong", "whole", label, old.data.quota, lock, recorded_item=old
             )
         else:
-            quota = self._cell(year, f"{key}/so-luong", "whole", label, title.get("quota"))
+            quota = self._cell(
+                year, f"{key}/so-luong", "whole", label, dumped_field(TitleV2, title, "quota")
+            )
         label = f"{name}: {t('hệ số tiền thưởng', 'reward multiple')}"
-        multiple = Decimal(title.get("multiple", 0)) or None
+        multiple = Decimal(dumped_field(TitleV2, title, "multiple", 0)) or None
         return _Title(title, quota, self._cell(year, f"{key}/he-so", "number", label, multiple))
 
     def facts(self) -> Iterator[Fact]:
@@ -127,7 +130,9 @@ class _RegulationCells:
         for name, cell in self.extensions.items():
             if cell.recorded_item or cell.text:
                 # Naming the deadline's own day cancels an extension. Without a deadline it has no effect.
-                last_day = cell.value or (cell.recorded_item and cell.recorded_item.data.last_day)
+                last_day = cell.value or (
+                    cell.recorded_item and cell.recorded_item.data_as(u.DeadlineExtended).last_day
+                )
                 values = {"deadline": name, "last_day": last_day, "reason": AskedInReview.REASON}
                 yield Fact([cell], u.DeadlineExtended, AUTHORITY, values, cell.recorded_item)
 

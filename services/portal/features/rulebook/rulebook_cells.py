@@ -7,6 +7,7 @@ from decimal import Decimal
 from functools import partial
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from services.portal.core.field_names import dumped_field
 from services.portal.core.workspace.cells import Cell, Kind, format_value
 from services.portal.core.workspace.editor import ANSWER_LENGTH, OFFICER
 from services.portal.core.workspace.facts import Fact, Fault
@@ -20,7 +21,7 @@ from services.portal.features.rulebook.further_rules import (
 )
 from services.portal.features.rulebook.item_cells import ItemCells
 from thidua.contracts import units as u
-from thidua.contracts.rulebook import ScoringTableV5
+from thidua.contracts.rulebook import Question, ScoringTableV5
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -168,7 +169,7 @@ class RulebookCells:
             voted = Cell(label=t("theo cách tổ chức", "as organised"), value=bool(wanted) or None)
             number = Cell(
                 label=t("theo số lượng", "as many as there are"),
-                value=(wanted or own or {}).get("places"),
+                value=dumped_field(Question, wanted or own or {}, "places"),
             )
             yield _Question(
                 own or usual[about],
@@ -185,7 +186,7 @@ class RulebookCells:
                     f"bieu-quyet/{about}/so-cho",
                     "whole",
                     f"{name}: {t('số đơn vị được chọn khi biểu quyết', 'places in the vote')}",
-                    old and own and own.get("places"),
+                    old and own and dumped_field(Question, own, "places"),
                     self.lock_reason,
                     number,
                     recorded_item=own and old,
@@ -208,7 +209,7 @@ class RulebookCells:
                 "quy-che/thuong-toi-da",
                 "number",
                 t("Điểm thưởng tối đa", "Bonus at most"),
-                self._scoring.get("bonus_cap"),
+                dumped_field(ScoringTableV5, self._scoring, "bonus_cap"),
             ),
             cell(
                 "quy-che/tuc-so",
@@ -228,7 +229,7 @@ class RulebookCells:
                 "quy-che/gio-tay",
                 "yes",
                 t("Cho phép biểu quyết giơ tay", "A show of hands is allowed"),
-                bool(self._rules.get("by_hands")),
+                bool(dumped_field(u.RulebookAdoptedV5, self._rules, "by_hands")),
             ),
             cell(
                 "quy-che/can-dang-ky",
@@ -310,7 +311,9 @@ class RulebookCells:
                 questions.append({name: v for name, v in values.items() if v is not None})
         listed = {question["about"] for question in voting["questions"]}
         by_paper = (
-            set() if settings.hands.is_changed else listed - {*self._rules.get("by_hands", ())}
+            set()
+            if settings.hands.is_changed
+            else listed - {*dumped_field(u.RulebookAdoptedV5, self._rules, "by_hands", ())}
         )
         abouts = [question["about"] for question in questions if settings.hands.value]
         quorum = with_share(voting["quorum"], settings.quorum)

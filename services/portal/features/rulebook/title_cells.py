@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, Final
 from services.portal.core.documents.blocks import SHORT_BLANK
 from services.portal.core.documents.names import slug
 from services.portal.core.documents.signers import THE_AUTHORITY, title_issuer
+from services.portal.core.field_names import dumped_field
 from services.portal.core.workspace.cells import Heading, Row, Table
 from services.portal.core.workspace.editor import AUTHORITY
 from services.portal.features.rulebook.spare_rows import spare_keys
@@ -43,7 +44,11 @@ class TitleCells:
             key, old = f"danh-hieu/{title['code']}", title["name_vi"]
             name = cell(f"{key}/ten", "line", f"{old}: {name_label}", old)
             # A suggested title that was removed has no issuer to suggest.
-            body = title.get("authority_vi") if name.value or name.recorded_text else None
+            body = (
+                dumped_field(TitleV2, title, "authority_vi")
+                if name.value or name.recorded_text
+                else None
+            )
             issuer = cell(f"{key}/cap", "line", f"{old}: {issuer_label}", body)
             if name.value:
                 names = {} if name.value == old else {"name_vi": name.value, "name_en": name.value}

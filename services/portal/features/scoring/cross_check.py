@@ -9,10 +9,11 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.desk.submissions import current_reports
+from services.portal.core.field_names import dumped_field
 from services.portal.core.forms.form_parsing import row_keys
 from services.reporting.projections.scoring.scores import reports, sheets
 from thidua.contracts.rulebook import parents
-from thidua.contracts.units import CrossCheckRecordedV3
+from thidua.contracts.units import CrossCheckRecordedV3, MarkV3
 
 if TYPE_CHECKING:
     from services.portal.core.desk.request_context import DeskRequest
@@ -116,10 +117,10 @@ def build_cross_check_view(
                 line,
                 tuple(unopened.pop(parent) for parent in parents(code) if parent in unopened),
                 codes.index(code),
-                mark.get("points"),
-                mark.get("value"),
-                mark.get("note"),
-                tuple(dict.fromkeys((*mark.get("evidence", ()), *cited))),
+                dumped_field(MarkV3, mark, "points"),
+                dumped_field(MarkV3, mark, "value"),
+                dumped_field(MarkV3, mark, "note"),
+                tuple(dict.fromkeys((*dumped_field(MarkV3, mark, "evidence", ()), *cited))),
             )
         )
     unit_reports = current_reports(live, read, request.formatter, cycle, data.unit)

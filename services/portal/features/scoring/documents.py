@@ -19,6 +19,7 @@ from services.portal.core.documents.signatures import (
     unit_head_signature,
 )
 from services.portal.core.documents.subjects import current_and_former_members, year_subject_if
+from services.portal.core.field_names import with_fields
 from services.portal.core.rendering.formatting import NOTHING
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.scoring.ranking import find_ranking, rankings, self_scores
@@ -102,7 +103,7 @@ def self_score_sheet(data: DocumentData) -> OfficialDocument | None:
 def _subtotal(table: ScoringTableV5, criterion: CriterionV3, parts: dict[str, Decimal]) -> Decimal:
     """Return the points of a criterion or heading. The caps of the headings above it do not apply."""
     capped = tuple(code for code in table.capped if code not in parents(criterion.code))
-    return table.model_copy(update={"capped": capped}).sum_points(parts)
+    return with_fields(table, {"capped": capped}).sum_points(parts)
 
 
 def _self_score_totals(

@@ -5,6 +5,7 @@ from __future__ import annotations
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from services.portal.core.field_names import dumped_event_field
 from services.reporting.projections.scoring.score_queries import ScoredCriterion, read_unit_scores
 from thidua.contracts.base import format_points
 from thidua.contracts.scoring import AdjustmentProtested
@@ -67,7 +68,7 @@ def point_adjustments(
 
 def score_sheet_total(data: Mapping[str, Any], rulebook: RulebookAdoptedV5 | None) -> str | None:
     """Return the total points of a score sheet, or ``None`` for any other event."""
-    marks = data.get("marks")
+    marks = dumped_event_field(data, "marks")
     if not isinstance(marks, list) or not all("criterion" in mark for mark in marks):
         return None
     points = {mark["criterion"]: Decimal(mark["points"]) for mark in marks}

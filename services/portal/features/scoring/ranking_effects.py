@@ -26,11 +26,11 @@ if TYPE_CHECKING:
 def ranking_effects(year: YearEditor) -> Iterator[Table]:
     """Yield the ranking before and after, if the draft closes scoring."""
     t, name = year.t, year.formatter.name
-    states = year.request.ledger.folds["units"], year.ledger.folds["units"]
-    before, after = (units.published_ranking(state, year.cycle) for state in states)
+    ledgers = year.request.ledger, year.ledger
+    before, after = (units.published_ranking(ledger.units, year.cycle) for ledger in ledgers)
     old_closing, closing = (
-        state.cycle(year.cycle).frame.recording.steps.get(step_key(u.ScoringClosed()))
-        for state in states
+        ledger.steps(year.cycle, u.ScoringClosed).get(step_key(u.ScoringClosed()))
+        for ledger in ledgers
     )
     if closing in (None, old_closing):
         return
@@ -87,8 +87,8 @@ def ranking_effects(year: YearEditor) -> Iterator[Table]:
 def class_effects(year: YearEditor) -> Iterator[Table]:
     """Yield the units whose class the draft changes, through their points or the classes' thresholds."""
     t = year.t
-    before = units.classes_by_unit(year.request.ledger.folds["units"], year.cycle)
-    after = units.classes_by_unit(year.ledger.folds["units"], year.cycle)
+    before = units.classes_by_unit(year.request.ledger.units, year.cycle)
+    after = units.classes_by_unit(year.ledger.units, year.cycle)
     rows = [
         Row(year.formatter.name(unit), [Cell(before.get(unit, "–")), Cell(after.get(unit, "–"))])
         for unit in after | before

@@ -30,6 +30,7 @@ from services.reporting.projections.scoring.score_queries import (
     read_unit_scores,
 )
 from services.reporting.snapshot import ReadSnapshot
+from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import next_year
 
 if TYPE_CHECKING:
@@ -70,7 +71,7 @@ def _pages(site: Site, language: str) -> APIRouter:
                 require_found(found_ranking, version)
             versions = ranking_versions(read, cycle)
             rules = rulebook_of_ranking(read, found_ranking) if found_ranking else None
-            previous = find_ranking(read, next_year(cycle, int(cycle.rpartition("/")[2]) - 1))
+            previous = find_ranking(read, next_year(cycle, parse_subject(cycle).year - 1))
             lines = found_ranking.rows if found_ranking else []
             own = self_scores(read, found_ranking) if found_ranking else {}
             return {

@@ -6,6 +6,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.core.desk.task_cells import BONUS, MINUS
+from services.portal.core.field_names import event_field
 from services.portal.core.workspace.cells import Cell, format_value, stored_file
 from services.portal.core.workspace.editor import ANSWER_LENGTH, OFFICER
 from services.portal.core.workspace.facts import AskedInReview, Fact, Fault
@@ -21,6 +22,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.workspace.editor import YearEditor
     from services.portal.core.workspace.recorded import RecordedItem
+    from thidua.contracts import EventData
     from thidua.contracts.rulebook import CriterionV3, ScoringTableV5
 
 OWN, AGREED = "tu-cham", "cum-cham"
@@ -48,7 +50,7 @@ class _Evidence:
         name: str,
         row: str,
         files: Sequence[str],
-        old: RecordedItem | None,
+        old: RecordedItem[EventData] | None,
     ) -> None:
         first, self._further = next(iter(files), None), files[1:]
         label = _label(year, unit, row, year.t("minh chứng", "evidence"))
@@ -74,7 +76,7 @@ def _label(year: YearEditor, unit: str, row: str, what: str) -> str:
 def _prescribed_points(
     year: YearEditor, unit: str, line: CriterionV3, cell: Cell | None
 ) -> Decimal | None:
-    state, value = year.ledger.folds["units"], cell.value if cell else None
+    state, value = year.ledger.units, cell.value if cell else None
     return units.prescribed_points(state, year.cycle, unit, line, value)
 
 
@@ -128,7 +130,7 @@ class Sheet:
                 f"{OWN}/{unit}/{code}",
                 "number",
                 _label(year, unit, code, OWN),
-                getattr(mark, "value" if is_measured(line) else "points", None),
+                mark and (mark.value if is_measured(line) else mark.points),
                 lock,
                 recorded_item=old,
             )
@@ -200,7 +202,9 @@ class Sheet:
             *self._lines,
             *(x for x, cell in self._removed.items() if cell.value is not None),
         ):
-            mark = dict(self._marks[code]) if code in self._marks else {"criterion": code}
+            mark: dict[str, object] = (
+                dict(self._marks[code]) if code in self._marks else {"criterion": code}
+            )
             cell, computed = self.cells.get(code), self._computed.get(code)
             if computed is not None:
                 mark |= {"points": computed.value, "value": cell.value if cell else None}
@@ -247,7 +251,7 @@ class AgreedScores:
             unit,
             table.criteria_for_unit(unit),
         )
-        self.counted = units.counted_scores(year.request.ledger.folds["units"], year.cycle, unit)
+        self.counted = units.counted_scores(year.request.ledger.units, year.cycle, unit)
         self._scores = {line.criterion: line for line in old.data.scores} if old else {}
         is_allowed = old is not None or bool(year.regulation and year.regulation.agreed_scores)
         lock = year.lock_reason(OFFICER, old)
@@ -267,13 +271,13 @@ class AgreedScores:
             if line.ladder is not None:
                 continue
             score = self.counted.get(code) or self._scores.get(code)
-            ground = getattr(score, "ground", "")
+            ground = self.counted[code].ground if code in self.counted else ""
             is_correction = ground == "correction" or not is_allowed
             self.cells[code] = cell = year.cell(
                 f"{AGREED}/{unit}/{code}",
                 "number",
                 _label(year, unit, code, AGREED),
-                getattr(score, "value" if is_measured(line) else "points", None),
+                score and (score.value if is_measured(line) else score.points),
                 lock or (decided if ground in _LATER_DECISIONS else ""),
                 recorded_item=old,
                 is_required=is_correction or code not in self._scores,
@@ -354,9 +358,11 @@ class Adjustment:
         self._by = giver if giver and year.actor_code(OFFICER) == unit else OFFICER
         labels = {what: _label(year, unit, row.label, what) for what in (OWN, AGREED)}
 
-        def points_cell(side: str, old: RecordedItem | None, lock: str) -> Cell:
+        def points_cell(
+            side: str, old: RecordedItem[u.PointsAdjusted | s.BonusClaimed] | None, lock: str
+        ) -> Cell:
             # If the item changes between bonus and minus, its points go unless they are entered again.
-            is_left = old and getattr(old.data, "kind", "bonus") != row.kind
+            is_left = old and event_field(old.data, "kind", "bonus") != row.kind
             name, points = f"{side}/{key}", old and old.data.points
             if is_left:
                 return year.orphaned_cell(name, "number", labels[side], points, lock, old)

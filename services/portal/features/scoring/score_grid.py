@@ -9,6 +9,7 @@ from itertools import takewhile
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.desk.task_cells import BONUS, MINUS
+from services.portal.core.field_names import with_fields
 from services.portal.core.workspace.cells import (
     Cell,
     Heading,
@@ -58,7 +59,7 @@ def _points_by_unit(year: YearEditor, columns: list[ScoreColumn]) -> list[_Point
         for data in year.refused_events
         if isinstance(data, s.ScoresAgreed)
     )
-    standings = units.standings(year.ledger.folds["units"], year.cycle, now, refused)
+    standings = units.standings(year.ledger.units, year.cycle, now, refused)
     lines = {line.unit: line for line in standings.ranking.rows} if standings else {}
     scores = standings.scores if standings else {}
     return [
@@ -161,8 +162,7 @@ def score_grid(
     earlier = find_ranking(year.request.read, year.frame.before)
     last_year = {line.unit: f" ({line.rank})" for line in earlier.rows} if earlier else {}
     is_final = (
-        units.is_scoring_closed(year.request.ledger.folds["units"], year.cycle)
-        and not year.changed_cells
+        units.is_scoring_closed(year.request.ledger.units, year.cycle) and not year.changed_cells
     )
     rank = (
         t("Hạng", "Rank")
@@ -352,7 +352,7 @@ def _section_criteria(table: ScoringTableV5, first: CriterionV3) -> list[str]:
 def _sum_within(table: ScoringTableV5, code: str, points: dict[str, Decimal]) -> Decimal | None:
     """Return the sum of *points* without the caps of the rows above *code*, or ``None`` if there are none."""
     capped = tuple(cap for cap in table.capped if cap not in parents(code))
-    within = table if capped == table.capped else table.model_copy(update={"capped": capped})
+    within = table if capped == table.capped else with_fields(table, {"capped": capped})
     return within.sum_points(points) if points else None
 
 

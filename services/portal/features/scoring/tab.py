@@ -28,6 +28,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from services.portal.core.workspace.editor import YearEditor
+    from services.portal.core.workspace.recorded import RecordedItem
     from services.portal.core.workspace.tabs import Note
     from thidua.contracts.rulebook import ScoringTableV5
 
@@ -81,7 +82,9 @@ def _parts(year: YearEditor) -> Iterator[Part]:
 def _scored_on(year: YearEditor, closed_on: Cell) -> Cell:
     """Return the date that most of the recorded scores bear."""
     agreed = year.recorded.all(s.ScoresAgreed)
-    records = [old for old in agreed if old.step.is_dated_by_record]
+    records: list[RecordedItem[s.ScoresAgreed | s.BonusClaimed]] = [
+        old for old in agreed if old.step.is_dated_by_record
+    ]
     is_signed = bool(agreed) and not records
     if is_signed:
         # An officer's own scores bear the day of signing, so only the claims that it recorded have the typed date.
@@ -117,12 +120,12 @@ def _adjustment_rows(year: YearEditor, table: ScoringTableV5) -> list[Adjustment
     }
     rows[BONUS] = AdjustmentRow(BONUS, "bonus", year.t("Điểm thưởng", "Bonus points"))
     rows[MINUS] = AdjustmentRow(MINUS, "minus", year.t("Điểm trừ", "Minus points"))
-    for old in (*year.recorded.all(u.PointsAdjusted), *year.recorded.all(s.BonusClaimed)):
-        data = old.data
-        rows.setdefault(
-            data.adjustment,
-            AdjustmentRow(data.adjustment, getattr(data, "kind", "bonus"), data.reason),
-        )
+    for given in year.recorded.all(u.PointsAdjusted):
+        name = given.data.adjustment
+        rows.setdefault(name, AdjustmentRow(name, given.data.kind, given.data.reason))
+    for claim in year.recorded.all(s.BonusClaimed):
+        name = claim.data.adjustment
+        rows.setdefault(name, AdjustmentRow(name, "bonus", claim.data.reason))
     return sorted(rows.values(), key=lambda row: row.kind)
 
 
@@ -130,7 +133,7 @@ def _bonuses_to_approve(year: YearEditor, column: ScoreColumn) -> list[tuple[Adj
     """Return each bonus that the authority itself entered and has to approve, with whether it awaited that before the draft."""
     if not (year.is_authority and year.draft):
         return []
-    before, after = year.request.ledger.folds["units"], year.ledger.folds["units"]
+    before, after = year.request.ledger.units, year.ledger.units
     bonuses = []
     for name, adjustment in column.adjustments.items():
         if adjustment.given.value and units.awaits_approval(after, year.cycle, column.unit, name):
@@ -155,7 +158,7 @@ def _is_ranking_stale(year: YearEditor) -> bool:
     return (
         year.is_authority
         and is_affected
-        and units.is_ranking_outdated(year.ledger.folds["units"], year.cycle, year.request.now)
+        and units.is_ranking_outdated(year.ledger.units, year.cycle, year.request.now)
     )
 
 
@@ -166,7 +169,7 @@ def _closing(closed_on: Cell, *, is_stale: bool) -> Iterator[Fact]:
 
 
 def _notes(year: YearEditor, columns: list[ScoreColumn]) -> Iterator[Note]:
-    if units.published_ranking(year.ledger.folds["units"], year.cycle) is not None:
+    if units.published_ranking(year.ledger.units, year.cycle) is not None:
         yield Link(year.t("Bảng xếp hạng", "Ranking"), year.public_url("xep-hang"))
     yield from ranking_effects(year)
     yield from class_effects(year)
@@ -212,7 +215,7 @@ def _sheet_dates(year: YearEditor, columns: list[ScoreColumn]) -> list[Table]:
 
 
 def _ranking_link(year: YearEditor) -> list[tuple[str, str]]:
-    is_ranked = units.published_ranking(year.request.ledger.folds["units"], year.cycle) is not None
+    is_ranked = units.published_ranking(year.request.ledger.units, year.cycle) is not None
     label = year.t("Xem bảng xếp hạng đã công bố", "See the published ranking")
     return [(label, year.public_url("xep-hang"))] if is_ranked else []
 

@@ -17,6 +17,7 @@ from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.signing.batch_review import render_batch_review
 from services.reporting.projections.log.timeline import find_timeline_entry
 from thidua.contracts import units as u
+from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import Reason
 from thidua.contracts.remedies import identifying_fields
 
@@ -191,10 +192,10 @@ class _TakedownPages(DeskPages):
 def _require_entry_of_own_authority(request: DeskRequest, position: int) -> TimelineEntry:
     """Return the log entry at a position, or respond with a 404 if it belongs to another authority."""
     entry = find_timeline_entry(request.read, position=position)
-    is_own = entry is not None and entry.subject.partition("/")[0] == request.code
+    is_own = entry is not None and parse_subject(entry.subject).authority == request.code
     own_entry: TimelineEntry = require_found(entry if is_own else None, position)
     return own_entry
 
 
 def _is_takedown_supported(request: DeskRequest) -> bool:
-    return request.ledger.folds["units"].version() >= u.TextWithheld.SINCE
+    return request.ledger.units.version() >= u.TextWithheld.SINCE

@@ -53,6 +53,7 @@ from services.portal.features.task_forms.task_context import (
     correction_help_context,
 )
 from thidua.clock import format_instant, start_of_local_day
+from thidua.contracts._subject import parse_subject
 from thidua.contracts.remedies import identifying_fields
 from thidua.contracts.units import UnitRegisteredV2
 from thidua.signing import MAX_TOKEN_BYTES
@@ -164,7 +165,7 @@ def render_review(
         total=score_sheet_total(
             event.data,
             desk_request.ledger.shared_cycle_state(event.subject).rulebook
-            if "/" in event.subject
+            if parse_subject(event.subject).is_cycle
             else None,
         ),
         ranking=last_ranking(tried.follows) or context.get("ranking"),

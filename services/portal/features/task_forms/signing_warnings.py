@@ -5,6 +5,7 @@ from __future__ import annotations
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any, Final
 
+from services.portal.core.field_names import dumped_event_field
 from services.portal.core.forms.form_parsing import PENDING_FILE_PREFIX, files_awaiting_upload
 from thidua.clock import local_day, parse_instant
 from thidua.contracts.ballots import VoteCast
@@ -70,7 +71,7 @@ def signing_warnings(
         if local_day(at) < local_day(parse_instant(starts)):
             message = formatter.t("Chưa đến ngày họp", "It is not the day of the conference yet")
             yield f"{message} ({formatter.timestamp(starts)})."
-    score, claimed = context.get("score"), event.data.get("claimed")
+    score, claimed = context.get("score"), dumped_event_field(event.data, "claimed")
     if score and claimed and score.points and Decimal(claimed) <= Decimal(score.points):
         message = formatter.t(
             "Điểm đề nghị không cao hơn điểm hiện nay", "No more than the points now"

@@ -20,6 +20,7 @@ from services.portal.features.secret_ballots.secret_drafts import (
 from services.portal.features.year.unfinished_work import unfinished_work
 from services.reporting.projections.log.timeline import find_timeline_entry
 from thidua.contracts import upcast
+from thidua.contracts._subject import parse_subject
 from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.contracts.units import ScoringClosed
 from thidua.words.mending import mending
@@ -74,7 +75,7 @@ def back_links(desk_request: DeskRequest, task: Task) -> dict[str, str | bool | 
         # The conference page shows a secret ballot's progress even if no conference is convened.
         "meeting": meeting or (subject if task.event_name == ELECTION_DRAFTED else None),
         "awards": subject if task.event_name in SECTION_BY_EVENT else None,
-        "records_for_others": "/" in subject
+        "records_for_others": parse_subject(subject).is_cycle
         and bool(
             desk_request.ledger.shared_cycle_state(subject).recording.units_granted_to(
                 desk_request.code
@@ -86,4 +87,6 @@ def back_links(desk_request: DeskRequest, task: Task) -> dict[str, str | bool | 
 def cluster_terminology_context(task: Task) -> dict[str, str]:
     """Return the template variables that make a page use the terminology of the task's cluster."""
     subject = task.offer.subject
-    return {"cluster": subject.rpartition("/")[0]} if "/" in subject else {}
+    return (
+        {"cluster": parse_subject(subject).cluster_path} if parse_subject(subject).is_cycle else {}
+    )

@@ -30,7 +30,7 @@ def warn_of_outdated_results(planner: Planner) -> None:
     if year.invalid_cells or not planner.batch.events:
         return
     before, after = (
-        ballots.results_that_differ(ledger.folds["ballots"], year.cycle, year.request.now)
+        ballots.results_that_differ(ledger.ballots, year.cycle, year.request.now)
         for ledger in (year.request.ledger, year.ledger)
     )
     if year.judge_version < RESULTS_RECOUNTED_SINCE and (
@@ -99,8 +99,7 @@ def _attached_papers(planner: Planner, first: int) -> Iterator[FiledPaper]:
 def _rankings(year: YearEditor) -> list[u.RankingConsolidatedV3 | None]:
     """Return the published ranking before and after the plan."""
     return [
-        units.published_ranking(editor.ledger.folds["units"], year.cycle)
-        for editor in (year.unedited, year)
+        units.published_ranking(editor.ledger.units, year.cycle) for editor in (year.unedited, year)
     ]
 
 

@@ -6,6 +6,7 @@ from dataclasses import replace
 from textwrap import shorten
 from typing import TYPE_CHECKING, Final
 
+from services.ballots import queries as ballots
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.core.workspace.cells import YES, format_value
 from services.portal.core.workspace.draft import Change
@@ -35,10 +36,12 @@ def plan_typing_error(ordinary: PlannedYear, tabs: Sequence[Tab]) -> PlannedYear
     """Plan a draft again, between the statement of a typing error and its confirmation. Return ``None`` if it is none."""
     seen = ordinary.year
     request = seen.request
-    state = request.ledger.folds["ballots"].cycle(seen.cycle)
-    is_stated = seen.is_resuming and state.typing_errors.statement_of(request.source, request.now)
+    state = request.ledger.ballots
+    is_stated = seen.is_resuming and ballots.has_stated_typing_error(
+        state, seen.cycle, request.source, request.now
+    )
     # Before the first result, no correction leaves a mark.
-    has_results = state.considered.ranking is not None or bool(state.ballots)
+    has_results = ballots.has_results(state, seen.cycle)
     if not is_stated and not (has_results and ordinary.planner.changed):
         return None
     draft = {**seen.draft, TYPING_ERROR_KEY: Change(YES)}

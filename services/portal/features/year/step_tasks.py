@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
+from services.portal.core.field_names import dumped_event_field
 from services.reporting.progress import OUTSTANDING
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
@@ -34,7 +35,11 @@ def task_for_step(cycle_tasks: Iterable[Task], unit: str, cell: Cell) -> Task | 
     event, kind = _EVENT_BY_STEP[cell.step]
     for task in (task for task in cycle_tasks if task.event_name == event):
         data = dict(task.offer.data)
-        if (data["unit"], data.get("kind"), data.get("period")) == (unit, kind, cell.period):
+        if (data["unit"], dumped_event_field(data, "kind"), dumped_event_field(data, "period")) == (
+            unit,
+            kind,
+            cell.period,
+        ):
             return task
     return None
 

@@ -11,6 +11,7 @@ from services.reporting.progress import OUTSTANDING
 from services.reporting.projections.awards.awards import proposals
 from services.reporting.projections.year.board import read_progress_board
 from services.reporting.projections.year.cycles import list_milestones
+from thidua.contracts._subject import parse_subject
 from thidua.contracts.units import CycleClosed
 
 if TYPE_CHECKING:
@@ -27,19 +28,19 @@ def unfinished_work(desk_request: DeskRequest, task: Task) -> dict[str, list[str
     if not isinstance(task.offer.data, CycleClosed):
         return None
     cycle, names = task.offer.subject, desk_request.display_names(task)
-    authority, cluster, _ = cycle.split("/")
+    subject = parse_subject(cycle)
     progress, word = read_progress_board(desk_request.read, cycle), desk_request.formatter.label
     proposed = {row["unit"] for row in desk_request.read.rows(proposals, cycle=cycle)}
     reached = {item.milestone for item in list_milestones(desk_request.read, cycle)}
     work = {
-        authority: [
+        subject.authority: [
             word("milestone", name) for name in ("award", "notified") if name not in reached
         ]
     }
-    work.setdefault(cluster, []).extend(
+    work.setdefault(subject.cluster, []).extend(
         word("step", item.step) for item in progress.next if not item.units
     )
-    for code in (authority, *(row.unit for row in progress.rows)):
+    for code in (subject.authority, *(row.unit for row in progress.rows)):
         available = available_tasks(
             desk_request.ledger,
             publisher_source_uri(desk_request.ledger, code) or "",

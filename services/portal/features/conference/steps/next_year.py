@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 def awaits_next_year(ledger: Ledger, cycle: str) -> bool:
     """Return whether a cycle's conference is convened or in session while the following year is not open."""
     frame = ledger.shared_cycle_state(cycle)
-    if frame.closed or not ballots.has_unclosed_conference(ledger.folds["ballots"], cycle):
+    if frame.closed or not ballots.has_unclosed_conference(ledger.ballots, cycle):
         return False
     return not ledger.shared_cycle_state(next_year(cycle, frame.year + 1)).opened
 
@@ -55,7 +55,7 @@ def year_opening_step(screen: Screen) -> Step:
 
 
 def is_pledge_signed(screen: Screen) -> bool:
-    state = screen.request.ledger.folds["pledges"]
+    state = screen.request.ledger.pledges
     cycle = screen.next_year.subject
     if not screen.next_year.opened:
         return pledges.has_pledge(state, cycle)
@@ -67,7 +67,7 @@ def own_pledge_step(screen: Screen, title: str) -> Step | None:
     frame = screen.next_year
     if not frame.opened or not _has_chair(screen):
         return None
-    state = screen.request.ledger.folds["pledges"]
+    state = screen.request.ledger.pledges
     if not pledges.has_pledge(state, frame.subject):
         tasks = screen.tasks(p.PledgeDraftedV3, frame.subject)
         return (
@@ -117,7 +117,7 @@ def _drafting_step(screen: Screen, title: str, offered: p.PledgeDraftedV3) -> St
     """Present the pledge, which starts from this year's, and sign it as the first unit."""
     t = screen.t
     frame = screen.next_year
-    earlier = pledges.latest_draft(screen.request.ledger.folds["pledges"], screen.year.cycle)
+    earlier = pledges.latest_draft(screen.request.ledger.pledges, screen.year.cycle)
     year = screen.year.registry.terms(frame.cluster, frame.year).year(frame.year)
     theme = screen.cell("theme", "line", t("Chủ đề", "Theme"), f"Giao ước thi đua năm {year}")
     wording = earlier.text if earlier and earlier.text != TEXT_ON_PAPER else None
@@ -163,7 +163,7 @@ def awaited_pledge_step(screen: Screen, title: str) -> Step:
     t = screen.t
     request = screen.request
     frame = screen.next_year
-    state = request.ledger.folds["pledges"]
+    state = request.ledger.pledges
     authority = screen.name(screen.authority)
     if not frame.opened:
         waits = t("cần mở năm mới thì mới ký được giao ước.", "has to open that year first.")
@@ -180,9 +180,7 @@ def awaited_pledge_step(screen: Screen, title: str) -> Step:
         awaited = pledges.units_yet_to_sign(state, frame.subject, request.now)
         label = t("Chưa ký", "Still to sign")
     else:
-        awaited = ballots.YearEndState(
-            request.ledger.folds["ballots"], frame.subject, request.now
-        ).officers
+        awaited = ballots.YearEndState(request.ledger.ballots, frame.subject, request.now).officers
         label = t(
             "Đơn vị đưa bản giao ước ra ký, trên máy của mình",
             "To present the text, on its own device",

@@ -6,6 +6,7 @@ from datetime import timedelta
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.ballots import queries as ballots
+from services.portal.core.field_names import event_field
 from services.portal.core.workspace.facts import Fault
 from services.portal.features.conference.steps.meeting import step_of_another
 from services.portal.features.conference.steps.step import Step
@@ -76,7 +77,7 @@ def _own_task(screen: Screen, ballot: ballots.Ballot) -> Step | None:
     links = screen.links(
         task
         for task in request.tasks(request.now, screen.year.cycle)
-        if task.offer.is_required and getattr(task.offer.data, "ballot", None) == ballot.name
+        if task.offer.is_required and event_field(task.offer.data, "ballot") == ballot.name
     )
     title = f"{screen.t('Việc của', 'For')} {screen.name(screen.code)}"
     return Step(title=title, link=links[0]) if links else None

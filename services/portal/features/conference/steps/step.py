@@ -71,7 +71,7 @@ class Screen:
         self.next_year = request.ledger.shared_cycle_state(
             next_year(cycle, self.year.frame.year + 1)
         )
-        self.state = ballots.YearEndState(request.ledger.folds["ballots"], cycle, request.now)
+        self.state = ballots.YearEndState(request.ledger.ballots, cycle, request.now)
         self.conference = self.state.conference or ballots.Conference(
             self.state.unused_name("hoi-nghi")
         )

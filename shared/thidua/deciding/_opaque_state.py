@@ -1,0 +1,28 @@
+"""A service's state as other packages hold it: they pass it to that service's queries, and cannot read its fields."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Generic, TypeVar
+
+if TYPE_CHECKING:
+    from thidua.deciding.state import Folded
+
+S = TypeVar("S")
+
+
+class OpaqueState(Generic[S]):
+    """The state of the service whose cycles have the type ``S``."""
+
+    __slots__ = ("_fold",)
+
+    def __init__(self, fold: Folded[S]) -> None:
+        self._fold = fold
+
+    def version(self) -> int:
+        """Return the service's judge version for the next log entry."""
+        return self._fold.version()
+
+
+def unwrap(state: OpaqueState[S]) -> Folded[S]:
+    """Return the readable state. This is not a method, so that an import rule can keep it from the portal."""
+    return state._fold
