@@ -111,7 +111,7 @@ def try_in_order(
         event = _unsigned_event(source, subject, data, at, f"tried {index}")
         judgement = fold.judge.judge(event, fold.view(), at)
         results.append(not isinstance(judgement, Refused))
-        if not isinstance(judgement, Refused):
+        if not isinstance(judgement, Refused) and index + 1 < len(events):
             fold.apply_all([event, *_derived_events(service, judgement.follows, at, event.hash)])
     return results
 
