@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.tables.answers import IGNORE, digest, table_key
 from services.portal.core.tables.captions import Caption, read_caption
@@ -11,6 +11,7 @@ from services.portal.core.tables.cells import Problem
 from services.portal.core.tables.headers import NUMBER
 from services.portal.core.tables.numbering import ROW_NUMBER, number_style, split_number
 from services.portal.core.tables.parts import UNNAMED_SHEET, carried_over
+from services.portal.core.tables.prose import CHANGE
 from services.portal.core.tables.tables import is_sheet
 from services.portal.core.tables.titles import PLANNED
 from thidua.excel.faults import quoted
@@ -25,6 +26,9 @@ if TYPE_CHECKING:
 
     Guess = Callable[[Table, Caption], str]
     """A function that returns the key of the field that a caption names, or nothing."""
+
+_INITIAL: Final = re.compile(r"[K-U]\. ?")
+"""A letter too late in the alphabet to number a sheet, as in "P. Kế hoạch"."""
 
 
 class _Scope(NamedTuple):
@@ -68,9 +72,20 @@ def labels_of(table: Table) -> list[Caption]:
     """Return the sheet's name, if somebody gave it one, and the nearest title."""
     titles = (read_caption(cell.text) for cell in table.titles if cell.grid is table.grid)
     labels = [title for title in titles if title.dated_name][:1]
-    if is_sheet(table) and not UNNAMED_SHEET.fullmatch(table.grid.name):
-        labels.insert(0, read_caption(table.grid.name)._replace(parts=()))
-    return labels
+    name = sheet_label(table)
+    return [name, *labels] if name else labels
+
+
+def sheet_label(table: Table) -> Caption | None:
+    """Return the name of a table's sheet without its numbering, if somebody gave it one."""
+    if not is_sheet(table) or UNNAMED_SHEET.fullmatch(table.grid.name):
+        return None
+    label = read_caption(table.grid.name)._replace(parts=())
+    if initial := _INITIAL.match(table.grid.name.partition(label.dated_name or " ")[0]):
+        return label._replace(
+            name=initial[0] + label.name, dated_name=initial[0] + label.dated_name
+        )
+    return label
 
 
 def heading_key(row: Row) -> str:
@@ -110,8 +125,21 @@ def _label_scope(table: Table, guess: Guess) -> _Scope | None:
     label, key = next((each for each in guesses if each[1] in options), (guesses[0][0], IGNORE))
     text = f"“{quoted(label.dated_name)}”"
     key = table.account.assume(Problem(text, text), options, key, table_key(table.grid, "ten"))
+    if key == IGNORE:
+        return None
     # A numbered title is the first of the table's headings.
-    return None if key == IGNORE else _Scope(_style(label.parts) or "table", key, label)
+    if label.parts:
+        _use_title(table, label)
+    return _Scope(_style(label.parts) or "table", key, label)
+
+
+def _use_title(table: Table, label: Caption) -> None:
+    """Mark the title that gave *label* as applied, unless it also makes an exception."""
+    for cell in table.titles:
+        if read_caption(cell.text) == label and not CHANGE.search(
+            cell.text.replace(label.name, "")
+        ):
+            table.account.use(cell)
 
 
 def _scoped_rows(

@@ -242,9 +242,11 @@ class Table:
     def names(self) -> dict[str, str]:
         """The texts in that column, without totals and signatures, by a form that ignores numbering and case."""
         texts = () if self.name_column is None else self.texts.get(self.name_column, ())
+        # The signer's name follows the post, perhaps after "(Đã ký)".
+        is_signed = any(is_signature_row([text]) for text in texts[-3:-1])
         return {
             split_number(text).text.casefold(): text
-            for text in texts
+            for text in (texts[:-1] if is_signed else texts)
             if not (is_total([text]) or is_signature_row([text]))
         }
 

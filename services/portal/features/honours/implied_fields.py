@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from services.portal.core.tables.answers import table_key
 from services.portal.core.tables.cells import Problem
 from services.portal.core.tables.column_splits import split_columns
-from services.portal.core.tables.heading_fields import fill_from_headings, labels_of
+from services.portal.core.tables.heading_fields import fill_from_headings, labels_of, sheet_label
 from services.portal.core.tables.values import parse_term, unknown_words
 from services.portal.features.honours import columns
 from services.portal.features.honours import spellings as words
@@ -82,15 +82,13 @@ def _field_of_label(
     if columns.DIVISION.key in table.columns:
         return ""
     parts = [
-        other
-        for other in labels
-        if other is not table and other.header.levels == table.header.levels
+        other for other in labels if other is not table and other.kept_fields == table.kept_fields
     ]
     if any(label.name == each.name for other in parts for each in labels[other]):
         return ""
     if _is_division(label.name):
         return columns.DIVISION.key if parts or label.parts else ""
-    is_only_hint = label.dated_name == table.grid.name and not any(
+    is_only_hint = label == sheet_label(table) and not any(
         _is_division(each.name) for each in labels[table]
     )
     return _ask_about_sheet(table, parts) if is_only_hint else ""

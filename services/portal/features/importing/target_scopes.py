@@ -71,7 +71,8 @@ class Scopes:
         self._owner, self._styles = _ALL, []
         for text, cell in (*((cell.single_line_text, cell) for cell in titles), (grid.name, None)):
             parts, name = split_number(text)
-            if parts and (unit := self._matcher.whole(name)):
+            is_one_of_several = parts or (cell is None and len(self._account.tables) > 1)
+            if is_one_of_several and (unit := self._matcher.whole(name)):
                 self._account.use(*[cell] if cell else ())
                 self._owner = unit
                 break

@@ -173,7 +173,11 @@ def find_target_tables(account: Account, units: Sequence[Named]) -> list[Table]:
             elif meanings.get(column) == UNIT.key:
                 table.understood[column] = "ap dung, ap dung cho, thuc hien, co quan, thanh vien"
 
-    tables = find_tables(account, (*FIELDS, *by_unit), refine, is_part=is_sheet, harmless=_HARMLESS)
+    def is_part(table: Table) -> bool:
+        # The units' own sheets are expected to repeat each other's targets.
+        return is_sheet(table) and not matcher.whole(table.grid.name)
+
+    tables = find_tables(account, (*FIELDS, *by_unit), refine, is_part=is_part, harmless=_HARMLESS)
     for table in tables:
         split_columns(table)
     fill_from_headings(tables)

@@ -17,7 +17,15 @@ from tests.portal.features.importing.test_no_word_is_dropped import (
     staff,
     units,
 )
-from tests.portal.support.imports import read_awards, read_criteria, read_scores, reviewed, table_of
+from tests.portal.support.imports import (
+    MEMBERS,
+    read_awards,
+    read_criteria,
+    read_scores,
+    read_targets,
+    reviewed,
+    table_of,
+)
 from tests.portal.support.table_files import docx, rows_of, xlsx
 from tests.seeds import seeds
 from thidua._honours.records import Record
@@ -416,3 +424,34 @@ def test_the_summary_counts_what_is_granted():
         "1 of 2 persons have an initiative in 2026.",
         "Persons who hold a title: GK 1/2.",
     ]
+
+
+@pytest.mark.parametrize(
+    ("sheet", "division"), [("P. Năng lượng", "P. Năng lượng"), ("2. KHTC (1)", "KHTC")]
+)
+def test_sheets_name_divisions_although_their_headings_are_worded_differently(sheet, division):
+    signed = "\n|NGƯỜI LẬP BIỂU\n|Đỗ Thị Nga"
+    sheets = {
+        "Văn phòng": "STT|Họ và tên|Xếp loại 2026|Ghi chú\n1|Lê An|Tốt" + signed,
+        sheet: "TT|Họ tên|Xếp loại 2026\n1|Hồ Bé|Tốt" + signed,
+    }
+    review = accepted(staff, book(**sheets))
+    assert "named after divisions" in required(review)
+    review = accepted(staff, book(**sheets), dict.fromkeys(review.doubts, "yes"))
+    assert persons(review, "division") == ["Văn phòng", division]
+
+
+@pytest.mark.parametrize(("remark", "highlights"), [("", 0), (", trừ người nghỉ hưu", 1)])
+def test_a_title_that_fills_a_field_is_highlighted_only_for_an_exception(remark, highlights):
+    title = f"NĂM 2026\nI. Hoàn thành tốt nhiệm vụ: 01 đồng chí{remark}"
+    review = reviewed(staff, book(Sheet1=f"{title}\nTT|Họ tên|Chức vụ\n1|Lê An|Kế toán"))
+    assert len(review.doubts) == highlights
+
+
+def test_sheets_named_after_units_hold_each_units_own_targets():
+    first, second, *_ = MEMBERS
+    rows = "TT|Chỉ tiêu|Đơn vị tính|Mức phấn đấu\n1|Giải ngân|%|"
+    file = book(**{MEMBERS[first]: f"{rows}95", MEMBERS[second]: f"{rows}90"})
+    review = reviewed(read_targets, file)
+    assert not review.doubts
+    assert review.result == [f"at-least 95 % @{first}", f"at-least 90 % @{second}"]
