@@ -15,6 +15,7 @@ from pydantic import ValidationError
 from services.portal.core.tables.account import BY_USER, CHECKED
 from services.portal.core.tables.answers import IGNORE
 from services.portal.core.tables.cells import Problem, format_number
+from services.portal.core.tables.column_splits import split_columns
 from services.portal.core.tables.finding import find_tables
 from services.portal.core.tables.headers import ignored_columns
 from services.portal.core.tables.heading_fields import fill_from_headings, offer_heading_fields
@@ -132,6 +133,8 @@ def find_scoring_tables(account: Account, is_unit: Callable[[str], object]) -> l
                 table.meanings[column] = _SCORES.key
 
     tables = find_tables(account, FIELDS, refine, is_part=is_sheet, harmless=HARMLESS)
+    for table in tables:
+        split_columns(table)
     sheets = list(filter(is_sheet, tables))
     fill_from_headings(tables, partial(_field_of_sheet, sheets), is_outline=True)
     return tables

@@ -21,6 +21,7 @@ from services.portal.core.tables.answers import (
     table_key,
 )
 from services.portal.core.tables.cells import NUMERIC, Problem, format_number
+from services.portal.core.tables.column_splits import split_columns
 from services.portal.core.tables.finding import find_tables
 from services.portal.core.tables.headers import (
     ColumnSpec,
@@ -461,6 +462,8 @@ class ScoreLayouts:
             for side, label in SIDES.items()
         )
         self.tables = find_tables(account, (*_FIELDS, *by_unit), self._refine, harmless=_HARMLESS)
+        for table in self.tables:
+            split_columns(table)
         fill_from_headings(self.tables, of_heading=self._field_of_heading, is_outline=True)
         for table in self.tables:
             _settle_headed_criteria(table)

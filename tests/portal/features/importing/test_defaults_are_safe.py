@@ -455,3 +455,28 @@ def test_sheets_named_after_units_hold_each_units_own_targets():
     review = reviewed(read_targets, file)
     assert not review.doubts
     assert review.result == [f"at-least 95 % @{first}", f"at-least 90 % @{second}"]
+
+
+def split(read, file, field):
+    [key] = (key for key in reviewed(read, file).account.settled if "tach" in key)
+    review = reviewed(read, file, {key: field})
+    assert review.is_complete, [doubt.problem.en for doubt in review.doubts.values()]
+    return review.result
+
+
+def test_a_column_of_criteria_and_guidance_is_split():
+    file = book(Sheet1="TT|Nội dung|Điểm\n1|Thu (theo quyết toán)|6\n2|Chi (theo báo cáo)|4")
+    lines = split(read_criteria, file, "guidance").criteria
+    assert [(line.name_vi, line.guidance) for line in lines] == [
+        ("Thu", "theo quyết toán"),
+        ("Chi", "theo báo cáo"),
+    ]
+
+
+def test_a_column_of_units_and_criteria_is_split():
+    file = book(Sheet1="TT|Đơn vị|Cụm chấm\n1|Sở Tài chính - Thu|4\n2|Sở Xây dựng - Chi|2")
+    found = split(scores, file, "name")
+    assert {key.partition("/")[2]: points for key, points in found.items()} == {
+        "TC/1": 4,
+        "XD/2": 2,
+    }
