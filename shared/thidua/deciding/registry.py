@@ -18,7 +18,6 @@ from thidua.clock import local_day
 from thidua.contracts import Role, wire_names
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
-from thidua.contracts._subject import parse_subject
 from thidua.contracts.organisation import UNSAID, Organisation
 from thidua.contracts.rulebook import TitleV3
 from thidua.deciding._name_changes import NameChange
@@ -374,17 +373,17 @@ class Frame:
     @property
     def authority(self) -> str:
         """Code of the authority that runs the cluster."""
-        return parse_subject(self.subject).authority
+        return self.subject.split("/")[0]
 
     @property
     def cluster(self) -> str:
         """Code of the cluster."""
-        return parse_subject(self.subject).cluster
+        return self.subject.split("/")[1]
 
     @property
     def year(self) -> int:
         """The emulation year."""
-        return parse_subject(self.subject).year
+        return int(self.subject.split("/")[2])
 
     @property
     def before(self) -> str:
