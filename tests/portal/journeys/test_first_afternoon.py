@@ -95,6 +95,7 @@ class User:
         expect(self.page.locator("#after")).to_be_visible()
 
     def submit(self, screen, answer=None):
+        expect(self.page.locator("#tables[aria-busy]")).to_have_count(0)
         self.look(screen, audit=True)
         self.click("Xem lại và ký")
         self.sign(screen, answer)
@@ -150,6 +151,8 @@ def enter_until_ranking(user):
     user.look("home")
 
     user.click(f"Nhập lại năm {YEAR}")
+    # A test can fill in the page and leave it before its scripts have arrived.
+    expect(user.page.locator("body.workspace.ready")).to_be_attached()
     user.fill("Văn bản căn cứ", BASIS)
     user.fill("Ngày thông qua quy chế", f"5/3/{YEAR}")
     user.choose(user.main.locator('[name="lanh-dao/0"]'), office.UNITS[0])

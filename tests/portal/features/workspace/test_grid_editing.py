@@ -357,3 +357,20 @@ def test_an_input_method_that_retypes_a_letter_loses_nothing(page, desk):
     press(page, "Backspace")
 
     assert draft_in(page) == SET_UP | {"quy-che/can-cu": "Ủy ban"}
+
+
+def test_a_redrawing_waits_for_the_end_of_a_click(page, desk):
+    page.clock.install()
+    start(page, desk, "diem", SET_UP)
+    page.get_by_role("link", name="Nhập từ tệp").hover()
+    page.clock.pause_at(page.evaluate("Date.now()") / 1000 + 60)
+    page.mouse.down()
+    longer = scoring_table(("1", 40), ("2", 30), ("3", 30))
+    put_in_draft(page, SET_UP | {"quy-che/bang-diem": longer})
+    with page.expect_request_finished(lambda request: request.method == "POST"):
+        page.evaluate("dispatchEvent(new PageTransitionEvent('pageshow', { persisted: true }))")
+    # Another round trip gives the page time to act on the answer.
+    page.evaluate("fetch(location.href).then((response) => response.ok)")
+    assert cell(page, "cum-cham/AA/3").count() == 0
+    page.mouse.up()
+    expect(page.locator("#tep")).to_be_attached()

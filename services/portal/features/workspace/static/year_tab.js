@@ -11,6 +11,7 @@ import { Grid } from "./year_grid.js";
 const TYPING_PAUSE_MS = 400;
 const ACTION_PAUSE_MS = 50;
 const RETRY_MS = 3000;
+const MAX_PRESS_MS = 1500;
 const MAX_LISTED = 8;
 const STEP_NAMES = {
   typing: t("sửa ô", "editing a cell"),
@@ -34,6 +35,8 @@ let isRedrawing = false;
 let pending = { skipped: [], unread: [], wanted: [] };
 /** The cell to return to after the key is unlocked; undefined while the user is signed in. */
 let interrupted;
+/** Settles when the current press has ended. A click is lost if its target is redrawn or moved before the release. */
+let released;
 
 function tell(line, text, isFault = false) {
   Object.assign(line, { textContent: text, className: isFault ? "fault" : "" });
@@ -159,6 +162,7 @@ async function refresh() {
     if (mine === turn) showFailure(error);
     return;
   }
+  await released;
   if (mine !== turn || !tables.isConnected) return;
   const fresh = page.getElementById("tables");
   if (retractUnread(fresh)) await refresh();
@@ -279,6 +283,13 @@ tables.addEventListener("compositionstart", () => {
 tables.addEventListener("compositionend", () => {
   isComposing = false;
   refreshSoon(TYPING_PAUSE_MS);
+});
+document.addEventListener("pointerdown", () => {
+  released = new Promise((resolve) => {
+    addEventListener("click", () => setTimeout(resolve), { once: true, capture: true });
+    // Scrolling, dragging and opening a list may end without a click.
+    setTimeout(resolve, MAX_PRESS_MS);
+  });
 });
 tables.addEventListener("focusin", describe);
 document.addEventListener("keydown", pressShortcut);
