@@ -18,7 +18,7 @@ from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.registry.units import clusters
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.voting.outdated import outdated_results
-from services.reporting.projections.year.board import read_progress_board
+from services.reporting.projections.year.board import read_progress_board, read_progress_boards
 from services.reporting.projections.year.cycles import all_cycles, cycles, find_cycle, milestones
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import next_year
@@ -100,13 +100,18 @@ def _home_context(read: ReadSnapshot, year: int | None, cluster: str, page: int)
     )
     shown = paginate(selected, page, CLUSTERS_PER_PAGE)
     found = (find_cycle(read, cycle) for cycle in shown.items)
+    boards = read_progress_boards(read, shown.items)
     return {
         "clusters": list(places),
         "years": sorted(set(years.values()), reverse=True),
         "chosen_year": year,
         "chosen_cluster": cluster,
         "page": shown,
-        "summaries": [_read_cycle_results(read, cycle) for cycle in found if cycle is not None],
+        "summaries": [
+            _read_cycle_results(read, cycle, board)
+            for cycle, board in zip(found, boards, strict=True)
+            if cycle is not None
+        ],
     }
 
 
@@ -128,7 +133,7 @@ def _tables_context(read: ReadSnapshot) -> dict[str, Any]:
     }
 
 
-def _read_cycle_results(read: ReadSnapshot, cycle: Cycle) -> CycleResults:
+def _read_cycle_results(read: ReadSnapshot, cycle: Cycle, board: Board) -> CycleResults:
     following = next_year(cycle.cycle, cycle.year + 1)
     pledges = (find_pledge(read, key) for key in (cycle.cycle, following))
     return CycleResults(
@@ -136,7 +141,7 @@ def _read_cycle_results(read: ReadSnapshot, cycle: Cycle) -> CycleResults:
         find_ranking(read, cycle.cycle),
         read_awards(read, cycle.cycle).rows,
         bool(outdated_results(read, cycle.cycle)),
-        read_progress_board(read, cycle.cycle),
+        board,
         [pledge for pledge in pledges if pledge is not None and pledge.opened],
         read_officers(read, following),
     )

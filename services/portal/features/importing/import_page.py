@@ -139,7 +139,8 @@ class _ImportPages(DeskPages):
             cluster = _submitted_text(typed, CLUSTER_SETTING)
             if cycle is not None:
                 year = load_year_editor(request, self.live, cycle, posted_draft(typed))
-                plan_draft(year)
+                # Before a file is sent, only the lock of the cell that it would fill matters.
+                plan_draft(year, None if grids else self.kind.tab)
                 obstacle = reason_import_is_blocked(year, self.kind)
                 # The other tabs are empty until the year can be opened.
                 tab = self.kind.tab if year.frame.opened else "quy-che"
