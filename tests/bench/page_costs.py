@@ -23,6 +23,7 @@ from services.archive.store import SealedLog
 from services.portal.core.desk.request_context import ROOT
 from services.portal.site import add_site
 from tests.bench.province import AUTHORITY, build_province, unit_code
+from thidua.service.garbage_collection import collect_seldom
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -184,6 +185,8 @@ async def _compare(report: Report, folder: Path, few: int, many: int) -> set[str
     small, large = _open_province(folder, few), _open_province(folder, many)
     small_pages, large_pages = await small.crawl(), await large.crawl()
     gc.collect()
+    # The web process does the same once it is ready.
+    collect_seldom()
     for name, page in sorted(large_pages.items()):
         small_times, large_times = [], []
         # The two sizes take turns, because the machine's speed drifts; the least time excludes other noise.
