@@ -47,7 +47,9 @@ async def test_a_failover_ends_pending_answers_and_the_lost_index_is_rebuilt(rea
     client = reader.log.client
     with own_redis(appendonly=False) as server:
         async with Redis.from_url(server.url) as successor:
-            await successor.restore(NAMES.log, 0, await client.dump(NAMES.log))
+            # The first server may be a container of a newer Redis, whose dump this one cannot read.
+            for position, fields in await client.xrange(NAMES.log):
+                await successor.xadd(NAMES.log, fields, position)
             reader.log.client = successor
             reader.places = EventIndex(successor, NAMES)
             await reader.repair_pending_and_index()
