@@ -11,6 +11,7 @@ from services.portal.core.documents.blocks import Column, Paragraph, Table
 from services.portal.core.rendering.formatting import NOTHING
 from services.reporting.projections.pledge.pledge_queries import find_pledge, meets_target
 from services.reporting.projections.scoring.score_queries import list_reports
+from thidua.excel.wording import comparable
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Mapping
@@ -23,7 +24,7 @@ PAPER_REPORT_SUMMARY: Final = "Báo cáo được gửi bằng văn bản giấy
 """The text of a recorded report without a file. A report without any content would count as not done."""
 _HUNDREDTH: Final = Decimal("0.01")
 _NUMBERED_CODE: Final = re.compile(r"(ct|chi-tieu)-\d+")
-"""The desk and the importer number each year's targets anew, so such a code says nothing about what is measured."""
+"""The desk numbers each year's targets by their rows, so such a code may have stood for another target last year."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,7 +85,7 @@ def comparable_code(target: PledgeTarget, old_targets: Mapping[str, PledgeTarget
     namesakes = [
         code
         for code, old in old_targets.items()
-        if (old.name_vi.casefold(), old.measure) == (target.name_vi.casefold(), target.measure)
+        if (comparable(old.name_vi), old.measure) == (comparable(target.name_vi), target.measure)
     ]
     if target.target in namesakes:
         return target.target
