@@ -12,6 +12,7 @@ from services.ballots.domain.conference.meeting import (
     find_proposals_that_skip_ranking_order,
 )
 from services.ballots.domain.event_context import build_event_context
+from services.ballots.domain.judge import available_actions
 from services.ballots.domain.recheck.comparison import published_results, results_by_facts
 from services.ballots.domain.voting.agenda import (
     AgendaItem,
@@ -50,6 +51,7 @@ __all__ = [
     "NextVote",
     "State",
     "YearEndState",
+    "available_actions",
     "commendation_titles",
     "earliest_closing",
     "has_results",

@@ -284,9 +284,13 @@ def next_timer_deadline(view: View[Cycle], subject: str) -> datetime | None:
 
 
 def available_actions(
-    view: View[Cycle], subject: str, source: str, rx: datetime
+    view: View[Cycle], subject: str, source: str, rx: datetime, kind: type[EventData] | None = None
 ) -> Iterable[Offer]:
-    """Return the actions that the unit or authority *source* might take in the cycle *subject*."""
+    """
+    Return the actions that the unit or authority *source* might take in the cycle *subject*.
+
+    If the event type *kind* is given, actions of other types may be left out.
+    """
     if "/" not in subject or not view.cycle(subject).frame.opened:
         return ()
     context = build_event_context(hypothetical_event(source, subject, rx, NOTHING), view, rx)
@@ -297,7 +301,9 @@ def available_actions(
     leads = unit is not None and (
         meeting.conference_presided_by_unit(context) is not None or unit == context.acting
     )
-    return actions_of_topics(TOPICS, context, unit, is_chair=leads)
+    # A topic offers the authority only its own events, whereas the chair's actions cross topics.
+    topics = (TOPIC_OF[kind],) if unit is None and kind in TOPIC_OF else TOPICS
+    return actions_of_topics(topics, context, unit, is_chair=leads)
 
 
 def is_year_closed(cycle: Cycle) -> bool:

@@ -115,8 +115,9 @@ def reward_amount(title: Title, salary: int, step: int) -> int:
 
     See NĐ 91/2017 Arts 68-73.
     """
-    exact = Fraction(title.multiple) * salary * title.factor
-    return max(0, ceil(exact / step)) * step
+    numerator, denominator = title.multiple.as_integer_ratio()
+    steps = Fraction(numerator * salary * title.factor, denominator * step)
+    return max(0, ceil(steps)) * step
 
 
 def validate_award_decision(data: b.AwardDecidedV2, context: EventContext) -> Judgement:
@@ -441,10 +442,11 @@ def _available_award_actions(context: EventContext, cycle: Cycle) -> Iterator[Of
         },
         **{pair: vote.held_on for pair, vote in decisions.council.items()},
     }
+    wanted = {code for _, code in (*held_on, *cycle.proposed_unit_titles)}
     rewards = {
-        code: current_reward_amount(context, context.titles[code])
-        for code in {code for _, code in (*held_on, *cycle.proposed_unit_titles)}
-        if code in context.titles
+        code: current_reward_amount(context, title)
+        for code, title in context.titles.items()
+        if code in wanted
     }
     for (unit, code), voted_on in held_on.items():
         if (money := rewards.get(code)) is None:
@@ -456,13 +458,13 @@ def _available_award_actions(context: EventContext, cycle: Cycle) -> Iterator[Of
         refused = (unit, code) in decisions.refused
         yield Offer(decided, subject, DECISION_FIELDS, until, is_required=not refused)
     for unit, code in sorted(cycle.proposed_unit_titles):
-        if (money := rewards.get(code)) is not None:
+        if (money := rewards.get(code)) is None or context.version < b.AwardDecidedV2.SINCE:
+            continue
+        if check_prerequisites(context, (unit, code), today, from_file=False):
             recorded = b.AwardDecidedV2(
                 unit=unit, award=code, decision=TEXT, decided_on=today, reward=money, document=HASH
             )
-            is_ready = not check_prerequisites(context, (unit, code), today, from_file=False)
-            if not is_ready and context.version >= recorded.SINCE:
-                yield Offer(recorded, subject, DECISION_FIELDS | {"document"})
+            yield Offer(recorded, subject, DECISION_FIELDS | {"document"})
     for proposal in cycle.proposals:
         turned_down = b.AwardRefused(unit=proposal.unit, title=proposal.title, reason=TEXT)
         yield Offer(turned_down, subject, frozenset({"reason"}))

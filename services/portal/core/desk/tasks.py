@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import hashlib
 from dataclasses import dataclass, replace
+from functools import partial
 from math import inf
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from services.ballots import queries as ballots
 from services.portal.core.desk.question_tasks import split_by_question
 from services.units import queries as units
 from thidua.clock import local_day
@@ -98,7 +100,13 @@ def publisher_source_uri(ledger: Ledger, code: str) -> str | None:
 
 
 def available_tasks(
-    ledger: Ledger, source: str, at: datetime, scope: str | None = None, event: str | None = None
+    ledger: Ledger,
+    source: str,
+    at: datetime,
+    scope: str | None = None,
+    event: str | None = None,
+    *,
+    only: Callable[[Offer], bool] = lambda _: True,
 ) -> tuple[Task, ...]:
     """
     Return the tasks available to *source* at a given time, required tasks first and ordered by deadline.
@@ -106,17 +114,18 @@ def available_tasks(
     If *scope* is given, only the tasks of that cycle or registry are computed. A registry task that concerns
     one cluster counts as a task of that cluster's cycle. Always pass a scope for an authority, which may have
     hundreds of cycles. If *event* gives the short name of an event type, tasks of other types may be left
-    out.
+    out. The function *only* selects actions before they are judged, which costs more than building them.
     """
 
     def is_wanted(offer: Offer) -> bool:
-        return ABOUT[offer.data.TYPE].is_task and event in {None, offer.data.word()}
+        return ABOUT[offer.data.TYPE].is_task and event in {None, offer.data.word()} and only(offer)
 
     folds = ledger.folds.values()
     scopes = [scope] if scope else duties.subjects_of(next(iter(folds)), source, local_day(at))
-    service = service_of(BY_WORD[event].TYPE) if event in BY_WORD else None
+    kind = BY_WORD.get(event or "")
+    service = service_of(kind.TYPE) if kind else None
     judges = [
-        (fold, _limit_candidates(fold.judge, is_wanted, scoped=bool(scope)))
+        (fold, _limit_candidates(fold.judge, is_wanted, scoped=bool(scope), kind=kind))
         for fold in folds
         if service in {None, fold.judge.service}
     ]
@@ -161,15 +170,23 @@ def cached_task_scope(name: str) -> str | None:
 
 
 def _limit_candidates(
-    judge: Judge[Any], is_wanted: Callable[[Offer], bool], *, scoped: bool
+    judge: Judge[Any],
+    is_wanted: Callable[[Offer], bool],
+    *,
+    scoped: bool,
+    kind: type[EventData] | None = None,
 ) -> Judge[Any]:
     """
     Return a copy of a service's decision rules (*judge*) that suggests only the actions for which *is_wanted* is true.
 
     If *scoped* is true, the registry actions that concern a cluster are listed under that cluster's cycle.
+    If only one event type is wanted, passing it as *kind* avoids building most of the others.
     """
-    is_by_cycle = scoped and judge.service == units.JUDGE.service
-    candidates = units.available_actions_in_scope if is_by_cycle else judge.offers
+    candidates = judge.offers
+    if scoped and judge.service == units.JUDGE.service:
+        candidates = units.available_actions_in_scope
+    elif kind and judge.service == ballots.JUDGE.service:
+        candidates = partial(ballots.available_actions, kind=kind)
 
     def wanted_candidates(
         view: View[Any], scope: str, source: str, at: datetime

@@ -28,6 +28,8 @@ _EVENT_BY_STEP: Final = {
     "dossier": (b.DossierSubmitted.word(), None),
 }
 """The event type that completes each step, and the kind of report if it is one."""
+STEP_EVENTS: Final = frozenset(event for event, _ in _EVENT_BY_STEP.values())
+"""The short names of the event types that complete a step."""
 
 
 def task_for_step(cycle_tasks: Iterable[Task], unit: str, cell: Cell) -> Task | None:

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.tasks import available_tasks, publisher_source_uri
-from services.portal.features.year.step_tasks import task_for_step
+from services.portal.features.year.step_tasks import STEP_EVENTS, task_for_step
 from services.reporting.progress import OUTSTANDING
 from services.reporting.projections.awards.awards import proposals
 from services.reporting.projections.year.board import read_progress_board
@@ -46,6 +46,7 @@ def unfinished_work(desk_request: DeskRequest, task: Task) -> dict[str, list[str
             publisher_source_uri(desk_request.ledger, code) or "",
             desk_request.now,
             cycle,
+            only=lambda offer: offer.is_required or offer.data.word() in STEP_EVENTS,
         )
         of_year = [item for item in available if item.offer.subject == cycle]
         titles = [

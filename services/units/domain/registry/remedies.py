@@ -200,11 +200,13 @@ def clusters_with_changed_membership(before: Registry, after: Registry) -> list[
         kept = after.units.items()
         units = {item[0] for item in before.units.items() if item not in kept}
         memberships |= {m for m in before.memberships if m.unit in units}
-    organised = {
-        key[0]
-        for key in (*before.organisations, *after.organisations)
-        if before.organisations.get(key) != after.organisations.get(key)
-    }
+    organised = set()
+    if before.organisations != after.organisations:
+        organised = {
+            key[0]
+            for key in (*before.organisations, *after.organisations)
+            if before.organisations.get(key) != after.organisations.get(key)
+        }
     return sorted(organised | {m.cluster for m in memberships})
 
 

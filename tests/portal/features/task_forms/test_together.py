@@ -10,10 +10,12 @@ from typing import TYPE_CHECKING, Any
 import httpx
 import pytest
 
+from services.portal.core.desk.tasks import available_tasks
 from tests.portal.support.html import Page
 from tests.portal.support.open_desk import AUTHORITY
 from tests.portal.support.stopped import Stopped, stopped_before
 from thidua.contracts import ballots as b
+from thidua.contracts._declared import BY_WORD
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator
@@ -98,3 +100,13 @@ async def test_a_refusal_names_the_unit_that_it_is_about(visitor: httpx.AsyncCli
     early = await visitor.post(ALL, data={**DECIDED, "decided_on": "1/12/2020", "viec": [*known]})
     assert early.status_code == 422
     assert f"{next(iter(known.values()))}: " in early.text
+
+
+@pytest.mark.parametrize("source", [f"/authorities/{AUTHORITY}", "/units/LCA", "/units/HGI"])
+def test_asking_for_one_event_type_loses_none_of_its_tasks(council_over, source):
+    asked = council_over.ledger, source, council_over.line.arrival_time
+    every = available_tasks(*asked)
+    assert every
+    for event in BY_WORD:
+        expected = [task for task in every if task.event_name == event]
+        assert list(available_tasks(*asked, event=event)) == expected, event
