@@ -9,7 +9,7 @@ from services.portal.core.documents.document_data import DocumentData
 from services.portal.core.documents.subjects import YEAR, current_and_former_members
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.features.documents.award_certificates import award_certificates
-from services.portal.features.documents.catalogue import build_document, listed_documents
+from services.portal.features.documents.catalogue import build_document
 from services.portal.features.documents.dossier import CLUSTER_DOCUMENTS
 
 if TYPE_CHECKING:
@@ -17,6 +17,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.documents.ballot_archives import BallotArchiveCache
     from services.portal.core.documents.details import Blank
+    from services.portal.features.documents.catalogue import DocumentKind
     from services.reporting.snapshot import ReadSnapshot
 
 
@@ -30,14 +31,18 @@ class DetailsForm(NamedTuple):
 
 
 def details_form(
-    read: ReadSnapshot, boxes: BallotArchiveCache, cycle: str, unit: str
+    read: ReadSnapshot,
+    boxes: BallotArchiveCache,
+    cycle: str,
+    unit: str,
+    listed: Iterable[tuple[DocumentKind, list[str]]],
 ) -> DetailsForm:
-    """Return the forms for a year's documents and certificates. Of the documents about a member, it has those of *unit*."""
+    """Return the forms for a year's *listed* documents and its certificates. Of the documents about a member, it has those of *unit*."""
     data = DocumentData(read, cycle, YEAR, Formatter("vi", read, cycle), boxes)
     others = set(current_and_former_members(data)) - {unit}
     documents: dict[tuple[str, str], list[Blank]] = {}
     in_dossiers: dict[str, Blank] = {}
-    for kind, subjects in listed_documents(read, boxes, cycle):
+    for kind, subjects in listed:
         for about in (subject for subject in subjects if subject not in others):
             asked = Details()
             build_document(read, boxes, kind, cycle, about, asked)

@@ -104,16 +104,17 @@ def document_pages(site: Site, language: str) -> APIRouter:
             if find_cycle(read, cycle) is None:
                 # The authority sees the tabs of a year before it opens it.
                 return RedirectResponse(f"{'/en' if language == 'en' else ''}{tabs_at}", 303)
+            context = _list_context(site, read, cycle, language)
             return DeskPages(site.read_models, site.renderer, site.live, language).render_page(
                 "papers.html",
                 f"{tabs_at}/van-ban",
                 read,
                 site.live.latest_snapshot(),
                 tabs_at=tabs_at,
-                form=details_form(read, site.boxes, cycle, unit or code),
+                form=details_form(read, site.boxes, cycle, unit or code, context["papers"]),
                 conferred=[one for one in conferred_awards(read, cycle) if one.is_in_force],
                 layouts=LAYOUTS,
-                **_list_context(site, read, cycle, language),
+                **context,
             )
 
     @routes.get(f"/nam/{_YEAR}/van-ban/{{kind}}")

@@ -275,6 +275,10 @@ def find_events_by_id_prefix(
 
 def last_arrival_time(read: ReadSnapshot) -> datetime | None:
     """Return the arrival time of the last log entry, which the read models treat as the current time."""
+    return read.memoise(_read_last_arrival_time)
+
+
+def _read_last_arrival_time(read: ReadSnapshot) -> datetime | None:
     row = read.newest_rows(timeline, "position", most=1)
     return parse_instant(row[0]["rx"]) if row else None
 

@@ -22,6 +22,7 @@ from services.reporting.projections.registry.units import (
     unit_names,
     units,
 )
+from thidua.contracts._subject import parse_subject
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -177,11 +178,16 @@ class UnitNameLookup:
         self.load(codes)
         return sorted(codes, key=lambda code: (name_key(self.short_name(code)), code))
 
+    def load_listings(self, cycles: Iterable[str]) -> None:
+        """Load the order of the members of several cycles' clusters at once."""
+        wanted = {(one.authority, one.cluster) for one in map(parse_subject, cycles)}
+        if missing := wanted - self._places.keys():
+            self._places |= _first_listings(self._read, missing)
+
     def sort_as_listed(self, codes: Iterable[str], cycle: str) -> list[str]:
         """Return the codes of units in the order in which the office listed the members of a cycle's cluster."""
         authority, cluster, *_ = cycle.split("/")
-        if (authority, cluster) not in self._places:
-            self._places[authority, cluster] = _first_listings(self._read, authority, cluster)
+        self.load_listings([cycle])
         places = self._places[authority, cluster]
         return sorted(self.sort_by_name(codes), key=lambda code: places.get(code, inf))
 
@@ -198,21 +204,24 @@ class UnitNameLookup:
         return (english and in_english) or vietnamese
 
 
-def _first_listings(read: ReadSnapshot, authority: str, cluster: str) -> dict[str, int]:
-    """Return the log position at which each unit was first listed as a member, before any correction."""
-    rows = [row for row in read.rows(memberships, cluster=cluster) if row["authority"] == authority]
+def _first_listings(
+    read: ReadSnapshot, wanted: set[tuple[str, str]]
+) -> dict[tuple[str, str], dict[str, int]]:
+    """Return, by authority and cluster, the log position at which each unit was first listed as a member, before any correction."""
+    rows = read.preload(memberships, "cluster", {cluster for _, cluster in wanted})
+    rows = [row for row in rows if (row["authority"], row["cluster"]) in wanted]
     originals = {
         one.position: one.original
         for one in replacements_at_positions(read, [row["position"] for row in rows])
         if one.change == "corrected"
     }
-    places: dict[str, int] = {}
+    listings: dict[tuple[str, str], dict[str, int]] = {key: {} for key in wanted}
     for row in rows:
-        position = row["position"]
+        places, position = listings[row["authority"], row["cluster"]], row["position"]
         while position in originals:
             position = originals[position]
         places[row["unit"]] = min(position, places.get(row["unit"], position))
-    return places
+    return listings
 
 
 def get_name_lookup(read: ReadSnapshot) -> UnitNameLookup:

@@ -60,6 +60,7 @@ def read_progress_boards(
     codes = [row["unit"] for row in read.preload(memberships, "cluster", clusters)]
     read.preload(units, "unit", codes)
     read.preload(unit_names, "unit", codes)
+    get_name_lookup(read).load_listings(cycles)
     moment, empty = now or last_arrival_time(read), _empty_report_positions(read, cycles)
     given = _given_results(read, cycles)
     results = []
