@@ -6,6 +6,7 @@ import asyncio
 import gc
 import gzip
 import html
+import os
 import re
 import sys
 import time
@@ -23,6 +24,7 @@ from services.archive.store import SealedLog
 from services.portal.core.desk.request_context import ROOT
 from services.portal.site import add_site
 from tests.bench.province import AUTHORITY, build_province, unit_code
+from tests.bench.signatures import sample_signatures, verification_us
 from thidua.service.garbage_collection import collect_seldom
 
 if TYPE_CHECKING:
@@ -32,10 +34,11 @@ if TYPE_CHECKING:
     from tests.bench.figures import Report
 
 MOST_MS: Final = 100
-"""The limit on a machine where the part ``peers`` verifies a signature in 135 µs."""
+REFERENCE_SIGNATURE_US: Final = 135
+"""The speed of the machine to which the limit applies, as the time that it takes to verify a signature."""
 MOST_RATIO: Final = 2
 MOST_KB: Final = 100
-_RUNS: Final = 4
+_RUNS: Final = 5
 _CYCLE: Final = f"{AUTHORITY}/C000/2024"
 _ROLES: Final = {AUTHORITY: "authority", unit_code(0, 1): "chair", unit_code(0, 3): "member"}
 _START_PAGES: Final = (
@@ -187,23 +190,36 @@ async def _compare(report: Report, folder: Path, few: int, many: int) -> set[str
     gc.collect()
     # The web process does the same once it is ready.
     collect_seldom()
+    signatures, signature_times = sample_signatures(), []
     for name, page in sorted(large_pages.items()):
-        small_times, large_times = [], []
-        # The two sizes take turns, because the machine's speed drifts; the least time excludes other noise.
+        small_times, large_times, scaled_times = [], [], []
+        # The machine's speed drifts within seconds, so the two sizes and the signatures take turns.
         for _ in range(_RUNS):
+            before = verification_us(signatures)
             large_times.append(await large.cpu_ms(page.url))
+            signature_times.append((before + verification_us(signatures)) / 2)
+            scaled_times.append(large_times[-1] * REFERENCE_SIGNATURE_US / signature_times[-1])
             if name in small_pages:
                 small_times.append(await small.cpu_ms(small_pages[name].url))
-        report.add(f"{name}, {many} clusters", "ms CPU", [min(large_times)], at_most=MOST_MS)
+        report.add(f"{name}, {many} clusters", "ms CPU", large_times)
+        report.add("… on the reference machine", "ms CPU", scaled_times, at_most=MOST_MS)
         if small_times:
             ratio = min(large_times) / min(small_times)
             report.add(f"… compared with {few} clusters", "times", [ratio], at_most=MOST_RATIO)
         report.add("… compressed", "kB", [page.kilobytes], at_most=MOST_KB)
+    report.add("the signature alone, around each request", "µs/event", signature_times)
     return large.uncovered
 
 
 def pages_measured(report: Report, folder: Path, few: int, many: int) -> None:
     """Add each page's cost to *report*; raise :class:`UncoveredPagesError` if a page route was not reached."""
-    if uncovered := asyncio.run(_compare(report, folder, few, many)):
+    # Shared cores differ in speed, so the threads that render pages must use the one that verifies the signatures.
+    cores = os.sched_getaffinity(0)
+    os.sched_setaffinity(0, {min(cores)})
+    try:
+        uncovered = asyncio.run(_compare(report, folder, few, many))
+    finally:
+        os.sched_setaffinity(0, cores)
+    if uncovered:
         print(report.table())
         raise UncoveredPagesError(uncovered)

@@ -23,6 +23,7 @@ from sqlalchemy import make_url
 from tests.bench.door import by_publisher, post, requests
 from tests.bench.measures import bench, cpu_seconds
 from tests.bench.peer_stores import Eventsourcing, Intake, MessageDb, SentInPostgres, SentInSQLite
+from tests.bench.signatures import verification_us
 from tests.tools.scenarios.many_units import year_of
 from thidua.contracts.envelope import read_envelope
 from thidua.service.garbage_collection import collect_seldom
@@ -112,10 +113,7 @@ def signatures_alone(on: Bench, load: Sequence[Signed]) -> float:
     """Return the CPU microseconds to verify one event's signature, a lower bound for any store."""
     keys = {one.kid: one.key.verifying_key for one in on.cluster.publishers.values()}
     read = [parse_jws(signed.jws) for signed in load]
-    began = time.process_time()
-    for jws in read:
-        jws.verify(keys[jws.kid])
-    return (time.process_time() - began) / len(load) * 1e6
+    return verification_us([(jws, keys[jws.kid]) for jws in read])
 
 
 def by_us(on: Bench, load: Sequence[Signed]) -> Took:
