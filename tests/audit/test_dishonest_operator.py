@@ -24,6 +24,21 @@ from services.archive.integrity import read_integrity_problems
 from services.tools.auditing.commands import explain_result
 from services.tools.caretaker import alert_commands
 from services.tools.operations.restore_log import verify_for_restore
+from tests.audit.attacks import (
+    ATTACKS,
+    IN_TIME,
+    LATE,
+    before_registration,
+    before_vote,
+    caveats,
+    date_back,
+    declare_restore,
+    lose_registration,
+    never_declare,
+    outcome,
+    record_other_service,
+    two_registrations,
+)
 from tests.audit.dishonest import CYCLE, ORIGIN, HonestYear, Operator, at, payload
 from tests.audit.played import sealed
 from thidua.audit._caveats import MAX_LISTED, Caveat, CaveatList, Severity
@@ -33,11 +48,9 @@ from thidua.cli import receipts
 from thidua.cli._archive_source import TrustAnchor
 from thidua.cli.verify import verify_folder
 from thidua.client._receipt_files import countersign
-from thidua.client.door_client import Publisher
 from thidua.clock import format_ms, to_ms
 from thidua.deciding.batch import InboxItem, read_item
-from thidua.log.entry import write_refused
-from thidua.signing import Algorithm, SigningKey, parse_jws, possession_proof
+from thidua.signing import Algorithm, SigningKey, parse_jws
 from thidua.tlog._key_fingerprint import key_fingerprint
 from thidua.tlog.notes import COSIGNATURE, NoteSigner, read_checkpoint
 from thidua.tlog.policy import write_policy
@@ -45,9 +58,6 @@ from thidua.tlog.tiles import CHECKPOINT, TileFolder
 from thidua.tlog.witness import Witness, write_request
 
 DOCS = Path(__file__).parents[2] / "docs"
-IN_TIME, LATE = at("03-24 23:50"), at("03-25 09:00")
-"""Times on each side of the deadline for registration."""
-ATTACKS = []
 app = typer.Typer()
 app.command("verify")(verify_folder)
 app.command("explain")(explain_result)
@@ -57,226 +67,6 @@ app.add_typer(receipts.app, name="receipt")
 @pytest.fixture(scope="module")
 def year(tmp_path_factory):
     return HonestYear(tmp_path_factory.mktemp("year"))
-
-
-def attack(play):
-    """Register an attack. Its docstring is its row in the manual."""
-    ATTACKS.append(play)
-    return play
-
-
-def before_registration(year):
-    registration = year.last("participation-registered", "DBN")
-    return Operator(year, registration.size), registration
-
-
-def before_vote(year, unit="SLA"):
-    vote = year.last("vote-cast", unit)
-    return Operator(year, vote.size), vote
-
-
-def record_other_service(operator, time):
-    """Append an entry of the pledges service, as happens while the units service is down."""
-    operator.send(
-        operator.sign_again(operator.year.last("pledge-signed", "LCA"), time), arrival=time
-    )
-
-
-@attack
-def drop(year):
-    """Drops an event after the signed 202."""
-    operator, registration = before_registration(year)
-    operator.acknowledge(registration.jws, IN_TIME)
-    operator.carry_on(LATE)
-    return operator
-
-
-@attack
-def ignore(year):
-    """Drops an event and signs nothing for it."""
-    operator, _ = before_registration(year)
-    operator.carry_on(LATE)
-    return operator
-
-
-@attack
-def delay_past_deadline(year):
-    """Delays an event past a deadline after the signed 202."""
-    operator, registration = before_registration(year)
-    operator.acknowledge(registration.jws, IN_TIME)
-    operator.record(registration.jws, LATE)
-    return operator
-
-
-@attack
-def delay_without_acknowledging(year):
-    """Delays an event past a deadline and signs only the later time."""
-    operator, registration = before_registration(year)
-    operator.record(registration.jws, LATE)
-    return operator
-
-
-@attack
-def date_back(year):
-    """Dates a late event back, behind later entries."""
-    operator, registration = before_registration(year)
-    record_other_service(operator, at("06-09 09:00"))
-    late = operator.sign_again(registration, at("06-10 09:00"))
-    operator.acknowledge(late, at("06-10 09:00"))
-    operator.send(late, arrival=IN_TIME)
-    return operator
-
-
-@attack
-def date_back_in_quiet_log(year):
-    """Dates a late event back when no entry lies in between."""
-    operator, registration = before_registration(year)
-    late = operator.sign_again(registration, LATE)
-    operator.acknowledge(late, LATE)
-    operator.send(late, arrival=IN_TIME)
-    return operator
-
-
-@attack
-def date_back_for_friend(year):
-    """Dates a late event back for a unit that signs the same false time."""
-    operator, registration = before_registration(year)
-    record_other_service(operator, at("06-09 09:00"))
-    operator.record(operator.sign_again(registration, IN_TIME), IN_TIME)
-    return operator
-
-
-def two_registrations(year):
-    first = year.last("participation-registered", "CBG")
-    return Operator(year, first.size), first, year.last("participation-registered", "DBN")
-
-
-@attack
-def reorder(year):
-    """Swaps two units' events after the signed 202s."""
-    operator, first, second = two_registrations(year)
-    operator.acknowledge(first.jws, first.arrival)
-    operator.acknowledge(second.jws, second.arrival)
-    operator.send(second.jws, arrival=second.arrival)
-    operator.send(first.jws, arrival=second.arrival + timedelta(seconds=1))
-    return operator
-
-
-def swap_published_entries(year, *, is_named):
-    operator, first, second = two_registrations(year)
-    operator.record(first.jws, first.arrival)
-    operator.record(second.jws, second.arrival)
-    seen = operator.publish_checkpoint()
-    operator.roll_back(operator.raw[: first.size])
-    operator.send(second.jws, arrival=second.arrival)
-    operator.send(first.jws, arrival=second.arrival)
-    if is_named:
-        operator.send(
-            operator.sign_again(year.last("pledge-signed", "LCA"), LATE, seen), arrival=LATE
-        )
-    return operator
-
-
-@attack
-def reorder_published(year):
-    """Swaps two published entries."""
-    return swap_published_entries(year, is_named=False)
-
-
-@attack
-def reorder_named(year):
-    """Swaps two published entries, and one office's later event names their checkpoint."""
-    return swap_published_entries(year, is_named=True)
-
-
-@attack
-def refuse_as_malformed(year):
-    """Refuses a valid vote as malformed."""
-    operator, vote = before_vote(year)
-    operator.refuse_as_malformed(vote.jws, vote.arrival)
-    return operator
-
-
-@attack
-def refuse_by_rule(year):
-    """Refuses a valid event under a rule."""
-    operator, registration = before_registration(year)
-    by, jws = json.loads(operator.raw[-1])["by"], registration.jws.encode()
-    operator.raw.append(write_refused(to_ms(IN_TIME), by, "DEADLINE_PASSED", {}, jws))
-    return operator
-
-
-@attack
-def never_declare(year):
-    """Stops a service, so that an election is never declared."""
-    operator, _ = before_vote(year)
-    operator.stopped.add("ballots")
-    operator.carry_on(at("11-21 09:48") + timedelta(days=100))
-    return operator
-
-
-def lose_registration(year):
-    operator, registration = before_registration(year)
-    operator.record(registration.jws, IN_TIME)
-    seen = operator.publish_checkpoint()
-    operator.roll_back(operator.raw[: registration.size])
-    return operator, seen
-
-
-@attack
-def roll_back(year):
-    """Rolls the log back and continues it."""
-    operator, _ = lose_registration(year)
-    operator.carry_on(LATE)
-    return operator
-
-
-@attack
-def roll_back_named(year):
-    """Rolls the log back, and one office's later event names a lost checkpoint."""
-    operator, seen = lose_registration(year)
-    operator.record(operator.sign_again(year.last("pledge-signed", "LCA"), LATE, seen), LATE)
-    return operator
-
-
-def declare_restore(operator, time):
-    data = {"position": len(operator.raw), "reason": "Đĩa hỏng, khôi phục từ bản sao lưu"}
-    operator.administer("log-restored.v1", data, time)
-
-
-@attack
-def roll_back_declared(year):
-    """Rolls the log back and declares a restore."""
-    operator, _ = lose_registration(year)
-    declare_restore(operator, LATE)
-    return operator
-
-
-@attack
-def impersonate(year):
-    """Adds a key for a unit with the root key, and signs in its name."""
-    operator, registration = before_registration(year)
-    key, kid = SigningKey.generate(Algorithm.EDDSA), "DBN/van-thu"
-    data = {"kid": kid, "owner": "/units/DBN", "alg": "EdDSA", "spki": key.verifying_key.spki}
-    proof = possession_proof(key, ORIGIN, kid)
-    operator.administer("key-registered.v1", {**data, "proof": proof}, IN_TIME)
-    event, impostor = payload(registration.jws), Publisher(ORIGIN, "/units/DBN", kid, key)
-    operator.send(impostor.sign(event["type"], CYCLE, event["data"], time=IN_TIME), arrival=IN_TIME)
-    return operator
-
-
-def caveats(report):
-    """Return the caveats, except the one that every test log has: its authority signs with the root key."""
-    return [caveat for caveat in report.caveats if caveat.kind != "root-key"]
-
-
-def outcome(report):
-    """Summarise a report in the manual's words. These archives publish no read models (V15)."""
-    if report.fails:
-        return "fails"
-    if any(r.verdict is Verdict.NOT_CHECKED and r.check != "V15" for r in report.results):
-        return "not checked"
-    return "warning" if caveats(report) else "no"
 
 
 def witness_refuses(operator, archive, folder):
