@@ -20,6 +20,7 @@ COMMITS: Final = {
     "0.4.0": "ee648e2b",
     "0.5.0": "4b40f478",
     "0.6.0": "3192cd96",
+    "0.7.0": "a22ae6d2",
 }
 LAST_RELEASE: Final = [*COMMITS][-1]
 MOST_GROWTH: Final = 1.1

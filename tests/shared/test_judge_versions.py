@@ -21,7 +21,8 @@ def root(active: int, *, at_once: bool) -> Registry:
 
 def test_every_version_since_the_first_says_what_it_changed() -> None:
     assert list(CHANGES) == list(range(1, NEWEST + 1))
-    assert all(CHANGES[version] for version in range(2, NEWEST + 1))
+    # The newest version is opened empty, right after a release.
+    assert all(CHANGES[version] for version in range(2, NEWEST))
 
 
 def test_an_activation_that_binds_leaves_no_choice() -> None:

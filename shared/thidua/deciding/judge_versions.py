@@ -506,6 +506,7 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "A corrected date cannot pass a later step that depends on it.",
         ),
     ),
+    8: (),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""
 

@@ -26,7 +26,7 @@ from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from tests.portal.support.stopped import seed_year, stopped_before
 from thidua.clock import LOCAL
 from thidua.contracts import units as u
-from thidua.deciding.judge_versions import CHANGES, NEWEST
+from thidua.deciding.judge_versions import CHANGES
 
 CYCLE = "BVHTTDL/BGPB/2020"
 DESK = "/ban-lam-viec"
@@ -340,7 +340,7 @@ def test_an_authority_on_an_older_judge_version_is_shown_the_changes_and_activat
     )
     with PlayedDesk(tmp_path, read_scenario(SEED), before("cycle-opened")) as desk:
         home = screen(desk, f"{DESK}/{AUTHORITY}")
-        assert CHANGES[NEWEST][0].vi in home.text
+        assert next(changes for changes in reversed(CHANGES.values()) if changes)[0].vi in home.text
         [page] = home.links("Xem cả")
         assert CHANGES[2][0].vi in screen(desk, page).text
         review = Screen(httpx.post(desk.url(page), timeout=60))
