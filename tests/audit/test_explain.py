@@ -168,8 +168,8 @@ def test_an_unknown_name_is_answered_with_the_known_ones_and_does_not_accuse_the
 def test_the_conclusion_comes_first_in_one_language_and_a_roll_call_shows_each_vote(held):
     chain = explain(held, ["ballot", CYCLE, "chair"])
     vi, en = (format_explanation(chain, held.checkpoint, language) for language in Language)
-    assert vi.startswith("KẾT LUẬN: phieu-3 (Cụm trưởng): được chọn LCA (Sở VHTTDL Lào Cai)\nĐÚNG")
-    assert en.startswith("CONCLUSION: phieu-3 (Chair): passed LCA (Sở VHTTDL Lào Cai)\nCONFIRMED")
+    assert vi.startswith("KẾT LUẬN: Sở VHTTDL Lào Cai được bầu làm Cụm trưởng năm 2021.\nĐÚNG")
+    assert en.startswith("CONCLUSION: Sở VHTTDL Lào Cai was elected chair for 2021.\nCONFIRMED")
     assert ("CBG: tán thành LCA" in vi, "CBG: for LCA" in en) == (True, True)
     assert ("entry" in vi, "mục" in en) == (False, False)
 
@@ -184,7 +184,8 @@ def test_a_pledge_that_is_not_open_yet_does_not_accuse_the_log(held: HeldFolder)
 def test_a_title_or_office_names_its_ballot(about: str, ballot: str, held: HeldFolder) -> None:
     chain = explain(held, ["ballot", CYCLE, about])
     assert chain.findings == []
-    assert chain.conclusion.en.startswith(f"{ballot}: passed LCA")
+    assert chain.conclusion == explain(held, ["ballot", CYCLE, ballot]).conclusion
+    assert chain.conclusion.en.startswith("Sở VHTTDL Lào Cai")
 
 
 def test_the_conclusion_names_the_tie_break_and_vietnamese_has_decimal_commas(

@@ -27,6 +27,16 @@ def test_a_counted_secret_ballot_is_explained_without_a_finding() -> None:
         assert vote.tracker in told
 
 
+def test_a_secret_vote_is_marked_if_a_later_one_replaced_it() -> None:
+    chain, _ = explained(counted())
+    first, last = (
+        link for link in chain.links.values() if link.why[0].en.startswith("CBG voted, ")
+    )
+    marked = [link for link in chain.links.values() if "does not count" in str(link.figures)]
+    assert marked == [first]
+    assert first.figures[0].en == f"does not count: replaced by entry {last.position}"
+
+
 def test_a_secret_ballot_that_was_never_opened_for_want_of_votes_is_explained_as_void() -> None:
     held = is_open(draft(min_ballots=6)).all_vote(dict.fromkeys(UNITS[:5], ("LCA",))).closed()
     assert held.story.told(b.BallotVoided)

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any, Final
 from services.tools.auditing.chain import BilingualText, Explanation, add_triggering_event
 from services.tools.auditing.secret import explain_secret_ballot, secret_ballot_voters
 from services.tools.auditing.ties import explain_tie
+from services.tools.auditing.votes import explain_votes
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 
@@ -20,11 +21,6 @@ if TYPE_CHECKING:
     from services.tools.auditing.facts import CycleEvents, RecordedEvent
 
 _OFFICES: Final = ("chair", "deputy")
-_MARKS: Final = {
-    "yes": ("tán thành", "for"),
-    "no": ("không tán thành", "against"),
-    "none": ("không có ý kiến về", "no opinion on"),
-}
 _BASE_LABELS: Final = {
     "members": ("tổng số thành viên", "all members"),
     "present": ("số thành viên tham gia", "members taking part"),
@@ -100,19 +96,19 @@ def _check_tally(
     opened: b.BallotOpened,
     tally: RecordedEvent[b.TallyPublished],
 ) -> None:
-    written = _written_opinions(earlier, chain, opened)
+    votes = explain_votes(earlier, chain, opened.ballot)
     slips: dict[str, b.Answers] | None
     if vote := earlier.last_of_type(b.VoteRecorded, lambda data: data.ballot == opened.ballot):
         slips = _explain_recorded_vote(chain, vote)
     elif opened.mode == "paper":
         slips = _find_signed_paper_count(earlier, chain, opened.ballot)
     else:
-        slips, written = {}, {**_effective_votes(earlier, chain, opened.ballot), **written}
+        slips = {}
     if slips is None:
         return
     marks = {}
     for unit in opened.nominees:
-        answers = Counter(opinion.get(unit, "none") for opinion in written.values())
+        answers = Counter(given.get(unit, "none") for given in votes.values())
         box = slips.get(unit, b.Answers(yes=0))
         marks[unit] = (box.yes + answers["yes"], box.no + answers["no"], box.none + answers["none"])
     recorded = {
@@ -150,64 +146,6 @@ def _explain_recorded_vote(
         data.returned,
     )
     return dict(data.marks)
-
-
-def _written_opinions(
-    earlier: CycleEvents, chain: Explanation, opened: b.BallotOpened
-) -> dict[str, b.Marks]:
-    """Return the votes that units submitted in writing before the ballot box was opened, keyed by unit."""
-    box = earlier.last_of_type(b.BoxOpened, lambda data: data.ballot == opened.ballot)
-    in_time = earlier if box is None else earlier.events_before_position(box.position)
-    rules = earlier.last_of_type(u.RulebookAdoptedV5)
-    if rules is None or not rules.data.voting.written_opinions:
-        return {}
-    opinions: dict[str, b.Marks] = {}
-    for event in in_time.all_of_type(
-        b.WrittenOpinionReceived, lambda data: data.ballot == opened.ballot
-    ):
-        chain.add_event(event, f"ý kiến bằng văn bản của {event.data.member}", "a written opinion")
-        opinions[event.data.member] = event.data.marks
-    return opinions
-
-
-def _effective_votes(earlier: CycleEvents, chain: Explanation, ballot: str) -> dict[str, b.Marks]:
-    """
-    Return the votes that count, keyed by unit.
-
-    If a unit voted more than once, the ``repeat`` setting of the ballot's question decides which vote counts.
-    A vote that a unit signed itself overrides a vote that someone else recorded for it in a show of hands.
-    """
-    rules = earlier.last_of_type(u.RulebookAdoptedV5)
-    opened = earlier.last_of_type(b.BallotOpened, lambda data: data.ballot == ballot)
-    questions = rules.data.voting.questions if rules is not None else ()
-    about = opened.data.about if opened is not None else ""
-    first = any(question.repeat == "first" for question in questions if question.about == about)
-    votes: dict[str, b.Marks] = {}
-    hands: dict[str, b.Marks] = {}
-    for event in earlier.events:
-        data, unit = event.data, event.event.unit
-        if unit is None or getattr(data, "ballot", None) != ballot:
-            continue
-        if isinstance(data, b.VoteCast | b.VoteCorrected):
-            chain.add_event(event, f"phiếu của {unit}", f"vote of {unit}")
-            chain.add_figure(event, *_describe_marks(unit, data.marks))
-            if isinstance(data, b.VoteCorrected) or unit not in votes or not first:
-                votes[unit] = data.marks
-        elif isinstance(data, b.HandsRecorded):
-            chain.add_event(event, f"biểu quyết giơ tay do {unit} ghi", f"hands recorded by {unit}")
-            hands = data.votes()
-            for member, marks in hands.items():
-                chain.add_figure(event, *_describe_marks(member, marks))
-    return hands | votes
-
-
-def _describe_marks(voter: str, marks: b.Marks) -> BilingualText:
-    """Say how a unit voted in an open ballot."""
-    vi, en = (
-        ", ".join(f"{_MARKS[mark][language]} {nominee}" for nominee, mark in marks.items()) or "–"
-        for language in (0, 1)
-    )
-    return BilingualText(f"{voter}: {vi}", f"{voter}: {en}")
 
 
 def _find_signed_paper_count(
@@ -273,10 +211,7 @@ def _count_participants(
         {*attendance.data.present, *attendance.data.remote} if attendance is not None else set()
     )
     slips = facts.last_of_type(b.SlipsIssued, lambda data: data.ballot == opened.ballot)
-    voted = {
-        *_effective_votes(facts, chain, opened.ballot),
-        *_written_opinions(facts, chain, opened),
-    }
+    voted = set(explain_votes(facts, chain, opened.ballot))
     voted |= secret_ballot_voters(facts, chain, opened.ballot)
     return len((members & listed) | voted | set(slips.data.issued_to if slips else ()))
 

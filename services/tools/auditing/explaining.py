@@ -15,6 +15,7 @@ from services.tools.auditing.balloting import explain_ballot
 from services.tools.auditing.caveats import find_caveats
 from services.tools.auditing.chain import BilingualText, Explanation, format_points_text
 from services.tools.auditing.classing import explain_performance_classes
+from services.tools.auditing.conclusions import conclude_with_outcome, conclude_without_outcome
 from services.tools.auditing.corrections import (
     explain_corrections,
     explain_superseded_events,
@@ -32,12 +33,12 @@ from services.tools.auditing.names import (
 from services.tools.auditing.pledging import explain_pledge, explain_unit
 from services.tools.auditing.replaying import replay_read_models
 from services.tools.auditing.scoring import explain_ranking
-from services.tools.auditing.ties import ballot_conclusion, tied_for_the_last_place
+from services.tools.auditing.ties import tied_for_the_last_place
 from services.tools.auditing.versions import explain_versions
 from thidua._language import both, concat
 from thidua.audit.registered_keys import keys_of
 from thidua.clock import format_instant
-from thidua.contracts.ballots import BallotVoided, OutcomeDecided
+from thidua.contracts.ballots import OutcomeDecided
 from thidua.errors import RejectError
 from thidua.log.entry import read_entry
 from thidua.signing import VerifyingKey, parse_jws
@@ -161,15 +162,10 @@ def _set_ballot_conclusion(facts: CycleEvents, chain: Explanation, ballot: str) 
         chain,
         ballot,
     )
-    if annulment is not None:
-        chain.conclusion = BilingualText(
-            f"cuộc bỏ phiếu {ballot} đã bị hủy, không còn kết quả",
-            f"the ballot {ballot} was annulled and has no outcome",
-        )
-    elif outcome is not None:
-        chain.conclusion = ballot_conclusion(facts, outcome.data)
-    elif void := facts.last_of_type(BallotVoided, lambda data: data.ballot == ballot):
-        chain.concluded_by = void.position
+    if annulment is None and outcome is not None:
+        chain.conclusion = conclude_with_outcome(facts, outcome.data)
+    elif conclusion := conclude_without_outcome(facts, ballot):
+        chain.conclusion = conclusion
 
 
 def _annotate_entries(

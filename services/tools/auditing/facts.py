@@ -14,6 +14,7 @@ from services.reporting.projections.log.corrections import (
 from thidua.contracts import ballots as b
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.units import (
+    ClusterFormed,
     ClusterOrganised,
     DatedName,
     RegulationIssuedV4,
@@ -26,12 +27,13 @@ from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.log_index import recorded_event
 from thidua.deciding.state import registry_of, touched
 from thidua.log.entry import read_entry
-from thidua.words._years import CALENDAR, YearKind
+from thidua.words.terms import Terms, by_name
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
     from thidua.contracts import Event, EventData
+    from thidua.words._years import YearKind
 
 D = TypeVar("D", bound="EventData")
 
@@ -98,12 +100,19 @@ class CycleEvents:
 
     def year_kind(self, year: int) -> YearKind:
         """Return the kind that the cluster's organisation gives to *year*."""
+        return self.terms(year).year_kind
+
+    def terms(self, year: int) -> Terms:
+        """Return the words that the cluster uses in *year* for itself, its officers and its years."""
         cluster = self.cycle.split("/")[1]
         earlier = self.all_of_type(
             ClusterOrganised, lambda data: data.cluster == cluster and data.year <= year
         )
         by_year = {recorded.data.year: recorded.data.organisation for recorded in earlier}
-        return by_year[max(by_year)].terms.year_kind if by_year else CALENDAR
+        if by_year:
+            return by_year[max(by_year)].terms
+        named = self.last_of_type(ClusterFormed, lambda data: data.cluster == cluster)
+        return by_name(named.data.name_vi if named else "")
 
     def all_of_type(
         self, kind: type[D], where: Callable[[D], bool] = lambda _: True

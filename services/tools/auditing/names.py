@@ -57,7 +57,7 @@ def name_the_units(facts: CycleEvents, chain: Explanation, given: str) -> None:
 
 def name_the_titles(facts: CycleEvents, chain: Explanation, given: str) -> None:
     """Answer a question about an unknown title with those of the year's regulation."""
-    vi, en = _list_described(_titles(facts).items())
+    vi, en = _list_described(title_names(facts).items())
     chain.set_not_found(
         f"quy định thi đua của năm không có hình thức {given}; các hình thức: {vi}",
         f"the year's regulation has no title {given}; its titles: {en}",
@@ -113,7 +113,7 @@ def find_ballot(facts: CycleEvents, chain: Explanation, given: str) -> str | Non
 def collect_names(facts: CycleEvents, asked: list[str]) -> dict[str, BilingualText]:
     """Return the names of the units, titles and ballots by code. A code that reads as a word or number must be among those *asked* for."""
     is_year = facts.cycle.count("/") > 1
-    names = _titles(facts) | _ballots(facts) if is_year else {}
+    names = title_names(facts) | _ballots(facts) if is_year else {}
     for event in facts.history:
         if not isinstance(event.data, u.UnitRegisteredV2 | u.UnitReferenced):
             continue
@@ -139,7 +139,7 @@ def with_names(chain: Explanation, language: Language, words: BilingualText) -> 
 
 def _ballots(facts: CycleEvents) -> dict[str, BilingualText]:
     offices = {code: BilingualText(name.vi, name.en) for code, name in WORDS["office"].items()}
-    subjects = _titles(facts) | offices
+    subjects = title_names(facts) | offices
     opened = (one.data for one in facts.history if isinstance(one.data, b.BallotOpened))
     return {
         data.ballot: subjects.get(data.about, BilingualText(data.about, data.about))
@@ -153,7 +153,8 @@ def _subjects(entries: Iterable[tuple[int, bytes]], kind: type[Any]) -> str:
     return ", ".join(sorted({one.subject for one in events if isinstance(one.data, kind)})) or "–"
 
 
-def _titles(facts: CycleEvents) -> dict[str, BilingualText]:
+def title_names(facts: CycleEvents) -> dict[str, BilingualText]:
+    """Return the names of the titles in the year's regulation, by code."""
     rules = facts.regulation()
     titles = rules.data.titles if rules is not None else ()
     return {one.code: BilingualText(one.name_vi, one.name_en or one.name_vi) for one in titles}

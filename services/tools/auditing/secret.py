@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.tools.auditing.chain import BilingualText
+from services.tools.auditing.votes import describe_replacement
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.voting.setup import answers_of
@@ -63,11 +64,13 @@ def explain_secret_ballot(
 
 def secret_ballot_voters(facts: CycleEvents, chain: Explanation, ballot: str) -> set[str]:
     """Return the units that voted in a secret ballot, and add each vote and its tracking code to the explanation."""
-    voters: set[str] = set()
+    latest: dict[str, RecordedEvent[s.SecretVoteCast]] = {}
     for vote in facts.all_of_type(s.SecretVoteCast, lambda data: data.ballot == ballot):
         unit, tracker = vote.event.unit or "", vote.data.tracker
         chain.add_event(
             vote, f"{unit} bỏ phiếu kín, mã {tracker}", f"{unit} voted, tracker {tracker}"
         )
-        voters.add(unit)
-    return voters
+        if unit in latest:
+            chain.add_figure(latest[unit], *describe_replacement(vote.position))
+        latest[unit] = vote
+    return set(latest)

@@ -119,7 +119,7 @@ def test_an_explanation_says_what_is_open_and_then_who_decided(
     before = explain(held, ["ballot", CYCLE, "co-2"], decided_at - 1)
     assert before.findings == []
     assert "còn 1 vị trí chưa phân định" in before.conclusion.vi
-    assert explain(held, ["ballot", CYCLE, "co-bo"]).conclusion.en.startswith("co-2: ")
+    assert explain(held, ["ballot", CYCLE, "co-bo"]).conclusion.en.count(" in round 2. ") == 1
     for words in (["ballot", CYCLE, "co-2"], ["award", CYCLE, "TNN", "co-bo"]):
         after = explain(held, words)
         assert after.findings == []
