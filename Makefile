@@ -168,6 +168,7 @@ golden: $(STAMP)
 	@$(BIN)/python -m services.asyncapi
 	@$(BIN)/python -m tests.shared.contracts.schemas
 	@$(BIN)/python -m services.reporting.releases
+	@$(BIN)/python -m tests.released.frozen
 	@$(BIN)/python -m services.routing
 	@$(BIN)/python -m tests.shared.stubs
 	@$(BIN)/python -m tests.door.event_examples

@@ -18,16 +18,16 @@ def release_versions_json(release: str) -> str:
     Return the JSON text that lists the read-model versions of each software release.
 
     The argument *release* names the release under which the current versions are added. They are not added if
-    another release already has the same versions.
+    another release already has the same versions. Only the entry of a development version is ever replaced.
     """
     listed = {
         name: release_versions
         for name, release_versions in prints.releases().items()
-        if name != release
+        if ".dev" not in name
     }
     current = projection_versions()
     if current not in listed.values():
-        listed[release] = current
+        listed.setdefault(release, current)
     return json.dumps(listed, indent=1) + "\n"
 
 

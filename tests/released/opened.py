@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import json
 import tarfile
 from pathlib import Path
 
 RELEASES = Path(__file__).parent
 FIRST = "0.1.0"
-JUDGE_VERSIONS = {FIRST: 1, "0.2.0": 2, "0.3.0": 3, "0.4.0": 4, "0.5.0": 5, "0.6.0": 6}
-"""The judge version with which each release initialised its logs."""
+FROZEN_FILE = RELEASES / "frozen.json"
+FROZEN = json.loads(FROZEN_FILE.read_text(encoding="utf-8"))
+JUDGE_VERSIONS = {name: one["judge"] for name, one in FROZEN.items() if (RELEASES / name).is_dir()}
+"""The judge version with which each recorded release initialised its logs."""
 RELEASED = tuple(JUDGE_VERSIONS)
 
 

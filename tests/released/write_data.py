@@ -42,6 +42,7 @@ from tests.released.mistakes import played_with_mistakes
 from tests.released.write_desk import record_decisions, record_desk
 from tests.released.write_details import record_details
 from tests.released.write_installation import record_installation
+from tests.released.write_sign_in import record_sign_in
 from tests.shared.browser.script import Script
 from tests.shared.custody.desks import PASSPHRASE, voter
 from tests.shared.custody.story import GROUP, closed
@@ -347,6 +348,13 @@ def details(folder: Path, target: Path) -> None:
     pack(packed, target / "details.tar.xz")
 
 
+def sign_in(folder: Path, target: Path) -> None:
+    """Write a sign-in code with its encrypted copy."""
+    (packed := folder / "sign-in").mkdir()
+    record_sign_in(folder / "work", packed)
+    pack(packed, target / "sign-in.tar.xz")
+
+
 def run(app: Any, *arguments: str) -> str:
     """Run a command that must succeed, and return its standard output."""
     result = CliRunner().invoke(app, arguments)
@@ -357,7 +365,7 @@ def run(app: Any, *arguments: str) -> str:
 
 WRITERS = {
     writer.__name__: writer
-    for writer in (system, custody, scenarios, secret_year, vault, keys, installation, desk, decisions, details)
+    for writer in (system, custody, scenarios, secret_year, vault, keys, installation, desk, decisions, details, sign_in)
 }  # fmt: skip
 
 

@@ -1,0 +1,52 @@
+"""A released judge version and a release's read models never change, even before the release is recorded."""
+
+from __future__ import annotations
+
+import json
+import re
+
+import pytest
+
+from services.reporting import releases as listing
+from tests.released.frozen import REPOSITORY, as_of_today, current_version
+from tests.released.opened import FROZEN
+from thidua.deciding.judge_versions import CHANGES, NEWEST
+from thidua.tlog.prints import releases
+
+
+@pytest.mark.parametrize("name", FROZEN)
+def test_a_release_keeps_its_event_types_its_changes_and_its_read_models(name: str) -> None:
+    assert as_of_today(name, FROZEN[name]["judge"]) == FROZEN[name], (
+        f"{name} is released: put the change into the next version (tests/released/README.md)"
+    )
+
+
+def test_every_release_is_frozen() -> None:
+    changelog = (REPOSITORY / "CHANGELOG.md").read_text(encoding="utf-8")
+    dated = re.findall(r"^## (\S+) \(\d{4}-\d\d-\d\d\)$", changelog, re.MULTILINE)
+    assert dated
+    named = {*dated, *releases(), current_version()}
+    assert {name for name in named if ".dev" not in name} == FROZEN.keys(), "run make golden"
+
+
+def test_only_a_development_version_has_an_open_judge_version() -> None:
+    last_released = max(release["judge"] for release in FROZEN.values())
+    is_development = ".dev" in current_version()
+    assert last_released + is_development == NEWEST
+    assert CHANGES[last_released]
+
+
+def test_make_golden_never_rewrites_the_read_models_of_a_release(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(listing, "projection_versions", lambda: {"ranking": "changed"})
+    last = [*FROZEN][-1]
+    assert json.loads(listing.release_versions_json(last))[last] == releases()[last]
+
+
+def test_a_release_replaces_the_read_models_of_its_development_version(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    today = listing.projection_versions()
+    monkeypatch.setattr(listing.prints, "releases", lambda: {"9.0.dev0": today})
+    assert json.loads(listing.release_versions_json("9.0")) == {"9.0": today}
