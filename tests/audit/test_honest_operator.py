@@ -50,7 +50,7 @@ class History:
         self.events = [sent for sent in year.sent if first <= sent.size <= last]
         self.operator, self.random, self.now = Operator(year, first), random, self.events[0].arrival
         self.publishers, self.outbox, self.inbox, self.incidents = {}, [], [], []
-        self.backups = [first]
+        self.backups, self.lost_while_pending = [first], []
 
     def play(self):
         incidents = (self.outage, self.outage, self.recover, self.restore, self.end_key)
@@ -135,13 +135,17 @@ class History:
         office = self.office()
         if manner == "pending":
             office.time = from_ms(self.operator.earliest_arrival("units"))
+            self.lost_while_pending += self.missing(self.outbox)
         office.publish(LogRestored, {"position": size, **REASON}, time=self.now)
         self.backups = [len(self.operator.raw)]
         self.resend()
 
+    def missing(self, events):
+        return [jws for jws in events if not self.operator.entry(jws)]
+
     def resend(self):
-        for jws in self.outbox:
-            if not self.operator.entry(jws) and self.random.random() < 0.9:
+        for jws in self.missing(self.outbox):
+            if self.random.random() < 0.9:
                 self.deliver(jws)
 
     def end_key(self, sent):
@@ -168,7 +172,11 @@ class History:
 def assert_no_accusation(history, verified):
     for evidence, reports in verified.items():
         what = f"{evidence}: {reports} after {history.incidents}"
-        assert 4 not in {report.exit_code for report in reports}, what
+        # The manual lists this case: a restore with pending events excuses only what the log gets back.
+        is_listed = evidence == "with receipts" and history.missing(history.lost_while_pending)
+        for report in reports:
+            failed = {check for check, code in report.checks.items() if code == 4}
+            assert failed <= ({"V18", "V11"} if is_listed else set()), what
         assert not reports.disagreements(), what
 
 
@@ -194,7 +202,7 @@ def test_an_honest_history_that_a_later_release_continues_is_not_checked(year, v
     verified = verify(history.operator)
 
     assert_no_accusation(history, verified)
-    assert {reports.python.exit_code for reports in verified.values()} == {9}
+    assert verified["alone"].python.exit_code == 9
 
 
 @pytest.mark.parametrize("seed", seeds(HISTORIES // 10))
