@@ -173,6 +173,7 @@ golden: $(STAMP)
 	@$(BIN)/python -m tests.shared.stubs
 	@$(BIN)/python -m tests.door.event_examples
 	@$(BIN)/python -m tests.door.openapi_document
+	@$(BIN)/python -m tests.audit.known_entries
 	@node shared/verifiers/build.mjs
 
 papers: $(STAMP)

@@ -40,7 +40,10 @@ function readInside(folder, relative, maxBytes, check) {
   }
 }
 
-function printReport({ checks, caveats, omitted, disclosed, records, on_behalf, size, holds, fails }) {
+function printReport({ checks, caveats, omitted, disclosed, records, on_behalf, size, holds, fails, summary }) {
+  const open = checks.find(({ verdict }) => verdict === (fails ? "fails" : "not-checked"));
+  if (holds) console.log(`Passed: all ${size} entries are validly signed and unchanged since sealing. Not proven: scores, rankings and the results of votes.`);
+  else console.log(`${fails ? "Failed" : "No conclusion"}: ${summary?.en ?? `${open.check}: ${open.what}`}`);
   const at = (position) => (position === null ? "" : ` at position ${position}`);
   for (const { check, verdict, what, position } of checks) console.log(`${check} ${verdict}${at(position)}${what ? `: ${what}` : ""}`);
   for (const { ref, unit, field, position, erased } of disclosed) {

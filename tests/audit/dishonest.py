@@ -106,6 +106,8 @@ class Operator(PureDoor):
     def roll_back(self, entries: list[bytes]) -> None:
         """Restart all services from *entries*."""
         PureDoor.__init__(self, self.year.founding)
+        # The first entries were just signed anew, and an ECDSA signature differs each time.
+        self.raw[:] = entries[: len(self.raw)]
         self._append(entries[len(self.raw) :])
 
     def publish_checkpoint(self) -> Seen:

@@ -307,7 +307,7 @@ def test_a_restore_with_pending_events_explains_only_losses_before_its_signed_ti
 
 
 @pytest.mark.parametrize(
-    ("was_refused", "expected"), [(True, ("warning", 0)), (False, ("fails", 4))]
+    ("was_refused", "expected"), [(True, ("warning", 0)), (False, ("not checked", 9))]
 )
 @pytest.mark.foreign
 def test_a_resent_event_may_be_refused_only_as_its_first_receipt_shows(

@@ -304,7 +304,7 @@ def test_notes_that_a_running_server_adds_during_verification_are_no_failure(cop
 
 
 @pytest.mark.parametrize(
-    ("language", "passed", "failed"), [("vi", "ĐÚNG", "KHÔNG ĐÚNG"), ("en", "PASSED", "FAILED")]
+    ("language", "passed", "failed"), [("vi", "ĐÚNG", "KHÔNG ĐÚNG"), ("en", "PASSED", "Failed")]
 )
 def test_in_one_language_verify_and_replay_begin_with_the_verdict(
     copy: Copy, policy_file: Path, language: str, passed: str, failed: str
@@ -317,16 +317,17 @@ def test_in_one_language_verify_and_replay_begin_with_the_verdict(
         words = [command, str(copy.folder), "--policy", str(policy_file)]
         told = RUN.invoke(tree, words, env={"THIDUA_LANGUAGE": language})
         assert told.exit_code == code
-        assert_only(language, told.output)
+        assert_only(language, told.output.replace("Bộ Văn hóa, Thể thao và Du lịch", "BVHTTDL"))
         return told.output.splitlines()
 
     lines = run("verify", 0)
-    assert lines[0].startswith(passed)
+    assert lines[0].upper().startswith(passed)
     assert " ".join(CHECKS) in " ".join(line[:3] for line in lines), "one line for each check"
     assert run("replay", 0)[0].startswith(passed)
     tile = copy.folder / tile_path(0, 0, copy.size)
     tile.write_bytes(bytes(reversed(tile.read_bytes())))
     verdict, _, first, *_ = run("verify", 4)
-    assert verdict.startswith(f"{failed}: V01")
+    assert verdict.startswith(f"{failed}: ")
+    assert {"vi": "(mục 1) đã bị sửa", "en": "(entry 1) was changed"}[language] in verdict
     assert first.startswith("V01 ✗")
     run("replay", 4)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, field
 from enum import StrEnum
 from typing import Any, Final
 
@@ -32,7 +32,7 @@ class Caveat:
 
     ``affects`` names the results that could depend on it, written as arguments of ``thidua explain``. ``kid``
     is the signing key whose events it concerns. ``count`` is the number of cases that this finding
-    summarises.
+    summarises. ``summary`` says the same in a plain sentence, for the first line of a report.
     """
 
     kind: str
@@ -44,10 +44,12 @@ class Caveat:
     severity: Severity = Severity.WARNING
     kid: str | None = None
     count: int = 1
+    summary: str = field(default="", kw_only=True)
 
     def document(self) -> dict[str, Any]:
         """Return the caveat as a JSON-serialisable dict."""
-        return {**asdict(self), "affects": list(self.affects), "severity": str(self.severity)}
+        fields = {name: value for name, value in asdict(self).items() if name != "summary"}
+        return {**fields, "affects": list(self.affects), "severity": str(self.severity)}
 
     def format(self) -> str:
         """Format the caveat for a text report."""

@@ -8,7 +8,7 @@ clock.
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING
 
 from thidua.audit._caveats import MAX_RESULTS, Caveat, affected_results, format_time
 from thidua.clock import to_ms
@@ -22,15 +22,6 @@ if TYPE_CHECKING:
 
     from thidua.contracts import Event
     from thidua.log.entry import Entry
-
-
-class Restore(NamedTuple):
-    """A ``log-restored`` entry: its position, arrival time and signed time, and the last log position that the restore kept."""
-
-    position: int
-    rx_ms: int
-    signed_ms: int
-    kept: int
 
 
 @dataclass(slots=True)
@@ -61,7 +52,6 @@ class PowerReview:
         self._owners_with_key: set[str] = set()
         self._invitations_by_others: dict[str, str] = {}
         self._open_cycles: dict[str, None] = {}
-        self.restores: list[Restore] = []
 
     def observe(self, entry: Entry, event: Event) -> None:
         """Review the next recorded event."""
@@ -133,7 +123,6 @@ class PowerReview:
                 if old in self._added_keys:
                     self._added_keys[new] = _KeyUse(entry.position, event.source)
             case u.LogRestored(position=kept):
-                self.restores.append(Restore(entry.position, entry.rx_ms, to_ms(event.time), kept))
                 vi = f"sổ được khôi phục về mục {kept}; các mục sau đó có thể đã mất"
                 en = f"the log was restored to entry {kept}; later entries may have been lost"
                 self._report(

@@ -4,15 +4,17 @@ Verification check V18: the log must agree with the receipts and signed events t
 An arrival receipt confirms that an event was queued, but does not promise a log entry: a service rejects,
 without logging it, an event that does not follow its signing key's previous event. Each service processes its
 events in order of arrival. An event is therefore *owed* an entry if, when its service moved on to a later
-arrival, it was the next event of its key and the key was active.
+arrival, it was the next event of its key. :mod:`thidua.audit._causes` decides what can explain a difference.
 """
 
 from __future__ import annotations
 
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from thidua._language import Bilingual, both, concat
+from thidua.audit._causes import Loss
 from thidua.audit._caveats import (
     CLOCK_TOLERANCE_MS,
     Caveat,
@@ -21,13 +23,15 @@ from thidua.audit._caveats import (
     format_time,
     short_type,
 )
+from thidua.audit._summaries import describe_event, format_day, office_names
+from thidua.audit._timing_review import BALLOT_ENDS, changes_days_late
 from thidua.client.receipts import DOOR, hash_in
 from thidua.clock import format_ms, from_ms, parse_ms, to_ms
-from thidua.contracts import CONTRACTS, service_of
+from thidua.contracts import CONTRACTS, SERVICES, service_of
 from thidua.contracts.envelope import EnvelopeError, FormError, read_envelope
 from thidua.deciding import Refused
 from thidua.deciding.log_control import LOG_CONTROL_EVENTS
-from thidua.deciding.log_index import judged_by, open_jws, service_source
+from thidua.deciding.log_index import judged_by, open_jws, service_key_id, service_source
 from thidua.deciding.state import CycleAtRestError
 from thidua.errors import RejectError
 from thidua.refusals import CATALOGUE, Stage
@@ -36,7 +40,7 @@ from thidua.signing import VerifyingKey, parse_jws, parse_payload
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-    from thidua.audit._power_review import Restore
+    from thidua.audit._causes import Cause, Causes
     from thidua.audit.authentic import Authenticity
     from thidua.client._receipt_files import KeptReceipts
     from thidua.client.receipts import ReceiptClaims
@@ -48,8 +52,39 @@ if TYPE_CHECKING:
     from thidua.signing import ParsedJws
 
 
+_UNPROVEN: Final = Bilingual(
+    "có biên nhận chưa đối chiếu được với bản sao này",
+    "has a receipt that this copy of the log can neither confirm nor contradict",
+)
+_SUMMARIES: Final = {
+    "event-dropped": Bilingual(
+        "đã được máy chủ nhận nhưng không có trong sổ", "was received but is not in the log"
+    ),
+    "event-redated": Bilingual(
+        "được máy chủ ký nhận lúc {received}, nhưng sổ ghi nhận lúc {logged}",
+        "was received at {received}, but the log dates it {logged}",
+    ),
+    "entry-changed": Bilingual(
+        "có trong sổ, nhưng không đúng vị trí, thời điểm hoặc kết quả ghi trên biên nhận",
+        "is in the log, but not with the place, time or decision that its receipt shows",
+    ),
+    "event-wrongly-refused": Bilingual(
+        "đúng mẫu nhưng bị từ chối với lý do sai mẫu", "was valid but was refused as malformed"
+    ),
+    "receipt-invalid": Bilingual(
+        "có biên nhận không do máy chủ của sổ này ký",
+        "has a receipt that this log's server did not sign",
+    ),
+}
+
+
 class _LoggedEventDetails(NamedTuple):
-    """What the log says about an event that a receipt names."""
+    """
+    What the log says about an event that a receipt names.
+
+    ``same_effect_at`` holds the arrival times on its receipts at which it would have had the days late and
+    the place among its unit's votes that it has now.
+    """
 
     position: int
     rx_ms: int
@@ -57,6 +92,8 @@ class _LoggedEventDetails(NamedTuple):
     refusal_code: str | None
     signed_ms: int | None
     is_confirmed: bool
+    event: Event | None
+    same_effect_at: frozenset[int]
 
 
 @dataclass(slots=True)
@@ -65,7 +102,7 @@ class _Arrival:
     An event that the door confirmed as queued, in an arrival receipt.
 
     ``is_owed`` tells whether the log must contain the event. It is ``None`` until the event's service has
-    logged a later arrival.
+    logged a later arrival, which is the entry ``overtaken_by``.
     """
 
     hash: str
@@ -74,6 +111,7 @@ class _Arrival:
     jws: ParsedJws
     preceding: Sequence[str]
     is_owed: bool | None = None
+    overtaken_by: Entry | None = None
 
 
 class ReceiptReview:
@@ -85,12 +123,16 @@ class ReceiptReview:
         authentic: Authenticity,
         folds: Mapping[str, Folded[Any]],
         report: Callable[[Caveat], None],
+        causes: Causes,
+        is_of_this_log: Callable[[int, str], bool],
     ) -> None:
         self.passed = 0
         self._kept = kept
         self._authentic = authentic
         self._folds = folds
         self._report = report
+        self._causes = causes
+        self._is_of_this_log = is_of_this_log
         self._sandbox = authentic.origin.startswith("sandbox/")
         self._envelopes = {
             name: envelope for name, jws in kept.events.items() if (envelope := _read_envelope(jws))
@@ -106,17 +148,22 @@ class ReceiptReview:
                 queue = self._queue_name(service_of(envelope.type) or "", envelope.subject)
                 self._waiting.setdefault(queue, []).append(arrival)
         self._receipts_by_position: dict[int, list[ReceiptClaims]] = {}
+        self._received: dict[str, list[int]] = {}
         for claims, _ in kept.receipts:
             self._receipts_by_position.setdefault(claims.position, []).append(claims)
+            self._received.setdefault(claims.hash, []).append(parse_ms(claims.rx))
+        for arrival in self._arrivals:
+            self._received.setdefault(arrival.hash, []).append(arrival.rx_ms)
         self._wanted = {
             *kept.events,
             *(envelope.prev for envelope in self._envelopes.values()),
-            *(arrival.hash for arrival in self._arrivals),
-            *(claims.hash for claims, _ in kept.receipts),
+            *self._received,
             *(claims.hash for claims, _ in kept.countersignatures),
         }
         self._logged: dict[str, _LoggedEventDetails] = {}
         self._matching: set[ReceiptClaims] = set()
+        # For each open ballot, when the latest event of each unit and key first arrived.
+        self._voters: dict[tuple[str, str], dict[tuple[str | None, str], int]] = {}
 
     def is_confirmed(self, event: Event) -> bool:
         """Return whether the publisher has confirmed the arrival time of *event*, with the same key that signed the event."""
@@ -139,12 +186,15 @@ class ReceiptReview:
         while waiting and waiting[-1].rx_ms < entry.rx_ms:
             arrival = waiting.pop()
             arrival.is_owed = self._is_next_in_chain(arrival)
+            arrival.overtaken_by = entry
 
     def observe(self, entry: Entry, event: Event | None) -> None:
         """Remember a log entry if one of the publishers' receipts refers to it."""
         claimed = self._receipts_by_position.get(entry.position, ())
         self._matching.update(claims for claims in claimed if claims.names(entry))
         name = hash_in(entry) if event is None else event.hash
+        if event is not None and entry.is_recorded:
+            self._note_voter(event)
         if name not in self._wanted:
             return
         self._logged[name] = _LoggedEventDetails(
@@ -154,18 +204,26 @@ class ReceiptReview:
             None if entry.refused is None else str(entry.refused["code"]),
             None if event is None else to_ms(event.time),
             event is not None and self.is_confirmed(event),
+            event,
+            frozenset(
+                received_ms
+                for received_ms in self._received.get(name, ())
+                if event is None
+                or not entry.is_recorded
+                or self._has_same_effect(event, received_ms)
+            ),
         )
         if event is None and name in self._kept.events:
             self._replay_schema_refusal(entry, self._kept.events[name])
 
-    def finish(self, restores: Sequence[Restore]) -> None:
+    def finish(self) -> None:
         """Compare every receipt with the log."""
         for claims, jws in self._kept.receipts:
             if self._is_signed_by_door(jws, claims.origin, claims.hash):
-                self._compare_receipt_with_log(claims, jws, restores)
+                self._compare_receipt_with_log(claims, jws)
         for arrival in self._arrivals:
             if self._is_signed_by_door(arrival.jws, arrival.origin, arrival.hash):
-                self._compare_arrival_receipt_with_log(arrival, restores)
+                self._compare_arrival_receipt_with_log(arrival)
         for claims_of_publisher, _ in self._kept.countersignatures:
             logged = self._logged.get(claims_of_publisher.hash)
             if logged is not None and logged.is_confirmed:
@@ -178,12 +236,8 @@ class ReceiptReview:
                     "chữ ký xác nhận không khớp khóa hoặc thời điểm nhận trong sổ",
                     "the countersignature does not match the event's key or arrival time in the log",
                 )
-        receipted = {
-            *(claims.hash for claims, _ in self._kept.receipts),
-            *(arrival.hash for arrival in self._arrivals),
-        }
         for name in self._kept.events:
-            if name not in receipted and name not in self._logged:
+            if name not in self._received and name not in self._logged:
                 self._add_caveat(
                     "event-not-logged",
                     Severity.WARNING,
@@ -208,12 +262,30 @@ class ReceiptReview:
         return (
             (head.seq + 1, head.hash) == (envelope.seq, envelope.prev)
             and follows_previous
-            and key is not None
-            and key.status == "active"
-            and key.may_sign(envelope.type)
-            and not key.has_expired(from_ms(arrival.rx_ms))
+            # The door signs only for a key that it knows, so an unknown key has lost its registration too.
+            and (key is None or key.may_sign(envelope.type))
             and not (contract is not None and contract.data in LOG_CONTROL_EVENTS)
         )
+
+    def _note_voter(self, event: Event) -> None:
+        if (ballot := getattr(event.data, "ballot", None)) is None:
+            return
+        if type(event.data) in BALLOT_ENDS:
+            self._voters.pop((event.subject, ballot), None)
+        elif event.unit is not None:
+            first_ms = min([to_ms(event.rx), *self._received.get(event.hash, ())])
+            self._voters.setdefault((event.subject, ballot), {})[event.unit, event.kid] = first_ms
+
+    def _has_same_effect(self, event: Event, received_ms: int) -> bool:
+        """Return whether a recorded event is as late as at *received_ms*, and does not replace a vote that arrived after that."""
+        voters = self._voters.get((event.subject, getattr(event.data, "ballot", "")), {})
+        # A key's chain keeps its own votes in order, so only another key of the unit can have got ahead.
+        is_reordered = any(
+            unit == event.unit and kid != event.kid and first_ms > received_ms
+            for (unit, kid), first_ms in voters.items()
+        )
+        fold = self._folds.get(service_of(event.data.TYPE) or "")
+        return not is_reordered and not changes_days_late(fold, event, from_ms(received_ms))
 
     def _is_signed_by_door(self, jws: ParsedJws, origin: str, name: str) -> bool:
         key = self._authentic.key(jws.kid)
@@ -229,38 +301,35 @@ class ReceiptReview:
         )
         return False
 
-    def _compare_receipt_with_log(
-        self, claims: ReceiptClaims, jws: ParsedJws, restores: Sequence[Restore]
-    ) -> None:
+    def _compare_receipt_with_log(self, claims: ReceiptClaims, jws: ParsedJws) -> None:
         if claims in self._matching:
             self.passed += 1
             return
-        logged, time = self._logged.get(claims.hash), format_time(parse_ms(claims.rx))
+        name, received_ms = claims.hash, parse_ms(claims.rx)
+        logged, time = self._logged.get(name), format_time(received_ms)
         vi = f"biên nhận ghi mục {claims.position}, {claims.outcome}, nhận lúc {time}"
         en = f"the receipt states entry {claims.position}, {claims.outcome}, received at {time}"
-        is_declared = any(
-            restore.kept < claims.position and _can_explain(restore, parse_ms(claims.rx), logged)
-            for restore in restores
-        )
-        if logged is None and claims.position > self._authentic.position and not is_declared:
+        loss = self._loss(name, claims.position, received_ms)
+        is_beyond_copy = claims.position > self._authentic.position
+        if logged is None and is_beyond_copy and self._causes.find(loss) is None:
             vi += "; bản sao này ngắn hơn: bản sao đã cũ, hoặc sổ đã bị lùi"
             en += "; this copy is shorter: it is out of date, or the log was rolled back"
-            self._add_caveat("receipt-unproven", Severity.INCONCLUSIVE, claims.hash, vi, en)
-        elif logged is None:
+            self._add_caveat("receipt-unproven", Severity.INCONCLUSIVE, name, vi, en)
+            return
+        if logged is None:
             vi, en = f"{vi}; sổ không có sự kiện này", f"{en}; the log does not have the event"
-            self._report_contradicted_receipt("event-dropped", claims.hash, jws, vi, en)
         else:
             vi += f"; sổ có một mục khác, nhận lúc {format_time(logged.rx_ms)}"
             en += f"; the log has a different entry, received at {format_time(logged.rx_ms)}"
-            if is_declared and logged.is_recorded == (claims.outcome == "recorded"):
-                vi, en = f"{vi}, gửi lại sau khi khôi phục", f"{en}, resent after a restore"
-                self._add_caveat("event-resent", Severity.WARNING, claims.hash, vi, en)
-            else:
-                self._report_contradicted_receipt("entry-changed", claims.hash, jws, vi, en)
+        self._report_loss(
+            "event-dropped" if logged is None else "entry-changed",
+            name,
+            loss._replace(receipt_key=jws.kid),
+            Bilingual(vi, en),
+            has_same_decision=logged is not None and logged.refusal_code == claims.code,
+        )
 
-    def _compare_arrival_receipt_with_log(
-        self, arrival: _Arrival, restores: Sequence[Restore]
-    ) -> None:
+    def _compare_arrival_receipt_with_log(self, arrival: _Arrival) -> None:
         name, logged = arrival.hash, self._logged.get(arrival.hash)
         vi = f"cổng ký nhận lúc {format_time(arrival.rx_ms)}"
         en = f"the door signed for it at {format_time(arrival.rx_ms)}"
@@ -272,31 +341,22 @@ class ReceiptReview:
         else:
             time = format_time(logged.rx_ms)
             vi, en = f"{vi}, nhưng sổ ghi {time}", f"{en}, but the log dates it {time}"
-        if logged is not None and logged.rx_ms < arrival.rx_ms:
-            # The door signs for a resent event again, but no event arrives before it is signed.
-            earliest = (logged.signed_ms or 0) - CLOCK_TOLERANCE_MS
-            if logged.rx_ms < earliest <= arrival.rx_ms and not logged.is_confirmed:
-                vi, en = f"{vi}, trước cả lúc ký", f"{en}, before it was signed"
-                self._report_contradicted_receipt("event-redated", name, arrival.jws, vi, en)
-            else:
-                vi, en = (
-                    f"{vi}; chỉ đúng nếu đã gửi hai lần",
-                    f"{en}; correct only if it was sent twice",
-                )
-                self._add_caveat("event-resent", Severity.WARNING, name, vi, en)
-        elif (
-            logged is not None
-            and (logged.is_recorded or self._was_refused_alike(arrival, logged))
-            and any(_can_explain(restore, arrival.rx_ms, logged) for restore in restores)
-        ):
-            vi, en = f"{vi}, gửi lại sau khi khôi phục", f"{en}, resent after a restore"
-            self._add_caveat("event-resent", Severity.WARNING, name, vi, en)
-        elif arrival.is_owed:
-            kind = "event-dropped" if logged is None else "event-redated"
-            self._report_contradicted_receipt(kind, name, arrival.jws, vi, en)
+            if logged.rx_ms < arrival.rx_ms:
+                self._compare_earlier_entry(arrival, logged, vi, en)
+                return
+        loss = self._loss_from_queue(arrival)
+        if arrival.is_owed or self._causes.find(loss):
+            self._report_loss(
+                "event-dropped" if logged is None else "event-redated",
+                name,
+                loss._replace(receipt_key=arrival.jws.kid),
+                Bilingual(vi, en),
+                has_same_decision=logged is not None
+                and (logged.is_recorded or self._was_refused_alike(arrival, logged)),
+            )
         elif arrival.is_owed is not None:
-            vi += "; khi đó sự kiện không nối tiếp chuỗi của một khóa còn hiệu lực"
-            en += "; it did not continue the chain of an active key at that time"
+            vi += "; khi đó sự kiện không nối tiếp chuỗi của khóa"
+            en += "; it did not continue its key's chain at that time"
             self._add_caveat("event-not-logged", Severity.WARNING, name, vi, en)
         else:
             has_event = name in self._envelopes
@@ -307,6 +367,42 @@ class ReceiptReview:
                 else "; add the signed event to the receipts"
             )
             self._add_caveat("receipt-unproven", Severity.INCONCLUSIVE, name, vi, en)
+
+    def _compare_earlier_entry(
+        self, arrival: _Arrival, logged: _LoggedEventDetails, vi: str, en: str
+    ) -> None:
+        # The door signs for a resent event again, but no event arrives before it is signed.
+        earliest = (logged.signed_ms or 0) - CLOCK_TOLERANCE_MS
+        if logged.rx_ms < earliest <= arrival.rx_ms and not logged.is_confirmed:
+            text = Bilingual(f"{vi}, trước cả lúc ký", f"{en}, before it was signed")
+            # No loss of entries makes an event earlier, hence the position 0.
+            loss = Loss(0, received_ms=arrival.rx_ms, receipt_key=arrival.jws.kid)
+            self._report_loss("event-redated", arrival.hash, loss, text, has_same_decision=False)
+        else:
+            vi += "; chỉ đúng nếu đã gửi hai lần"
+            en += "; correct only if it was sent twice"
+            self._add_caveat("event-resent", Severity.WARNING, arrival.hash, vi, en)
+
+    def _loss(self, name: str, position: int, received_ms: int) -> Loss:
+        """Describe the loss of an event that belonged at *position*."""
+        logged, envelope, seen = self._logged.get(name), self._envelopes.get(name), 0
+        signed = self._kept.events.get(name) or (logged and logged.event)
+        if signed:
+            seen = self._causes.last_restore_seen(signed.kid, arrived_before=received_ms)
+        checkpoint = envelope and envelope.seen
+        if checkpoint and self._is_of_this_log(checkpoint.size, checkpoint.root):
+            seen = max(seen, checkpoint.size)
+        if logged is None:
+            return Loss(position, seen, received_ms)
+        return Loss(min(position, logged.position), seen, received_ms, logged.rx_ms)
+
+    def _loss_from_queue(self, arrival: _Arrival) -> Loss:
+        name, later = arrival.hash, arrival.overtaken_by
+        if later is None:
+            return self._loss(name, self._authentic.position + 1, arrival.rx_ms)
+        kids = self._kept.events[name].kid, service_key_id(judged_by(later))
+        loss = self._loss(name, later.position, arrival.rx_ms)
+        return loss._replace(overtaken_ms=later.rx_ms, needed_keys=kids)
 
     def _was_refused_alike(self, arrival: _Arrival, logged: _LoggedEventDetails) -> bool:
         """Return whether a receipt for this same arrival shows the log's refusal, so that the later date did not cause it."""
@@ -349,23 +445,36 @@ class ReceiptReview:
         else:
             self._add_caveat("event-wrongly-refused", Severity.FAILURE, jws.hash, vi, en)
 
-    def _report_contradicted_receipt(
-        self, kind: str, name: str, receipt: ParsedJws, vi: str, en: str
+    def _report_loss(
+        self, kind: str, name: str, loss: Loss, text: Bilingual, *, has_same_decision: bool
     ) -> None:
-        """
-        Report that the log contradicts a receipt.
-
-        If the key that signed the receipt was revoked, it may have been stolen, so the finding is
-        inconclusive instead of a failure.
-        """
-        key = self._authentic.key(receipt.kid)
-        if key is not None and key.status == "revoked":
-            vi, en = f"{vi}; khóa của cổng đã bị thu hồi", f"{en}; the door's key has been revoked"
-            self._add_caveat(kind, Severity.INCONCLUSIVE, name, vi, en)
+        """Report that the log contradicts a receipt. A possible cause makes that inconclusive, and only an unchanged effect lets it pass."""
+        cause = self._causes.find(loss)
+        if cause is None:
+            self._add_caveat(kind, Severity.FAILURE, name, *text, received_ms=loss.received_ms)
+        elif (
+            cause.is_restore
+            and has_same_decision
+            and loss.received_ms in self._logged[name].same_effect_at
+        ):
+            vi, en = f"{text.vi}, gửi lại sau khi khôi phục", f"{text.en}, resent after a restore"
+            self._add_caveat("event-resent", Severity.WARNING, name, vi, en)
         else:
-            self._add_caveat(kind, Severity.FAILURE, name, vi, en)
+            self._add_caveat(
+                kind, Severity.INCONCLUSIVE, name, *text, received_ms=loss.received_ms, cause=cause
+            )
 
-    def _add_caveat(self, kind: str, severity: Severity, name: str, vi: str, en: str) -> None:
+    def _add_caveat(
+        self,
+        kind: str,
+        severity: Severity,
+        name: str,
+        vi: str,
+        en: str,
+        *,
+        received_ms: int | None = None,
+        cause: Cause | None = None,
+    ) -> None:
         label, envelope, logged = name, self._envelopes.get(name), self._logged.get(name)
         affects: tuple[str, ...] = ()
         if envelope is not None:
@@ -373,21 +482,36 @@ class ReceiptReview:
             ballot = getattr(envelope.data, "ballot", None)
             affects = affected_results(service_of(envelope.type) or "", envelope.subject, ballot)
         position = None if logged is None else logged.position
-        self._report(Caveat(kind, "V18", position, f"{label}: {vi}", en, affects, severity))
+        why = Bilingual("", "")
+        if cause is not None:
+            why = Bilingual(
+                f"; {cause.vi} có thể là nguyên nhân", f"; {cause.en} could have caused this"
+            )
+        summary = ""
+        if severity is not Severity.WARNING:
+            summary = concat(self._summarise(kind, name, received_ms), both(*why), ".")
+        vi, en = f"{label}: {vi}{why.vi}", en + why.en
+        self._report(Caveat(kind, "V18", position, vi, en, affects, severity, summary=summary))
+
+    def _summarise(self, kind: str, name: str, received_ms: int | None) -> str:
+        logged = self._logged.get(name)
+        logged_ms = 0 if logged is None else logged.rx_ms
+        received_ms = received_ms or min(self._received.get(name, [logged_ms]))
+        if event := self._envelopes.get(name) or (logged and logged.event):
+            names, who = office_names(self._authentic), event.onbehalfof or event.source
+            what = describe_event(names, who, event.type, received_ms)
+        else:
+            day = format_day(received_ms)
+            what = both(f"Sự kiện {name} ngày {day.vi}", f"The event {name} of {day.en}")
+        times = {"received": format_time(received_ms), "logged": format_time(logged_ms)}
+        vi, en = (text.format(**times) for text in _SUMMARIES.get(kind, _UNPROVEN))
+        return concat(what, " ", both(vi, en))
 
 
-def _can_explain(restore: Restore, received_ms: int, logged: _LoggedEventDetails | None) -> bool:
-    """
-    Return whether *restore* could have lost or moved an event that was received at *received_ms*.
-
-    A restore with pending events keeps the log's old time, so its signed time counts too. Because that time
-    could be post-dated, it explains only an event that kept its arrival time or was resent after that time.
-    """
-    if received_ms <= restore.rx_ms:
-        return True
-    return received_ms <= restore.signed_ms and (
-        logged is None or logged.rx_ms == received_ms or logged.rx_ms >= restore.signed_ms
-    )
+def needed_keys(kept: KeptReceipts) -> set[str]:
+    """Return the keys whose end can make a service turn away one of the kept events."""
+    senders = {jws.kid for jws in kept.events.values()}
+    return senders | {service_key_id(service) for service in SERVICES}
 
 
 def _read_envelope(jws: ParsedJws) -> Envelope | None:

@@ -5,10 +5,11 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from thidua.audit._causes import Causes
 from thidua.audit._caveats import Caveat, CaveatList, short_type
 from thidua.audit._file_review import FileReview
 from thidua.audit._power_review import PowerReview
-from thidua.audit._receipt_review import ReceiptReview
+from thidua.audit._receipt_review import ReceiptReview, needed_keys
 from thidua.audit._seen_review import SeenReview
 from thidua.audit._timing_review import TimingReview
 from thidua.client._receipt_files import KeptReceipts
@@ -81,14 +82,17 @@ class Review:
             else _filter_reporter_by_result(focus, self.caveats.add)
         )
         self._powers = PowerReview(report, focus)
-        receipts = ReceiptReview(evidence.receipts, authentic, folds, report)
+        self._causes = Causes(authentic, needed_keys(evidence.receipts))
+        self._seen = SeenReview(authentic, tiles, self._causes)
+        receipts = ReceiptReview(
+            evidence.receipts, authentic, folds, report, self._causes, self._seen.is_of_this_log
+        )
         self._receipts = receipts if evidence.receipts else None
         self._files = FileReview(evidence.files, report) if evidence.files else None
         self._timing = None
         if folds:
             end_ms = _estimate_end(tiles)
             self._timing = TimingReview(authentic, folds, report, end_ms, receipts.is_confirmed)
-        self._seen = SeenReview(authentic, tiles)
 
     def before_entry(self, entry: Entry) -> None:
         """Let the receipt audit inspect the next log entry before the replay applies it."""
@@ -106,6 +110,7 @@ class Review:
             self._receipts.observe(entry, event)
         if event is not None and entry.refused is None:
             self._powers.observe(entry, event)
+            self._causes.observe(entry, event)
             if event.onbehalfof is not None:
                 what = entry.position, event.subject, short_type(event.data.TYPE)
                 who = event.onbehalfof, event.source.rpartition("/")[2]
@@ -121,10 +126,10 @@ class Review:
         if self._timing is not None:
             self._timing.finish()
         if self._receipts is not None:
-            self._receipts.finish(self._powers.restores)
+            self._receipts.finish()
             passed["V18"] = self._receipts.passed
         disproved = self._receipts is not None and self.caveats.has_failure("V18")
-        if seen := self._seen.finish(self._powers.restores, has_conflicting_receipt=disproved):
+        if seen := self._seen.finish(has_conflicting_receipt=disproved):
             self.caveats.add(seen)
         if self._files is not None:
             self._files.finish()

@@ -5,13 +5,15 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+from thidua._language import both
+from thidua.audit._causes import Loss
 from thidua.audit._caveats import Caveat, Severity
+from thidua.audit._summaries import office_name, office_names
+from thidua.clock import to_ms
 from thidua.signing.base64url import encode_base64url
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from thidua.audit._power_review import Restore
+    from thidua.audit._causes import Causes
     from thidua.audit.authentic import Authenticity
     from thidua.contracts import Event
     from thidua.tlog.tiles import TileFolder
@@ -48,38 +50,43 @@ class SeenReview:
     office alone therefore cannot make the check fail.
     """
 
-    def __init__(self, authentic: Authenticity, tiles: TileFolder) -> None:
+    def __init__(self, authentic: Authenticity, tiles: TileFolder, causes: Causes) -> None:
         self.passed = 0
         self._authentic = authentic
         self._tiles = tiles
+        self._causes = causes
         self._last_consistent: tuple[int, str] | None = None
         self._count = 0
-        # A restore that explains a key's shortest checkpoint explains its longer ones too.
         self._shortest: dict[str, _Claim] = {}
-        self._confirmed_sizes: dict[str, int] = {}
-        # Keyed by the office and the size of the last checkpoint of this log that its key had named before.
-        self._shared_at_most: dict[tuple[str, int], int] = {}
+        # A restore that explains the earliest divergence explains the later ones too, so only that is kept,
+        # by the office's code and the last restore that its key had seen.
+        self._diverges_at: dict[tuple[str, int], int] = {}
+
+    def is_of_this_log(self, size: int, root: str) -> bool:
+        """Return whether a checkpoint is a prefix of this log."""
+        return size <= self._tiles.size and encode_base64url(self._tiles.root(size)) == root
 
     def observe(self, event: Event) -> None:
         """Check the checkpoint that *event* names, if any, and discard it so that checkpoints do not accumulate."""
         for seen, position in self._authentic.seen.items():
             size, root = seen
             if seen == self._last_consistent or (
-                size < position and encode_base64url(self._tiles.root(size)) == root
+                size < position and self.is_of_this_log(size, root)
             ):
                 self._last_consistent = seen
-                self._confirmed_sizes[event.kid] = size
+                self._causes.note_checkpoint(event, size)
                 self.passed += 1
             else:
                 self._count += 1
                 claim = _Claim(size, position, event.kid, event.source)
                 self._shortest[event.kid] = min(self._shortest.get(event.kid, claim), claim)
-                self._limit_shared_history(claim)
+                # A lost event can be resent after newer ones, so the key's own clock tells which came first.
+                restore = self._causes.last_restore_seen(event.kid, signed_by=to_ms(event.time))
+                key = event.source.rpartition("/")[2], restore
+                self._diverges_at[key] = min(self._diverges_at.get(key, size), size, position)
         self._authentic.seen.clear()
 
-    def finish(
-        self, restores: Sequence[Restore], *, has_conflicting_receipt: bool
-    ) -> Caveat | None:
+    def finish(self, *, has_conflicting_receipt: bool) -> Caveat | None:
         """
         Return the finding about the checkpoints that the log lacks, if there are any.
 
@@ -97,15 +104,19 @@ class SeenReview:
             names += ", …" if len(others) > _MAX_NAMED else ""
             vi += f"; khóa khác cũng ghi mã không thuộc sổ ({len(others)}): {names}"
             en += f"; other keys that name such a checkpoint ({len(others)}): {names}"
-        offices = {c.office for c in claims if not any(r.kept < c.size for r in restores)}
+        unexplained: dict[str, int] = {}
+        cause = None
+        for (office, seen), position in self._diverges_at.items():
+            if (cause := self._causes.find(Loss(position, seen))) is None:
+                unexplained[office] = min(unexplained.get(office, position), position - 1)
         severity = Severity.WARNING
-        if not offices:
-            position = [r.position for r in restores if r.kept < first.size][-1]
-            vi += f"; lần khôi phục ở mục {position} có thể là nguyên nhân"
-            en += f"; the restore at entry {position} can explain this"
-        elif len(offices) > 1 or has_conflicting_receipt:
+        if cause is not None and not unexplained:
+            vi += f"; {cause.vi} có thể là nguyên nhân"
+            en += f"; {cause.en} can explain this"
+        elif len(unexplained) > 1 or has_conflicting_receipt:
             severity = Severity.FAILURE
         else:
+            [who] = unexplained
             vi += f"; đề nghị {who} kiểm tra phần mềm gửi và cung cấp biên nhận"
             en += f"; ask {who} to check its client and to provide its receipts"
         return _OtherHistory(
@@ -117,24 +128,14 @@ class SeenReview:
             severity=severity,
             kid=first.kid,
             count=self._count,
-            unexplained=self._find_unexplained(restores),
+            summary=self._summarise(unexplained),
+            unexplained=unexplained,
         )
 
-    def _limit_shared_history(self, claim: _Claim) -> None:
-        key = (claim.office.rpartition("/")[2], self._confirmed_sizes.get(claim.kid, 0))
-        # Neither the checkpoint's last entry nor the event that names it is in the shared part.
-        limit = min(claim.size, claim.position) - 1
-        self._shared_at_most[key] = min(self._shared_at_most.get(key, limit), limit)
-
-    def _find_unexplained(self, restores: Sequence[Restore]) -> dict[str, int]:
-        """
-        Return the offices that still indicate an unrecorded loss, as in ``_OtherHistory.unexplained``.
-
-        This is stricter than the verdict, so that one restore does not hide every later loss: a key that had
-        seen a restore's entry cannot have got its next checkpoint from the history that this restore lost.
-        """
-        unexplained: dict[str, int] = {}
-        for (office, confirmed), limit in self._shared_at_most.items():
-            if not any(r.kept <= limit and confirmed < r.position for r in restores):
-                unexplained[office] = min(unexplained.get(office, limit), limit)
-        return unexplained
+    def _summarise(self, offices: dict[str, int]) -> str:
+        names = office_names(self._authentic)
+        who = ", ".join(office_name(names, code) for code in sorted(offices)[:_MAX_NAMED])
+        return both(
+            f"{who} đã thấy một bản sổ có những mục mà sổ này không còn.",
+            f"{who} saw a version of the log with entries that this one no longer has.",
+        )

@@ -25,6 +25,7 @@ class Findings:
         self._results: dict[str, Result] = {}
         self.caveats: list[Caveat] = []
         self.on_behalf: list[OnBehalf] = []
+        self.names: dict[str, str] = {}
 
     def holds(self, check: str, count: int | None = None, vi: str = "", en: str = "") -> None:
         """Record that a verification check passed for *count* more items, with an optional note in Vietnamese and English."""

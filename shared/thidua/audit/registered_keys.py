@@ -38,10 +38,10 @@ _KEY_EVENT_TYPES: Final = wire_names(
 )
 
 
-def keys_of(folder: Path, size: int) -> dict[str, KeyLine]:
+def keys_of(folder: Path, size: int, until: int | None = None) -> dict[str, KeyLine]:
     """Return every key ever registered, by key id. A separate check covers whether a key was valid when used."""
     keys: dict[str, KeyLine] = {}
-    for entry in _key_registration_entries(TileFolder(folder, size)):
+    for entry in _key_registration_entries(TileFolder(folder, size), until):
         data = recorded_event(entry).data
         match data:
             case LogOpened():
@@ -55,13 +55,13 @@ def keys_of(folder: Path, size: int) -> dict[str, KeyLine]:
     return keys
 
 
-def _key_registration_entries(files: TileFolder) -> Iterator[Entry]:
+def _key_registration_entries(files: TileFolder, until: int | None) -> Iterator[Entry]:
     """
     Yield the log entries that register a public key.
 
     Entries that cannot be parsed are skipped here, because another verification check reports them.
     """
-    for position, raw in files.entries():
+    for position, raw in files.entries(0, until):
         try:
             entry = read_entry(position, raw)
             kind = type_of(payload_of(entry.jws or b"")) if entry.is_recorded else ""

@@ -99,11 +99,11 @@ class Telling:
             )
 
 
-def telling_part(folder: Path, size: int) -> Telling:
+def telling_part(folder: Path, size: int, until: int | None = None) -> Telling:
     """Collect the log entries that belong to secret ballots, without parsing other services' entries."""
     collected = Telling()
     with collected.noting():
-        for position, raw in TileFolder(folder, size).entries():
+        for position, raw in TileFolder(folder, size).entries(0, until):
             if _BALLOTS_SERVICE_MARKER in raw and _is_secret_ballot_entry(
                 entry := read_entry(position, raw)
             ):

@@ -7,7 +7,7 @@ import os
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import Future, as_completed
 from contextlib import contextmanager
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
@@ -18,6 +18,8 @@ from thidua._worker_pools import reporting_lost_workers
 from thidua.audit import workers as parts
 from thidua.audit._honours import check_workbooks
 from thidua.audit._review import NO_EVIDENCE, OnBehalf, PublisherEvidence
+from thidua.audit._summaries import summarise
+from thidua.audit._unknown_entries import UnknownEntry, find_unknown_entry
 from thidua.audit.checks import CHECKS, Result, Verdict
 from thidua.audit.disclosed import DisclosedTo, RowFound, hold
 from thidua.audit.findings import Done, Findings
@@ -62,6 +64,8 @@ class Verified:
     disclosed: tuple[RowFound, ...] = ()
     caveats: tuple[Caveat, ...] = ()
     on_behalf: tuple[OnBehalf, ...] = ()
+    summary: str = ""
+    """The main reason why the log did not pass, in a plain sentence."""
 
     @property
     def fails(self) -> bool:
@@ -155,14 +159,22 @@ def verify(task: Task, progress: Progress = lambda *_: None) -> Verified:
                 findings.not_checked(
                     check, "không có mã xác nhận đọc được", "no checkpoint could be read"
                 )
-        return Verified(task.policy.log.name, 0, "", findings.results())
+        results = findings.results()
+        # The other checks only repeat that there is no checkpoint.
+        summary = summarise([one for one in results if one.check == "V03"], (), {}, None)
+        return Verified(task.policy.log.name, 0, "", results, summary=summary)
     if checkpoint.size == 0:
         findings.fails("V01", None, both("sổ trống, không có gì để kiểm", "the log is empty"))
     if quorum is not None:
         _report_witness_quorum(task, quorum, findings)
     _check_stored_checkpoints(task, checkpoint, findings)
-    published = _read_published_fingerprints(task, checkpoint, findings)
-    counts = _run_workers(task, checkpoint, published, findings, progress)
+    files = TileFolder(task.folder, checkpoint.size)
+    unknown = find_unknown_entry(files)
+    published = _read_published_fingerprints(task, checkpoint, findings, unknown)
+    counts = _run_workers(task, checkpoint, published, findings, progress, unknown)
+    if unknown is not None:
+        _report_unknown_entry(task, unknown, findings)
+        task = replace(task, honours=(), disclosures=())
     findings.nothing("V17", both("không đưa tệp nào", "no files were given"))
     findings.nothing("V18", both("không đưa biên nhận nào", "no receipts were given"))
     check_workbooks(task.honours, task.folder, checkpoint.size, findings)
@@ -177,7 +189,20 @@ def verify(task: Task, progress: Progress = lambda *_: None) -> Verified:
         rows,
         tuple(findings.caveats),
         tuple(findings.on_behalf),
+        summarise(findings.results(), findings.caveats, findings.names, files),
     )
+
+
+def _report_unknown_entry(task: Task, unknown: UnknownEntry, findings: Findings) -> None:
+    """Withhold a pass from every check that must understand all entries. What failed before that entry stays failed."""
+    findings.add_caveat(unknown.caveat)
+    disclosed = ["V19"] if task.honours or task.disclosures else []
+    for check in ("V06", *parts.JUDGED, "V15", "V16", *task.evidence.checks, *disclosed):
+        findings.not_checked(
+            check,
+            f"chỉ kiểm tra được các mục trước mục {unknown.position}",
+            f"only the entries before entry {unknown.position} could be checked",
+        )
 
 
 def _check_checkpoint(task: Task, findings: Findings) -> tuple[Checkpoint | None, Quorum | None]:
@@ -285,16 +310,17 @@ def _check_checkpoint_is_prefix(task: Task, note: KeptNote, files: TileFolder) -
 
 
 def _read_published_fingerprints(
-    task: Task, newest: Checkpoint, findings: Findings
+    task: Task, newest: Checkpoint, findings: Findings, unknown: UnknownEntry | None
 ) -> PublishedPrints | None:
     """
-    Return the latest fingerprints (hashes) of the read models that the operator published.
+    Return the latest fingerprints (hashes) of the read models that the operator published before any *unknown* entry.
 
     If they are unavailable, record the reason and return ``None``.
     """
     try:
         notes = KeptNotes(task.folder, FOLDER).every(newest_first=True)
-        note = next((note for note in notes if not _is_from_later_growth(task, newest, note)), None)
+        known = (note for note in notes if unknown is None or note.position < unknown.position)
+        note = next((note for note in known if not _is_from_later_growth(task, newest, note)), None)
         if note is None:
             findings.not_checked(
                 "V15", "kho lưu không có mã băm công bố", "no published fingerprints"
@@ -319,20 +345,22 @@ def _run_workers(
     published: PublishedPrints | None,
     findings: Findings,
     progress: Progress,
+    unknown: UnknownEntry | None,
 ) -> dict[str, int]:
     """Run the checks that read every entry, in parallel processes, and return their counts."""
     folder, size = task.folder, checkpoint.size
+    until = None if unknown is None else unknown.position - 1
     # Starting a process takes longer than verifying a small log.
     jobs = task.jobs or (1 if size <= SHARE else os.cpu_count() or 1)
     counts: dict[str, int] = {}
     futures: dict[Future[Parts], str | None] = {}
     done = Done.at(task.resume, checkpoint)
     with reporting_lost_workers(), _reduce_garbage_collection(), parts.workers(jobs) as pool:
-        for work in _jobs_reading_log_in_order(task, jobs, size, published, findings):
+        for work in _jobs_reading_log_in_order(task, jobs, size, until, published, findings):
             futures[pool.submit(*work)] = None
         futures[pool.submit(parts.root_part, folder, size, checkpoint.root)] = None
-        ballot_entries = pool.submit(telling_part, folder, size)
-        keys = _load_signature_verification_keys(task, size, findings)
+        ballot_entries = pool.submit(telling_part, folder, size, until)
+        keys = _load_signature_verification_keys(task, size, until, findings)
         bundles, step = -(-size // WIDTH), SHARE // WIDTH
         for first in range(0, bundles, step):
             last = min(first + step, bundles)
@@ -341,12 +369,15 @@ def _run_workers(
             if is_done:
                 findings.holds("V06", min(last * WIDTH, size) - first * WIDTH)
             share_keys = None if is_done else keys
-            futures[pool.submit(parts.share_part, folder, size, first, last, share_keys)] = name
+            job = pool.submit(parts.share_part, folder, size, first, last, share_keys, until)
+            futures[job] = name
         for number, future in enumerate(as_completed(futures), 1):
             share, result = futures[future], future.result()
             for part in result if isinstance(result, tuple) else (result,):
+                if unknown is not None:
+                    part.caveats = list(unknown.limit(part.caveats))
                 _merge_findings(part, findings, counts, published)
-                if share is not None and "V06" in part.held:
+                if share is not None and "V06" in part.held and unknown is None:
                     done.note(share)
             progress(number, len(futures))
     hold_secret_ballots(ballot_entries.result(), findings, task.jobs)
@@ -354,13 +385,23 @@ def _run_workers(
 
 
 def _jobs_reading_log_in_order(
-    task: Task, jobs: int, size: int, published: PublishedPrints | None, findings: Findings
+    task: Task,
+    jobs: int,
+    size: int,
+    until: int | None,
+    published: PublishedPrints | None,
+    findings: Findings,
 ) -> Iterator[tuple[Any, ...]]:
     """Yield the jobs that must read the entries in order: replaying decisions and rebuilding the read models."""
     folder, origin, root = task.folder, task.policy.log.name, task.policy.root_spki
     rebuilding = task.rebuilding if published is not None else None
     context = Held(
-        tuple(task.judges), origin, root, published.position if published else 0, task.evidence
+        tuple(task.judges),
+        origin,
+        root,
+        published.position if published else 0,
+        task.evidence,
+        until,
     )
     if published is not None and rebuilding is None:
         findings.not_checked("V15", "cần cài thidua-services", "needs thidua-services")
@@ -370,7 +411,7 @@ def _jobs_reading_log_in_order(
             findings.not_checked(
                 check, "cần cài thidua-services", "needs the application thidua-services"
             )
-        yield parts.authentic_part, folder, size, origin, root, task.evidence
+        yield parts.authentic_part, folder, size, origin, root, task.evidence, until
     elif root is None:
         reason = "chính sách không nêu khóa gốc", "the policy does not name the root key"
         findings.not_checked("V07", *reason)
@@ -387,7 +428,7 @@ def _jobs_reading_log_in_order(
 
 
 def _load_signature_verification_keys(
-    task: Task, size: int, findings: Findings
+    task: Task, size: int, until: int | None, findings: Findings
 ) -> dict[str, KeyLine] | None:
     """
     Return the public keys for verifying event signatures.
@@ -398,7 +439,7 @@ def _load_signature_verification_keys(
         findings.not_checked("V06", "đã chọn không kiểm chữ ký", "left out on request")
         return None
     try:
-        return keys_of(task.folder, size)
+        return keys_of(task.folder, size, until)
     except (ThiduaError, EnvelopeError, FormError) as error:
         reason = concat("no keys could be read: ", error)
         findings.not_checked("V06", concat("không đọc được khóa: ", error), reason)
@@ -438,6 +479,7 @@ def _merge_findings(
     for caveat in part.caveats:
         findings.add_caveat(caveat)
     findings.on_behalf += part.on_behalf
+    findings.names.update(part.names)
 
 
 def _compare_fingerprints(

@@ -9,12 +9,14 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import Executor, ProcessPoolExecutor, ThreadPoolExecutor
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass, field
+from itertools import islice
 from pathlib import Path
 from typing import Any, NamedTuple, Protocol
 
 from thidua._language import both
 from thidua.audit._caveats import Caveat
 from thidua.audit._review import NO_EVIDENCE, OnBehalf, PublisherEvidence, Review
+from thidua.audit._summaries import office_names
 from thidua.audit.authentic import Authenticity, NotAuthenticError
 from thidua.audit.registered_keys import KeyLine
 from thidua.audit.rejudging import NotFollowingError, Rejudging
@@ -89,6 +91,7 @@ class WorkerFindings:
     versions: Mapping[str, str] = field(default_factory=dict)
     caveats: Sequence[Caveat] = ()
     on_behalf: Sequence[OnBehalf] = ()
+    names: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def is_whole(self) -> bool:
@@ -101,7 +104,8 @@ class Held(NamedTuple):
     The inputs for replaying a log.
 
     They are the decision rules, the log's identifier, the trusted root key, and the log position at which the
-    read-model fingerprints were published. ``evidence`` is compared with the log on the way.
+    read-model fingerprints were published. ``evidence`` is compared with the log on the way. The replay ends
+    at the position ``until``, if that is given.
     """
 
     judges: Sequence[Judge[Any]]
@@ -109,6 +113,7 @@ class Held(NamedTuple):
     root_spki: str | None = None
     published: int = 0
     evidence: PublisherEvidence = NO_EVIDENCE
+    until: int | None = None
 
 
 _CHECK_BY_RULE = {
@@ -124,13 +129,18 @@ _CHECK_BY_RULE = {
 
 
 def share_part(
-    folder: Path, size: int, first: int, last: int, keys: Mapping[str, KeyLine] | None
+    folder: Path,
+    size: int,
+    first: int,
+    last: int,
+    keys: Mapping[str, KeyLine] | None,
+    until: int | None = None,
 ) -> WorkerFindings:
     """
     Check a range of log entries against their stored Merkle hashes (verification check V01).
 
     Entries are stored in numbered files, and the arguments *first* and *last* select the range of files. If
-    public *keys* are given, also verify the entries' signatures (check V06).
+    public *keys* are given, also verify the entries' signatures (check V06), up to the position *until*.
     """
     part, files = (
         WorkerFindings(("V01",) if keys is None else ("V01", "V06")),
@@ -149,7 +159,8 @@ def share_part(
             _check_leaf_hashes(part, entries, hashes, before)
             count += len(entries)
             if keys is not None:
-                signatures += _verify_signatures(part, entries, before, keys)
+                known = entries if until is None else entries[: max(0, until - before)]
+                signatures += _verify_signatures(part, known, before, keys)
             if part.faults:
                 return part
     if part.is_whole:
@@ -260,7 +271,7 @@ def _replay_decisions(
     review = Review(authentic, rejudging.folds, TileFolder(folder, size), context.evidence)
     rejudging.observe_with(review.observe)
     with _catch_and_record_errors(part):
-        for entry in _prefetch_entries(authentic, folder, size):
+        for entry in _prefetch_entries(authentic, folder, size, context.until):
             review.before_entry(entry)
             try:
                 opened = rejudging.take(entry)
@@ -276,6 +287,7 @@ def _replay_decisions(
         else:
             rejudging.finish()
     counts = rejudging.counts
+    part.names = office_names(authentic)
     _mark_checks_passed(part, JUDGED, authentic.position - counts.said)
     _finish_review(part, review)
     part.counts = {
@@ -296,6 +308,7 @@ def authentic_part(
     origin: str,
     root_spki: str | None,
     evidence: PublisherEvidence = NO_EVIDENCE,
+    until: int | None = None,
 ) -> WorkerFindings:
     """
     Check each entry's authenticity without replaying decisions (checks V07 to V12).
@@ -306,11 +319,12 @@ def authentic_part(
     authentic = Authenticity(origin, root_spki, one_reading=True)
     review = Review(authentic, {}, TileFolder(folder, size), evidence)
     with _catch_and_record_errors(part):
-        for entry in _prefetch_entries(authentic, folder, size):
+        for entry in _prefetch_entries(authentic, folder, size, until):
             review.before_entry(entry)
             opened = authentic.take(entry, signatures=False)
             review.observe(entry, opened)
             schema_refusals += opened is None
+    part.names = office_names(authentic)
     _mark_checks_passed(part, AUTHENTIC, authentic.position - schema_refusals)
     _finish_review(part, review)
     part.counts = {"reached": authentic.position, **authentic.record_counts()}
@@ -370,9 +384,12 @@ def rebuilt_part(folder: Path, size: int, to: Held, rebuilding: Rebuilding) -> W
     return part
 
 
-def _prefetch_entries(authentic: Authenticity, folder: Path, size: int) -> Iterator[Entry]:
-    for before, bundle in TileFolder(folder, size).bundles():
-        yield from authentic.read_ahead([*enumerate(bundle, before + 1)])
+def _prefetch_entries(
+    authentic: Authenticity, folder: Path, size: int, until: int | None
+) -> Iterator[Entry]:
+    entries = TileFolder(folder, size).entries(0, until)
+    while bundle := [*islice(entries, WIDTH)]:
+        yield from authentic.read_ahead(bundle)
 
 
 def entries_of(

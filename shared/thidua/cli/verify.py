@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from thidua._language import Message, both, concat, join, labelled
+from thidua._language import both, concat, join, labelled
 from thidua.audit._file_review import hash_files
 from thidua.audit._honours import read_workbook
 from thidua.audit._review import PublisherEvidence
@@ -49,6 +49,21 @@ VERDICT_LABELS = {
 SIGNS = VERDICT_LABELS  # the name in 0.2.0
 
 _MAX_LISTED_RECORDS = 1000
+_NEEDS_INPUT = {
+    "V18": both(
+        "máy chủ không bỏ hay ghi chậm sự kiện nào (cần biên nhận của các đơn vị)",
+        "that the server dropped or delayed no event (this needs the units' receipts)",
+    ),
+    "V04": both(
+        "các bên khác cũng thấy đúng bản sổ này (cần nhân chứng)",
+        "that others were shown the same log (this needs a witness)",
+    ),
+}
+_MALFORMED = both(
+    "các sự kiện bị từ chối vì sai mẫu thực sự sai mẫu",
+    "that the events refused as malformed were malformed",
+)
+_TRUTH = both("nội dung các đơn vị báo cáo là đúng sự thật", "that what the units reported is true")
 _STRICT_FAILURE = both("KHÔNG ĐẠT --strict: có cảnh báo.", "--strict fails on the warnings.")
 
 
@@ -211,7 +226,7 @@ def _report_answer_first(found: Verified, *, strict: bool) -> str:
     others = [one for one in found.results if one not in failed + unchecked]
     fails_on_warnings = strict and found.holds and found.caveats
     return _join_sections(
-        [_STRICT_FAILURE if fails_on_warnings else _format_conclusion(found)],
+        [_STRICT_FAILURE if fails_on_warnings else _format_answer(found)],
         [_format_check(one) for one in failed + unchecked],
         _format_caveats(found),
         _format_log(found),
@@ -327,19 +342,12 @@ def _format_success(verified: Verified) -> str:
         "Every check that had input passed",
     )
     if warnings := sum(caveat.count for caveat in verified.caveats):
-        # In one language, the conclusion comes before the warnings.
-        vi += concat(
-            f"; {warnings} cảnh báo ở ", Message("trên", "dưới", ""), " dựa vào lời bên vận hành"
-        )
-        en += concat(
-            "; warnings ",
-            Message("above", "", "below"),
-            f" that rest on the operator's word: {warnings}",
-        )
+        vi += f"; {warnings} cảnh báo ở trên dựa vào lời bên vận hành"
+        en += f"; warnings above that rest on the operator's word: {warnings}"
     if schema_refusals := verified.counts.get("said"):
         vi += f"; {schema_refusals} mục sai dạng không xét lại được từ kho lưu"
         en += f"; schema refusals that the archive alone cannot prove: {schema_refusals}"
-    return both(vi + ".", en + ".", en_alone=concat(f"PASSED: {verified.size} entries. ", en, "."))
+    return both(vi + ".", en + ".")
 
 
 def _format_conclusion(verified: Verified) -> str:
@@ -353,13 +361,44 @@ def _format_conclusion(verified: Verified) -> str:
         return both(
             concat(f"KHÔNG ĐÚNG: {failure.check}", location, "."),
             f"Verification failed: {failure.check}.",
-            en_alone=concat(f"FAILED: {failure.check}", location, "."),
         )
     if verified.holds:
         return _format_success(verified)
     return both(
         "CHƯA KIỂM HẾT, chưa thể kết luận.", "Not everything could be checked: no conclusion."
     )
+
+
+def _format_answer(verified: Verified) -> str:
+    """Return the first line of a report in one language: what went wrong, or what was proven and what was not."""
+    if verified.fails:
+        return concat(both("KHÔNG ĐÚNG", "Failed"), ": ", verified.summary)
+    if not verified.holds:
+        return concat(both("CHƯA THỂ KẾT LUẬN", "No conclusion"), ": ", verified.summary)
+    verdicts = {result.check: result.verdict for result in verified.results}
+    unproven = [text for check, text in _NEEDS_INPUT.items() if verdicts[check] is Verdict.NOTHING]
+    if verified.counts.get("said"):
+        unproven.append(_MALFORMED)
+    sentences = [
+        both(
+            f"ĐÚNG: {verified.size} mục của sổ đều có chữ ký hợp lệ, không bị sửa sau khi niêm phong và được xét đúng quy tắc.",
+            f"Passed: all {verified.size} entries are validly signed, unchanged since sealing and decided as the rules require.",
+        )
+    ]
+    if verdicts["V18"] is Verdict.HOLDS:
+        sentences.append(
+            both(
+                "Sổ khớp với các biên nhận được cung cấp.",
+                "The log agrees with the given receipts.",
+            )
+        )
+    listed = join("; ", [*unproven, _TRUTH])
+    sentences.append(concat(both("Chưa chứng minh được", "Not proven"), ": ", listed, "."))
+    if warnings := sum(caveat.count for caveat in verified.caveats):
+        sentences.append(
+            both(f"Hãy đọc {warnings} cảnh báo ở dưới.", f"Read the warnings below ({warnings}).")
+        )
+    return join(" ", sentences)
 
 
 @dataclass(frozen=True, slots=True)

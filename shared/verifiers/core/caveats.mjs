@@ -4,13 +4,16 @@
 export const CLOCK_TOLERANCE_MS = 120_000;
 const MAX_LISTED = 25;
 const SEVERITIES = ["failure", "inconclusive", "warning"];
-const VIETNAM_OFFSET_MS = 7 * 3_600_000;
+export const VIETNAM_OFFSET_MS = 7 * 3_600_000;
 
 // Format a time in Vietnam's time zone, as official documents write it.
 export function formatTime(ms) {
   const match = /^(\d+)-(\d+)-(\d+)T(\d+):(\d+)/.exec(new Date(ms + VIETNAM_OFFSET_MS).toJSON());
   return match ? `${match[4]} giờ ${match[5]} ngày ${match[3]}/${match[2]}/${match[1]}` : "(không rõ)";
 }
+
+// Return the day in Vietnam, counted from 1 January 1970.
+export const localDay = (ms) => Math.floor((ms + VIETNAM_OFFSET_MS) / 86_400_000);
 
 export const isoTime = (ms) => new Date(ms).toJSON();
 
@@ -19,7 +22,7 @@ export class Caveats {
   counts = new Map();
   omitted = 0;
 
-  // Add { kind, check, severity, position, subject, vi, en }, or only count it if enough of its kind are listed.
+  // Add { kind, check, severity, position, subject, vi, en, summary }, or only count it if enough of its kind are listed.
   add(caveat) {
     const complete = { severity: "warning", position: null, subject: null, ...caveat };
     const group = `${complete.kind} ${complete.severity}`;

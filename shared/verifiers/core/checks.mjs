@@ -4,6 +4,7 @@
 
 import { leafHash, readBundle, readCheckpoint, readHashTile, readStoredCheckpoints, rootsAtSizes, treeHash, WIDTH } from "./archive.mjs";
 import { areEqual, joinBytes, toHex } from "./bytes.mjs";
+import { Causes } from "./causes.mjs";
 import { Caveats } from "./caveats.mjs";
 import { Commitments } from "./disclosure.mjs";
 import { CheckFailure, TruncatedError, UnreadableError } from "./errors.mjs";
@@ -11,6 +12,9 @@ import { Log, parseEntry } from "./log.mjs";
 import { isNoteSignedBy } from "./notes.mjs";
 import { parseReceiptFiles, ReceiptReview } from "./receipts.mjs";
 import { OperatorReview } from "./review.mjs";
+import { SeenReview } from "./seen.mjs";
+import { summarise } from "./summaries.mjs";
+import { UnknownEntry } from "./unknown.mjs";
 
 const ENTRY_CHECKS = ["V06", "V07", "V08", "V09", "V10", "V12", "V20"];
 const GOOD_VERDICTS = ["holds", "nothing"];
@@ -114,6 +118,12 @@ async function forEachEntry(archive, size, onProgress, visit) {
   }
 }
 
+async function readEntry(archive, size, position) {
+  const index = Math.floor((position - 1) / WIDTH);
+  const bundle = await readBundle(archive, index, Math.min(WIDTH, size - index * WIDTH));
+  return parseEntry(position, bundle[(position - 1) % WIDTH]);
+}
+
 // Run the checks that follow the entries in order, and return what they learnt about the log.
 async function checkEntries({ archive, receipts, disclosures, onProgress }, head, policy, leaves, verdicts, caveats) {
   const log = new Log(head.origin, policy.root);
@@ -121,43 +131,56 @@ async function checkEntries({ archive, receipts, disclosures, onProgress }, head
   const review = new OperatorReview(log, caveats);
   let kept = await parseReceiptFiles([]);
   const areReceiptsRead = await verdicts.attempt(["V18"], async () => (kept = await parseReceiptFiles(receipts)));
-  const receiptReview = new ReceiptReview(kept, log, caveats);
+  const [causes, seen, unknown, names] = [new Causes(log), new SeenReview(), new UnknownEntry(), review.shortNames];
+  const receiptReview = new ReceiptReview(kept, { log, caveats, causes, seen, names });
   const isComplete = await verdicts.attempt([...ENTRY_CHECKS, "V11", "V18", ...(disclosures.length ? ["V19"] : [])], async () => {
     if (!policy.root) throw new UnreadableError("the policy does not name the root key");
     await forEachEntry(archive, head.size, onProgress, async (entry) => {
+      if (unknown.observe(entry)) return;
       receiptReview.beforeEntry(entry);
       await log.verifyEntry(entry);
       review.observe(entry, await receiptReview.observe(entry));
-      if (!entry.refused) commitments.observe(entry.position, entry.event);
+      seen.observe(entry);
+      if (entry.refused) return;
+      commitments.observe(entry.position, entry.event);
+      causes.observe(entry);
     });
   });
   const disclosed = [];
   if (isComplete) {
     review.finish();
+    await seen.compare(leaves, kept.events);
     if (!receipts.length) verdicts.record("V18", "nothing", "no receipts were given");
     else if (areReceiptsRead) {
       await verdicts.attempt(["V18"], async () => {
-        await receiptReview.finish(head.size, review.restores);
+        await receiptReview.finish((unknown.position ?? head.size + 1) - 1);
         if (!receiptReview.passed) verdicts.record("V18", "nothing", "no receipt was confirmed");
       });
     }
     await verdicts.attempt(["V11"], async () => {
       if (leaves.length !== head.size) throw new UnreadableError("the log was not read to its end");
-      if (!(await review.checkSeenCheckpoints(leaves))) verdicts.record("V11", "nothing", "no event names a checkpoint");
+      seen.finish(causes, caveats, names);
+      if (!seen.claims.length) verdicts.record("V11", "nothing", "no event names a checkpoint");
     });
-    for (const { name, read } of disclosures) {
+    if (unknown.position !== null) {
+      unknown.limit(caveats);
+      for (const check of [...ENTRY_CHECKS, "V11", ...(receipts.length ? ["V18"] : []), ...(disclosures.length ? ["V19"] : [])]) {
+        verdicts.record(check, "not-checked", `only the entries before entry ${unknown.position} could be checked`);
+      }
+    }
+    for (const { name, read } of unknown.position === null ? disclosures : []) {
       await verdicts.attempt(["V19"], async () => disclosed.push(...(await commitments.verifyDisclosure(log, name, await read()))));
     }
   }
   const summary = isComplete ? review.summary : {};
-  return { ...summary, disclosed, records: log.onBehalf.length, on_behalf: log.onBehalf, sandbox: log.sandbox, confirmedReceipts: receiptReview.passed };
+  return { ...summary, names, disclosed, records: log.onBehalf.length, on_behalf: log.onBehalf, sandbox: log.sandbox, confirmedReceipts: receiptReview.passed };
 }
 
 // Verify an archive and return the report. `receipts` and `disclosures` are lists of { name, read() }.
 export async function verifyArchive({ archive, loadPolicy, receipts = [], disclosures = [], onProgress = () => {} }) {
   const verdicts = new Verdicts();
   const caveats = new Caveats();
-  const details = { disclosed: [], records: 0, on_behalf: [], cosigners: [] };
+  const details = { names: new Map(), disclosed: [], records: 0, on_behalf: [], cosigners: [] };
   let policy, head;
   await verdicts.attempt(["V03"], async () => {
     policy = await loadPolicy();
@@ -186,6 +209,7 @@ export async function verifyArchive({ archive, loadPolicy, receipts = [], disclo
     if (severity === "inconclusive" && GOOD_VERDICTS.includes(verdicts.byCheck.get(check).verdict)) verdicts.record(check, "not-checked", en, position);
   }
   const checks = [...verdicts.byCheck.values()].sort((a, b) => (a.check < b.check ? -1 : 1));
+  const { names, ...facts } = details;
   return {
     origin: head?.origin ?? null,
     size: head?.size ?? 0,
@@ -195,6 +219,7 @@ export async function verifyArchive({ archive, loadPolicy, receipts = [], disclo
     checks,
     caveats: listed,
     omitted: caveats.omitted,
-    ...details,
+    summary: await summarise(checks, listed, names, (position) => readEntry(archive, head.size, position)),
+    ...facts,
   };
 }

@@ -14,9 +14,12 @@ const GENESIS_TYPES = ["log-opened", "authority-established", ...JUDGES.map(() =
 const KEY_TYPES = /^thidua\.units\.(log-opened\.v1|key-registered\.v[12]|key-rotated\.v1|key-revoked\.v1|invitation-(issued|accepted|revoked)\.v1)$/;
 // The only type that a prepare-only key, or an invitation's one-time key, may sign.
 const ONLY_TYPE = { prepare: "thidua.units.key-rotated.v1", accept: "thidua.units.invitation-accepted.v1" };
-const DAY = 86_400_000;
+export const DAY = 86_400_000;
+export const signedTime = (event) => Date.parse(String(event.time).toUpperCase());
+// Return whether the key is meant for events of this type.
+export const isKeyFor = (key, type) => key.use === "sign" || type === ONLY_TYPE[key.use];
 // Return whether the key may sign an event of this type that arrives at `rx`.
-export const maySign = (key, type, rx) => Boolean(key?.active) && Date.parse(rx) < key.expires && (key.use === "sign" || type === ONLY_TYPE[key.use]);
+const maySign = (key, type, rx) => key?.endedAt === Infinity && Date.parse(rx) < key.expires && isKeyFor(key, type);
 
 // Parse an entry. For a schema refusal, `event` is the operator's summary of the event and `jws` is null.
 export async function parseEntry(position, raw) {
@@ -79,7 +82,7 @@ export class Log {
       const [subject, unit, stated, document] = [event.subject, event.onbehalfof, event.stated, event.document].map((value) => String(value ?? ""));
       this.onBehalf.push({ position, subject, type, unit, recorder, stated, document });
     }
-    if (KEY_TYPES.test(event.type)) this.applyKeyEvent(event, kid, rx);
+    if (KEY_TYPES.test(event.type)) this.applyKeyEvent(event, kid, rx, position);
     if (event.type.startsWith("thidua.units.judge-activated.") && event.subject === this.root.subject) {
       const { service, version, at_once: binding = false } = event.data;
       this.judges.set(service, { version, binding });
@@ -151,25 +154,27 @@ export class Log {
 
   register(kid, owner, alg, spki, use = "sign") {
     if (this.keys.has(kid)) return;
-    this.keys.set(kid, { ...publicKey(alg, spki), owner, use, active: true, expires: Infinity });
+    this.keys.set(kid, { ...publicKey(alg, spki), owner, use, endedAt: Infinity, expires: Infinity });
   }
 
-  applyKeyEvent({ type, source, subject, data }, signedWith, rx) {
+  applyKeyEvent({ type, source, subject, data }, signedWith, rx, position) {
+    const end = (key) => (key.endedAt = Math.min(key.endedAt, position));
     const old = this.keys.get(data.kid);
     if (type.includes("key-registered")) this.register(data.kid, data.owner, data.alg, data.spki, data.use);
     if (type.includes("key-rotated")) {
       this.register(data.new_kid, old.owner, data.alg, data.spki, old.use);
-      old.active = false;
+      end(old);
     }
     if (type.includes("key-revoked")) {
-      Object.assign(old, { active: false, revoked: true });
-      for (const key of this.keys.values()) if (key.issuedWith === data.kid && key.subject === subject) key.active = false;
+      end(old);
+      old.revoked = true;
+      for (const key of this.keys.values()) if (key.issuedWith === data.kid && key.subject === subject) end(key);
     }
     if (type.includes("invitation-issued")) {
       this.register(data.kid, data.owner, data.alg, data.spki, "accept");
       Object.assign(this.keys.get(data.kid), { issuedWith: signedWith, subject, expires: Date.parse(rx) + (data.days ?? 7) * DAY });
     }
     if (type.includes("invitation-accepted") && !data.pending) this.register(data.kid, source, data.alg, data.spki, data.use);
-    if (data.invitation !== undefined) this.keys.get(data.invitation).active = false;
+    if (data.invitation !== undefined) end(this.keys.get(data.invitation));
   }
 }

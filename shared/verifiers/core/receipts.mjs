@@ -1,10 +1,11 @@
 // Check V18: the log agrees with the receipts that publishers kept. A receipts file has one compact JWS per line.
 
 import { CLOCK_TOLERANCE_MS, formatTime } from "./caveats.mjs";
+import { Effects } from "./effects.mjs";
 import { UnreadableError } from "./errors.mjs";
 import { hashOf, isJwsSignedBy, parseJws } from "./jws.mjs";
-import { maySign } from "./log.mjs";
-import { signedTime } from "./review.mjs";
+import { isKeyFor, signedTime } from "./log.mjs";
+import { describeEvent, formatDay } from "./summaries.mjs";
 
 const isText = (...values) => values.every((value) => typeof value === "string");
 const isTimed = ({ origin, rx }) => isText(origin, rx) && !Number.isNaN(Date.parse(rx));
@@ -17,6 +18,13 @@ const LINE_KINDS = new Map([
 ]);
 // A service may drop these events without an entry, so their absence proves nothing.
 const LOG_LEVEL_TYPES = /^thidua\.units\.(judge-activated\.v2|clock-corrected\.v1)$/;
+const UNPROVEN = ["có biên nhận chưa đối chiếu được với bản sao này", "has a receipt that this copy of the log can neither confirm nor contradict"];
+const RECEIPT_SUMMARIES = {
+  "event-dropped": ["đã được máy chủ nhận nhưng không có trong sổ", "was received but is not in the log"],
+  "event-redated": ["có trong sổ, nhưng với thời điểm nhận khác thời điểm mà máy chủ đã ký nhận", "is in the log, but with another time than the server signed for"],
+  "entry-changed": ["có trong sổ, nhưng không đúng vị trí, thời điểm hoặc kết quả ghi trên biên nhận", "is in the log, but not with the place, time or decision that its receipt shows"],
+  "receipt-invalid": ["có biên nhận không do máy chủ của sổ này ký", "has a receipt that this log's server did not sign"],
+};
 
 // Parse the files. No signature is verified yet.
 export async function parseReceiptFiles(files) {
@@ -45,9 +53,11 @@ export class ReceiptReview {
   passed = 0;
   logged = new Map();
   waiting = new Map();
+  received = new Map();
+  effects = new Effects();
 
-  constructor(kept, log, caveats) {
-    Object.assign(this, { kept, log, caveats, events: new Map(kept.events.map((jws) => [jws.hash, jws])) });
+  constructor(kept, { log, caveats, causes, seen, names }) {
+    Object.assign(this, { kept, log, caveats, causes, seen, names, events: new Map(kept.events.map((jws) => [jws.hash, jws])) });
     // `isOwed` stays null until the event's service has passed its arrival time.
     this.arrivals = kept.arrivals.flatMap((jws) =>
       jws.payload.hashes.map((hash, index) => ({ jws, hash, rxMs: Date.parse(jws.payload.rx), preceding: jws.payload.hashes.slice(0, index), isOwed: null })),
@@ -59,8 +69,10 @@ export class ReceiptReview {
       if (!this.waiting.has(queue)) this.waiting.set(queue, []);
       this.waiting.get(queue).push(arrival);
     }
-    this.receipted = new Set([...kept.receipts.map(({ payload }) => payload.hash), ...this.arrivals.map(({ hash }) => hash)]);
-    this.wanted = new Set([...this.receipted, ...kept.events.flatMap(({ hash, payload }) => [hash, payload.prev]), ...kept.countersignatures.map(({ payload }) => payload.hash)]);
+    for (const { hash, rxMs } of [...kept.receipts.map(({ payload }) => ({ hash: payload.hash, rxMs: Date.parse(payload.rx) })), ...this.arrivals]) {
+      this.received.set(hash, [...(this.received.get(hash) ?? []), rxMs]);
+    }
+    this.wanted = new Set([...this.received.keys(), ...kept.events.flatMap(({ hash, payload }) => [hash, payload.prev]), ...kept.countersignatures.map(({ payload }) => payload.hash)]);
   }
 
   // A sandbox keeps one clock for each subject.
@@ -69,25 +81,31 @@ export class ReceiptReview {
   }
 
   // Decide which events were owed an entry before this one, which the log must not have taken yet.
-  beforeEntry({ service, event, rxMs }) {
+  beforeEntry({ position, service, event, rxMs }) {
     const waiting = this.waiting.get(this.queueName(service, event.subject)) ?? [];
     while (waiting.at(-1)?.rxMs < rxMs) {
       const arrival = waiting.pop();
       arrival.isOwed = this.isNextInChain(arrival);
+      arrival.overtakenBy = { position, service, rxMs };
     }
   }
 
-  isNextInChain({ jws, hash, rxMs, preceding }) {
+  isNextInChain({ hash, rxMs, preceding }) {
     const { header, payload: event } = this.events.get(hash);
     const head = this.log.chainHead(event.type.split(".")[1], header.kid);
     // Otherwise a publisher could frame the operator by sending two events in the wrong order.
     const followsPrevious = !(this.logged.get(event.prev)?.rxMs >= rxMs) || preceding.includes(event.prev);
-    const isAdmissible = maySign(this.log.keys.get(header.kid), event.type, jws.payload.rx) && !LOG_LEVEL_TYPES.test(event.type);
+    // The door signs only for a key that it knows, so an unknown key has lost its registration too.
+    const key = this.log.keys.get(header.kid);
+    const isAdmissible = (!key || isKeyFor(key, event.type)) && !LOG_LEVEL_TYPES.test(event.type);
     return head.seq + 1 === event.seq && head.hash === event.prev && followsPrevious && isAdmissible;
   }
 
   // Note the entry if a receipt concerns it, and return whether its publisher countersigned its arrival time.
-  async observe({ position, raw, rx, rxMs, refused, jws, event, kid, hash }) {
+  async observe(entry) {
+    const { position, raw, rx, rxMs, refused, jws, event, kid, hash } = entry;
+    const received = this.received.get(hash) ?? [];
+    if (!refused && this.received.size) this.effects.observe(entry, Math.min(rxMs, ...received));
     if (!this.wanted.has(hash)) return false;
     let isConfirmed = false;
     for (const countersignature of jws ? this.kept.countersignatures : []) {
@@ -96,7 +114,8 @@ export class ReceiptReview {
       isConfirmed ||= isForEntry && (await isJwsSignedBy(countersignature, this.log.keys.get(kid)));
     }
     const signedMs = jws ? signedTime(event) : 0;
-    this.logged.set(hash, { position, rx, rxMs, code: refused?.code ?? null, entryHash: await hashOf(raw), subject: event.subject, signedMs, isConfirmed });
+    const sameEffectAt = received.filter((receivedMs) => refused || this.effects.isSame(entry, receivedMs));
+    this.logged.set(hash, { position, rx, rxMs, code: refused?.code ?? null, entryHash: await hashOf(raw), event, kid, signedMs, isConfirmed, sameEffectAt });
     if (!jws && this.events.has(hash)) {
       const vi = "Sổ ghi nội dung này là sai mẫu. Bên gửi còn giữ bản đã ký; cần kiểm tra đầy đủ để biết việc từ chối có đúng hay không.";
       this.add("receipt-unproven", "inconclusive", hash, vi, "refused as malformed; only thidua verify can check the publisher's copy against the schema");
@@ -104,15 +123,15 @@ export class ReceiptReview {
     return isConfirmed;
   }
 
-  async finish(size, restores) {
-    for (const jws of this.kept.receipts) if (await this.isSignedByDoor(jws, jws.payload.hash)) this.compareReceipt(jws, size, restores);
-    for (const arrival of this.arrivals) if (await this.isSignedByDoor(arrival.jws, arrival.hash)) this.compareArrival(arrival, restores);
+  async finish(size) {
+    for (const jws of this.kept.receipts) if (await this.isSignedByDoor(jws, jws.payload.hash)) this.compareReceipt(jws, size);
+    for (const arrival of this.arrivals) if (await this.isSignedByDoor(arrival.jws, arrival.hash)) this.compareArrival(arrival, size);
     for (const { payload } of this.kept.countersignatures) {
       if (this.logged.get(payload.hash)?.isConfirmed) this.passed += 1;
       else this.add("receipt-unproven", "inconclusive", payload.hash, "Xác nhận của bên gửi không khớp với khóa ký hoặc thời điểm nhận ghi trong sổ.", "the countersignature does not match the log");
     }
     for (const hash of this.events.keys()) {
-      if (this.receipted.has(hash) || this.logged.has(hash)) continue;
+      if (this.received.has(hash) || this.logged.has(hash)) continue;
       this.add("event-not-logged", "warning", hash, "Nội dung này không có trong sổ, và không có biên nhận cho thấy máy chủ đã nhận.", "not in the log, and no receipt shows that the door received it");
     }
   }
@@ -124,7 +143,7 @@ export class ReceiptReview {
     return false;
   }
 
-  compareReceipt(jws, size, restores) {
+  compareReceipt(jws, size) {
     const { hash, position, entry_hash: entryHash, outcome, code, rx } = jws.payload;
     const logged = this.logged.get(hash);
     const hasSameOutcome = logged && (logged.code === null) === (outcome === "recorded");
@@ -134,15 +153,17 @@ export class ReceiptReview {
     }
     const vi = `Biên nhận ghi mục số ${position}, nhận lúc ${formatTime(Date.parse(rx))}`;
     const en = `the receipt states entry ${position}, ${outcome}, received at ${rx}`;
-    const isDeclared = restores.some((restore) => restore.kept < position && canExplain(restore, Date.parse(rx), logged));
-    if (!logged && position > size && !isDeclared) {
+    const loss = this.loss(hash, position, Date.parse(rx));
+    if (!logged && position > size && !this.causes.find(loss)) {
       this.add("receipt-unproven", "inconclusive", hash, `${vi}, nhưng bản sao chỉ có ${size} mục: bản sao đã cũ, hoặc sổ đã bị cắt bớt.`, `${en}; this copy is out of date, or the log was rolled back`);
-    } else if (!logged) this.contradict("event-dropped", jws, hash, `${vi}, nhưng sổ không có nội dung này.`, `${en}; the log does not have the event`);
-    else if (isDeclared && hasSameOutcome) this.add("event-resent", "warning", hash, `${vi}; nội dung đã được gửi lại sau khi khôi phục sổ.`, `${en}; resent after a restore`);
-    else this.contradict("entry-changed", jws, hash, `${vi}, nhưng sổ ghi khác: mục số ${logged.position}, nhận lúc ${formatTime(logged.rxMs)}.`, `${en}; the log has a different entry`);
+    } else if (!logged) this.reportLoss("event-dropped", jws, hash, loss, false, `${vi}, nhưng sổ không có nội dung này.`, `${en}; the log does not have the event`);
+    else {
+      const other = `${vi}, nhưng sổ ghi khác: mục số ${logged.position}, nhận lúc ${formatTime(logged.rxMs)}.`;
+      this.reportLoss("entry-changed", jws, hash, loss, logged.code === code, other, `${en}; the log has a different entry`);
+    }
   }
 
-  compareArrival({ jws, hash, rxMs, isOwed }, restores) {
+  compareArrival({ jws, hash, rxMs, isOwed, overtakenBy }, size) {
     const logged = this.logged.get(hash);
     if (logged?.rxMs === rxMs) {
       this.passed += 1;
@@ -153,12 +174,18 @@ export class ReceiptReview {
     if (logged?.rxMs < rxMs) {
       // The door signs for a resent event again, but no event arrives before it is signed.
       const earliest = logged.signedMs - CLOCK_TOLERANCE_MS;
-      if (logged.rxMs < earliest && earliest <= rxMs && !logged.isConfirmed) this.contradict("event-redated", jws, hash, `${vi}, trước cả lúc bên gửi ký.`, `${en}, before it was signed`);
-      else this.add("event-resent", "warning", hash, `${vi}. Điều này chỉ đúng nếu nội dung được gửi hai lần.`, `${en}; correct only if it was sent twice`);
-    } else if (logged && (logged.code === null || this.wasRefusedAlike(hash, rxMs, logged)) && restores.some((restore) => canExplain(restore, rxMs, logged))) {
-      this.add("event-resent", "warning", hash, `${vi}; nội dung đã được gửi lại sau khi khôi phục sổ.`, `${en}; resent after a restore`);
-    } else if (isOwed) this.contradict(logged ? "event-redated" : "event-dropped", jws, hash, `${vi}.`, en);
-    else if (isOwed === false) this.add("event-not-logged", "warning", hash, `${vi}. Khi đó nội dung không tiếp nối số thứ tự của một khóa còn hiệu lực.`, `${en}; it did not continue the chain of an active key`);
+      if (logged.rxMs < earliest && earliest <= rxMs && !logged.isConfirmed) {
+        // No loss of entries makes an event earlier, hence the position 0.
+        this.reportLoss("event-redated", jws, hash, { position: 0, receivedMs: rxMs }, false, `${vi}, trước cả lúc bên gửi ký.`, `${en}, before it was signed`);
+      } else this.add("event-resent", "warning", hash, `${vi}. Điều này chỉ đúng nếu nội dung được gửi hai lần.`, `${en}; correct only if it was sent twice`);
+      return;
+    }
+    const loss = this.loss(hash, overtakenBy?.position ?? size + 1, rxMs);
+    if (overtakenBy) Object.assign(loss, { overtakenMs: overtakenBy.rxMs, neededKeys: [this.events.get(hash).header.kid, `services/${overtakenBy.service}`] });
+    if (isOwed || this.causes.find(loss)) {
+      const hasSameDecision = logged && (logged.code === null || this.wasRefusedAlike(hash, rxMs, logged));
+      this.reportLoss(logged ? "event-redated" : "event-dropped", jws, hash, loss, hasSameDecision, `${vi}.`, en);
+    } else if (isOwed === false) this.add("event-not-logged", "warning", hash, `${vi}. Khi đó nội dung không tiếp nối số thứ tự của khóa ký.`, `${en}; it did not continue its key's chain`);
     else if (this.events.has(hash)) this.add("receipt-unproven", "inconclusive", hash, `${vi}. Bản sao chưa đến thời điểm đó; cần bản sao mới hơn.`, `${en}; the service has not reached it in this copy`);
     else this.add("receipt-unproven", "inconclusive", hash, `${vi}. Cần kèm theo nội dung đã ký của bên gửi.`, `${en}; add the signed event to the receipts`);
   }
@@ -168,23 +195,32 @@ export class ReceiptReview {
     return this.kept.receipts.some(({ payload }) => payload.hash === hash && payload.code === logged.code && Date.parse(payload.rx) === rxMs);
   }
 
-  // Report that the log contradicts a receipt. A revoked key may have been stolen, so its receipt proves less.
-  contradict(kind, receipt, hash, vi, en) {
-    if (this.log.keys.get(receipt.header.kid).revoked) this.add(kind, "inconclusive", hash, `${vi} Khóa ký biên nhận đã bị thu hồi.`, `${en}; the door's key has been revoked`);
-    else this.add(kind, "failure", hash, vi, en);
+  // Describe the loss of an event that belonged at `position`.
+  loss(hash, position, receivedMs) {
+    const [logged, signed] = [this.logged.get(hash), this.events.get(hash)];
+    const earlier = this.seen.lastSeen(signed?.header.kid ?? logged?.kid, (claim) => claim.rxMs < receivedMs);
+    const own = signed?.payload.seen && this.seen.isOfThisLog(signed.payload.seen) ? signed.payload.seen.size : 0;
+    return { position: Math.min(position, logged?.position ?? position), seen: Math.max(earlier, own), receivedMs, resentMs: logged?.rxMs };
   }
 
-  add(kind, severity, hash, vi, en) {
-    const [logged, event] = [this.logged.get(hash), this.events.get(hash)];
-    const sender = event ? `, ký bằng khóa ${event.header.kid}` : "";
-    const subject = logged?.subject ?? event?.payload.subject ?? null;
-    this.caveats.add({ kind, check: "V18", severity, position: logged?.position ?? null, subject, vi: `${vi} (Mã tra cứu ${hash}${sender}.)`, en: `${hash}: ${en}` });
+  // Report that the log contradicts a receipt. A possible cause makes that inconclusive, and only an unchanged effect lets it pass.
+  reportLoss(kind, receipt, hash, loss, hasSameDecision, vi, en) {
+    const cause = this.causes.find({ ...loss, receiptKey: receipt.header.kid });
+    if (cause?.isRestore && hasSameDecision && this.logged.get(hash).sameEffectAt.includes(loss.receivedMs)) {
+      this.add("event-resent", "warning", hash, `${vi} Nội dung đã được gửi lại sau khi khôi phục sổ.`, `${en}; resent after a restore`);
+    } else this.add(kind, cause ? "inconclusive" : "failure", hash, vi, en, { receivedMs: loss.receivedMs, cause });
   }
-}
 
-// Return whether a restore could have lost or moved an event. A restore with pending events keeps the log's old time, so its signed
-// time counts too. Because that time could be post-dated, it explains only an event that kept its arrival time or was resent after it.
-function canExplain(restore, receivedMs, logged) {
-  if (receivedMs <= restore.rxMs) return true;
-  return receivedMs <= restore.signedMs && (!logged || logged.rxMs === receivedMs || logged.rxMs >= restore.signedMs);
+  add(kind, severity, hash, vi, en, { receivedMs, cause } = {}) {
+    const [logged, signed] = [this.logged.get(hash), this.events.get(hash)];
+    const sender = signed ? `, ký bằng khóa ${signed.header.kid}` : "";
+    const event = signed?.payload ?? logged?.event;
+    const ms = receivedMs ?? Math.min(...(this.received.get(hash) ?? [logged?.rxMs ?? 0]));
+    const what = event ? describeEvent(this.names, event, ms) : { vi: `Sự kiện ${hash} ngày ${formatDay(ms).vi}`, en: `The event ${hash} of ${formatDay(ms).en}` };
+    const why = cause ? { vi: ` Nguyên nhân có thể là ${cause.vi}.`, en: `; ${cause.en} could have caused this` } : { vi: "", en: "" };
+    const [findingVi, findingEn] = RECEIPT_SUMMARIES[kind] ?? UNPROVEN;
+    const summary = severity === "warning" ? undefined : { vi: `${what.vi} ${findingVi}.${why.vi}`, en: `${what.en} ${findingEn}${why.en}.` };
+    const place = { position: logged?.position ?? null, subject: logged?.event.subject ?? event?.subject ?? null };
+    this.caveats.add({ kind, check: "V18", severity, ...place, vi: `${vi}${why.vi} (Mã tra cứu ${hash}${sender}.)`, en: `${hash}: ${en}${why.en}`, summary });
+  }
 }

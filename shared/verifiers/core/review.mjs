@@ -1,19 +1,17 @@
 // The review of what rests on the operator's word, as far as it needs no decision rules.
 
-import { rootsAtSizes } from "./archive.mjs";
-import { toBase64url } from "./bytes.mjs";
 import { CLOCK_TOLERANCE_MS, formatTime, isoTime } from "./caveats.mjs";
-import { WEEK } from "./log.mjs";
-
-export const signedTime = (event) => Date.parse(String(event.time).toUpperCase());
+import { signedTime, WEEK } from "./log.mjs";
+import { describeEvent } from "./summaries.mjs";
 
 export class OperatorReview {
-  restores = [];
   summary = { authority: null, firstArrival: null, lastArrival: null, refused: 0 };
   names = new Map();
+  shortNames = new Map();
   latestMs = 0;
+  // A clock correction sets the log's time back, but takes back nothing that an earlier time showed.
+  peakMs = 0;
   wrongClockMs = null;
-  seen = new Map();
   rootKids = new Set();
   isHandedOver = false;
   rootUses = new Map();
@@ -31,12 +29,9 @@ export class OperatorReview {
     if (!jws) this.reportSchemaRefusal(entry);
     // A sandbox lets the publisher choose the arrival time.
     else if (!this.log.sandbox && !isConfirmed && !event.source.startsWith("/services/")) this.reviewArrival(entry);
+    this.peakMs = Math.max(this.peakMs, rxMs);
     // After a correction, a service that could not go back keeps the wrong time.
     if (this.wrongClockMs === null || Math.abs(rxMs - this.wrongClockMs) > WEEK) this.latestMs = Math.max(this.latestMs, rxMs);
-    if (jws && event.seen) {
-      const id = `${event.source} ${event.seen.size} ${event.seen.root}`;
-      if (!this.seen.has(id)) this.seen.set(id, { size: event.seen.size, root: event.seen.root, position, office: event.source });
-    }
     if (entry.refused) this.summary.refused += 1;
     else {
       this.countKeyUse(entry);
@@ -59,16 +54,18 @@ export class OperatorReview {
     const caveat = { check: "V10", position, subject: event.subject };
     const vi = `${this.nameOf(event.source)} ký nội dung này lúc ${formatTime(signedMs)}, nhưng sổ ghi đã nhận từ ${formatTime(rxMs)}`;
     const en = `${event.type} by ${kid} was signed at ${isoTime(signedMs)} but is dated ${isoTime(rxMs)}`;
-    if (rxMs >= this.latestMs - CLOCK_TOLERANCE_MS) {
+    if (rxMs >= this.peakMs - CLOCK_TOLERANCE_MS) {
       this.caveats.add({ ...caveat, kind: "arrival-differs", vi: `${vi}. Có thể do đồng hồ của một bên chạy sai.`, en });
       return;
     }
+    const what = describeEvent(this.shortNames, event, signedMs);
     this.caveats.add({
       ...caveat,
+      summary: { vi: `${what.vi} được sổ ghi là đã nhận trước khi ký.`, en: `${what.en} is dated before it was signed.` },
       kind: "arrival-conflict",
       severity: "inconclusive",
-      vi: `${vi}, trong khi trước đó sổ đã có mục nhận lúc ${formatTime(this.latestMs)}. Có dấu hiệu ghi lùi thời điểm nhận; cần kiểm tra đầy đủ để biết có ảnh hưởng đến việc xét đúng hạn hay không.`,
-      en: `${en} and follows an entry of ${isoTime(this.latestMs)}; only thidua verify can tell whether this decides a deadline`,
+      vi: `${vi}, trong khi trước đó sổ đã có mục nhận lúc ${formatTime(this.peakMs)}. Có dấu hiệu ghi lùi thời điểm nhận; cần kiểm tra đầy đủ để biết có ảnh hưởng đến việc xét đúng hạn hay không.`,
+      en: `${en} and follows an entry of ${isoTime(this.peakMs)}; only thidua verify can tell whether this decides a deadline`,
     });
   }
 
@@ -119,10 +116,13 @@ export class OperatorReview {
         break;
       case "authority-established":
         this.names.set(`/authorities/${data.authority}`, data.name_vi);
+        this.shortNames.set(data.authority, data.name_vi);
         this.summary.authority ??= data.name_vi;
         break;
       case "unit-registered":
+      case "unit-renamed":
         this.names.set(`/units/${data.unit}`, data.name_vi);
+        this.shortNames.set(data.unit, data.short_vi);
         break;
       case "key-registered":
         this.addKey(position, data.kid, data.owner, this.isSignedByOwner(entry, data.owner));
@@ -138,7 +138,6 @@ export class OperatorReview {
         if (this.addedKeys.has(data.kid)) this.addedKeys.set(data.new_kid, { position, owner: event.source, events: 0 });
         break;
       case "log-restored":
-        this.restores.push({ position, rxMs, signedMs: signedTime(event), kept: data.position });
         this.caveats.add({
           kind: "restore",
           check: "V05",
@@ -159,32 +158,6 @@ export class OperatorReview {
         break;
       default:
     }
-  }
-
-  // Check V11 and return the number of checkpoints that publishers named. A declared restore explains a lost one.
-  // Any other fails the check only if several offices name one, or if a signed receipt contradicts the log too.
-  async checkSeenCheckpoints(leaves) {
-    const seen = [...this.seen.values()].sort((a, b) => a.size - b.size);
-    const sizes = seen.filter(({ size, position }) => Number.isInteger(size) && size < position).map(({ size }) => size);
-    const roots = await rootsAtSizes(leaves, sizes);
-    const others = seen.filter(({ size, root, position }) => size >= position || !roots.has(size) || toBase64url(roots.get(size)) !== root);
-    if (others.length) {
-      const [{ size, position, office }] = others;
-      const offices = new Set(others.filter((other) => !this.restores.some(({ kept }) => kept < other.size)).map((other) => other.office));
-      const fails = offices.size > 1 || (offices.size === 1 && this.caveats.hasFailure("V18"));
-      let advice = fails ? "" : " Đề nghị đơn vị kiểm tra phần mềm gửi và cung cấp biên nhận.";
-      if (offices.size > 1) advice = ` Có ${offices.size} cơ quan, đơn vị đã thấy bản sổ khác.`;
-      if (!offices.size) advice = " Nguyên nhân có thể là lần khôi phục đã ghi trong sổ.";
-      this.caveats.add({
-        kind: "other-history",
-        check: "V11",
-        severity: fails ? "failure" : "warning",
-        position,
-        vi: `${this.nameOf(office)} đã thấy một bản sổ gồm ${size} mục, khác với sổ này.${advice}`,
-        en: `${office.split("/").at(-1)} saw a checkpoint of ${size} entries that is not part of this log`,
-      });
-    }
-    return seen.length;
   }
 
   finish() {

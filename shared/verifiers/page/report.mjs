@@ -57,17 +57,18 @@ function conclusionBox(outcome, title, text) {
   return box;
 }
 
-function conclude({ holds, fails, checks, caveats, omitted, size }, damaged) {
+function conclude({ holds, fails, checks, caveats, omitted, size, summary }, damaged) {
   const numbers = (verdict) => checks.filter((result) => result.verdict === verdict).map(({ check }) => check).join(", ");
+  const titles = (verdict) => checks.filter((result) => result.verdict === verdict).map(({ check }) => `“${CHECK_TITLES[check]}”`).join(", ");
   const limit = "Kết luận này không xác nhận điểm, thứ hạng hay kết quả biểu quyết là đúng; xem phần V.";
   if (fails) {
-    return conclusionBox("fails", "KHÔNG ĐẠT", `Bản sao có sai lệch ở nội dung kiểm tra ${numbers("fails")}. Đề nghị giữ nguyên bản sao và các biên nhận làm bằng chứng, đồng thời yêu cầu đơn vị vận hành giải trình.`);
+    return conclusionBox("fails", "KHÔNG ĐẠT", `${summary?.vi ?? `Bản sao không đạt yêu cầu ${titles("fails")}.`} Sai lệch thuộc nội dung kiểm tra ${numbers("fails")}. Đề nghị giữ nguyên bản sao và các biên nhận làm bằng chứng, đồng thời yêu cầu đơn vị vận hành giải trình.`);
   }
   if (damaged.size > 0) {
     return conclusionBox("inconclusive", "CHƯA ĐỦ CĂN CỨ KẾT LUẬN", `Bản sao bị hỏng, không đọc được tệp ${[...damaged].join(", ")}. Đề nghị tải lại kho lưu rồi kiểm tra lại.`);
   }
   if (!holds) {
-    return conclusionBox("inconclusive", "CHƯA ĐỦ CĂN CỨ KẾT LUẬN", `Chưa kết luận được nội dung kiểm tra ${numbers("not-checked")}; lý do nêu tại phần III và phần IV. Đề nghị bổ sung tài liệu còn thiếu hoặc kiểm tra đầy đủ theo phần V.`);
+    return conclusionBox("inconclusive", "CHƯA ĐỦ CĂN CỨ KẾT LUẬN", `${summary ? `${summary.vi} ` : ""}Chưa kết luận được nội dung kiểm tra ${numbers("not-checked")}; lý do nêu tại phần III và phần IV. Đề nghị bổ sung tài liệu còn thiếu hoặc kiểm tra đầy đủ theo phần V.`);
   }
   const passed = `Trong phạm vi các nội dung đã kiểm tra, không phát hiện sai lệch ở ${formatCount(size)} mục của sổ.`;
   return caveats.length
