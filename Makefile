@@ -17,8 +17,9 @@ SYSTEM := (system or postgres or redis or ballots or foreign)
 EVERYDAY := not $(SYSTEM) and not $(BROWSER) and not long
 SLOW := $(shell grep ^tests tests/slow.txt)
 SEEDS ?= $(shell od -An -N3 -tu4 /dev/urandom)
-LONG_RUNS := THIDUA_RULES=300 THIDUA_SWEEP=each THIDUA_MUTATIONS=300 THIDUA_ACTIVATIONS=all THIDUA_TEST_INPUTS=200000 THIDUA_TEST_DOOR_EXAMPLES=150 THIDUA_TEST_DOOR_LOGS=3
+LONG_RUNS := THIDUA_RULES=300 THIDUA_SWEEP=each THIDUA_MUTATIONS=300 THIDUA_ACTIVATIONS=all THIDUA_CROSSINGS=all THIDUA_TEST_INPUTS=200000 THIDUA_TEST_DOOR_EXAMPLES=150 THIDUA_TEST_DOOR_LOGS=3
 LONG_TESTS := tests/released/test_data.py tests/rules tests/publishers tests/audit/foreign tests/ballots/kills tests/portal/journeys \
+  tests/audit/test_administrative_events.py tests/audit/test_honest_operator.py \
   tests/system/test_judge_activation.py tests/system/test_examples.py tests/door/test_mutations.py tests/door/test_openapi.py tests/door/test_accepted_events_verify.py tests/portal/features/corrections/test_remedies.py \
   tests/portal/features/workspace/correcting tests/shared/voting/test_belenios_tool.py tests/tools/serve/test_serve.py tests/tools/serve/test_alarm.py \
   tests/tools/serve/test_door_key.py tests/tools/serve/test_procedures.py tests/tools/serve/test_damage.py tests/tools/serve/test_root_key.py

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import dataclasses
 import json
+from base64 import urlsafe_b64decode
 from datetime import datetime
+from functools import cache
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from services.archive.store import Archive
@@ -23,7 +25,9 @@ from thidua.client.receipts import DOOR_KID, ReceiptClaims, hash_in, sign_receip
 from thidua.clock import format_ms, to_ms
 from thidua.contracts import SERVICES
 from thidua.contracts.envelope import Seen
-from thidua.log.entry import read_entry, write_schema_refusal
+from thidua.contracts.units import JudgeActivatedV2
+from thidua.deciding.judge_versions import NEWEST
+from thidua.log.entry import read_entry, write_recorded, write_refused, write_schema_refusal
 from thidua.signing import Algorithm, SigningKey, parse_jws
 from thidua.signing.base64url import encode_base64url
 from thidua.tlog.merkle import leaf_hash, root_of
@@ -31,6 +35,7 @@ from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
     from pathlib import Path
 
     from thidua.audit.verifying import Verified
@@ -38,6 +43,10 @@ if TYPE_CHECKING:
 
 ORIGIN = "so.example.vn/p0"
 CYCLE = "BVHTTDL/BGPB/2020"
+FUTURE_TYPE = "thidua.units.anything-happened.v1"
+"""An event type that no release knows."""
+load_key = cache(SigningKey.from_pem)
+"""Cached, because loading an RSA key is slow."""
 
 
 def at(text: str) -> datetime:
@@ -46,7 +55,7 @@ def at(text: str) -> datetime:
 
 
 def payload(jws: str) -> dict[str, Any]:
-    return json.loads(parse_jws(jws).payload)
+    return json.loads(urlsafe_b64decode(jws.split(".")[1] + "=="))
 
 
 class Sent(NamedTuple):
@@ -58,16 +67,21 @@ class Sent(NamedTuple):
 
 
 class HonestYear(PureDoor):
-    """The seed year up to the chair's election, on a log that is not a sandbox. Its keys are under *folder*."""
+    """
+    The seed year up to the chair's election, on a log that is not a sandbox. Its keys are under *folder*.
 
-    def __init__(self, folder: Path) -> None:
+    ``successors`` holds the id and the key that replaced the first key of a unit or of the door.
+    """
+
+    def __init__(self, folder: Path, judge_version: int | None = None) -> None:
         seed = read_scenario(SEED)
         lines = tuple(line for line in seed.lines if line.arrival_time < at("11-21 09:45"))
-        setup = seed.setup.model_copy(update={"origin": ORIGIN})
+        setup = seed.setup.model_copy(update={"origin": ORIGIN, "judge_version": judge_version})
         self.scenario = dataclasses.replace(
             seed, setup=setup, lines=lines, numbers=seed.numbers[: len(lines)]
         )
         self.folder, self.sent = folder, []
+        self.successors, self.stopped = {}, set()
         self.founding = founding = plan_sandbox_log(self.scenario, folder)
         super().__init__(founding)
         ScenarioPlayer(
@@ -83,7 +97,8 @@ class HonestYear(PureDoor):
         return next(
             sent
             for sent in reversed(self.sent)
-            if f".{name}." in payload(sent.jws)["type"] and parse_jws(sent.jws).kid == f"{unit}/1"
+            if f".{name}." in payload(sent.jws)["type"]
+            and payload(sent.jws)["source"] == f"/units/{unit}"
         )
 
 
@@ -95,7 +110,8 @@ class Operator(PureDoor):
     """
 
     def __init__(self, year: HonestYear, size: int) -> None:
-        self.year, self.kept, self.witnessed, self.stopped = year, [], [], set()
+        self.year, self.size, self.kept, self.witnessed = year, size, [], []
+        self.successors, self.stopped = dict(year.successors), set(year.stopped)
         self.signer = NoteSigner(
             ORIGIN, load_or_create_key(year.folder / "keys" / CHECKPOINT_KEY, Algorithm.EDDSA)
         )
@@ -105,6 +121,7 @@ class Operator(PureDoor):
 
     def roll_back(self, entries: list[bytes]) -> None:
         """Restart all services from *entries*."""
+        self._future_judges = {}
         PureDoor.__init__(self, self.year.founding)
         # The first entries were just signed anew, and an ECDSA signature differs each time.
         self.raw[:] = entries[: len(self.raw)]
@@ -118,8 +135,12 @@ class Operator(PureDoor):
 
     def acknowledge(self, jws: str, arrival: datetime) -> None:
         """Give the publisher a signed 202."""
-        key, rx = self.year.founding.services["door"], format_ms(to_ms(arrival))
-        self.kept += [jws, *sign_arrivals(ORIGIN, rx, [parse_jws(jws).hash], key, DOOR_KID)]
+        kid, key = self.door_key()
+        rx = format_ms(to_ms(arrival))
+        self.kept += [jws, *sign_arrivals(ORIGIN, rx, [parse_jws(jws).hash], key, kid)]
+
+    def door_key(self) -> tuple[str, SigningKey]:
+        return self.successors.get("door", (DOOR_KID, self.year.founding.services["door"]))
 
     def record(self, jws: str, arrival: datetime) -> None:
         """Judge an event, and give the publisher a signed receipt."""
@@ -130,25 +151,40 @@ class Operator(PureDoor):
         signed, event = parse_jws(jws), payload(jws)
         fields = {name: event[name] for name in ("seq", "prev", "id", "type", "subject")}
         summary = {"hash": signed.hash, "kid": signed.kid, **fields}
-        by = f"{event['type'].split('.')[1]}/{JUDGES[0].version}"
+        by = self.judge_in_force(event["type"].split(".")[1])
         self._append(
             [write_schema_refusal(to_ms(arrival), by, "TEXT_NOT_NFC", {"path": "/data"}, summary)]
         )
         self._issue_receipt(jws)
 
-    def entry(self, jws: str) -> Entry:
-        entries = (read_entry(n, self.raw[n - 1]) for n in range(len(self.raw), 0, -1))
-        return next(entry for entry in entries if hash_in(entry) == parse_jws(jws).hash)
+    def judge_in_force(self, service: str) -> str:
+        return f"{service}/{self._deciders[service].state.fold.version()}"
+
+    def record_as_future_release(self, jws: str, arrival: datetime) -> None:
+        """Record an event of the units service that only a later release would accept."""
+        self._append([write_recorded(to_ms(arrival), self.judge_in_force("units"), jws.encode())])
+
+    def earliest_arrival(self, service: str) -> int:
+        return self._deciders[service].state.arrivals.least(service)
+
+    def entries(self) -> list[Entry]:
+        return [read_entry(position, raw) for position, raw in enumerate(self.raw, 1)]
+
+    def entry(self, jws: str) -> Entry | None:
+        wanted = parse_jws(jws).hash
+        return next((entry for entry in reversed(self.entries()) if hash_in(entry) == wanted), None)
 
     def publisher(self, code: str, seen: Seen | None = None) -> Publisher:
         """Return a unit's own system, or the root key for the authority, ready to continue this log."""
         founding = self.year.founding
         if code == founding.authority:
             source, kid, key = f"/authorities/{code}", founding.root_kid, founding.root
+        elif code in self.successors:
+            source, (kid, key) = f"/units/{code}", self.successors[code]
         else:
             algorithm = Algorithm(self.year.scenario.setup.publishers[code])
             pem = (self.year.folder / "keys" / f"{code}.pem").read_bytes()
-            source, kid, key = f"/units/{code}", f"{code}/1", SigningKey.from_pem(pem, algorithm)
+            source, kid, key = f"/units/{code}", f"{code}/1", load_key(pem, algorithm)
         heads = {service: self.head(kid, service) for service in SERVICES}
         return Publisher(ORIGIN, source, kid, key, heads, seen)
 
@@ -187,7 +223,29 @@ class Operator(PureDoor):
 
     def _issue_receipt(self, jws: str) -> None:
         claims = ReceiptClaims.of(ORIGIN, parse_jws(jws).hash, self.entry(jws))
-        self.kept += [jws, sign_receipt(claims, self.year.founding.services["door"])]
+        kid, key = self.door_key()
+        self.kept += [jws, sign_receipt(claims, key, kid)]
+
+    def _append(self, raw: Sequence[bytes]) -> None:
+        """Append entries. The judges take those of a later release as refused, which only continues the chain."""
+        for data in raw:
+            entry = read_entry(len(self.raw) + 1, data)
+            by = self._future_judges.get(entry.by.partition("/")[0], entry.by)
+            readable = data
+            if entry.is_recorded:
+                event = payload(entry.jws.decode())
+                is_future_judge = (
+                    event["type"] == JudgeActivatedV2.TYPE and event["data"]["version"] > NEWEST
+                )
+                if is_future_judge:
+                    self._future_judges[event["data"]["service"]] = "{service}/{version}".format(
+                        **event["data"]
+                    )
+                if is_future_judge or event["type"] == FUTURE_TYPE:
+                    readable = write_refused(entry.rx_ms, entry.by, "TYPE_UNKNOWN", {}, entry.jws)
+            super()._append([readable])
+            self.raw[-1] = data.replace(f'"by":"{entry.by}"'.encode(), f'"by":"{by}"'.encode(), 1)
 
     def _wake(self, service: str, subject: str, rx_ms: int) -> bool:
+        rx_ms = max(rx_ms, self.earliest_arrival(service))
         return service not in self.stopped and super()._wake(service, subject, rx_ms)

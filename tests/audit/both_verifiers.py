@@ -1,0 +1,92 @@
+"""Verification of an operator's log by ``thidua verify`` and by the JavaScript verifier."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+from contextlib import contextmanager
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from tests.audit.copies import Copy
+from thidua.tlog.policy import write_policy
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+    from tests.audit.dishonest import Operator
+
+EXIT_CODES = {"holds": 0, "nothing": 0, "not-checked": 9, "fails": 4}
+NEEDING_RULES = {"arrival-conflict", "event-wrongly-refused"}
+"""What the JavaScript verifier reports as inconclusive, and ``thidua verify`` settles."""
+
+
+class Report(NamedTuple):
+    """One verifier's ``--json`` output."""
+
+    document: dict[str, Any]
+
+    @property
+    def checks(self) -> dict[str, int]:
+        """The exit code that each check asks for, except V15: these archives publish no read models."""
+        results = self.document["checks"]
+        return {r["check"]: EXIT_CODES[r["verdict"]] for r in results if r["check"] != "V15"}
+
+    @property
+    def exit_code(self) -> int:
+        return next((code for code in (4, 9) if code in self.checks.values()), 0)
+
+    def __repr__(self) -> str:
+        checks = {check: code for check, code in self.checks.items() if code}
+        caveats = [(c["kind"], c["severity"], c["position"]) for c in self.document["caveats"]]
+        return f"{checks} {[caveat for caveat in caveats if caveat[0] != 'root-key']}"
+
+
+class Reports(NamedTuple):
+    python: Report
+    javascript: Report
+
+    def disagreements(self) -> dict[str, tuple[int, int]]:
+        """Return the checks on which the verifiers differ, except where the manual says that only the rules decide."""
+        first, second = self.python.checks, self.javascript.checks
+        if first["V13"] == 4:
+            # Only one verifier can find a wrong decision, and it reads no further.
+            return {}
+        settled = {
+            caveat["check"]
+            for report in self
+            for caveat in report.document["caveats"]
+            if caveat["kind"] in NEEDING_RULES
+        }
+        return {
+            check: (first[check], code)
+            for check, code in second.items()
+            if first[check] != code and not (code == 9 and check in settled)
+        }
+
+
+@contextmanager
+def both_verifiers(folder: Path) -> Iterator[Callable[[Operator], dict[str, Reports]]]:
+    """Yield a function that seals an operator's log in *folder*, and verifies it alone and with the receipts."""
+    command = ["node", Path(__file__).with_name("verify_many.mjs")]
+    pipe = subprocess.PIPE
+    with subprocess.Popen(command, stdin=pipe, stdout=pipe, encoding="utf-8") as node:
+
+        def verify(operator: Operator, kept: list[str]) -> Reports:
+            policy = write_policy(operator.policy)
+            task = {"folder": str(folder), "policy": policy, "receipts": "\n".join(kept)}
+            print(json.dumps(task), file=node.stdin, flush=True)
+            try:
+                first = operator.audit(folder, kept).document()
+            finally:
+                # An answer that is left unread would be taken for the next log's.
+                second = json.loads(node.stdout.readline())
+            return Reports(Report(first), Report(second))
+
+        def seal_and_verify(operator: Operator) -> dict[str, Reports]:
+            Copy(folder, operator.signer, operator.policy).sealed_again(operator.raw)
+            alone = verify(operator, [])
+            with_receipts = verify(operator, operator.kept) if operator.kept else alone
+            return {"alone": alone, "with receipts": with_receipts}
+
+        yield seal_and_verify
