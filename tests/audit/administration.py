@@ -230,10 +230,9 @@ def services_key_revoked_or_leaked(office):
 
 
 @builder(u.KeyRotated)
-def doors_and_services_key_not_rotated(office):
-    """The judge refuses both, because only an office can rotate its key."""
-    for holder in ("door", office.service):
-        office.rotate(holder, outcome="refused")
+def doors_key_not_rotated(office):
+    """Only an office can rotate its key. A deciding service cannot even try, because V13 rejects the entry."""
+    office.rotate("door", outcome="refused")
 
 
 @builder(u.ClockCorrected)
