@@ -21,8 +21,9 @@ from services.ballots.domain.voting.agenda import (
     agenda_item,
     candidates_for_award_title,
 )
+from services.ballots.domain.voting.attendance import end_of_wait, units_awaited
 from services.ballots.domain.voting.ballot import Ballot
-from services.ballots.domain.voting.early_closing import earliest_closing, units_awaited
+from services.ballots.domain.voting.early_closing import earliest_closing
 from services.ballots.domain.voting.opening import voter_roll
 from thidua.contracts.ballots import ConferenceOpened, Divergence
 from thidua.contracts.base import next_year
@@ -54,6 +55,7 @@ __all__ = [
     "available_actions",
     "commendation_titles",
     "earliest_closing",
+    "end_of_wait",
     "has_results",
     "has_stated_typing_error",
     "has_unclosed_conference",

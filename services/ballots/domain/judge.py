@@ -269,7 +269,7 @@ def due_derived_events(view: View[Cycle], subject: str, rx: datetime) -> tuple[D
     if not cycle.frame.opened:
         return ()
     for ballot in cycle.ballots.values():
-        expires_at = lifecycle.ballot_expiry_time(ballot, cycle)
+        expires_at = lifecycle.ballot_expiry_time(ballot, cycle, view.version)
         if expires_at is not None and expires_at <= rx:
             expiry_events = lifecycle.expire_ballot(ballot, cycle, view, rx)
             return tuple(replace(derived, cause=ballot.opened_by) for derived in expiry_events)
@@ -279,7 +279,10 @@ def due_derived_events(view: View[Cycle], subject: str, rx: datetime) -> tuple[D
 def next_timer_deadline(view: View[Cycle], subject: str) -> datetime | None:
     """Return the next time at which a ballot closes, or at which a secret ballot's decryption deadline passes."""
     cycle = view.cycle(subject)
-    ends = (lifecycle.ballot_expiry_time(ballot, cycle) for ballot in cycle.ballots.values())
+    ends = (
+        lifecycle.ballot_expiry_time(ballot, cycle, view.version)
+        for ballot in cycle.ballots.values()
+    )
     return min((moment for moment in ends if moment is not None), default=None)
 
 

@@ -18,6 +18,7 @@ from services.ballots.domain.recheck import circumstances, comparison
 from services.ballots.domain.secret_ballots import drafting, elections, secret_voting, trustees
 from services.ballots.domain.topic import Topic
 from services.ballots.domain.voting import (
+    attendance,
     ballot,
     counting,
     early_closing,
@@ -110,11 +111,20 @@ def evolve_cycle_state(cycle: Cycle, event: Event) -> Cycle:
         cycle = replace(cycle, frame=frame)
     if event.subject != frame.subject:
         return cycle
-    if isinstance(data, b.BallotEventWithdrawn) and (item := withdrawn_event_data(data)):
-        return TOPIC_OF[type(item)].undo(cycle, item) or cycle
+    withdrawn = withdrawn_event_data(data) if isinstance(data, b.BallotEventWithdrawn) else None
+    if withdrawn:
+        after = TOPIC_OF[type(withdrawn)].undo(cycle, withdrawn) or cycle
+    else:
+        after = _evolve_topics(cycle, event)
+    if isinstance(item := withdrawn or data, attendance.Changes):
+        return attendance.note_change(cycle.conferences[item.conference], after, event.rx)
+    return after
+
+
+def _evolve_topics(cycle: Cycle, event: Event) -> Cycle:
     considered = apply_event_to_eligibility(cycle.considered, event)
     if considered is not cycle.considered:
         cycle = replace(cycle, considered=considered)
-    for topic in _EVOLVING_TOPICS.get(type(data), ()):
+    for topic in _EVOLVING_TOPICS.get(type(event.data), ()):
         cycle = topic.evolve(cycle, event)
     return cycle

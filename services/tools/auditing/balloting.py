@@ -16,6 +16,7 @@ from services.tools.auditing.ties import explain_tie
 from services.tools.auditing.votes import explain_votes
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
+from thidua.deciding._rule_versions import ATTENDANCE_HISTORY_SINCE
 
 if TYPE_CHECKING:
     from services.tools.auditing.facts import CycleEvents, RecordedEvent
@@ -194,7 +195,7 @@ def _last_box_event(
 
 
 def _count_participants(
-    facts: CycleEvents, opened: b.BallotOpened, roll: b.RollFrozen, chain: Explanation
+    facts: CycleEvents, opened: b.BallotOpened, roll: b.RollFrozen, chain: Explanation, judge: int
 ) -> int:
     """
     Count the units that took part in a ballot.
@@ -210,10 +211,28 @@ def _count_participants(
     listed = (
         {*attendance.data.present, *attendance.data.remote} if attendance is not None else set()
     )
+    if opened.mode == "roll-call" and judge >= ATTENDANCE_HISTORY_SINCE:
+        listed |= _attended_while_open(facts, opened)
     slips = facts.last_of_type(b.SlipsIssued, lambda data: data.ballot == opened.ballot)
     voted = set(explain_votes(facts, chain, opened.ballot))
     voted |= secret_ballot_voters(facts, chain, opened.ballot)
     return len((members & listed) | voted | set(slips.data.issued_to if slips else ()))
+
+
+def _attended_while_open(facts: CycleEvents, opened: b.BallotOpened) -> set[str]:
+    """Return the units on any list of attendance that was in force after the opening, even if it was corrected or withdrawn."""
+    start = max(one.position for one in facts.history if one.data == opened)
+    at_start = facts.events_before_position(start).last_of_type(
+        b.AttendanceRecorded, lambda data: data.conference == opened.conference
+    )
+    return {
+        unit
+        for one in facts.history
+        if isinstance(one.data, b.AttendanceRecorded)
+        and one.data.conference == opened.conference
+        and (one.position > start or one == at_start)
+        for unit in (*one.data.present, *one.data.remote)
+    }
 
 
 def _check_outcome(
@@ -247,7 +266,9 @@ def _check_outcome(
         closed = facts.events_before_position(tally.position)
         opened = closed.last_of_type(b.BallotOpened, lambda item: item.ballot == data.ballot)
         present = (
-            _count_participants(closed, opened.data, roll.data, chain) if opened is not None else 0
+            _count_participants(closed, opened.data, roll.data, chain, tally.judge)
+            if opened is not None
+            else 0
         )
         bases = {"members": len(roll.data.roll), "valid": tally.data.valid, "present": present}
         chain.check_equal(outcome, BilingualText("cơ số", "base"), bases[data.base_of], data.base)

@@ -506,7 +506,22 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "A corrected date cannot pass a later step that depends on it.",
         ),
     ),
-    8: (),
+    8: (
+        Change(
+            "Đơn vị đã dự họp trong lúc biểu quyết được biểu quyết và thay đổi biểu quyết đến khi kết thúc, và được tính là có mặt. "
+            "Biểu quyết của chính đơn vị thay cho ý kiến do đơn vị khác ghi.",
+            "A unit that attended at any time during a roll call can vote and change its vote until it closes, and counts as present. "
+            "Its own vote replaces a hand or written opinion that another entered.",
+        ),
+        Change(
+            "Không kết thúc biểu quyết trước giờ trong 30 giây sau khi thay đổi điểm danh hoặc đơn vị chủ trì.",
+            "A roll call does not close early within 30 seconds of a change to who attends or presides.",
+        ),
+        Change(
+            "Nội dung nhập thay cho đơn vị của chính thư ký vẫn cần tệp văn bản gốc, kể cả khi khóa hoặc cơ quan giữ sổ đã được đổi sang đơn vị khác trong năm.",
+            "A record about a secretary's own unit still needs a stored file if her key or the recording office was given to another unit during the year.",
+        ),
+    ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""
 

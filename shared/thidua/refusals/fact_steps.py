@@ -314,6 +314,8 @@ class Phrase(PhraseEnum):
     REMOTE_HAND = "{unit} attends remotely and has not signed its vote", "{unit} dự trực tuyến và chưa tự ký biểu quyết"
     VOTE_JUST_RECORDED = "a vote was just recorded", "vừa có ý kiến biểu quyết được ghi"
     CHECKING_TIME = "{n} seconds since the last vote", "đủ {n} giây kể từ ý kiến cuối cùng"
+    ATTENDANCE_JUST_CHANGED = "who attends or presides has just changed", "vừa có thay đổi về điểm danh hoặc đơn vị chủ trì"
+    TIME_SINCE_CHANGE = "{n} seconds since that change", "đủ {n} giây kể từ thay đổi đó"
     UNIT_ATTENDS = "{unit} attends", "{unit} tham gia hội nghị"
     ABSENT = "absent", "vắng mặt"
     SLIPS_OF = "slips of {ballot}", "phiếu đã phát của cuộc bỏ phiếu {ballot}"

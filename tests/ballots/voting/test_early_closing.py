@@ -76,7 +76,7 @@ def test_only_the_presiding_unit_closes():
     away = b.ConferenceTakenOver(conference=conf.CONFERENCE, chair_absent="Đi công tác")
     accept(story, LATER, away, deputy)
     assert refusal(story, LATER, CLOSE, CHAIR).code is Code.ROLE_REQUIRED
-    accept(story, LATER, CLOSE, deputy)
+    accept(story, f"{LATER}:30", CLOSE, deputy)
 
 
 @pytest.mark.parametrize(

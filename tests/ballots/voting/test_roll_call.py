@@ -304,11 +304,12 @@ def test_no_opinion_is_taken_on_what_is_not_voted_on() -> None:
     assert refused.code is Code.BALLOT_NOT_OPEN
 
 
-def test_who_gave_an_opinion_does_not_vote_as_well_and_who_voted_gives_none() -> None:
+def test_a_vote_replaces_the_units_opinion_and_who_voted_gives_none() -> None:
     story = calling(present=FIVE)
     accept(story, AT, opinion("co-bo", "CBG", "LCA"), CHAIR)
     accept(story, AT, attendance((*FIVE, "CBG")), CHAIR)
-    assert refusal(story, AT, cast("co-bo", "LCA"), "/units/CBG").code is Code.ALREADY_COUNTED
+    accept(story, AT, cast("co-bo", "LCA"), "/units/CBG")
+    assert not story.state.ballots["co-bo"].written_opinions
     accept(story, AT, cast("co-bo", "LCA"), SLA)
     accept(story, LATER, attendance(unit for unit in UNITS if unit != "SLA"), CHAIR)
     assert refusal(story, LATER, opinion("co-bo", "SLA", "LCA"), CHAIR).code is Code.ALREADY_COUNTED

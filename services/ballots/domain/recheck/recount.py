@@ -98,7 +98,9 @@ def recount_vote(
     (restated,) = _of_type(b.OutcomeDecided, events)
     is_by_attendance = ballot.mode == "roll-call" and count is None
     issued = (
-        count_units_able_to_vote(facts.ballot, facts.cycle) if is_by_attendance else tally.issued
+        count_units_able_to_vote(facts.ballot, facts.cycle, version)
+        if is_by_attendance
+        else tally.issued
     )
     figures = b.BallotFigures(
         roll=tuple(sorted(facts.ballot.roll)), issued=issued, outcome=restated
@@ -125,7 +127,7 @@ def retyped_count(
         return None
     facts = _original_facts(occasion, cycle, ballot.outcome)
     now = _with_attendance(facts.cycle, attending(occasion.opening, cycle))
-    tally = build_tally(replace(ballot, mode=MODES[count.method]), cycle, count)
+    tally = build_tally(replace(ballot, mode=MODES[count.method]), cycle, count, version)
     old = build_events_for_outcome(
         ballot, facts.cycle, occasion.tally, ballot.outcome.participants, facts.barred, version
     )

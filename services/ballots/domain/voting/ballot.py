@@ -35,6 +35,8 @@ class Ballot:
       signature cannot apply to a new count.
     - ``closed_before`` is the closing time before the latest extension.
     - ``opinion_senders`` holds the unit that published each member's written opinion, counted or not.
+    - ``left`` lists the units that attended during a roll call and no longer do, and ``were_remote`` those
+      that attended it remotely before a change of the list.
     - ``ranking`` and ``revision`` are the facts that the members voted on: the ranking version, and how often the authority had made a decision that changes the title's available places.
     """
 
@@ -76,6 +78,16 @@ class Ballot:
     ranking: int | None = None
     revision: int = 0
     last_vote_at: datetime | None = field(default=None, compare=False)
+    left: frozenset[str] = field(default=frozenset(), compare=False)
+    were_remote: frozenset[str] = field(default=frozenset(), compare=False)
+    attendance_changed_at: datetime | None = field(default=None, compare=False)
+
+    @property
+    def entered_by_others(self) -> frozenset[str]:
+        """The units whose counted answer another unit entered: a recorded hand or a relayed written opinion."""
+        return self.by_hand.union(
+            unit for unit in self.written_opinions if self.opinion_senders[unit] != unit
+        )
 
     @property
     def quorum(self) -> int:

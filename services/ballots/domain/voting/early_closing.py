@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from datetime import datetime, timedelta
+from datetime import datetime
 from typing import Final
 
-from services.ballots.domain.conference.meeting import Conference
 from services.ballots.domain.event_context import EventContext
 from services.ballots.domain.topic import Topic
+from services.ballots.domain.voting.attendance import CHECKING_TIME, end_of_wait, units_awaited
 from services.ballots.domain.voting.ballot import Ballot, find_ballot_presided_by_publisher
 from services.ballots.domain.voting.outcome import conclude_ballot, count_participants
 from services.ballots.domain.voting.roll_call import check_roll_call_open
@@ -17,9 +17,6 @@ from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding.offers import Offer
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-_CHECKING_TIME: Final = timedelta(seconds=30)
-"""The time in which a unit can check the hand that was recorded for it."""
 
 
 def decide(data: b.RollCallClosed, context: EventContext) -> Judgement:
@@ -31,32 +28,29 @@ def decide(data: b.RollCallClosed, context: EventContext) -> Judgement:
         return refusal
     if ballot.conference is None:
         return state_fault(Phrase.NO_HANDS_IN_WRITING, Phrase.CONFERENCE)
-    if awaited := units_awaited(ballot, cycle.conferences[ballot.conference]):
+    if awaited := units_awaited(ballot, cycle.conferences[ballot.conference], context.version):
         unit = min(awaited)
         state = Phrase.REMOTE_HAND if unit in ballot.by_hand else Phrase.UNIT_HAS_NOT_VOTED
         return state_fault(state(unit), b.VoteCast.word())
-    earliest = earliest_closing(ballot)
+    earliest = earliest_closing(ballot, context.version)
     if earliest is None:
         facts = {"present": count_participants(ballot), "needed": ballot.quorum}
         return Refused(Code.NO_QUORUM, facts)
     if context.event.rx < earliest:
-        return state_fault(Phrase.VOTE_JUST_RECORDED, Phrase.CHECKING_TIME(_CHECKING_TIME.seconds))
+        seconds = CHECKING_TIME.seconds
+        if earliest == end_of_wait(ballot, context.version):
+            return state_fault(Phrase.ATTENDANCE_JUST_CHANGED, Phrase.TIME_SINCE_CHANGE(seconds))
+        return state_fault(Phrase.VOTE_JUST_RECORDED, Phrase.CHECKING_TIME(seconds))
     holders = context.office_holders(ballot)
     return Recorded(conclude_ballot(ballot, cycle, holders, "all-voted", version=context.version))
 
 
-def units_awaited(ballot: Ballot, conference: Conference) -> frozenset[str]:
-    """Return the attending units that have yet to answer. A remote unit may not see the hall's screen, so its hand is not enough."""
-    answered = ballot.votes.keys() | ballot.written_opinions.keys()
-    unanswered = (ballot.roll & conference.attending) - answered
-    return unanswered | (ballot.by_hand & conference.remote)
-
-
-def earliest_closing(ballot: Ballot) -> datetime | None:
-    """Return when the time to check the latest vote ends, or ``None`` while too few have voted for a result."""
+def earliest_closing(ballot: Ballot, version: int) -> datetime | None:
+    """Return when the time to check the latest vote or change of attendance ends, or ``None`` while too few have voted for a result."""
     if ballot.last_vote_at is None or count_participants(ballot) < ballot.quorum:
         return None
-    return ballot.last_vote_at + _CHECKING_TIME
+    checked_at = ballot.last_vote_at + CHECKING_TIME
+    return max(checked_at, end_of_wait(ballot, version) or checked_at)
 
 
 def chair_actions(context: EventContext) -> Iterator[Offer]:

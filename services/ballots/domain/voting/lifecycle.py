@@ -8,7 +8,7 @@ annulled in the same way.
 from __future__ import annotations
 
 from datetime import datetime
-from typing import TYPE_CHECKING, Final, cast, get_args
+from typing import TYPE_CHECKING, Final, Literal, cast, get_args
 
 from services.ballots.domain.awards.council import increment_title_revision
 from services.ballots.domain.event_context import (
@@ -25,6 +25,7 @@ from services.ballots.domain.secret_ballots.secret_count import (
 )
 from services.ballots.domain.secret_ballots.secret_voting import open_election
 from services.ballots.domain.topic import Topic
+from services.ballots.domain.voting.attendance import held_closing_time
 from services.ballots.domain.voting.ballot import (
     AwardConsensus,
     Ballot,
@@ -170,10 +171,10 @@ def _invalid_date_refusal(path: str, given: datetime | None, expected: str) -> R
     return Refused(Code.DATE_INVALID, {"path": path, "given": text, "expected": expected})
 
 
-def ballot_expiry_time(ballot: Ballot, cycle: Cycle) -> datetime | None:
+def ballot_expiry_time(ballot: Ballot, cycle: Cycle, version: int) -> datetime | None:
     """Return the time at which *ballot* automatically closes or becomes void, or ``None`` if it has no such time."""
     if ballot.state == "open" and ballot.mode != "paper":
-        return ballot.closes
+        return held_closing_time(ballot, cycle, version) or ballot.closes
     election = cycle.elections.get(ballot.name)
     return None if election is None else decryption_deadline(ballot, election)
 
@@ -184,7 +185,9 @@ def expire_ballot(
     """Return the derived events that close or void *ballot* when its time runs out."""
     if ballot.mode != "secret":
         holders = current_office_holders(view, cycle.frame.subject, ballot, local_day(rx))
-        return conclude_ballot(ballot, cycle, holders, "deadline", version=view.version)
+        is_held = held_closing_time(ballot, cycle, view.version) is not None
+        reason: Literal["all-voted", "deadline"] = "all-voted" if is_held else "deadline"
+        return conclude_ballot(ballot, cycle, holders, reason, version=view.version)
     election = cycle.elections[ballot.name]
     if ballot.state == "open":
         return close_secret_ballot(ballot, election, cycle, "deadline")

@@ -21,6 +21,7 @@ from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.deciding import DerivedEvent
 from thidua.deciding._rule_versions import (
+    ATTENDANCE_HISTORY_SINCE,
     EQUAL_WINNERS_SHARE_PLACE_SINCE,
     REVOTE_NEEDS_ONE_VOTE_SINCE,
     TIE_NOT_BROKEN_BY_CODE_SINCE,
@@ -145,7 +146,7 @@ def conclude_ballot(
     drops out, and a filled office is not filled again.
     """
     subject = cycle.frame.subject
-    tally = build_tally(ballot, cycle, count)
+    tally = build_tally(ballot, cycle, count, version)
     participant_count = count_participants(ballot, count)
     events: list[EventData] = [
         b.BallotClosed(ballot=ballot.name, reason=reason),
@@ -195,7 +196,7 @@ def build_events_for_outcome(
     votes = {unit: tally.marks[unit].yes for unit in ballot.nominees}
     bases = {
         "members": len(ballot.roll),
-        "present": count_units_able_to_vote(ballot, cycle),
+        "present": count_units_able_to_vote(ballot, cycle, version),
         "valid": tally.valid,
     }
     base = bases[ballot.question.base]
@@ -307,7 +308,9 @@ def build_events_for_winners(
     ]
 
 
-def build_tally(ballot: Ballot, cycle: Cycle, count: BallotCount | None) -> b.TallyPublished:
+def build_tally(
+    ballot: Ballot, cycle: Cycle, count: BallotCount | None, version: int
+) -> b.TallyPublished:
     """Build the ballot's tally; written opinions are included in the totals and also counted separately."""
     written = len(ballot.written_opinions)
     opinions = tuple(ballot.written_opinions.values())
@@ -316,7 +319,7 @@ def build_tally(ballot: Ballot, cycle: Cycle, count: BallotCount | None) -> b.Ta
         return b.TallyPublished(
             ballot=ballot.name,
             mode=ballot.mode,
-            issued=count_units_able_to_vote(ballot, cycle),
+            issued=count_units_able_to_vote(ballot, cycle, version),
             returned=len(votes),
             valid=len(votes),
             written=written,
@@ -347,14 +350,17 @@ def _count_answers(unit: str, votes: Sequence[b.Marks]) -> b.Answers:
     return b.Answers(yes=answers.count("yes"), no=answers.count("no"), none=answers.count("none"))
 
 
-def count_units_able_to_vote(ballot: Ballot, cycle: Cycle) -> int:
+def count_units_able_to_vote(ballot: Ballot, cycle: Cycle, version: int) -> int:
     """
     Count the units that had the opportunity to vote.
 
     These are the attendees, those that voted and then left, and those whose written opinion was counted.
+    From judge version 8, a unit that left a roll call without voting counts too, because it can still vote.
     """
     conference = cycle.conferences.get(ballot.conference or "")
     attending = ballot.roll if conference is None else ballot.roll & conference.attending
+    if version >= ATTENDANCE_HISTORY_SINCE:
+        attending |= ballot.roll & ballot.left
     voted = ballot.votes.keys() | ballot.written_opinions.keys() | (ballot.issued or frozenset())
     return len(attending | voted)
 

@@ -16,6 +16,7 @@ from services.ballots.domain.event_context import (
     check_responsible_publisher,
 )
 from services.ballots.domain.topic import Topic
+from services.ballots.domain.voting.attendance import closes_by_itself, end_of_wait
 from services.ballots.domain.voting.ballot import (
     Ballot,
     ballot_closed_refusal,
@@ -27,6 +28,7 @@ from services.ballots.domain.voting.outcome import conclude_ballot
 from thidua.contracts import Event, Role
 from thidua.contracts import ballots as b
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
+from thidua.deciding._rule_versions import ATTENDANCE_HISTORY_SINCE
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import HASH, TEXT, Offer
 from thidua.refusals import Code
@@ -57,7 +59,7 @@ def validate_vote_cast_event(
     holders: OfficeHoldersAndSeats,
 ) -> Judgement:
     """
-    Validate a roll-call vote by an attending member on the voter roll.
+    Validate a roll-call vote by a member on the voter roll that has attended at any time during it.
 
     The rulebook determines whether a member's first or last vote counts.
     """
@@ -70,6 +72,30 @@ def validate_vote_cast_event(
         return refusal
     unit = context.event.unit or ""
     conference = cycle.conferences.get(ballot.conference or "")
+    if conference is None or context.version < ATTENDANCE_HISTORY_SINCE:
+        return _validate_vote_without_history(data, ballot, context, holders)
+    if unit not in ballot.roll or unit not in conference.attending | ballot.left:
+        return Refused(Code.NOT_ON_ROLL, {"unit": unit})
+    if refusal := check_vote_choices(data.marks, unit, ballot):
+        return refusal
+    has_answer = unit in ballot.votes or unit in ballot.written_opinions
+    if isinstance(data, b.VoteCorrected):
+        if not has_answer:
+            return state_fault(Phrase.NO_VOTE_TO_CORRECT, b.VoteCast.word())
+    elif has_answer and ballot.question.repeat == "first" and unit not in ballot.entered_by_others:
+        return Refused(Code.ALREADY_COUNTED, {"unit": unit})
+    return Recorded(_close_if_all_voted(_apply_vote(ballot, data, unit), context, holders))
+
+
+def _validate_vote_without_history(
+    data: b.VoteCast | b.VoteCorrected,
+    ballot: Ballot,
+    context: EventContext,
+    holders: OfficeHoldersAndSeats,
+) -> Judgement:
+    """Validate a vote outside a conference, or one before judge version 8, when only the latest attendance counted."""
+    unit = context.event.unit or ""
+    conference = context.cycle.conferences.get(ballot.conference or "")
     if unit not in ballot.roll or (conference is not None and unit not in conference.attending):
         return Refused(Code.NOT_ON_ROLL, {"unit": unit})
     if refusal := check_vote_choices(data.marks, unit, ballot):
@@ -83,7 +109,7 @@ def validate_vote_cast_event(
         return Refused(Code.ALREADY_COUNTED, {"unit": unit})
     if ballot.question.repeat == "first" and isinstance(data, b.VoteCast):
         after = replace(ballot, votes={**ballot.votes, unit: data.marks})
-        return Recorded(_close_if_all_voted(after, cycle, holders, context.version))
+        return Recorded(_close_if_all_voted(after, context, holders))
     return Recorded()
 
 
@@ -119,10 +145,8 @@ def validate_absentee_written_vote(
         and ballot.mode == "roll-call"
         and ballot.question.repeat == "first"
     ):
-        after = replace(
-            ballot, written_opinions={**ballot.written_opinions, data.member: data.marks}
-        )
-        return Recorded(_close_if_all_voted(after, cycle, holders, context.version))
+        after = _apply_vote(ballot, data, context.event.unit or "")
+        return Recorded(_close_if_all_voted(after, context, holders))
     return Recorded()
 
 
@@ -163,18 +187,24 @@ def check_vote_choices(marks: b.Marks, voter: str, ballot: Ballot) -> Refused | 
 
 
 def _close_if_all_voted(
-    ballot: Ballot, cycle: Cycle, holders: OfficeHoldersAndSeats, version: int
+    ballot: Ballot, context: EventContext, holders: OfficeHoldersAndSeats
 ) -> tuple[DerivedEvent, ...]:
     """
     Return the events that close a ballot early because everyone has voted and votes cannot be changed.
 
     A ballot with a recorded show of hands stays open, so that members can correct the record.
     """
+    cycle, version = context.cycle, context.version
     conference = cycle.conferences.get(ballot.conference or "")
-    expected = ballot.roll if conference is None else ballot.roll & conference.attending
-    if ballot.by_hand or not expected <= ballot.votes.keys() | ballot.written_opinions.keys():
-        return ()
-    return conclude_ballot(ballot, cycle, holders, "all-voted", version=version)
+    if conference is not None and version >= ATTENDANCE_HISTORY_SINCE:
+        end = end_of_wait(ballot, version)
+        is_waiting = end is not None and context.event.rx < end
+        closes = closes_by_itself(ballot, conference, version) and not is_waiting
+    else:
+        expected = ballot.roll if conference is None else ballot.roll & conference.attending
+        answered = ballot.votes.keys() | ballot.written_opinions.keys()
+        closes = not ballot.by_hand and expected <= answered
+    return conclude_ballot(ballot, cycle, holders, "all-voted", version=version) if closes else ()
 
 
 def validate_show_of_hands(data: b.HandsRecorded, context: EventContext, cycle: Cycle) -> Judgement:
@@ -252,7 +282,9 @@ def _apply_vote(ballot: Ballot, data: Events, publisher: str) -> Ballot:
     match data:
         case b.VoteCast(marks=marks) | b.VoteCorrected(marks=marks):
             votes = {**ballot.votes, publisher: marks}
-            return replace(ballot, votes=votes, by_hand=ballot.by_hand - {publisher})
+            written = omit(ballot.written_opinions, publisher)
+            by_hand = ballot.by_hand - {publisher}
+            return replace(ballot, votes=votes, by_hand=by_hand, written_opinions=written)
         case b.HandsRecorded(voters=voters):
             self_cast = {
                 unit: vote for unit, vote in ballot.votes.items() if unit not in ballot.by_hand
@@ -303,7 +335,7 @@ def member_actions(context: EventContext, unit: str) -> Iterator[Offer]:
 
 def _available_roll_call_actions(ballot: Ballot, subject: str, unit: str) -> Iterator[Offer]:
     """Yield actions to cast or correct a roll-call vote, prefilled with the unit's current vote."""
-    current_vote = ballot.votes.get(unit)
+    current_vote = ballot.votes.get(unit, ballot.written_opinions.get(unit))
     marks = _build_blank_vote(ballot) | (current_vote or {})
     vote = b.VoteCast(ballot=ballot.name, marks=marks)
     yield Offer(

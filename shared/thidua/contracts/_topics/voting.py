@@ -304,7 +304,7 @@ class RollCallClosed(EventData):
     The presiding unit closes a conference's roll call before its closing time.
 
     Every attending unit must have answered, and one that attends remotely must have signed its own vote. Thirty
-    seconds must have passed since the last vote or record of hands.
+    seconds must have passed since the last vote, record of hands or change to who attends or presides.
     """
 
     TYPE: ClassVar[str] = "thidua.ballots.roll-call-closed.v1"

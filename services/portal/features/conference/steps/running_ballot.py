@@ -42,7 +42,7 @@ def ballot_step(screen: Screen, ballot: ballots.Ballot) -> Step | None:
     if ballot.mode != "roll-call":
         return _own_task(screen, ballot)
     t = screen.t
-    awaited = ballots.units_awaited(ballot, screen.conference)
+    awaited = ballots.units_awaited(ballot, screen.conference, screen.year.judge_version)
     unrecorded = awaited - ballot.by_hand
     allows_hands = ballot.about in screen.year.frame.rulebooks[ballot.rulebook].by_hands
     if screen.presides and allows_hands and unrecorded:
@@ -148,7 +148,7 @@ def _hands_step(screen: Screen, ballot: ballots.Ballot, units: Collection[str]) 
 def _closing_step(screen: Screen, ballot: ballots.Ballot) -> Step:
     t = screen.t
     ledger = screen.request.ledger
-    earliest = ballots.earliest_closing(ballot)
+    earliest = ballots.earliest_closing(ballot, screen.year.judge_version)
     if earliest and ledger.is_sandbox:
         # The forms of a sandbox state its time in whole minutes.
         earliest = earliest.replace(second=0, microsecond=0) + timedelta(minutes=1)
