@@ -1,11 +1,16 @@
 """The rule about records on one's own unit follows the office whose key signs."""
 
+from dataclasses import replace
+from datetime import timedelta
+
 import pytest
 
 from tests.rules.test_recording import MARCH, MINISTRY, NOW, PAPER, UNITS, _granted, send
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
 from thidua.deciding import Recorded
+from thidua.deciding._key_offices import units_in_year
+from thidua.testing.story import local
 
 OLD = "BVHTTDL/cu"
 NEW = "BVHTTDL/moi"
@@ -20,14 +25,14 @@ def given(log, kid, data):
         story.fold.apply(story.event(NOW, MINISTRY, data)._replace(kid=kid))
 
 
-def needing_a_file(log, kid):
+def needing_a_file(log, kid, version=None):
     """Return the units whose report the key cannot record without a stored file."""
     story = log.stories["units"]
     refused = []
     for unit in UNITS:
         event = story.event(NOW, MINISTRY, u.ReportSubmitted(unit=unit, kind="yearly"))
         event = event._replace(kid=kid, onbehalfof=unit, document=PAPER, stated=MARCH)
-        judgement = story.judge.judge(event, story.fold.view(), event.rx)
+        judgement = story.judge.judge(event, story.fold.view(version=version), event.rx)
         if not isinstance(judgement, Recorded):
             assert judgement.code == "SOURCE_FILE_REQUIRED"
             refused.append(unit)
@@ -39,9 +44,9 @@ def log():
     """The secretary at AAA has invited her successor at CCC, and confirmed her key."""
     log = _granted().branch()
     log.accepts(NOW, MINISTRY, r.RecordingGranted(recorder="BVHTTDL", units=UNITS))
-    log.accepts(NOW, MINISTRY, u.RecordingOfficeNamed(name_vi="Văn phòng", unit="BBB"))
     given(log, "BVHTTDL/root", u.KeyRegisteredV2(kid=OLD, owner=MINISTRY, **KEY))
     log.accepts(NOW, MINISTRY, u.KeyOfficeNamed(kid=OLD, unit="AAA"))
+    log.accepts(NOW, MINISTRY, u.RecordingOfficeNamed(name_vi="Văn phòng", unit="BBB"))
     given(log, OLD, u.InvitationIssued(kid=LINK, owner=MINISTRY, **KEY))
     log.accepts(NOW, MINISTRY, u.KeyOfficeNamed(kid=LINK, unit="CCC"))
     given(log, LINK, u.InvitationAccepted(invitation=LINK, kid=NEW, pending=True, **KEY))
@@ -57,7 +62,47 @@ def test_each_of_two_secretaries_needs_a_file_only_for_her_own_unit(log):
 def test_a_key_without_a_unit_belongs_to_the_recording_office(log):
     assert needing_a_file(log, "BVHTTDL/root") == ["BBB"]
     log.accepts(NOW, MINISTRY, u.KeyOfficeNamed(kid=NEW))
-    assert needing_a_file(log, NEW) == ["BBB"]
+    assert needing_a_file(log, NEW) == ["BBB", "CCC"]
+
+
+@pytest.mark.parametrize(
+    "washing",
+    [
+        None,
+        u.KeyRotated(kid=NEW, new_kid=FURTHER, **KEY),
+        u.KeyRegisteredV2(kid=FURTHER, owner=MINISTRY, **KEY),
+    ],
+    ids=["same key", "rotated", "further key"],
+)
+def test_a_key_that_is_given_to_another_unit_still_needs_a_file_in_the_open_year(log, washing):
+    log.accepts(NOW, MINISTRY, u.KeyOfficeNamed(kid=NEW, unit="AAA"))
+    if washing is not None:
+        given(log, NEW, washing)
+    kid = NEW if washing is None else FURTHER
+    assert needing_a_file(log, kid) == ["AAA", "CCC"]
+    assert needing_a_file(log, kid, version=7) == ["AAA"]
+
+
+@pytest.mark.parametrize(
+    "renaming",
+    [
+        u.RecordingOfficeNamed(name_vi="Văn phòng", unit="AAA"),
+        u.RecordingOfficeNamed(name_vi="Phòng khác"),
+        u.RegistryEventWithdrawn(event="recording-office-named", item={}, reason="Ghi nhầm"),
+    ],
+)
+def test_renaming_the_recording_office_does_not_lift_the_rule_in_the_open_year(log, renaming):
+    log.accepts(NOW, MINISTRY, renaming)
+    assert "BBB" in needing_a_file(log, "BVHTTDL/root")
+    assert needing_a_file(log, NEW) == ["CCC"]
+
+
+def test_a_former_office_does_not_count_in_a_year_that_was_opened_later(log):
+    log.accepts(NOW, MINISTRY, u.KeyOfficeNamed(kid=NEW, unit="AAA"))
+    story = log.stories["units"]
+    registry, frame = story.fold.registry("BVHTTDL"), story.state.frame
+    later = replace(frame, opened_at=local(NOW) + timedelta(seconds=1))
+    assert units_in_year(registry, later, UNITS, NEW) == ["AAA"]
 
 
 @pytest.mark.parametrize(

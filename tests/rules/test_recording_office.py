@@ -8,7 +8,8 @@ from tests.rules.test_recording import MINISTRY, NOW, REASON, REPORT, SCAN, _gra
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
 from thidua.contracts.base import Evidence
-from thidua.deciding._recording import is_same_name
+from thidua.deciding._key_offices import units_of_office
+from thidua.deciding._same_name import is_same_name
 
 AUTHORITY = "BVHTTDL"
 STORED = u.EvidenceStored(unit=AUTHORITY, evidence=Evidence(sha256=SCAN, bytes=10, name="a.pdf"))
@@ -46,13 +47,17 @@ def test_a_record_about_the_office_needs_a_stored_file(log, office):
     assert record(log, "CCC", REPORT, by=MINISTRY, correction=REASON) == "SOURCE_FILE_REQUIRED"
 
 
-def test_only_the_current_office_counts(log):
+def test_withdrawing_the_current_office_brings_the_one_before_it_back(log):
     for name in ("Sở C", "Sở Văn hóa", "Sở Văn hóa"):
         log.accepts(NOW, MINISTRY, u.RecordingOfficeNamed(name_vi=name))
-    assert record(log.branch(), "CCC", REPORT, by=MINISTRY) == "recorded"
+
+    def own_units():
+        return units_of_office(log.stories["units"].fold.registry(AUTHORITY), ["BBB", "CCC"])
+
+    assert own_units() == []
     withdrawal = u.RegistryEventWithdrawn(event="recording-office-named", item={}, reason=REASON)
     log.accepts(NOW, MINISTRY, withdrawal)
-    assert record(log, "CCC", REPORT, by=MINISTRY) == "SOURCE_FILE_REQUIRED"
+    assert own_units() == ["CCC"]
 
 
 def test_only_the_authority_names_the_office_and_its_unit_exists(log):

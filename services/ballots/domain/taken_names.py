@@ -7,7 +7,7 @@ from datetime import date, datetime
 from typing import TYPE_CHECKING
 
 from thidua.deciding._name_changes import NameChange, title_names, unit_names
-from thidua.deciding._recording import name_identity
+from thidua.deciding._same_name import name_identity
 from thidua.deciding.registry import members_since, regulation_in_force
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Final, TypeVar
 
 from thidua._honours.evaluation import evaluate, is_exempt, title_reward
-from thidua.deciding._recording import name_identity
+from thidua.deciding._same_name import name_identity
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Hashable, Mapping

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import dataclasses
 import re
-import unicodedata
 from functools import partial
 from typing import TYPE_CHECKING, Any, Final, cast, get_args
 
@@ -21,6 +20,7 @@ from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
 from thidua.contracts.remedies import REMEDIES, Remedy, withdrawn_event_data
 from thidua.contracts.withdrawal import Withdrawal
+from thidua.deciding._key_offices import units_in_year, units_of_office
 from thidua.deciding._recording_state import (
     REPLACES_RECORD,
     RecordingPermissions,
@@ -35,6 +35,7 @@ from thidua.deciding._recording_state import (
 from thidua.deciding._rule_versions import (
     AUTHORITY_CORRECTS_ANY_RECORD_SINCE,
     CORRECTED_DATE_KEEPS_STEP_ORDER_SINCE,
+    FORMER_OFFICE_NEEDS_FILE_SINCE,
     RECORD_NEEDS_STORED_FILE_SINCE,
     STATED_DATES_KEEP_STEP_ORDER_SINCE,
     UPHELD_DISPUTE_WITHDRAWS_RECORD_SINCE,
@@ -55,15 +56,13 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
     from datetime import datetime
 
     from thidua.contracts import Event, EventData
     from thidua.deciding.judge import Judge, Judgement, S, View
-    from thidua.deciding.registry import Frame, Registry
+    from thidua.deciding.registry import Frame
 
 _FILE: Final = re.compile(r"[0-9a-f]{64}")
-_TONE_MARKS: Final = "\u0300\u0301\u0303\u0309\u0323"
 _FIRST_YEAR: Final = 1991
 _PERSONAL_ACTS: Final = frozenset(
     {
@@ -135,40 +134,6 @@ def units_concerned(data: EventData) -> set[str]:
 def is_event_about_unit(data: EventData, unit: str) -> bool:
     """Return whether the event concerns *unit*."""
     return unit in units_concerned(data)
-
-
-def is_same_name(name: str, other: str) -> bool:
-    """Return whether two names differ at most in case, spacing and the place of a tone mark (``hóa``, ``hoá``)."""
-    return name_identity(name) == name_identity(other)
-
-
-def name_identity(name: str) -> tuple[str, ...]:
-    """Return the words of a name in a form that is equal for the same names."""
-    return tuple(
-        "".join(sorted(word, key=_TONE_MARKS.__contains__))
-        for word in unicodedata.normalize("NFD", name.casefold()).split()
-    )
-
-
-def units_of_office(registry: Registry, codes: Iterable[str], kid: str = "") -> list[str]:
-    """Return those of the units *codes* that are the office which keeps the records with the authority's key *kid*."""
-    if unit := registry.key_offices.get(kid):
-        return [unit] if unit in codes else []
-    if not registry.offices:
-        return []
-    office = registry.offices[-1]
-    if office.unit is not None:
-        return [office.unit] if office.unit in codes else []
-    return sorted(
-        code
-        for code in codes
-        if code in registry.units
-        and any(
-            is_same_name(office.name_vi, text)
-            for name in registry.units[code].names
-            for text in (name.name_vi, name.short_vi)
-        )
-    )
 
 
 def _validate_with_on_behalf_rules(
@@ -280,11 +245,12 @@ def _check_paper_record(event: Event, unit: str, frame: Frame, view: View[Any]) 
 def _check_source_file(event: Event, frame: Frame, view: View[Any]) -> Refused | None:
     """Require a stored file as the source of a record about the recorder's own unit, which is a conflict of interest."""
     concerned = units_concerned(event.data)
-    own = (
-        sorted(concerned & {signer_code(event.source)})
-        if event.source.startswith("/units/")
-        else units_of_office(view.registry(event.subject), concerned, event.kid)
-    )
+    if event.source.startswith("/units/"):
+        own = sorted(concerned & {signer_code(event.source)})
+    elif view.version >= FORMER_OFFICE_NEEDS_FILE_SINCE:
+        own = units_in_year(view.registry(event.subject), frame, concerned, event.kid)
+    else:
+        own = units_of_office(view.registry(event.subject), concerned, event.kid)
     if not own:
         return None
     is_stored = (

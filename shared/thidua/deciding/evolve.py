@@ -15,7 +15,7 @@ from thidua.contracts import recording as r
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import _invitations
-from thidua.deciding._key_offices import key_office_changes
+from thidua.deciding._key_offices import former_office_changes, key_office_changes
 from thidua.deciding._name_changes import name_changes
 from thidua.deciding._read_tokens import ReadToken
 from thidua.deciding._recording_state import apply_permission_change
@@ -63,7 +63,7 @@ def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: C901, PLR0911, P
         return frame
     match event.data:
         case u.CycleOpened():
-            return replace(frame, opened=True)
+            return replace(frame, opened=True, opened_at=frame.opened_at or event.rx)
         case u.CycleClosed():
             return replace(frame, closed_on=event.day)
         case u.CycleEventWithdrawn(event=name) if name == u.CycleOpened.word():
@@ -157,6 +157,8 @@ def evolve_registry(registry: Registry, event: Event) -> Registry:
         after = replace(after, key_offices={**after.key_offices, **named})
     if changes := tuple(name_changes(registry, after, event)):
         after = replace(after, name_changes=registry.name_changes + changes)
+    if former := former_office_changes(registry, after, event):
+        after = replace(after, former_key_offices={**after.former_key_offices, **former})
     rules = {x: getattr(registry, x) for x in ("regulations", "group_regulations", "organisations")}
     if all(getattr(after, name) is value for name, value in rules.items()):
         return after

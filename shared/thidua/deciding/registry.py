@@ -245,6 +245,10 @@ class Registry:
     name_changes: tuple[NameChange, ...] = field(default=(), repr=False, compare=False)
     key_offices: Mapping[str, str | None] = field(default_factory=dict)
     """The unit that holds each of the authority's keys and invitations. The others belong to the last of ``offices``."""
+    former_key_offices: Mapping[str, Mapping[str, datetime]] = field(
+        default_factory=dict, compare=False
+    )
+    """The units that each key belonged to earlier, with the time until which it did."""
 
     def _honours_in_force(self) -> list[u.HonoursDecidedV2]:
         """Return the decisions on staff titles, ordered by office, year and running number."""
@@ -364,6 +368,8 @@ class Frame:
     """Each office and officer status in force, in log order, from which the officers are rebuilt after a withdrawal."""
     recording: RecordingPermissions = _NO_RECORDING
     """The grants to record on a unit's behalf, and the authors of the items that the service decides."""
+    opened_at: datetime | None = field(default=None, compare=False)
+    """When the year was first opened. Withdrawing the opening does not reset it."""
 
     @property
     def closed(self) -> bool:

@@ -9,7 +9,7 @@ from services.portal.core.documents.blocks import SHORT_BLANK, Letterhead, place
 from services.portal.core.documents.names import slug
 from services.portal.core.documents.signers import parent_by_name, symbol_by_name
 from services.reporting.projections.registry.letterheads import letterhead
-from thidua.deciding._recording import is_same_name
+from thidua.deciding._same_name import is_same_name
 
 if TYPE_CHECKING:
     from services.portal.core.documents.document_data import DocumentData

@@ -6,7 +6,7 @@ import re
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.documents.blocks import DOTS, SHORT_BLANK
-from thidua.deciding._recording import is_same_name
+from thidua.deciding._same_name import is_same_name
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

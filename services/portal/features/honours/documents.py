@@ -30,7 +30,7 @@ from services.portal.features.honours.reasons import describe_condition, outcome
 from services.portal.features.honours.year_decisions import certified_titles
 from thidua._honours.eligibility import Verdict
 from thidua._honours.evaluation import paid_titles, votes_needed
-from thidua.deciding._recording import is_same_name, name_identity
+from thidua.deciding._same_name import is_same_name, name_identity
 from thidua.text import display_number, document_date
 from thidua.words.codes import WORDS, Word
 

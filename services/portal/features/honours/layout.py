@@ -24,7 +24,7 @@ from services.portal.core.tables.values import (
 )
 from services.portal.features.honours import columns
 from services.portal.features.honours import spellings as words
-from thidua.deciding._recording import name_identity
+from thidua.deciding._same_name import name_identity
 from thidua.excel.faults import quoted
 from thidua.words.codes import Word
 

@@ -21,7 +21,7 @@ from services.portal.features.honours.spellings import CLASSES, lists_nothing
 from services.portal.features.honours.workbook import names_line
 from services.portal.features.importing.units import UNIT_WORD
 from thidua._honours.records import Record
-from thidua.deciding._recording import name_identity
+from thidua.deciding._same_name import name_identity
 from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
 from thidua.words.codes import Word

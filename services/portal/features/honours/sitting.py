@@ -53,7 +53,7 @@ from thidua._honours.records import Entry
 from thidua.clock import local_day
 from thidua.contracts import units as u
 from thidua.contracts._topics.honours import MAX_DECISIONS
-from thidua.deciding._recording import units_of_office
+from thidua.deciding._key_offices import units_of_office
 from thidua.law import in_force as law
 from thidua.text import display_number
 from thidua.words._years import SCHOOL, YEAR_KINDS

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from services.reporting.projections.keys.keys import keys
 from services.reporting.projections.year.cycles import cycles
-from thidua.deciding._recording import units_of_office
+from thidua.deciding._key_offices import units_of_office
 
 if TYPE_CHECKING:
     from services.portal.core.desk.request_context import DeskRequest

@@ -20,7 +20,7 @@ from services.portal.features.registry.registry_tables import (
     unit_rows,
 )
 from thidua.clock import local_day
-from thidua.deciding._recording import units_of_office
+from thidua.deciding._key_offices import units_of_office
 
 if TYPE_CHECKING:
     from services.portal.core.history_cache import ReadModelProvider

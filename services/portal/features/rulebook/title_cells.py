@@ -15,7 +15,7 @@ from services.portal.features.rulebook.spare_rows import spare_keys
 from services.reporting.projections.recording.offices import find_office
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import TitleV2
-from thidua.deciding._recording import is_same_name
+from thidua.deciding._same_name import is_same_name
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

@@ -20,7 +20,7 @@ from services.reporting.projections.registry.year_kinds import (
 )
 from services.reporting.projections.rulebook.rules import title_names
 from services.reporting.projections.scoring.ranking import standings
-from thidua.deciding._recording import is_same_name, name_identity
+from thidua.deciding._same_name import is_same_name, name_identity
 from thidua.words._years import CALENDAR, YearKind
 
 if TYPE_CHECKING:

@@ -11,7 +11,7 @@ from services.reporting.projection import Projection
 from services.reporting.projections.registry.units import unit_names
 from thidua.contracts import units as u
 from thidua.deciding._key_offices import KEY_OFFICE_EVENTS, key_office_changes
-from thidua.deciding._recording import is_same_name
+from thidua.deciding._same_name import is_same_name
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
