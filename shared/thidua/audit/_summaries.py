@@ -123,11 +123,9 @@ def _describe_entry(position: int, names: Mapping[str, str], files: TileFolder) 
     try:
         [(_, raw)] = files.entries(position - 1, position)
         entry = read_entry(position, raw)
-        if entry.said is None:
-            event = parse_payload(payload_of(entry.jws or b""))
-            source = event.get("onbehalfof") or event["source"]
-        else:
-            event, source = entry.said, entry.said["kid"].partition("/")[0]
+        event = entry.said or parse_payload(payload_of(entry.jws or b""))
+        # A schema refusal names only the key, whose id begins with its office's code.
+        source = event.get("onbehalfof") or event.get("source") or event["kid"].partition("/")[0]
         described = describe_event(names, str(source), str(event["type"]), entry.rx_ms)
     except (ThiduaError, LookupError, ValueError, OverflowError):
         return both(f"Mục {position}", f"Entry {position}")

@@ -369,8 +369,8 @@ def _run_workers(
             if is_done:
                 findings.holds("V06", min(last * WIDTH, size) - first * WIDTH)
             share_keys = None if is_done else keys
-            job = pool.submit(parts.share_part, folder, size, first, last, share_keys, until)
-            futures[job] = name
+            arguments = folder, size, first, last, share_keys, until
+            futures[pool.submit(parts.share_part, *arguments)] = name
         for number, future in enumerate(as_completed(futures), 1):
             share, result = futures[future], future.result()
             for part in result if isinstance(result, tuple) else (result,):
