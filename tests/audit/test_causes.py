@@ -6,14 +6,14 @@ from datetime import timedelta
 from random import Random
 
 import pytest
-from tests.audit.administration import Office, new_key, unknown_judge_version, unknown_type
-from tests.audit.both_verifiers import both_verifiers
 
 from services.archive.fingerprint_publishing import publish_fingerprints
 from services.archive.store import Archive
 from services.reporting.temporary_rebuilds import fingerprints_at_position
 from tests.audit import known_entries
+from tests.audit.administration import Office, new_key, unknown_judge_version, unknown_type
 from tests.audit.attacks import IN_TIME, LATE, before_registration, before_vote, declare_restore
+from tests.audit.both_verifiers import both_verifiers
 from tests.audit.copies import Copy
 from tests.audit.dishonest import CYCLE, ORIGIN, HonestYear, Operator, at, payload
 from thidua._language import Language, in_language

@@ -10,9 +10,11 @@ import pytest
 from services.reporting.fingerprint import fingerprints_of_snapshot
 from services.reporting.projections import ALL
 from services.reporting.projections.pledge.pledge_queries import find_pledge
+from services.reporting.projections.registry.changed_names import changed_names
 from services.reporting.projections.rulebook.rules import cycle_regulation
-from services.reporting.projections.year.board import read_progress_board
+from services.reporting.projections.year.board import _given_results, read_progress_board
 from services.reporting.snapshot import read_snapshot
+from tests.ballots import year_2020 as decided
 from tests.pledges import scenarios as pledges
 from tests.pledges import test_remedies as pledge_remedies
 from tests.reporting.conftest import follow
@@ -22,6 +24,8 @@ from tests.units.registry import test_registry_remedies as registry_remedies
 from tests.units.rulebook.test_cycle_regulation import extension, regulation
 from tests.units.scenarios import joined
 from thidua.contracts import pledges as p
+from thidua.contracts import units as u
+from thidua.contracts._pass_fail import PASS_FAIL
 
 AT = "2020-11-02 08:00"
 STATE = [
@@ -152,3 +156,31 @@ def test_lateness_follows_the_regulation_of_the_group_and_the_extension(
         assert [item.last_day for item in read_progress_board(read, CYCLE).extensions] == [
             str(last_day)
         ]
+
+
+@pytest.mark.parametrize(("value", "is_kept"), [("40", False), ("1", True)])
+def test_a_figure_is_no_result_for_a_target_that_was_redrafted_as_pass_fail(engine, value, is_kept):
+    target = pledges.target().model_copy(update=PASS_FAIL)
+    result = "/units/LCA", pledges.result("LCA", pledges.VISITORS, value)
+    follow(engine, log_of(pledges.concluded(), result, (year.CHAIR, pledges.draft(2, target))))
+
+    with read_snapshot(engine) as read:
+        [shown] = find_pledge(read, CYCLE).targets
+        given = _given_results(read, [CYCLE])[CYCLE]
+
+    assert (len(shown.results), len(given)) == (is_kept, is_kept)
+
+
+def test_correcting_a_units_earlier_name_after_the_results_is_noted(engine):
+    renamed = u.UnitRenamed(
+        unit="LCA", name_vi="Sở Du lịch", short_vi="Sở DL", valid_from=date(2021, 1, 1), basis="QĐ"
+    )
+    log = log_of(decided.prepared(), (MINISTRY, renamed), ("/services/units", decided.ranking()))
+    log.publish_event(MINISTRY, year.unit("LCA", "Lai Châu"), at=AT, correction="Ghi nhầm")
+    follow(engine, log)
+
+    with read_snapshot(engine) as read:
+        changes = changed_names(read, CYCLE)
+
+    assert changes
+    assert all("Lai Châu" in one.name and "Lai Châu" not in one.former for one in changes)

@@ -521,6 +521,10 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "Nội dung nhập thay cho đơn vị của chính thư ký vẫn cần tệp văn bản gốc, kể cả khi khóa hoặc cơ quan giữ sổ đã được đổi sang đơn vị khác trong năm.",
             "A record about a secretary's own unit still needs a stored file if her key or the recording office was given to another unit during the year.",
         ),
+        Change(
+            "Ngày nghi lộ khóa không được ở tương lai. Tên đơn vị không được xuống dòng hoặc có ký tự điều khiển.",
+            "A key's leak cannot be dated in the future. A unit's name cannot contain a line break or control character.",
+        ),
     ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""

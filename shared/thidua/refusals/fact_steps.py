@@ -78,6 +78,8 @@ class Phrase(PhraseEnum):
     MEMBER_COUNT = "{n} members", "{n} thành viên"
     FEWER_MEMBERS_THAN = "fewer than {n}", "ít hơn {n} thành viên", "fewer than {n} members"
     UNIT_NAMED = "unit {unit}", "đơn vị {unit}"
+    NAME_WITH_LINE_BREAK = "the name of {unit} has a line break or control character", "tên của {unit} có dấu xuống dòng hoặc ký tự điều khiển"
+    NAME_ON_ONE_LINE = "a name on one line", "tên viết trên một dòng"
     NAME_FROM = "name of {unit} from {day}", "tên của {unit} từ ngày {day}"
     OTHER_UNITS_OF_THIS_CHANGE = "the other units of this change", "các đơn vị khác trong lần thay đổi này"
     LOG_NAMED = "log {origin}", "nhật ký {origin}"

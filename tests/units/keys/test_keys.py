@@ -290,6 +290,16 @@ def test_a_rotated_key_is_reported_as_leaked_from_version_7_even_if_one_key_rema
     assert story.fold.registry(year.AUTHORITY).keys["BVHTTDL/2"].status == "active"
 
 
+@pytest.mark.parametrize("version", [7, 8])
+def test_from_version_8_a_leak_is_not_dated_after_today(version):
+    story = scenarios.initial_scenario(version=version)
+    accept(story, AT, year.MINISTRY, key("LCA/2020-1", "/units/LCA"))
+    today, tomorrow = leaked("LCA/2020-1", 5), leaked("LCA/2020-1", 6)
+
+    assert isinstance(story.branch().when(AT, year.MINISTRY, tomorrow), Recorded) is (version == 7)
+    accept(story, AT, year.MINISTRY, today)
+
+
 def test_the_day_of_a_leak_is_added_later_and_only_moves_back():
     story = with_key()
     accept(story, AT, year.MINISTRY, revoked("LCA/2020-1"))

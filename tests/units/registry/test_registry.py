@@ -15,6 +15,7 @@ from thidua.contracts import units as u
 from thidua.contracts import upcast
 from thidua.contracts.base import Deadline, Share
 from thidua.contracts.rulebook import Council, Deadlines
+from thidua.deciding import Recorded
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.working_days import add_working_days
 from thidua.refusals import Code
@@ -401,3 +402,16 @@ def test_a_list_of_papers_names_each_once_and_for_titles_of_its_year() -> None:
     accept(story, AT, year.MINISTRY, listed)
     assert_refused(ministry(story, listed), Code.ALREADY_DONE)
     accept(story, AT, year.MINISTRY, papers(("to-trinh", "")))
+
+
+@pytest.mark.parametrize("version", [7, 8])
+@pytest.mark.parametrize("letter", ["\n", "\r", "\t", "\u2028"])
+def test_from_version_8_a_units_name_is_one_line(version, letter):
+    story, name = scenarios.initial_scenario(version=version), f"Sở Nội vụ{letter}Bcc: x"
+    new = year.unit("TQG", "Tuyên Quang").model_copy(update={"short_vi": name})
+    renamed = u.UnitRenamed(
+        unit="LCA", name_vi=name, short_vi="Sở", valid_from=date(2020, 2, 1), basis="QĐ 1"
+    )
+    for data in (new, renamed):
+        judgement = story.when("2020-02-01 08:00", year.MINISTRY, data)
+        assert isinstance(judgement, Recorded) is (version == 7)

@@ -16,7 +16,7 @@ CYCLE: Final = r"^[A-Z0-9-]{2,16}/[A-Z0-9-]{2,16}/[0-9]{4}$"
 _MAX_POSITION: Final = 2**53
 
 Code = Annotated[str, Path(pattern=CODE)]
-Year = Annotated[str, Path(pattern=r"^[0-9]{4}$")]
+Year = Annotated[str, Path(pattern=r"^(19|20|21)[0-9]{2}$")]
 Slug = Annotated[str, Path(pattern=r"^[a-z0-9][a-z0-9.-]{0,63}$")]
 Position = Annotated[int, Path(ge=1, le=_MAX_POSITION)]
 Version = Annotated[int | None, Query(ge=1, le=_MAX_POSITION)]

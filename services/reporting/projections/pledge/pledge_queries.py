@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
 from decimal import Decimal
 from math import inf
@@ -18,7 +19,7 @@ from services.reporting.projections.pledge.pledges import (
     signatures,
 )
 from services.reporting.projections.rulebook.rules import days_late
-from thidua.contracts._pass_fail import is_pass_fail, is_pass_fail_limit
+from thidua.contracts._pass_fail import FAILED, PASSED, is_pass_fail, is_pass_fail_limit
 from thidua.contracts.base import format_points, next_year
 
 if TYPE_CHECKING:
@@ -207,7 +208,7 @@ def _read_targets(
         value = changes[-1]["value"] if changes else target["value"]
         target_results = []
         for row in reported:
-            if row["target"] != code:
+            if row["target"] != code or not is_result_for(target, row["value"]):
                 continue
             sum_before = earlier_sums.get((code, row["unit"]), Decimal(0)) if years == "sum" else 0
             counted = format_points(Decimal(row["value"]) + sum_before)
@@ -250,6 +251,12 @@ def _sum_earlier_results(
             key = row["target"], row["unit"]
             sums[key] = sums.get(key, Decimal(0)) + Decimal(row["value"])
     return sums
+
+
+def is_result_for(target: Mapping[str, Any], value: str) -> bool:
+    """Return whether *value* answers a drafted target. A figure does not if the target has since been redrafted as pass/fail."""
+    needs_verdict = is_pass_fail_limit(target["sense"], target["value"], target["measure"])
+    return not needs_verdict or Decimal(value) in {PASSED, FAILED}
 
 
 def meets_target(value: str, target_value: str, sense: str) -> bool:

@@ -21,7 +21,7 @@ from thidua.contracts import units as u
 from thidua.contracts import wire_names
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
+    from collections.abc import Callable, Iterable, Iterator, Mapping
 
     from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import BufferedRows, Row
@@ -129,19 +129,26 @@ def _changes(history: Iterable[Row], applies: Callable[[Row], bool]) -> Iterator
     variants: dict[str, Row] = {}
     shown: dict[str, list[str]] = {}
     for row in sorted(history, key=lambda row: row["position"]):
+        corrected = variants.get(row["variant"])
         variants[row["variant"]] = row
         # A renaming takes precedence over the registration, and a group's regulation over the general one.
         latest = max((variant for variant, one in variants.items() if applies(one)), default=None)
         if latest is None:
             continue
-        for code, names in variants[latest]["names"].items():
-            pairs = dict.fromkeys(zip(names, shown.get(code, names), strict=True))
-            yield from (
-                ChangedName(row["position"], code, name, former)
-                for name, former in pairs
-                if name != former
-            )
-            shown[code] = names
+        yield from _differences(row["position"], variants[latest]["names"], shown)
+        shown |= variants[latest]["names"]
+        # A unit's earlier name still stands on the papers of its time.
+        if corrected and row["variant"] != latest and row["named"] in row["names"]:
+            yield from _differences(row["position"], row["names"], corrected["names"])
+
+
+def _differences(
+    position: int, now: Mapping[str, list[str]], before: Mapping[str, list[str]]
+) -> Iterator[ChangedName]:
+    for code, names in now.items():
+        for name, former in dict.fromkeys(zip(names, before.get(code, names), strict=True)):
+            if name != former:
+                yield ChangedName(position, code, name, former)
 
 
 def _first_result_position(read: ReadSnapshot, cycle: str) -> int | None:

@@ -10,6 +10,7 @@ from services.reporting.projections import inspections
 from services.reporting.projections.awards.awards import proposals
 from services.reporting.projections.evidence.signed_papers import signed_papers
 from services.reporting.projections.log.timeline import last_arrival_time
+from services.reporting.projections.pledge.pledge_queries import is_result_for
 from services.reporting.projections.pledge.pledges import drafts
 from services.reporting.projections.pledge.pledges import results as target_results
 from services.reporting.projections.registry.organisations import find_cluster_organisation
@@ -88,9 +89,16 @@ def _empty_report_positions(read: ReadSnapshot, cycles: Sequence[str]) -> set[in
 def _given_results(read: ReadSnapshot, cycles: Sequence[str]) -> dict[str, set[tuple[str, str]]]:
     """Return each cycle's units and targets that have a result. A figure of the yearly report counts, as in the cluster's report."""
     given: dict[str, set[tuple[str, str]]] = {cycle: set() for cycle in cycles}
-    results = read.values(target_results, "cycle", "unit", "target", cycle=set(cycles))
-    for cycle, unit, target in results:
-        given[cycle].add((unit, target))
+    results = read.values(target_results, "cycle", "unit", "target", "value", cycle=set(cycles))
+    targets = {
+        (cycle, one["target"]): one
+        for cycle in cycles
+        for draft in sorted(read.rows(drafts, cycle=cycle), key=lambda row: row["version"])
+        for one in draft["targets"]
+    }
+    for cycle, unit, target, value in results:
+        if (cycle, target) not in targets or is_result_for(targets[cycle, target], value):
+            given[cycle].add((unit, target))
     yearly = read.values(
         reports, "cycle", "unit", "figures", cycle=set(cycles), kind="yearly", state="submitted"
     )

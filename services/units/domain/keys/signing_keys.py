@@ -16,7 +16,7 @@ from thidua.contracts import SERVICES, Role
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, role_required, state_fault
 from thidua.deciding._key_revocation import is_revocation_new
-from thidua.deciding._rule_versions import SERVICE_KEYS_IRREVOCABLE_SINCE
+from thidua.deciding._rule_versions import LEAK_NOT_IN_FUTURE_SINCE, SERVICE_KEYS_IRREVOCABLE_SINCE
 from thidua.deciding.log_index import service_key_id
 from thidua.deciding.offers import HASH, TEXT, Offer, free_name
 from thidua.deciding.registry import roles_held
@@ -102,6 +102,10 @@ def validate_key_revoked_event(data: u.KeyRevoked, context: RegistryContext) -> 
         return Refused(
             Code.ROLE_REQUIRED, {"required": [authority, key.owner], "held": [context.event.source]}
         )
+    is_future = data.suspect_from is not None and data.suspect_from > context.day
+    if is_future and context.version >= LEAK_NOT_IN_FUTURE_SINCE:
+        facts = {"given": str(data.suspect_from), "expected": Phrase.UNTIL_DAY(context.day)}
+        return Refused(Code.DATE_INVALID, facts)
     if not is_revocation_new(key, data.suspect_from, context.version):
         return Refused(Code.ALREADY_DONE, {"what": Phrase.KEY_WITH_STATUS(data.kid, key.status)})
     # Such a service always signs with its first key, and auditors reject whatever a revoked key signs.

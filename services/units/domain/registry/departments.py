@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import unicodedata
 from collections.abc import Iterator
 from datetime import date
 from itertools import pairwise
@@ -15,8 +16,8 @@ from services.units.domain.event_context import (
 )
 from services.units.domain.topic import RegistryTopic
 from thidua.contracts import units as u
-from thidua.deciding import Judgement, Recorded, Refused
-from thidua.deciding._rule_versions import SIGNER_CODES_UNIQUE_SINCE
+from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding._rule_versions import SIGNER_CODES_UNIQUE_SINCE, UNIT_NAME_ON_ONE_LINE_SINCE
 from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.deciding.registry import Registry
 from thidua.refusals import Code
@@ -64,7 +65,7 @@ def validate_unit_registered_event(data: u.UnitRegisteredV2, context: RegistryCo
         return Refused(Code.ALREADY_DONE, {"what": Phrase.UNIT_NAMED(data.unit)})
     if context.version >= SIGNER_CODES_UNIQUE_SINCE and data.unit in context.root.authorities:
         return Refused(Code.ALREADY_DONE, {"what": Phrase.AUTHORITY_NAMED(data.unit)})
-    return Recorded()
+    return _check_names(data, context) or Recorded()
 
 
 def validate_unit_renamed_event(data: u.UnitRenamedV2, context: RegistryContext) -> Judgement:
@@ -77,7 +78,18 @@ def validate_unit_renamed_event(data: u.UnitRenamedV2, context: RegistryContext)
         (name.name_vi, name.short_vi, name.name_en, name.valid_from) == new_name for name in names
     ):
         return Refused(Code.ALREADY_DONE, {"what": Phrase.NAME_FROM(data.unit, data.valid_from)})
-    return Recorded()
+    return _check_names(data, context) or Recorded()
+
+
+def _check_names(
+    data: u.UnitRegisteredV2 | u.UnitRenamedV2, context: RegistryContext
+) -> Refused | None:
+    """Refuse a name that would break a letterhead, a list or a mail's subject."""
+    letters = data.name_vi + data.short_vi + (data.name_en or "")
+    is_broken = any(unicodedata.category(letter) in {"Cc", "Zl", "Zp"} for letter in letters)
+    if is_broken and context.version >= UNIT_NAME_ON_ONE_LINE_SINCE:
+        return state_fault(Phrase.NAME_WITH_LINE_BREAK(data.unit), Phrase.NAME_ON_ONE_LINE)
+    return None
 
 
 def validate_letterhead_change(data: u.LetterheadSet, context: RegistryContext) -> Judgement:

@@ -179,3 +179,10 @@ async def test_a_year_that_the_conference_opened_is_not_said_to_need_opening(tmp
     for text in (await read(authority, "CC"), await read(authority, PAGE), text_of(review.text)):
         assert "ghi danh hiệu và thời hạn" in text.lower()
         assert "mở năm thi đua" not in text.lower()
+
+
+async def test_a_year_that_no_log_can_have_is_not_found(tmp_path):
+    authority = new_cluster(tmp_path)
+    for year in ("0000", "9999"):
+        response = await authority.client.get(f"/ban-lam-viec/{PAGE.rpartition('/')[0]}/{year}")
+        assert response.status_code == 404

@@ -5,7 +5,7 @@ from __future__ import annotations
 import html
 import json
 import re
-from datetime import date
+from datetime import date, timedelta
 from http import HTTPStatus
 
 import httpx
@@ -182,7 +182,7 @@ class Office:
         self.send(events)
         return [event["type"].split(".")[2] for event in events]
 
-    def send(self, events):
+    def send(self, events, later=timedelta()):
         """Sign and send events as the browser would; the read models catch up once, at the end."""
         door = self.desk.door
         for event in events:
@@ -194,7 +194,7 @@ class Office:
                 stated=event.get("stated") and date.fromisoformat(event["stated"]),
                 **{name: event.get(name) for name in ("onbehalfof", "document", "correction")},
             )
-            reply = door.send(jws, arrival=real_now())
+            reply = door.send(jws, arrival=real_now() + later)
             assert not reply.document.get("code"), (event, reply.document)
         self.desk._archive_and_project()
 
