@@ -42,14 +42,18 @@ function readInside(folder, relative, maxBytes, check) {
 
 function printReport({ checks, caveats, omitted, disclosed, records, on_behalf, size, holds, fails, summary }) {
   const open = checks.find(({ verdict }) => verdict === (fails ? "fails" : "not-checked"));
-  if (holds) console.log(`Passed: all ${size} entries are validly signed and unchanged since sealing. Not proven: scores, rankings and the results of votes.`);
+  const warnings = caveats.length ? ` Read the warnings below (${caveats.length + omitted}).` : "";
+  if (holds) console.log(`Passed: all ${size} entries are validly signed and unchanged since sealing. Not proven: scores, rankings and the results of votes.${warnings}`);
   else console.log(`${fails ? "Failed" : "No conclusion"}: ${summary?.en ?? `${open.check}: ${open.what}`}`);
   const at = (position) => (position === null ? "" : ` at position ${position}`);
   for (const { check, verdict, what, position } of checks) console.log(`${check} ${verdict}${at(position)}${what ? `: ${what}` : ""}`);
   for (const { ref, unit, field, position, erased } of disclosed) {
     console.log(`V19 ${ref} ${unit} ${field}: opens entry ${position}${erased === null ? "" : `; erased by entry ${erased}`}`);
   }
-  for (const { severity, position, en } of caveats) console.log(`${severity}${at(position)}: ${JSON.stringify(en)}`);
+  for (const { severity, position, en, summary: plain } of caveats) {
+    console.log(`${severity}${at(position)}: ${JSON.stringify(en)}`);
+    if (plain && severity !== "warning") console.log(`      ${plain.en}`);
+  }
   if (omitted) console.log(`${omitted} more findings are not listed.`);
   if (records) console.log(`${records} events were recorded on a unit's behalf. The log proves what the recorder entered, not that the units sent it.`);
   for (const { position, ...record } of on_behalf) console.log(`on behalf${at(position)}: ${JSON.stringify(record)}`);

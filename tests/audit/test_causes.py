@@ -141,6 +141,19 @@ def test_a_resent_vote_must_not_replace_the_units_later_vote(year, verdict, has_
     assert verdict(operator)[0] == code
 
 
+def test_the_report_in_one_language_names_the_unit_of_every_dropped_vote(year, tmp_path):
+    operator = dropped_vote(year)
+    time = at("11-21 09:46")
+    operator.acknowledge(operator.sign_again(year.last("vote-cast", "LCA"), time), time)
+    operator.carry_on(at("11-21 10:00"))
+
+    found = operator.audit(operator.seal(tmp_path), operator.kept).caveats
+
+    text = " ".join(in_language(caveat.format(), Language.EN) for caveat in found)
+    assert "Sơn La's vote" in text
+    assert "Lào Cai's vote" in text
+
+
 def test_a_clock_correction_does_not_hide_a_conflicting_arrival(year, verdict):
     operator, registration = before_registration(year)
     office_of(operator, IN_TIME).correct_clock(IN_TIME - timedelta(hours=1))

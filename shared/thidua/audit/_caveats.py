@@ -55,7 +55,16 @@ class Caveat:
         """Format the caveat for a text report."""
         sign = {Severity.WARNING: "!", Severity.INCONCLUSIVE: "?", Severity.FAILURE: "✗"}
         location = "" if self.position is None else both("mục", "entry") + f" {self.position}: "
-        lines = [concat(f"{sign[self.severity]} ", location, both(self.vi, self.en))]
+        # The English half alone does not say whose event it is about.
+        lead = (
+            ""
+            if self.severity is Severity.WARNING or not self.summary
+            else concat(self.summary, "\n      ")
+        )
+        text = both(
+            self.vi, self.en, vi_alone=concat(lead, self.vi), en_alone=concat(lead, self.en)
+        )
+        lines = [concat(f"{sign[self.severity]} ", location, text)]
         if self.affects:
             lines.append(
                 concat(

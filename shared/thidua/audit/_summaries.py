@@ -102,7 +102,7 @@ def summarise(
         if faults and (verdict is Verdict.FAILS or not found):
             return _summarise_result(faults[0], names, files)
         if len({caveat.summary for caveat in found}) > 1:
-            more = both("Còn các điểm khác ở dưới.", "More findings follow.")
+            more = both("Các nội dung khác được nêu dưới đây.", "More findings follow.")
             return concat(found[0].summary, " ", more)
         if found:
             return found[0].summary

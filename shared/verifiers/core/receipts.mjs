@@ -19,6 +19,7 @@ const LINE_KINDS = new Map([
 // A service may drop these events without an entry, so their absence proves nothing.
 const LOG_LEVEL_TYPES = /^thidua\.units\.(judge-activated\.v2|clock-corrected\.v1)$/;
 const UNPROVEN = ["có biên nhận chưa đối chiếu được với bản sao này", "has a receipt that this copy of the log can neither confirm nor contradict"];
+const DISPUTED_REFUSAL = ["bị từ chối với lý do sai mẫu; phải kiểm tra đầy đủ mới biết việc từ chối có đúng hay không", "was refused as malformed, and only thidua verify can tell whether it was"];
 const RECEIPT_SUMMARIES = {
   "event-dropped": ["đã được máy chủ nhận nhưng không có trong sổ", "was received but is not in the log"],
   "event-redated": ["có trong sổ, nhưng với thời điểm nhận khác thời điểm mà máy chủ đã ký nhận", "is in the log, but with another time than the server signed for"],
@@ -218,7 +219,7 @@ export class ReceiptReview {
     const ms = receivedMs ?? Math.min(...(this.received.get(hash) ?? [logged?.rxMs ?? 0]));
     const what = event ? describeEvent(this.names, event, ms) : { vi: `Sự kiện ${hash} ngày ${formatDay(ms).vi}`, en: `The event ${hash} of ${formatDay(ms).en}` };
     const why = cause ? { vi: ` Nguyên nhân có thể là ${cause.vi}.`, en: `; ${cause.en} could have caused this` } : { vi: "", en: "" };
-    const [findingVi, findingEn] = RECEIPT_SUMMARIES[kind] ?? UNPROVEN;
+    const [findingVi, findingEn] = RECEIPT_SUMMARIES[kind] ?? (logged?.signedMs === 0 ? DISPUTED_REFUSAL : UNPROVEN);
     const summary = severity === "warning" ? undefined : { vi: `${what.vi} ${findingVi}.${why.vi}`, en: `${what.en} ${findingEn}${why.en}.` };
     const place = { position: logged?.position ?? null, subject: logged?.event.subject ?? event?.subject ?? null };
     this.caveats.add({ kind, check: "V18", severity, ...place, vi: `${vi}${why.vi} (Mã tra cứu ${hash}${sender}.)`, en: `${hash}: ${en}${why.en}`, summary });

@@ -52,5 +52,5 @@ export async function summarise(checks, caveats, names, entryAt) {
   const rank = ({ kind, check }) => (kind === "receipt-unproven" ? 2 : Number(check !== "V18"));
   const summary = found.sort((a, b) => rank(a) - rank(b))[0]?.summary ?? null;
   if (found.every((caveat) => caveat.summary.en === summary.en)) return summary;
-  return { vi: `${summary.vi} Còn các điểm khác ở dưới.`, en: `${summary.en} More findings follow.` };
+  return { vi: `${summary.vi} Các nội dung khác được nêu dưới đây.`, en: `${summary.en} More findings follow.` };
 }

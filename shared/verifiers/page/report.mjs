@@ -86,10 +86,10 @@ function checkRow({ check, verdict, what, position }, caveats) {
 }
 
 function caveatSection({ caveats, omitted, records, sandbox, lastArrival }) {
-  const rows = caveats.map(({ position, severity, vi, subject }) => [
+  const rows = caveats.map(({ position, severity, vi, subject, summary }) => [
     position === null ? "–" : String(position),
     SEVERITY_LABELS[severity],
-    [vi, subject && element("small", "", `Có thể ảnh hưởng đến kết quả của: ${subject}`)],
+    [summary && severity !== "warning" && summary.vi !== vi ? `${summary.vi} ${vi}` : vi, subject && element("small", "", `Có thể ảnh hưởng đến kết quả của: ${subject}`)],
   ]);
   const none = lastArrival ? "Không có." : "Chưa rà soát được, do không đọc hết sổ.";
   return [

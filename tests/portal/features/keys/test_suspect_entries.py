@@ -25,7 +25,9 @@ async def test_only_the_keys_entries_since_that_day_are_marked(tmp_path, days, i
     if days is not None:
         first, last = (local_day(parse_instant(one["rx"])) for one in (signed[-1], signed[0]))
         data["suspect_from"] = f"{(last if days else first) + timedelta(days)}"
-    office.send([{"type": u.KeyRevoked.TYPE, "subject": AUTHORITY, "data": data}], timedelta(days or 0))
+    office.send(
+        [{"type": u.KeyRevoked.TYPE, "subject": AUTHORITY, "data": data}], timedelta(days or 0)
+    )
 
     expected = [one["position"] for one in signed if is_marked]
     assert [one["position"] for one in await entries() if one["suspect_from"]] == expected
