@@ -1724,12 +1724,12 @@ _ROWS: Final = (
         "unit",
         vi=(
             "Cần tệp văn bản gốc",
-            "Nội dung này liên quan đến chính {unit}, là đơn vị nhập thay.",
+            "Nội dung này liên quan đến chính {unit}, là đơn vị nhập thay hiện nay hoặc trước đó trong năm.",
             "Đính kèm bản scan hoặc bản PDF của văn bản gốc.",
         ),
         en=(
             "The source document's file is needed",
-            "The record concerns {unit}, which is the recorder itself.",
+            "The record concerns {unit}, which is the recorder itself, or was earlier in the year.",
             "Attach a scan or PDF of the source document.",
         ),
     ),

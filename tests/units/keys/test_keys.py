@@ -293,8 +293,8 @@ def test_a_rotated_key_is_reported_as_leaked_from_version_7_even_if_one_key_rema
 @pytest.mark.parametrize("version", [7, 8])
 def test_from_version_8_a_leak_is_not_dated_after_today(version):
     story = scenarios.initial_scenario(version=version)
-    accept(story, AT, year.MINISTRY, key("LCA/2020-1", "/units/LCA"))
-    today, tomorrow = leaked("LCA/2020-1", 5), leaked("LCA/2020-1", 6)
+    accept(story, AT, year.MINISTRY, key("BVHTTDL/2", year.MINISTRY))
+    today, tomorrow = leaked("BVHTTDL/2", 5), leaked("BVHTTDL/2", 6)
 
     assert isinstance(story.branch().when(AT, year.MINISTRY, tomorrow), Recorded) is (version == 7)
     accept(story, AT, year.MINISTRY, today)

@@ -408,6 +408,7 @@ def test_a_list_of_papers_names_each_once_and_for_titles_of_its_year() -> None:
 @pytest.mark.parametrize("letter", ["\n", "\r", "\t", "\u2028"])
 def test_from_version_8_a_units_name_is_one_line(version, letter):
     story, name = scenarios.initial_scenario(version=version), f"Sở Nội vụ{letter}Bcc: x"
+    accept(story, "2020-02-01 08:00", year.MINISTRY, year.unit("LCA", "Lào Cai"))
     new = year.unit("TQG", "Tuyên Quang").model_copy(update={"short_vi": name})
     renamed = u.UnitRenamed(
         unit="LCA", name_vi=name, short_vi="Sở", valid_from=date(2020, 2, 1), basis="QĐ 1"

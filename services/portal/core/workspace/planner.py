@@ -487,8 +487,8 @@ class Planner:
         year, batch = self.year, self.batch
         name = year.formatter.name(unit)
         label = year.t(
-            f"{name} là bên nhập, nên nội dung về đơn vị này cần có tệp văn bản gốc (ví dụ bảng tổng hợp điểm hoặc biên bản)",
-            f"{name} is the recorder, so what concerns it needs the file of the source document, such as the score sheet or the minutes",
+            f"{name} là bên nhập (hiện nay hoặc trước đó trong năm), nên nội dung về đơn vị này cần có tệp văn bản gốc (ví dụ bảng tổng hợp điểm hoặc biên bản)",
+            f"{name} is the recorder (now or earlier in the year), so what concerns it needs the file of the source document, such as the score sheet or the minutes",
         )
         file: Evidence | None = self._ask(SOURCE_FILE, "file", label)
         if file is None:

@@ -11,7 +11,7 @@ from services.portal.core.rendering.navigation import CYCLE_PAGES
 from services.tools.setup.link import InvitationLink
 from tests.clock import LAST_YEAR
 from tests.portal.features.hand_over.elected import NEXT, after_conference
-from tests.portal.features.workspace.office import CYCLE, Office, day, text_of
+from tests.portal.features.workspace.office import CYCLE, Office, day, new_cluster, text_of
 from tests.portal.support.open_desk import AUTHORITY, ORIGIN
 from thidua.client.door_client import Publisher
 from thidua.client.key_request import KeyRequest
@@ -101,11 +101,11 @@ async def test_two_secretaries_overlap_until_the_old_year_is_closed(tmp_path):
     keys = (await former.client.get("/ban-lam-viec/khoa/da-dang-ky.json")).json()["keys"]
     assert {key["kid"]: key["works_at"] for key in keys}[successor.signer.kid] == "Đơn vị CC"
 
-    for office, own, other in ((former, "AA", "CC"), (successor, "CC", "AA")):
+    # The successor's key belonged to the recording office until she named her own.
+    for office, own in ((former, "AA"), (successor, "CC"), (successor, "AA")):
         assert f"Đơn vị {own} là bên nhập" in await office.obstacles(report(own), NEXT)
-        await office.plan(report(other), NEXT)
     await former.sign(report("CC"), NEXT)
-    await successor.sign(report("AA"), NEXT)
+    await successor.sign(report("BB"), NEXT)
     page = text_of((await former.client.get(f"/nam/{NEXT}/nhap-thay")).text)
     assert "do Đơn vị AA, Đơn vị CC nhập từ văn bản giấy" in page
     assert "liên quan đến chính bên nhập" not in page
