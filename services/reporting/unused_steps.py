@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from services.reporting.progress import PERIOD_REPORT
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
 from services.reporting.projections.year.board import reached_milestones
+from thidua.contracts._subject import parse_subject
 
 if TYPE_CHECKING:
     from collections.abc import Collection
@@ -16,14 +17,14 @@ if TYPE_CHECKING:
 
 
 def unused_steps(read: ReadSnapshot, board: Board) -> frozenset[str]:
-    """Return the steps that have no deadline, that no rule asks for, and that nobody has begun."""
+    """Return the steps that have no deadline, that no rule asks for, and that nobody has begun. Last year's pledge asks for another."""
     book, regulation = find_rulebook(read, board.cycle), cycle_regulation(read, board.cycle)
     if book is None or regulation is None:
         return frozenset()
     required, reached = book.rules.requirements, reached_milestones(read, board.cycle)
     is_expected = {
         "registration": required.registration,
-        "pledge": required.pledge or any(name.startswith("pledge-") for name in reached),
+        "pledge": required.pledge or _has_pledge(reached) or _follows_pledge(read, board, reached),
         "half-year-report": "mid-year-review" in reached
         or any(row.cell("half-year-report").due for row in board.rows),
         "cross-check": not regulation.agreed_scores,
@@ -34,6 +35,17 @@ def unused_steps(read: ReadSnapshot, board: Board) -> frozenset[str]:
         if not is_used
         and not any(row.cell(step).position or row.cell(step).until for row in board.rows)
     )
+
+
+def _has_pledge(milestones: Collection[str]) -> bool:
+    return any(name.startswith("pledge-") for name in milestones)
+
+
+def _follows_pledge(read: ReadSnapshot, board: Board, reached: Collection[str]) -> bool:
+    """Return whether the cluster had a pledge last year, and can still sign one for this year."""
+    subject = parse_subject(board.cycle)
+    before = f"{subject.cluster_path}/{subject.year - 1}"
+    return "ranking" not in reached and _has_pledge(reached_milestones(read, before))
 
 
 def is_unsent_report(cell: Cell, unused: Collection[str]) -> bool:

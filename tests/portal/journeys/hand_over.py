@@ -83,6 +83,9 @@ def _begin(authority: Clerk, chair: Clerk) -> None:
     authority.go_to_desk("Mở trang bàn giao")
     authority.go("Mở trang bàn giao")
     expect(authority.main.get_by_label("nhập thay các đơn vị nộp bản giấy")).to_be_checked()
+    basis = authority.main.get_by_label("Văn bản căn cứ")
+    expect(basis).to_have_value("")
+    basis.fill("Kế hoạch số 2/KH-B")
 
 
 def hand_over_by_authority(authority_page: Page, chair_page: Page) -> dict[str, tuple[int, int]]:

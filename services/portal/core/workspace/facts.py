@@ -53,6 +53,8 @@ class Fact(NamedTuple):
     """True if the batch itself makes it lapse, so that an interrupted draft must remember to enter it again."""
     since: int = 1
     """The judge version that these values need, if their event type is older."""
+    is_prerequisite: bool = False
+    """True if the later facts of its part rest on it, so that their refusals would only bury its own error."""
 
     @property
     def key(self) -> Hashable:

@@ -96,11 +96,13 @@ class Planner:
             if old and old.position not in self._withdrawn_positions:
                 # An item can be in force without a recorded fact, if only the draft brings its cells back.
                 logged = fact._replace(values=dict(old.data), day=old.day)
-                self._change(recorded.get(key, logged), fact)
+                is_planned = self._change(recorded.get(key, logged), fact)
             elif key in recorded and old is None:
-                self._change(recorded[key], fact)
+                is_planned = self._change(recorded[key], fact)
             else:
-                self._enter(fact)
+                is_planned = self._enter(fact)
+            if fact.is_prerequisite and not is_planned:
+                return
 
     def add_statement(self, kind: type[EventData], **values: object) -> bool:
         """Add the signer's own statement, which has no cell, and return whether it would be recorded."""

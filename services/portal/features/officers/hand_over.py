@@ -10,7 +10,14 @@ from services.portal.features.officers.secretaries import has_secretary, secreta
 from services.reporting.projections.conference.conferences import list_conferences
 from services.reporting.projections.keys.invitations import find_invitations
 from thidua.clock import local_day
-from thidua.deciding.registry import cycle_date_range, more_deputies, regulation_in_force
+from thidua.deciding.registry import (
+    acting_chair,
+    active_members,
+    cycle_date_range,
+    members_since,
+    more_deputies,
+    regulation_in_force,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -52,13 +59,36 @@ class HandOver:
             (office, holder) for office, holder in seats if holder and holder.status != "refused"
         ]
 
+    @cached_property
+    def departed(self) -> list[str]:
+        """The officers' units that have since merged, ended or left the cluster."""
+        today = local_day(self._request.now)
+        version = self._request.ledger.ballots.version()
+        members = {
+            *active_members(self.registry, self.frame, today, version),
+            *members_since(self.registry, self.frame, today),
+        }
+        return [holder.unit for _, holder in self.officers if holder.unit not in members]
+
     @property
-    def chair(self) -> str | None:
+    def named_chair(self) -> str | None:
         return next((holder.unit for office, holder in self.officers if office == "chair"), None)
+
+    @cached_property
+    def chair(self) -> str | None:
+        """The unit that leads the year: its chair or, if that has departed, whoever acts in its place."""
+        if self.named_chair not in self.departed:
+            return self.named_chair
+        today, version = local_day(self._request.now), self._request.ledger.ballots.version()
+        return acting_chair(self.registry, self.frame, self.before, today, version)
 
     @property
     def unrecognised(self) -> list[tuple[str, Officer]]:
-        return [(office, holder) for office, holder in self.officers if holder.status == "elected"]
+        return [
+            (office, holder)
+            for office, holder in self.officers
+            if holder.status == "elected" and holder.unit not in self.departed
+        ]
 
     def is_elected(self, unit: str) -> bool:
         return any(
@@ -126,7 +156,11 @@ class HandOver:
             and today > first + _ANNOUNCED_FOR
         ):
             return False
-        if self.has_new_chair or any(self.is_elected(holder.unit) for _, holder in self.officers):
+        if (
+            self.has_new_chair
+            or self.departed
+            or any(self.is_elected(holder.unit) for _, holder in self.officers)
+        ):
             return True
         conferences = list_conferences(self._request.read, self.before.subject)
         leadership = self.registry.organised(self.frame.cluster, self.frame.year).leadership

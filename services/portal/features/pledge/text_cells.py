@@ -199,6 +199,7 @@ class PledgeText:
             old,
             day.value,
             required_cells=needs,
+            is_prerequisite=True,
             since=PASS_FAIL_TARGETS_SINCE if any(map(_is_pass_fail, targets)) else 1,
         )
 

@@ -9,8 +9,10 @@ import pytest
 from services.portal.core.desk.held_keys import HELD_KEYS_COOKIE
 from services.portal.core.rendering.navigation import CYCLE_PAGES
 from services.tools.setup.link import InvitationLink
-from tests.clock import LAST_YEAR
+from tests.clock import LAST_YEAR, real_now
+from tests.portal.features.conference.hall import PLEDGE
 from tests.portal.features.hand_over.elected import NEXT, after_conference
+from tests.portal.features.workspace.correcting.finished_year import votes
 from tests.portal.features.workspace.office import CYCLE, Office, day, new_cluster, text_of
 from tests.portal.support.open_desk import AUTHORITY, ORIGIN
 from thidua.client.door_client import Publisher
@@ -186,3 +188,52 @@ async def test_a_year_that_no_log_can_have_is_not_found(tmp_path):
     for year in ("0000", "9999"):
         response = await authority.client.get(f"/ban-lam-viec/{PAGE.rpartition('/')[0]}/{year}")
         assert response.status_code == 404
+
+
+async def test_the_hand_over_asks_for_the_new_years_legal_basis(tmp_path):
+    authority = await after_conference(tmp_path, office="Văn phòng Bộ")
+    page = (await authority.client.get(f"/ban-lam-viec/{PAGE}")).text
+    [field] = re.findall(r'<input[^>]*name="quy-che/can-cu"[^>]*>', page)
+    assert not re.search(r'value="[^"]', field)
+    blank = await authority.client.post(f"/ban-lam-viec/{PAGE}", data={"quy-che/can-cu": ""})
+    assert blank.status_code == 422
+    assert text_of(blank.text).count("Cần điền ô này") == 2, "in the summary and at the field"
+    assert "cycle-opened" in await hand_over(authority, {"quy-che/can-cu": "Kế hoạch số 2/KH-B"})
+
+
+@pytest.mark.parametrize(("deputy", "leader"), [("DD", "DD"), (None, "BB")])
+async def test_after_the_chair_has_merged_the_desks_say_who_leads(tmp_path, deputy, leader):
+    more = votes("deputy", 0, **{deputy: 4}) if deputy else {}
+    authority = await after_conference(tmp_path, office="Văn phòng Bộ", more=more)
+    await hand_over(authority, GRANT)
+    merger = {"units": ["CC"], "into": "BB", "on": str(real_now().date()), "basis": "Nghị quyết 1"}
+    authority.send([{"type": u.UnitMerged.TYPE, "subject": AUTHORITY, "data": merger}])
+    acting = authority.unit(leader)
+    for office in (authority, acting):
+        desk = await read(office, office.code)
+        assert "Đơn vị CC được bầu làm Cụm trưởng, nhưng không còn là thành viên" in desk
+        assert f"Đơn vị {leader} làm nhiệm vụ Cụm trưởng" in desk
+        assert f"Bước tiếp theo: Đơn vị {leader} ghi quy chế" in desk
+        assert "Cụm trưởng cần được sự cho phép" in desk
+    assert await hand_over(authority, GRANT) == ["recording-ended", "recording-granted"]
+    assert await acting.sign(report("AA"), NEXT) == ["report-submitted"]
+
+
+@pytest.mark.parametrize("had_pledge", [True, False])
+async def test_reusing_last_years_rules_keeps_the_task_of_a_yearly_pledge(tmp_path, had_pledge):
+    more = PLEDGE if had_pledge else {}
+    authority = await after_conference(tmp_path, office="Văn phòng Bộ", more=more)
+    await hand_over(authority, GRANT)
+    chair = authority.unit("CC")
+    await chair.sign({"quy-che/nhu-nam-truoc": "yes", "quy-che/ngay": NEW_YEAR}, NEXT)
+    progress = await read(chair, f"CC/nam/{NEXT}")
+    required = progress.partition("Cần làm")[2].partition("Phần việc của đơn vị")[0]
+    assert ("Dự thảo giao ước" in required) == had_pledge
+
+
+async def test_an_incomplete_target_is_the_only_error_of_a_pledge_with_signatures(tmp_path):
+    authority = await after_conference(tmp_path)
+    draft = {key: text for key, text in PLEDGE.items() if not key.endswith("/sense")}
+    draft |= {f"ky-giao-uoc/{unit}": day("15/1") for unit in ("AA", "BB", "CC")}
+    errors = await authority.obstacles(draft, CYCLE)
+    assert errors == "Cần sửa các ô sau Chỉ tiêu mới: Mức : Cần điền ô này. Về năm thi đua"
