@@ -220,7 +220,12 @@ async def test_a_unit_that_voted_cannot_have_been_absent_but_can_leave_afterward
     assert marks(together) == lost("attendance", "DDD", "EEE")
     left.accepts(AT, CHAIR, attendance("BBB"))
     assert marks(left) == set()
-    [minutes] = await fetch(left, tmp_path, f"{YEAR}/van-ban/bien-ban-hoi-nghi/{CONFERENCE}")
+    path = f"{YEAR}/van-ban/bien-ban-hoi-nghi/{CONFERENCE}"
+    (tmp_path / "corrected").mkdir()
+    [minutes] = await fetch(left, tmp_path, path)
+    assert "Đại diện 5/5 đơn vị" in minutes
+    assert "BBB rời hội nghị" in minutes
+    [minutes] = await fetch(together, tmp_path / "corrected", path)
     assert "được ghi sau khi biểu quyết; đã có 5 đơn vị biểu quyết" in minutes
 
 

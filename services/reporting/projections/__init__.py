@@ -6,6 +6,7 @@ from services.reporting.projection import Projection
 from services.reporting.projections.awards.awards import AWARDS
 from services.reporting.projections.classes import CLASSES
 from services.reporting.projections.commendations import COMMENDATIONS
+from services.reporting.projections.conference.attendance import ATTENDANCE
 from services.reporting.projections.conference.conference_records import CONFERENCE_RECORDS
 from services.reporting.projections.conference.conferences import CONFERENCES
 from services.reporting.projections.conference.redating import REDATING
@@ -73,6 +74,7 @@ ALL: tuple[Projection, ...] = (
     CONFERENCES,
     CONFERENCE_RECORDS,
     BALLOTS,
+    ATTENDANCE,
     TIES,
     SECRET_BALLOTS,
     ELIGIBILITY,

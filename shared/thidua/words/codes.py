@@ -185,7 +185,10 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
     },
     "closed by": {
         "deadline": ("hết giờ", "the closing time passed"),
-        "all-voted": ("tất cả các đơn vị đã biểu quyết", "all have voted"),
+        "all-voted": (
+            "các đơn vị đang tham gia đều đã biểu quyết",
+            "all that were still taking part had voted",
+        ),
         "counted": ("đã kiểm phiếu xong", "the count was completed"),
     },
     "base": {

@@ -256,6 +256,11 @@ class DocumentData:
         """Return the full names of units as one phrase."""
         return join_names(map(self.unit_full_name, codes))
 
+    def join_short_names(self, codes: Iterable[str]) -> str:
+        """Return the short names of units in the office's order, for a document that has already named them in full."""
+        names, day = self._display_names, self.document_date
+        return join_names(names.short_name(code, day) for code in self.sort_as_listed(codes))
+
     def format_target(self, target: PledgeTarget) -> str:
         """Format a pledge target as it was on the document's date."""
         return self.formatter.format_pledge_target(

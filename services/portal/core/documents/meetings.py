@@ -14,6 +14,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
 
     from services.portal.core.documents.document_data import DocumentData
+    from services.reporting.projections.conference.attendance import AttendanceChange
     from services.reporting.projections.conference.conferences import Conference
 
 
@@ -55,6 +56,23 @@ def conference_role(
 def time_of(data: DocumentData, key: str, label: str) -> str:
     """Return a time of day that the log does not have."""
     return data.details.line(key, f"{label} (ví dụ: 08 giờ 30)", NO_TIME)
+
+
+def describe_attendance_change(
+    data: DocumentData, change: AttendanceChange, opening: str = "Vào"
+) -> str:
+    """Say who arrived or left at one time. The date is given only if it is not the document's."""
+    when = format_time(change.at)
+    if to_day(change.at) == data.document_date and NO_TIME not in when:
+        when = when.partition(",")[0]
+    when = when.replace(f"{NO_TIME}, ", "")
+    arrived, left = "đến dự", "rời hội nghị"
+    if change.is_correction:
+        when += ", theo danh sách điểm danh được đính chính"
+        arrived, left = "được ghi là có dự", "được ghi là vắng"
+    moves = ((change.arrived, arrived), (change.left, left))
+    said = "; ".join(f"{data.join_short_names(units)} {verb}" for units, verb in moves if units)
+    return f"{opening} {when}: {said}"
 
 
 def describe_absentees(units: Iterable[str], named: str) -> str:

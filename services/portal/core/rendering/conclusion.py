@@ -29,7 +29,8 @@ def describe_ballot_outcome(
     """
 
     def join_unit_names(codes: list[str]) -> str:
-        return ", ".join(name_of(code) for code in codes)
+        names = [name_of(code) for code in codes]
+        return ("; " if any("," in name for name in names) else ", ").join(names)
 
     sentences = [_describe_winners(ballot, formatter, name_of, title)]
     if ballot.tie_by:

@@ -17,6 +17,7 @@ from services.portal.core.documents.meetings import (
     conference_place,
     conference_role,
     conference_start,
+    describe_attendance_change,
     held_at,
     time_of,
 )
@@ -31,6 +32,7 @@ from services.portal.features.conference.minutes_votes import (
 )
 from services.portal.features.pledge.documents import signed_targets_table
 from services.portal.features.scoring.documents import left_out_notes, ranking_notes, ranking_table
+from services.reporting.projections.conference.attendance import whole_conference
 from services.reporting.projections.conference.conference_records import read_vote_records
 from services.reporting.projections.conference.conferences import conferences, list_conferences
 from services.reporting.projections.pledge.pledge_queries import find_pledge
@@ -153,6 +155,7 @@ def _log_positions_during_conference(data: DocumentData) -> range:
 def _attendance_blocks(
     data: DocumentData, conference: Conference, ballots: list[Ballot]
 ) -> list[Block]:
+    conference, changes = whole_conference(data.read, data.cycle, conference)
     attending = data.sort_as_listed([*conference.present, *conference.remote])
     total = len(attending) + len(conference.absent)
     if not total:
@@ -162,12 +165,12 @@ def _attendance_blocks(
     else:
         lines = [
             f"Đại diện {len(attending)}/{total} đơn vị thành viên: {data.join_unit_names(attending) or 'không'}",
-            *(
-                f"{label}: {data.join_unit_names(data.sort_as_listed(units))}"
-                for label, units in (("Dự trực tuyến", conference.remote), ("Vắng mặt", conference.absent))
-                if units
-            ),
-        ]  # fmt: skip
+        ]
+    if conference.remote:
+        lines.append(f"Dự trực tuyến: {data.join_short_names(conference.remote)}")
+    if conference.absent:
+        lines.append(f"Vắng mặt: {data.join_unit_names(data.sort_as_listed(conference.absent))}")
+    lines += [describe_attendance_change(data, change) for change in changes]
     counted = (ballot for ballot in ballots if ballot.state == "decided")
     voters = max(((one.participants or 0) - (one.written or 0) for one in counted), default=0)
     if total and voters > len(attending):
@@ -220,8 +223,8 @@ def _awards_agenda_item(
     if conference.board:
         head = [member["unit"] for member in conference.board if member["head"]]
         others = dict.fromkeys(m["unit"] for m in conference.board if not m["head"])
-        roles = [f"Trưởng ban là đại diện {data.join_unit_names(head)}"] if head else []
-        roles += [f"ủy viên là đại diện {data.join_unit_names(others)}"] if others else []
+        roles = [f"Trưởng ban là đại diện {data.join_short_names(head)}"] if head else []
+        roles += [f"ủy viên là đại diện {data.join_short_names(others)}"] if others else []
         blocks.append(
             Paragraph(
                 f"Hội nghị bầu Ban kiểm phiếu gồm {len(conference.board)} người: {'; '.join(roles)}."
@@ -288,15 +291,18 @@ def _pledge_agenda_item(data: DocumentData, conference: Conference) -> _AgendaIt
         if not signed:
             continue
         name = f"giao ước thi đua năm {data.formatter.year(data.year + offset)}"
-        who = "" if len(signed) == len(agreed.members) else f" ({data.join_unit_names(signed)})"
+        count = f"{len(signed)}/{len(agreed.members)} đơn vị"
+        is_complete = len(signed) == len(agreed.members)
+        who = "" if is_complete else f" ({data.join_short_names(signed)})"
         blocks: list[Block] = [
             Paragraph(
-                f"Đại diện {len(signed)}/{len(agreed.members)} đơn vị{who} đã ký kết {name}, "
+                f"Đại diện {count}{who} đã ký kết {name}, "
                 f"chủ đề “{agreed.theme}”{', với các chỉ tiêu:' if agreed.targets else '.'}"
             ),
             *([signed_targets_table(data, agreed)] if agreed.targets else []),
         ]
-        return _AgendaItem(f"Ký kết {name}", blocks, [f"Triển khai thực hiện {name} đã ký kết"])
+        state = "đã ký kết" if is_complete else f"(tại Hội nghị có {count} ký kết)"
+        return _AgendaItem(f"Ký kết {name}", blocks, [f"Triển khai thực hiện {name} {state}"])
     return _AgendaItem("", [], [])
 
 

@@ -6,8 +6,10 @@ from typing import TYPE_CHECKING
 
 from services.portal.core.documents.blocks import Column, Paragraph, Table
 from services.portal.core.documents.body import end_with_full_stop
+from services.portal.core.documents.meetings import describe_attendance_change
 from services.portal.core.rendering.conclusion import describe_ballot_outcome
 from services.portal.features.voting.counting_minutes import format_percentage
+from services.reporting.projections.conference.attendance import changes_during_ballot
 from services.reporting.projections.voting.ballot_queries import ballot_details
 
 if TYPE_CHECKING:
@@ -42,6 +44,10 @@ def describe_ballot(data: DocumentData, ballot: Ballot) -> list[Block]:
         text = no_result.text if ballot.state == "void" else "Chưa có kết quả."
         return [Paragraph(text, f"{name}:")]
     procedure = [_describe_voting_method(data, ballot), _describe_vote_counts(ballot)]
+    procedure += [
+        f"Trong thời gian bỏ phiếu, {describe_attendance_change(data, change, 'vào')}."
+        for change in changes_during_ballot(data.read, data.cycle, ballot.ballot)
+    ]
     if ballot.needed is not None:
         procedure.append(f"{data.formatter.describe_vote_threshold(ballot)}.")
     blocks: list[Block] = [
@@ -70,9 +76,9 @@ def _describe_voting_method(data: DocumentData, ballot: Ballot) -> str:
     if ballot.recorded:
         return "Hội nghị biểu quyết bằng hình thức giơ tay."
     details = ballot_details(data.read, data.cycle, ballot.ballot)
-    hands = data.sort_as_listed(details.hands) if details else []
+    hands = details.hands if details else {}
     by_hand = (
-        f" (biểu quyết giơ tay, do thư ký ghi: {data.join_unit_names(hands)})" if hands else ""
+        f" (biểu quyết giơ tay, do thư ký ghi: {data.join_short_names(hands)})" if hands else ""
     )
     return f"Hội nghị biểu quyết công khai{by_hand}."
 

@@ -13,6 +13,11 @@ from datetime import date
 from typing import TYPE_CHECKING, Any, Literal
 
 from services.portal.core.documents.meetings import held_at
+from services.reporting.projections.conference.attendance import (
+    AttendanceChange,
+    changes_during_ballot,
+    conference_at_ballot,
+)
 from services.reporting.projections.conference.conferences import Conference, list_conferences
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
@@ -88,6 +93,7 @@ class WrittenOpinion:
     unit: str
     document: str | None
     counted: bool
+    is_late: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,7 +103,9 @@ class CountingMinutes:
 
     ``ballot`` holds the times, quorum, threshold and outcome. ``counts`` are the counting board's counts.
     ``names`` maps unit codes to their names on the day of the count. ``by_hand`` lists the units whose show
-    of hands the secretary recorded.
+    of hands the secretary recorded, and ``voters`` all whose open vote at the conference counted. ``conference``
+    has the presiding unit and the attendance of this ballot, and ``attendance_changes`` says who arrived or
+    left during it.
     """
 
     cycle: str
@@ -111,6 +119,8 @@ class CountingMinutes:
     secret: SecretBox | None
     names: dict[str, str]
     by_hand: list[str]
+    voters: list[str]
+    attendance_changes: list[AttendanceChange]
 
 
 def build_counting_minutes(
@@ -122,7 +132,9 @@ def build_counting_minutes(
         return None
     summary = full.ballot
     conferences = [
-        each for each in list_conferences(read, cycle) if each.conference == summary.conference
+        conference_at_ballot(read, cycle, each, ballot)
+        for each in list_conferences(read, cycle)
+        if each.conference == summary.conference
     ]
     rules = find_rulebook(read, cycle, summary.rulebook)
     issued = cycle_regulation(read, cycle)
@@ -136,13 +148,15 @@ def build_counting_minutes(
         lines=_nominee_lines(summary, listed=_is_list_ballot(read, full, cycle)),
         counts=full.counts,
         written=[
-            WrittenOpinion(vote["unit"], vote["document"], not vote["after_opening"])
+            WrittenOpinion(vote["unit"], vote["document"], vote["counted"], vote["after_opening"])
             for vote in full.votes
             if vote["kind"] == "written"
         ],
         secret=_build_secret_box(read, boxes, summary, cycle),
         names=_unit_names_on_counting_date(read, summary, conferences, cycle),
         by_hand=sorted(full.hands),
+        voters=[x["unit"] for x in full.votes if x["counted"] and x["kind"] != "written"],
+        attendance_changes=changes_during_ballot(read, cycle, ballot),
     )
 
 

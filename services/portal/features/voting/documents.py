@@ -16,13 +16,16 @@ from services.portal.core.documents.blocks import (
     Signature,
     Table,
 )
+from services.portal.core.documents.body import list_with_introduction
 from services.portal.core.documents.dates import format_time
 from services.portal.core.documents.meetings import (
     conference_place,
     conference_role,
     conference_start,
     describe_absentees,
+    describe_attendance_change,
 )
+from services.portal.core.documents.names import join_names
 from services.portal.core.documents.openings import cluster_document_opening
 from services.portal.core.documents.signatures import person_with_signature, signature_block
 from services.portal.core.rendering.conclusion import describe_ballot_outcome
@@ -39,7 +42,9 @@ if TYPE_CHECKING:
         KeyHolder,
         NomineeLine,
         SecretBox,
+        WrittenOpinion,
     )
+    from services.reporting.projections.conference.conferences import Conference
 
 _TEXT_WIDTH_MM: Final = 160
 """The text width between the margins, in millimetres."""
@@ -91,6 +96,7 @@ class _MinutesBodyBuilder:
     def __init__(self, minutes: CountingMinutes, data: DocumentData) -> None:
         self.minutes, self.ballot, self.data = minutes, minutes.ballot, data
         self.formatter = data.formatter
+        self._dated = data.as_of_date(ballot_time(minutes.ballot, minutes.conference))
         self.signers: list[Signature] = []
         self.board = minutes.conference.board if minutes.conference else []
         self.blocks: list[Block] = []
@@ -109,7 +115,7 @@ class _MinutesBodyBuilder:
         return self.minutes.names.get(code, code)
 
     def _join_unit_names(self, codes: Iterable[str]) -> str:
-        return ", ".join(self._unit_name(code) for code in codes)
+        return join_names(map(self._unit_name, codes))
 
     def _add_attendance(self) -> None:
         ballot, formatter, conference = self.ballot, self.formatter, self.minutes.conference
@@ -140,21 +146,36 @@ class _MinutesBodyBuilder:
                 sentence += (
                     f" ({self.formatter.terms.say('thay Cụm trưởng')}: {conference.chair_absent})"
                 )
-            there = [("Có mặt", conference.present), ("Trực tuyến", conference.remote)]
-            counted = [
-                f"{what} {len(codes)} đơn vị: {self._join_unit_names(codes)}."
-                for what, codes in there
-                if codes
-            ]
-            counted.append(
-                f"{describe_absentees(conference.absent, self._join_unit_names(conference.absent))}."
-            )
-            known = conference.present or conference.remote or conference.absent
-            self._add_blocks(Paragraph(" ".join([f"{sentence}.", *(counted if known else [])])))
+            self._add_blocks(Paragraph(f"{sentence}."))
+            if conference.present or conference.remote or conference.absent:
+                self._add_attending_units(conference)
         if ballot.mode == "paper":
             self._add_counting_board()
         else:
             self.signers = [self._add_vote_counters(), presider_signs]
+
+    def _add_attending_units(self, conference: Conference) -> None:
+        dated = self._dated
+        there = [("Có mặt", conference.present), ("Trực tuyến", conference.remote)]
+        sentences = [
+            f"{what} {len(codes)} đơn vị: {self._join_unit_names(dated.sort_as_listed(codes))}."
+            for what, codes in there
+            if codes
+        ]
+        absent = dated.sort_as_listed(conference.absent)
+        sentences.append(f"{describe_absentees(absent, self._join_unit_names(absent))}.")
+        if voters := [unit for unit in absent if unit in self.minutes.voters]:
+            sentences.append(
+                "Danh sách điểm danh được đính chính sau khi biểu quyết; kết quả dưới đây vẫn "
+                f"tính phiếu của: {dated.join_short_names(voters)}."
+            )
+        self._add_blocks(
+            Paragraph(" ".join(sentences)),
+            *list_with_introduction(
+                Paragraph("Thành phần thay đổi trong thời gian bỏ phiếu:"),
+                (describe_attendance_change(dated, x) for x in self.minutes.attendance_changes),
+            ),
+        )
 
     def _add_counting_board(self) -> None:
         """Name the board as the log has it, or else a head and the members that the user lists."""
@@ -229,10 +250,10 @@ class _MinutesBodyBuilder:
         after = (
             f"; tiếp theo vòng {ballot.round - 1}" if ballot.previous and ballot.round > 1 else ""
         )
-        lines = [
-            f"Danh sách có quyền bỏ phiếu ({len(ballot.roll)}): {self._join_unit_names(ballot.roll)}."
-        ]
-        lines = lines if ballot.roll else []
+        # The attendance, if there is one, has named every member in full.
+        join = self._dated.join_short_names if self.minutes.conference else self._join_unit_names
+        roll = f"Danh sách có quyền bỏ phiếu ({len(ballot.roll)}): {join(ballot.roll)}."
+        lines = [roll] if ballot.roll else []
         if ballot.quorum is not None:
             took = (
                 f"; đã tham gia: {ballot.participants}" if ballot.participants is not None else ""
@@ -247,7 +268,7 @@ class _MinutesBodyBuilder:
             Heading("II. Nội dung bỏ phiếu"),
             Paragraph(
                 f"1. {formatter.title_or_office_name(ballot.about)}, hình thức: {method}{after}. "
-                f"Danh sách: {self._join_unit_names(ballot.nominees)}."
+                f"Danh sách: {join(ballot.nominees)}."
             ),
             Paragraph(f"2. {' '.join(lines) or 'Sổ không ghi danh sách có quyền bỏ phiếu.'}"),
         )
@@ -273,18 +294,25 @@ class _MinutesBodyBuilder:
         if self.minutes.counts:
             self._add_blocks(self._count_table())
         if by_hand := self.minutes.by_hand:
-            units = f"{len(by_hand)} đơn vị: {self._join_unit_names(by_hand)}"
+            units = f"{len(by_hand)} đơn vị: {self._dated.join_short_names(by_hand)}"
             self._add_blocks(
                 Paragraph(f"Biểu quyết bằng hình thức giơ tay, do thư ký ghi, có {units}.")
             )
         if self.minutes.written:
-            lines = [
-                self._unit_name(each.unit) + ("" if each.counted else " (đến muộn, không tính)")
-                for each in self.minutes.written
-            ]
+            lines = [self._describe_written_opinion(each) for each in self.minutes.written]
             self._add_blocks(
                 Paragraph(f"Ý kiến bằng văn bản (có ký tên, nên không kín): {'; '.join(lines)}.")
             )
+
+    def _describe_written_opinion(self, opinion: WrittenOpinion) -> str:
+        name = self._unit_name(opinion.unit)
+        if opinion.counted:
+            return name
+        if opinion.is_late:
+            return f"{name} (đến muộn, không tính)"
+        if opinion.unit in self.minutes.voters:
+            return f"{name} (không tính, vì đơn vị đã biểu quyết tại hội nghị)"
+        return f"{name} (không tính, theo quy chế)"
 
     def _ballot_figure_lines(self, valid: int) -> tuple[str, ...]:
         ballot, slips = self.ballot, self.ballot.slips

@@ -16,6 +16,7 @@ from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
 from services.portal.features.voting.counting_minutes import CountingMinutes, build_counting_minutes
 from services.reporting.filed_papers import outdated_results_and_papers
+from services.reporting.projections.conference.attendance import changes_during_ballot
 from services.reporting.projections.conference.conferences import list_conferences
 from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.secret_ballots.secret_queries import upcoming_elections
@@ -117,7 +118,8 @@ def _pages(site: Site, language: str) -> APIRouter:
                 BarValue(code, str(given), needed, item.nominee_outcome(code) == "passed")
                 for code, given in votes.items()
             )
-            context = {"full": full, "drawn": drawn}
+            changes = changes_during_ballot(read, cycle, ballot)
+            context = {"full": full, "drawn": drawn, "attendance_changes": changes}
             return {**context, "typed": ma, "search": search, "shortest": MIN_PREFIX_LENGTH}
 
         return site.render_cycle_page(

@@ -11,7 +11,7 @@ from services.reporting.projections.conference.conference_records import (
     read_vote_records,
 )
 from services.reporting.projections.registry.organisations import read_cluster_terminology
-from services.reporting.projections.rulebook.rules import title_names
+from services.reporting.projections.rulebook.rules import find_rulebook, title_names
 from services.reporting.projections.secret_ballots.secret_ballots import elections
 from services.reporting.projections.secret_ballots.secret_queries import (
     CheckedTrackers,
@@ -25,6 +25,8 @@ from services.reporting.projections.voting.ties import Tie, read_ties_by_ballot
 from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+
     from services.reporting.rows import Row
     from services.reporting.snapshot import ReadSnapshot
 
@@ -139,7 +141,8 @@ class BallotDetails:
 
     A secret ballot also has its election fingerprint, the trackers of the votes cast, and the number of
     trackers checked. ``hands`` contains the show-of-hands votes that count, by unit, as the secretary
-    recorded them. They are shown immediately so that each unit can check its own.
+    recorded them. They are shown immediately so that each unit can check its own. Each of ``votes`` says
+    whether it is ``counted``.
     """
 
     ballot: Ballot
@@ -152,6 +155,7 @@ class BallotDetails:
     hands: dict[str, dict[str, str]]
 
 
+_OWN_VOTES = frozenset({"cast", "corrected"})
 _LIST_FIELDS = frozenset({"nominees", "roll", "reached", "passed"})
 _MAPPING_FIELDS = frozenset({"invalid", "marks", "votes"})
 
@@ -170,19 +174,31 @@ def ballot_details(read: ReadSnapshot, cycle: str, ballot: str) -> BallotDetails
     vote_rows = read.rows(votes, cycle=cycle, ballot=ballot)
     secret = find_secret_election(read, cycle, ballot)
     box = list_vote_trackers(read, cycle, ballot) or []
-    visible_votes = [] if row["state"] == "open" else [dict(vote) for vote in vote_rows]
-    signed = {vote["unit"] for vote in vote_rows if vote["kind"] in {"cast", "corrected"}}
-    hands = (vote for vote in vote_rows if vote["kind"] == "hands" and vote["unit"] not in signed)
+    counted = _counted_votes(read, row, vote_rows)
+    marked = [{**vote, "counted": counted.get(vote["unit"]) is vote} for vote in vote_rows]
+    hands = (vote for vote in counted.values() if vote["kind"] == "hands")
     return BallotDetails(
         _build_ballot(read, row),
-        sorted({vote["unit"] for vote in vote_rows} | {vote.unit for vote in box}),
-        visible_votes,
+        sorted(counted.keys() | {vote.unit for vote in box}),
+        [] if row["state"] == "open" else marked,
         [dict(count) for count in read.rows(counts, cycle=cycle, ballot=ballot)],
         None if secret is None else secret.fingerprint,
         box,
         count_voter_confirmed_votes(read, cycle, ballot),
         {vote["unit"]: vote["marks"] for vote in hands},
     )
+
+
+def _counted_votes(read: ReadSnapshot, ballot: Row, vote_rows: Sequence[Row]) -> dict[str, Row]:
+    """Return the answer that counts for each unit: its latest own vote, or else its hand or written opinion."""
+    counted: dict[str, Row] = {}
+    for vote in sorted(vote_rows, key=lambda x: (x["kind"] in _OWN_VOTES, x["position"])):
+        if vote["kind"] == "written":
+            rulebook = find_rulebook(read, ballot["cycle"], ballot["rulebook"])
+            if vote["after_opening"] or (rulebook and not rulebook.rules.voting.written_opinions):
+                continue
+        counted[vote["unit"]] = vote
+    return dict(sorted(counted.items()))
 
 
 def list_nominations(read: ReadSnapshot, cycle: str) -> list[dict[str, Any]]:
