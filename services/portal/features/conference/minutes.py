@@ -301,7 +301,7 @@ def _pledge_agenda_item(data: DocumentData, conference: Conference) -> _AgendaIt
             ),
             *([signed_targets_table(data, agreed)] if agreed.targets else []),
         ]
-        state = "đã ký kết" if is_complete else f"(tại Hội nghị có {count} ký kết)"
+        state = "đã ký kết" if is_complete else f"(trong ngày họp có {count} ký kết)"
         return _AgendaItem(f"Ký kết {name}", blocks, [f"Triển khai thực hiện {name} {state}"])
     return _AgendaItem("", [], [])
 

@@ -319,7 +319,7 @@ class _MinutesBodyBuilder:
         if ballot.mode == "roll-call":
             written = f", trong đó bằng văn bản: {ballot.written}" if ballot.written else ""
             return (
-                f"Số đơn vị được biểu quyết: {ballot.issued}",
+                f"Số đơn vị được biểu quyết: {ballot.issued}{self._remark_on_departed_units()}",
                 f"Số đơn vị đã biểu quyết: {ballot.returned}{written}",
             )
         lines = []
@@ -340,6 +340,18 @@ class _MinutesBodyBuilder:
             f"Số phiếu hợp lệ: {valid}",
             f"Số phiếu không hợp lệ: {sum(ballot.invalid.values())}{why}",
         )
+
+    def _remark_on_departed_units(self) -> str:
+        """Explain a figure from before judge version 8, when a unit that left could no longer vote."""
+        minutes = self.minutes
+        if minutes.conference is None:
+            return ""
+        answered = {*minutes.voters, *(each.unit for each in minutes.written if each.counted)}
+        left = {unit for change in minutes.attendance_changes for unit in change.left}
+        attended = {*minutes.conference.present, *minutes.conference.remote} & {*self.ballot.roll}
+        if left - answered and (self.ballot.issued or 0) < len(attended | answered):
+            return " (không kể đơn vị đã rời hội nghị khi chưa biểu quyết)"
+        return ""
 
     def _nominee_table(self, lines: list[NomineeLine]) -> Table:
         ballot, formatter = self.ballot, self.formatter

@@ -8,14 +8,19 @@ from random import Random
 import httpx
 import pytest
 
+from services.ballots.domain import JUDGE
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import CALL_ENDS, CONFERENCE, attendance
 from tests.ballots.remedies.stories import projected
 from tests.ballots.voting.test_hands import AT, FIVE, WHY, calling
 from tests.ballots.voting.unruly_hall import BALLOT, NOMINEE, UnrulyHall
 from tests.ballots.year_2020 import CHAIR, CYCLE, UNITS, accept
+from tests.portal.features.conference.hall import PLEDGE
+from tests.portal.features.hand_over.elected import after_conference
+from tests.portal.features.workspace import office
 from tests.portal.support.html import Page
-from tests.portal.support.sites import site_on
+from tests.portal.support.sites import followed, site_on
+from tests.reporting.year import year_2020
 from tests.seeds import seeds
 from thidua.contracts import ballots as b
 from thidua.deciding import Recorded
@@ -107,6 +112,7 @@ async def test_a_counting_record_agrees_with_the_votes_that_counted(repeat, tmp_
         written = {one["unit"] for one in minutes["written"] if one["counted"]}
         assert written == {*hall.ballot.written_opinions}
         assert f"Số đơn vị được biểu quyết: {len(hall.attended | written)}" in record
+        assert "không kể" not in record
         assert f"Số đơn vị đã biểu quyết: {len(hall.answers)}" in record
         seen["changed"] += bool(changes)
     assert seen["changed"]
@@ -153,3 +159,52 @@ async def test_minutes_say_who_came_late_left_or_came_back(tmp_path):
     assert "Vắng mặt" not in minutes
     assert re.search("Vào 10 giờ 05: [^;]* đến dự; Sở VHTTDL Hà Giang rời hội nghị", minutes)
     assert "Vào 10 giờ 20: Sở VHTTDL Hà Giang đến dự" in minutes
+
+
+async def test_a_record_from_before_version_8_names_the_units_that_were_struck_off(tmp_path):
+    story = calling()
+    conf.all_cast(story, AT, "co-bo", dict.fromkeys(FIVE, ("LSN",)))
+    accept(story, "2020-11-21 09:31", attendance(FIVE), CHAIR)
+    closing = story.event("2020-11-21 09:31", CHAIR, b.RollCallClosed(ballot="co-bo"))
+    for derived in JUDGE.judge(closing, story.fold.view(version=7), closing.rx).follows:
+        story.given(closing.rx, "/services/ballots", derived.data, subject=derived.subject)
+    page, record = await fetch(story, tmp_path, f"/nam/{CYCLE}/bo-phieu/co-bo", record_of("co-bo"))
+    assert "Rời hội nghị: Sở VHTTDL Hà Giang" in page
+    assert "Có mặt 7 đơn vị" in record
+    assert "các đơn vị đang tham gia đều đã biểu quyết" in record
+    assert "được biểu quyết: 5 (không kể đơn vị đã rời hội nghị khi chưa biểu quyết)" in record
+
+
+async def test_a_resumed_conference_keeps_the_attendance_of_its_first_sitting(tmp_path):
+    story = decided(SIX)
+    adjourned = b.ConferenceAdjourned(conference=CONFERENCE, reason="Hết giờ")
+    accept(story, later(story), adjourned, CHAIR)
+    accept(story, "2020-11-23 08:00", b.ConferenceOpened(conference=CONFERENCE), CHAIR)
+    accept(story, "2020-11-23 08:01", attendance(FIVE), CHAIR)
+    path = f"/nam/{CYCLE}/van-ban/bien-ban-hoi-nghi/{CONFERENCE}"
+    vote, minutes = await fetch(story, tmp_path, data_of("co-bo"), path)
+    assert vote["conference"]["absent"] == [SEVENTH]
+    assert "Hà Giang rời hội nghị" in minutes
+
+
+async def test_a_list_entered_afterwards_from_paper_corrects_the_record(tmp_path):
+    log = year_2020()
+    listed = b.AttendanceRecorded(conference="hoi-nghi", present=SIX, absent=(SEVENTH,))
+    paper = {"onbehalfof": "LCH", "document": "Biên bản số 1", "stated": "2020-11-21"}
+    log.publish_event("/authorities/BVHTTDL", listed, CYCLE, **paper)
+    with followed(log, tmp_path) as engine:
+        transport = httpx.ASGITransport(site_on(engine))
+        async with httpx.AsyncClient(transport=transport, base_url="http://site") as client:
+            answer = await client.get(data_of("phieu-1"))
+    assert answer.json()["data"]["conference"]["absent"] == [SEVENTH]
+
+
+async def test_minutes_do_not_conclude_that_a_pledge_with_one_signature_was_signed(tmp_path):
+    authority = await after_conference(
+        tmp_path, more=PLEDGE | {"ky-giao-uoc/AA": office.day("1/12")}
+    )
+    page = await authority.client.get(f"/nam/{office.CYCLE}/van-ban/bien-ban-hoi-nghi/hoi-nghi-1")
+    body, _, conclusions = office.text_of(page.text).partition("III. Kết luận")
+    assert "Đại diện 1/4 đơn vị (Đơn vị AA) đã ký kết" in body
+    assert "(trong ngày họp có 1/4 đơn vị ký kết)" in conclusions
+    assert "đã ký kết" not in conclusions
