@@ -140,6 +140,7 @@ class YearEndState:
         )
         self._cycle, self._state, self._at = self._context.cycle, fold, at
         self._next = fold.cycle(next_year(subject, self._cycle.frame.year + 1)).frame
+        self._agenda: dict[Question, AgendaItem] = {}
 
     @property
     def members(self) -> tuple[str, ...]:
@@ -262,7 +263,14 @@ class YearEndState:
 
     def agenda_item(self, question: Question) -> AgendaItem:
         """Return the ballots held so far on an award title or office (*question*), and the vote or tie decision that may follow."""
-        return agenda_item(self._context, question, self._next)
+        if question not in self._agenda:
+            self._agenda[question] = agenda_item(self._context, question, self._next)
+        return self._agenda[question]
+
+    @property
+    def ballots(self) -> Collection[Ballot]:
+        """The year's ballots, in the order of their opening."""
+        return self._cycle.ballots.values()
 
     def ballots_at(self, conference: Conference) -> list[Ballot]:
         """Return the ballots of a conference, in the order of their opening."""
@@ -274,6 +282,10 @@ class YearEndState:
         return {
             unit for what, unit, year in self._cycle.decisions.nominations if (what, year) == wanted
         }
+
+    def units_competing_for(self, about: str) -> frozenset[str]:
+        """Return the units that still stand for a title or office, in a running ballot, a further round or a tie."""
+        return self._cycle.units_competing_for(about)
 
     def has_secret_draft(self, about: str) -> bool:
         """Return whether a secret ballot on a title or office is being prepared."""

@@ -12,7 +12,7 @@ from services.portal.core.desk.request_context import ROOT, SANDBOX_TIME
 from services.portal.core.forms.form_parsing import format_input, to_form_input
 from tests.portal.support.navigation import listed_forms, task_pages
 from tests.shared.browser.actions import follow
-from thidua.contracts.ballots import VoteCast
+from thidua.contracts.ballots import VoteCast, VoteCorrected
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -90,9 +90,9 @@ class Person:
                 values = (self._fields(lines[text]).first.input_value() for text in texts)
                 self._fill(name, tuple(values))
         self._fill(SANDBOX_TIME, (format_input("moment", line.time.isoformat()),))
-        if line.type == VoteCast.TYPE:
+        if line.type in {VoteCast.TYPE, VoteCorrected.TYPE}:
             page.locator("#sign").click()
-            expect(page.locator("#receipt li a")).to_be_visible()
+            expect(page.locator("#entries a")).to_be_visible()
             return
         self._press("Kiểm tra và xem lại")
         expect(page.locator("#sign:enabled, #wrong").first).to_be_attached()

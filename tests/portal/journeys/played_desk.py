@@ -208,7 +208,7 @@ class Seated:
     def votes(self) -> None:
         """Sign the vote with its one button, then go back to the conference."""
         self.click("Ký và nộp", leaves=False)
-        expect(self.page.locator("#receipt li a")).to_be_visible()
+        expect(self.page.locator("#entries a")).to_be_visible()
         self.click("Về hội nghị")
 
     @property

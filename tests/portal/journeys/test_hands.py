@@ -36,19 +36,26 @@ def flags(chair: Seated, member: Seated, visitor: Visitor, errors: list[str]) ->
     chair.click("Kiểm tra và xem lại")
     visitor.looks("the review")
     chair.signs(checks=False)
-    assert "Lạng Sơn 5 " in chair.stage
-    assert "6/7 đơn vị tham gia" in chair.stage
+    assert "Đã bỏ phiếu 6/7" in chair.stage
+    assert chair.page.locator("#hands li", has_text="Lạng Sơn.").count() == 5
 
     member.sit_down()
-    assert "tán thành Lào Cai, Lai Châu, Lạng Sơn." in member.page.locator("#hand").inner_text()
+    own = member.page.locator(".own-vote li > span")
+    assert own.all_inner_texts() == [f"Tán thành {x}." for x in ("Lào Cai", "Lai Châu", "Lạng Sơn")]
     beside_member = Visitor(member.page, member.desk, visitor.found)
     beside_member.looks("a member's own hand")
-    member.click("Chưa đúng")
-    member.ticks("marks/LCH", "yes")
+    member.click("Thay đổi Lai Châu")
+    member.votes()
+    # Her first own vote counts, so another change is a correction.
+    member.click("Thay đổi Lạng Sơn")
+    member.ticks("marks/LSN", "yes")
     member.ticks("marks/SLA", "yes")
-    member.types("reason", "Thư ký ghi nhầm")
-    member.signs()
-    assert "Chưa kể 1 đơn vị" in member.stage
+    member.click("Đánh dấu nhầm", leaves=False)
+    beside_member.looks("a correction")
+    member.votes()
+    assert [one.reason for one in member.desk.recorded_data(b.VoteCorrected)] == ["Đánh dấu nhầm"]
+    assert own.all_inner_texts() == [f"Tán thành {x}." for x in ("Lào Cai", "Lạng Sơn", "Sơn La")]
+    assert member.page.locator("#hands li").count() == 5
     beside_member.looks_from_afar(f"/ban-lam-viec/{member.code}/hoi-nghi/{member.desk.cycle}")
 
 
@@ -77,7 +84,12 @@ def opens(chair: Seated, title: str) -> None:
 def test_the_secretary_records_hands_and_mistakes_are_mended_before_the_outcome(
     new_page: Callable[[], Page], errors: list[str], tmp_path: Path
 ) -> None:
-    year = with_rules(read_scenario(SEED), by_hands=["co-bo", "bang-khen-bo"])
+    seed = read_scenario(SEED)
+    voting = next(filter(says("rulebook-adopted"), seed.lines)).data["voting"]
+    first_counts = [question | {"repeat": "first"} for question in voting["questions"]]
+    year = with_rules(
+        seed, by_hands=["co-bo", "bang-khen-bo"], voting=voting | {"questions": first_counts}
+    )
     with PlayedDesk(tmp_path, year, says("ballot-opened")) as desk:
         chair, member = (Seated(desk, new_page(), code) for code in ("LCH", "SLA"))
         visitor = Visitor(chair.page, desk)

@@ -13,7 +13,7 @@ import time_machine
 from playwright.sync_api import expect
 
 from tests.clock import real_now, this_year
-from tests.portal.features.conference.hall import ranked_cluster
+from tests.portal.features.conference.hall import ONE_FLAG, ranked_cluster
 from tests.portal.features.hand_over.test_hand_over import secretary
 from tests.portal.journeys import hand_over
 from tests.portal.journeys.test_first_afternoon import POLLING
@@ -55,6 +55,22 @@ class Attendee(hand_over.Clerk):
         expect(self.page.locator("#live[aria-busy]")).to_have_count(0)
         assert self.step.locator(".fault").all_inner_texts() == []
 
+    def marks(self, change, unit):
+        """Sign that a unit has arrived or left."""
+        self.press(self.page.get_by_role("button", name=f"{change}: Đơn vị {unit}"))
+        self.signatures += 1
+        expect(self.page.locator("#live[aria-busy]")).to_have_count(0)
+        assert self.page.locator("#roster .fault").all_inner_texts() == []
+
+    def votes_for(self, nominee):
+        """Tick a name on the vote's form, sign, and read the choice on the receipt."""
+        self.press(self.page.locator(f'[name="marks/{nominee}"][value=yes]'))
+        self.press(self.page.locator("#sign"))
+        self.signatures += 1
+        expect(self.page.locator("#receipt .own-vote li > span")).to_have_text(
+            [f"Tán thành {nominee}."]
+        )
+
     def spent(self):
         """Return the clicks and signatures since the last call."""
         effort = self.clicks, self.signatures
@@ -75,34 +91,97 @@ def vote(chair, phones, clock, winner):
         phone.sees("Việc của")
         phone.look("phone")
         phone.go(re.compile("^Biểu quyết"))
-        phone.press(phone.page.locator(f'[name="marks/{winner}"][value=yes]'))
-        phone.press(phone.page.locator("#sign"))
-        expect(phone.page.locator("#receipt")).to_be_visible()
+        phone.votes_for(winner)
         phone.go("Về hội nghị")
     chair.sees(f"Đã bỏ phiếu {len(phones)}/5")
     chair.signs("Ký ý kiến giơ tay")
     expect(chair.page.locator("#hands li")).to_have_count(5 - len(phones))
-    expect(chair.step.get_by_role("button")).to_be_disabled()
-    clock.shift(CHECKING_SECONDS)
-    chair.page.clock.fast_forward(CHECKING_SECONDS * 1000)
-    chair.signs("Ký và công bố kết quả")
+    publish(chair, clock)
     expect(chair.stage).to_contain_text(f"✓ {winner} 5/5")
     return chair.spent()
 
 
-def decide_awards_and_officers(chair, phones, clock):
+def publish(chair, clock):
+    expect(chair.step.get_by_role("button")).to_be_disabled()
+    clock.shift(CHECKING_SECONDS)
+    chair.page.clock.fast_forward(CHECKING_SECONDS * 1000)
+    chair.signs("Ký và công bố kết quả")
+
+
+def open_with_a_late_arrival(chair, phones):
     chair.go("Màn hình hội nghị")
     chair.spent()
+    chair.step.get_by_label("Đơn vị DD").select_option("absent")
     chair.signs("Ký và khai mạc")
     for phone, unit in zip(phones, ("CC", "DD"), strict=True):
         phone.page.goto(chair.page.locator(".join a").get_attribute("href"))
         phone.go(f"Đơn vị {unit}")
         phone.sees("Đơn vị AA chủ trì và ký bước này")
     chair.signs("Ký thông qua điểm và xếp hạng")
-    assert vote(chair, phones, clock, "CC") == (6, 5)
+    assert chair.spent() == (2, 2)
+    phones[1].sees("hãy nhờ thư ký của Đơn vị AA")
+    phones[1].look("late")
+    chair.marks("Đã đến", "DD")
+    assert chair.spent() == (1, 1)
+    expect(chair.stage).to_contain_text("Có mặt 5/5")
+
+
+def tie_with_a_changed_vote_and_a_departure(chair, mistaken, leaving, clock):
+    chair.signs("Ký và mở biểu quyết")
+    mistaken.sees("Việc của")
+    mistaken.go(re.compile("^Biểu quyết"))
+    mistaken.votes_for("EE")
+    mistaken.look("receipt")
+    mistaken.spent()
+    mistaken.go("Thay đổi")
+    mistaken.votes_for("CC")
+    assert mistaken.spent() == (3, 1)
+    mistaken.go("Về hội nghị")
+    mistaken.sees("Tán thành CC.")
+    mistaken.look("own-vote")
+
+    for box in ("AA: Đơn vị BB", "BB: Đơn vị BB", "EE: không giơ tay"):
+        chair.press(chair.step.get_by_label(f"Đơn vị {box}"))
+    chair.marks("Đã về", "DD")
+    chair.signs("Ký ý kiến giơ tay")
+    assert barriers(chair.page) == []
+    leaving.sees("vẫn biểu quyết được")
+    expect(leaving.page.locator("#absent").get_by_role("timer")).to_have_text(
+        re.compile(r"0:[0-3]\d")
+    )
+    leaving.look("left")
+    assert barriers(leaving.page) == []
+    leaving.go(re.compile("^Biểu quyết"))
+    leaving.votes_for("CC")
+    leaving.go("Về hội nghị")
+
+    with chair.page.expect_popup() as opened:
+        chair.page.get_by_role("link", name="Mở bản để chiếu").click()
+    projector = hand_over.Clerk(opened.value)
+    projector.page.set_viewport_size(PROJECTOR)
+    expect(projector.page.locator("#hands")).to_contain_text("AA: tán thành BB.")
+    expect(projector.page.locator("main :is(button, input, select)")).to_have_count(0)
+    projector.look("projector")
+    projector.page.close()
+    chair.sees("Đã bỏ phiếu 5/5")
+    publish(chair, clock)
+    chair.marks("Đã đến", "DD")
+    chair.spent()
+
+
+def decide_awards_and_officers(chair, phones, clock):
+    open_with_a_late_arrival(chair, phones)
+    tie_with_a_changed_vote_and_a_departure(chair, *phones, clock)
+    expect(chair.step).to_contain_text("vòng 2")
+    chair.go("Để sau")
+    expect(chair.step).to_contain_text("Đơn vị BB còn chờ kết quả: Cờ")
     chair.press(chair.step.get_by_label("Đơn vị BB"))
     chair.signs("Ký đề nghị")
-    assert chair.spent() == (2, 1)
+    assert chair.spent() == (3, 1)
+    chair.go(re.compile("^Cờ thi đua"))
+    expect(chair.step).to_contain_text("Đơn vị BB đã được chọn: Bằng khen")
+    assert vote(chair, phones, clock, "CC") == (5, 3)
+    expect(chair.page.locator(".floor")).not_to_contain_text("bỏ phiếu lại")
     expect(chair.step).to_contain_text("Bầu Cụm trưởng")
     assert vote(chair, phones, clock, "CC") == (4, 3)
     expect(chair.step).to_contain_text("Bầu Cụm phó")
@@ -145,7 +224,9 @@ def test_a_live_conference_elects_a_chair_who_then_records_a_paper_report(
 ):
     # Playwright occupies this thread's event loop.
     with ThreadPoolExecutor() as thread:
-        office = thread.submit(asyncio.run, ranked_cluster(tmp_path, this_year() - 1)).result()
+        office = thread.submit(
+            asyncio.run, ranked_cluster(tmp_path, this_year() - 1, ONE_FLAG)
+        ).result()
     office = secretary(office, "van-thu")
     units = {unit: office.unit(unit) for unit in ("AA", "CC", "DD")}
     with time_machine.travel(real_now().timestamp()) as clock, office.desk as desk:

@@ -14,6 +14,7 @@ from services.ballots.domain.conference.meeting import conference_presided_by_un
 from services.ballots.domain.event_context import (
     EventContext,
     OfficeHoldersAndSeats,
+    check_candidate,
     check_membership,
     find_title,
 )
@@ -30,6 +31,7 @@ from services.ballots.domain.voting.opening import (
     number_of_winners_allowed,
     voter_roll,
 )
+from services.ballots.domain.voting.places import next_round_nominees
 from thidua.contracts import Event, Role
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
@@ -341,25 +343,56 @@ def chair_actions(context: EventContext) -> Iterator[Offer]:
             opened = build_opening_event_from_draft(election.draft, context.event.rx + _DAY)
             yield Offer(opened, subject, frozenset({"closes"}), is_required=True)
     rulebook = context.shared_cycle_state.rulebook
-    members = context.members
-    if rulebook is None or len(members) < _MEMBER_TRUSTEE_COUNT:
+    if rulebook is None or len(context.members) < _MEMBER_TRUSTEE_COUNT:
         return
-    question = rulebook.voting.questions[0]
+    for question in rulebook.voting.questions:
+        yield from _drafting_actions(context, question)
+
+
+def _drafting_actions(context: EventContext, question: Question) -> Iterator[Offer]:
+    """
+    Yield the action that drafts a secret ballot on one title or office.
+
+    A draft that names no conference may be assigned to one that is already convened.
+    """
+    cycle = context.cycle
+    frame = context.shared_cycle_state
+    for_year = frame.year + 1 if question.about in OFFICES else None
     drafted = s.ElectionDrafted(
         ballot=free_name("phieu", {*cycle.ballots, *cycle.elections}),
         conference=conference_presided_by_unit(context),
         about=question.about,
-        nominees=members[:1],
-        for_year=context.shared_cycle_state.year + 1 if question.about in OFFICES else None,
+        nominees=context.members[:1],
+        for_year=for_year,
         uuid=_PLACEHOLDER_UUID,
         form="list" if question.form == "choose" else "each",
-        trustees=_default_trustee_groups(context.registry.authority, members),
+        trustees=_default_trustee_groups(context.registry.authority, context.members),
         min_ballots=3,
         decrypt_hours=48,
         complaint_days=30,
     )
-    input_fields = frozenset(s.ElectionDrafted.model_fields) - {"ballot", "conference"}
-    yield Offer(drafted, subject, input_fields)
+    is_fixed = {
+        "ballot": True,
+        "about": True,
+        "conference": drafted.conference is not None,
+        "form": question.form == "choose",
+        "for_year": for_year is None,
+    }
+    asked = frozenset(name for name in s.ElectionDrafted.model_fields if not is_fixed.get(name))
+    held = [
+        ballot
+        for ballot in cycle.ballots.values()
+        if ballot.ballot_topic_key == (question.about, for_year) and ballot.state != "voided"
+    ]
+    if held and (among := next_round_nominees(held[-1], context)):
+        # The places that a further round reserves are free only for that round.
+        further = drafted.model_copy(update={"nominees": among, "previous": held[-1].name})
+        yield Offer(further, frame.subject, asked)
+        return
+    for unit in context.members:
+        if check_candidate(context, unit, question.about, for_year) is None:
+            yield Offer(drafted.model_copy(update={"nominees": (unit,)}), frame.subject, asked)
+            return
 
 
 def _default_trustee_groups(authority: str, members: tuple[str, ...]) -> tuple[s.TrusteeGroup, ...]:

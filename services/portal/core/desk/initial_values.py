@@ -17,7 +17,7 @@ from services.portal.core.forms.record_source import (
     source_field_values,
 )
 from thidua.contracts._subject import parse_subject
-from thidua.contracts.ballots import SlipsIssued
+from thidua.contracts.ballots import SlipsIssued, VoteCast, VoteCorrected
 from thidua.contracts.commendations import CommendationDecided
 from thidua.contracts.scoring import BonusClaimed, ScoresAgreed
 from thidua.contracts.units import CrossCheckPlanned, MembershipEnded, MembershipStarted
@@ -100,8 +100,11 @@ def preselected_input(task: Task, unit: str | None, cluster: str | None) -> Form
     Return the input that selects the unit and the cluster that the user chose before opening the form.
 
     If the user chose nothing, a membership form starts blank, because the task's sample data names an
-    arbitrary unit and cluster.
+    arbitrary unit and cluster. In a vote, the unit is the nominee whose mark the voter wants to change, so that
+    mark starts blank.
     """
+    if isinstance(task.offer.data, VoteCast | VoteCorrected) and unit in task.offer.data.marks:
+        return {f"marks/{unit}": ("none",)}
     is_membership = isinstance(task.offer.data, MembershipStarted | MembershipEnded)
     chosen = {"unit": unit, "units": unit, "cluster": cluster}
     return {

@@ -9,17 +9,16 @@ from math import inf
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.ballots import queries as ballots
-from services.portal.core.desk.question_tasks import split_by_question
 from services.units import queries as units
 from thidua.clock import local_day
-from thidua.contracts import service_of
+from thidua.contracts import SERVICES, service_of
 from thidua.contracts._declared import ABOUT, BY_WORD
 from thidua.contracts.units import ClusterOrganised
 from thidua.deciding import duties
 from thidua.deciding.offers import offers
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping
+    from collections.abc import Callable, Container, Iterable, Iterator, Mapping
     from datetime import date, datetime
 
     from services.portal.core.ledger.ledger import Ledger
@@ -107,6 +106,7 @@ def available_tasks(
     event: str | None = None,
     *,
     only: Callable[[Offer], bool] = lambda _: True,
+    services: Container[str] = SERVICES,
 ) -> tuple[Task, ...]:
     """
     Return the tasks available to *source* at a given time, required tasks first and ordered by deadline.
@@ -115,6 +115,7 @@ def available_tasks(
     one cluster counts as a task of that cluster's cycle. Always pass a scope for an authority, which may have
     hundreds of cycles. If *event* gives the short name of an event type, tasks of other types may be left
     out. The function *only* selects actions before they are judged, which costs more than building them.
+    Only the given *services* are asked.
     """
 
     def is_wanted(offer: Offer) -> bool:
@@ -127,7 +128,7 @@ def available_tasks(
     judges = [
         (fold, _limit_candidates(fold.judge, is_wanted, scoped=bool(scope), kind=kind))
         for fold in folds
-        if service in {None, fold.judge.service}
+        if service in {None, fold.judge.service} and fold.judge.service in services
     ]
     actions = [
         offer
@@ -135,15 +136,14 @@ def available_tasks(
         for fold, judge in judges
         for offer in offers(judge, fold.view(), subject, source, at)
     ]
-    return _actions_to_tasks(ledger, source, actions)
+    return _actions_to_tasks(source, actions)
 
 
-def _actions_to_tasks(ledger: Ledger, source: str, actions: Iterable[Offer]) -> tuple[Task, ...]:
+def _actions_to_tasks(source: str, actions: Iterable[Offer]) -> tuple[Task, ...]:
     found = sort_by_urgency(
-        Task(_task_name(variant), source, variant, duties.over_at(variant.due))
+        Task(_task_name(offer), source, offer, duties.over_at(offer.due))
         for offer in actions
         if ABOUT[offer.data.TYPE].is_task
-        for variant in split_by_question(ledger, offer)
     )
     if len(_SCOPE_BY_NAME) > _MAX_REMEMBERED_SCOPES:
         _SCOPE_BY_NAME.clear()

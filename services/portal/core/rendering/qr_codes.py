@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from functools import lru_cache
+
 from markupsafe import Markup
 
 
+@lru_cache(maxsize=64)
 def qr_code(text: str, label: str) -> Markup:
     """Render *text* as an inline SVG QR code, which screen readers announce as *label*."""
     import segno  # noqa: PLC0415 - keeps the QR library out of startup

@@ -15,7 +15,7 @@ from services.reporting.projections.officers.leadership import ActingOfficers, a
 from services.reporting.projections.pledge.pledge_queries import Pledge, find_pledge
 from services.reporting.projections.registry.organisations import find_cluster_organisation
 from services.reporting.projections.rulebook.rules import find_rulebook
-from services.reporting.projections.scoring.ranking import find_ranking
+from services.reporting.projections.scoring.ranking import ranking_versions
 from services.reporting.projections.voting.ballot_queries import (
     Ballot,
     BallotDetails,
@@ -129,11 +129,17 @@ class ConferenceView:
 
     @property
     def decided_ballots(self) -> list[Ballot]:
-        """The decided ballots, in log order."""
-        ballots = (item.ballot for matter in self.matters for item in matter.ballots)
-        return sorted(
-            (item for item in ballots if item.state == "decided"), key=lambda item: item.position
-        )
+        """The decided ballots in log order, without those that chose nobody and were followed by another result."""
+        shown: list[Ballot] = []
+        for matter in self.matters:
+            decided = [full.ballot for full in matter.ballots if full.ballot.state == "decided"]
+            last = max(decided, key=lambda ballot: ballot.position, default=None)
+            shown += (
+                ballot
+                for ballot in decided
+                if ballot is last or "passed" in map(ballot.nominee_outcome, ballot.nominees)
+            )
+        return sorted(shown, key=lambda ballot: ballot.position)
 
     def units_available_to_count(self, full: BallotDetails) -> list[str]:
         """
@@ -154,7 +160,7 @@ def conference_view(read: ReadSnapshot, cycle: str, members: tuple[str, ...]) ->
     """Return the view of a cycle's latest conference; *members* are the cluster's current units."""
     year = parse_subject(cycle).year
     conferences = list_conferences(read, cycle)
-    rules, ranked = find_rulebook(read, cycle), find_ranking(read, cycle)
+    rules = find_rulebook(read, cycle)
     voting = None if rules is None else rules.rules.voting
     verdicts = list_eligibility_results(read, cycle)
     nominations = list_nominations(read, cycle)
@@ -194,7 +200,7 @@ def conference_view(read: ReadSnapshot, cycle: str, members: tuple[str, ...]) ->
         acting_officers(read, cycle),
         members,
         0 if voting is None else voting.quorum.needed(len(members)),
-        None if ranked is None else ranked.version,
+        max(ranking_versions(read, cycle), default=None),
         tuple(matters),
         _titles_awarded_by_consensus(read, cycle),
         find_pledge(read, next_year(cycle, year + 1)),

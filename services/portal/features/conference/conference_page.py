@@ -18,13 +18,18 @@ from services.portal.core.rendering.qr_codes import qr_code
 from services.portal.core.workspace.draft import Change, Draft
 from services.portal.features.conference.conference import (
     ballot_counts_match,
-    conference_view,
     counting_board_successors,
     group_by_step,
     shorten_names,
 )
+from services.portal.features.conference.hall import HallCache
+from services.portal.features.conference.own_vote import own_votes, time_to_vote_after_leaving
 from services.portal.features.conference.steps.agenda import Agenda
-from services.portal.features.conference.steps.step import Screen, plan_step
+from services.portal.features.conference.steps.meeting import (
+    attendance_change_step,
+    attendance_statuses,
+)
+from services.portal.features.conference.steps.step import STEP_FIELD, Screen, plan_step
 from services.reporting.projections.year.cycles import find_cycle
 from thidua.clock import local_day
 from thidua.contracts._subject import parse_subject
@@ -32,6 +37,7 @@ from thidua.contracts.ballots import RollCallClosed
 from thidua.contracts.units import ClockAdvanced
 
 if TYPE_CHECKING:
+    from services.portal.core.desk.request_context import DeskRequest
     from services.portal.core.desk.tasks import Task
     from services.portal.core.history_cache import ReadModelProvider
     from services.portal.core.ledger.ledger import LiveLedger
@@ -42,6 +48,7 @@ _JOIN: Final = "/hoi-nghi"
 
 StartItem = Annotated[str, Query(alias="muc")]
 """The item from which the presiding unit continues the agenda."""
+IsProjected = Annotated[bool, Query(alias="chieu")]
 
 
 def conference_pages(
@@ -61,6 +68,12 @@ def conference_pages(
 
 class _ConferencePage(DeskPages):
     """The conference page's handler for one language."""
+
+    def __init__(
+        self, read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger, language: str
+    ) -> None:
+        super().__init__(read_models, renderer, live, language)
+        self._halls = HallCache()
 
     def show_join_page(self, cycle: given.Cycle) -> Response:
         """Render the page that the QR code on the conference's screen leads to, on which a delegate selects their unit unless their session names it."""
@@ -96,7 +109,9 @@ class _ConferencePage(DeskPages):
         with self.read_models.open_snapshot() as read:
             require_found(find_cycle(read, cycle), cycle)
             screen = Screen(self.build_request_context(code, read), self.live, cycle, posted)
-            answer = plan_step(screen, Agenda(screen, start).step)
+            name = posted[STEP_FIELD].typed if STEP_FIELD in posted else ""
+            step = attendance_change_step(screen, name) or Agenda(screen, start).step
+            answer = plan_step(screen, step)
         return JSONResponse(answer, headers={"cache-control": "no-store"})
 
     def show(
@@ -105,6 +120,8 @@ class _ConferencePage(DeskPages):
         code: given.Code,
         cycle: given.Cycle,
         start: StartItem = "",
+        *,
+        is_projected: IsProjected = False,
         if_none_match: Annotated[str | None, Header()] = None,
     ) -> Response:
         """
@@ -123,71 +140,65 @@ class _ConferencePage(DeskPages):
                     status_code=304, headers={**headers, "content-security-policy": POLICY}
                 )
             desk_request = self.build_request_context(code, read)
-            of_year = require_found(find_cycle(read, cycle), cycle)
-            registry, today = (
-                desk_request.ledger.registry(of_year.authority),
-                local_day(desk_request.now),
-            )
-            members = tuple(
-                unit
-                for unit in desk_request.ledger.members(cycle, today)
-                if registry.units[unit].exists(today)
-            )
-            view = conference_view(read, cycle, members)
-            tasks_by_step = group_by_step(desk_request.tasks(desk_request.now, cycle), cycle, view)
-            screen = Screen(desk_request, self.live, cycle)
-
-            def with_title(task: Task) -> tuple[Task, str]:
-                return task, task_title(task, desk_request.display_names(task))
-
-            join = (
-                f"{request_address(request).site}{desk_request.formatter.root}{ROOT}{_JOIN}/{cycle}"
-            )
-            response = self.render_page(
-                "conference.html",
-                f"{ROOT}/{code}/hoi-nghi/{cycle}",
-                read,
-                desk_request.ledger,
-                cycle=cycle,
-                code=code,
-                of_year=of_year,
-                at=view,
-                join=join,
-                may_record=code
-                in {
-                    of_year.authority,
-                    view.led.chair,
-                    view.led.deputy,
-                    *desk_request.ledger.shared_cycle_state(cycle).recording.recorders,
-                },
-                qr=qr_code(
-                    join,
-                    desk_request.formatter.t("Mã QR của địa chỉ này", "QR code of this address"),
-                ),
-                agree=ballot_counts_match,
-                keyless=screen.keyless,
-                took_over=counting_board_successors(registry, view, local_day(desk_request.now)),
-                brief=shorten_names({unit: desk_request.formatter.name(unit) for unit in members}),
-                steps={
-                    step: [with_title(step_task) for step_task in step_tasks]
-                    for step, step_tasks in tasks_by_step.items()
-                },
-                agenda=Agenda(screen, start),
-                signer=desk_request.source,
-                shown_position=min(desk_request.ledger.position, read.position),
-                can_close_early=screen.year.judge_version >= RollCallClosed.SINCE,
-                founder=desk_request.ledger.root_authority,
-                now=desk_request.now,
-                clock=next(
-                    (
-                        step_task
-                        for step_task in desk_request.tasks(
-                            desk_request.now, parse_subject(cycle).authority
-                        )
-                        if step_task.event_name == ClockAdvanced.word()
-                    ),
-                    None,
-                ),
-            )
+            site = request_address(request).site
+            response = self._render(desk_request, cycle, start, site, is_projected=is_projected)
         response.headers.update(headers)
         return response
+
+    def _render(
+        self, request: DeskRequest, cycle: str, start: str, site: str, *, is_projected: bool
+    ) -> Response:
+        ledger = request.ledger
+        formatter = request.formatter
+        of_year = require_found(find_cycle(request.read, cycle), cycle)
+        hall = self._halls.get(ledger, request.read, cycle, request.now)
+        view = hall.view
+        screen = Screen(request, self.live, cycle, is_projected=is_projected, state=hall.state)
+        has_attendance = screen.is_in_session and screen.conference.attending
+        recorders = ledger.shared_cycle_state(cycle).recording.recorders
+        join = f"{site}{formatter.root}{ROOT}{_JOIN}/{cycle}"
+        return self.render_page(
+            "conference.html",
+            f"{ROOT}/{request.code}/hoi-nghi/{cycle}",
+            request.read,
+            ledger,
+            cycle=cycle,
+            code=request.code,
+            of_year=of_year,
+            at=view,
+            for_all=hall.render_once,
+            join=join,
+            may_record=request.code
+            in {of_year.authority, view.led.chair, view.led.deputy, *recorders},
+            qr=qr_code(join, formatter.t("Mã QR của địa chỉ này", "QR code of this address")),
+            agree=ballot_counts_match,
+            keyless=screen.keyless,
+            took_over=counting_board_successors(screen.year.registry, view, screen.year.today),
+            brief=shorten_names({unit: formatter.name(unit) for unit in view.members}),
+            steps={
+                step: [(task, task_title(task, request.display_names(task))) for task in tasks]
+                for step, tasks in group_by_step(screen.all_tasks(), cycle, view).items()
+            },
+            agenda=Agenda(screen, start),
+            is_projected=is_projected,
+            presides=screen.presides,
+            statuses=attendance_statuses(screen) if has_attendance else {},
+            left={ballot.name: ballot.left for ballot in screen.state.ballots},
+            own_votes=own_votes(screen),
+            leaves_at=time_to_vote_after_leaving(screen),
+            signer=request.source,
+            shown_position=min(ledger.position, request.read.position),
+            can_close_early=screen.year.judge_version >= RollCallClosed.SINCE,
+            founder=ledger.root_authority,
+            now=request.now,
+            clock=_clock_task(screen),
+        )
+
+
+def _clock_task(screen: Screen) -> Task | None:
+    """Return the task with which the authority moves a sandbox's clock."""
+    request = screen.request
+    if not (screen.year.is_authority and request.ledger.is_sandbox):
+        return None
+    tasks = request.tasks(request.now, screen.authority)
+    return next((task for task in tasks if task.event_name == ClockAdvanced.word()), None)

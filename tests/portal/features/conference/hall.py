@@ -3,12 +3,15 @@
 import html
 import re
 
+import lxml.html
+
 from tests.clock import LAST_YEAR
 from tests.portal.features.workspace.office import CYCLE, RANKED, new_cluster, scores, text_of
 from tests.portal.support.html import Page
 from tests.portal.support.open_desk import AUTHORITY
 
 UNITS = ("AA", "BB", "CC", "DD", "EE")
+ONE_FLAG = {"danh-hieu/co-bo/so-luong": "1"}
 PLEDGE = {
     "giao-uoc/noi-dung": "Các đơn vị đoàn kết, hoàn thành tốt nhiệm vụ được giao.",
     "chi-tieu/+000/name_vi": "Hồ sơ giải quyết đúng hạn",
@@ -18,10 +21,12 @@ PLEDGE = {
 }
 
 
-async def ranked_cluster(folder, year=LAST_YEAR, **options):
+async def ranked_cluster(folder, year=LAST_YEAR, cells=(), **options):
     """Return the authority. AA is the chair, BB the deputy, and CC ranks first."""
     authority = new_cluster(folder, UNITS, **options)
-    draft = RANKED | scores(EE=(45, 30)) | PLEDGE | {"khong-bo-phieu/bang-khen-bo": "yes"}
+    draft = (
+        RANKED | scores(EE=(45, 30)) | PLEDGE | {"khong-bo-phieu/bang-khen-bo": "yes"} | dict(cells)
+    )
     dated = {key: text.replace(f"/{LAST_YEAR}", f"/{year}") for key, text in draft.items()}
     await authority.sign(dated, f"{AUTHORITY}/K1/{year}")
     return authority
@@ -35,6 +40,13 @@ async def _step_markup(office, item, language=""):
     page = (await office.client.get(language + _path(office, item))).text
     assert Page.read(page).faults == []
     return page.partition('id="next-step"')[2].partition('id="programme"')[0]
+
+
+async def part(office, name, query=""):
+    """Return the text of the screen's element with an id, or nothing if there is none."""
+    response = await office.client.get(f"/ban-lam-viec/{office.code}/hoi-nghi/{CYCLE}{query}")
+    found = lxml.html.fromstring(response.text).get_element_by_id(name, None)
+    return "" if found is None else " ".join(" ".join(found.itertext()).split())
 
 
 async def shown(office, item=""):

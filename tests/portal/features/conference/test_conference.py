@@ -70,7 +70,7 @@ async def test_all_see_who_has_voted_and_nobody_how(voting: httpx.AsyncClient) -
     page = (await voting.get(f"/SLA/{CONFERENCE}")).text
     assert "Cụm trưởng 2021" in stage(page)
     assert "Đã bỏ phiếu 6/7" in stage(page)
-    assert "… Sơn La" in stage(page)
+    assert "○ Sơn La" in stage(page)
     assert "Tán thành" not in page
 
 

@@ -14,7 +14,7 @@ function showReceipt(positions) {
   for (const position of positions) {
     const item = document.createElement("li");
     item.append(Object.assign(document.createElement("a"), { href: submissions + position, textContent: `${entry} ${position}` }));
-    receipt.querySelector("ul").append(item);
+    receipt.querySelector("#entries").append(item);
   }
   receipt.hidden = false;
   receipt.focus();
@@ -30,7 +30,7 @@ async function sign({ draft, plan, review, finish }) {
   const sender = new BatchSender(origin, events);
   await sender.send(key, () => {});
   await sender.awaitPages();
-  finish();
+  finish(Math.max(0, ...sender.positions));
   return showReceipt(sender.positions);
 }
 
@@ -38,7 +38,7 @@ async function sign({ draft, plan, review, finish }) {
  * Sign a page's draft, and report the progress or a failure in its element `status`.
  *
  * `draft` is the draft's name. `plan` returns its events, or null if the signer must see more than the page shows; `review`
- * then opens the review. `finish` clears the draft and the page once all is recorded.
+ * then opens the review. `finish` clears the draft and the page once all is recorded, up to the log position that it is given.
  */
 export async function signAtOnce({ status, ...page }) {
   Object.assign(status, { textContent: signing, className: "" });

@@ -1,6 +1,7 @@
-/** The main button of the conference's screen, which signs all events of a step and then shows the next step. */
+/** The buttons of the conference's screen, each of which signs all events of a step and then shows the next step. */
 
 import { BatchSender } from "./batch_sending.js";
+import "./countdown.js";
 import { askKey, tellKey } from "./key_state.js";
 import { openStoredKey } from "./keys.js";
 import { refresh, whilePaused } from "./live.js";
@@ -14,8 +15,9 @@ const { origin, root, source } = place.dataset;
 const readyAt = new WeakMap();
 let isSending = false;
 
-function report(textContent, className = "") {
-  const status = document.getElementById("step-status");
+function report(form, textContent, className = "") {
+  // A refresh may have replaced the form.
+  const status = document.querySelector(`#${form.id} [role="status"]`);
   return status && Object.assign(status, { textContent, className });
 }
 
@@ -29,9 +31,9 @@ function updateButton() {
   document.getElementById("countdown").textContent = seconds > 0 ? ` (${seconds})` : "";
 }
 
-async function plan(form) {
+async function plan(body) {
   try {
-    const response = await fetch(location.href, { method: "POST", body: new URLSearchParams(new FormData(form)) });
+    const response = await fetch(location.href, { method: "POST", body });
     if (response.ok) return await response.json();
   } catch {
     // Reported like any other missing answer.
@@ -40,14 +42,14 @@ async function plan(form) {
 }
 
 /** Sign and send a step. Return the log position that it reached, or why it stopped. */
-async function send(form) {
+async function send(fields) {
   const key = await openStoredKey(root);
   if (key?.source !== source) {
     askKey();
     return { error: t("Hãy đăng nhập cho cơ quan này rồi bấm lại.", "Sign in for this office, and press again.") };
   }
   if (key.use === "prepare") return { error: t("Khóa của anh chị chỉ để soạn, không ký được.", "Your key can prepare drafts but not sign.") };
-  const planned = await plan(form);
+  const planned = await plan(fields);
   if (planned.error) return planned;
   const sender = new BatchSender(origin, planned.events);
   try {
@@ -60,18 +62,20 @@ async function send(form) {
   }
 }
 
-async function takeStep(form) {
-  report(t("Đang ký và nộp…", "Signing and sending…"));
-  const { position = 0, error, field, failure } = await whilePaused(() => send(form));
+async function takeStep({ form, name, value }) {
+  const fields = new URLSearchParams(new FormData(form));
+  if (name) fields.set(name, value);
+  report(form, t("Đang ký và nộp…", "Signing and sending…"));
+  const { position = 0, error, field, failure } = await whilePaused(() => send(fields));
   const until = Date.now() + CATCH_UP_MS;
   while ((await refresh()) < position && Date.now() < until) await new Promise((resolve) => setTimeout(resolve, TICK_MS));
-  const status = report(error ?? "", error ? "fault" : "");
+  const status = report(form, error ?? "", error ? "fault" : "");
   if (status && failure) linkRefusal(status, failure);
   const control = field && document.getElementById("step")?.elements.namedItem(field);
   if (control) {
     control.parentElement.hidden = false;
     control.focus();
-  } else if (!error) {
+  } else if (!error && !name) {
     document.getElementById("step-title")?.focus({ preventScroll: true });
     scrollTo(0, 0);
   }
@@ -91,12 +95,12 @@ place.addEventListener("click", async ({ target, detail }) => {
   const button = target.closest("button");
   if (button?.dataset.all) toggleHands(button);
   // The second click of a double click could land on the next step's button.
-  if (button?.id !== "first" || isSending || detail > 1) return;
+  if (!button?.matches('#first, [name="step"]') || isSending || detail > 1) return;
   isSending = true;
   place.setAttribute("aria-busy", "true");
   updateButton();
   try {
-    await takeStep(button.form);
+    await takeStep(button);
   } finally {
     isSending = false;
     place.removeAttribute("aria-busy");

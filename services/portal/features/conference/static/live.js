@@ -15,7 +15,7 @@ function keepInput(form, fresh) {
     else same.value = control.value;
     if (control.parentElement.matches("label")) same.parentElement.hidden = control.parentElement.hidden;
   }
-  fresh.querySelector("#step-status").replaceWith(form.querySelector("#step-status"));
+  fresh.querySelector("#step-status")?.replaceWith(form.querySelector("#step-status"));
 }
 
 /** Each part's markup as the server sent it. */

@@ -41,7 +41,8 @@ class Agenda:
     The items of a conference, and the visitor's next ``step``.
 
     The ``current`` item is the first that is available from the one named *start* on, so postponing an item
-    needs no entry in the log.
+    needs no entry in the log. Other devices therefore cannot know which item comes next, and have a current
+    one only while there is no choice.
     """
 
     def __init__(self, screen: Screen, start: str = "") -> None:
@@ -50,10 +51,11 @@ class Agenda:
         self.current: Item | None = None
         self.following: Item | None = None
         """The item to which the presiding unit can go on without finishing the current one."""
+        self.postponed: list[Item] = []
         self.can_reorder = False
         self.step = self._choose_step(start)
         self.awaits_next_year = next_year.awaits_next_year(screen.request.ledger, screen.year.cycle)
-        if self.awaits_next_year and screen.year.is_authority:
+        if self.awaits_next_year and screen.year.is_authority and not screen.is_projected:
             self.step = next_year.year_opening_step(screen)
 
     def _items(self) -> Iterator[Item]:
@@ -101,7 +103,9 @@ class Agenda:
         if any(ballot.is_in_progress for ballot in voting.ballots):
             return item
         if voting.open_tie and voting.open_tie.tied:
-            return item._replace(step=partial(questions.tie_step, tie=voting.open_tie.tied))
+            return item._replace(
+                step=partial(questions.tie_step, about=question.about, tie=voting.open_tie.tied)
+            )
         vote = voting.next_vote
         is_held = any(ballot.outcome for ballot in voting.ballots)
         # A title's places may stay free, but a vacant office is voted on again.
@@ -126,26 +130,33 @@ class Agenda:
     def _choose_step(self, start: str) -> Step | None:
         screen = self._screen
         by_key = {item.key: item for item in self.items}
-        if screen.conference.state == "closed":
+        if screen.conference.state == "closed" and not screen.is_projected:
             pledge = by_key[_PLEDGE].title
             return meeting.minutes_step(screen) or next_year.own_pledge_step(screen, pledge)
-        if screen.year.frame.closed:
+        if screen.year.frame.closed or screen.conference.state == "closed":
             return None
         held = screen.state.ballots_at(screen.conference)
-        if running := [ballot for ballot in held if ballot.is_in_progress]:
+        running = [ballot for ballot in held if ballot.is_in_progress]
+        if running or not (start and screen.presides):
+            # The unfinished items before the latest ballot were postponed.
+            start = held[-1].about if running or (held and by_key[_RANKING].is_done) else ""
+        first = [*by_key].index(start) if start in by_key else 0
+        self.postponed = [item for item in self.items[:first] if item.is_available]
+        if running:
             self.current = by_key.get(running[-1].about)
-            return ballot_step(screen, running[-1])
+            return None if screen.is_projected else ballot_step(screen, running[-1])
         if not by_key[_OPENING].is_done:
             self.current = by_key[_OPENING]
-            return self._opening_step(self.current.title)
-        if not start and held and by_key[_RANKING].is_done:
-            # The unfinished items before the latest ballot were postponed.
-            start = held[-1].about
-        first = [*by_key].index(start) if start in by_key else 0
-        self.current, *later = (item for item in self.items[first:] if item.is_available)
+            return None if screen.is_projected else self._opening_step(self.current.title)
+        item, *later = (item for item in self.items[first:] if item.is_available)
+        if screen.presides or not (later or self.postponed):
+            self.current = item
         self.can_reorder = screen.presides
         self.following = later[0] if later and screen.presides else None
-        return self._item_step(self.current, by_key[_PLEDGE])
+        if screen.is_projected:
+            is_for_reading = item.key in {_RANKING, _PLEDGE}
+            return item.step(screen, item.title) if item.step and is_for_reading else None
+        return self._item_step(item, by_key[_PLEDGE])
 
     def _opening_step(self, title: str) -> Step:
         screen = self._screen
@@ -164,4 +175,5 @@ class Agenda:
             return own
         if item.step and (screen.presides or item is pledge):
             return item.step(screen, item.title)
-        return meeting.step_of_another(screen, item.title)
+        title = item.title if self.current else screen.t("Nội dung tiếp theo", "The next item")
+        return meeting.step_of_another(screen, title)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from services.portal.core.desk.request_context import ROOT
 from services.portal.core.workspace.tabs import Link
@@ -12,11 +12,17 @@ from thidua.clock import LOCAL
 from thidua.contracts import ballots as b
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Mapping, Sequence
 
     from services.portal.core.workspace.cells import Cell
     from services.portal.core.workspace.facts import Fact
     from services.portal.features.conference.steps.step import Screen
+
+_STATUSES: Final = {
+    "present": ("Có mặt", "Present"),
+    "remote": ("Trực tuyến", "Remote"),
+    "absent": ("Vắng", "Absent"),
+}
 
 
 def step_of_another(screen: Screen, title: str) -> Step:
@@ -114,25 +120,42 @@ def attendance_step(screen: Screen) -> Step:
     )
 
 
-def _attendance(screen: Screen) -> tuple[list[Cell], Fact]:
-    t = screen.t
+def attendance_statuses(screen: Screen) -> dict[str, str]:
+    """Return whether each member is recorded as ``present``, ``remote`` or ``absent``."""
     conference = screen.conference
-    options = {
-        "present": t("Có mặt", "Present"),
-        "remote": t("Trực tuyến", "Remote"),
-        "absent": t("Vắng", "Absent"),
-    }
+    recorded = dict.fromkeys(conference.attending, "present")
+    recorded |= dict.fromkeys(conference.remote, "remote")
+    members = screen.year.formatter.sort_as_listed(screen.state.members)
+    return {unit: recorded.get(unit, "absent") for unit in members}
+
+
+def attendance_change_step(screen: Screen, name: str) -> Step | None:
+    """Return the step that one of the buttons beside a unit's name takes, if *name* is one such as ``absent LCA``."""
+    status, _, unit = name.partition(" ")
+    statuses = attendance_statuses(screen)
+    if not screen.presides or status not in _STATUSES or statuses.get(unit, status) == status:
+        return None
+    title = screen.t("Điểm danh", "Attendance")
+    recorded = _attendance_fact(screen, statuses | {unit: status})
+    return Step(name=name, title=title, button=title, facts=[recorded])
+
+
+def _attendance(screen: Screen) -> tuple[list[Cell], Fact]:
+    options = {status: screen.t(*label) for status, label in _STATUSES.items()}
+    is_recorded = screen.is_in_session and screen.conference.attending
     cells = {}
-    for unit in screen.year.formatter.sort_as_listed(screen.state.members):
-        status = "remote" if unit in conference.remote else "present"
-        if conference.state == "open" and conference.attending and unit not in conference.attending:
-            status = "absent"
+    for unit, recorded in attendance_statuses(screen).items():
+        status = "present" if recorded == "absent" and not is_recorded else recorded
         cells[unit] = screen.cell(f"attends/{unit}", "choice", screen.name(unit), status, options)
+    statuses = {unit: cell.text for unit, cell in cells.items()}
+    return [*cells.values()], _attendance_fact(screen, statuses, *cells.values())
+
+
+def _attendance_fact(screen: Screen, statuses: Mapping[str, str], *cells: Cell) -> Fact:
     lists = {
-        status: [unit for unit, cell in cells.items() if cell.value == status] for status in options
+        status: [unit for unit in statuses if statuses[unit] == status] for status in _STATUSES
     }
-    fact = screen.act(b.AttendanceRecorded, *cells.values(), conference=conference.name, **lists)
-    return [*cells.values()], fact
+    return screen.act(b.AttendanceRecorded, *cells, conference=screen.conference.name, **lists)
 
 
 def ranking_step(screen: Screen, title: str) -> Step:

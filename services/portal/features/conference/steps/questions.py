@@ -7,7 +7,9 @@ from typing import TYPE_CHECKING, Final
 
 from services.portal.core.workspace.facts import Fault
 from services.portal.core.workspace.tabs import Link
+from services.portal.features.conference.conference import OFFICES
 from services.portal.features.conference.steps.step import Step
+from services.portal.features.conference.vote_cells import question_title
 from thidua.contracts import ballots as b
 from thidua.contracts.secret_ballots import ElectionDrafted
 from thidua.words.codes import Word
@@ -24,9 +26,19 @@ _NOBODY_CHOSEN: Final = Word("Hãy chọn ít nhất một đơn vị.", "Choose
 
 
 class _UnitChoice:
-    """A checkbox for each of some units, of which at least one must be ticked."""
+    """
+    A checkbox for each of some units, of which at least one must be ticked.
 
-    def __init__(self, screen: Screen, units: Sequence[str], suggested: Collection[str]) -> None:
+    A cluster may allow one unit two titles, but that has to be its choice: such a unit is named in the
+    ``notes`` and is not suggested.
+    """
+
+    def __init__(
+        self, screen: Screen, about: str, units: Sequence[str], suggested: Collection[str]
+    ) -> None:
+        claims = _other_claims(screen, about, units)
+        self.notes = [note for notes in claims.values() for note in notes]
+        suggested = set(suggested).difference(claims)
         self.cells: list[Cell] = [
             screen.cell(f"unit/{unit}", "yes", screen.name(unit), unit in suggested)
             for unit in units
@@ -39,6 +51,36 @@ def eligible_units(candidates: Iterable[Candidate]) -> list[str]:
     return [candidate.unit for candidate in candidates if candidate.obstacle is None]
 
 
+def _other_claims(screen: Screen, about: str, units: Collection[str]) -> dict[str, list[str]]:
+    """Return a note on each other title that one of the *units* has won or still stands for; for an office, on the other office."""
+    t = screen.t
+    state = screen.state
+    is_office = about in OFFICES
+    won = {
+        question.about: state.agenda_item(question).sitting
+        for question in state.questions
+        if is_office and question.about in OFFICES
+    }
+    if not is_office:
+        proposals = state.proposals
+        won = {
+            title.code: tuple(unit for unit in units if title.code in proposals.get(unit, ()))
+            for title in screen.year.titles
+        }
+    notes: dict[str, list[str]] = {}
+    for other, winners in won.items():
+        if other == about:
+            continue
+        claims = dict.fromkeys(
+            state.units_competing_for(other), t("còn chờ kết quả", "still stands for")
+        ) | dict.fromkeys(winners, t("đã được chọn", "has been chosen for"))
+        for unit in units:
+            if unit in claims:
+                note = f"{screen.name(unit)} {claims[unit]}: {question_title(screen.year, other)}."
+                notes.setdefault(unit, []).append(note)
+    return notes
+
+
 def vote_step(screen: Screen, title: str, item: AgendaItem, vote: NextVote) -> Step:
     """Open a roll call on the nominated units, or on all eligible ones if none is nominated."""
     t = screen.t
@@ -47,8 +89,7 @@ def vote_step(screen: Screen, title: str, item: AgendaItem, vote: NextVote) -> S
         return _secret_step(screen, title, about)
     eligible = eligible_units(vote.candidates)
     nominated = screen.state.nominees(about, item.for_year).intersection(eligible)
-    # The rules fix the nominees of a further round.
-    choice = _UnitChoice(screen, [] if vote.previous else eligible, nominated or eligible)
+    choice = _UnitChoice(screen, about, eligible, nominated or eligible)
     minutes = screen.cell(
         "minutes",
         "choice",
@@ -65,6 +106,7 @@ def vote_step(screen: Screen, title: str, item: AgendaItem, vote: NextVote) -> S
         conference=screen.conference.name,
         about=about,
         mode="roll-call",
+        # The rules fix the nominees of a further round.
         nominees=eligible if vote.previous else choice.chosen,
         for_year=item.for_year,
         closes=screen.request.now.replace(microsecond=0)
@@ -75,12 +117,12 @@ def vote_step(screen: Screen, title: str, item: AgendaItem, vote: NextVote) -> S
     return Step(
         name=f"vote {about} {name}",
         title=f"{title}, {t('vòng', 'round')} {vote.round}" if vote.previous else title,
-        notes=_vote_notes(screen, item, vote),
+        notes=[*_vote_notes(screen, item, vote), *choice.notes],
         fields=[minutes],
-        units=choice.cells,
+        units=[] if vote.previous else choice.cells,
         legend=t("Đơn vị đưa ra biểu quyết", "Units to vote on"),
         button=t("Ký và mở biểu quyết", "Sign and open the vote"),
-        facts=[*choice.faults, opened],
+        facts=[opened] if vote.previous else [*choice.faults, opened],
         other_links=[
             Link(t("Ghi số phiếu giấy đã kiểm", "Enter a count of paper ballots"), tab),
             *screen.links(
@@ -131,9 +173,9 @@ def _secret_step(screen: Screen, title: str, about: str) -> Step:
     return Step(title=title, notes=[note])
 
 
-def tie_step(screen: Screen, title: str, tie: b.TieLeftOpen) -> Step:
+def tie_step(screen: Screen, title: str, about: str, tie: b.TieLeftOpen) -> Step:
     t = screen.t
-    choice = _UnitChoice(screen, tie.among, ())
+    choice = _UnitChoice(screen, about, tie.among, ())
     usual = "Bốc thăm tại hội nghị" if tie.left_to == "lots" else "Hội nghị thảo luận và quyết định"
     reason = screen.cell("reason", "line", t("Cách quyết định", "How it was decided"), usual)
     decided = screen.act(
@@ -147,6 +189,7 @@ def tie_step(screen: Screen, title: str, tie: b.TieLeftOpen) -> Step:
     return Step(
         name=f"tie {tie.ballot}",
         title=f"{title}: {t('phân định', 'the tie')}",
+        notes=choice.notes,
         fields=[reason],
         units=choice.cells,
         legend=f"{t('Đơn vị được chọn, tối đa', 'The units chosen, at most')} {tie.places}",
@@ -158,7 +201,7 @@ def tie_step(screen: Screen, title: str, tie: b.TieLeftOpen) -> Step:
 def consent_step(screen: Screen, title: str, about: str) -> Step:
     t = screen.t
     eligible = eligible_units(screen.state.candidates(about))
-    choice = _UnitChoice(screen, eligible, screen.state.nominees(about))
+    choice = _UnitChoice(screen, about, eligible, screen.state.nominees(about))
     name = screen.state.unused_name("thong-nhat")
     agreed = screen.act(
         b.TitleAgreed,
@@ -170,6 +213,7 @@ def consent_step(screen: Screen, title: str, about: str) -> Step:
     return Step(
         name=f"consent {about} {name}",
         title=title,
+        notes=choice.notes,
         units=choice.cells,
         legend=t("Hội nghị thống nhất đề nghị, không bỏ phiếu", "Proposed without a ballot"),
         button=t("Ký đề nghị", "Sign the proposal"),

@@ -8,13 +8,14 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from services.ballots import queries as ballots
 from services.portal.core.field_names import event_field
 from services.portal.core.workspace.facts import Fault
+from services.portal.core.workspace.tabs import Link
 from services.portal.features.conference.steps.meeting import step_of_another
 from services.portal.features.conference.steps.step import Step
 from thidua.contracts import ballots as b
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
-    from collections.abc import Collection
+    from collections.abc import Collection, Sequence
 
     from services.portal.core.workspace.cells import Cell
     from services.portal.features.conference.steps.step import Screen
@@ -43,40 +44,61 @@ def ballot_step(screen: Screen, ballot: ballots.Ballot) -> Step | None:
         return _own_task(screen, ballot)
     t = screen.t
     awaited = ballots.units_awaited(ballot, screen.conference, screen.year.judge_version)
-    unrecorded = awaited - ballot.by_hand
+    unrecorded = awaited - ballot.entered_by_others
+    notes = _confirmation_notes(screen, ballot, awaited)
     allows_hands = ballot.about in screen.year.frame.rulebooks[ballot.rulebook].by_hands
     if screen.presides and allows_hands and unrecorded:
-        return _hands_step(screen, ballot, unrecorded)
+        return _hands_step(screen, ballot, unrecorded, notes)
     if own := _own_task(screen, ballot):
         return own
     if not awaited:
         return _closing_step(screen, ballot)
-    notes = []
     links = []
-    if awaited & ballot.by_hand:
-        notes.append(_remote_note(screen))
     if screen.code in awaited:
-        tasks = screen.tasks(b.VoteCorrected, ballot=ballot.name)
-        links = screen.links(tasks, t("Tự ký biểu quyết", "Sign your own vote"))
+        links = screen.links(
+            screen.voting_tasks(ballot), t("Tự ký biểu quyết", "Sign your own vote")
+        )
+    other_links = []
+    if screen.presides and awaited.intersection(ballot.written_opinions):
+        url = screen.year.desk_url(f"sua-sai?nam={screen.year.cycle}")
+        other_links.append(Link(t("Rút ý kiến bằng văn bản", "Withdraw a written opinion"), url))
     return Step(
         title=f"{t('Đang chờ', 'Waiting for')}: {screen.names(awaited)}",
         notes=notes,
         link=next(iter(links), None),
+        other_links=other_links,
     )
 
 
-def _remote_note(screen: Screen) -> str:
-    return screen.t(
-        "Đơn vị dự trực tuyến phải tự ký biểu quyết thì mới kết thúc trước giờ được.",
-        "The vote can close early only if the remote units sign their own votes.",
-    )
+def _confirmation_notes(
+    screen: Screen, ballot: ballots.Ballot, awaited: frozenset[str]
+) -> list[str]:
+    """Say which awaited units must sign their own votes, and what the presiding unit can do if they do not."""
+    t = screen.t
+    departed = (awaited & ballot.by_hand) - screen.conference.attending
+    remote = awaited & (ballot.were_remote | screen.conference.remote)
+    relayed = awaited.intersection(ballot.written_opinions)
+    units_by_note = {
+        t(
+            "Đơn vị dự trực tuyến phải tự ký biểu quyết thì mới kết thúc trước giờ được",
+            "The vote can close early only if the remote units sign their own votes",
+        ): remote - departed - relayed,
+        t(
+            "Đã dự trực tuyến rồi về, nên muốn kết thúc trước giờ thì đơn vị tự ký, hoặc thư ký ghi lại biểu quyết giơ tay và bỏ đơn vị này",
+            "Attended remotely and left, so an early closing needs its own vote, or the hands recorded again without it",
+        ): departed,
+        t(
+            "Đã đến sau khi gửi ý kiến bằng văn bản, nên muốn kết thúc trước giờ thì đơn vị tự ký, hoặc chủ trì rút ý kiến đó",
+            "Arrived after its written opinion was relayed, so an early closing needs its own vote, or that opinion withdrawn",
+        ): relayed,
+    }
+    return [f"{note}: {screen.names(units)}." for note, units in units_by_note.items() if units]
 
 
 def _own_task(screen: Screen, ballot: ballots.Ballot) -> Step | None:
-    request = screen.request
     links = screen.links(
         task
-        for task in request.tasks(request.now, screen.year.cycle)
+        for task in screen.all_tasks()
         if task.offer.is_required and event_field(task.offer.data, "ballot") == ballot.name
     )
     title = f"{screen.t('Việc của', 'For')} {screen.name(screen.code)}"
@@ -100,7 +122,9 @@ def _hand_row(screen: Screen, ballot: ballots.Ballot, unit: str) -> _HandRow:
     return _HandRow(unit, cells, screen.cell(f"abstains/{unit}", "yes", label))
 
 
-def _hands_step(screen: Screen, ballot: ballots.Ballot, units: Collection[str]) -> Step:
+def _hands_step(
+    screen: Screen, ballot: ballots.Ballot, units: Collection[str], notes: Sequence[str]
+) -> Step:
     t = screen.t
     rows = [_hand_row(screen, ballot, unit) for unit in screen.year.formatter.sort_as_listed(units)]
     entered = {row.unit: row.marks for row in rows if row.marks or row.abstains.value}
@@ -128,9 +152,8 @@ def _hands_step(screen: Screen, ballot: ballots.Ballot, units: Collection[str]) 
         t("Giơ tay", "By hand"): [row for row in rows if row.unit in by_hand],
         t("Đang chờ tự ký", "Yet to sign"): [row for row in rows if row.unit not in by_hand],
     }
-    notes = [f"{t('Lý do ghi thêm', 'Reason for a further record')}: {reason}."] if reason else []
-    if screen.conference.remote.intersection(units):
-        notes.append(_remote_note(screen))
+    if reason:
+        notes = [f"{t('Lý do ghi thêm', 'Reason for a further record')}: {reason}.", *notes]
     return Step(
         name=f"hands {ballot.name}",
         title=t("Ghi ý kiến của đơn vị không dùng điện thoại", "Hands of the units without phones"),
@@ -159,8 +182,8 @@ def _closing_step(screen: Screen, ballot: ballots.Ballot) -> Step:
     if not screen.presides:
         return step_of_another(screen, title)
     note = t(
-        "Mọi đơn vị dự họp đã có ý kiến. Các đơn vị có 30 giây để xem lại ý kiến của mình.",
-        "Everybody present has answered. The units have 30 seconds to check their answers.",
+        "Mọi đơn vị dự họp đã có ý kiến. Các đơn vị có 30 giây để xem lại, kể từ ý kiến hoặc lần điểm danh cuối.",
+        "Everybody present has answered. The units have 30 seconds to check, from the last answer or change of attendance.",
     )
     return Step(
         name=f"close {ballot.name}",

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.ballots import queries as ballots
 from services.portal.core.desk.display_names import task_title
+from services.portal.core.desk.tasks import available_tasks
 from services.portal.core.forms.personal_data import find_personal_data_in_text
 from services.portal.core.signing.batch_review import envelopes_for_browser
 from services.portal.core.workspace.cells import NO_OPTIONS
@@ -15,6 +16,7 @@ from services.portal.core.workspace.facts import Fact
 from services.portal.core.workspace.planner import Planner
 from services.portal.core.workspace.tabs import Link
 from services.portal.features.conference.conference import members_without_keys
+from thidua.contracts.ballots import VoteCast, VoteCorrected
 from thidua.contracts.base import next_year
 
 if TYPE_CHECKING:
@@ -29,7 +31,8 @@ if TYPE_CHECKING:
     from services.portal.core.workspace.facts import Fault
     from thidua.contracts import EventData
 
-_STEP_FIELD: Final = "step"
+_SERVICES: Final = ("ballots", "pledges")
+STEP_FIELD: Final = "step"
 _NOT_PERSONAL_FIELD: Final = "not-personal"
 
 
@@ -56,12 +59,24 @@ class Step:
 
 
 class Screen:
-    """One visitor's request for the screen. Its cells hold the *posted* values, or else the suggested ones."""
+    """
+    One visitor's request for the screen. Its cells hold the *posted* values, or else the suggested ones.
+
+    A screen that *is_projected* shows only what concerns the whole hall.
+    """
 
     def __init__(
-        self, request: DeskRequest, live: LiveLedger, cycle: str, posted: Draft | None = None
+        self,
+        request: DeskRequest,
+        live: LiveLedger,
+        cycle: str,
+        posted: Draft | None = None,
+        *,
+        is_projected: bool = False,
+        state: ballots.YearEndState | None = None,
     ) -> None:
         self.request = request
+        self.is_projected = is_projected
         self.code = request.code
         self.year = YearEditor(request, live, cycle, posted or {})
         if posted is None:
@@ -71,12 +86,16 @@ class Screen:
         self.next_year = request.ledger.shared_cycle_state(
             next_year(cycle, self.year.frame.year + 1)
         )
-        self.state = ballots.YearEndState(request.ledger.ballots, cycle, request.now)
+        self.state = state or ballots.YearEndState(request.ledger.ballots, cycle, request.now)
         self.conference = self.state.conference or ballots.Conference(
             self.state.unused_name("hoi-nghi")
         )
-        self.presides = self.conference.state == "open" and self.conference.presiding == self.code
+        self.is_in_session = self.conference.state == "open"
+        self.presides = (
+            self.is_in_session and self.conference.presiding == self.code and not is_projected
+        )
         self.keyless = members_without_keys(request.ledger, self.authority, self.state.members)
+        self._tasks: dict[str, tuple[Task, ...]] = {}
 
     def name(self, code: str) -> str:
         return self.year.formatter.name(code)
@@ -98,13 +117,28 @@ class Screen:
         """Return the visitor's own act, for which the *required* cells must be filled."""
         return Fact(required, kind, self.code, values, required_cells=required)
 
+    def all_tasks(self, cycle: str = "") -> tuple[Task, ...]:
+        """Return the visitor's tasks in the services that decide a conference's events."""
+        cycle = cycle or self.year.cycle
+        request = self.request
+        if cycle not in self._tasks:
+            self._tasks[cycle] = available_tasks(
+                request.ledger, request.source, request.now, cycle, services=_SERVICES
+            )
+        return self._tasks[cycle]
+
     def tasks(self, kind: type[EventData], cycle: str = "", /, **values: object) -> list[Task]:
         """Return the visitor's tasks of a type whose events have these *values*."""
         return [
             task
-            for task in self.request.tasks(self.request.now, cycle or self.year.cycle)
+            for task in self.all_tasks(cycle)
             if task.event_name == kind.word() and values.items() <= dict(task.offer.data).items()
         ]
+
+    def voting_tasks(self, ballot: ballots.Ballot) -> list[Task]:
+        """Return the task that casts or changes the visitor's vote. It is a correction only where the rules accept no other vote."""
+        tasks = self.tasks(VoteCast, ballot=ballot.name)
+        return tasks or self.tasks(VoteCorrected, ballot=ballot.name)
 
     def links(self, tasks: Iterable[Task], label: str = "") -> list[Link]:
         """Return the links to the tasks' forms."""
@@ -120,7 +154,7 @@ class Screen:
 def plan_step(screen: Screen, step: Step | None) -> dict[str, Any]:
     """Return the ``events`` of the posted step for the browser to sign, or an ``error`` and the ``field`` that it concerns."""
     year = screen.year
-    shown = screen.cell(_STEP_FIELD, "line", "")
+    shown = screen.cell(STEP_FIELD, "line", "")
     if step is None or not step.button or shown.value != step.name:
         message = screen.t(
             "Hội nghị vừa có thay đổi nên chưa ký gì. Hãy xem lại màn hình rồi bấm lại.",

@@ -1,9 +1,12 @@
 /** A member's roll-call vote: its button signs at once, unless the review has more to say than the form. */
 
+import "./countdown.js";
 import { dropDraft } from "./drafts.js";
 import "./form.js";
 import { signAtOnce } from "./short_signing.js";
 
+const TRIES = 20;
+const RETRY_MS = 250;
 const [form, button, status] = ["form", "sign", "told"].map((id) => document.getElementById(id));
 const { draft } = form.dataset;
 
@@ -15,10 +18,29 @@ async function plan(fields) {
   return review && [{ ...JSON.parse(review.dataset.event), id: crypto.randomUUID() }];
 }
 
-function finish() {
+/** Show the vote as the conference's screen has it, once that has reached the log `position`. */
+async function showVote(position) {
+  const place = document.getElementById("signed-vote");
+  for (let tries = 0; tries < TRIES; tries += 1) {
+    const text = await fetch(place.dataset.screen, { cache: "no-store" }).then((response) => response.text(), () => "");
+    const screen = new DOMParser().parseFromString(text, "text/html").getElementById("live");
+    if (Number(screen?.dataset.position) >= position) {
+      place.replaceChildren(...screen.querySelectorAll(`.own-vote[data-ballot="${place.dataset.ballot}"]`));
+      return;
+    }
+    await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+  }
+}
+
+function finish(position) {
   dropDraft(draft);
+  showVote(position);
   for (const node of document.querySelectorAll("#form, #handing, #wrong, main .next")) node.hidden = true;
 }
+
+form.addEventListener("click", ({ target }) => {
+  if (target.matches("[data-reason]")) form.elements.reason.value = target.textContent;
+});
 
 form.addEventListener("submit", async (event) => {
   // The Enter key leads to the review, so that nobody votes by accident.

@@ -1,0 +1,64 @@
+"""
+What all readers of a conference's screen have in common, computed once for each change of the log.
+
+Every phone in the hall requests the screen again after each vote. Nothing here may depend on the reader.
+"""
+
+from __future__ import annotations
+
+import threading
+from typing import TYPE_CHECKING
+
+from services.ballots import queries as ballots
+from services.portal.features.conference.conference import conference_view
+from thidua.clock import local_day
+from thidua.contracts._subject import parse_subject
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+    from datetime import datetime
+
+    from markupsafe import Markup
+
+    from services.portal.core.ledger.ledger import Ledger
+    from services.reporting.snapshot import ReadSnapshot
+
+
+class Hall:
+    """A cycle's conference at one position of the log, with the parts of its screen in one language."""
+
+    def __init__(self, ledger: Ledger, read: ReadSnapshot, cycle: str, now: datetime) -> None:
+        today = local_day(now)
+        units = ledger.registry(parse_subject(cycle).authority).units
+        members = tuple(unit for unit in ledger.members(cycle, today) if units[unit].exists(today))
+        self.view = conference_view(read, cycle, members)
+        self.state = ballots.YearEndState(ledger.ballots, cycle, now)
+        self._parts: dict[str, Markup] = {}
+
+    def render_once(self, name: str, caller: Callable[[], Markup]) -> Markup:
+        """Return the body of a template's ``call`` block as the first reader got it."""
+        if name not in self._parts:
+            self._parts[name] = caller()
+        return self._parts[name]
+
+
+class HallCache:
+    """The halls at the position of the log that was last requested."""
+
+    def __init__(self) -> None:
+        self._moment: object = None
+        self._halls: dict[str, Hall] = {}
+        self._lock = threading.Lock()
+
+    def get(self, ledger: Ledger, read: ReadSnapshot, cycle: str, now: datetime) -> Hall:
+        """Return a cycle's hall. Readers that arrive while it is computed wait for it."""
+        if read.is_earlier:
+            return Hall(ledger, read, cycle, now)
+        moment = (ledger.position, read.generation, read.position, local_day(now))
+        with self._lock:
+            if moment != self._moment:
+                self._moment = moment
+                self._halls.clear()
+            if cycle not in self._halls:
+                self._halls[cycle] = Hall(ledger, read, cycle, now)
+            return self._halls[cycle]
