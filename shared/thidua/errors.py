@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 class ThiduaError(Exception):
     """Base class of all errors that this package raises on purpose."""
 
-    remedy = both("Đọc thông báo; chưa ghi gì.", "Read the message; nothing was written.")
+    remedy = both("Hãy làm theo thông báo trên.", "Follow the message above.")
     """One sentence of advice for the user on how to resolve the error."""
 
     def diagnostics(self) -> str:
@@ -24,9 +24,7 @@ class ThiduaError(Exception):
 class RetryError(ThiduaError):
     """A temporary error: the same call may succeed later."""
 
-    remedy = both(
-        "Thử lại sau ít phút; chưa ghi gì.", "Try again in a moment; nothing was written."
-    )
+    remedy = both("Thử lại sau ít phút.", "Try again in a moment.")
 
 
 class RejectError(ThiduaError):

@@ -50,4 +50,4 @@ def test_the_archive_is_available_with_a_read_token_until_it_is_revoked(tmp_path
 
         desk.publish_event(u.ReadTokenRevoked(digest=digest))
         denied = CliRunner().invoke(app, command)
-        assert (denied.exit_code, "read_token_file" in denied.output) == (9, True)
+        assert (denied.exit_code, "--read-token-file" in denied.output) == (9, True)

@@ -7,12 +7,15 @@ from typing import TYPE_CHECKING
 
 import httpx
 import pytest
+import typer
 
 from tests.audit.signed_log import SignedLog, signed_log
 from thidua.audit import _download
 from thidua.audit.fetching import ArchiveAwayError, fetch
+from thidua.cli._archive_source import exit_on_archive_error
 from thidua.custody.verified_log import events_in, held_log
-from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
+from thidua.tlog._key_fingerprint import write_log_key
+from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.notes import unsigned
 from thidua.tlog.partial_tiles import delete_partials
 from thidua.tlog.policy import Policy, write_policy
@@ -149,7 +152,7 @@ def test_a_download_gives_up_on_a_server_that_stays_busy(status, retry_after, ex
 
 def test_a_listing_cannot_name_a_file_outside_the_copy(kept, tmp_path):
     names = ["../escaped", "checkpoints/../../escaped", "checkpoints/000000000001/../../../escaped"]
-    kept.site.instead[""] = "\n".join([CHECKPOINT, *names]).encode()
+    kept.site.instead[""] = "\n".join([CHECKPOINT, *names, ""]).encode()
     with _download.connect(URL, kept.site) as remote:
         assert remote.copy_notes(tmp_path / "copy", 10)
     assert kept.site.asked == [""]
@@ -171,8 +174,18 @@ def test_a_site_that_serves_another_history_or_a_shorter_one_is_refused(
     assert kept.fetched(copy) == len(whole)
 
 
-@pytest.mark.parametrize("what", ["other bytes", "too many", "none", "unsigned"])
-def test_nothing_of_what_comes_is_believed(kept: Kept, tmp_path: Path, what: str) -> None:
+@pytest.mark.parametrize(
+    ("what", "error"),
+    [
+        ("other bytes", ArchiveFaultError),
+        ("unsigned", ArchiveFaultError),
+        ("too many", ArchiveAwayError),
+        ("none", ArchiveAwayError),
+    ],
+)
+def test_a_file_that_parses_and_is_wrong_fails_and_anything_else_is_asked_for_again(
+    kept, tmp_path, what, error
+) -> None:
     first, note = "tile/entries/000", (kept.site.folder / CHECKPOINT).read_bytes()
     bundle = (kept.site.folder / first).read_bytes()
     kept.site.instead = {
@@ -181,8 +194,35 @@ def test_nothing_of_what_comes_is_believed(kept: Kept, tmp_path: Path, what: str
         "none": {first: b""},
         "unsigned": {CHECKPOINT: note[: note.rindex(b"\n\n") + 2] + b"\xe2\x80\x94 a AAAAAAAA\n"},
     }[what]
-    with pytest.raises((ArchiveFaultError, ArchiveUnreadableError)):
+    with pytest.raises(error):
         kept.fetched(tmp_path / "copy")
+
+
+@pytest.mark.parametrize("status", [200, 404])
+@pytest.mark.parametrize("body", [b"<h1>Sign in</h1>\n", b'{"code": "NOT_FOUND"}', b""])
+@pytest.mark.parametrize("path", ["checkpoint", "log-key", "entries", "size=", "checkpoints/"])
+def test_a_gateways_answer_is_never_taken_for_a_file_or_for_its_absence(
+    kept, tmp_path, status, body, path
+):
+    folder = kept.site.folder
+    write_whole(folder / "log-key", write_log_key(kept.policy.log))
+    write_whole(folder / "checkpoints/000000000001", (folder / CHECKPOINT).read_bytes())
+    kept.site.instead[""] = b"checkpoint\ncheckpoints/000000000001\n"
+
+    def respond(request):
+        if path in str(request.url):
+            return httpx.Response(status, content=body, headers={"content-type": "text/plain"})
+        return kept.site.handle_request(request)
+
+    def copy():
+        with exit_on_archive_error(), _download.connect(URL, httpx.MockTransport(respond)) as site:
+            site.copy_notes(
+                tmp_path / "copy", site.copy_log(tmp_path / "copy", site.claimed_policy())
+            )
+
+    with pytest.raises(typer.Exit) as stopped:
+        copy()
+    assert stopped.value.exit_code == 7
 
 
 def test_a_server_that_has_no_archive_is_named_and_asked_again_later(

@@ -23,7 +23,7 @@ def recording():
             paths.append(self.path)
             self.send_response(200)
             self.end_headers()
-            self.wfile.write(b"{}")
+            self.wfile.write(b'{"origin": "so.example", "position": 0}')
 
     with listening(Handler) as url:
         yield url, paths
@@ -70,7 +70,7 @@ async def test_publishers_and_webhooks_use_the_proxy_for_other_hosts_only(monkey
 def test_an_unusable_proxy_setting_is_named_and_does_not_affect_this_machine(monkeypatch):
     monkeypatch.setenv("ALL_PROXY", "socks://user:hunter2@127.0.0.1:1")
     with recording() as (site, _), closing(DoorClient(site)) as door:
-        assert door.status() == {}
+        assert door.status()["position"] == 0
     with (
         closing(DoorClient("http://so.example")) as door,
         pytest.raises(DoorUnreachableError) as raised,

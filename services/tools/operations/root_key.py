@@ -11,7 +11,8 @@ from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.suggestions import Installation
 from thidua._language import both, concat
 from thidua._network import Transport
-from thidua.client.door_client import Publisher
+from thidua.client._answers import NoVerdictError, has_fields, read_answer
+from thidua.client.door_client import Publisher, _unreachable
 from thidua.client.identity import read_key
 from thidua.errors import RejectError, RetryError
 
@@ -84,6 +85,8 @@ def _fetch_registrations(pages_url: str, spki: str) -> list[dict[str, Any]]:
     url = f"{pages_url.rstrip('/')}/dang-nhap/khoa/{spki}"
     try:
         with httpx.Client(timeout=30, transport=Transport()) as http:
-            return list(http.get(url).raise_for_status().json()["keys"])
-    except (httpx.HTTPError, ValueError, KeyError):
+            return list(read_answer(http.get(url), has_fields("keys"))["keys"])
+    except NoVerdictError as error:
+        raise _unreachable(pages_url, error) from None
+    except (httpx.HTTPError, KeyError):
         raise KeyLookupError(pages_url) from None

@@ -36,8 +36,9 @@ from thidua._language import Message, both
 from thidua._network import Transport
 from thidua.cli._help import command_help
 from thidua.cli.answers import note
+from thidua.client._answers import NoVerdictError, read_answer
 from thidua.client.client_proof import ClientProof
-from thidua.client.door_client import DoorClient
+from thidua.client.door_client import DoorClient, _unreachable
 from thidua.client.identity import DEFAULT_URL
 from thidua.client.key_request import KeyRequest
 from thidua.clock import parse_instant
@@ -308,9 +309,13 @@ def _read_invitations(url: str, publisher: Publisher) -> list[dict[str, Any]]:
     auth = ClientProof(access=publisher.session).auth
     try:
         with httpx.Client(timeout=30, auth=auth, transport=Transport()) as http:
-            invitations: list[dict[str, Any]] = http.get(url).raise_for_status().json()
-    except (httpx.HTTPError, ValueError):
+            invitations = read_answer(http.get(url), lambda document: isinstance(document, list))
+    except NoVerdictError as error:
+        raise _unreachable(url, error) from None
+    except httpx.HTTPError:
         raise PagesUnavailableError(url) from None
+    if not isinstance(invitations, list):
+        raise PagesUnavailableError(url)
     return invitations
 
 

@@ -6,20 +6,21 @@ import json
 import re
 import time
 from contextlib import AbstractContextManager, closing, contextmanager, nullcontext, suppress
+from functools import partial
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, NoReturn
 
 import httpx
 
 from thidua._language import both, concat, english
 from thidua._network import Transport
-from thidua.client._access import is_challenge
+from thidua.client._answers import NoVerdictError, foreign_answer, read_answer
 from thidua.client._retry_after import parse_retry_after
 from thidua.errors import RetryError
 from thidua.tlog._key_fingerprint import LOG_KEY, NoLogKeyError, claimed_policy, write_log_key
-from thidua.tlog.faults import ArchiveFaultError
-from thidua.tlog.kept_notes import PACK, PACKED
-from thidua.tlog.notes import MOST_NOTE_BYTES, Checkpoint, read_checkpoint
+from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError, _FileNotServedError
+from thidua.tlog.kept_notes import PACK, PACKED, _read_notes_from_tarball
+from thidua.tlog.notes import MOST_NOTE_BYTES, Checkpoint, NoteKey, read_checkpoint, read_note
 from thidua.tlog.partial_tiles import delete_partials
 from thidua.tlog.prints import FOLDER as PRINTS
 from thidua.tlog.tiles import (
@@ -50,11 +51,13 @@ _BUSY_STATUSES: Final = (HTTPStatus.TOO_MANY_REQUESTS, HTTPStatus.SERVICE_UNAVAI
 _RETRY_SECONDS: Final = (0.5, 1.0, 2.0, 4.0, 8.0, 16.0)
 """The minimum pause before each repetition of a request that the server was too busy to answer."""
 _MAX_RETRY_AFTER_SECONDS: Final = 60.0
+_ACCEPT: Final = {"accept": "*/*, application/problem+json"}
+"""Without this, the site reports an error as a page, which looks like anybody's."""
 _NOTE_PATH: Final = re.compile(rf"(?:{KEPT}|{PRINTS})/([0-9]{{12}})(?:{re.escape(PACK)})?")
 
 
 class ArchiveAwayError(RetryError):
-    """The archive's server did not return a requested file."""
+    """The archive's server did not return a requested file, or something else answered in its place."""
 
     remedy = both(
         "Kiểm tra địa chỉ (trang chủ của sổ), thử lại sau, hoặc dùng một bản sao khác của kho lưu.",
@@ -71,9 +74,21 @@ class _AccessDeniedError(ArchiveAwayError):
     """The archive is for members only, and the credentials are missing or no longer valid."""
 
     remedy = both(
-        "Sổ chỉ dành cho thành viên: cần khóa hoặc mã xem (read_token_file) còn hiệu lực.",
-        "The log is for members only: use a valid key or read token (read_token_file).",
+        "Sổ chỉ dành cho thành viên: cần mã xem (--read-token-file) hoặc khóa còn hiệu lực.",
+        "The log is for members only: use a valid read token (--read-token-file) or key.",
     )
+
+
+class _NotTheFileError(ArchiveAwayError, _FileNotServedError):
+    """The connection failed, or the response is not the requested file."""
+
+
+class _NotFoundError(_NotTheFileError):
+    """A 404. ``is_absent`` is true only if the site itself says that it lacks the file."""
+
+    def __init__(self, url: str, reason: str, *, is_absent: bool) -> None:
+        super().__init__(url, reason)
+        self.is_absent = is_absent
 
 
 @contextmanager
@@ -90,7 +105,9 @@ def connect(
     except httpx.InvalidURL as error:
         raise ArchiveAwayError(url, str(error)) from None
     transport = transport or Transport()
-    with httpx.Client(base_url=base_url, timeout=SECONDS, transport=transport, auth=auth) as client:
+    with httpx.Client(
+        base_url=base_url, timeout=SECONDS, transport=transport, auth=auth, headers=_ACCEPT
+    ) as client:
         yield RemoteArchive(client, sleep)
 
 
@@ -104,9 +121,13 @@ class RemoteArchive:
     def claimed_policy(self) -> Policy:
         """Return the public keys that the server states for its log. They must not be trusted until they match a known fingerprint."""
         size = self._download_checkpoint().size
-        log_key = self._download_if_exists(LOG_KEY, MOST_NOTE_BYTES)
-        if log_key is None:
-            raise NoLogKeyError
+        try:
+            log_key = self._download(LOG_KEY, MOST_NOTE_BYTES, _parse_log_key)
+        except _NotFoundError as error:
+            if error.is_absent:
+                raise NoLogKeyError from None
+            error.remedy = NoLogKeyError.remedy
+            raise
         return claimed_policy(log_key, self._entries(0, size)[0] if size else b"")
 
     def copy_log(
@@ -164,11 +185,16 @@ class RemoteArchive:
         Servers before release 0.3.0 cannot list these files. For them, only the latest hashes are fetched and
         ``False`` is returned.
         """
-        listing = self._download_if_exists(f"?size={size}", _MAX_LISTING_BYTES) or b""
-        lines = listing.decode(errors="replace").splitlines()
-        if CHECKPOINT not in lines:
-            self._copy_latest_fingerprints(folder, size)
-            return False
+        try:
+            lines = (
+                self._download(f"?size={size}", _MAX_LISTING_BYTES, _parse_listing)
+                .decode()
+                .splitlines()
+            )
+        except _NotFoundError:
+            if self._copy_from_old_server(folder, size):
+                return False
+            raise
         # The pattern also keeps a hostile listing from naming a path outside the folder.
         paths = [
             line
@@ -180,17 +206,25 @@ class RemoteArchive:
         written: set[Path] = set()
         for path in paths:
             if path == latest or not self._is_local_file_up_to_date(folder, path):
-                limit = _MAX_PACK_BYTES if path.endswith(PACK) else MOST_NOTE_BYTES
-                write_whole(folder / path, self._download(path, limit), folders=written)
+                write_whole(folder / path, self._download_notes(path), folders=written)
         sync_folders(written)
         return True
 
-    def _copy_latest_fingerprints(self, folder: Path, size: int) -> None:
+    def _copy_from_old_server(self, folder: Path, size: int) -> bool:
+        """
+        Copy the latest fingerprints from a server that has no listing, and return whether it is such a server.
+
+        Its 404 looks like a gateway's. But it also lacks the key file, and it does serve its fingerprints.
+        """
+        with suppress(_NotFoundError):
+            self._download(LOG_KEY, MOST_NOTE_BYTES, _parse_log_key)
+            return False
         for position in range(size, max(size - WIDTH, 0), -1):
             path = f"{PRINTS}/{position:012d}"
-            if (note := self._download_if_exists(path, MOST_NOTE_BYTES)) is not None:
-                write_whole(folder / path, note)
-                return
+            with suppress(_NotFoundError):
+                write_whole(folder / path, self._download_notes(path))
+                return True
+        return False
 
     def _is_local_file_up_to_date(self, folder: Path, path: str) -> bool:
         """
@@ -204,58 +238,74 @@ class RemoteArchive:
         if not path.endswith(PACK):
             return True
         with self._request("HEAD", path) as response:
-            length = response.headers.get("content-length") if response else None
+            length: str | None = response.headers.get("content-length")
         return length == str((folder / path).stat().st_size)
 
     def _download_checkpoint(self) -> Checkpoint:
-        return read_checkpoint(self._download(CHECKPOINT, MOST_NOTE_BYTES))
+        return read_checkpoint(self._download(CHECKPOINT, MOST_NOTE_BYTES, read_checkpoint))
+
+    def _download_notes(self, path: str) -> bytes:
+        if not path.endswith(PACK):
+            return self._download(path, MOST_NOTE_BYTES, read_note)
+        first = int(path.removesuffix(PACK).rpartition("/")[2])
+        return self._download(
+            path, _MAX_PACK_BYTES, lambda data: _read_notes_from_tarball(data, path, first)
+        )
 
     def _entries(self, after: int, size: int) -> list[bytes]:
         """Download the next file of log entries, and return those whose position is greater than *after*."""
         index = after // WIDTH
-        width = min(WIDTH, size - index * WIDTH)
-        where = bundle_path(index, width)
-        data = self._download_if_exists(where, MOST_BUNDLE_BYTES)
-        if data is None:
+        try:
+            entries = self._download_bundle(index, min(WIDTH, size - index * WIDTH))
+        except _NotFoundError:
             # A log may delete a partial bundle once the full one is there.
-            where, width = bundle_path(index), WIDTH
-            data = self._download(where, MOST_BUNDLE_BYTES)
-        return read_bundle(data, width, where)[after % WIDTH : size - index * WIDTH]
+            entries = self._download_bundle(index, WIDTH)
+        return entries[after % WIDTH : size - index * WIDTH]
 
-    def _download(self, path: str, max_bytes: int) -> bytes:
-        content = self._download_if_exists(path, max_bytes)
-        if content is None:
-            raise ArchiveAwayError(f"{self._client.base_url}{path}", f"HTTP {HTTPStatus.NOT_FOUND}")
-        return content
+    def _download_bundle(self, index: int, width: int) -> list[bytes]:
+        path = bundle_path(index, width)
+        parse = partial(read_bundle, width=width, where=path)
+        return parse(self._download(path, MOST_BUNDLE_BYTES, parse))
 
-    def _download_if_exists(self, path: str, max_bytes: int) -> bytes | None:
+    def _download(self, path: str, max_bytes: int, parse: Callable[[bytes], object]) -> bytes:
+        """Return a file's content. Content that *parse* rejects is not that file, and says nothing about the log."""
         content = bytearray()
         with self._request("GET", path) as response:
-            if response is None:
-                return None
             for chunk in response.iter_bytes():
                 content += chunk
                 if len(content) > max_bytes:
-                    raise ArchiveFaultError(
-                        path,
-                        english(f"at most {max_bytes} bytes", vi_alone=f"tối đa {max_bytes} byte"),
-                        english("more", vi_alone="nhiều hơn"),
-                    )
+                    raise foreign_answer(response)
+            if response.status_code != HTTPStatus.OK:
+                self._raise_refusal(response, bytes(content))
+            try:
+                parse(bytes(content))
+            except (ArchiveFaultError, ArchiveUnreadableError, ValueError):
+                raise foreign_answer(response) from None
         return bytes(content)
 
+    def _raise_refusal(self, response: httpx.Response, body: bytes) -> NoReturn:
+        status, request = response.status_code, response.request
+        date = {"date": response.headers.get("date", "")}
+        read_answer(httpx.Response(status, content=body, headers=date, request=request))
+        url, reason = str(request.url), f"HTTP {status}"
+        if status == HTTPStatus.NOT_FOUND:
+            raise _NotFoundError(url, reason, is_absent=True)
+        kind = _AccessDeniedError if status == HTTPStatus.UNAUTHORIZED else _NotTheFileError
+        raise kind(url, reason)
+
     @contextmanager
-    def _request(self, method: str, path: str) -> Iterator[httpx.Response | None]:
-        """Yield the streamed response, or ``None`` if the file does not exist."""
+    def _request(self, method: str, path: str) -> Iterator[httpx.Response]:
+        """Yield the streamed response."""
         url = f"{self._client.base_url}{path}"
         try:
             with closing(self._send_with_retries(method, url)) as response:
-                if is_challenge(response.status_code, response.headers):
-                    raise _AccessDeniedError(url, "HTTP 401")
-                if response.status_code not in (HTTPStatus.OK, HTTPStatus.NOT_FOUND):
-                    raise ArchiveAwayError(url, f"HTTP {response.status_code}")
-                yield response if response.status_code == HTTPStatus.OK else None
+                yield response
         except httpx.HTTPError as error:
-            raise ArchiveAwayError(url, str(error) or type(error).__name__) from None
+            raise _NotTheFileError(url, str(error) or type(error).__name__) from None
+        except NoVerdictError as error:
+            if error.status == HTTPStatus.NOT_FOUND:
+                raise _NotFoundError(url, error.reason, is_absent=False) from None
+            raise _NotTheFileError(url, error.reason) from None
 
     def _send_with_retries(self, method: str, url: str) -> httpx.Response:
         """
@@ -275,6 +325,15 @@ class RemoteArchive:
                 return response
             response.close()
             self._sleep(max(pause, retry_after))
+
+
+def _parse_log_key(data: bytes) -> NoteKey:
+    return NoteKey.parse(data.decode().strip())
+
+
+def _parse_listing(data: bytes) -> None:
+    if CHECKPOINT not in data.decode().splitlines() or not data.endswith(b"\n"):
+        raise ValueError(data[:80])
 
 
 def _count_local_entries(folder: Path, policy: Policy) -> int:

@@ -23,7 +23,7 @@ from thidua.tlog._key_fingerprint import (
     read_claimed_policy,
     require_fingerprint,
 )
-from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
+from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError, _FileNotServedError
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -34,6 +34,7 @@ if TYPE_CHECKING:
 
 EXIT_FAILS: Final = 4
 EXIT_NOT_CHECKED: Final = 9
+_EXIT_UNAVAILABLE: Final = 7
 
 PolicyOption = Annotated[
     Path | None,
@@ -115,12 +116,14 @@ class TrustAnchor:
 
 @contextmanager
 def exit_on_archive_error() -> Iterator[None]:
-    """Print an error and exit with 4 if the archive is wrong, or with 9 if it could not be checked."""
+    """Print an error and exit with 4 if the archive is wrong, 7 if it could not be fetched, or 9 if it could not be checked."""
     try:
         yield
     except ThiduaError as error:
         echo(concat(error, "\n", error.diagnostics()), err=True)
         code = EXIT_FAILS if isinstance(error, ArchiveFaultError) else EXIT_NOT_CHECKED
+        if isinstance(error, _FileNotServedError):
+            code = _EXIT_UNAVAILABLE
         raise typer.Exit(code) from None
 
 

@@ -31,6 +31,7 @@ from thidua.cli.answers import (
     show,
 )
 from thidua.cli.custody import publish
+from thidua.client._answers import has_fields
 from thidua.client._key_leak import Credential, KeyLeak
 from thidua.client.door_client import DoorBusyError
 from thidua.contracts.units import KeyRevoked
@@ -155,7 +156,9 @@ def leaked(
 
 
 def _fetch_leak(door: DoorClient, kid: str, since: date) -> KeyLeak:
-    reply = door._request("GET", "/v1/key-leak", params={"kid": kid, "since": since.isoformat()})
+    reply = door._request(
+        "GET", "/v1/key-leak", has_fields("data"), params={"kid": kid, "since": since.isoformat()}
+    )
     if reply.status == HTTPStatus.NOT_FOUND:
         raise typer.BadParameter(
             f"{kid}: không có khóa này, xem / no such key, see {door.url}/v1/keys"

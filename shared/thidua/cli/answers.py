@@ -40,6 +40,7 @@ from thidua.voting.faults import BallotFaultError
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
+    from thidua.client.door_client import DoorClient
     from thidua.client.outbox import Item
 
 SCHEMA_VERSION: Final = 1
@@ -246,8 +247,16 @@ def held_line(service: str, reason: str) -> str:
     """Format the error that explains why the queued events for a service have not been sent."""
     refusal = next((row for code, row in CATALOGUE.items() if code == reason), None)
     if refusal is None:
-        return f"{service}: {reason}"
+        return concat(f"{service}: ", reason)
     return concat(f"{service}: ", both(refusal.title_vi, refusal.title_en), " (", reason, ")")
+
+
+def _note_delivery(door: DoorClient, held: Mapping[str, str]) -> None:
+    """Print why events are still queued, and warn if this machine's clock is wrong."""
+    for service, reason in held.items():
+        note(held_line(service, reason))
+    if door._clock_warning is not None:
+        note(door._clock_warning)
 
 
 def outcome_of(items: Iterable[Item]) -> Exit:

@@ -25,9 +25,9 @@ from thidua.cli.answers import (
     Source,
     Url,
     Wait,
+    _note_delivery,
     document_of,
     fail,
-    held_line,
     identity,
     line_of,
     note,
@@ -300,8 +300,7 @@ def send_event(
         except RetryError as error:
             note(str(error))
         else:
-            for service, reason in blocked.items():
-                note(held_line(service, reason))
+            _note_delivery(client.door, blocked)
     items: list[Item] = [client.outbox.item(item.n) for item in queued]
     show(
         {"events": [document_of(item) for item in items]},

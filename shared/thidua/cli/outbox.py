@@ -19,8 +19,8 @@ from thidua.cli.answers import (
     Source,
     Url,
     Wait,
+    _note_delivery,
     document_of,
-    held_line,
     identity,
     line_of,
     note,
@@ -132,8 +132,7 @@ def flush_outbox(
         [line_of(item) for item in items],
         as_json=as_json,
     )
-    for service, reason in flushed.held.items():
-        note(held_line(service, reason))
+    _note_delivery(client.door, flushed.held)
     if flushed.stuck:
         note(
             both(

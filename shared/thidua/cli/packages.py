@@ -20,6 +20,7 @@ from thidua.cli.answers import (
     Source,
     Url,
     Wait,
+    fail,
     identity,
     note,
     show,
@@ -142,7 +143,8 @@ def import_(
         )
         return
     with closing(identity(url=url).door()) as door:
-        results = [told_of(result) for result in import_package(package, door, wait=wait)]
+        imported = import_package(package, door, wait=wait, on_error=fail)
+    results = [told_of(result) for result in imported]
     show(
         {**header, "events": results},
         [

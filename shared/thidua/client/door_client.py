@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import uuid
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from datetime import UTC, date, datetime
 from typing import TYPE_CHECKING, Any
@@ -13,19 +14,21 @@ import httpx
 from thidua._language import both, concat
 from thidua._network import Transport
 from thidua.client._access import sign_session
+from thidua.client._answers import NoVerdictError, has_fields, is_problem, read_answer, wrong_clock
 from thidua.client._retry_after import parse_retry_after
 from thidua.client._type_names import closest_type
 from thidua.client.client_proof import ClientProof
+from thidua.client.receipts import RECEIPT_TYP
 from thidua.clock import format_instant
 from thidua.contracts import service_of
 from thidua.deciding.log_index import ChainHead
-from thidua.errors import RejectError, RetryError
+from thidua.errors import MalformedError, RejectError, RetryError
 from thidua.signing import parse_jws, sign
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.notes import Checkpoint, read_checkpoint
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Callable, Sequence
 
     from thidua.contracts.envelope import Seen
     from thidua.signing import SigningKey
@@ -39,12 +42,18 @@ _CHECKPOINT_SECONDS = 2.0
 
 
 class DoorUnreachableError(RetryError):
-    """The door did not respond."""
+    """
+    The door did not respond, or something else responded in its place.
+
+    ``needs_attention`` is true if waiting will not help, and ``seconds`` is any delay that was requested.
+    """
 
     remedy = both(
-        "Không nối được máy chủ; hãy gửi lại chính sự kiện này.",
-        "Send the same event again when the server answers.",
+        "Sự kiện đã gửi có thể đã được ghi. Khi máy chủ trả lời, hãy gửi lại chính sự kiện đó; sổ không ghi hai lần.",
+        "An event that was sent may have been recorded. Send the same event again when the server answers; it is never recorded twice.",
     )
+    needs_attention = False
+    seconds = 0.0
 
     def __init__(self, url: str, reason: str) -> None:
         super().__init__(
@@ -55,6 +64,16 @@ class DoorUnreachableError(RetryError):
             )
         )
         self.url = url
+
+
+def _unreachable(url: str, error: NoVerdictError | httpx.HTTPError) -> DoorUnreachableError:
+    """Return the error for a request to the door that ended without a verdict."""
+    if isinstance(error, httpx.HTTPError):
+        return DoorUnreachableError(url, str(error) or type(error).__name__)
+    unreachable = DoorUnreachableError(url, error.reason)
+    unreachable.args = (concat(f"{url}: ", error.reason),)
+    unreachable.needs_attention, unreachable.seconds = error.needs_attention, error.seconds
+    return unreachable
 
 
 class DoorBusyError(RetryError):
@@ -209,12 +228,13 @@ class DoorClient:
     """
     An HTTP client for the door.
 
-    Methods raise ``DoorUnreachableError`` if the door does not respond and ``DoorBusyError`` if it is
+    Methods raise ``DoorUnreachableError`` if the door itself does not respond and ``DoorBusyError`` if it is
     temporarily unavailable. *proof* holds the client credentials, if the door's operator requires any.
     If the attribute ``wants_signed_receipts`` is true, the reply to a logged event has the field ``signed_receipt``.
     """
 
     wants_signed_receipts = False
+    _clock_warning: str | None = None
 
     def __init__(self, url: str, *, timeout: float = 30.0, proof: ClientProof = _NO_PROOF) -> None:
         self.url = url.rstrip("/")
@@ -237,13 +257,14 @@ class DoorClient:
         headers = {"content-type": JOSE, "prefer": f"wait={wait}"}
         if arrival is not None:
             headers["thidua-arrival"] = format_instant(arrival)
-        return self._submit(jws, headers)
+        return self._submit(jws, headers, _is_receipt)
 
     def rehearse(self, jws: str) -> Reply:
         """Submit an event as a dry run and return the response; nothing is recorded."""
         return self._request(
             "POST",
             "/v1/events",
+            _is_receipt,
             content=jws,
             params={"dry_run": "true"},
             headers={"content-type": JOSE},
@@ -254,9 +275,9 @@ class DoorClient:
         if len(tokens) == 1:
             return [self.send(tokens[0], wait=wait)]
         headers = {"content-type": "application/json", "prefer": f"wait={wait}"}
-        reply = self._submit(json.dumps(tokens), headers)
-        results = reply.document.get("results")
-        if not isinstance(results, list) or len(results) != len(tokens):
+        reply = self._submit(json.dumps(tokens), headers, _is_batch)
+        results = reply.document.get("results", ())
+        if len(results) != len(tokens):
             raise DoorBusyError(self.url, _error_code(reply), reply.retry_after)
         if arrival_receipts := reply.document.get("arrival_receipts"):
             for result in results:
@@ -269,36 +290,38 @@ class DoorClient:
 
     def head(self, kid: str, service: str) -> ChainHead:
         """Fetch the sequence number and hash of the latest event that a signing key sent to a service."""
-        reply = self._request("GET", f"/v1/keys/{kid}/head", params={"service": service})
+        reply = self._request(
+            "GET", f"/v1/keys/{kid}/head", has_fields("heads"), params={"service": service}
+        )
         if reply.status != _OK:
             raise DoorBusyError(self.url, _error_code(reply), reply.retry_after)
-        document = reply.document
-        heads = document.get("heads", document)
-        service_head = heads.get(service, heads) if isinstance(heads, dict) else {}
+        service_head = reply.document["heads"].get(service, {})
         seq = int(service_head.get("seq", 0))
         return ChainHead(seq, service_head["hash"]) if seq else ChainHead()
 
     def receipt(self, event_hash: str) -> Reply:
         """Fetch an event's receipt by the event's hash."""
         headers = {"prefer": "signed"} if self.wants_signed_receipts else {}
-        return self._request("GET", f"/v1/receipts/{event_hash}", headers=headers)
+        return self._request("GET", f"/v1/receipts/{event_hash}", _is_receipt, headers=headers)
 
     def original_receipt(self, event_hash: str) -> Reply:
         """Fetch an event's receipt. If the event is an exact duplicate of an earlier one, fetch the earlier event's receipt instead."""
-        return self._request("GET", f"/v1/receipts/{event_hash}?original=true")
+        return self._request("GET", f"/v1/receipts/{event_hash}?original=true", _is_receipt)
 
     def signed_receipt(self, event_hash: str) -> str:
         """Fetch an event's signed receipt as a JWS; raise ``NoReceiptError`` if there is none."""
         path = f"/v1/receipts/{event_hash}"
         try:
             response = self._http.get(path, params={"signed": "true"}, headers={"accept": JOSE})
-        except httpx.HTTPError as error:
-            raise DoorUnreachableError(self.url, str(error) or type(error).__name__) from error
+            with suppress(MalformedError):
+                parse_jws(response.content.strip(), RECEIPT_TYP)
+                return response.text.strip()
+            read_answer(response, _is_receipt)
+        except (httpx.HTTPError, NoVerdictError) as error:
+            raise _unreachable(self.url, error) from error
         if response.status_code >= _SERVER_ERROR:
             raise DoorBusyError(self.url, f"HTTP {response.status_code}", 0)
-        if response.status_code != _OK or not response.headers["content-type"].startswith(JOSE):
-            raise NoReceiptError(event_hash)
-        return response.text.strip()
+        raise NoReceiptError(event_hash)
 
     def checkpoint(self) -> Checkpoint | None:
         """Fetch the archive's latest checkpoint, unverified; return ``None`` if this address does not serve one now."""
@@ -310,28 +333,46 @@ class DoorClient:
 
     def status(self) -> dict[str, Any]:
         """Fetch the log's current position and the progress of its consumers."""
-        return self._request("GET", "/v1/status").document
+        return self._request("GET", "/v1/status", has_fields("origin", "position")).document
 
     def close(self) -> None:
         """Close the connection."""
         self._http.close()
 
-    def _submit(self, content: str, headers: dict[str, str]) -> Reply:
+    def _submit(
+        self, content: str, headers: dict[str, str], is_expected: Callable[[Any], bool]
+    ) -> Reply:
         if self.wants_signed_receipts:
             headers["prefer"] += ", signed"
-        return self._request("POST", "/v1/events", content=content, headers=headers)
+        return self._request("POST", "/v1/events", is_expected, content=content, headers=headers)
 
-    def _request(self, method: str, path: str, **options: Any) -> Reply:
+    def _request(
+        self, method: str, path: str, is_expected: Callable[[Any], bool], **options: Any
+    ) -> Reply:
         try:
             response = self._http.request(method, path, **options)
-            document = response.json()
-        except (httpx.HTTPError, ValueError) as error:
-            raise DoorUnreachableError(self.url, str(error) or type(error).__name__) from error
-        if not isinstance(document, dict):
-            raise DoorUnreachableError(self.url, "the response is not a JSON object")
+            document = read_answer(response, is_expected)
+        except (httpx.HTTPError, NoVerdictError) as error:
+            raise _unreachable(self.url, error) from error
+        self._clock_warning = wrong_clock(response)
         return Reply(
             response.status_code, document, parse_retry_after(response.headers.get("retry-after"))
         )
+
+
+def _is_receipt(document: Any) -> bool:
+    return has_fields("hash")(document) and (
+        document.get("outcome") == "recorded" or document.get("status") == "pending"
+    )
+
+
+def _is_batch(document: Any) -> bool:
+    results = document.get("results") if isinstance(document, dict) else None
+    return (
+        isinstance(results, list)
+        and bool(results)
+        and all(_is_receipt(one) or is_problem(one) for one in results)
+    )
 
 
 def _error_code(reply: Reply) -> str:

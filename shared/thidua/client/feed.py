@@ -10,8 +10,9 @@ from typing import TYPE_CHECKING, Any, Final, Protocol, Self
 import httpx
 from pydantic import BaseModel, ConfigDict, ValidationError
 
-from thidua._language import both, concat
+from thidua._language import Language, both, concat, in_language
 from thidua._network import Transport
+from thidua.client._answers import NoVerdictError, has_fields, is_problem, read_answer
 from thidua.client._feed_event import FeedEvent, of_type
 from thidua.client.client_proof import ClientProof
 from thidua.errors import RejectError, RetryError, StopError
@@ -35,6 +36,10 @@ _WAIT_SECONDS: Final = 25
 _TIMEOUT_SECONDS: Final = 20.0
 """The time allowed for a response, in addition to the time that the server was asked to wait."""
 _MAX_RETRY_SECONDS: Final = 30.0
+_UNREADABLE: Final = both(
+    "Không đọc được một sự kiện; hãy cài bản thư viện mới hơn.",
+    "An event cannot be read; install a newer release of the library.",
+)
 
 
 class HistoryLostError(StopError):
@@ -177,19 +182,25 @@ class Feed:
         )
         try:
             response = self._http.get("/v1/feed", params=query, timeout=wait + _TIMEOUT_SECONDS)
+            document = read_answer(response, has_fields(*FeedPage.model_fields))
         except httpx.HTTPError as error:
             raise FeedUnavailableError(self.url, str(error) or type(error).__name__) from error
+        except NoVerdictError as error:
+            if error.needs_attention:
+                raise FeedRequestError(_as_problem(self.url, error)) from None
+            raise FeedUnavailableError(self.url, error.reason) from None
         status = response.status_code
         if status == HTTPStatus.GONE:
             raise HistoryLostError(after)
         if response.is_server_error or status == HTTPStatus.TOO_MANY_REQUESTS:
             raise FeedUnavailableError(self.url, f"HTTP {status}")
-        if response.headers.get("content-type", "").startswith("application/problem+json"):
-            raise FeedRequestError(response.json())
+        if is_problem(document):
+            raise FeedRequestError(document)
         try:
             return FeedPage.model_validate_json(response.content)
         except ValidationError:
-            raise FeedRequestError(_invalid_feed_response_error(self.url, status)) from None
+            unreadable = NoVerdictError(response, _UNREADABLE, needs_attention=True)
+            raise FeedRequestError(_as_problem(self.url, unreadable)) from None
 
     def follow(
         self,
@@ -241,13 +252,13 @@ class Feed:
                 return
 
 
-def _invalid_feed_response_error(url: str, status: int) -> dict[str, str]:
+def _as_problem(url: str, error: NoVerdictError) -> dict[str, str]:
     return {
-        "code": f"HTTP {status}",
+        "code": f"HTTP {error.status}",
         "detail_vi": f"{url} không trả về dòng sự kiện.",
         "detail_en": f"{url} did not return a feed.",
-        "fix_vi": "Hãy dùng địa chỉ trang chủ của hệ thống.",
-        "fix_en": "Use the address of the site's home page.",
+        "fix_vi": in_language(error.reason, Language.VI),
+        "fix_en": in_language(error.reason, Language.EN),
     }
 
 

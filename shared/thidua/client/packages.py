@@ -29,7 +29,7 @@ from thidua.errors import MalformedError, RejectError, RetryError, SignatureErro
 from thidua.signing import MAX_TOKEN_BYTES, parse_jws, sign
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Callable, Iterator, Sequence
     from datetime import datetime
     from pathlib import Path
 
@@ -343,12 +343,19 @@ class _PackageReader:
             raise PackageFaultsError(self.path, self.faults)
 
 
-def import_package(package: Package, door: DoorClient, *, wait: int = 10) -> list[Imported]:
+def import_package(
+    package: Package,
+    door: DoorClient,
+    *,
+    wait: int = 10,
+    on_error: Callable[[RetryError], object] = lambda _error: None,
+) -> list[Imported]:
     """
     Submit a package's events to the server in order and return the result for each.
 
     Importing the same package again returns the same receipts. If an event fails to reach the log, later
     events for the same service are not sent, because each event depends on the previous one.
+    *on_error* receives the reason whenever a request ends without a verdict.
     """
     replies: dict[int, Reply] = {}
     blocked_services: set[str] = set()
@@ -360,7 +367,8 @@ def import_package(package: Package, door: DoorClient, *, wait: int = 10) -> lis
             batch_replies: list[Reply] = door.send_all(
                 [package.tokens[index] for index in run], wait=wait
             )
-        except RetryError:
+        except RetryError as error:
+            on_error(error)
             blocked_services.add(service)
             continue
         replies |= dict(zip(run, batch_replies, strict=True))

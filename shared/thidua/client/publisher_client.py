@@ -17,6 +17,7 @@ from secrets import randbelow
 from typing import TYPE_CHECKING, Any, Final
 
 from thidua._language import both
+from thidua.client._answers import is_problem
 from thidua.client._type_names import full_type
 from thidua.client.door_client import (
     DoorBusyError,
@@ -322,6 +323,10 @@ class PublisherClient:
         backoff = pauses(self.chance, self.longest_pause)
         self._unconfirmed_chains.clear()
         with self.outbox.sending():
+            for item in self.outbox.stuck:
+                # Releases up to 0.7.0 took a gateway's JSON for the door's rejection.
+                if not is_problem(item.answer):
+                    self.outbox.reopen(item.n)
             while True:
                 progress = self._send_round(adopt=adopt)
                 settled += progress.settled
@@ -350,7 +355,9 @@ class PublisherClient:
                 self._apply_replies(progress, versions, replies)
             except DoorUnreachableError as error:
                 for waiting in self.outbox.services:
-                    progress.block_service(waiting, str(error))
+                    progress.block_service(
+                        waiting, str(error), retry=not error.needs_attention, after=error.seconds
+                    )
             except DoorBusyError as error:
                 progress.block_service(service, error.code, after=error.seconds)
         for item in self.outbox.stuck:

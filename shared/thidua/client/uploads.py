@@ -10,9 +10,11 @@ from typing import TYPE_CHECKING, Any, Final
 
 import httpx
 
+from thidua._language import both
 from thidua._network import Transport
+from thidua.client._answers import NoVerdictError, has_fields, read_answer
 from thidua.client.client_proof import ClientProof
-from thidua.client.door_client import DoorUnreachableError
+from thidua.client.door_client import DoorUnreachableError, _unreachable
 from thidua.client.evidence import (
     CHUNK,
     DownloadStatement,
@@ -46,7 +48,7 @@ class NotTakenError(RejectError):
     def __init__(self, status: int, document: dict[str, Any]) -> None:
         code = document.get("code", status)
         super().__init__(
-            f"{code}: {document.get('detail_vi', '')} / {document.get('detail_en', '')}"
+            f"{code}: " + both(document.get("detail_vi", ""), document.get("detail_en", ""))
         )
         self.status = status
         self.document = document
@@ -54,9 +56,9 @@ class NotTakenError(RejectError):
     def diagnostics(self) -> str:
         """Return the fix that the server suggests."""
         return (
-            f"{self.document.get('fix_vi', '')} / {self.document.get('fix_en', '')}"
+            both(self.document.get("fix_vi", ""), self.document.get("fix_en", ""))
             if self.document
-            else "Xem lại địa chỉ cổng tiếp nhận. / Check the door's address."
+            else both("Xem lại địa chỉ cổng tiếp nhận.", "Check the door's address.")
         )
 
 
@@ -131,29 +133,24 @@ class EvidenceClient:
                 on_progress(offset, statement.size)
             if offset >= statement.size:
                 return
-            response = self._send_part(http, statement, upload_url, path, offset)
-            if response is None or _is_transient_error(response):
-                if time.monotonic() - last_progress > self.patience:
-                    raise DoorUnreachableError(self.url, "the upload has stalled")
-                time.sleep(1.0)
-            elif response.is_error:
-                raise NotTakenError(response.status_code, _problem_document(response))
+            try:
+                _require_success(self._send_part(http, statement, upload_url, path, offset))
+            except (httpx.HTTPError, NoVerdictError) as error:
+                self._pause_or_give_up(error, last_progress)
 
     @staticmethod
     def has_at(url: str, sha256: str, proof: ClientProof | None = None) -> bool:
         """Return whether the store at *url* has a file with this hash that passed the malware scan."""
         try:
             with _connect(url, proof or ClientProof(), timeout=30.0) as http:
-                response = http.head(f"{url}/v1/evidence/{sha256}")
-                if response.status_code == HTTPStatus.UNAUTHORIZED:
-                    # The response to HEAD has no body, so ask for the reason on a route with the same policy.
-                    denial = _problem_document(http.get(f"{url}/v1/evidence"))
-                    raise NotTakenError(response.status_code, denial)
-        except httpx.HTTPError as error:
-            raise DoorUnreachableError(url, str(error) or type(error).__name__) from error
-        if response.status_code not in (200, 404):
-            raise NotTakenError(response.status_code, {})
-        return response.status_code == 200  # noqa: PLR2004 - OK
+                status = http.head(f"{url}/v1/evidence/{sha256}").status_code
+                # A response to HEAD has no body to show whose it is, or why access was denied.
+                _require_store(http)
+        except (httpx.HTTPError, NoVerdictError) as error:
+            raise _unreachable(url, error) from error
+        if status not in (HTTPStatus.OK, HTTPStatus.NOT_FOUND):
+            raise DoorUnreachableError(url, f"HTTP {status}")
+        return status == HTTPStatus.OK
 
     def fetch(self, sha256: str, path: Path) -> None:
         """
@@ -171,12 +168,19 @@ class EvidenceClient:
                 _connect(self.url, self.proof) as http,
                 http.stream("GET", address, headers=headers) as response,
             ):
-                if response.is_error:
+                if response.status_code != HTTPStatus.OK:
                     response.read()
-                    raise NotTakenError(response.status_code, _problem_document(response))
-                _save_download(response, sha256, path)
-        except httpx.HTTPError as error:
-            raise DoorUnreachableError(self.url, str(error) or type(error).__name__) from error
+                    raise NotTakenError(response.status_code, read_answer(response))
+                if (digest := _save_download(response, sha256, path)) != sha256:
+                    _require_store(http)
+                    damaged = both(
+                        "tệp tải về bị hỏng",
+                        f"received {digest}",
+                        en_alone=f"the download is damaged: its hash is {digest}",
+                    )
+                    raise EvidenceFileError(path, damaged)
+        except (httpx.HTTPError, NoVerdictError) as error:
+            raise _unreachable(self.url, error) from error
 
     def delete(self, sha256: str) -> None:
         """
@@ -211,22 +215,19 @@ class EvidenceClient:
         upload_url: str,
         path: Path,
         offset: int,
-    ) -> httpx.Response | None:
-        """Send the next part of the file; return ``None`` if the connection drops."""
+    ) -> httpx.Response:
+        """Send the next part of the file."""
         size = min(PART, statement.size - offset)
         headers = {
             "content-type": "application/offset+octet-stream",
             "content-length": str(size),
             "upload-offset": str(offset),
         }
-        try:
-            return http.patch(
-                upload_url,
-                content=_read_range(path, offset, size),
-                headers=headers | self._signed_headers(statement),
-            )
-        except httpx.HTTPError:
-            return None
+        return http.patch(
+            upload_url,
+            content=_read_range(path, offset, size),
+            headers=headers | self._signed_headers(statement),
+        )
 
     def _request_with_retries(
         self,
@@ -239,24 +240,24 @@ class EvidenceClient:
         """Send a request, retrying after transient errors."""
         since, is_reported = time.monotonic(), False
         while True:
+            signed = headers | self._signed_headers(statement)
             try:
-                response = http.request(
-                    method, upload_url, headers=headers | self._signed_headers(statement)
-                )
-            except httpx.HTTPError as error:
-                reason = str(error) or type(error).__name__
-            else:
-                if not response.is_error:
-                    return response
-                if not _is_transient_error(response):
-                    raise NotTakenError(response.status_code, _problem_document(response))
-                reason = f"HTTP {response.status_code}"
-            if time.monotonic() - since > self.patience:
-                raise DoorUnreachableError(self.url, reason)
-            if not is_reported:
-                self.on_wait(reason)
-                is_reported = True
-            time.sleep(1.0)
+                response = http.request(method, upload_url, headers=signed)
+                if method == "HEAD" and "upload-offset" not in response.headers:
+                    # Only a body shows whose answer this is.
+                    _require_success(http.get(upload_url, headers=signed))
+                return _require_success(response)
+            except (httpx.HTTPError, NoVerdictError) as error:
+                self._pause_or_give_up(error, since)
+                if not is_reported:
+                    self.on_wait(str(error) or type(error).__name__)
+                    is_reported = True
+
+    def _pause_or_give_up(self, error: httpx.HTTPError | NoVerdictError, since: float) -> None:
+        unreachable = _unreachable(self.url, error)
+        if unreachable.needs_attention or time.monotonic() - since > self.patience:
+            raise unreachable from error
+        time.sleep(1.0)
 
     def _signed_headers(self, statement: UploadStatement | RequestStatement) -> dict[str, str]:
         exp = WallClock().now_ms() // 1000 + STATEMENT_SECONDS
@@ -270,24 +271,38 @@ def _connect(url: str, proof: ClientProof, timeout: float = 60.0) -> httpx.Clien
     )
 
 
-def _is_transient_error(response: httpx.Response) -> bool:
-    """Return whether the error is transient: a concurrent writer, an unavailable server or an offset mismatch."""
-    return (
-        response.status_code in _TRANSIENT_STATUSES
-        or _problem_document(response).get("code") == Code.UPLOAD_OFFSET
-    )
+def _require_success(response: httpx.Response) -> httpx.Response:
+    """
+    Return the store's own answer to a request that succeeded.
+
+    Raise :class:`NotTakenError` for its refusal, and ``NoVerdictError`` for a transient error or another's answer.
+    """
+    method, status = response.request.method, response.status_code
+    # These answers of the tus protocol have no body.
+    is_done = {
+        "POST": status == HTTPStatus.CREATED and "location" in response.headers,
+        "HEAD": response.is_success and "upload-offset" in response.headers,
+    }
+    if is_done.get(method, status == HTTPStatus.NO_CONTENT):
+        return response
+    document = read_answer(response, has_fields("state") if method == "GET" else None)
+    if response.is_success:
+        return response
+    if status in _TRANSIENT_STATUSES or document["code"] == Code.UPLOAD_OFFSET:
+        raise NoVerdictError(response, f"HTTP {status}", needs_attention=False)
+    raise NotTakenError(status, document)
 
 
-def _problem_document(response: httpx.Response) -> dict[str, Any]:
-    """Return a response's problem document, or an empty dict if the body is not a JSON object (from a proxy, say)."""
-    try:
-        document = response.json()
-    except ValueError:
-        return {}
-    return document if isinstance(document, dict) else {}
+def _require_store(http: httpx.Client) -> None:
+    """Check that the store itself answers at this address, and admits this client."""
+    response = http.get("/v1/evidence")
+    document = read_answer(response, has_fields("max_file"))
+    if response.is_error:
+        raise NotTakenError(response.status_code, document)
 
 
-def _save_download(response: httpx.Response, sha256: str, path: Path) -> None:
+def _save_download(response: httpx.Response, sha256: str, path: Path) -> str:
+    """Save a download, keep it only if it has the hash *sha256*, and return its hash."""
     digest, is_intact = hashlib.sha256(), False
     try:
         with path.open("xb") as file:
@@ -301,8 +316,7 @@ def _save_download(response: httpx.Response, sha256: str, path: Path) -> None:
                     path.unlink()
     except OSError as error:
         raise EvidenceFileError(path, error.strerror or str(error)) from None
-    if not is_intact:
-        raise EvidenceFileError(path, f"tệp tải về bị hỏng / received {digest.hexdigest()}")
+    return digest.hexdigest()
 
 
 def _read_range(path: Path, offset: int, size: int) -> Iterator[bytes]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from thidua._language import both, concat
-from thidua.errors import RejectError, StopError
+from thidua.errors import RejectError, RetryError, StopError
 
 
 class ArchiveFaultError(RejectError):
@@ -43,6 +43,10 @@ class ArchiveUnreadableError(StopError):
         super().__init__(concat(f"{where}: ", fault))
         self.where = where
         self.fault = fault
+
+
+class _FileNotServedError(RetryError):
+    """A request for an archive file got no answer, or one that is not the file."""
 
 
 class ArchiveCutError(ArchiveUnreadableError):

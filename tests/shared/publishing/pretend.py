@@ -40,6 +40,10 @@ class Crash(BaseException):
     """A simulated kill of the publisher's process."""
 
 
+def pending(token: str) -> Reply:
+    return Reply(202, {"hash": parse_jws(token).hash, "status": "pending"})
+
+
 class PretendDoor(DoorClient):
     """
     An in-memory log with one chain for each key and service.
@@ -67,7 +71,7 @@ class PretendDoor(DoorClient):
         fault = self._inject_fault()
         if fault == "later":
             self.inbox += tokens
-            return [Reply(202, {"outcome": "pending"}) for _ in tokens]
+            return [pending(token) for token in tokens]
         replies = [self._judged(token) for token in tokens]
         if fault == "twice":
             replies = [self._judged(token) for token in tokens]
@@ -127,20 +131,20 @@ class PretendDoor(DoorClient):
         service = service_of(payload["type"]) or ""
         if service in self.down:
             self.inbox.append(token)
-            return Reply(202, {"outcome": "pending"})
+            return pending(token)
         known = self._receipt(parsed.hash)
         if known is not None:
             return known
         if payload["id"] in self.never:
-            return Reply(400, {"code": "AUDIENCE_WRONG", "retryable": False, "outcome": "answered"})
+            return Reply(400, {**problem(Code.AUDIENCE_WRONG), "outcome": "answered"})
         chain = self.chains.setdefault((parsed.kid, service), [])
         if payload["seq"] <= len(chain):
-            return Reply(409, {"code": "CHAIN_FORK", "retryable": False, "outcome": "answered"})
+            return Reply(409, {**problem(Code.CHAIN_FORK), "outcome": "answered"})
         if (payload["seq"], payload["prev"]) != (
             len(chain) + 1,
             chain[-1] if chain else ChainHead().hash,
         ):
-            return Reply(409, {"code": "CHAIN_EXPECTED", "retryable": True, "outcome": "answered"})
+            return Reply(409, {**problem(Code.CHAIN_EXPECTED), "outcome": "answered"})
         chain.append(parsed.hash)
         outcome = "refused" if payload["id"] in self.wrong else "recorded"
         self.log.append((parsed.hash, parsed.kid, outcome))
@@ -151,7 +155,7 @@ class PretendDoor(DoorClient):
     def _receipt(self, event_hash: str) -> Reply | None:
         for position, (logged_hash, _, outcome) in enumerate(self.log, 1):
             if logged_hash == event_hash:
-                code = {"code": "DEADLINE_PASSED"} if outcome == "refused" else {}
+                code = problem(Code.DEADLINE_PASSED) if outcome == "refused" else {}
                 document = {"position": position, "outcome": outcome, "hash": logged_hash, **code}
                 return Reply(200 if outcome == "recorded" else 422, document)
         return None

@@ -14,8 +14,9 @@ from thidua.client.door_client import (
     NoReceiptError,
 )
 from thidua.deciding.log_index import ChainHead
+from thidua.refusals import Code, problem
 
-BUSY = {"code": "BUSY", "retryable": True, "outcome": "answered"}
+BUSY = {**problem(Code.BUSY), "outcome": "answered"}
 TOKENS = ["a.b.c", "d.e.f"]
 
 
@@ -38,7 +39,7 @@ def test_a_busy_door_does_not_say_that_a_chain_has_not_begun() -> None:
 
 
 @pytest.mark.parametrize(
-    "told", [(503, BUSY), (429, {"code": "RATE_LIMITED"}), (200, {"results": [BUSY]})]
+    "told", [(503, BUSY), (429, problem(Code.RATE_LIMITED)), (200, {"results": [BUSY]})]
 )
 def test_an_answer_to_a_whole_batch_is_no_answer_to_its_events(told: tuple[int, Any]) -> None:
     with pytest.raises(DoorBusyError):
@@ -47,8 +48,8 @@ def test_an_answer_to_a_whole_batch_is_no_answer_to_its_events(told: tuple[int, 
 
 def test_each_event_of_a_batch_has_its_own_reply() -> None:
     results = [
-        {"http_status": 200, "outcome": "recorded", "position": 4},
-        {"http_status": 202, "status": "pending"},
+        {"http_status": 200, "hash": "a", "outcome": "recorded", "position": 4},
+        {"http_status": 202, "hash": "b", "status": "pending"},
     ]
     first, second = door(200, {"results": results}).send_all(TOKENS)
     assert (first.in_log, second.in_log, second.is_pending) == (True, False, True)
@@ -62,6 +63,6 @@ def test_another_answer_than_an_object_is_no_answer(document: Any) -> None:
 
 def test_a_door_without_a_signed_receipt_is_told_from_one_that_is_away() -> None:
     with pytest.raises(NoReceiptError):
-        door(404, {"code": "RECEIPT_UNKNOWN"}).signed_receipt("a" * 43)
+        door(404, problem(Code.RECEIPT_UNKNOWN)).signed_receipt("a" * 43)
     with pytest.raises(DoorBusyError):
         door(503, BUSY).signed_receipt("a" * 43)
