@@ -7,11 +7,11 @@ The secret is a P-256 private scalar. It is placed in the link's fragment, which
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from hashlib import sha256
 from typing import Final
 
 from cryptography.hazmat.primitives.asymmetric import ec
 
+from thidua.client._invitation import reference_of
 from thidua.contracts.units import InvitationIssued
 from thidua.signing import Algorithm, SigningKey, possession_proof
 from thidua.signing.base64url import encode_base64url
@@ -19,7 +19,6 @@ from thidua.signing.base64url import encode_base64url
 SETUP_PATH: Final = "/cai-dat"
 JOIN_PATH: Final = "/tham-gia"
 _SCALAR_BYTES: Final = 32
-_REFERENCE_DIGITS: Final = 16
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,7 +39,7 @@ class InvitationLink:
     @property
     def public_reference(self) -> str:
         """The public value that the link's holder sends to the server to look up the invitation."""
-        return sha256(f"thidua-invitation\n{self.secret}".encode()).hexdigest()[:_REFERENCE_DIGITS]
+        return reference_of(self.secret)
 
     def url(self, site: str, path: str = JOIN_PATH) -> str:
         """Return the invitation link's full URL, given the site's base URL."""

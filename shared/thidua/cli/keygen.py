@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import json
+import sys
 from pathlib import Path
 from typing import Annotated
 
 import typer
 
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._help import command_help
 from thidua.cli.answers import note
 from thidua.cli.keys import write_key
@@ -22,6 +23,8 @@ from thidua.signing import Algorithm, SigningKey, possession_proof
 @command_help(
     """
     Tạo khóa ký.
+
+    Nếu có giấy mời, hãy dùng `thidua key join` thay cho lệnh này.
 
     Lệnh in khóa công khai và bằng chứng giữ khóa. Hãy gửi kết quả đó cho cơ quan chủ trì để đăng ký bằng
     `thidua key register`, và giữ kín tệp khóa. Sau đó gửi sự kiện bằng `thidua event send`.
@@ -81,6 +84,8 @@ def keygen(
     """
     Generate a signing key.
 
+    If you have an invitation, use `thidua key join` instead.
+
     Prints the public key and the proof of possession. Send that output to the authority, which registers it
     with `thidua key register`, and keep the key's file private. Then publish with `thidua event send`.
     """
@@ -107,3 +112,11 @@ def keygen(
         **request_fields,
     }
     typer.echo(json.dumps(output, indent=1))
+    if request_fields and not sys.stdout.isatty():
+        note(concat(both("Mã kiểm tra", "Check code"), ": ", request_fields["check_code"]))
+        note(
+            both(
+                f"Giữ kín {path}. Gửi kết quả của lệnh cho cơ quan chủ trì và đọc mã kiểm tra qua điện thoại. Khóa chỉ dùng được sau khi đăng ký.",
+                f"Keep {path} private. Send this command's output to the authority, and read out the check code by telephone. The key works only once it is registered.",
+            )
+        )

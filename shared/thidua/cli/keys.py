@@ -11,6 +11,7 @@ import typer
 
 from thidua._language import both
 from thidua.cli._help import command_help
+from thidua.cli._join import join
 from thidua.cli._key_leaks import leaked
 from thidua.cli.answers import (
     AsJson,
@@ -44,8 +45,8 @@ if TYPE_CHECKING:
 
 app = typer.Typer(
     help=both(
-        "Đăng ký khóa ký, thay khóa, báo lộ khóa.",
-        "Register or replace a signing key, or report a leak.",
+        "Tham gia theo giấy mời; đăng ký, thay khóa, báo lộ khóa.",
+        "Join by invitation; register, replace or report a key.",
     ),
     no_args_is_help=True,
 )
@@ -72,6 +73,7 @@ def write_new(path: Path, content: bytes) -> None:
         os.fsync(file.fileno())
 
 
+app.command("join")(join)
 app.command("register")(register)
 app.command("leaked")(leaked)
 

@@ -352,6 +352,7 @@ def test_the_check_code_is_shown_in_the_chosen_language(
 def test_the_authority_registers_a_key_from_the_file_that_keygen_printed(desk: Desk) -> None:
     wanted = ("--kid", "SOB/1", "--origin", ORIGIN, "--owner", "/units/SOB")
     made = desk.run("keygen", "lca.pem", *wanted)
+    assert json.loads(made.out)["check_code"] in made.err
     # As PowerShell's ">" writes it.
     (desk.folder / "lca.json").write_text(made.out, encoding="utf-16")
 
@@ -467,6 +468,7 @@ COMMANDS = {
     "event send": "--json --key-file --kid --origin --outbox --source --url --wait",
     "event sign": "--key-file --kid --origin --prev --seq --source",
     "event validate": "--json",
+    "key join": "--json --name --patience",
     "key register": "--authority --compared --json --key-file --kid --origin --outbox --source --url --wait",
     "key rotate": "--alg --authority --json --key-file --kid --new-kid --origin --outbox --source --url --wait",
     "keygen": "--alg --kid --origin --owner",

@@ -8,10 +8,12 @@ from typing import TYPE_CHECKING, Final
 
 import pytest
 from playwright.sync_api import expect
+from typer.testing import CliRunner
 
 from services.portal.features.keys.key_pages import TEMPLATES
 from tests.portal.support.open_desk import AUTHORITY, ORIGIN, OpenDesk
 from tests.shared.browser.legible import legible
+from thidua.cli.app import app
 from thidua.client.key_request import KeyRequest
 from thidua.contracts import units as u
 from thidua.signing import SigningKey
@@ -95,6 +97,21 @@ def registers(
     page.locator("#confirm [type=submit]").first.click()
     expect(page.locator("#outcome")).to_have_text(re.compile(r"[✓.]"))
     return page.locator("#outcome").inner_text()
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-16"])
+def test_the_file_that_keygen_prints_is_accepted(
+    page: Page, desk: OpenDesk, tmp_path: Path, encoding: str
+) -> None:
+    names = ["--kid", f"{AUTHORITY}/app", "--owner", f"/authorities/{AUTHORITY}"]
+    made = CliRunner().invoke(app, ["keygen", str(tmp_path / "a.pem"), "--origin", ORIGIN, *names])
+    (tmp_path / "a.json").write_text(made.stdout, encoding=encoding)
+    visit(page, desk, "/dang-ky")
+    page.locator("#request-file").set_input_files(tmp_path / "a.json")
+    expect(page.locator("#asked-kid")).to_have_text(f"{AUTHORITY}/app")
+    page.locator("#request-file").set_input_files(tmp_path / "a.pem")
+    expect(page.locator("#confirm")).to_be_hidden()
+    expect(page.locator("#line")).to_have_value("")
 
 
 def test_from_the_root_key_to_a_clerks_and_a_lost_key(page: Page, desk: OpenDesk) -> None:

@@ -15,9 +15,10 @@ export const possession = (origin, key) => signText(key, `thidua-key-possession\
 /** Format the request line for a new key `{ origin, owner, kid, use, alg, spki, proof }`. */
 export const lineOf = (asked) => [MARK, ...MEMBERS.map((name) => asked[name])].join(" ");
 
-/** Parse a request line; throw an error on the "line" field if it is malformed or for another log. */
+/** Parse a request line or the output of `thidua keygen`; throw an error on the "line" field if it is malformed or for another log. */
 export function readLine(text, origin) {
-  const [mark, ...told] = text.trim().split(/\s+/);
+  const line = /"line":\s*"([^"]*)"/.exec(text)?.[1] ?? text;
+  const [mark, ...told] = line.trim().split(/\s+/);
   need(mark === MARK && told.length === MEMBERS.length, "line", `${MARK} …`, shown(text.trim()));
   const asked = Object.fromEntries(MEMBERS.map((name, at) => [name, told[at]]));
   need(asked.origin === origin, "line", origin, shown(asked.origin));

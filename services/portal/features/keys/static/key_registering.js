@@ -8,6 +8,7 @@ import { signAndSend } from "./sending.js";
 
 const V1 = "thidua.units.key-registered.v1";
 const V2 = "thidua.units.key-registered.v2";
+const MAX_FILE_BYTES = 65536;
 const { owners } = await registered();
 let asked = null;
 let id = null;
@@ -31,6 +32,17 @@ onSubmit("ask", async ({ line }) => {
     tellFault("outcome", error, { line: words.noLine });
   }
   return undefined;
+});
+
+at("request-file").addEventListener("change", async ({ target }) => {
+  const [file] = target.files;
+  if (file === undefined) return;
+  const bytes = new Uint8Array(await file.slice(0, MAX_FILE_BYTES).arrayBuffer());
+  // PowerShell 5 redirects output as UTF-16.
+  const text = new TextDecoder(bytes[0] === 0xff ? "utf-16le" : "utf-8").decode(bytes);
+  // A private key that was chosen by mistake must not appear on the screen.
+  at("line").value = text.includes("PRIVATE KEY") ? "" : text;
+  at("ask").requestSubmit();
 });
 
 onSubmit("confirm", async ({ heard }) => {
