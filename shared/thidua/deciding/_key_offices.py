@@ -95,9 +95,10 @@ def former_office_changes(
     if all(getattr(before, name) is getattr(after, name) for name in naming):
         return {}
     changes: dict[str, Mapping[str, datetime]] = {}
-    for kid, key in before.keys.items():
-        if key.owner == f"/authorities/{before.authority}":
-            held = units_of_office(before, before.units, kid)
-            if ended := set(held).difference(units_of_office(after, held, kid)):
-                changes[kid] = {**former.get(kid, {}), **dict.fromkeys(ended, event.rx)}
+    owner = f"/authorities/{before.authority}"
+    # A dry run that does not know the signer's key gives an empty id, which has the recording office.
+    for kid in ("", *(kid for kid, key in before.keys.items() if key.owner == owner)):
+        held = units_of_office(before, before.units, kid)
+        if ended := set(held).difference(units_of_office(after, held, kid)):
+            changes[kid] = {**former.get(kid, {}), **dict.fromkeys(ended, event.rx)}
     return changes
