@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 import unicodedata
-from typing import TYPE_CHECKING, Final, TypeAlias
+from typing import TYPE_CHECKING, Any, Final, TypeAlias
 
 from thidua.clock import LOCAL
 
@@ -52,6 +52,15 @@ def first_not_nfc(document: object, raw: bytes | None = None) -> str | None:
     if raw is not None and is_nfc(raw):
         return None
     return _find_non_nfc_string(document, "")
+
+
+def _composed(value: Any) -> Any:
+    """Return parsed JSON with every string in NFC. Keys are kept, because composing them could merge two."""
+    if isinstance(value, dict):
+        return {name: _composed(item) for name, item in value.items()}
+    if isinstance(value, list):
+        return [_composed(item) for item in value]
+    return unicodedata.normalize("NFC", value) if isinstance(value, str) else value
 
 
 def _find_non_nfc_string(value: object, path: str) -> str | None:

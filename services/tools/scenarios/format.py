@@ -23,6 +23,8 @@ from thidua.contracts.units import ClockAdvanced
 from thidua.deciding.judge_versions import NEWEST
 from thidua.errors import RejectError
 from thidua.refusals import Code as RefusalCode
+from thidua.text import _composed
+from thidua.text_files import as_utf8
 
 Model = TypeVar("Model", bound=BaseModel)
 
@@ -157,7 +159,7 @@ def split_scenario_at_day_or_line(
 def read_scenario(path: Path) -> Scenario:
     """Read a scenario file; raise :class:`ScenarioError` at the first error."""
     try:
-        text = path.read_text(encoding="utf-8")
+        text = as_utf8(path.read_bytes()).decode()
     except (OSError, UnicodeDecodeError) as error:
         raise ScenarioError(0, f"{path}: {error}") from None
     return parse_scenario(text)
@@ -186,7 +188,7 @@ def parse_scenario(text: str) -> Scenario:
 
 def _parse_object(number: int, raw: str) -> dict[str, Any]:
     try:
-        fields = json.loads(raw)
+        fields = _composed(json.loads(raw))
     except (ValueError, RecursionError) as error:
         raise ScenarioError(number, f"không phải JSON / no JSON: {error}") from None
     if not isinstance(fields, dict):

@@ -8,11 +8,13 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.tools.operations.init import load_or_create_key
 from thidua.client.door_client import DoorClient, DoorUnreachableError, Publisher, Reply
+from thidua.client.validation import form_faults
 from thidua.clock import to_ms
 from thidua.contracts import SERVICES, wire_names
 from thidua.contracts.units import UnitRegisteredV2
 from thidua.deciding.log_index import ChainHead
 from thidua.errors import StopError
+from thidua.refusals import Code
 from thidua.signing import Algorithm, SigningKey, possession_proof
 
 if TYPE_CHECKING:
@@ -38,6 +40,10 @@ class UnexpectedResponseError(StopError):
         document = reply.document
         code = document.get("code", document.get("outcome"))
         detail = document.get("detail_vi") or document.get("detail") or document
+        if code == Code.SCHEMA_INVALID:
+            # The log keeps no details of a malformed event, so the door's answer names no field.
+            event = {"type": line.type, "subject": line.subject, "data": line.data}
+            detail = "; ".join(map(str, form_faults(event))) or detail
         wanted = line.expect or "recorded"
         super().__init__(
             f"dòng {number} / line {number} ({line.publisher} {line.type}): {wanted} expected, {code}: {detail}"

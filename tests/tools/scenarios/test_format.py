@@ -1,12 +1,15 @@
 from __future__ import annotations
 
 import json
+import unicodedata
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from services.tools.scenarios.format import ScenarioError, parse_scenario
+from services.tools.scenarios.format import ScenarioError, parse_scenario, read_scenario
+from services.tools.scenarios.player import UnexpectedResponseError
+from thidua.client.door_client import Reply
 
 SETUP = {
     "setup": {
@@ -69,3 +72,20 @@ def test_any_text_is_a_scenario_or_a_named_fault(given_text: str) -> None:
 def test_ten_thousand_brackets_are_a_named_fault() -> None:
     with pytest.raises(ScenarioError):
         parse_scenario(text(SETUP) + "\n" + "[" * 10_000)
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
+def test_a_file_with_a_byte_order_mark_and_decomposed_accents_is_the_same_scenario(
+    tmp_path, encoding
+):
+    composed = text(SETUP, {**LINE, "data": {"names": ["Hòa Bình"]}})
+    (tmp_path / "a.jsonl").write_text(unicodedata.normalize("NFD", composed), encoding)
+    assert read_scenario(tmp_path / "a.jsonl") == parse_scenario(composed)
+
+
+def test_a_line_that_the_door_finds_malformed_is_named_with_its_field():
+    ended = {"type": "thidua.units.membership-ended.v1", "subject": "BNV", "data": {"unit": "so a"}}
+    [line] = parse_scenario(text(SETUP, LINE | ended)).lines
+    error = UnexpectedResponseError(2, line, Reply(422, {"code": "SCHEMA_INVALID"}))
+    assert "line 2" in str(error)
+    assert "/data/unit: " in str(error)
