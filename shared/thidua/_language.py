@@ -31,8 +31,9 @@ class Message(str):  # noqa: SLOT000 - a str subclass can have no slot for its t
     """
     A string with both languages that also knows its wording in each.
 
-    Errors, JSON, files and alerts use it as the string that it is. Only a command that prints it picks a
-    language. ``+``, :func:`concat`, :func:`join` and :func:`fill` keep the wordings; an f-string loses them.
+    Only a command that prints it picks a language. ``+``, :func:`concat`, :func:`join` and :func:`fill` keep
+    the wordings. An f-string and ``str()`` give a plain string, which is what a public function returns,
+    because serialisers refuse a subclass.
     """
 
     texts: Bilingual
@@ -43,11 +44,7 @@ class Message(str):  # noqa: SLOT000 - a str subclass can have no slot for its t
         return message
 
     def __reduce__(self) -> tuple[type[Self], tuple[str, str, str]]:
-        return type(self), (super().__str__(), *self.texts)
-
-    def __str__(self) -> str:
-        # This also lets str(error) return the message that the error was given.
-        return self
+        return type(self), (str(self), *self.texts)
 
     def __add__(self, other: str) -> str:
         return concat(self, other)
@@ -69,6 +66,13 @@ def both(vi: str, en: str, *, vi_alone: str = "", en_alone: str = "") -> str:
 def english(en: str, *, vi_alone: str) -> str:
     """Return a message that is in English unless Vietnamese is chosen."""
     return Message(en, vi_alone, en)
+
+
+def message_of(value: object) -> str:
+    """Return ``str(value)``, with its wordings if *value* is a message or an error that was given one."""
+    text = str(value)
+    kept = value.args if isinstance(value, BaseException) else (value,)
+    return next((one for one in kept if isinstance(one, Message) and one == text), text)
 
 
 def in_language(text: str, language: Language | None) -> str:
@@ -99,7 +103,7 @@ def labelled(label: str, width: int, *values: object) -> str:
 
 
 def _compose(build: Callable[..., str], *parts: object) -> str:
-    texts = [str(part) for part in parts]
+    texts = [message_of(part) for part in parts]
     if not any(isinstance(text, Message) for text in texts):
         return build(*texts)
     vi = build(*(in_language(text, Language.VI) for text in texts))

@@ -18,7 +18,15 @@ class ThiduaError(Exception):
 
     def diagnostics(self) -> str:
         """Return advice on how to resolve the error. Subclasses override this if it depends on the details."""
+        return str(self._advice())
+
+    def _advice(self) -> str:
         return self.remedy
+
+    def _printed_advice(self) -> str:
+        """Return :meth:`diagnostics` with its wording in each language, unless a subclass has replaced it."""
+        advice, kept = self.diagnostics(), self._advice()
+        return kept if kept == advice else advice
 
 
 class RetryError(ThiduaError):
@@ -150,7 +158,7 @@ class SettingsError(StopError):
         self.name = name
         self.fault = fault
 
-    def diagnostics(self) -> str:
+    def _advice(self) -> str:
         """Return advice that names the environment variable to correct."""
         return both(
             f"Sửa {self.name} trong biến môi trường rồi chạy lại.",

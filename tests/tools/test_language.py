@@ -9,13 +9,17 @@ from services.tools.operations.log_commands import load_trust_policy
 from services.tools.operations.restore_log import NotRestoredError
 from services.tools.setup.commands import setup_link_lines
 from services.tools.setup.link import InvitationLink
-from thidua._language import Language, both, concat, fill, in_language
+from thidua._language import Language, both, concat, fill, in_language, message_of
+from thidua.audit.checks import Result, Verdict
 from thidua.audit.verifying import policy_in
 from thidua.cli._progress import progress_bar
 from thidua.cli._terminal import preferred_language
+from thidua.cli.answers import fail, held_line
 from thidua.cli.events import sign_event
+from thidua.client.publisher_client import Flushed
 from thidua.client.validation import FormFaultsError
-from thidua.errors import RejectError, ThiduaError
+from thidua.errors import RejectError, SettingsError, ThiduaError
+from thidua.refusals.fact_words import expectation
 
 
 @pytest.mark.parametrize(
@@ -55,7 +59,7 @@ def test_the_setup_link_opens_the_page_in_the_chosen_language(language, prefix):
 def test_a_command_without_the_logs_keys_suggests_admin_if_a_language_is_chosen(language, tmp_path):
     with pytest.raises(NotRestoredError) as refused:
         load_trust_policy(None, tmp_path, tmp_path)
-    assert ("thidua admin --data" in in_language(str(refused.value), language)) == (
+    assert ("thidua admin --data" in in_language(message_of(refused.value), language)) == (
         language is not None
     )
 
@@ -83,7 +87,7 @@ def test_progress_is_shown_only_on_a_terminal(is_terminal, monkeypatch):
 def test_a_missing_file_is_explained_in_vietnamese_only_if_that_is_chosen(read, tmp_path):
     with pytest.raises(ThiduaError) as refused:
         read(tmp_path / "missing")
-    message = str(refused.value)
+    message = message_of(refused.value)
     assert "No such file" in message
     assert "không có tệp" not in message
     assert "No such file" not in in_language(message, Language.VI)
@@ -92,5 +96,39 @@ def test_a_missing_file_is_explained_in_vietnamese_only_if_that_is_chosen(read, 
 
 @pytest.mark.parametrize("language", [None, *Language])
 def test_an_invalid_event_points_to_the_examples_if_a_language_is_chosen(language):
-    advice = in_language(FormFaultsError([]).diagnostics(), language)
+    advice = in_language(FormFaultsError([])._printed_advice(), language)
     assert ("/tro-giup/su-kien" in advice) == (language is not None)
+
+
+def test_the_texts_that_a_program_gets_are_plain_strings():
+    message = both("thiếu", "missing")
+    errors = [RejectError(message), SettingsError("A", message), FormFaultsError([])]
+    texts = [
+        *(text for error in errors for text in (str(error), f"{error}", error.diagnostics())),
+        held_line("units", message),
+        expectation("a", "b"),
+        Flushed((), (), {"units": message}).held["units"],
+        Result("V01", Verdict.FAILS, message, message).en,
+    ]
+    assert {type(text) for text in texts} == {str}
+
+
+def test_a_command_prints_one_language_of_an_error_and_the_whole_of_a_subclasss_own_texts(
+    monkeypatch, capsys
+):
+    class OwnError(SettingsError):
+        def __str__(self):
+            return "own / text"
+
+        def diagnostics(self):
+            return "own / advice"
+
+    monkeypatch.setenv("THIDUA_LANGUAGE", "en")
+    fail(SettingsError("A", both("thiếu", "missing")))
+    fail(OwnError("A", both("thiếu", "missing")))
+    assert capsys.readouterr().err.splitlines() == [
+        "setting A: missing",
+        "Correct A in the environment and start again.",
+        "own / text",
+        "own / advice",
+    ]

@@ -11,6 +11,7 @@ from services.door.evidence.bucket import BucketStore
 from services.door.evidence.file_types import EXTENSIONS
 from services.door.evidence.migration import MigratingStore
 from services.door.evidence.store import SPOOL_FOLDER, EvidenceStore, FolderStore
+from thidua._language import message_of
 from thidua.errors import MalformedError, SettingsError
 from thidua.service._bucket import BucketAddress
 from thidua.service._commit_point import CommitPoint
@@ -118,7 +119,7 @@ class EvidenceSettings(EvidenceStoreSettings):
         try:
             return SigningKey.from_pem(self.signing_key.get_secret_value().encode())
         except MalformedError as error:
-            raise SettingsError("THIDUA_SIGNING_KEY", str(error)) from None
+            raise SettingsError("THIDUA_SIGNING_KEY", message_of(error)) from None
 
     @property
     def required_signing_key(self) -> SigningKey:

@@ -135,7 +135,11 @@ def _exit_on_error() -> Iterator[None]:
     except ArchiveFaultError as error:
         echo(
             concat(
-                both("KHÔNG ĐÚNG", "Verification failed"), ": ", error, "\n", error.diagnostics()
+                both("KHÔNG ĐÚNG", "Verification failed"),
+                ": ",
+                error,
+                "\n",
+                error._printed_advice(),
             ),
             err=True,
         )
@@ -154,7 +158,7 @@ def _exit_on_error() -> Iterator[None]:
                 ": ",
                 failure,
                 "\n",
-                failure.diagnostics(),
+                failure._printed_advice(),
             ),
             err=True,
         )

@@ -31,7 +31,7 @@ from services.tools.backup.manifest import (
 from services.tools.backup.redis_state import FILE as REDIS
 from services.tools.backup.redis_state import RedisSnapshot, parse_snapshot
 from services.tools.operations.restore_log import LogToRestore, verify_for_restore
-from thidua._language import both, english
+from thidua._language import both, english, message_of
 from thidua.audit.verifying import Progress
 from thidua.log import EntryError
 from thidua.tlog.tiles import read_inside
@@ -91,7 +91,7 @@ def verify_backup(
             restoration.add(raw)
         except EntryError as error:
             raise InvalidBackupError(
-                f"{REDIS} {position}", english("an entry", vi_alone="một mục"), str(error)
+                f"{REDIS} {position}", english("an entry", vi_alone="một mục"), message_of(error)
             ) from None
     if restoration.kept.position != manifest.log.position:
         actual = str(restoration.kept.position)

@@ -385,7 +385,7 @@ class _RestorePlan:
         except (EntriesLostError, WitnessesUnreachableError) as error:
             if not self.accept_loss:
                 raise
-            note(str(error))
+            note(error)
             return answers, False
         return answers, True
 

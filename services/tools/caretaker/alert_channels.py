@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 from services.notifications.smtp import Mail
 from services.notifications.webhook import TIMEOUT_SECONDS, WebhookError, new_client, send_webhook
+from thidua._language import message_of
 from thidua._network import failure_reason
 from thidua.errors import SettingsError, ThiduaError
 
@@ -66,7 +67,7 @@ async def delivery_error(delivery: Awaitable[None]) -> str | None:
     try:
         await delivery
     except ThiduaError as error:
-        return str(error)
+        return message_of(error)
     except Exception as error:  # noqa: BLE001 - one recipient must not keep an alert from the others
         return failure_reason(error)
     return None

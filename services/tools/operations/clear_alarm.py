@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.archive.gatekeeper import compare_log_with_archive
 from services.tools.operations.restore_log import final_checkpoint
+from thidua._language import message_of
 from thidua.audit.authentic import Authenticity
 from thidua.errors import StopError, ThiduaError
 from thidua.log import read_entry
@@ -83,5 +84,5 @@ async def find_remaining_archive_error(
             for entry in page:
                 authentic.take(entry)
     except StopError as error:
-        return str(error)
+        return message_of(error)
     return None

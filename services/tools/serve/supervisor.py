@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final, NoReturn
 
 from services.tools.runtime.processes import REDIS
-from thidua._language import both, concat
+from thidua._language import both, concat, message_of
 from thidua.errors import ThiduaError
 from thidua.service._exits import describe_exit
 from thidua.service.embedded_redis import NotStartedError
@@ -139,4 +139,4 @@ class Supervisor:
             else:
                 self._system.launch(name)
         except (NotStartedError, OSError) as error:
-            self._report(str(error))
+            self._report(message_of(error))

@@ -171,7 +171,7 @@ def publish_erasure(erasure: Erasure, settings: Identity, *, wait: int) -> Item:
     try:
         client.flush()
     except RetryError as error:
-        note(str(error))
+        note(error)
     finally:
         client.door.close()
     return client.outbox.item(item.n)

@@ -49,7 +49,8 @@ class Caveat:
     def document(self) -> dict[str, Any]:
         """Return the caveat as a JSON-serialisable dict."""
         fields = {name: value for name, value in asdict(self).items() if name != "summary"}
-        return {**fields, "affects": list(self.affects), "severity": str(self.severity)}
+        texts = {"vi": str(self.vi), "en": str(self.en)}
+        return {**fields, **texts, "affects": list(self.affects), "severity": str(self.severity)}
 
     def format(self) -> str:
         """Format the caveat for a text report."""

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final, NoReturn, Protocol
 
-from thidua._language import both, concat, english
+from thidua._language import both, concat, english, message_of
 from thidua.audit._compact_ids import CompactIds
 from thidua.audit.who_judged import WhoJudged
 from thidua.clock import to_ms
@@ -251,14 +251,14 @@ class Authenticity:
             if self.one_reading:
                 parse_payload(parsed.payload)
         except RejectError as error:
-            raise NotAuthenticError(entry.position, "form", str(error)) from None
+            raise NotAuthenticError(entry.position, "form", message_of(error)) from None
         return parsed
 
     def _parse_event_for_this_log(self, entry: Entry, parsed: ParsedJws) -> Opened:
         try:
             opened = open_jws(parsed, datetime_from_ms(entry.rx_ms))
         except (EnvelopeError, FormError) as error:
-            raise NotAuthenticError(entry.position, "form", str(error)) from None
+            raise NotAuthenticError(entry.position, "form", message_of(error)) from None
         if opened.envelope.aud != self.origin:
             self._raise_not_authentic(
                 entry, "audience", both("gửi cho sổ khác", "is for") + f" {opened.envelope.aud}"
@@ -301,7 +301,7 @@ class Authenticity:
             try:
                 parsed.verify(VerifyingKey.from_spki(key.spki, key.alg))
             except RejectError as error:
-                raise NotAuthenticError(entry.position, "signature", str(error)) from None
+                raise NotAuthenticError(entry.position, "signature", message_of(error)) from None
             self.signatures += 1
 
     def _check_key_use(self, entry: Entry, key: Key, wire_type: str) -> None:
@@ -338,7 +338,7 @@ class Authenticity:
         The expected values come from the top-level authority's registry, as it was before the entry.
         """
         root = self._registries.get(self._root) or Registry(self._root)
-        if problem := self._judge_checker.fault(entry, opened, root):
+        if problem := self._judge_checker._fault(entry, opened, root):
             self._raise_not_authentic(entry, "judge", problem)
 
     def _read_root_key(self, entry: Entry, opened: Opened) -> Key:

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Final, NamedTuple
+
+from thidua._language import both
 
 
 class Verdict(StrEnum):
@@ -168,3 +170,10 @@ class Result:
     en: str = ""
     position: int | None = None
     count: int | None = None
+    _detail: str = field(init=False, repr=False, compare=False)
+
+    def __post_init__(self) -> None:
+        detail = self.vi if self.vi == self.en else both(self.vi, self.en)
+        object.__setattr__(self, "_detail", detail)
+        object.__setattr__(self, "vi", str(self.vi))
+        object.__setattr__(self, "en", str(self.en))

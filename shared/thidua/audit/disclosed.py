@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final, NamedTuple
 
-from thidua._language import both, concat
+from thidua._language import both, concat, message_of
 from thidua.audit.findings import Findings
 from thidua.audit.workers import entries_of
 from thidua.client.personal_data import DisclosedRow, Disclosure, DisclosureError, read_disclosure
@@ -144,7 +144,7 @@ class _CommitmentIndex:
         try:
             supplied.jws.verify(VerifyingKey.from_spki(key.spki, key.alg))
         except (SignatureError, MalformedError) as error:
-            return str(error)
+            return message_of(error)
         return None
 
     def row_error(self, row: DisclosedRow, by: str) -> str | None:

@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final
 
-from thidua._language import both
+from thidua._language import both, message_of
 from thidua._worker_pools import WorkerLostError
 from thidua.contracts.envelope import EnvelopeError, FormError, type_of
 from thidua.deciding.log_index import recorded_event
@@ -87,9 +87,9 @@ class Telling:
             # It says nothing about the log, so it must not count as a fault.
             raise
         except ArchiveUnreadableError as error:
-            self.unreadable = str(error)
+            self.unreadable = message_of(error)
         except (ThiduaError, EnvelopeError, FormError) as error:
-            self.fault = str(error)
+            self.fault = message_of(error)
         except (LookupError, ValueError, TypeError) as error:
             # The export trusts recorded events, so a sequence that it cannot process was never accepted by
             # the judge.

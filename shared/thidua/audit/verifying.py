@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
 from thidua._honours.frozen import FrozenSheet
-from thidua._language import both, concat, english
+from thidua._language import both, concat, english, message_of
 from thidua._os_errors import os_reason
 from thidua._worker_pools import reporting_lost_workers
 from thidua.audit import workers as parts
@@ -64,7 +64,7 @@ class Verified:
     disclosed: tuple[RowFound, ...] = ()
     caveats: tuple[Caveat, ...] = ()
     on_behalf: tuple[OnBehalf, ...] = ()
-    summary: str = ""
+    _summary: str = ""
     """The main reason why the log did not pass, in a plain sentence."""
 
     @property
@@ -93,7 +93,7 @@ class Verified:
             "on_behalf": [entry._asdict() for entry in self.on_behalf],
             "checks": [
                 {
-                    **asdict(result),
+                    **{name: value for name, value in asdict(result).items() if name != "_detail"},
                     "verdict": str(result.verdict),
                     "title": CHECKS[result.check].title_en,
                 }
@@ -139,7 +139,7 @@ def policy_in(path: Path, folder: Path) -> Policy:
     except UnicodeDecodeError:
         raise PolicyFileError(path, both("không phải UTF-8", "it is not UTF-8")) from None
     except ArchiveFaultError as error:
-        raise PolicyFileError(path, str(error)) from None
+        raise PolicyFileError(path, message_of(error)) from None
 
 
 def verify(task: Task, progress: Progress = lambda *_: None) -> Verified:
@@ -162,7 +162,7 @@ def verify(task: Task, progress: Progress = lambda *_: None) -> Verified:
         results = findings.results()
         # The other checks only repeat that there is no checkpoint.
         summary = summarise([one for one in results if one.check == "V03"], (), {}, None)
-        return Verified(task.policy.log.name, 0, "", results, summary=summary)
+        return Verified(task.policy.log.name, 0, "", results, _summary=summary)
     if checkpoint.size == 0:
         findings.fails("V01", None, both("sổ trống, không có gì để kiểm", "the log is empty"))
     if quorum is not None:
@@ -210,21 +210,21 @@ def _check_checkpoint(task: Task, findings: Findings) -> tuple[Checkpoint | None
         raw = read_inside(task.folder, CHECKPOINT, MOST_NOTE_BYTES)
         checkpoint = read_checkpoint(_reject_truncated_signed_note(raw, CHECKPOINT))
     except ArchiveFaultError as error:
-        findings.fails("V03", None, str(error))
+        findings.fails("V03", None, message_of(error))
         return None, None
     except ArchiveUnreadableError as error:
-        findings.unreadable("V03", str(error))
+        findings.unreadable("V03", message_of(error))
         return None, None
     try:
         Policy(task.policy.log).check(checkpoint)
     except ArchiveFaultError as error:
-        findings.fails("V03", None, str(error))
+        findings.fails("V03", None, message_of(error))
         return checkpoint, None
     findings.holds("V03", 1)
     try:
         return checkpoint, task.policy.check(checkpoint)
     except ArchiveFaultError as error:
-        findings.fails("V04", None, str(error))
+        findings.fails("V04", None, message_of(error))
         return checkpoint, None
 
 
@@ -265,9 +265,9 @@ def _check_stored_checkpoints(task: Task, newest: Checkpoint, findings: Findings
             _check_checkpoint_is_prefix(task, note, files)
             count += 1
     except ArchiveFaultError as error:
-        findings.fails("V05", None, str(error))
+        findings.fails("V05", None, message_of(error))
     except ArchiveUnreadableError as error:
-        findings.unreadable("V05", str(error))
+        findings.unreadable("V05", message_of(error))
     else:
         findings.holds("V05", count)
 
@@ -328,10 +328,10 @@ def _read_published_fingerprints(
             return None
         prints = read_prints(_reject_truncated_signed_note(note.raw, note.where), task.policy.log)
     except ArchiveFaultError as error:
-        findings.fails("V15", None, str(error))
+        findings.fails("V15", None, message_of(error))
         return None
     except ArchiveUnreadableError as error:
-        findings.unreadable("V15", str(error))
+        findings.unreadable("V15", message_of(error))
         return None
     if prints.position > newest.size:
         findings.fails("V15", None, f"{note.where}: position {prints.position} > {newest.size}")

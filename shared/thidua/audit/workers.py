@@ -13,7 +13,7 @@ from itertools import islice
 from pathlib import Path
 from typing import Any, NamedTuple, Protocol
 
-from thidua._language import both
+from thidua._language import both, message_of
 from thidua.audit._caveats import Caveat
 from thidua.audit._review import NO_EVIDENCE, OnBehalf, PublisherEvidence, Review
 from thidua.audit._summaries import office_names
@@ -194,7 +194,7 @@ def _verify_signatures(
         try:
             parsed = parse_jws(token)
         except RejectError as error:
-            part.faults.append(Fault("V12", position, str(error)))
+            part.faults.append(Fault("V12", position, message_of(error)))
             break
         key = keys.get(parsed.kid)
         if key is None:
@@ -205,7 +205,7 @@ def _verify_signatures(
         try:
             parsed.verify(VerifyingKey.from_spki(key.spki, key.alg))
         except RejectError as error:
-            part.faults.append(Fault("V06", position, str(error)))
+            part.faults.append(Fault("V06", position, message_of(error)))
             break
         count += 1
     return count
@@ -225,9 +225,9 @@ def root_part(folder: Path, size: int, root: bytes) -> WorkerFindings:
         else:
             part.held["V02"] = None
     except ArchiveFaultError as error:
-        part.faults.append(Fault("V02", None, str(error)))
+        part.faults.append(Fault("V02", None, message_of(error)))
     except ArchiveUnreadableError as error:
-        part.unreadable = str(error)
+        part.unreadable = message_of(error)
     return part
 
 
@@ -248,7 +248,7 @@ def judged_and_rebuilt_parts(
                 try:
                     rebuild.take(entry, opened)
                 except StopError as error:
-                    rebuilt.unreadable = str(error)
+                    rebuilt.unreadable = message_of(error)
 
         judged = _replay_decisions(folder, size, to, on_entry)
         if judged.is_whole and rebuilt.is_whole:
@@ -363,11 +363,11 @@ def _catch_and_record_errors(part: WorkerFindings) -> Iterator[None]:
     except NotFollowingError as error:
         part.faults.append(Fault("V14" if error.left_out else "V13", error.position, error.what))
     except EntryError as error:
-        part.faults.append(Fault("V12", error.position, str(error)))
+        part.faults.append(Fault("V12", error.position, message_of(error)))
     except ArchiveFaultError as error:
-        part.faults.append(Fault("V01", None, str(error)))
+        part.faults.append(Fault("V01", None, message_of(error)))
     except StopError as error:
-        part.unreadable = str(error)
+        part.unreadable = message_of(error)
 
 
 def rebuilt_part(folder: Path, size: int, to: Held, rebuilding: Rebuilding) -> WorkerFindings:

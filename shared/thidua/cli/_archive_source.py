@@ -120,7 +120,7 @@ def exit_on_archive_error() -> Iterator[None]:
     try:
         yield
     except ThiduaError as error:
-        echo(concat(error, "\n", error.diagnostics()), err=True)
+        echo(concat(error, "\n", error._printed_advice()), err=True)
         code = EXIT_FAILS if isinstance(error, ArchiveFaultError) else EXIT_NOT_CHECKED
         if isinstance(error, _FileNotServedError):
             code = _EXIT_UNAVAILABLE

@@ -114,9 +114,7 @@ def follow_events(
     try:
         settings = identity(url=url, read_token_file=read_token_file)
         with Feed(settings.url, proof=settings.proof()) as feed:
-            pages = feed.pages(
-                after, wanted=wanted, wait=not once, on_retry=lambda error: note(str(error))
-            )
+            pages = feed.pages(after, wanted=wanted, wait=not once, on_retry=note)
             for page in pages:
                 for event in page.events:
                     typer.echo(event.to_json().encode())

@@ -23,9 +23,9 @@ from thidua.cli.answers import (
     Source,
     Url,
     Wait,
+    _line_of,
     document_of,
     identity,
-    line_of,
     note,
     outcome_of,
     show,
@@ -139,7 +139,7 @@ def leaked(
     lines = [_describe(credential) for credential in leak.credentials]
     show(
         document | {"events": [document_of(item) for item in items]},
-        [*lines, *map(line_of, items)],
+        [*lines, *map(_line_of, items)],
         as_json=as_json,
     )
     if not lines:

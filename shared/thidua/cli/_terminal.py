@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 
 import typer
 
-from thidua._language import Language, both, concat, in_language
+from thidua._language import Language, both, concat, in_language, message_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -35,7 +35,7 @@ def preferred_language() -> Language:
 
 def localised(message: object) -> str:
     """Return a message or an error as it is to be printed."""
-    return in_language(str(message), chosen_language())
+    return in_language(message_of(message), chosen_language())
 
 
 def echo(message: object, *, err: bool = False) -> None:

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import typer
 
-from thidua._language import both, concat, join
+from thidua._language import Message, both, concat, join
 from thidua._os_errors import os_reason
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import NotFollowingError
@@ -27,12 +27,11 @@ from thidua.client.identity import (
     find_identity,
 )
 from thidua.client.outbox import NotInOutboxError, State
-from thidua.client.validation import FormFaultsError
 from thidua.custody.key_ceremony import OtherKeysError
 from thidua.custody.record import OtherElectionError, OtherHistoryError
 from thidua.errors import MalformedError, RejectError, RetryError, SignatureError, ThiduaError
 from thidua.refusals import CATALOGUE
-from thidua.refusals.fact_words import expectation
+from thidua.refusals.fact_words import _expectation
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.policy import PolicyFileError
 from thidua.voting.faults import BallotFaultError
@@ -170,8 +169,8 @@ def show(document: Mapping[str, Any], lines: Iterable[str], *, as_json: bool) ->
         echo(line)
 
 
-def note(text: str) -> None:
-    """Print a message to stderr."""
+def note(text: object) -> None:
+    """Print a message or an error to stderr."""
     echo(text, err=True)
 
 
@@ -188,8 +187,7 @@ class MachineFaultError(ThiduaError):
         # OpenSSL does not report which file is missing.
         if not filename and isinstance(error, FileNotFoundError) and not Path(ca_file).exists():
             filename = f"SSL_CERT_FILE={ca_file}"
-        parts = [str(part) for part in (filename, os_reason(error)) if part]
-        super().__init__(join(": ", parts))
+        super().__init__(join(": ", filter(None, (filename, os_reason(error)))))
 
 
 class LostLettersError(RejectError):
@@ -232,19 +230,20 @@ def exit_of(error: ThiduaError) -> Exit:
 
 def fail(error: ThiduaError) -> Exit:
     """Print an error and its suggested fix to stderr, and return the exit code."""
-    if isinstance(error, FormFaultsError):
-        for fault in error.faults:
-            note(str(fault))
-    elif isinstance(error, (MalformedError, SignatureError)):
-        note(concat(f"{error.path or '/'}: ", expectation(error.expected, error.given)))
+    if isinstance(error, (MalformedError, SignatureError)):
+        note(concat(f"{error.path or '/'}: ", _expectation(error.expected, error.given)))
     else:
-        note(str(error))
-    note(error.diagnostics())
+        note(error)
+    note(error._printed_advice())
     return exit_of(error)
 
 
 def held_line(service: str, reason: str) -> str:
     """Format the error that explains why the queued events for a service have not been sent."""
+    return str(_held_line(service, reason))
+
+
+def _held_line(service: str, reason: str) -> str:
     refusal = next((row for code, row in CATALOGUE.items() if code == reason), None)
     if refusal is None:
         return concat(f"{service}: ", reason)
@@ -254,7 +253,7 @@ def held_line(service: str, reason: str) -> str:
 def _note_delivery(door: DoorClient, held: Mapping[str, str]) -> None:
     """Print why events are still queued, and warn if this machine's clock is wrong."""
     for service, reason in held.items():
-        note(held_line(service, reason))
+        note(_held_line(service, reason))
     if door._clock_warning is not None:
         note(door._clock_warning)
 
@@ -297,11 +296,18 @@ def document_of(item: Item) -> dict[str, Any]:
 
 def line_of(item: Item) -> str:
     """Format an outbox event as a tab-separated line, followed by the reason and fix if it was rejected."""
+    return str(_line_of(item))
+
+
+def _line_of(item: Item) -> str:
     answer = item.answer or {}
-    columns = [f"{item.n}", item.id, item.type, item.subject, _STATE_LABELS[item.state]]
+    event = [f"{item.n}", item.id, item.type, item.subject]
+    outcome = [_STATE_LABELS[item.state]]
     if answer.get("position") is not None:
-        columns.append(both("vị trí", "position") + f" {answer['position']}")
-    line = join("\t", columns)
+        outcome.append(both("vị trí", "position") + f" {answer['position']}")
+    # Scripts read the columns of the form with both languages. A person wants the answer first.
+    first = join("\t", [*outcome, *event])
+    line: str = Message("\t".join([*event, *outcome]), first, first)
     if answer.get("already_recorded"):
         line += "\n\t" + both(
             "Đã được ghi từ trước; không cần làm gì thêm.",

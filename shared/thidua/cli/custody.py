@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 import typer
 
 from thidua._language import both
-from thidua.cli.answers import Exit, document_of, identity, line_of, note, outcome_of, show
+from thidua.cli.answers import Exit, _line_of, document_of, identity, note, outcome_of, show
 from thidua.client.outbox import State
 from thidua.custody.election_state import ElectionEvents, told_of
 from thidua.custody.key_store import passphrase_in_store
@@ -266,7 +266,7 @@ def publish(client: PublisherClient, subject: str, data: EventData, name: str) -
 
 def finish(item: Item, lines: Iterable[str] = (), *, as_json: bool, **more: Any) -> None:
     """Print the event's outcome and exit with the corresponding code."""
-    show({**more, "event": document_of(item)}, [*lines, line_of(item)], as_json=as_json)
+    show({**more, "event": document_of(item)}, [*lines, _line_of(item)], as_json=as_json)
     code = outcome_of([item])
     if code is Exit.UNAVAILABLE:
         note(

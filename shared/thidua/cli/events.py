@@ -25,11 +25,11 @@ from thidua.cli.answers import (
     Source,
     Url,
     Wait,
+    _line_of,
     _note_delivery,
     document_of,
     fail,
     identity,
-    line_of,
     note,
     outcome_of,
     show,
@@ -40,8 +40,9 @@ from thidua.contracts import service_of
 from thidua.deciding.log_index import ChainHead
 from thidua.errors import MalformedError, RejectError, RetryError
 from thidua.refusals import CATALOGUE
-from thidua.refusals.fact_words import expectation
+from thidua.refusals.fact_words import _expectation
 from thidua.signing.strict_json import parse_payload
+from thidua.text import _composed
 from thidua.text_files import as_utf8, has_lost_letters
 
 if TYPE_CHECKING:
@@ -100,9 +101,9 @@ def _read_events(path: Path) -> list[dict[str, Any]]:
     except OSError as error:
         raise NoEventFileError(path, os_reason(error)) from None
     try:
-        document = parse_payload(as_utf8(raw).strip())
+        document = _composed(parse_payload(as_utf8(raw).strip()))
     except MalformedError as error:
-        detail = expectation(error.expected, error.given)
+        detail = _expectation(error.expected, error.given)
         refusal = CATALOGUE[error.code]
         title = Message(refusal.title_vi, refusal.title_vi, refusal.title_en)
         raise EventFileError(path, concat(title, f" ({error.path or '/'}: ", detail, ")")) from None
@@ -158,7 +159,7 @@ def validate_event(file: File, as_json: AsJson = False) -> None:
     except (NoEventFileError, EventFileError) as error:
         raise typer.Exit(fail(error)) from None
     faults = _schema_errors(events)
-    lines = [str(fault) for fault in faults] or [
+    lines = [fault._message() for fault in faults] or [
         both("Đúng mẫu", "valid events") + f": {len(events)}"
     ]
     show(
@@ -296,15 +297,15 @@ def send_event(
             for event in events
         ]
         try:
-            blocked = client.flush().held
+            blocked = client.flush()._reasons
         except RetryError as error:
-            note(str(error))
+            note(error)
         else:
             _note_delivery(client.door, blocked)
     items: list[Item] = [client.outbox.item(item.n) for item in queued]
     show(
         {"events": [document_of(item) for item in items]},
-        [line_of(item) for item in items],
+        [_line_of(item) for item in items],
         as_json=as_json,
     )
     code = outcome_of(items)

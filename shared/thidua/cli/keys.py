@@ -23,9 +23,9 @@ from thidua.cli.answers import (
     Source,
     Url,
     Wait,
+    _line_of,
     document_of,
     identity,
-    line_of,
     note,
     outcome_of,
     show,
@@ -168,7 +168,7 @@ def rotate(
         elif rotation.is_unsent:
             client.flush()
             rotation = client.outbox.item(rotation.n)
-    show({"event": document_of(rotation)}, [line_of(rotation)], as_json=as_json)
+    show({"event": document_of(rotation)}, [_line_of(rotation)], as_json=as_json)
     if rotation.state is State.RECORDED:
         _switch_settings_to_new_key(settings, new_key_file, new_kid)
     raise typer.Exit(outcome_of([rotation]))

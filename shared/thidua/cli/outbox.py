@@ -19,10 +19,10 @@ from thidua.cli.answers import (
     Source,
     Url,
     Wait,
+    _line_of,
     _note_delivery,
     document_of,
     identity,
-    line_of,
     note,
     outcome_of,
     show,
@@ -61,7 +61,7 @@ def list_outbox(
     items = box.items if everything else box.unsent
     show(
         {"unsent": len(box.unsent), "events": [document_of(item) for item in items]},
-        [line_of(item) for item in items],
+        [_line_of(item) for item in items],
         as_json=as_json,
     )
     if not as_json:
@@ -129,10 +129,10 @@ def flush_outbox(
             "held": flushed.held,
             "events": [document_of(item) for item in items],
         },
-        [line_of(item) for item in items],
+        [_line_of(item) for item in items],
         as_json=as_json,
     )
-    _note_delivery(client.door, flushed.held)
+    _note_delivery(client.door, flushed._reasons)
     if flushed.stuck:
         note(
             both(
@@ -204,4 +204,4 @@ def drop_event(
         note(both("Xác nhận bằng", "confirm with") + f": --confirm {item.id}")
         raise typer.Exit(Exit.USAGE)
     item = box.drop(number)
-    show({"event": document_of(item)}, [line_of(item)], as_json=as_json)
+    show({"event": document_of(item)}, [_line_of(item)], as_json=as_json)

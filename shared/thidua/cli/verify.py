@@ -211,12 +211,9 @@ def verify_folder(
 
 def report(found: Verified) -> str:
     """Format a verification report as text, Vietnamese first."""
-    return _join_sections(
-        _format_log(found),
-        [*map(_format_check, found.results), *_format_details(found)],
-        _format_caveats(found),
-        [_format_conclusion(found)],
-    )
+    checks = [*map(_format_check, found.results), *_format_details(found)]
+    conclusion = [_format_conclusion(found)]
+    return str(_join_sections(_format_log(found), checks, _format_caveats(found), conclusion))
 
 
 def _report_answer_first(found: Verified, *, strict: bool) -> str:
@@ -257,8 +254,7 @@ def _format_check(result: Result, before_detail: str = "\n      ") -> str:
     location = (
         "" if result.position is None else both("vị trí", "position") + f" {result.position}: "
     )
-    detail = result.vi if result.vi == result.en else both(result.vi, result.en)
-    return concat(line, before_detail, location, detail)
+    return concat(line, before_detail, location, result._detail)
 
 
 def _format_caveats(found: Verified) -> list[str]:
@@ -372,9 +368,9 @@ def _format_conclusion(verified: Verified) -> str:
 def _format_answer(verified: Verified) -> str:
     """Return the first line of a report in one language: what went wrong, or what was proven and what was not."""
     if verified.fails:
-        return concat(both("KHÔNG ĐÚNG", "Failed"), ": ", verified.summary)
+        return concat(both("KHÔNG ĐÚNG", "Failed"), ": ", verified._summary)
     if not verified.holds:
-        return concat(both("CHƯA THỂ KẾT LUẬN", "No conclusion"), ": ", verified.summary)
+        return concat(both("CHƯA THỂ KẾT LUẬN", "No conclusion"), ": ", verified._summary)
     verdicts = {result.check: result.verdict for result in verified.results}
     unproven = [text for check, text in _NEEDS_INPUT.items() if verdicts[check] is Verdict.NOTHING]
     if verified.counts.get("said"):

@@ -21,7 +21,7 @@ from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.outbox import Outbox
 from thidua.client.publisher_client import PublisherClient
 from thidua.errors import MalformedError, RejectError
-from thidua.refusals.fact_words import expectation
+from thidua.refusals.fact_words import _expectation
 from thidua.signing import SigningKey
 from thidua.text_files import as_utf8
 
@@ -123,7 +123,7 @@ class UnsetError(RejectError):
         )
         self.name = name
 
-    def diagnostics(self) -> str:
+    def _advice(self) -> str:
         """Return a hint that lists the flag, environment variable and file that can supply the setting."""
         if self.name == "read_token_file":
             # Few commands have a flag for it.
@@ -157,7 +157,7 @@ class SettingValueError(RejectError):
         )
         self.name = name
 
-    def diagnostics(self) -> str:
+    def _advice(self) -> str:
         """Return a hint that names the setting to correct."""
         return both(f"Sửa {self.name}; chưa ghi gì.", f"Correct {self.name}; nothing was written.")
 
@@ -168,7 +168,7 @@ class SettingsFileError(RejectError):
     def __init__(self, path: Path, fault: str) -> None:
         super().__init__(concat(f"{path}: ", fault))
 
-    def diagnostics(self) -> str:
+    def _advice(self) -> str:
         """Return a hint that lists the valid setting names."""
         return both("Chỉ dùng", "only") + f": {', '.join(NAMES)}"
 
@@ -186,7 +186,7 @@ class BackslashError(SettingsFileError):
         )
         self.line = line
 
-    def diagnostics(self) -> str:
+    def _advice(self) -> str:
         """Return a hint that shows the corrected line."""
         return both("Dùng ngoặc đơn, hoặc dấu /", "use single quotes, or /") + f":  {self.line}"
 
@@ -351,7 +351,7 @@ def read_key(path: Path, ask: Callable[[Path], str] | None = None) -> SigningKey
     except MalformedError as error:
         if is_encrypted:
             raise WrongKeyPassphraseError(path) from None
-        raise KeyFileError(path, expectation(error.expected, error.given)) from None
+        raise KeyFileError(path, _expectation(error.expected, error.given)) from None
 
 
 def _read_first_line(path: Path) -> str:

@@ -16,7 +16,7 @@ from datetime import UTC, date, datetime
 from secrets import randbelow
 from typing import TYPE_CHECKING, Any, Final
 
-from thidua._language import both
+from thidua._language import both, message_of
 from thidua.client._answers import is_problem
 from thidua.client._type_names import full_type
 from thidua.client.door_client import (
@@ -76,6 +76,11 @@ class Flushed:
     settled: tuple[Item, ...]
     unsent: tuple[Item, ...]
     held: dict[str, str]
+    _reasons: dict[str, str] = field(init=False, repr=False, compare=False)
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "_reasons", self.held)
+        object.__setattr__(self, "held", {name: str(why) for name, why in self.held.items()})
 
     @property
     def recorded(self) -> list[Item]:
@@ -356,7 +361,10 @@ class PublisherClient:
             except DoorUnreachableError as error:
                 for waiting in self.outbox.services:
                     progress.block_service(
-                        waiting, str(error), retry=not error.needs_attention, after=error.seconds
+                        waiting,
+                        message_of(error),
+                        retry=not error.needs_attention,
+                        after=error.seconds,
                     )
             except DoorBusyError as error:
                 progress.block_service(service, error.code, after=error.seconds)

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 import httpx
 
-from thidua._language import both
+from thidua._language import both, message_of
 from thidua._network import Transport
 from thidua.client._answers import NoVerdictError, has_fields, read_answer
 from thidua.client.client_proof import ClientProof
@@ -53,7 +53,7 @@ class NotTakenError(RejectError):
         self.status = status
         self.document = document
 
-    def diagnostics(self) -> str:
+    def _advice(self) -> str:
         """Return the fix that the server suggests."""
         return (
             both(self.document.get("fix_vi", ""), self.document.get("fix_en", ""))
@@ -250,7 +250,7 @@ class EvidenceClient:
             except (httpx.HTTPError, NoVerdictError) as error:
                 self._pause_or_give_up(error, since)
                 if not is_reported:
-                    self.on_wait(str(error) or type(error).__name__)
+                    self.on_wait(message_of(error) or type(error).__name__)
                     is_reported = True
 
     def _pause_or_give_up(self, error: httpx.HTTPError | NoVerdictError, since: float) -> None:

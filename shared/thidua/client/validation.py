@@ -15,7 +15,7 @@ from typing import Any, Final
 
 from pydantic import TypeAdapter, ValidationError
 
-from thidua._language import Message, both, concat
+from thidua._language import Message, both, concat, join
 from thidua.client._pattern_messages import describe_pattern
 from thidua.client._type_names import closest_type
 from thidua.contracts import CONTRACTS, Scope, service_of, wire_names
@@ -66,6 +66,9 @@ class FormFault:
 
     def __str__(self) -> str:
         """Return the error as one line, Vietnamese first."""
+        return str(self._message())
+
+    def _message(self) -> str:
         return concat(f"{self.path or '/'}: ", both(self.vi, self.en), f" ({self.given})")
 
 
@@ -81,7 +84,7 @@ class FormFaultsError(RejectError):
     )
 
     def __init__(self, faults: list[FormFault]) -> None:
-        super().__init__("\n".join(str(fault) for fault in faults))
+        super().__init__(join("\n", (fault._message() for fault in faults)))
         self.faults = faults
 
 

@@ -15,6 +15,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Final
 
+from thidua._language import message_of
 from thidua.clock import format_ms
 from thidua.contracts import SERVICES, Event, EventData, taken_by
 from thidua.contracts.units import (
@@ -191,7 +192,7 @@ class FoundingRule:
                 data.proof, VerifyingKey.from_spki(data.spki, data.alg), origin, data.kid
             )
         except RejectError as error:
-            return str(error)
+            return message_of(error)
         return None
 
 

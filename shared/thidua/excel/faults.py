@@ -485,7 +485,7 @@ class WorkbookError(RejectError):
         self.fault = Fault(code, expected, quoted(given))
         super().__init__(self.fault.text())
 
-    def diagnostics(self) -> str:
+    def _advice(self) -> str:
         """Return the suggested fix in Vietnamese and English."""
         return f"{self.fault.fix_vi} / {self.fault.fix_en}"
 

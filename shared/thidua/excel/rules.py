@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any, Final, Literal, cast
 
 from pydantic import ValidationError
 
+from thidua._language import message_of
 from thidua.contracts import CONTRACTS, upcast, wire_names
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
@@ -206,7 +207,7 @@ def _event_from_jws(token: str, number: int, name: object) -> RawEvent:
     try:
         payload = json.loads(parse_jws(token).payload)
     except (ThiduaError, ValueError, RecursionError) as error:
-        raise EventsFileError(name, number, str(error)) from None
+        raise EventsFileError(name, number, message_of(error)) from None
     if not isinstance(payload, dict):
         raise EventsFileError(name, number, "JWS")
     return _event_from_dict(payload, number, name)

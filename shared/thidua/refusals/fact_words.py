@@ -64,6 +64,10 @@ def translate_fact(
 
 def expectation(expected: str, given: str) -> str:
     """Return a bilingual "expected …, given …" message for terminal output."""
+    return str(_expectation(expected, given))
+
+
+def _expectation(expected: str, given: str) -> str:
     want = translate_fact("expected", expected) or Translation(expected, expected)
     have = translate_fact("given", given) or Translation(given, given)
     return both(f"cần {want.vi}, nhận được {have.vi}", f"expected {want.en}, given {have.en}")

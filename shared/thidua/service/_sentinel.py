@@ -49,7 +49,7 @@ class SentinelUrlError(SettingsError):
     def __init__(self, fault: str) -> None:
         super().__init__("THIDUA_REDIS_URL", fault)
 
-    def diagnostics(self) -> str:
+    def _advice(self) -> str:
         """Return an example of a valid URL."""
         return concat(
             both("Ví dụ", "example"),

@@ -41,7 +41,7 @@ class NotStartedError(StopError):
         super().__init__(concat(f"{name} ", how, f"; {log}"))
         self.code = code
 
-    def diagnostics(self) -> str:
+    def _advice(self) -> str:
         """
         Return advice for the user.
 
@@ -67,7 +67,7 @@ class NoServerError(StopError):
             )
         )
 
-    def diagnostics(self) -> str:
+    def _advice(self) -> str:
         """Return advice on how to install Redis or Valkey."""
         return both(
             "Cài bằng một lệnh, rồi chạy lại: apt-get install redis-server (Debian, Ubuntu), brew install valkey (macOS).",

@@ -10,6 +10,7 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING, Final, Generic, TypeVar
 
 from thidua._former_attributes import former_attributes
+from thidua._language import message_of
 from thidua.contracts.envelope import Envelope, FormError
 from thidua.contracts.units import ClockCorrected
 from thidua.deciding.log_index import Link, ServiceState, id_key
@@ -53,7 +54,7 @@ def _retry_if_archive_unreachable() -> Iterator[None]:
     try:
         yield
     except LogTrimmedError as error:
-        raise NotRecalledError(str(error)) from None
+        raise NotRecalledError(message_of(error)) from None
 
 
 @former_attributes(answered="with_cycles_loaded")

@@ -80,7 +80,7 @@ class StoreRefusedError(StopError):
         super().__init__(f"{store}: {fault.says}")
         self.fault = fault
 
-    def diagnostics(self) -> str:
+    def _advice(self) -> str:
         """Return advice on how to fix the connection."""
         return self.fault.remedy
 

@@ -517,3 +517,18 @@ def test_the_flag_overrides_the_variable_and_the_locale_alone_changes_no_output(
     monkeypatch.setenv("THIDUA_LANGUAGE", "fr")
     told = desk.run("outbox", "list")
     assert (told.code, told.err) == (2, "THIDUA_LANGUAGE=fr: cần vi hoặc en / expected vi or en\n")
+
+
+def test_decomposed_accents_in_an_event_file_are_composed_before_signing(desk):
+    def file(summary):
+        return desk.event(data={"unit": "SOA", "kind": "yearly", "summary": summary})
+
+    first = desk.run("event", "send", file("Hoa\u0300"), "--json")
+    assert first.code == 0
+    assert desk.run("event", "send", file("Hoà"), "--json").document == first.document
+
+
+def test_send_gives_its_answer_first_only_in_one_language(desk, monkeypatch):
+    assert desk.run("event", "send", desk.event()).out.startswith("1\te-1\t")
+    monkeypatch.setenv("THIDUA_LANGUAGE", "en")
+    assert desk.run("event", "send", desk.event()).out.startswith("recorded\tposition 1\t1\te-1\t")
