@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import shlex
 import unicodedata
 from concurrent.futures import ThreadPoolExecutor
 from typing import TYPE_CHECKING, Final
@@ -11,6 +12,7 @@ from typing import TYPE_CHECKING, Final
 import httpx
 import pytest
 
+from tests.publishers.gateway import FAULTS, faulty_gateway
 from tests.publishers.samples import SAMPLES, Sample, appointed
 from thidua.service.embedded_redis import free_port
 
@@ -55,9 +57,7 @@ def test_a_sample_says_in_vietnamese_why_an_event_was_refused(
     running: Running, sample: Sample
 ) -> None:
     assert running.run(sample, f"{sample.name}-twice").returncode == 0
-    done = running.run(
-        sample, f"{sample.name}-twice", event_id="again" if sample in REPEATABLE else ""
-    )
+    done = running.run(sample, f"{sample.name}-twice")
     assert done.returncode == 3, done.stdout + done.stderr
     assert "BỊ TỪ CHỐI" in done.stdout
     assert "ALREADY_DONE" in done.stdout or "Cách sửa: Không cần gửi lại" in done.stdout
@@ -156,7 +156,9 @@ def test_a_sample_takes_an_id_that_no_other_content_can_use(running, sample):
 @pytest.mark.parametrize("sample", REPEATABLE, ids=named)
 def test_four_parallel_runs_record_four_events_and_repeating_them_records_none(running, sample):
     def publish(number):
-        done = running.run(sample, f"{sample.name}-worker-{number}")
+        done = running.run(
+            sample, f"{sample.name}-worker-{number}", event_id=f"{sample.name}-{number}"
+        )
         assert done.returncode == 0, done.stdout + done.stderr
         return running.position(done)
 
@@ -171,6 +173,26 @@ def test_decomposed_vietnamese_is_the_same_event_as_composed(running, sample, tm
     delegate = f"{sample.name}-nfd"
     data = tmp_path / "data.json"
     data.write_text(json.dumps(json.loads(unicodedata.normalize("NFD", appointed(delegate)))))
-    decomposed = running.run(sample, delegate, str(data))
+    decomposed = running.run(sample, delegate, str(data), delegate)
     assert decomposed.returncode == 0, decomposed.stdout + decomposed.stderr
-    assert running.position(running.run(sample, delegate)) == running.position(decomposed)
+    assert running.position(running.run(sample, delegate, event_id=delegate)) == running.position(
+        decomposed
+    )
+
+
+@pytest.mark.parametrize("sample", REPEATABLE, ids=named)
+def test_after_any_fault_of_a_gateway_the_printed_command_records_the_event_once(running, sample):
+    with faulty_gateway(running.door.url) as gateway:
+        for number, fault in enumerate(FAULTS):
+            delegate = f"{sample.name}-fault-{number}"
+            gateway.fault = fault
+            first = running.run(sample, delegate, THIDUA_URL=gateway.url)
+            assert first.returncode == 1, (fault, first.stdout, first.stderr)
+            assert "MAY HAVE BEEN RECORDED" in first.stdout, (fault, first.stdout, first.stderr)
+            assert "not in the log" not in first.stdout
+            gateway.fault = None
+            *command, event_id = shlex.split(first.stdout.splitlines()[-1])
+            assert command[1:] == first.args[1:]
+            again = running.run(sample, delegate, event_id=event_id, THIDUA_URL=gateway.url)
+            assert again.returncode == 0, (fault, again.stdout, again.stderr)
+            assert ("Already sent" in again.stdout) == fault.reaches_the_door

@@ -5,9 +5,8 @@
  *     php publish.php TYPE SUBJECT DATA.json [ID]
  *
  * THIDUA_URL, THIDUA_ORIGIN, THIDUA_KEY (PEM), THIDUA_KID, THIDUA_SOURCE, THIDUA_DOOR_KEY (PEM): docs/other-languages.md.
- * Kết thúc / exit: 0 đã ghi / recorded, 3 bị từ chối / refused, 1 chưa vào sổ / not in the log.
- * Chạy lại không ghi thêm; muốn gửi lại cùng nội dung, hãy đặt ID mới.
- * Running it again records nothing more; to send the same content anew, give a new ID.
+ * Kết thúc / exit: 0 đã ghi / recorded, 3 bị từ chối / refused, 1 chưa có kết quả / no result.
+ * Không có ID thì mỗi lần chạy là một sự kiện mới. / Without an ID, every run is a new event.
  */
 declare(strict_types=1);
 
@@ -16,25 +15,51 @@ function unb64u(string $text): string { return base64_decode(strtr($text, '-_', 
 function sha256u(string $raw): string { return b64u(hash('sha256', $raw, true)); }
 function json(mixed $value): string { return json_encode($value, JSON_UNESCAPED_SLASHES | JSON_UNESCAPED_UNICODE | JSON_THROW_ON_ERROR); }
 
-/** Send a request and return the response body, even for an error: it explains the fix in Vietnamese. */
-function ask(string $path, ?string $body = null, array $headers = []): string {
+/** Send a request and return the response's status and body, even for an error. */
+function ask(string $path, ?string $body = null, array $headers = []): array {
     // A members-only site asks for a session, and a public one ignores it.
     [$session] = sign(['aud' => getenv('THIDUA_ORIGIN'), 'exp' => time() + 600], 'thidua-session+jws');
     $headers[] = "Thidua-Access: $session";
     $http = ['method' => $body === null ? 'GET' : 'POST', 'header' => $headers, 'content' => $body ?? '',
-        'ignore_errors' => true, 'timeout' => 30];
+        'ignore_errors' => true, 'follow_location' => 0, 'timeout' => 30];
     $url = rtrim(getenv('THIDUA_URL'), '/') . $path;
     $answer = @file_get_contents($url, false, stream_context_create(['http' => $http]));
-    if ($answer === false) {
-        fwrite(STDERR, "KHÔNG NỐI ĐƯỢC cổng tiếp nhận $url\n");
-        exit(1);
-    }
-    return $answer;
+    if ($answer === false) no_result("KHÔNG NỐI ĐƯỢC cổng tiếp nhận / cannot reach the door $url");
+    return [(int) (explode(' ', $http_response_header[0] ?? '')[1] ?? 0), $answer];
 }
 
-function not_in_the_log(array $told): never {
-    echo 'CHƯA VÀO SỔ: ', $told['title_vi'] ?? 'chưa xét xong', '. ', $told['detail_vi'] ?? '', "\n";
-    echo 'Cách sửa: ', $told['fix_vi'] ?? "hỏi lại tại {$told['receipt']}", "\n";
+/** Return the product's own answer: a refusal, or a document with the field. Gateways answer with any status. */
+function answer(string $path, string $field, ?string $body = null, array $headers = []): array {
+    [$status, $text] = ask($path, $body, $headers);
+    $told = json_decode($text, true);
+    $is_refusal = is_string($told['code'] ?? null) && ($told['type'] ?? '') === "/v1/refusals/{$told['code']}";
+    if (is_array($told) && ($is_refusal || ($status < 300 && isset($told[$field])))) return $told;
+    no_result(getenv('THIDUA_URL') . ": HTTP $status, không phải trả lời của thidua; hãy kiểm tra địa chỉ và proxy"
+        . " / not thidua's own answer; check the address and the proxy");
+}
+
+function no_result(string $reason): never {
+    global $argv, $id, $may_be_recorded;
+    echo "$reason\n";
+    if ($may_be_recorded) {
+        echo "Sự kiện CÓ THỂ ĐÃ ĐƯỢC GHI; gửi lại bằng lệnh sau thì không ghi hai lần.\n";
+        echo "The event MAY HAVE BEEN RECORDED; this command repeats it and never records it twice:\n";
+        echo implode(' ', array_map('escapeshellarg', [PHP_BINARY, ...array_slice($argv, 0, 4), $id])), "\n";
+    }
+    exit(1);
+}
+
+function explanation(array $told): string {
+    return "{$told['title_vi']}. {$told['detail_vi']} / {$told['title_en']}. {$told['detail_en']}\n"
+        . "Cách sửa: {$told['fix_vi']} / Fix: {$told['fix_en']}";
+}
+
+function not_decided(array $told): never {
+    global $argc, $may_be_recorded;
+    if (!isset($told['code'])) no_result('CHƯA XÉT XONG / not decided yet');
+    // An earlier run with this ID may have been recorded.
+    if ((($told['retryable'] ?? false) && $may_be_recorded) || $argc === 5) no_result('CHƯA CÓ KẾT QUẢ / no result: ' . explanation($told));
+    echo 'CHƯA VÀO SỔ / not in the log: ', explanation($told), "\n";
     exit(1);
 }
 
@@ -82,13 +107,15 @@ function normalised(mixed $value): mixed {
 
 /** Send the event as the next of the key's chain; return the response and the event's hash. */
 function send(array $event): array {
+    global $may_be_recorded;
     $service = explode('.', $event['type'])[1];
     for ($attempt = 0; $attempt < 10; $attempt++) {
         usleep(random_int(0, 200_000 * $attempt));
-        $asked = json_decode(ask('/v1/keys/' . getenv('THIDUA_KID') . "/head?service=$service"), true);
-        $head = $asked['heads'][$service] ?? not_in_the_log($asked);
+        $asked = answer('/v1/keys/' . getenv('THIDUA_KID') . "/head?service=$service", 'heads');
+        $head = $asked['heads'][$service] ?? not_decided($asked);
         [$jws, $hash] = sign($event + ['seq' => $head['seq'] + 1, 'prev' => $head['hash'] ?? sha256u('')], 'thidua-event+jws');
-        $told = json_decode(ask('/v1/events', $jws, ['Content-Type: application/jose', 'Prefer: wait=10']), true);
+        $may_be_recorded = true;
+        $told = answer('/v1/events', 'hash', $jws, ['Content-Type: application/jose', 'Prefer: wait=10']);
         // These two mean that another worker has moved the chain.
         if (!in_array($told['code'] ?? '', ['CHAIN_FORK', 'CHAIN_EXPECTED'], true)) break;
     }
@@ -97,11 +124,14 @@ function send(array $event): array {
 
 /** Check that the server's signed receipt matches the response. */
 function receipt_holds(array $told, string $hash): bool {
-    [$header, $payload, $signature] = explode('.', ask("/v1/receipts/$hash?signed=true")) + ['', '', ''];
+    [$status, $token] = ask("/v1/receipts/$hash?signed=true");
+    if (!preg_match('/^[\w-]+\.[\w-]+\.[\w-]+$/', $token)) no_result("CHƯA LẤY ĐƯỢC biên nhận / the receipt could not be fetched: HTTP $status");
+    [$header, $payload, $signature] = explode('.', $token);
     // An Ed25519 public key's DER is 12 fixed bytes, followed by the 32 bytes of the key itself.
     $der = unb64u(preg_replace('/-----[A-Z ]+-----|\s/', '', file_get_contents(getenv('THIDUA_DOOR_KEY'))));
     if (!str_starts_with(base64_encode($der), 'MCowBQYDK2VwAyEA')) {
-        fwrite(STDERR, "CHƯA KIỂM ĐƯỢC biên nhận: mẫu này chỉ kiểm khóa cổng Ed25519; hãy dùng thidua receipt check\n");
+        fwrite(STDERR, "CHƯA KIỂM ĐƯỢC biên nhận: mẫu này chỉ kiểm khóa cổng Ed25519; hãy dùng thidua receipt check"
+            . " / the receipt was not checked: this sample needs an Ed25519 door key; use thidua receipt check\n");
         exit(1);
     }
     if (strlen(unb64u($signature)) !== 64
@@ -126,11 +156,14 @@ $needed = ['THIDUA_URL', 'THIDUA_ORIGIN', 'THIDUA_KEY', 'THIDUA_KID', 'THIDUA_SO
 $missing = array_filter($needed, fn(string $name) => !getenv($name));
 if ($missing) throw new Exception('CHƯA ĐẶT / not set: ' . implode(', ', $missing));
 [, $type, $subject, $file] = $argv;
-$data = normalised(json_decode(file_get_contents($file), false, 64, JSON_THROW_ON_ERROR));
+if (substr_count($type, '.') !== 3) throw new Exception('TYPE cần tên đầy đủ, như / needs a full name, such as thidua.units.report-submitted.v3');
+// The log records each ID of a source once, so a repeat with the same ID is harmless.
+$may_be_recorded = $argc === 5;
+$id = $argv[4] ?? bin2hex(random_bytes(16));
+$data = normalised(json_decode(preg_replace('/^\xEF\xBB\xBF/', '', file_get_contents($file)), false, 64, JSON_THROW_ON_ERROR));
 [$told, $hash] = send([
     'specversion' => '1.0',
-    // The log records each ID of a source once, so an ID that follows from the content makes a repeat harmless.
-    'id' => $argv[4] ?? hash('sha256', json([$type, $subject, $data])),
+    'id' => $id,
     'source' => getenv('THIDUA_SOURCE'),
     'type' => $type,
     'subject' => $subject,
@@ -140,22 +173,23 @@ $data = normalised(json_decode(file_get_contents($file), false, 64, JSON_THROW_O
     'data' => $data,
 ]);
 if (($told['code'] ?? '') === 'DUPLICATE_ID') {
-    $original = json_decode(ask("/v1/receipts/$hash?original=true"), true);
+    $original = answer("/v1/receipts/$hash?original=true", 'hash');
+    if ($original['retryable'] ?? false) not_decided($original);
     if (($original['outcome'] ?? '') === 'recorded') {
-        echo "ĐÃ GỬI TRƯỚC ĐÓ, không ghi thêm. Muốn gửi lại cùng nội dung, hãy đặt ID mới.\n";
+        echo "ĐÃ GỬI TRƯỚC ĐÓ, không ghi thêm. / Already sent; nothing more was recorded.\n";
         $told = $original;
         $hash = $original['hash'];
     }
 }
-if (!isset($told['position'])) not_in_the_log($told);
+if (!isset($told['position'])) not_decided($told);
 if ($told['outcome'] === 'recorded') {
-    echo "ĐÃ GHI NHẬN tại vị trí {$told['position']}, lúc {$told['rx']}.\n";
+    echo "ĐÃ GHI NHẬN tại vị trí {$told['position']}, lúc {$told['rx']}.\nRECORDED at position {$told['position']}.\n";
 } else {
-    echo "BỊ TỪ CHỐI tại vị trí {$told['position']}: {$told['title_vi']}. {$told['detail_vi']}\nCách sửa: {$told['fix_vi']}\n";
+    echo "BỊ TỪ CHỐI tại vị trí {$told['position']} / REFUSED: ", explanation($told), "\n";
 }
 if (!receipt_holds($told, $hash)) {
-    fwrite(STDERR, "BIÊN NHẬN KHÔNG ĐÚNG: hãy báo người vận hành\n");
+    fwrite(STDERR, "BIÊN NHẬN KHÔNG ĐÚNG: hãy báo người vận hành / the receipt is wrong: tell the operator\n");
     exit(1);
 }
-echo "Biên nhận đúng, có chữ ký của cổng: $hash\n";
+echo "Biên nhận đúng, có chữ ký của cổng / the door signed the receipt: $hash\n";
 exit($told['outcome'] === 'recorded' ? 0 : 3);
