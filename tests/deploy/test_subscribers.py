@@ -97,7 +97,7 @@ async def serving_feed(log, port=None):
 
 
 def test_the_example_is_short():
-    assert len(EXAMPLE.splitlines()) <= 25
+    assert len(EXAMPLE.splitlines()) <= 15
 
 
 @pytest.mark.redis
@@ -142,6 +142,94 @@ async def test_the_example_receives_every_accepted_event_once_and_in_order(deplo
         assert {"ChairElected", "UnitRegisteredV2"} <= {name for _, name in received()}
     listed = await asyncio.to_thread(deployment.access, "list")
     assert f"has read to {log.accepted[-1]} / {log.accepted[-1]}" in listed.output
+
+
+UNRELIABLE = """
+import builtins, os, pathlib, signal
+
+def print(*words, **options):
+    trouble = pathlib.Path(f"trouble-{words[1]}")
+    kind = trouble.read_text() if trouble.exists() else ""
+    trouble.unlink(missing_ok=True)
+    if kind == "fails":
+        raise ConnectionError("the database is away")
+    if kind != "dies before":
+        builtins.print(*words, **options)
+    if kind:
+        os.kill(os.getpid(), signal.SIGKILL)
+"""
+
+
+@pytest.mark.redis
+@pytest.mark.system
+async def test_the_example_misses_nothing_through_failures_kills_and_an_emptied_redis(
+    deployment, tmp_path
+):
+    redis_url = await asyncio.to_thread(deployment.subscribe)
+    (tmp_path / "service.py").write_text(UNRELIABLE + EXAMPLE)
+    output, services = tmp_path / "output", []
+
+    def received():
+        return [int(n) for n in re.findall(r"^event (\d+)", output.read_text(), re.MULTILINE)]
+
+    async def start():
+        services.append(
+            await asyncio.create_subprocess_exec(
+                *(sys.executable, "-m", "faststream", "run", "service:app"),
+                cwd=tmp_path,
+                env=os.environ | {"REDIS_URL": redis_url, "SITE_URL": site},
+                stdout=printed,
+                stderr=printed,
+            )
+        )
+
+    async def publish(trouble):
+        position = log.adjust(code="LCA")
+        (tmp_path / f"trouble-{position}").write_text(trouble)
+        await streams.publish()
+        return position
+
+    async def caught_up():
+        cursor = tmp_path / "cursor.txt"
+        last = f"{log.accepted[-1]}-"
+        await until(
+            lambda: cursor.exists() and cursor.read_text().startswith(last), output.read_text
+        )
+
+    async def exit_code():
+        await until(lambda: services[-1].returncode is not None, output.read_text)
+        return services[-1].returncode
+
+    client = new_client(deployment.url("archive"))
+    with growing_log(tmp_path) as log, output.open("a") as printed:
+        streams = StreamPublisher(log.source, client, Names(), length=20)
+        async with client, serving_feed(log) as site:
+            try:
+                await start()
+                await caught_up()
+                await publish("fails")
+                await caught_up()
+                for trouble in ("dies before", "dies after"):
+                    repeated = await publish(trouble)
+                    assert await exit_code() < 0
+                    await start()
+                    await caught_up()
+                with redis.Redis.from_url(deployment.url("operator")) as operator:
+                    operator.delete(STREAM)
+                assert await exit_code() == 1
+                assert "Redis has lost the consumer group" in output.read_text()
+                log.adjust(code="HGI")
+                await start()
+                await caught_up()
+                await publish("")
+                await caught_up()
+                services[-1].terminate()
+                assert await exit_code() == 0
+            finally:
+                for service in services:
+                    with suppress(ProcessLookupError):
+                        service.kill()
+        assert received() == sorted([*log.accepted, repeated])
 
 
 @pytest.mark.redis

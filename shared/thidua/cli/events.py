@@ -39,7 +39,7 @@ from thidua.client.validation import FormFault, FormFaultsError, form_faults
 from thidua.contracts import service_of
 from thidua.deciding.log_index import ChainHead
 from thidua.errors import MalformedError, RejectError, RetryError
-from thidua.refusals import CATALOGUE
+from thidua.refusals import CATALOGUE, Code
 from thidua.refusals.fact_words import _expectation
 from thidua.signing.strict_json import parse_payload
 from thidua.text import _composed
@@ -296,6 +296,7 @@ def send_event(
             )
             for event in events
         ]
+        blocked: dict[str, str] = {}
         try:
             blocked = client.flush()._reasons
         except RetryError as error:
@@ -309,6 +310,13 @@ def send_event(
         as_json=as_json,
     )
     code = outcome_of(items)
+    if Code.KEY_UNKNOWN in blocked.values():
+        note(
+            both(
+                "Hãy kiểm tra tên khóa, hoặc đề nghị cơ quan chủ trì đăng ký khóa trước: thidua keygen --help",
+                "Check the key's name, or have the authority register the key first: thidua keygen --help",
+            )
+        )
     if code is Exit.UNAVAILABLE:
         note(
             both(

@@ -1,0 +1,159 @@
+"""A subscriber for FastStream that passes every accepted event to one handler, in order and at least once."""
+
+from __future__ import annotations
+
+import asyncio
+import inspect
+import logging
+from contextlib import suppress
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Final
+
+from faststream.redis import RedisBroker, StreamSub
+
+from thidua._language import both
+from thidua.client.client_proof import ClientProof
+from thidua.client.feed import Feed, FeedEvent, FeedRequestError, GapFiller, HistoryLostError
+from thidua.client.publisher_client import pauses
+from thidua.errors import StopError
+from thidua.log import Names
+from thidua.tlog.writing import write_whole
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+    from faststream import FastStream
+
+__all__ = ["GroupLostError", "subscribe"]
+
+_IDLE_SECONDS: Final = 60.0
+"""How long the stream may be silent before the feed is asked, because the newest event can be missing from it."""
+_log: Final = logging.getLogger(__name__)
+
+
+class GroupLostError(StopError):
+    """Redis has lost the subscriber's consumer group."""
+
+    remedy = both(
+        "Hãy chạy lại dịch vụ: nhóm sẽ được tạo lại và không mất sự kiện nào.",
+        "Start the service again: it recreates the group and misses no event.",
+    )
+
+    def __init__(self, name: str) -> None:
+        super().__init__(
+            f"{name}: " + both("Redis đã mất nhóm đọc", "Redis has lost the consumer group")
+        )
+
+
+def subscribe(
+    app: FastStream,
+    name: str,
+    handler: Callable[[FeedEvent[Any]], object],
+    *,
+    site_url: str,
+    read_token: str | None = None,
+    cursor_file: Path | str | None = None,
+    after: str = "0",
+) -> None:
+    """
+    Make *app* call *handler*, a function or coroutine function, with each event of the subscriber *name*.
+
+    An event whose handler raises is retried with back-off, and later events wait. Delivery starts after the
+    cursor in *cursor_file*, which is saved after each event, or else after the cursor *after*.
+
+    The app stops with :class:`GroupLostError`, ``HistoryLostError`` or ``FeedRequestError`` if waiting cannot
+    help.
+    """
+    if not isinstance(app.broker, RedisBroker):
+        msg = "the app needs a RedisBroker"
+        raise TypeError(msg)
+    proof = ClientProof(access=(lambda: read_token) if read_token else None)
+    file = None if cursor_file is None else Path(cursor_file)
+    delivery = _Delivery(Feed(site_url, proof=proof), handler, file, after)
+    reader = app.broker.subscriber(
+        stream=StreamSub(Names().events(name), group=name, consumer="main")
+    )
+    running: list[asyncio.Task[None]] = []
+    faults: list[BaseException] = []
+
+    @reader
+    async def receive(event: FeedEvent) -> None:  # type: ignore[type-arg]
+        # An event that does not fit is fetched from the feed, so a failing handler never blocks a shutdown.
+        with suppress(asyncio.QueueFull):
+            delivery.arrived.put_nowait(event)
+
+    @app.after_startup
+    async def start() -> None:
+        running.append(asyncio.create_task(delivery.run()))
+        running[0].add_done_callback(lambda _: app.exit())
+
+    @app.on_shutdown
+    async def stop() -> None:
+        for task in running:
+            if task.done() and (fault := task.exception()):
+                faults.append(fault)
+            elif not reader.running:
+                # FastStream stops for a lost group, but as if all were well.
+                faults.append(GroupLostError(name))
+            task.cancel()
+
+    @app.after_shutdown
+    async def report() -> None:
+        if faults:
+            raise faults[0]
+
+
+class _Delivery:
+    """The task that calls the handler. The cursor, and not the stream's acknowledgements, says what is done."""
+
+    def __init__(
+        self,
+        feed: Feed,
+        handler: Callable[[FeedEvent[Any]], object],
+        cursor_file: Path | None,
+        after: str,
+    ) -> None:
+        self.arrived: asyncio.Queue[FeedEvent[Any]] = asyncio.Queue(maxsize=1000)
+        self._feed = feed
+        self._handler = handler
+        self._cursor_file = cursor_file
+        self._cursor = after
+        if cursor_file is not None and cursor_file.exists():
+            self._cursor = cursor_file.read_text(encoding="utf-8").strip()
+        self._pauses = pauses(lambda: 0.0)
+
+    async def run(self) -> None:
+        while True:
+            try:
+                await self._follow()
+            except (HistoryLostError, FeedRequestError):
+                raise
+            except Exception:  # noqa: BLE001 - a handler may raise anything
+                pause = next(self._pauses)
+                _log.exception("Stopped after %s; retrying in %.1f s", self._cursor, pause)
+                await asyncio.sleep(pause)
+
+    async def _follow(self) -> None:
+        filler = await asyncio.to_thread(GapFiller, self._feed, self._cursor)
+        await self._save(filler.cursor)
+        await self._handle(filler.catch_up())
+        while True:
+            try:
+                event = await asyncio.wait_for(self.arrived.get(), _IDLE_SECONDS)
+            except TimeoutError:
+                await self._handle(filler.catch_up())
+            else:
+                await self._handle(filler.receive(event))
+
+    async def _handle(self, events: Iterator[FeedEvent[Any]]) -> None:
+        while event := await asyncio.to_thread(next, events, None):
+            result = await asyncio.to_thread(self._handler, event)
+            if inspect.isawaitable(result):
+                await result
+            await self._save(event.cursor)
+            self._pauses = pauses(lambda: 0.0)
+
+    async def _save(self, cursor: str) -> None:
+        self._cursor = cursor
+        if self._cursor_file is not None:
+            await asyncio.to_thread(write_whole, self._cursor_file, cursor.encode())
