@@ -262,5 +262,10 @@ def test_publishers_evidence_is_checked_in_a_log_of_several_tiles(inspect, page,
         json.dumps(claims).encode(), genesis.services["door"], DOOR_KID, "thidua-arrival+jws"
     )
     receipts.write_text(f"{arrival}\r\n{dropped}\r\n")
-    assert inspect(fingerprint, with_entry(next_event(), last.rx_ms + 2), receipts) == "fails"
+    # The log's usual filler declares a restore, which could have caused the loss.
+    restore = with_entry(next_event(), last.rx_ms + 2)
+    assert inspect(fingerprint, restore, receipts) == "inconclusive"
+    cluster = {"cluster": "K", "name_vi": "Cụm", "valid_from": "2020-01-01", "basis": "QĐ 1"}
+    ordinary = next_event(type="thidua.units.cluster-formed.v1", data=cluster)
+    assert inspect(fingerprint, with_entry(ordinary, last.rx_ms + 2), receipts) == "fails"
     expect(page.locator(".caveats")).to_contain_text("sổ không có nội dung này")
