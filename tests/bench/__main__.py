@@ -21,6 +21,7 @@ from tests.bench.desk import Crowd, desk_used
 from tests.bench.door import door_measured, door_memory
 from tests.bench.feed import feed_measured
 from tests.bench.figures import Report
+from tests.bench.hall import measure_hall
 from tests.bench.imports import units_imported
 from tests.bench.load import JUDGES, Signed
 from tests.bench.measures import (
@@ -68,6 +69,7 @@ LONG: Final = (
     "commit-point",
     "rate",
     "signed-pdf",
+    "hall",
 )
 """The benchmarks that run only when selected with ``--only``."""
 FULL: Final = (3, 20_000, 100_000, 20.0)
@@ -159,6 +161,8 @@ def main() -> int:
             if "rate" in parts:
                 load = SHORT_COMMIT_POINT if options.short else FULL_RATE
                 measure_rate(report, folder / "rate", load)
+            if "hall" in parts:
+                measure_hall(report, folder / "hall", 64, 1 if options.short else 3)
             if "reader" in parts:
                 imports_measured(report, folder / "reader", 1 if options.short else 3)
             if "titles" in parts:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 import subprocess
 import sys
@@ -24,13 +25,14 @@ if TYPE_CHECKING:
 
 SETTLE_SECONDS: Final = 5
 _PLAY: Final = """
-import sys
+import asyncio, sys
 from pathlib import Path
-from services.tools.scenarios.demo import SEED
+from services.tools.operations.init import recreate_genesis_record
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import sandbox
 
-with sandbox(read_scenario(SEED), Path(sys.argv[1])) as box:
+with sandbox(read_scenario(Path(sys.argv[2])), Path(sys.argv[1])) as box:
+    asyncio.run(recreate_genesis_record(Path(sys.argv[1]), box.system.redis_url))
     box.play()
 """
 """A script for the release's own code, because later releases open the data of earlier ones."""
@@ -48,19 +50,20 @@ FIGURES: Final = (("CPU to start", "s"), ("memory, PSS", "MB"), ("CPU when idle"
 def measure_serve(report: Report, folder: Path, runs: int, idle_seconds: float) -> None:
     """Start both versions in turn on copies of the example year, and report each figure and its ratio."""
     baseline = Baseline(folder / "baseline", LAST_RELEASE)
-    year = _prepare_data_folder(baseline, folder / "year")
+    seed = baseline.folder / "services" / "tools" / "scenarios" / "border-2020.jsonl"
+    year = prepare_data_folder(baseline, folder / "year", seed)
     versions = {LAST_RELEASE: baseline.spawn, "now": start_interpreter}
     costs: dict[str, list[Cost]] = {version: [] for version in versions}
     for version, spawn in versions.items():
         year = shutil.copytree(year, folder / version)
         # A first start compiles the source, builds the read models and verifies the archive.
-        with _serving(spawn, year):
+        with serving(spawn, year):
             log = year / "logs" / "reporting.log"
             wait_until(lambda log=log: b"self_checked" in log.read_bytes(), "the archive's check")
     for run in range(runs):
         # Reversing the order cancels a steady change in the machine's speed.
         for version in reversed(versions) if run % 2 else versions:
-            with _serving(versions[version], folder / version) as root:
+            with serving(versions[version], folder / version) as root:
                 costs[version].append(_measure(root, idle_seconds))
     for index, (name, unit) in enumerate(FIGURES):
         then, now = ([cost[index] for cost in costs[version]] for version in versions)
@@ -69,11 +72,11 @@ def measure_serve(report: Report, folder: Path, runs: int, idle_seconds: float) 
         report.add("… ratio", "×", [median(now) / median(then)], at_most=MOST_GROWTH)
 
 
-def _prepare_data_folder(baseline: Baseline, data: Path) -> Path:
-    """Play the example year, and arrange its files as a data folder."""
+def prepare_data_folder(baseline: Baseline, data: Path, scenario: Path) -> Path:
+    """Play a scenario, and arrange its files as a data folder."""
     played = data / "secrets" / "founding"
     played.mkdir(parents=True)
-    script = baseline.spawn("play", [sys.executable, "-c", _PLAY, str(played)])
+    script = baseline.spawn("play", [sys.executable, "-c", _PLAY, str(played), str(scenario)])
     if script.wait():
         raise subprocess.CalledProcessError(script.returncode, "the example year")
     for old, new in (("valkey", "redis"), ("archive", "archive"), ("evidence", "evidence")):
@@ -84,10 +87,14 @@ def _prepare_data_folder(baseline: Baseline, data: Path) -> Path:
 
 
 @contextmanager
-def _serving(spawn: Callable[..., subprocess.Popen[bytes]], data: Path) -> Iterator[psutil.Process]:
+def serving(
+    spawn: Callable[..., subprocess.Popen[bytes]], data: Path, *options: str
+) -> Iterator[psutil.Process]:
     output = data.with_name(f"{data.name}.out")
     with output.open("wb") as file:
-        serve = spawn("serve", [*THIDUA, "serve", "--data", str(data), "--port", "0"], stdout=file)
+        serve = spawn(
+            "serve", [*THIDUA, "serve", "--data", str(data), "--port", "0", *options], stdout=file
+        )
     try:
         wait_until(lambda: b"Ctrl-C" in output.read_bytes() or serve.poll(), output.read_text)
         assert serve.poll() is None, output.read_text()
@@ -97,11 +104,17 @@ def _serving(spawn: Callable[..., subprocess.Popen[bytes]], data: Path) -> Itera
         serve.wait()
 
 
+def site_url(data: Path) -> str:
+    """Return the address at which ``serving`` serves a data folder."""
+    output = data.with_name(f"{data.name}.out").read_text()
+    return str(re.findall(r"http://(?:127\.0\.0\.1|localhost):\d+", output)[0])
+
+
 def _measure(root: psutil.Process, idle_seconds: float) -> Cost:
     _let_run(root, SETTLE_SECONDS)
-    start, began = _tree_cpu_seconds(root), time.monotonic()
+    start, began = tree_cpu_seconds(root), time.monotonic()
     _let_run(root, idle_seconds)
-    idle = (_tree_cpu_seconds(root) - start) / (time.monotonic() - began)
+    idle = (tree_cpu_seconds(root) - start) / (time.monotonic() - began)
     return Cost(start, _total(root, lambda each: each.memory_full_info().pss) / 1e6, 100 * idle)
 
 
@@ -111,7 +124,7 @@ def _let_run(root: psutil.Process, seconds: float) -> None:
         raise ChildProcessError(f"thidua serve ended with code {code} while it was measured")
 
 
-def _tree_cpu_seconds(root: psutil.Process) -> float:
+def tree_cpu_seconds(root: psutil.Process) -> float:
     """Return the CPU time of a process and its descendants, including those that have ended."""
     return _total(root, lambda each: sum(each.cpu_times()[:4]))
 

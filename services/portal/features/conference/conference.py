@@ -37,6 +37,8 @@ if TYPE_CHECKING:
     from services.portal.core.ledger.ledger import Ledger
     from services.portal.features.secret_ballots.secret_setup import BallotSetup
     from services.reporting.snapshot import ReadSnapshot
+    from thidua.contracts import EventData
+    from thidua.deciding.offers import Offer
     from thidua.deciding.registry import Registry
 
 OFFICES: Final = ("chair", "deputy")
@@ -224,11 +226,19 @@ def _titles_awarded_by_consensus(read: ReadSnapshot, cycle: str) -> dict[str, li
 
 def is_conference_task(task: Task) -> bool:
     """Return whether a task is one that must be done during a cluster's conference."""
-    data = task.offer.data
+    return _is_conference_event(task.offer.data)
+
+
+def is_on_screen(offer: Offer) -> bool:
+    """Return whether the conference's screen may lead to an action."""
+    return _is_conference_event(offer.data) or event_field(offer.data, "about") is not None
+
+
+def _is_conference_event(data: EventData) -> bool:
     return (
-        task.event_name in _STEPS
+        data.word() in _STEPS
         or event_field(data, "ballot") is not None
-        or task.event_name == b.NominationSubmitted.word()
+        or isinstance(data, b.NominationSubmitted)
     )
 
 

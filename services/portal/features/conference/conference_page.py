@@ -20,7 +20,6 @@ from services.portal.features.conference.conference import (
     ballot_counts_match,
     counting_board_successors,
     group_by_step,
-    shorten_names,
 )
 from services.portal.features.conference.hall import HallCache
 from services.portal.features.conference.own_vote import own_votes, time_to_vote_after_leaving
@@ -74,6 +73,7 @@ class _ConferencePage(DeskPages):
     ) -> None:
         super().__init__(read_models, renderer, live, language)
         self._halls = HallCache()
+        self._turn = asyncio.Lock()
 
     def show_join_page(self, cycle: given.Cycle) -> Response:
         """Render the page that the QR code on the conference's screen leads to, on which a delegate selects their unit unless their session names it."""
@@ -114,7 +114,7 @@ class _ConferencePage(DeskPages):
             answer = plan_step(screen, step)
         return JSONResponse(answer, headers={"cache-control": "no-store"})
 
-    def show(
+    async def show(
         self,
         request: Request,
         code: given.Code,
@@ -127,8 +127,25 @@ class _ConferencePage(DeskPages):
         """
         Render the conference page, or respond with HTTP 304 if nothing has changed.
 
-        Every client polls this page every few seconds.
+        Every client polls this page every few seconds. They take turns, because threads that compete for the
+        interpreter need more CPU time, and would each read another position of the log.
         """
+        async with self._turn:
+            site = request_address(request).site
+            return await asyncio.to_thread(
+                self._show, code, cycle, start, site, if_none_match, is_projected=is_projected
+            )
+
+    def _show(
+        self,
+        code: str,
+        cycle: str,
+        start: str,
+        site: str,
+        if_none_match: str | None,
+        *,
+        is_projected: bool,
+    ) -> Response:
         with self.read_models.open_snapshot() as read:
             tag = f'"{self.live.latest_snapshot().position}-{read.position}"'
             headers = {"etag": tag, "cache-control": "no-store"}
@@ -140,7 +157,6 @@ class _ConferencePage(DeskPages):
                     status_code=304, headers={**headers, "content-security-policy": POLICY}
                 )
             desk_request = self.build_request_context(code, read)
-            site = request_address(request).site
             response = self._render(desk_request, cycle, start, site, is_projected=is_projected)
         response.headers.update(headers)
         return response
@@ -151,7 +167,7 @@ class _ConferencePage(DeskPages):
         ledger = request.ledger
         formatter = request.formatter
         of_year = require_found(find_cycle(request.read, cycle), cycle)
-        hall = self._halls.get(ledger, request.read, cycle, request.now)
+        hall = self._halls.get(request, cycle)
         view = hall.view
         screen = Screen(request, self.live, cycle, is_projected=is_projected, state=hall.state)
         has_attendance = screen.is_in_session and screen.conference.attending
@@ -174,15 +190,16 @@ class _ConferencePage(DeskPages):
             agree=ballot_counts_match,
             keyless=screen.keyless,
             took_over=counting_board_successors(screen.year.registry, view, screen.year.today),
-            brief=shorten_names({unit: formatter.name(unit) for unit in view.members}),
+            brief=hall.short_names,
             steps={
                 step: [(task, task_title(task, request.display_names(task))) for task in tasks]
                 for step, tasks in group_by_step(screen.all_tasks(), cycle, view).items()
             },
             agenda=Agenda(screen, start),
             is_projected=is_projected,
-            presides=screen.presides,
-            statuses=attendance_statuses(screen) if has_attendance else {},
+            statuses=attendance_statuses(screen) if has_attendance and screen.presides else {},
+            is_absent=has_attendance
+            and request.code in set(screen.state.members) - screen.conference.attending,
             left={ballot.name: ballot.left for ballot in screen.state.ballots},
             own_votes=own_votes(screen),
             leaves_at=time_to_vote_after_leaving(screen),

@@ -10,29 +10,29 @@ import threading
 from typing import TYPE_CHECKING
 
 from services.ballots import queries as ballots
-from services.portal.features.conference.conference import conference_view
+from services.portal.features.conference.conference import conference_view, shorten_names
 from thidua.clock import local_day
 from thidua.contracts._subject import parse_subject
 
 if TYPE_CHECKING:
     from collections.abc import Callable
-    from datetime import datetime
 
     from markupsafe import Markup
 
-    from services.portal.core.ledger.ledger import Ledger
-    from services.reporting.snapshot import ReadSnapshot
+    from services.portal.core.desk.request_context import DeskRequest
 
 
 class Hall:
     """A cycle's conference at one position of the log, with the parts of its screen in one language."""
 
-    def __init__(self, ledger: Ledger, read: ReadSnapshot, cycle: str, now: datetime) -> None:
-        today = local_day(now)
+    def __init__(self, request: DeskRequest, cycle: str) -> None:
+        ledger = request.ledger
+        today = local_day(request.now)
         units = ledger.registry(parse_subject(cycle).authority).units
         members = tuple(unit for unit in ledger.members(cycle, today) if units[unit].exists(today))
-        self.view = conference_view(read, cycle, members)
-        self.state = ballots.YearEndState(ledger.ballots, cycle, now)
+        self.view = conference_view(request.read, cycle, members)
+        self.short_names = shorten_names({unit: request.formatter.name(unit) for unit in members})
+        self.state = ballots.YearEndState(ledger.ballots, cycle, request.now)
         self._parts: dict[str, Markup] = {}
 
     def render_once(self, name: str, caller: Callable[[], Markup]) -> Markup:
@@ -50,15 +50,16 @@ class HallCache:
         self._halls: dict[str, Hall] = {}
         self._lock = threading.Lock()
 
-    def get(self, ledger: Ledger, read: ReadSnapshot, cycle: str, now: datetime) -> Hall:
+    def get(self, request: DeskRequest, cycle: str) -> Hall:
         """Return a cycle's hall. Readers that arrive while it is computed wait for it."""
+        read = request.read
         if read.is_earlier:
-            return Hall(ledger, read, cycle, now)
-        moment = (ledger.position, read.generation, read.position, local_day(now))
+            return Hall(request, cycle)
+        moment = (request.ledger.position, read.generation, read.position, local_day(request.now))
         with self._lock:
             if moment != self._moment:
                 self._moment = moment
                 self._halls.clear()
             if cycle not in self._halls:
-                self._halls[cycle] = Hall(ledger, read, cycle, now)
+                self._halls[cycle] = Hall(request, cycle)
             return self._halls[cycle]

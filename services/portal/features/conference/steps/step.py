@@ -15,7 +15,7 @@ from services.portal.core.workspace.editor import YearEditor
 from services.portal.core.workspace.facts import Fact
 from services.portal.core.workspace.planner import Planner
 from services.portal.core.workspace.tabs import Link
-from services.portal.features.conference.conference import members_without_keys
+from services.portal.features.conference.conference import is_on_screen, members_without_keys
 from thidua.contracts.ballots import VoteCast, VoteCorrected
 from thidua.contracts.base import next_year
 
@@ -123,7 +123,12 @@ class Screen:
         request = self.request
         if cycle not in self._tasks:
             self._tasks[cycle] = available_tasks(
-                request.ledger, request.source, request.now, cycle, services=_SERVICES
+                request.ledger,
+                request.source,
+                request.now,
+                cycle,
+                only=is_on_screen,
+                services=_SERVICES,
             )
         return self._tasks[cycle]
 
