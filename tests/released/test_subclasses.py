@@ -18,9 +18,9 @@ from thidua.deciding.registry import Key
 def renamed_methods():
     """Return each method that a released class has under a second name, with that class."""
     library = json.loads((RELEASES / RELEASED[-1] / "library.json").read_bytes())
-    values = (
-        getattr(import_module(module), name) for module in library for name in library[module]
-    )
+    # A recording also lists private modules, which no release offered.
+    public = [module for module in library if "._" not in module]
+    values = (getattr(import_module(module), name) for module in public for name in library[module])
     return {
         (cls, name, member.__name__)
         for cls in values

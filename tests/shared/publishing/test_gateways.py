@@ -5,6 +5,7 @@ from email.utils import formatdate
 import httpx
 import pytest
 
+from tests.clock import unix_time
 from tests.shared.publishing.pretend import KEY, ORIGIN, PretendDoor, client, queue
 from thidua._language import Language, in_language
 from thidua.client._answers import wrong_clock
@@ -12,7 +13,6 @@ from thidua.client.client_proof import ClientProof
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.feed import Feed, FeedRequestError, FeedUnavailableError
 from thidua.client.outbox import State
-from thidua.clock import WallClock
 from thidua.refusals import Code, problem
 
 BODIES = [
@@ -32,7 +32,7 @@ def door_behind(respond):
 
 
 def hours_ago(hours):
-    return {"date": formatdate(WallClock().now_ms() / 1000 - hours * 3600, usegmt=True)}
+    return {"date": formatdate(unix_time(-hours * 3600), usegmt=True)}
 
 
 def members_only(hours):

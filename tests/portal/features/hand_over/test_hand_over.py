@@ -9,7 +9,7 @@ import pytest
 from services.portal.core.desk.held_keys import HELD_KEYS_COOKIE
 from services.portal.core.rendering.navigation import CYCLE_PAGES
 from services.tools.setup.link import InvitationLink
-from tests.clock import LAST_YEAR, real_now
+from tests.clock import LAST_YEAR
 from tests.portal.features.conference.hall import PLEDGE
 from tests.portal.features.hand_over.elected import NEXT, after_conference
 from tests.portal.features.workspace.correcting.finished_year import votes
@@ -206,7 +206,12 @@ async def test_after_the_chair_has_merged_the_desks_say_who_leads(tmp_path, depu
     more = votes("deputy", 0, **{deputy: 4}) if deputy else {}
     authority = await after_conference(tmp_path, office="Văn phòng Bộ", more=more)
     await hand_over(authority, GRANT)
-    merger = {"units": ["CC"], "into": "BB", "on": str(real_now().date()), "basis": "Nghị quyết 1"}
+    merger = {
+        "units": ["CC"],
+        "into": "BB",
+        "on": f"{LAST_YEAR + 1}-01-02",
+        "basis": "Nghị quyết 1",
+    }
     authority.send([{"type": u.UnitMerged.TYPE, "subject": AUTHORITY, "data": merger}])
     acting = authority.unit(leader)
     for office in (authority, acting):
