@@ -64,7 +64,8 @@ class Phone:
         unit = self._publisher.source.rpartition("/")[2]
         headers = self._session | {"if-none-match": self._tag}
         response = await self._site.get(f"{ROOT}/{unit}/hoi-nghi/{self._cycle}", headers=headers)
-        if response.status_code == HTTPStatus.NOT_MODIFIED:
+        # The page, too, asks an overloaded server again at its next poll.
+        if response.status_code in {HTTPStatus.NOT_MODIFIED, HTTPStatus.SERVICE_UNAVAILABLE}:
             return False
         self._tag = response.raise_for_status().headers["etag"]
         self.pages += 1
