@@ -16,13 +16,11 @@ from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING, Final
 from unicodedata import normalize
 
-import typer
-
 from services.tools.backup.atomic_folder import AtomicFolderWriter
 from services.tools.backup.create import back_up_keys
 from services.tools.backup.manifest import InvalidBackupError, check_files, read_keys_manifest
 from thidua._language import both, english
-from thidua.cli._terminal import localised
+from thidua.cli._terminal import ask_secret
 from thidua.cli.answers import typed_passphrase
 from thidua.errors import RejectError
 
@@ -92,7 +90,7 @@ def _ask_new_passphrase(target: Path) -> str:
                 f"the passphrase needs at least {MIN_PASSPHRASE_LENGTH} characters, such as seven random words",
             )
         )
-    repeated = typer.prompt(localised(both("Nhập lại", "repeat it")), hide_input=True, err=True)
+    repeated = ask_secret(both("Nhập lại", "repeat it"))
     if normalize("NFC", repeated) != passphrase:
         raise PassphraseError(both("hai lần nhập khác nhau", "the two passphrases differ"))
     return passphrase

@@ -19,7 +19,7 @@ import typer
 
 from thidua._language import both, concat
 from thidua.cli._help import command_help
-from thidua.cli._terminal import localised
+from thidua.cli._terminal import ask_secret
 from thidua.cli.answers import AsJson, Exit, _note_delivery, identity, note, show
 from thidua.client._access import sign_session
 from thidua.client._invitation import Invitation, InvitationError, Link, NotJoinedYetError
@@ -149,7 +149,7 @@ def _ask_for_link() -> str:
     if not sys.stdin.isatty():
         return sys.stdin.read()
     question = both("Dán đường dẫn trên giấy mời", "Paste the invitation's link")
-    return str(typer.prompt(localised(question), hide_input=True, err=True))
+    return ask_secret(question)
 
 
 def _check_usable(invitation: Invitation, key_file: Path, name: str) -> None:

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import os
 import re
+import sys
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Final
 
 import typer
 
 from thidua._language import Language, both, concat, in_language, message_of
+from thidua.errors import RejectError
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -20,6 +22,8 @@ LANGUAGE_HELP: Final = both(
     "In bằng một ngôn ngữ. Mặc định: THIDUA_LANGUAGE.",
     "Print in one language. Default: THIDUA_LANGUAGE.",
 )
+_IUTF8: Final = 0o40000
+"""Linux's value of the flag, which Python names only from 3.13 on."""
 
 
 def chosen_language() -> Language | None:
@@ -41,6 +45,44 @@ def localised(message: object) -> str:
 def echo(message: object, *, err: bool = False) -> None:
     """Print a message or an error in the chosen language, or else in both."""
     typer.echo(localised(message), err=err)
+
+
+class UnreadableTypingError(RejectError):
+    """What was typed at a prompt is not text in the terminal's encoding."""
+
+    remedy = both(
+        "Chưa ghi gì. Hãy đặt bộ gõ và cửa sổ lệnh về Unicode (UTF-8), hoặc dán thay vì gõ.",
+        "Nothing was written. Set the keyboard and the terminal to Unicode (UTF-8), or paste the text.",
+    )
+
+    def __init__(self) -> None:
+        super().__init__(both("không đọc được chữ vừa gõ", "the typed text cannot be read"))
+
+
+def ask_secret(question: str, *, repeat: str = "") -> str:
+    """Prompt for a text without showing it. If the question *repeat* is given, ask until both answers agree."""
+    _erase_whole_characters()
+    try:
+        answer: str = typer.prompt(
+            localised(question),
+            hide_input=True,
+            confirmation_prompt=localised(repeat) or False,
+            err=True,
+        )
+        answer.encode()
+    except UnicodeError:
+        raise UnreadableTypingError from None
+    return answer
+
+
+def _erase_whole_characters() -> None:
+    """Set the terminal's IUTF8 flag. Telex erases "ô" to write "ộ", and a container's terminal would erase half of it."""
+    if sys.platform == "linux" and sys.stdin.isatty():
+        import termios  # noqa: PLC0415 - Windows lacks it
+
+        settings = termios.tcgetattr(sys.stdin)
+        settings[0] |= _IUTF8
+        termios.tcsetattr(sys.stdin, termios.TCSANOW, settings)
 
 
 @contextmanager

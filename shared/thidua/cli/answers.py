@@ -15,7 +15,7 @@ from thidua._language import Message, both, concat, join
 from thidua._os_errors import os_reason
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import NotFollowingError
-from thidua.cli._terminal import echo, localised
+from thidua.cli._terminal import ask_secret, echo
 from thidua.client.client_proof import ProofFileError
 from thidua.client.door_client import NoReceiptError
 from thidua.client.identity import (
@@ -153,10 +153,7 @@ def identity(
 
 def typed_passphrase(path: Path) -> str:
     """Prompt for a key file's passphrase, which is never accepted on the command line."""
-    passphrase: str = typer.prompt(
-        localised(f"{path.name}: " + both("câu mật khẩu", "passphrase")), hide_input=True, err=True
-    )
-    return passphrase
+    return ask_secret(f"{path.name}: " + both("câu mật khẩu", "passphrase"))
 
 
 def show(document: Mapping[str, Any], lines: Iterable[str], *, as_json: bool) -> None:

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 import typer
 
 from thidua._language import both
+from thidua.cli._terminal import ask_secret
 from thidua.cli.answers import Exit, _line_of, document_of, identity, note, outcome_of, show
 from thidua.client.outbox import State
 from thidua.custody.election_state import ElectionEvents, told_of
@@ -213,14 +214,8 @@ def ask_passphrase(settings: Identity, desk: Path, file: Path | None, *, new: bo
     if file is None and settings.uses_key_store:
         return passphrase_in_store(store_name(settings, desk), secrets.token_bytes, new=new)
     if file is None:
-        prompt = "Câu mật khẩu / passphrase"
-        passphrase: str = typer.prompt(
-            prompt,
-            hide_input=True,
-            confirmation_prompt="Gõ lại / repeat" if new else False,
-            err=True,
-        )
-        return passphrase
+        repeat = both("Gõ lại", "repeat") if new else ""
+        return ask_secret(both("Câu mật khẩu", "passphrase"), repeat=repeat)
     try:
         with file.open("rb") as opened:
             raw = opened.read(MAX_PASSPHRASE_BYTES)

@@ -1,9 +1,13 @@
 """The encrypted copy of the keys. ``tests/tools/serve/test_root_key.py`` checks and restores a backup with one."""
 
-import io
 import json
+import os
+import pty
+import re
 import subprocess
-import tarfile
+import sys
+import termios
+from pathlib import Path
 from unicodedata import normalize
 
 import pytest
@@ -12,6 +16,7 @@ from typer.testing import CliRunner
 from services.tools.backup.encrypted_keys import ENCRYPTED_KEYS
 from services.tools.caretaker.backup_commands import app
 from services.tools.caretaker.backup_state import COPIES_FILE
+from thidua.testing.waiting import wait_until
 
 PASSPHRASE = "ruộng bậc thang mùa nước đổ ải"
 KEY = b"the private key"
@@ -63,8 +68,40 @@ def test_a_short_or_mistyped_passphrase_writes_nothing(run, tmp_path, typed):
 
 
 @pytest.mark.foreign
-def test_gnupg_opens_the_copy(copy, tmp_path):
-    options = ["--homedir", tmp_path, "--no-autostart", "--batch", "--passphrase", PASSPHRASE]
-    packed = subprocess.check_output(["gpg", *options, "--decrypt", copy])
-    with tarfile.open(fileobj=io.BytesIO(packed)) as archive:
-        assert archive.extractfile("./keys/units.pem").read() == KEY
+@pytest.mark.parametrize("form", ["NFC", "NFD"])
+def test_the_manuals_command_opens_the_copy_however_the_accents_are_typed(copy, tmp_path, form):
+    manual = (Path(__file__).parents[3] / "docs" / "backup.md").read_text("utf-8")
+    [command] = re.findall(r"^mkdir .* gpg .*$", manual, re.MULTILINE)
+    command = command.replace("/dev/shm/khoa", "plain").replace("/mnt/usb/khoa-2026-11-25", "usb")
+    subprocess.run(
+        ["sh", "-c", command.replace("gpg --", "gpg --homedir . --no-autostart --")],
+        input=normalize(form, PASSPHRASE).encode(),
+        start_new_session=True,
+        check=True,
+    )
+    assert (tmp_path / "plain" / "keys" / "units.pem").read_bytes() == KEY
+
+
+ASK = "from thidua.cli._terminal import ask_secret; print(ascii(ask_secret('secret')))"
+
+
+@pytest.mark.parametrize(
+    ("keystrokes", "shown"),
+    [("ruo\x7fô\x7fộng".encode(), ascii("ruộng")), (b"ru\xf4ng", "UnreadableTypingError")],
+)
+def test_a_prompt_reads_telex_on_a_terminal_that_erases_bytes_and_refuses_other_bytes(
+    keystrokes, shown
+):
+    keyboard, terminal = pty.openpty()
+    with subprocess.Popen(
+        [sys.executable, "-X", "utf8", "-c", ASK],
+        stdin=terminal,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        start_new_session=True,
+    ) as child:
+        wait_until(lambda: not termios.tcgetattr(terminal)[3] & termios.ECHO, "the prompt")
+        os.write(keyboard, keystrokes + b"\n")
+        assert shown in child.stdout.read().decode().splitlines()[-1]
+    os.close(keyboard)
+    os.close(terminal)
