@@ -42,7 +42,7 @@ at("request-file").addEventListener("change", async ({ target }) => {
   const text = new TextDecoder(bytes[0] === 0xff ? "utf-16le" : "utf-8").decode(bytes);
   // A private key that was chosen by mistake must not appear on the screen.
   at("line").value = text.includes("PRIVATE KEY") ? "" : text;
-  at("ask").requestSubmit();
+  at("ask").querySelector("button").click();
 });
 
 onSubmit("confirm", async ({ heard }) => {
