@@ -11,28 +11,22 @@ import pytest
 from starlette.responses import PlainTextResponse, RedirectResponse
 
 from services.tools.runtime.proxy import serve_proxy
-from services.tools.scenarios.format import read_scenario
 from services.tools.setup.link import InvitationLink
-from tests.conftest import SEED
-from tests.system.one_unit import AUTHORITY, ORIGIN, OneUnit, one_unit
+from tests.publishers.whole_site import CYCLE, WholeSite, members_only_site
+from tests.system.one_unit import AUTHORITY, ORIGIN
 from thidua.cli import _join, app
-from thidua.client._invitation import Link
 from thidua.client.key_request import KeyRequest
 from thidua.contracts.units import KeyRegisteredV2
 from thidua.service.embedded_redis import free_port
-from thidua.signing import Algorithm, SigningKey, possession_proof
+from thidua.signing import Algorithm, SigningKey
 from thidua.testing.waiting import wait_until
 
 pytestmark = pytest.mark.system
 
-CYCLE = f"{AUTHORITY}/BGPB/2021"
-FOUNDING = ("cluster-formed", "unit-registered", "membership-started", "regulation-issued")
 
-
-class Site(OneUnit):
+class Site(WholeSite):
     """The site behind a gateway that records requests, and can lose an event's response or redirect."""
 
-    url = ""
     fault = ""
     traffic = b""
 
@@ -58,41 +52,15 @@ class Site(OneUnit):
 
         return serve
 
-    def publish(self, wire_type, subject, data):
-        jws = self.authority.sign(wire_type, subject, data)
-        reply = self.door.send(jws)
-        assert reply.outcome == "recorded", reply.document
-        self.authority.entered(wire_type, jws)
-
-    def invite(self, owner, use="sign", key_of=None):
-        link = InvitationLink()
-        key = Link.parse((key_of or link).url(self.url)).key
-        kid = f"{owner.rpartition('/')[2]}/moi-{link.public_reference}"
-        data = {"kid": kid, "owner": owner, "alg": "ES256", "spki": key.verifying_key.spki}
-        proof = possession_proof(key, ORIGIN, kid)
-        self.must("invitation-issued", {**data, "proof": proof, "use": use})
-        self.shows(link, "open")
-        return link
-
-    def shows(self, link, status):
-        address = f"{self.url}/tham-gia/{link.public_reference}.json"
-        wait_until(lambda: httpx.get(address).json().get("status") == status, status)
-        return httpx.get(address).json()
-
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
     folder = tmp_path_factory.mktemp("join")
-    database = f"sqlite:///{folder / 'read.sqlite3'}"
-    with one_unit(folder, Site, THIDUA_ACCESS="members", THIDUA_DATABASE_URL=database) as site:
-        site.system.start("reporting")
-        for line in read_scenario(SEED).lines:
-            name = line.type.split(".")[2]
-            is_wanted = name in FOUNDING or (name, line.subject) == ("cycle-opened", CYCLE)
-            if is_wanted and line.data.get("unit") != "LCA":
-                site.publish(line.type, line.subject, line.data)
-        with serve_proxy(free_port(), site.system.upstream_url, wrap=site.gateway) as site.url:
-            yield site
+    with (
+        members_only_site(folder, Site) as site,
+        serve_proxy(free_port(), site.system.upstream_url, wrap=site.gateway) as site.url,
+    ):
+        yield site
 
 
 @pytest.fixture

@@ -30,6 +30,7 @@ from thidua.cli.answers import (
     Source,
     Url,
     Wait,
+    _note_delivery,
     identity,
     note,
     show,
@@ -169,7 +170,7 @@ def publish_erasure(erasure: Erasure, settings: Identity, *, wait: int) -> Item:
         again=True,
     )
     try:
-        client.flush()
+        _note_delivery(client.door, client.flush()._reasons)
     except RetryError as error:
         note(error)
     finally:

@@ -9,8 +9,8 @@ import typer
 
 from thidua._language import both
 from thidua.cli._help import command_help
-from thidua.cli.answers import fail, identity, note
-from thidua.client.feed import Feed, FeedFilter
+from thidua.cli.answers import Exit, fail, identity, note
+from thidua.client.feed import Feed, FeedFilter, _NoFeedVerdictError
 from thidua.errors import ThiduaError
 from thidua.tlog.writing import write_whole
 
@@ -20,7 +20,7 @@ from thidua.tlog.writing import write_whole
     In các sự kiện đã ghi nhận và chờ sự kiện mới.
 
     Mỗi dòng là một CloudEvent dạng JSON. Mã thoát 1: phần sổ của con trỏ đã mất khi khôi phục; 3: yêu cầu bị
-    từ chối; 7: máy chủ không trả lời (chỉ với --once).
+    từ chối; 7: máy chủ không trả lời (chỉ với --once), hoặc proxy chặn yêu cầu.
     """,
     examples=["thidua event follow --url https://thidua.example.vn --unit LCA --once"],
 )
@@ -106,7 +106,7 @@ def follow_events(
     Print accepted events in order, and wait for new ones.
 
     Each line is a CloudEvent in JSON. Exit 1: the cursor's history was lost in a restore; 3: the request was
-    refused; 7: the server is unavailable (only with --once).
+    refused; 7: the server is unavailable (only with --once), or a gateway blocks the request.
     """
     if cursor_file is not None and cursor_file.exists():
         after = cursor_file.read_text(encoding="utf-8", errors="replace").strip()
@@ -122,5 +122,8 @@ def follow_events(
                 if cursor_file is not None and page.cursor != after:
                     write_whole(cursor_file, page.cursor.encode())
                 after = page.cursor
+    except _NoFeedVerdictError as error:
+        fail(error)
+        raise typer.Exit(Exit.UNAVAILABLE) from None
     except ThiduaError as error:
         raise typer.Exit(fail(error)) from None

@@ -194,7 +194,7 @@ def _accept(client: PublisherClient, invitation: Invitation, key: SigningKey, na
             note(both(problem.get(f"{part}_vi", ""), problem.get(f"{part}_en", "")))
         raise typer.Exit(Exit.REFUSED)
     if flushed.unsent:
-        _note_delivery(client.door, flushed.held)
+        _note_delivery(client.door, flushed._reasons)
         raise NotJoinedYetError(
             both("Chưa biết sổ đã ghi khóa hay chưa.", "The key may not have been recorded yet.")
         )

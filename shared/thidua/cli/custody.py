@@ -13,7 +13,16 @@ import typer
 
 from thidua._language import both
 from thidua.cli._terminal import ask_secret
-from thidua.cli.answers import Exit, _line_of, document_of, identity, note, outcome_of, show
+from thidua.cli.answers import (
+    Exit,
+    _line_of,
+    _note_delivery,
+    document_of,
+    identity,
+    note,
+    outcome_of,
+    show,
+)
 from thidua.client.outbox import State
 from thidua.custody.election_state import ElectionEvents, told_of
 from thidua.custody.key_store import passphrase_in_store
@@ -256,7 +265,10 @@ def publish(client: PublisherClient, subject: str, data: EventData, name: str) -
     last_failed = attempts and attempts[-1].state in (State.REFUSED, State.DROPPED)
     number = len(attempts) + 1 if last_failed or not attempts else len(attempts)
     document = data.model_dump(mode="json")
-    return client.publish(data.TYPE, subject, document, event_id=f"{name}:{number}")
+    item = client.publish(data.TYPE, subject, document, event_id=f"{name}:{number}")
+    if item.is_unsent:
+        _note_delivery(client.door, client._held)
+    return item
 
 
 def finish(item: Item, lines: Iterable[str] = (), *, as_json: bool, **more: Any) -> None:

@@ -24,6 +24,7 @@ from thidua.cli.answers import (
     Url,
     Wait,
     _line_of,
+    _note_delivery,
     document_of,
     identity,
     note,
@@ -150,6 +151,7 @@ def rotate(
                 write_key(new_key_file, SigningKey.generate(alg))
             flushed = client.flush()
             if flushed.unsent:
+                _note_delivery(client.door, client._held)
                 note(
                     "Hãy gửi hết hộp gửi bằng khóa cũ trước / send the unsent events with the old key first"
                 )
@@ -168,6 +170,8 @@ def rotate(
         elif rotation.is_unsent:
             client.flush()
             rotation = client.outbox.item(rotation.n)
+    if rotation.is_unsent:
+        _note_delivery(client.door, client._held)
     show({"event": document_of(rotation)}, [_line_of(rotation)], as_json=as_json)
     if rotation.state is State.RECORDED:
         _switch_settings_to_new_key(settings, new_key_file, new_kid)

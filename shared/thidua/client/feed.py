@@ -77,6 +77,10 @@ class FeedRequestError(RejectError):
         self.remedy = both(f"{problem.get('fix_vi')}", f"{problem.get('fix_en')}")
 
 
+class _NoFeedVerdictError(FeedRequestError):
+    """The site did not refuse the request, but waiting will not help either, as when a gateway redirects it."""
+
+
 class _FilterableEvent(Protocol):
     @property
     def type(self) -> str: ...
@@ -187,7 +191,7 @@ class Feed:
             raise FeedUnavailableError(self.url, str(error) or type(error).__name__) from error
         except NoVerdictError as error:
             if error.needs_attention:
-                raise FeedRequestError(_as_problem(self.url, error)) from None
+                raise _NoFeedVerdictError(_as_problem(self.url, error)) from None
             raise FeedUnavailableError(self.url, error.reason) from None
         status = response.status_code
         if status == HTTPStatus.GONE:

@@ -11,7 +11,7 @@ from __future__ import annotations
 import time
 import uuid
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import UTC, date, datetime
 from secrets import randbelow
 from typing import TYPE_CHECKING, Any, Final
@@ -166,6 +166,8 @@ class PublisherClient:
     """The checkpoint that this client gave the publisher, as opposed to one that the calling program set."""
     _next_checkpoint: Checkpoint | None = field(default=None, init=False, repr=False)
     """The latest checkpoint, which replaces the stored one once an event has named that."""
+    _held: dict[str, str] = field(default_factory=dict, init=False, repr=False)
+    """The reason for which the latest attempt left each service's events unsent."""
 
     def __post_init__(self) -> None:
         # Programs may pass their own replacement for the door's client.
@@ -335,6 +337,7 @@ class PublisherClient:
             while True:
                 progress = self._send_round(adopt=adopt)
                 settled += progress.settled
+                self._held = progress.held
                 if progress.settled:
                     backoff = pauses(self.chance, self.longest_pause)
                 pause = max(next(backoff), progress.after)
@@ -412,6 +415,7 @@ class PublisherClient:
         self, progress: _SendAttemptResult, versions: list[Version], replies: list[Reply]
     ) -> None:
         """Update the outbox from the server's replies: each event is logged, pending or permanently rejected."""
+        replies = list(map(self._receipt_if_key_ended, versions, replies))
         entered = [
             (version, self._original_receipt_if_duplicate(version.hash, reply.document))
             for version, reply in zip(versions, replies, strict=True)
@@ -431,6 +435,13 @@ class PublisherClient:
             else:
                 self.outbox.stick(version.n, reply.document)
                 progress.block_service(version.service, code, retry=False)
+
+    def _receipt_if_key_ended(self, version: Version, reply: Reply) -> Reply:
+        """Return the receipt of a logged event that the door turns away, such as its own key's replacement; otherwise return *reply*."""
+        if reply.in_log or reply.document.get("code") != Code.KEY_EXPIRED:
+            return reply
+        receipt = self._fetch_receipt(version.hash)
+        return reply if receipt is None else replace(reply, document=receipt)
 
     def _original_receipt_if_duplicate(
         self, event_hash: str, receipt: dict[str, Any]

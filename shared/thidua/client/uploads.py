@@ -246,6 +246,8 @@ class EvidenceClient:
                 if method == "HEAD" and "upload-offset" not in response.headers:
                     # Only a body shows whose answer this is.
                     _require_success(http.get(upload_url, headers=signed))
+                if method == "DELETE" and is_reported and _is_not_found(response):
+                    return response  # The attempt whose answer was lost has deleted the file.
                 return _require_success(response)
             except (httpx.HTTPError, NoVerdictError) as error:
                 self._pause_or_give_up(error, since)
@@ -291,6 +293,11 @@ def _require_success(response: httpx.Response) -> httpx.Response:
     if status in _TRANSIENT_STATUSES or document["code"] == Code.UPLOAD_OFFSET:
         raise NoVerdictError(response, f"HTTP {status}", needs_attention=False)
     raise NotTakenError(status, document)
+
+
+def _is_not_found(response: httpx.Response) -> bool:
+    """Return whether the store itself says that it has no such file."""
+    return response.is_error and read_answer(response)["code"] == Code.NOT_FOUND
 
 
 def _require_store(http: httpx.Client) -> None:
