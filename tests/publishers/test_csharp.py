@@ -91,5 +91,5 @@ def test_its_steps_make_an_event_that_is_recorded(running: Running, number: int)
 def test_it_reads_only_members_that_the_doors_answers_have(running: Running) -> None:
     read = set(re.findall(r'Text\(told, "(\w+)"\)', SOURCE))
     refused = httpx.get(f"{running.environment['THIDUA_URL']}/v1/refusals/ALREADY_DONE").json()
-    receipt = {"hash", "position", "outcome", "rx", "receipt"}
+    receipt = {"hash", "position", "outcome", "rx"}
     assert read <= receipt | refused.keys()

@@ -13,7 +13,7 @@ import httpx
 import pytest
 
 from tests.publishers.gateway import FAULTS, faulty_gateway
-from tests.publishers.samples import SAMPLES, Sample, appointed
+from tests.publishers.samples import ROOT, SAMPLES, Sample, appointed
 from thidua.service.embedded_redis import free_port
 
 if TYPE_CHECKING:
@@ -180,19 +180,25 @@ def test_decomposed_vietnamese_is_the_same_event_as_composed(running, sample, tm
     )
 
 
-@pytest.mark.parametrize("sample", REPEATABLE, ids=named)
+@pytest.mark.parametrize("sample", OVER_HTTP, ids=named)
 def test_after_any_fault_of_a_gateway_the_printed_command_records_the_event_once(running, sample):
+    # The Java sample is compiled on every run.
+    faults = [*FAULTS[:2], *FAULTS[2::4]] if sample.name == "java" else FAULTS
     with faulty_gateway(running.door.url) as gateway:
-        for number, fault in enumerate(FAULTS):
+        for number, fault in enumerate(faults):
             delegate = f"{sample.name}-fault-{number}"
             gateway.fault = fault
             first = running.run(sample, delegate, THIDUA_URL=gateway.url)
             assert first.returncode == 1, (fault, first.stdout, first.stderr)
             assert "MAY HAVE BEEN RECORDED" in first.stdout, (fault, first.stdout, first.stderr)
-            assert "not in the log" not in first.stdout
+            assert "CHƯA VÀO SỔ" not in first.stdout
             gateway.fault = None
             *command, event_id = shlex.split(first.stdout.splitlines()[-1])
-            assert command[1:] == first.args[1:]
+            assert [ROOT / word for word in command[1:]] == [ROOT / word for word in first.args[1:]]
             again = running.run(sample, delegate, event_id=event_id, THIDUA_URL=gateway.url)
-            assert again.returncode == 0, (fault, again.stdout, again.stderr)
-            assert ("Already sent" in again.stdout) == fault.reaches_the_door
+            if fault.reaches_the_door and sample not in REPEATABLE:
+                assert again.returncode == 3, (fault, again.stdout, again.stderr)
+                assert event_id in again.stdout
+            else:
+                assert again.returncode == 0, (fault, again.stdout, again.stderr)
+                assert ("Already sent" in again.stdout) == fault.reaches_the_door

@@ -3,7 +3,8 @@
 //     dotnet run -- TYPE SUBJECT DATA.json [ID]
 //
 // THIDUA_URL, THIDUA_ORIGIN, THIDUA_KEY (PEM), THIDUA_KID, THIDUA_SOURCE: docs/other-languages.md.
-// Kết thúc / exit: 0 đã ghi / recorded, 3 bị từ chối / refused, 1 chưa vào sổ / not in the log.
+// Kết thúc / exit: 0 đã ghi / recorded, 3 bị từ chối / refused, 1 chưa có kết quả / no result.
+// Nếu chưa rõ kết quả, mẫu in lệnh gửi lại với cùng ID. / If the outcome is unknown, it prints the command that repeats the ID.
 // Mẫu này không tự chống gửi trùng, không thử lại khi tiến trình khác dùng cùng khóa, không chuẩn hóa chữ về NFC.
 // It does not recognise a repeated run, retry when another worker uses the key, or normalise text to NFC.
 //
@@ -18,7 +19,8 @@ using System.Text.Json;
 string Env(string name) => Environment.GetEnvironmentVariable("THIDUA_" + name)!;
 string B64u(byte[] raw) => Convert.ToBase64String(raw).TrimEnd('=').Replace('+', '-').Replace('/', '_');
 string Sha256u(string text) => B64u(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
-string? Text(JsonElement json, string name) => json.TryGetProperty(name, out var found) ? found.ToString() : null;
+string? Text(JsonElement json, string name) =>
+    json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out var found) ? found.ToString() : null;
 Console.OutputEncoding = Encoding.UTF8;
 if (args.Length is not (3 or 4))
 {
@@ -33,22 +35,24 @@ if (missing.Count > 0)
 }
 var (type, subject, data) = (args[0], args[1], File.ReadAllText(args[2]));
 var service = type.Split('.')[1];
-using var http = new HttpClient { BaseAddress = new Uri(Env("URL")) };
+// The log records each ID of a source once, so a repeat with the same ID is harmless.
+var eventId = args.Length == 4 ? args[3] : Guid.NewGuid().ToString();
+var mayBeRecorded = args.Length == 4;
+using var http = new HttpClient(new HttpClientHandler { AllowAutoRedirect = false }) { BaseAddress = new Uri(Env("URL")) };
 // A members-only site asks for a session, and a public one ignores it.
 var expires = DateTimeOffset.UtcNow.ToUnixTimeSeconds() + 600;
 var session = $$"""{"exp":{{expires}},"aud":"{{Env("ORIGIN")}}"}""";
 http.DefaultRequestHeaders.Add("Thidua-Access", Sign(session, "thidua-session+jws"));
 
 // Step 1. Fetch the head of the key's chain with this service.
-var response = await http.GetAsync($"/v1/keys/{Env("KID")}/head?service={service}");
-var asked = JsonDocument.Parse(await response.Content.ReadAsStringAsync()).RootElement;
-if (!response.IsSuccessStatusCode) return NotInTheLog(asked);
+var asked = await Answer(new HttpRequestMessage(HttpMethod.Get, $"/v1/keys/{Env("KID")}/head?service={service}"));
+if (Text(asked, "heads") is null) return NotDecided(asked);
 var head = asked.GetProperty("heads").GetProperty(service);
 var seq = head.GetProperty("seq").GetInt64() + 1;
 var prev = head.GetProperty("hash").GetString() ?? Sha256u("");
 
 // Step 2. Build the event.
-var id = JsonEncodedText.Encode(args.Length == 4 ? args[3] : Guid.NewGuid().ToString());
+var id = JsonEncodedText.Encode(eventId);
 var time = DateTime.UtcNow.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 var payload = $$"""{"specversion":"1.0","id":"{{id}}","source":"{{Env("SOURCE")}}","type":"{{type}}","subject":"{{subject}}","time":"{{time}}","datacontenttype":"application/json","aud":"{{Env("ORIGIN")}}","seq":{{seq}},"prev":"{{prev}}","data":{{data}}}""";
 
@@ -60,11 +64,11 @@ var hash = Sha256u(jws[..jws.LastIndexOf('.')]);
 var request = new HttpRequestMessage(HttpMethod.Post, "/v1/events") { Content = new StringContent(jws) };
 request.Content.Headers.ContentType = new("application/jose");
 request.Headers.Add("Prefer", "wait=10");
-var answer = await (await http.SendAsync(request)).Content.ReadAsStringAsync();
-var told = JsonDocument.Parse(answer).RootElement;
+mayBeRecorded = true;
+var told = await Answer(request);
 
 // Step 5. Report the outcome.
-if (Text(told, "position") is not { } position) return NotInTheLog(told);
+if (Text(told, "position") is not { } position) return NotDecided(told);
 var recorded = Text(told, "outcome") == "recorded";
 Console.WriteLine(recorded
     ? $"ĐÃ GHI NHẬN tại vị trí {position}, lúc {Text(told, "rx")}."
@@ -77,10 +81,32 @@ if (Text(told, "hash") != hash)
 Console.WriteLine($"Biên nhận đúng: {hash}");
 return recorded ? 0 : 3;
 
-int NotInTheLog(JsonElement told)
+// Return the JSON of a response, or no value if it is lost or a gateway has answered with other text.
+async Task<JsonElement> Answer(HttpRequestMessage message)
 {
-    Console.WriteLine($"CHƯA VÀO SỔ: {Text(told, "title_vi") ?? "chưa xét xong"}. {Text(told, "detail_vi")}");
-    Console.WriteLine($"Cách sửa: {Text(told, "fix_vi") ?? "hỏi lại tại " + Text(told, "receipt")}");
+    try
+    {
+        return JsonDocument.Parse(await (await http.SendAsync(message)).Content.ReadAsStringAsync()).RootElement;
+    }
+    catch (Exception fault) when (fault is HttpRequestException or TaskCanceledException or JsonException)
+    {
+        Console.Error.WriteLine(fault.Message);
+        return default;
+    }
+}
+
+// Only the door's own final refusal shows that nothing was written, and it says nothing about an earlier run.
+int NotDecided(JsonElement told)
+{
+    var isOwn = Text(told, "type") == "/v1/refusals/" + Text(told, "code");
+    var isFinal = isOwn && args.Length == 3 && !(mayBeRecorded && Text(told, "retryable") == bool.TrueString);
+    Console.WriteLine(isOwn
+        ? $"{(isFinal ? "CHƯA VÀO SỔ" : "CHƯA CÓ KẾT QUẢ")}: {Text(told, "title_vi")}. {Text(told, "detail_vi")}\nCách sửa: {Text(told, "fix_vi")}"
+        : $"CHƯA CÓ KẾT QUẢ của cổng tiếp nhận / no result from the door {Env("URL")}");
+    if (isFinal || !mayBeRecorded) return 1;
+    Console.WriteLine("Sự kiện CÓ THỂ ĐÃ ĐƯỢC GHI. Lệnh sau gửi lại mà không ghi hai lần; nếu bị từ chối vì trùng ID thì lần trước đã vào sổ.");
+    Console.WriteLine("The event MAY HAVE BEEN RECORDED. This command never records it twice; a refusal for its ID means that it was logged before:");
+    Console.WriteLine($"dotnet run -- {type} {subject} \"{args[2]}\" {eventId}");
     return 1;
 }
 

@@ -4,7 +4,8 @@
 #     bash publish.sh TYPE SUBJECT DATA.json [ID]
 #
 # THIDUA_URL, THIDUA_ORIGIN, THIDUA_KEY (PEM), THIDUA_KID, THIDUA_SOURCE, THIDUA_DOOR_KEY (PEM): docs/other-languages.md.
-# Kết thúc / exit: 0 đã ghi / recorded, 3 bị từ chối / refused, 1 chưa vào sổ / not in the log.
+# Kết thúc / exit: 0 đã ghi / recorded, 3 bị từ chối / refused, 1 chưa có kết quả / no result.
+# Nếu chưa rõ kết quả, mẫu in lệnh gửi lại với cùng ID. / If the outcome is unknown, it prints the command that repeats the ID.
 # Mẫu này không tự chống gửi trùng, không thử lại khi tiến trình khác dùng cùng khóa, không chuẩn hóa chữ về NFC.
 # It does not recognise a repeated run, retry when another worker uses the key, or normalise text to NFC.
 set -euo pipefail
@@ -52,18 +53,30 @@ sign() {
 printf 'Thidua-Access: ' >"$work/session"
 printf '{"aud":"%s","exp":%d}' "$THIDUA_ORIGIN" "$(($(date +%s) + 600))" | sign thidua-session+jws >>"$work/session"
 
-ask() { curl -sS -H "@$work/session" "$@" || { echo "KHÔNG NỐI ĐƯỢC cổng tiếp nhận $url" >&2 && exit 1; }; }
-not_in_the_log() {
-  local title
-  title=$(member title_vi "$1")
-  echo "CHƯA VÀO SỔ: ${title:-chưa xét xong}. $(member detail_vi "$1")"
-  echo "Cách sửa: $(member fix_vi "$1")$(member receipt "$1")"
+# The log records each ID of a source once, so a repeat with the same ID is harmless.
+given_id=${4:-} may_be_recorded=${4:-} repeat=$(printf '%q ' bash "$0" "$1" "$2" "$3" "$id")
+exec 3>&1 # The answers are read through $(...), which must not swallow these messages.
+no_result() {
+  echo "$1"
+  [ -z "$may_be_recorded" ] || printf '%s\n' \
+    "Sự kiện CÓ THỂ ĐÃ ĐƯỢC GHI. Lệnh sau gửi lại mà không ghi hai lần; nếu bị từ chối vì trùng ID thì lần trước đã vào sổ." \
+    "The event MAY HAVE BEEN RECORDED. This command never records it twice; a refusal for its ID means that it was logged before:" "$repeat"
+  exit 1
+} >&3
+ask() { curl -sS --stderr "$work/error" -H "@$work/session" "$@" || no_result "KHÔNG NỐI ĐƯỢC cổng tiếp nhận $url: $(cat "$work/error")"; }
+# Only the door's own final refusal shows that nothing was written, and it says nothing about an earlier run.
+not_decided() {
+  local reason
+  [ "$(member type "$1")" = "/v1/refusals/$(member code "$1")" ] || no_result "CHƯA CÓ KẾT QUẢ của cổng tiếp nhận / no result from the door $url"
+  reason="$(member title_vi "$1"). $(member detail_vi "$1")"$'\n'"Cách sửa: $(member fix_vi "$1")"
+  [[ -z $given_id && ! ($may_be_recorded && $1 =~ \"retryable\":\ ?true) ]] || no_result "CHƯA CÓ KẾT QUẢ: $reason"
+  echo "CHƯA VÀO SỔ: $reason"
   exit 1
 }
 
 head=$(ask "$url/v1/keys/$THIDUA_KID/head?service=$service")
 seq=$(member seq "$head")
-[ -n "$seq" ] || not_in_the_log "$head"
+[ -n "$seq" ] || not_decided "$head"
 prev=$(member hash "$head")
 [ -n "$prev" ] || prev=$(printf '' | sha256u)
 
@@ -73,9 +86,10 @@ printf '{"specversion":"1.0","id":"%s","source":"%s","type":"%s","subject":"%s",
 sign thidua-event+jws <"$work/event" >"$work/jws"
 hash=$(printf '%s' "$(cut -d. -f1-2 "$work/jws")" | sha256u)
 
+may_be_recorded=yes
 told=$(ask -H 'Content-Type: application/jose' -H 'Prefer: wait=10' --data-binary "@$work/jws" "$url/v1/events")
 position=$(member position "$told") outcome=$(member outcome "$told")
-[ -n "$position" ] || not_in_the_log "$told"
+[ -n "$position" ] || not_decided "$told"
 if [ "$outcome" = recorded ]; then
   echo "ĐÃ GHI NHẬN tại vị trí $position, lúc $(member rx "$told")."
 else
@@ -90,6 +104,7 @@ grep -q '^MCowBQYDK2VwAyEA' "$THIDUA_DOOR_KEY" || {
 }
 # Check that the server's signed receipt matches the response.
 ask "$url/v1/receipts/$hash?signed=true" >"$work/receipt"
+grep -Eqx '([A-Za-z0-9_-]+\.){2}[A-Za-z0-9_-]+' "$work/receipt" || no_result "CHƯA LẤY ĐƯỢC biên nhận / the receipt could not be fetched"
 printf '%s' "$(cut -d. -f1-2 "$work/receipt")" >"$work/signed"
 cut -d. -f3 "$work/receipt" | unb64u >"$work/signature"
 receipt=$(cut -d. -f2 "$work/receipt" | unb64u)

@@ -3,7 +3,8 @@
 //	go run publish.go TYPE SUBJECT DATA.json [ID]
 //
 // THIDUA_URL, THIDUA_ORIGIN, THIDUA_KEY (PEM), THIDUA_KID, THIDUA_SOURCE, THIDUA_DOOR_KEY (PEM): docs/other-languages.md.
-// Kết thúc / exit: 0 đã ghi / recorded, 3 bị từ chối / refused, 1 chưa vào sổ / not in the log.
+// Kết thúc / exit: 0 đã ghi / recorded, 3 bị từ chối / refused, 1 chưa có kết quả / no result.
+// Nếu chưa rõ kết quả, mẫu in lệnh gửi lại với cùng ID. / If the outcome is unknown, it prints the command that repeats the ID.
 // Mẫu này không tự chống gửi trùng, không thử lại khi tiến trình khác dùng cùng khóa, không chuẩn hóa chữ về NFC.
 // It does not recognise a repeated run, retry when another worker uses the key, or normalise text to NFC.
 package main
@@ -23,6 +24,8 @@ import (
 	"math/big"
 	"net/http"
 	"os"
+	"regexp"
+	"runtime"
 	"strings"
 	"time"
 )
@@ -30,6 +33,11 @@ import (
 type object = map[string]any
 
 var b64u = base64.RawURLEncoding
+
+// The log records each ID of a source once, so a repeat with the same ID is harmless.
+var isIDGiven = len(os.Args) == 5
+var mayBeRecorded = isIDGiven
+var eventID string
 
 func env(name string) string { return os.Getenv("THIDUA_" + name) }
 
@@ -70,12 +78,26 @@ func ask(method, path, body string) []byte {
 		request.Header.Set("Content-Type", "application/jose")
 		request.Header.Set("Prefer", "wait=10")
 	}
-	answer, fault := http.DefaultClient.Do(request)
+	client := http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	answer, fault := client.Do(request)
 	if fault != nil {
-		fail("KHÔNG NỐI ĐƯỢC cổng tiếp nhận", fault)
+		noResult("KHÔNG NỐI ĐƯỢC cổng tiếp nhận", fault)
 	}
 	defer answer.Body.Close()
-	return must(io.ReadAll(answer.Body))
+	text, fault := io.ReadAll(answer.Body)
+	if fault != nil {
+		noResult("KHÔNG NỐI ĐƯỢC cổng tiếp nhận", fault)
+	}
+	return text
+}
+
+// Return the JSON object of a response, or nil: a gateway may answer in the door's place, with any text.
+func answer(method, path, body string) object {
+	text := ask(method, path, body)
+	if json.Unmarshal(text, new(object)) != nil {
+		return nil
+	}
+	return read(text)
 }
 
 // Parse JSON, keeping numbers as text so that a position does not become a floating-point number.
@@ -88,12 +110,34 @@ func read(text []byte) (told object) {
 	return told
 }
 
-func notInTheLog(told object) {
-	if told["title_vi"] == nil {
-		fmt.Println("CHƯA VÀO SỔ: chưa xét xong\nCách sửa: hỏi lại tại", told["receipt"])
-	} else {
-		fmt.Printf("CHƯA VÀO SỔ: %v. %v\nCách sửa: %v\n", told["title_vi"], told["detail_vi"], told["fix_vi"])
+func noResult(reason ...any) {
+	fmt.Println(reason...)
+	if mayBeRecorded {
+		fmt.Println("Sự kiện CÓ THỂ ĐÃ ĐƯỢC GHI. Lệnh sau gửi lại mà không ghi hai lần; nếu bị từ chối vì trùng ID thì lần trước đã vào sổ.")
+		fmt.Println("The event MAY HAVE BEEN RECORDED. This command never records it twice; a refusal for its ID means that it was logged before:")
+		words := []string{os.Args[0]}
+		// go run deletes the program that it built.
+		if _, source, _, _ := runtime.Caller(0); strings.Contains(os.Args[0], "go-build") {
+			words = []string{"go", "run", source}
+		}
+		for _, word := range append(words, os.Args[1], os.Args[2], os.Args[3], eventID) {
+			fmt.Print("'", strings.ReplaceAll(word, "'", `'\''`), "' ")
+		}
+		fmt.Println()
 	}
+	os.Exit(1)
+}
+
+// Only the door's own final refusal shows that nothing was written, and it says nothing about an earlier run.
+func notDecided(told object) {
+	if told["type"] != fmt.Sprint("/v1/refusals/", told["code"]) {
+		noResult("CHƯA CÓ KẾT QUẢ của cổng tiếp nhận / no result from the door", env("URL"))
+	}
+	reason := fmt.Sprintf("%v. %v\nCách sửa: %v", told["title_vi"], told["detail_vi"], told["fix_vi"])
+	if isIDGiven || (mayBeRecorded && told["retryable"] == true) {
+		noResult("CHƯA CÓ KẾT QUẢ:", reason)
+	}
+	fmt.Println("CHƯA VÀO SỔ:", reason)
 	os.Exit(1)
 }
 
@@ -124,13 +168,14 @@ func sign(content object, kind string) (jws, hash string) {
 
 // Check that the server's signed receipt matches the response.
 func receiptHolds(told object, hash string) bool {
-	parts := strings.Split(string(ask("GET", "/v1/receipts/"+hash+"?signed=true", "")), ".")
+	token := string(ask("GET", "/v1/receipts/"+hash+"?signed=true", ""))
+	if !regexp.MustCompile(`^[\w-]+\.[\w-]+\.[\w-]+$`).MatchString(token) {
+		noResult("CHƯA LẤY ĐƯỢC biên nhận / the receipt could not be fetched")
+	}
+	parts := strings.Split(token, ".")
 	key, isEd := must(x509.ParsePKIXPublicKey(pemOf("DOOR_KEY"))).(ed25519.PublicKey)
 	if !isEd {
 		fail("CHƯA KIỂM ĐƯỢC biên nhận: mẫu này chỉ kiểm khóa cổng Ed25519; hãy dùng thidua receipt check")
-	}
-	if len(parts) != 3 {
-		return false
 	}
 	signature, fault := b64u.DecodeString(parts[2])
 	if fault != nil || !ed25519.Verify(key, []byte(parts[0]+"."+parts[1]), signature) {
@@ -163,9 +208,16 @@ func main() {
 		fail("LỖI / error:", errors.New("TYPE is like thidua.pledges.pledge-signed.v1"))
 	}
 
-	known := read(ask("GET", "/v1/keys/"+env("KID")+"/head?service="+parts[1], ""))
+	id := make([]byte, 16)
+	must(rand.Read(id))
+	eventID = fmt.Sprintf("%x", id)
+	if isIDGiven {
+		eventID = os.Args[4]
+	}
+
+	known := answer("GET", "/v1/keys/"+env("KID")+"/head?service="+parts[1], "")
 	if known["heads"] == nil {
-		notInTheLog(known)
+		notDecided(known)
 	}
 	head := known["heads"].(object)[parts[1]].(object)
 	seq := must(head["seq"].(json.Number).Int64())
@@ -173,21 +225,17 @@ func main() {
 	if prev == "" {
 		prev = sha256u("")
 	}
-	id := make([]byte, 16)
-	must(rand.Read(id))
 	event := object{
-		"specversion": "1.0", "id": fmt.Sprintf("%x", id), "source": env("SOURCE"), "type": kind, "subject": subject,
+		"specversion": "1.0", "id": eventID, "source": env("SOURCE"), "type": kind, "subject": subject,
 		"time": time.Now().UTC().Format(time.RFC3339), "datacontenttype": "application/json",
 		"aud": env("ORIGIN"), "seq": seq + 1, "prev": prev, "data": data,
 	}
-	if len(os.Args) == 5 {
-		event["id"] = os.Args[4]
-	}
 	jws, hash := sign(event, "thidua-event+jws")
 
-	told := read(ask("POST", "/v1/events", jws))
+	mayBeRecorded = true
+	told := answer("POST", "/v1/events", jws)
 	if told["position"] == nil {
-		notInTheLog(told)
+		notDecided(told)
 	}
 	recorded := told["outcome"] == "recorded"
 	if recorded {

@@ -3,7 +3,8 @@
 //     java Publish.java TYPE SUBJECT DATA.json [ID]
 //
 // THIDUA_URL, THIDUA_ORIGIN, THIDUA_KEY (PEM), THIDUA_KID, THIDUA_SOURCE, THIDUA_DOOR_KEY (PEM): docs/other-languages.md.
-// Kết thúc / exit: 0 đã ghi / recorded, 3 bị từ chối / refused, 1 chưa vào sổ / not in the log.
+// Kết thúc / exit: 0 đã ghi / recorded, 3 bị từ chối / refused, 1 chưa có kết quả / no result.
+// Nếu chưa rõ kết quả, mẫu in lệnh gửi lại với cùng ID. / If the outcome is unknown, it prints the command that repeats the ID.
 // Mẫu này không tự chống gửi trùng, không thử lại khi tiến trình khác dùng cùng khóa, không chuẩn hóa chữ về NFC.
 // It does not recognise a repeated run, retry when another worker uses the key, or normalise text to NFC.
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -37,6 +38,9 @@ public class Publish {
     static final BigInteger N = new BigInteger("ffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551", 16);
     static final PrintStream OUT = new PrintStream(System.out, true, UTF_8);
     static final HttpClient HTTP = HttpClient.newHttpClient();
+    // The log records each ID of a source once, so a repeat with the same ID is harmless.
+    static boolean isIdGiven, mayBeRecorded;
+    static String repeat;
 
     static String env(String name) { return System.getenv("THIDUA_" + name); }
     static String b64u(byte[] raw) { return Base64.getUrlEncoder().withoutPadding().encodeToString(raw); }
@@ -69,15 +73,28 @@ public class Publish {
         try {
             return HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString(UTF_8)).body();
         } catch (IOException error) {
-            OUT.println("KHÔNG NỐI ĐƯỢC cổng tiếp nhận " + env("URL") + ": " + error);
-            System.exit(1);
+            noResult("KHÔNG NỐI ĐƯỢC cổng tiếp nhận " + env("URL") + ": " + error);
             throw error;
         }
     }
 
-    static void notInTheLog(String told) {
-        OUT.println("CHƯA VÀO SỔ: " + member("title_vi", told) + ". " + member("detail_vi", told));
-        OUT.println("Cách sửa: " + member("fix_vi", told) + member("receipt", told));
+    static void noResult(String reason) {
+        OUT.println(reason);
+        if (mayBeRecorded) {
+            OUT.println("Sự kiện CÓ THỂ ĐÃ ĐƯỢC GHI. Lệnh sau gửi lại mà không ghi hai lần; nếu bị từ chối vì trùng ID thì lần trước đã vào sổ.");
+            OUT.println("The event MAY HAVE BEEN RECORDED. This command never records it twice; a refusal for its ID means that it was logged before:");
+            OUT.println(repeat);
+        }
+        System.exit(1);
+    }
+
+    /** Only the door's own final refusal shows that nothing was written, and it says nothing about an earlier run. */
+    static void notDecided(String told) {
+        if (!member("type", told).equals("/v1/refusals/" + member("code", told)))
+            noResult("CHƯA CÓ KẾT QUẢ của cổng tiếp nhận / no result from the door " + env("URL"));
+        String reason = member("title_vi", told) + ". " + member("detail_vi", told) + "\nCách sửa: " + member("fix_vi", told);
+        if (isIdGiven || (mayBeRecorded && told.matches("(?s).*\"retryable\": ?true.*"))) noResult("CHƯA CÓ KẾT QUẢ: " + reason);
+        OUT.println("CHƯA VÀO SỔ: " + reason);
         System.exit(1);
     }
 
@@ -105,13 +122,14 @@ public class Publish {
 
     /** Check that the server's signed receipt matches the response. */
     static boolean receiptHolds(String told, String hash) throws Exception {
-        String[] parts = ask("/v1/receipts/" + hash + "?signed=true", null).split("\\.");
+        String token = ask("/v1/receipts/" + hash + "?signed=true", null);
+        if (!token.matches("[\\w-]+\\.[\\w-]+\\.[\\w-]+")) noResult("CHƯA LẤY ĐƯỢC biên nhận / the receipt could not be fetched");
+        String[] parts = token.split("\\.");
         // The DER of every Ed25519 public key starts with the same 12 bytes.
         if (!b64u(pem("DOOR_KEY")).startsWith("MCowBQYDK2VwAyEA")) {
             OUT.println("CHƯA KIỂM ĐƯỢC biên nhận: mẫu này chỉ kiểm khóa cổng Ed25519; hãy dùng thidua receipt check");
             System.exit(1);
         }
-        if (parts.length != 3) return false;
         Signature signature = Signature.getInstance("Ed25519");
         signature.initVerify(KeyFactory.getInstance("Ed25519").generatePublic(new X509EncodedKeySpec(pem("DOOR_KEY"))));
         signature.update((parts[0] + "." + parts[1]).getBytes(UTF_8));
@@ -146,9 +164,12 @@ public class Publish {
         String type = args[0], subject = args[1], data = Files.readString(Path.of(args[2]));
         String id = args.length == 4 ? args[3] : UUID.randomUUID().toString();
         if (!id.matches("[A-Za-z0-9._:/-]{1,64}")) throw new Exception("ID gồm 1–64 ký tự / ID has 1 to 64 of A-Za-z0-9._:/-");
+        isIdGiven = mayBeRecorded = args.length == 4;
+        repeat = String.join(" ", Stream.of("java", System.getProperty("jdk.launcher.sourcefile", "Publish"), type, subject, args[2], id)
+            .map(word -> "'" + word.replace("'", "'\\''") + "'").toList());
         String service = type.split("\\.")[1];
         String head = ask("/v1/keys/" + env("KID") + "/head?service=" + service, null);
-        if (member("seq", head).isEmpty()) notInTheLog(head);
+        if (member("seq", head).isEmpty()) notDecided(head);
         String prev = member("hash", head).isEmpty() ? sha256u("") : member("hash", head);
         String event = """
             {"specversion":"1.0","id":"%s","source":"%s","type":"%s","subject":"%s","time":"%s",\
@@ -158,10 +179,11 @@ public class Publish {
         String jws = sign(event, "thidua-event+jws");
         String hash = sha256u(jws.substring(0, jws.lastIndexOf('.')));
 
+        mayBeRecorded = true;
         String told = ask("/v1/events", jws);
         String position = member("position", told);
         boolean recorded = member("outcome", told).equals("recorded");
-        if (position.isEmpty()) notInTheLog(told);
+        if (position.isEmpty()) notDecided(told);
         if (recorded) OUT.println("ĐÃ GHI NHẬN tại vị trí " + position + ", lúc " + member("rx", told) + ".");
         else {
             OUT.println("BỊ TỪ CHỐI tại vị trí " + position + ": " + member("title_vi", told) + ". " + member("detail_vi", told));

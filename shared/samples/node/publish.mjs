@@ -3,7 +3,8 @@
 //     node publish.mjs TYPE SUBJECT DATA.json [ID]
 //
 // THIDUA_URL, THIDUA_ORIGIN, THIDUA_KEY (PEM), THIDUA_KID, THIDUA_SOURCE, THIDUA_DOOR_KEY (PEM): docs/other-languages.md.
-// Kết thúc / exit: 0 đã ghi / recorded, 3 bị từ chối / refused, 1 chưa vào sổ / not in the log.
+// Kết thúc / exit: 0 đã ghi / recorded, 3 bị từ chối / refused, 1 chưa có kết quả / no result.
+// Nếu chưa rõ kết quả, mẫu in lệnh gửi lại với cùng ID. / If the outcome is unknown, it prints the command that repeats the ID.
 // Mẫu này không tự chống gửi trùng, không thử lại khi tiến trình khác dùng cùng khóa, không chuẩn hóa chữ về NFC.
 // It does not recognise a repeated run, retry when another worker uses the key, or normalise text to NFC.
 import { createHash, createPublicKey, randomUUID, sign, verify } from "node:crypto";
@@ -21,6 +22,9 @@ const missing = Object.keys(needed).filter((name) => !needed[name]);
 if (missing.length) throw new Error(`CHƯA ĐẶT / not set: ${missing.join(", ")}`);
 const [type, subject, file, id = randomUUID()] = process.argv.slice(2);
 const service = type.split(".")[1];
+// The log records each ID of a source once, so a repeat with the same ID is harmless.
+const isIdGiven = process.argv.length === 6;
+let mayBeRecorded = isIdGiven;
 
 const b64u = (raw) => Buffer.from(raw).toString("base64url");
 const sha256u = (raw) => createHash("sha256").update(raw).digest("base64url");
@@ -32,16 +36,38 @@ async function ask(path, options = {}) {
   const session = signed({ aud: THIDUA_ORIGIN, exp: Math.floor(Date.now() / 1000) + 600 }, "thidua-session+jws");
   const headers = { ...options.headers, "Thidua-Access": session.jws };
   try {
-    return await (await fetch(THIDUA_URL.replace(/\/$/, "") + path, { ...options, headers })).text();
+    return await (await fetch(THIDUA_URL.replace(/\/$/, "") + path, { ...options, headers, redirect: "manual" })).text();
   } catch (error) {
-    console.error(`KHÔNG NỐI ĐƯỢC cổng tiếp nhận ${THIDUA_URL}: ${error.cause ?? error}`);
-    process.exit(1);
+    noResult(`KHÔNG NỐI ĐƯỢC cổng tiếp nhận ${THIDUA_URL}: ${error.cause ?? error}`);
   }
 }
 
-function notInTheLog(told) {
-  console.log(`CHƯA VÀO SỔ: ${told.title_vi ?? "chưa xét xong"}. ${told.detail_vi ?? ""}`);
-  console.log(`Cách sửa: ${told.fix_vi ?? `hỏi lại tại ${told.receipt}`}`);
+// A gateway may answer in the door's place, with any text.
+async function answer(path, options) {
+  const text = await ask(path, options);
+  try {
+    return JSON.parse(text) ?? {};
+  } catch {
+    return {};
+  }
+}
+
+function noResult(reason) {
+  console.log(reason);
+  if (mayBeRecorded) {
+    console.log("Sự kiện CÓ THỂ ĐÃ ĐƯỢC GHI. Lệnh sau gửi lại mà không ghi hai lần; nếu bị từ chối vì trùng ID thì lần trước đã vào sổ.");
+    console.log("The event MAY HAVE BEEN RECORDED. This command never records it twice; a refusal for its ID means that it was logged before:");
+    console.log(["node", ...process.argv.slice(1, 5), id].map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(" "));
+  }
+  process.exit(1);
+}
+
+// Only the door's own final refusal shows that nothing was written, and it says nothing about an earlier run.
+function notDecided(told) {
+  if (told.type !== `/v1/refusals/${told.code}`) noResult(`CHƯA CÓ KẾT QUẢ của cổng tiếp nhận / no result from the door ${THIDUA_URL}`);
+  const reason = `${told.title_vi}. ${told.detail_vi}\nCách sửa: ${told.fix_vi}`;
+  if (isIdGiven || (mayBeRecorded && told.retryable)) noResult(`CHƯA CÓ KẾT QUẢ: ${reason}`);
+  console.log(`CHƯA VÀO SỔ: ${reason}`);
   process.exit(1);
 }
 
@@ -62,21 +88,23 @@ function signed(content, typ) {
 
 // Check that the server's signed receipt matches the response.
 async function receiptHolds(told, hash) {
-  const [header, payload, signature] = (await ask(`/v1/receipts/${hash}?signed=true`)).split(".");
+  const token = await ask(`/v1/receipts/${hash}?signed=true`);
+  if (!/^[\w-]+\.[\w-]+\.[\w-]+$/.test(token)) noResult("CHƯA LẤY ĐƯỢC biên nhận / the receipt could not be fetched");
+  const [header, payload, signature] = token.split(".");
   const key = createPublicKey(readFileSync(THIDUA_DOOR_KEY));
   if (key.asymmetricKeyType !== "ed25519") {
     console.error("CHƯA KIỂM ĐƯỢC biên nhận: mẫu này chỉ kiểm khóa cổng Ed25519; hãy dùng thidua receipt check");
     process.exit(1);
   }
-  if (!verify(null, Buffer.from(`${header}.${payload}`), key, Buffer.from(signature ?? "", "base64url"))) return false;
+  if (!verify(null, Buffer.from(`${header}.${payload}`), key, Buffer.from(signature, "base64url"))) return false;
   const receipt = unjson(payload);
   const wanted = { ...told, hash, origin: THIDUA_ORIGIN };
   const members = ["hash", "origin", "position", "entry_hash", "outcome"];
   return unjson(header).typ === "thidua-receipt+jws" && told.hash === hash && members.every((name) => receipt[name] === wanted[name]);
 }
 
-const asked = JSON.parse(await ask(`/v1/keys/${THIDUA_KID}/head?service=${service}`));
-const head = asked.heads?.[service] ?? notInTheLog(asked);
+const asked = await answer(`/v1/keys/${THIDUA_KID}/head?service=${service}`);
+const head = asked.heads?.[service] ?? notDecided(asked);
 const event = {
   specversion: "1.0",
   id,
@@ -92,9 +120,10 @@ const event = {
 };
 const { jws: body, hash } = signed(event, "thidua-event+jws");
 const headers = { "Content-Type": "application/jose", Prefer: "wait=10" };
-const told = JSON.parse(await ask("/v1/events", { method: "POST", headers, body }));
+mayBeRecorded = true;
+const told = await answer("/v1/events", { method: "POST", headers, body });
 
-if (told.position === undefined) notInTheLog(told);
+if (told.position === undefined) notDecided(told);
 if (told.outcome === "recorded") console.log(`ĐÃ GHI NHẬN tại vị trí ${told.position}, lúc ${told.rx}.`);
 else console.log(`BỊ TỪ CHỐI tại vị trí ${told.position}: ${told.title_vi}. ${told.detail_vi}\nCách sửa: ${told.fix_vi}`);
 if (!(await receiptHolds(told, hash))) {

@@ -4,7 +4,7 @@
 //
 // THIDUA_REDIS host:port, THIDUA_REDIS_PASSWORD (tệp / file), THIDUA_HEADS (tệp giữ đầu chuỗi / file that keeps the chain's
 // heads), THIDUA_ORIGIN, THIDUA_KEY (PEM), THIDUA_KID, THIDUA_SOURCE: docs/other-languages.md.
-// Kết thúc / exit: 0 đã ghi / recorded, 3 bị từ chối / refused, 1 chưa vào sổ / not in the log.
+// Kết thúc / exit: 0 đã ghi / recorded, 3 bị từ chối / refused, 1 chưa có kết quả / no result.
 // Mẫu này không tự chống gửi trùng, không thử lại khi tiến trình khác dùng cùng khóa, không chuẩn hóa chữ về NFC.
 // It does not recognise a repeated run, retry when another worker uses the key, or normalise text to NFC.
 import { createHash, randomUUID, sign } from "node:crypto";
@@ -128,7 +128,8 @@ while (receipt === undefined && Date.now() < deadline) {
 socket.end();
 
 if (receipt === undefined) {
-  console.log("CHƯA CÓ BIÊN NHẬN sau 10 giây: hãy gửi lại chính sự kiện này");
+  console.log("CHƯA CÓ BIÊN NHẬN sau 10 giây. Sự kiện CÓ THỂ ĐÃ ĐƯỢC GHI hoặc còn chờ xét; hãy kiểm tra trước khi gửi lại.");
+  console.log(`No receipt yet. The event MAY HAVE BEEN RECORDED or may still be waiting; check before you send it again:\nthidua receipt show ${hash}`);
   process.exitCode = 1;
 } else if (receipt.answer !== undefined) {
   const told = JSON.parse(receipt.answer);
