@@ -98,7 +98,8 @@ def test_a_publishers_settings_name_the_certificate_and_token_that_its_client_sh
     )
 
     with closing(find_identity({}, {}, tmp_path).door()) as door:
-        headers = door.status()["headers"]
+        # The stand-in echoes the request, which the client would not take for a status.
+        headers = door._http.get("/v1/status").json()["headers"]
 
     assert common_name(headers["x-client-subject"]) == "LCA"
     assert headers["authorization"] == "Bearer k9-f3xq-very-long-token"

@@ -96,6 +96,8 @@ class InProcessServer(PureDoor):
             reply = self.send(jws, arrival=self.now)
             self.seal()
             document = {**reply.document, "position": before + 1, "hash": event_hash}
+            if code := document.get("code"):
+                document["type"] = f"/v1/refusals/{code}"
             self.said[event_hash] = Reply(200, document)
         return self.said[event_hash]
 
