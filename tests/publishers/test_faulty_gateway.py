@@ -21,7 +21,7 @@ import pytest
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import RECORD
 from services.tools.runtime.proxy import serve_proxy
-from tests.clock import real_now
+from tests.clock import LAST_YEAR
 from tests.docs.test_pages import commands, options
 from tests.door.evidence.files import PDF
 from tests.publishers.gateway import (
@@ -139,7 +139,7 @@ def key_rotate(user):
 def key_leaked(user):
     user.site.register(f"LCA/leaked-{user.name}", "leaked.pem")
     key = user.own_key()
-    arguments = [f"LCA/leaked-{user.name}", "--since", real_now().date(), *key]
+    arguments = [f"LCA/leaked-{user.name}", "--since", f"{LAST_YEAR}-01-01", *key]
     wait_until(lambda: user.run("key", "leaked", *arguments)[0] == 0, "the key on the pages")
     return Call([*arguments, "--yes"], 1)
 
