@@ -50,6 +50,11 @@ def questions(account):
     return [question.problem.describe(False) for question in account.doubts]
 
 
+def choices(review):
+    """Return the controls that the user must set, because nothing is preselected."""
+    return [doubt for doubt in review.doubts.values() if not doubt.guess]
+
+
 def read_criteria(account):
     tables = criteria.find_scoring_tables(account, {*MEMBERS.values()}.__contains__)
     return criteria.read_criteria(CriteriaOutline.of_tables(tables)) if tables else None
@@ -92,5 +97,5 @@ def read_scores(account, table=None, members=MEMBERS, signer=None):
     )
     for sheet in sheets:
         scores.read(sheet)
-    scores.check_ranks(dict)
+    scores.check_figures(dict)
     return {key: entry.value for key, entry in scores.entries.items()}

@@ -104,10 +104,13 @@ class Problem(NamedTuple):
     refusal: str = ""
     """The code of the refusal that the message explains, if any."""
 
-    def describe(self, english: bool) -> str:
-        """Return the message, preceded by the cell's address."""
+    def describe(self, english: bool, known: Cell | None = None) -> str:
+        """Return the message, preceded by the cell's address unless that is the *known* cell."""
         message = self.en if english else self.vi
-        return f"{self.place.address(english)}: {message}" if self.place else message
+        if self.place is None or self.place == known:
+            return message
+        address = self.place.address(english, known.grid if known else None)
+        return f"({address}) {message}" if known else f"{address}: {message}"
 
 
 class CellError(Exception):

@@ -111,6 +111,7 @@ _UP_TO: Final = re.compile(r"\b(?:tối đa|không quá|đến) \d", re.IGNORECA
 _OWN_CODE: Final = re.compile(r"(?![IVX]+\b)[^\W\d]{2,}[ .-]?\d")
 """A code such as TC1, as opposed to a number of an outline."""
 _ZERO: Final = Decimal(0)
+_ROWS: Final = "cac-dong"
 
 
 class ParsedCriteria(NamedTuple):
@@ -172,7 +173,7 @@ class _CriteriaReader:
             node: [*describe_extras(source[node].extras), *source[node].guidance]
             for node in self._root.walk()
         }
-        self._capped: dict[Node, Decimal] = {}
+        self._capped: list[Node] = []
         self._is_doubtful = False
         """Whether a question about a criterion makes the sums meaningless."""
 
@@ -182,8 +183,8 @@ class _CriteriaReader:
         self._read_bonus_column()
         total = self._resolve_children(self._root)
         is_confirmed = self._check_totals(total)
-        self._check_caps(is_confirmed=is_confirmed)
-        if not is_confirmed:
+        # Under a ceiling, a subtotal that counts twice leaves the table's total right.
+        if not is_confirmed or not all(self._source[node].is_cap for node in self._capped):
             self._check_unnumbered_sums()
         criteria = tuple(self._iter_criteria())
         if not criteria and not self._account.doubts:
@@ -412,18 +413,37 @@ class _CriteriaReader:
                 f"Tên tiêu chí ghi {format_number(item.points_in_name)} điểm, còn ô này ghi {format_number(maximum)}.",
                 f"The name says {item.points_in_name.normalize():f} points, but this cell says {maximum.normalize():f}.",
             )
-            self._account.confirm(problem, "Lấy số trong ô", "Use the cell's")
+            self._account.confirm(problem, "Lấy số trong ô", "Use the cell's", is_safe=False)
         if maximum < 0:
             self._ask(
                 item.points_cell.problem(
                     "Điểm tối đa không được âm.", "A maximum cannot be negative."
                 )
             )
-        elif self._children[node] and below > maximum:
-            self._capped[node] = below
-        elif self._children[node] and below < maximum and not self._is_doubtful:
-            self._ask(_wrong_sum(item.points_cell, maximum, below))
+        elif self._children[node] and below != maximum:
+            if self._takes_rows(node, maximum, below):
+                return below
+            if below > maximum:
+                self._capped.append(node)
         return maximum
+
+    def _takes_rows(self, node: Node, stated: Decimal, below: Decimal) -> bool:
+        """Ask about a heading that differs from the sum of its rows, unless its own words make it their ceiling."""
+        item, options = self._source[node], {_ROWS: _take_rows(below)}
+        if below > stated:
+            vi = f"chỉ tính tối đa {format_number(stated)} điểm"
+            en = f"count up to {stated.normalize():f} points"
+            if item.is_cap and all(self._sums[child] <= stated for child in self._children[node]):
+                self._account.note(
+                    f"Các dòng của “{quoted(item.name)}” cộng lại được {format_number(below)} điểm, nhưng {vi}.",
+                    f"The rows of “{quoted(item.name)}” add up to {below.normalize():f}, but {en}.",
+                )
+                return False
+            options["toi-da"] = Word(f"Mục này {vi}", f"They {en}")
+        if self._is_doubtful:
+            return False
+        problem = _wrong_sum(item.points_cell, stated, below)
+        return self._account.ask(problem, options, guess="") == _ROWS
 
     def _rows_are_levels(self, node: Node) -> bool:
         """Return whether the rows under a criterion are alternative scores or remarks, and not parts that add up."""
@@ -492,11 +512,7 @@ class _CriteriaReader:
                 self._account.ask(item.fault)
             elif item.points is not None and item.points not in possible:
                 problem = _wrong_sum(item.points_cell, item.points, total)
-                self._account.confirm(
-                    problem,
-                    f"Lấy tổng {format_number(total)}",
-                    f"Use the total of {total.normalize():f}",
-                )
+                self._account.ask(problem, {_ROWS: _take_rows(total)}, guess="")
         return is_confirmed
 
     def _check_unnumbered_sums(self) -> None:
@@ -518,27 +534,6 @@ class _CriteriaReader:
                         f"“{quoted(item.name)}” equals the sum of the rows next to it. If it is their heading or total, leave it out.",
                     )
                     self._account.confirm(problem, "Đây là một tiêu chí", "It is a criterion")
-
-    def _check_caps(self, *, is_confirmed: bool) -> None:
-        """Accept a heading below the sum of its rows if its wording or the table's total shows that it is a cap."""
-        for node, below in self._capped.items():
-            item, cap = self._source[node], self._sums[node]
-            fits = all(self._sums[child] <= cap for child in self._children[node])
-            vi, en = (
-                f"chỉ tính tối đa {format_number(cap)} điểm",
-                f"count up to {cap.normalize():f} points",
-            )
-            if fits and (item.is_cap or is_confirmed):
-                self._account.note(
-                    f"Các dòng của “{quoted(item.name)}” cộng lại được {format_number(below)} điểm, nhưng {vi}.",
-                    f"The rows of “{quoted(item.name)}” add up to {below.normalize():f}, but {en}.",
-                )
-            elif not self._is_doubtful:
-                self._account.confirm(
-                    _wrong_sum(item.points_cell, cap, below),
-                    f"Đúng: mục này {vi}",
-                    f"Right: they {en}",
-                )
 
     @property
     def _prefix(self) -> str:
@@ -660,6 +655,13 @@ def _invalid_criterion(item: Item, fault: FormFault) -> Problem:
     return item.number_cell.problem(
         "Hãy đánh số như I, 1.2 hoặc a), nhiều nhất năm cấp.",
         "Number it like I, 1.2 or a), with at most five levels.",
+    )
+
+
+def _take_rows(points: Decimal) -> Word:
+    return Word(
+        f"Lấy tổng các dòng: {format_number(points)} điểm",
+        f"Use the rows' sum of {points.normalize():f} points",
     )
 
 

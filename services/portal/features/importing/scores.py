@@ -6,6 +6,7 @@ import re
 from collections import defaultdict
 from contextlib import suppress
 from decimal import Decimal
+from functools import cache
 from textwrap import shorten
 from typing import TYPE_CHECKING, Final, NamedTuple
 
@@ -24,6 +25,7 @@ from services.portal.features.importing.score_layouts import (
     EXTRA_PHRASES,
     EXTRAS,
     NOTE,
+    SIDES,
     VALUE,
 )
 from services.portal.features.scoring.score_column import AGREED, OWN
@@ -34,10 +36,10 @@ from thidua.excel.faults import quoted
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
+    from collections.abc import Callable, Iterator, Mapping, Sequence
 
     from services.portal.core.tables.account import Account
-    from services.portal.core.tables.cells import Cell
+    from services.portal.core.tables.cells import Cell, Problem
     from services.portal.core.tables.numbering import Node
     from services.portal.features.importing.outline import CriteriaOutline, Item
     from services.portal.features.importing.score_layouts import Sheet
@@ -84,7 +86,9 @@ class Scores:
         self.totals: dict[tuple[str, str], Decimal] = {}
         self.points: dict[tuple[str, str], dict[str, Decimal]] = defaultdict(dict)
         self.extras: dict[tuple[str, str], dict[str, Decimal]] = defaultdict(dict)
-        self.stated_ranks: dict[tuple[str, str], Entry] = {}
+        self.stated_ranks: dict[tuple[str, str], tuple[Decimal, Cell]] = {}
+        self.disagreements: dict[str, list[Problem]] = defaultdict(list)
+        """Each unit's stated figures that differ from what its rows give."""
 
     def read(self, sheet: Sheet) -> None:
         """Add a sheet's values."""
@@ -184,29 +188,74 @@ class Scores:
             if self.account.ask(problem, options, guess="") == "nay":
                 self.entries[key] = Entry(value, cell)
 
-    def check_ranks(self, break_ties: Callable[[], Mapping[str, int]]) -> None:
-        """Compare the file's ranks with the order of the totals; *break_ties* gives the year's ranks."""
+    def rank(self, unit: str, side: str) -> int | None:
+        """Return a unit's place by its total, which tied units share, if there are others to compare it with."""
+        own, totals = self.totals.get((unit, side)), self._totals_of(side)
+        if own is None or len(totals) == 1:
+            return None
+        return 1 + sum(total > own for total in totals)
+
+    def _totals_of(self, side: str) -> list[Decimal]:
+        return [total for (_, other), total in self.totals.items() if other == side]
+
+    def check_figures(
+        self, break_ties: Callable[[], Mapping[str, int]], name: Callable[[str], str] = str
+    ) -> None:
+        """Make the user choose, once for each unit whose stated sums or rank disagree. *break_ties* gives the year's ranks."""
         if self.account.doubts:
             # An answer may still change the totals, or add a unit.
             return
-        ranks: Mapping[str, int] | None = None
-        for (unit, side), (stated, cell) in self.stated_ranks.items():
-            totals = [total for (_, other), total in self.totals.items() if other == side]
-            own = self.totals.get((unit, side))
-            if own is None or len(totals) == 1:
-                continue
-            best = 1 + sum(total > own for total in totals)
-            possible = range(best, best + totals.count(own))
-            if len(possible) > 1 and side == AGREED:
-                ranks = break_ties() if ranks is None else ranks
-                if ranks.get(unit) in possible:
-                    possible = range(ranks[unit], ranks[unit] + 1)
-            if stated not in possible:
-                problem = cell.problem(
-                    f"Tệp ghi hạng {cell.text}, nhưng theo điểm là hạng {possible[0]}.",
-                    f"The file says rank {cell.text}, but the points give rank {possible[0]}.",
+        ranks = cache(break_ties)
+        for unit, side in self.stated_ranks:
+            self._check_rank(unit, side, ranks)
+        for unit, problems in self.disagreements.items():
+            self._ask_about_unit(unit, name(unit), problems)
+
+    def _check_rank(self, unit: str, side: str, ranks: Callable[[], Mapping[str, int]]) -> None:
+        if (best := self.rank(unit, side)) is None:
+            return
+        stated, cell = self.stated_ranks[unit, side]
+        own, totals = self.totals[unit, side], self._totals_of(side)
+        places = range(best, best + totals.count(own))
+        # After a tie, some offices go on with the next number: 1, 1, 2.
+        without_gaps = 1 + len({total for total in totals if total > own})
+        is_right = stated in {*places, without_gaps}
+        if len(places) > 1 and side == AGREED and ranks().get(unit) in places:
+            best = ranks()[unit]
+            is_right = is_right and not any(
+                ranks().get(other, best) < best and its_rank > stated
+                for (other, its_side), (its_rank, _) in self.stated_ranks.items()
+                if its_side == side and self.totals.get((other, side)) == own
+            )
+            if is_right and stated != best:
+                self.account.note(
+                    "Các đơn vị bằng điểm được xếp hạng theo quy chế của năm, không theo số hạng trong tệp.",
+                    "Tied units are ranked by the year's rules, and not as the file numbers them.",
                 )
-                self.account.confirm(problem, "Lấy hạng theo điểm", "Rank by the points")
+        if not is_right:
+            problem = cell.problem(
+                f"Tệp ghi hạng {cell.text}, nhưng theo điểm là hạng {best}.",
+                f"The file says rank {cell.text}, but the points give rank {best}.",
+            )
+            self.disagreements[unit].append(problem)
+
+    def _ask_about_unit(self, unit: str, name: str, problems: Sequence[Problem]) -> None:
+        first = problems[0]
+        vi, en = (
+            dict.fromkeys(one.describe(english, first.place) for one in problems)
+            for english in (False, True)
+        )
+        message = first._replace(vi=f"{name}: {' '.join(vi)}", en=f"{name}: {' '.join(en)}")
+        results = "; ".join(
+            format_number(self.totals[unit, side]) for side in SIDES if (unit, side) in self.totals
+        )
+        take = Word(
+            f"Lấy điểm của từng tiêu chí (tổng {results}) và xếp hạng theo điểm đó",
+            f"Use each criterion's points (in all {results}) and rank by them",
+        )
+        key = f"hoi/{digest(message.en, take.en)}"
+        for problem in problems:
+            self.account.ask(message._replace(place=problem.place), {YES: take}, key, "")
 
 
 def _section_called(name: str, table: ScoringTableV5) -> str:
@@ -342,7 +391,7 @@ class _Column:
         self._sums: dict[Node, Decimal] = {}
         self._extras = {"bonus": _ZERO, "minus": _ZERO}
         self._is_doubtful = False
-        """Whether a question about a score makes the sums meaningless."""
+        """Whether a score is in doubt or left out, which explains a section without points."""
 
     def read(self, extras: Mapping[str, Mapping[Item, Cell]]) -> None:
         root, table = self._source.outline.root, self._table
@@ -377,11 +426,11 @@ class _Column:
                 *(() if is_last and "(" not in item.name else partial),
             }
             if item.kind == "rank":
-                self._scores.stated_ranks[self._unit, self._side] = Entry(stated, cell)
+                self._scores.stated_ranks[self._unit, self._side] = stated, cell
             elif stated not in possible:
                 section = self._sums.get(path[0], total) if path and not is_last else total
                 is_nearer = abs(section - stated) < abs(total - stated)
-                self._ask_about_sum(cell, stated, section if is_nearer else total)
+                self._note_wrong_sum(cell, stated, section if is_nearer else total)
 
     def _add_to_unit(self) -> None:
         """Update the unit's total, to which other sheets may have contributed."""
@@ -422,15 +471,15 @@ class _Column:
             self._account.ask(error.problem)
             return None
 
-    def _ask_about_sum(self, cell: Cell, stated: Decimal, actual: Decimal) -> None:
+    def _note_wrong_sum(self, cell: Cell, stated: Decimal, actual: Decimal) -> None:
         is_rounded = self._scores.rounding.explains((self._unit, self._side), stated - actual)
-        if not (self._is_doubtful or is_rounded):
+        if not is_rounded:
             vi, en = format_number(actual), f"{actual.normalize():f}"
             problem = cell.problem(
                 f"Tệp ghi {format_number(stated)} điểm, nhưng các tiêu chí cộng lại được {vi}.",
                 f"The file says {stated.normalize():f} points, but the criteria add up to {en}.",
             )
-            self._account.confirm(problem, f"Lấy {vi}", f"Use {en}")
+            self._scores.disagreements[self._unit].append(problem)
 
     def _read_node(self, node: Node) -> dict[str, Decimal]:
         """Read a line and the lines below it, and return the points of their criteria."""
@@ -467,7 +516,7 @@ class _Column:
                 _doubt_section_points(self._account, cell, quoted(item.name or node.code))
                 self._account.leave_out([cell])
             elif stated != self._sums[node]:
-                self._ask_about_sum(cell, stated, self._sums[node])
+                self._note_wrong_sum(cell, stated, self._sums[node])
         return found
 
     def _check_deduction(self, item: Item) -> None:
@@ -512,10 +561,10 @@ class _Column:
             return Entry(below, parts[0].cell) if parts else None
         if parts and abs(own) not in {abs(below), min(below, most or below)}:
             problem = self._cells[item].problem(
-                f"Tệp ghi {format_number(own)} điểm, nhưng các dòng bên dưới cộng lại được {format_number(below)}.",
-                f"The file says {own.normalize():f} points, but the rows below add up to {below.normalize():f}.",
+                f"Tệp ghi {format_number(own)} điểm, nhưng các dòng bên dưới cộng lại được {format_number(below)}; số được nhập là {format_number(own)}.",
+                f"The file says {own.normalize():f} points, but the rows below add up to {below.normalize():f}; {own.normalize():f} is imported.",
             )
-            self._account.confirm(problem, f"Lấy {format_number(own)}", f"Use {own.normalize():f}")
+            self._scores.disagreements[self._unit].append(problem)
         return Entry(own, self._cells[item])
 
     def _read_criterion(self, node: Node, line: CriterionV3 | None) -> dict[str, Decimal]:
@@ -609,7 +658,7 @@ class _Column:
             item, below = source[node], sum(map(add_up, node.children), _ZERO)
             own = values.get(item, _ZERO)
             if below and own not in {_ZERO, below}:
-                self._ask_about_sum(cells[item], own, below)
+                self._note_wrong_sum(cells[item], own, below)
             counted.extend([item] if own and not below else [])
             return below or own
 
@@ -619,7 +668,7 @@ class _Column:
             if values.get(item) and not counted:
                 counted, whole = [item], values[item]
             elif values.get(item) and values[item] not in {whole, *map(sums.get, path)}:
-                self._ask_about_sum(cells[item], values[item], whole)
+                self._note_wrong_sum(cells[item], values[item], whole)
         if kind == "minus":
             # A deduction that the line's score already reflects must not count twice.
             counted = [

@@ -822,7 +822,7 @@ def _ask_about_count(account: Account, cell: Cell, stated: str, found: int) -> N
         f"Tệp ghi {stated} đơn vị, nhưng đọc được {found}.",
         f"The file says {stated} units, but {found} were found.",
     )
-    account.confirm(problem, f"Nhập {found} đơn vị", f"Import {found} units")
+    account.confirm(problem, f"Nhập {found} đơn vị", f"Import {found} units", is_safe=False)
 
 
 def _first_words(row: Row) -> Cell:

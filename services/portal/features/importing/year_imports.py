@@ -274,7 +274,7 @@ def _preview_scores(year: YearEditor, account: Account) -> Preview:
             f"Tệp sẽ thay {replaced} ô đang có nội dung khác trong bản nháp chưa ký.",
             f"The file replaces different values in the unsigned draft. Cells affected: {replaced}.",
         )
-    scores.check_ranks(lambda: _ranks_with(year, changes, scores))
+    scores.check_figures(lambda: _ranks_with(year, changes, scores), year.formatter.name)
     _add_recorded_points(year, scores)
     if not values and not account.doubts:
         account.ask(
@@ -294,14 +294,21 @@ def _preview_scores(year: YearEditor, account: Account) -> Preview:
         )
         return _points(year, scores.totals[unit, side]) + partial
 
+    def place(unit: str) -> str:
+        ranks = ((label, scores.rank(unit, side)) for side, label in SIDES.items())
+        return "; ".join(f"{year.t(label.vi, label.en)}: {rank}" for label, rank in ranks if rank)
+
     return Preview(
         [
             (Word("Đơn vị", "Units"), len(listed)),
             (Word("Ô sẽ điền", "Cells to fill"), len(values)),
             *(_table_figures(year, table) if is_from_file else ()),
         ],
-        [Word("Đơn vị", "Unit"), *SIDES.values()],
-        [(year.formatter.name(unit), *(summary(unit, side) for side in SIDES)) for unit in listed],
+        [Word("Đơn vị", "Unit"), *SIDES.values(), Word("Thứ tự theo điểm", "Place by points")],
+        [
+            (year.formatter.name(unit), *(summary(unit, side) for side in SIDES), place(unit))
+            for unit in listed
+        ],
         {year.cycle: changes},
     )
 

@@ -135,10 +135,13 @@ def test_many_unknown_names_are_left_out_by_one_confirmation():
     assert answered(read_awards, source, "-") == [("XA", 2022, "Cờ")]
 
 
-def test_a_column_of_wrong_totals_is_one_highlight():
+def test_a_column_of_wrong_totals_is_one_choice_for_each_unit():
     source = "Đơn vị|Thu ngân sách|Tổng điểm\nSở Tài chính|50|51\nSở Xây dựng|55|57"
-    [shown] = SourceView(reviewed(scores, pasted(rows_of(source))), None).doubts
-    assert [cell.text for cell in shown.alike] == ["57"]
+    shown = SourceView(reviewed(scores, pasted(rows_of(source))), None).doubts
+    assert [(one.control.problem.place.text, one.chosen) for one in shown] == [
+        ("51", ""),
+        ("57", ""),
+    ]
 
 
 def test_a_list_of_awards_without_a_year_is_asked_for_one():

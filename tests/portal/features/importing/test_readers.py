@@ -150,7 +150,7 @@ III | Điểm trừ |
         "I=60 II=40",
     ),
     "a section that caps its rows": (
-        "TT | Nội dung | Điểm\nI | Sáng kiến | 10\n1 | Cấp tỉnh | 8\n2 | Cấp cơ sở | 6\nII | Khác | 90\n | Tổng cộng | 100",
+        "TT | Nội dung | Điểm\nI | Sáng kiến | Tối đa 10\n1 | Cấp tỉnh | 8\n2 | Cấp cơ sở | 6\nII | Khác | 90\n | Tổng cộng | 100",
         "I=10 I.1=8 I.2=6 II=90",
     ),
     "levels under a row without a maximum": (
@@ -546,8 +546,8 @@ II.1 | Phát động | 40 | 39 | 40
         ("| 39 |", "| 39 (tạm) |", "Ô D5: Không đọc được"),
         ("Phát động", "Việc khác", "Ô B5: “Việc khác” là tiêu chí nào"),
         ("| 40 | 39", "| 45 | 39", "Ô C5: Trong bảng chấm điểm của năm"),
-        ("| 87 |", "| 89 |", "Ô D7: Tệp ghi 89 điểm, nhưng các tiêu chí cộng lại được 87"),
-        ("| 2 | 1", "| 1 | 1", "Ô D8: Tệp ghi hạng 1, nhưng theo điểm là hạng 2"),
+        ("| 87 |", "| 89 |", "Ô D7: TC: Tệp ghi 89 điểm, nhưng các tiêu chí cộng lại được 87"),
+        ("| 2 | 1", "| 1 | 1", "Ô D8: TC: Tệp ghi hạng 1, nhưng theo điểm là hạng 2"),
         ("2025", "2024", "Ô A1: “BẢNG TỔNG HỢP ĐIỂM NĂM 2024"),
         ("SỐ 1", "SỐ 2", "Ô A1: Tiêu đề có vẻ ghi tên khác"),
         ("Sở KH&CN", "Phòng Xây dựng", "Ô E2: Cột “Phòng Xây dựng” là điểm của đơn vị nào?"),
