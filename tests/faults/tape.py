@@ -95,8 +95,8 @@ class TurningDoor(DoorClient):
         super().__init__(urls[0])
         self._doors = itertools.cycle([DoorClient(url) for url in urls])
 
-    def _request(self, method: str, path: str, **options: Any) -> Reply:
-        return next(self._doors)._request(method, path, **options)
+    def _request(self, *arguments: Any, **options: Any) -> Reply:
+        return next(self._doors)._request(*arguments, **options)
 
 
 def outcome(reply: Reply) -> str:
