@@ -152,6 +152,8 @@ def tie_with_a_changed_vote_and_a_departure(chair, mistaken, leaving, clock):
     leaving.look("left")
     assert barriers(leaving.page) == []
     leaving.go(re.compile("^Biểu quyết"))
+    # With one place to fill, the second tick replaces this one.
+    leaving.press(leaving.page.locator('[name="marks/BB"][value=yes]'))
     leaving.votes_for("CC")
     leaving.go("Về hội nghị")
 

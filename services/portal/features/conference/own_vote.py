@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, NamedTuple
 
 from services.ballots import queries as ballots
+from thidua.contracts.ballots import RollCallClosed
 
 if TYPE_CHECKING:
     from datetime import datetime
@@ -13,11 +14,17 @@ if TYPE_CHECKING:
 
 
 class OwnVote(NamedTuple):
-    """A unit's answers in a roll call. ``change_url`` is the form that changes them, if there is one."""
+    """
+    A unit's answers in a roll call.
+
+    ``change_url`` is the form that changes them, if there is one. ``may_close_at`` is the earliest closing, once
+    nobody's answer is awaited.
+    """
 
     ballot: ballots.Ballot
     answers: dict[str, str]
     change_url: str | None
+    may_close_at: datetime | None
 
 
 def own_votes(screen: Screen) -> list[OwnVote]:
@@ -34,8 +41,18 @@ def own_votes(screen: Screen) -> list[OwnVote]:
         answers = {unit: str(marks[unit]) for unit in marks if marks[unit] != "none"}
         tasks = screen.voting_tasks(ballot)
         url = screen.year.desk_url(tasks[0].name) if tasks else None
-        votes.append(OwnVote(ballot, answers, url))
+        votes.append(OwnVote(ballot, answers, url, _early_closing(screen, ballot)))
     return votes
+
+
+def _early_closing(screen: Screen, ballot: ballots.Ballot) -> datetime | None:
+    version = screen.year.judge_version
+    if ballot not in screen.state.ballots_at(screen.conference):
+        return None
+    if version < RollCallClosed.SINCE or ballots.units_awaited(ballot, screen.conference, version):
+        return None
+    earliest = ballots.earliest_closing(ballot, version)
+    return earliest and min(earliest, ballot.closes or earliest)
 
 
 def time_to_vote_after_leaving(screen: Screen) -> datetime | None:

@@ -181,7 +181,9 @@ def describe_input(
         if name in _CONTROL_FIELDS or words.given or words.made:
             continue
         label = formatter.t(words.vi, words.en)
-        if words.vi == words.en:
+        if path[:-1] == ["marks"]:
+            label = formatter.name(path[-1])
+        elif words.vi == words.en:
             label = formatter.t("Nội dung khác", "Other text")
         if code := "".join(typed.get("/".join((*path[:2], _CRITERION)), ())):
             label = f"{criteria.get(code, code)}, {label}"

@@ -1,7 +1,9 @@
 """What each reader of the conference's screen sees while delegates come, go and change their votes."""
 
+import re
 from datetime import timedelta
 
+import lxml.html
 import pytest
 import time_machine
 
@@ -17,7 +19,7 @@ from tests.portal.features.conference.hall import (
     take,
 )
 from tests.portal.features.conference.test_steps import half_a_minute_later, hands, open_first_vote
-from tests.portal.features.workspace.office import CYCLE
+from tests.portal.features.workspace.office import CYCLE, text_of
 from thidua.contracts import ballots as b
 
 
@@ -50,6 +52,26 @@ async def test_each_reader_sees_her_own_vote_and_nobody_a_total(authority, chair
     stage = await part(chair, "stage", "?chieu=1")
     assert stage.endswith("● AA ● BB ● CC ● DD ○ EE")
     assert "BB: tán thành BB" in await part(chair, "hands", "?chieu=1")
+
+
+async def test_a_voter_is_told_what_counts_until_when_and_that_a_late_change_does_not(
+    authority, chair
+):
+    voter = authority.unit("CC")
+    ballot = await open_first_vote(chair)
+    send(voter, b.VoteCast, ballot=ballot, marks={"DD": "yes"})
+    assert "Thời gian còn lại" in await part(voter, "own")
+    await take(chair, hands("BB", ["AA", "BB", "DD", "EE"]))
+    assert re.search(r"có thể kết thúc sau 0:[0-3]\d", await part(voter, "own"))
+    screen = await voter.client.get(f"/ban-lam-viec/CC/hoi-nghi/{CYCLE}")
+    [change] = lxml.html.fromstring(screen.text).xpath("//*[@id='own']//a/@href")
+    assert "tính là tán thành: Đơn vị DD" in text_of((await voter.client.get(change)).text)
+    with half_a_minute_later():
+        await take(chair)
+        assert "Cần 3 trong 5 phiếu (tính trên tổng số thành viên)" in await part(chair, "stage")
+        late = text_of((await voter.client.post(change, data={"marks/EE": "yes"})).text)
+    assert "không được ghi vào sổ và không được tính" in late
+    assert "Đơn vị EE: có" in late
 
 
 async def test_one_button_changes_one_units_attendance_and_only_once(authority, chair):

@@ -42,6 +42,11 @@ form.addEventListener("click", ({ target }) => {
   if (target.matches("[data-reason]")) form.elements.reason.value = target.textContent;
 });
 
+// These are not radio buttons, because a voter must be able to choose nobody again.
+form.querySelector('.slip[data-most="1"]')?.addEventListener("change", ({ currentTarget, target }) => {
+  for (const box of currentTarget.querySelectorAll(":checked")) box.checked = box === target;
+});
+
 form.addEventListener("submit", async (event) => {
   // The Enter key leads to the review, so that nobody votes by accident.
   if (event.defaultPrevented || event.submitter !== button) return;
