@@ -63,7 +63,8 @@ def check_log_length(stores: Stores, reason: str = REASON) -> Iterator[Damage]:
         f"Redis has {tail} of {known} entries, and {sealed} are sealed; restore it",
     )
     folder = stores.root / "redis" / "appendonlydir"
-    path = max(folder.glob("*.incr.aof"), default=folder) if tail else folder
+    commands = [*folder.glob("*.incr.aof"), *folder.parent.glob("*.aof")]
+    path = max(commands, default=folder) if tail else folder
     yield Damage(path, repair, REDIS_LOSS, fault)
 
 

@@ -6,15 +6,16 @@ import os
 import re
 import shutil
 from functools import partial
-from typing import TYPE_CHECKING, Final, Literal
+from typing import TYPE_CHECKING, Final
 
 from services.tools.operations.damage import Damage
 from services.tools.repair.stores import last_bytes, read_or_empty
 from thidua._language import both
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Callable, Iterator
     from pathlib import Path
+    from typing import BinaryIO
 
     from services.tools.repair.stores import Stores
 
@@ -28,6 +29,10 @@ _CHUNK: Final = 2**16
 
 def check_redis_files(stores: Stores) -> Iterator[Damage]:
     """Yield the damage that would stop Redis, or make it overwrite its commands."""
+    # Redis 6.2 has only this file. A later version moves it into the folder.
+    single = stores.root / "redis" / "appendonly.aof"
+    if single.exists():
+        yield from _check_commands(stores, single, partial(stores.set_aside, single))
     folder = stores.root / "redis" / "appendonlydir"
     manifest = folder / "appendonly.aof.manifest"
     start_empty = partial(_start_empty, stores, folder)
@@ -48,11 +53,16 @@ def check_redis_files(stores: Stores) -> Iterator[Damage]:
         if not _is_whole(path):
             yield Damage(path, start_empty, REDIS_LOSS)
             return
-    if not last.exists() or _scan(last, length := _length_without_zeros(last)) == "invalid":
-        yield Damage(last, start_empty, REDIS_LOSS)
-    # Under Compose Redis may be running, so deploy/redis/start cuts the zeros off.
-    elif length < last.stat().st_size and not stores.installation.is_compose:
-        yield Damage(last, partial(_cut, stores, last, length))
+    yield from _check_commands(stores, last, start_empty)
+
+
+def _check_commands(stores: Stores, path: Path, start_empty: Callable[[], None]) -> Iterator[Damage]:
+    length = _length_of_whole_writes(path) if path.exists() else None
+    if length is None:
+        yield Damage(path, start_empty, REDIS_LOSS)
+    # Under Compose Redis may be running, so deploy/redis/start cuts the file, by the same rule.
+    elif length < path.stat().st_size and not stores.installation.is_compose:
+        yield Damage(path, partial(_cut, stores, path, length))
 
 
 def _listed_files(manifest: Path) -> list[Path]:
@@ -81,30 +91,68 @@ def _is_whole(path: Path) -> bool:
         # A snapshot ends with this byte and a checksum of eight bytes.
         return is_snapshot and last_bytes(path, 9).startswith(b"\xff")
     # A file that Redis 6 wrote may hold a snapshot followed by commands.
-    return is_snapshot or _scan(path, path.stat().st_size) == "whole"
+    return is_snapshot or _length_of_whole_writes(path) == path.stat().st_size
 
 
-def _scan(path: Path, length: int) -> Literal["whole", "cut", "invalid"]:
-    """Read the first *length* bytes as commands. Redis itself drops a last one that is cut, which it never acknowledged."""
-    offset = arguments = 0
+def _length_of_whole_writes(path: Path) -> int | None:
+    """
+    Return where the last complete command or transaction ends, or ``None`` if cutting there could lose more than one write.
+
+    Redis never acknowledged a write that is unfinished. But its loader may drop only the last command and leave
+    the ``MULTI``, and the start after that would run the torn half together with the next transaction.
+    """
+    whole = 0
+    is_in_transaction = False
     with path.open("rb") as file:
-        while offset < length:
-            line = file.readline(min(_CHUNK, length - offset))
-            offset += len(line)
-            if not line.startswith(b"$" if arguments else (b"*", b"#")):
-                return "invalid"
-            if offset == length and not line.endswith(b"\n"):
-                return "cut"
-            if line.startswith(b"#"):
-                continue
-            if not line[1:-2].isdigit():
-                return "invalid"
-            if arguments:
-                offset = file.seek(min(offset + int(line[1:]) + len(b"\r\n"), length + 1))
-                arguments -= 1
-            else:
-                arguments = int(line[1:])
-    return "cut" if arguments or offset > length else "whole"
+        for name in _command_names(file, _length_without_zeros(path)):
+            if name is None or (name == b"MULTI" and is_in_transaction):
+                return None
+            is_in_transaction = name == b"MULTI" or (is_in_transaction and name != b"EXEC")
+            if not is_in_transaction:
+                whole = file.tell()
+        file.seek(whole)
+        return None if _may_hold_several_writes(file) else whole
+
+
+def _command_names(file: BinaryIO, length: int) -> Iterator[bytes | None]:
+    """Yield the name of each complete command in the first *length* bytes, and ``None`` for anything that is no command."""
+    name, arguments = b"", 0
+    while line := file.readline(min(_CHUNK, length - file.tell())):
+        if not line.startswith(b"$" if arguments else (b"*", b"#")):
+            yield None
+        elif line.startswith(b"#") or (file.tell() == length and not line.endswith(b"\n")):
+            continue
+        elif not line[1:-2].isdigit():
+            yield None
+        elif not arguments:
+            name, arguments = b"", int(line[1:])
+        else:
+            end = file.tell() + int(line[1:]) + len(b"\r\n")
+            if end > length:
+                return
+            name = name or file.readline(_CHUNK).rstrip().upper()
+            file.seek(end)
+            arguments -= 1
+            if not arguments:
+                yield name
+
+
+def _may_hold_several_writes(rest: BinaryIO) -> bool:
+    """
+    Return whether the unfinished end of a file has signs of a later write.
+
+    It is read as lines, because a damaged length makes all that follows look like one argument. Redis begins
+    with ``SELECT`` after each start, so the commands after that may have been acknowledged one by one.
+    """
+    seen = set()
+    for line in map(bytes.upper, rest):
+        if line == b"EXEC\r\n" or (line.startswith(b"*") and b"SELECT\r\n" in seen):
+            return True
+        if line in (b"MULTI\r\n", b"SELECT\r\n"):
+            if line in seen:
+                return True
+            seen.add(line)
+    return False
 
 
 def _length_without_zeros(path: Path) -> int:

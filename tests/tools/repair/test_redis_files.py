@@ -70,15 +70,6 @@ def test_zeros_are_cut_off_and_the_damaged_file_is_kept(data, start, tail):
     assert [kept.read_bytes() for kept in data.rglob("damaged/*/*")] == [damaged]
 
 
-def test_a_command_that_is_cut_anywhere_is_left_to_redis(data):
-    path = file_in(data, "*.incr.aof")
-    content = path.read_bytes()
-    for length in range(len(content)):
-        path.write_bytes(content[:length])
-        start_served(data)
-        assert path.read_bytes() == content[:length].rstrip(b"\0")
-
-
 def test_zeros_before_another_command_are_never_cut_off(data):
     path = file_in(data, "*.incr.aof")
     damaged = (path.read_bytes() + bytes(512)) * 2

@@ -93,7 +93,7 @@ class Original:
         return served
 
     def recover(self, served):
-        """Start a damaged copy, after the command that it names if it stops, and check it. Return the refusal and the warnings."""
+        """Start a damaged copy, after the command that it names if it stops, and check it. Return the refusal, the warnings and the output."""
         refusal = ""
         try:
             served.start()
@@ -104,7 +104,14 @@ class Original:
             command = refusal.splitlines()[-1].replace("FOLDER", str(self.keys))
             succeeded(thidua(*shlex.split(command)[1:]))
             served.start()
-        assert _record_and_seal(served, root_publisher(self))[: len(self.entries)] == self.entries
+        entries = _record_and_seal(served, root_publisher(self))
+        assert entries[: len(self.entries)] == self.entries
+        warnings = "\n".join(damage_warnings(Installation(data=str(served.data))))
+        # What a repair has left in a file may matter only when that file is read again.
+        served.kill_all()
+        output = served.output()
+        served.start()
+        assert _record_and_seal(served, root_publisher(self))[: len(entries)] == entries
         assert httpx.get(f"{served.url}/v1/entries/1", timeout=PATIENCE).status_code == 401
         policy = served.data / "secrets" / "founding" / "policy.txt"
         archive = served.data / "archive" / "archive"
@@ -114,7 +121,7 @@ class Original:
         assert verified.exit_code == 0, verified.output
         with _vault(served) as vault:
             assert vault.stored_rows() == [row("LCA")]
-        return refusal, "\n".join(damage_warnings(Installation(data=str(served.data))))
+        return refusal, warnings, output
 
 
 def _vault(served):
@@ -177,14 +184,13 @@ def try_kinds(original, folder, kinds, how):
     with original.copy(folder) as served:
         for kind in kinds:
             harm(served.data / files[kind], how)
-        refusal, warnings = original.recover(served)
-        output = refusal + served.output()
+        refusal, warnings, output = original.recover(served)
     outcomes = {}
     for kind in kinds:
         path = served.data / files[kind]
         if re.search(f"^{re.escape(str(path))}: ", refusal, re.MULTILINE):
             outcomes[kind] = "stops"
-        elif f"repairing {path}: " in output:
+        elif f"repairing {path}: " in refusal + output:
             assert how == "missing" or path.name in warnings
             outcomes[kind] = "repairs"
         elif {str(path), str(path.parent)} & set(re.split(r"[,\s]+", warnings)):

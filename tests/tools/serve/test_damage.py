@@ -39,11 +39,22 @@ def test_zeros_after_the_last_command_only_warn_until_the_kept_file_is_deleted(o
     with original.copy(tmp_path) as served:
         with (served.data / COMMANDS).open("ab") as file:
             file.write(bytes(512))
-        refusal, _ = original.recover(served)
+        refusal, *_ = original.recover(served)
         assert not refusal
         [warning] = warnings()
         succeeded(thidua(*shlex.split(warning.splitlines()[-1])[1:]))
         assert not warnings()
+
+
+def test_a_torn_transaction_that_an_earlier_release_left_is_repaired_on_command(original, tmp_path):
+    with original.copy(tmp_path) as served:
+        content = (served.data / COMMANDS).read_bytes()
+        before, _, after = content.partition(b"*1\r\n$4\r\nEXEC\r\n")
+        (served.data / COMMANDS).write_bytes(before + after)
+        refusal, warnings, _ = original.recover(served)
+        assert f"{served.data / COMMANDS}: " in refusal
+        assert "what only Redis held" in refusal
+        assert "appendonly.aof" in warnings
 
 
 @pytest.mark.long
@@ -57,5 +68,5 @@ def test_a_lost_archive_is_made_again_only_on_command(original, tmp_path, folder
     with original.copy(tmp_path) as served:
         for folder in folders:
             shutil.rmtree(served.data / folder)
-        refusal, _ = original.recover(served)
+        refusal, *_ = original.recover(served)
         assert f"{served.data}/archive/archive: " in refusal
