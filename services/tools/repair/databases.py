@@ -103,7 +103,11 @@ def _is_damaged(path: Path, *, has_data: bool = False, pragma: str = "integrity_
         with closing(sqlite3.connect(f"{path.as_uri()}?mode={mode}", uri=True)) as connection:
             if has_data and not connection.execute("SELECT 1 FROM sqlite_master").fetchall():
                 return True
-            return bool(connection.execute(f"PRAGMA {pragma}(1)").fetchone() != ("ok",))
+            # SQLite 3.44 reports that it would have to write in order to check a healthy full-text index.
+            return any(
+                finding != "ok" and "readonly database" not in finding
+                for (finding,) in connection.execute(f"PRAGMA {pragma}")
+            )
     except sqlite3.OperationalError:
         # A lock or a full disk is no damage.
         return False

@@ -56,7 +56,9 @@ def check_redis_files(stores: Stores) -> Iterator[Damage]:
     yield from _check_commands(stores, last, start_empty)
 
 
-def _check_commands(stores: Stores, path: Path, start_empty: Callable[[], None]) -> Iterator[Damage]:
+def _check_commands(
+    stores: Stores, path: Path, start_empty: Callable[[], None]
+) -> Iterator[Damage]:
     length = _length_of_whole_writes(path) if path.exists() else None
     if length is None:
         yield Damage(path, start_empty, REDIS_LOSS)
