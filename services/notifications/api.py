@@ -29,7 +29,7 @@ from services.notifications.rules import code_of
 from services.notifications.smtp import is_address
 from services.notifications.store import addresses
 from services.reporting.projections.registry.unit_queries import get_name_lookup
-from thidua.clock import to_ms
+from thidua.clock import from_ms, local_day, to_ms
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 
@@ -204,6 +204,8 @@ def _address_to_json(address: Address, added_by_name: str) -> dict[str, str]:
         "id": address.id,
         "address": address.address,
         "added_by": added_by_name,
+        "added_by_code": address.added_by,
+        "added_on": local_day(from_ms(address.added_at)).isoformat(),
         "state": state if address.is_subscribed else "unsubscribed",
     }
 

@@ -75,7 +75,8 @@ def create_app(settings: NotificationSettings | None = None) -> FastAPI:  # noqa
     source = EventSource(SealedLog(settings.archive_dir), engine_from_settings(settings))
     intake = Intake(store, source, now, writes_mail)
     quiet = timedelta(seconds=settings.mail_quiet_seconds)
-    mailer, outbox = Mailer(store, source, quiet, settings.is_sandbox), Outbox(store, settings.site)
+    mailer = Mailer(store, source, quiet, settings.is_sandbox)
+    outbox = Outbox(store, settings.site, mailer.ended_units)
     stream, figures = Names(settings.partition).events(GROUP), NotificationMetrics()
     tasks, news = figures.tasks, {name: asyncio.Event() for name in endpoints}
 

@@ -7,7 +7,7 @@ repeats it with the same ``Message-ID``.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from datetime import timedelta
@@ -15,7 +15,7 @@ from hashlib import sha256
 from typing import TYPE_CHECKING, Any, Final, Literal, TypeAlias
 
 import structlog
-from sqlalchemy import delete, select, update
+from sqlalchemy import and_, delete, select, update
 from sqlalchemy.dialects.sqlite import insert
 
 from services.notifications.address_book import find_addresses
@@ -107,10 +107,11 @@ def retry_now(store: Store) -> int:
 
 @dataclass(frozen=True, slots=True)
 class Outbox:
-    """The sender of the queued mails."""
+    """The sender of the queued mails. ``ended_units`` returns the codes of the units that no longer exist at a time."""
 
     store: Store
     site: Site
+    ended_units: Callable[[datetime], Collection[str]] = lambda _: ()
 
     def pending(self) -> list[Mail]:
         """Return all unsent mails, oldest first."""
@@ -123,7 +124,7 @@ class Outbox:
         if failure["retry_at"] > to_ms(now) or not self.store.rows(due.limit(1)):
             return False
         self.store.require_writable(now)
-        self._drop_old_mails(now)
+        self._drop_outdated_mails(now)
         outcome = None
         try:
             with connect() as send:
@@ -173,13 +174,15 @@ class Outbox:
         )
         return Mail(row.id, row.address, subject, body, from_ms(row.created_at), unsubscribe)
 
-    def _drop_old_mails(self, now: datetime) -> None:
+    def _drop_outdated_mails(self, now: datetime) -> None:
+        is_for_ended_unit = mails.c.owner.in_(self.ended_units(now))
         with self.store.writing() as connection:
             connection.execute(delete(mails).where(mails.c.created_at < to_ms(now - RETENTION)))
+            is_old_digest = and_(
+                mails.c.kind == "digest", mails.c.created_at < to_ms(now - DIGEST_LIFETIME)
+            )
             stale = update(mails).where(
-                mails.c.state == "pending",
-                mails.c.kind == "digest",
-                mails.c.created_at < to_ms(now - DIGEST_LIFETIME),
+                mails.c.state == "pending", is_old_digest | is_for_ended_unit
             )
             connection.execute(stale.values(state="cancelled", letter=None))
 

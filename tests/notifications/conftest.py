@@ -30,7 +30,7 @@ class Service:
         self.intake = Intake(self.store, log.source, lambda: self.now)
         self.intake.begin(log.archive.position)
         self.mailer = Mailer(self.store, log.source, QUIET, is_sandbox=False)
-        self.outbox = Outbox(self.store, Site(SITE))
+        self.outbox = Outbox(self.store, Site(SITE), self.mailer.ended_units)
 
     def close(self):
         self.store.close()

@@ -3,6 +3,8 @@
 from contextlib import closing
 from datetime import date, timedelta
 
+import pytest
+
 from services.notifications.backup import export_subscriptions, import_subscriptions
 from services.notifications.rules import linked_action, task_link
 from services.reporting.withholding import WITHHELD
@@ -45,6 +47,26 @@ def test_each_event_reaches_those_it_concerns_in_one_mail_once_the_cycle_is_quie
     assert {code for code, mail in mails.items() if "Có minh chứng" in mail.body} == {"LCH", "LCA"}
     assert all(f"{SITE}/nam/{CYCLE}/xep-hang" in mail.body for mail in mails.values())
     assert service.mails() == {}
+
+
+@pytest.mark.parametrize(
+    "end",
+    [
+        lambda **terms: u.UnitDissolved(unit="CBG", **terms),
+        lambda **terms: u.UnitMerged(units=("CBG",), into="LCA", **terms),
+        lambda **terms: u.UnitSplit(unit="CBG", into=("LCA", "SLA"), continues=False, **terms),
+    ],
+    ids=["dissolved", "merged", "split"],
+)
+def test_mail_that_is_already_written_stops_on_the_day_on_which_its_unit_ends(log, service, end):
+    log.add(MINISTRY, end(on=date(2020, 4, 21), basis="QĐ 1"), AUTHORITY)
+    log.add(SERVICE, ranking(1))
+    assert service.mails().keys() == set(UNITS)
+    log.add(SERVICE, ranking(2))
+    service.write()
+    service.now += timedelta(hours=20)
+    assert {mail.to[:3].upper() for mail in service.deliver()} == set(UNITS) - {"CBG"}
+    assert service.outbox.pending() == []
 
 
 def test_a_number_with_a_slash_is_quoted_whole(log, service):

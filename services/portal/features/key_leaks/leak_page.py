@@ -21,6 +21,7 @@ if TYPE_CHECKING:
     from services.portal.core.history_cache import ReadModelProvider
     from services.portal.core.ledger.ledger import LiveLedger
     from services.portal.core.rendering.renderer import Renderer
+    from thidua.client._key_leak import KeyLeak
     from thidua.deciding.registry import Key
 
 _PATH: Final = "khoa-bi-lo"
@@ -89,6 +90,9 @@ class _LeakPages(DeskPages):
                 has_key_error=bool(typed) and kid not in keys,
                 has_day_error=bool(typed) and since is None,
                 leak=leak,
+                offices=_offices_with_suspect_keys(leak, keys[kid]) if leak else [],
+                signer=request.source,
+                time=None,
                 chosen=chosen,
                 problem=problem,
             )
@@ -105,6 +109,11 @@ def _reportable_keys(request: DeskRequest, code: str) -> dict[str, Key]:
         if (key.owner == request.source or authority == code)
         and not key.owner.startswith("/services/")
     }
+
+
+def _offices_with_suspect_keys(leak: KeyLeak, leaked: Key) -> list[str]:
+    owners = {leaked.owner, *(one.holder for one in leak.credentials if one.kind == "key")}
+    return sorted(owner.rpartition("/")[2] for owner in owners)
 
 
 def _parse_past_day(text: str, today: date) -> date | None:

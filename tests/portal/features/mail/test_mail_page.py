@@ -71,3 +71,18 @@ def test_an_address_is_corrected_gets_a_reminder_and_unsubscribes(tmp_path, new_
         expect(unit.get_by_role("heading", name="Đã ngừng gửi thư")).to_be_visible()
         unit.goto(desk.url("/ban-lam-viec/CBG/thu-bao"))
         expect(unit.get_by_role("table")).to_contain_text("Người nhận đã ngừng nhận")
+
+        unit.goto(desk.url("/ban-lam-viec/CBG/khoa-bi-lo"))
+        unit.get_by_label("Khóa bị lộ").select_option(index=1)
+        unit.locator("[name=tu-ngay]").fill("2015-01-01")
+        unit.get_by_role("button", name="Xem những gì sinh ra").click()
+        unit.once("dialog", lambda dialog: dialog.accept())
+        unit.get_by_role("button", name="Xóa cbg@example.vn").click()
+        expect(unit.get_by_text("Không có địa chỉ nào được thêm")).to_be_visible()
+
+        unit.goto(desk.url("/ban-lam-viec/khoa/thu-hoi"))
+        unit.locator("#revocable input").first.check()
+        unit.once("dialog", lambda dialog: dialog.accept())
+        unit.get_by_role("button", name="Ký thu hồi khóa").click()
+        expect(unit.locator("#mail a")).to_have_attribute("href", "/ban-lam-viec/CBG/thu-bao")
+        expect(unit.locator("#mail a")).to_be_visible()

@@ -1,7 +1,7 @@
 /** Revocation of lost, copied or surrendered keys, by a key of their owner or by the authority. */
 
 import { showOwnKey } from "./key_here.js";
-import { holderLabel, slugOf } from "./key_names.js";
+import { holderLabel, officeName, slugOf } from "./key_names.js";
 import { at, onSubmit, registered, root, tell, words } from "./key_parts.js";
 import { isActive, officeOf, watchKey } from "./keys.js";
 import { withOwnKey } from "./registry_signing.js";
@@ -46,6 +46,14 @@ function offer({ open, held }) {
   at("nobody").hidden = offered.length > 0;
 }
 
+function pointToAddresses(keys) {
+  const { desk } = at("leaks").querySelector("a").dataset;
+  const offices = new Map(keys.map((key) => [officeOf(key), officeName(key)]));
+  const links = [...offices].map(([code, name]) => element("a", { href: `${desk}/${code}/thu-bao`, textContent: name }));
+  at("mail").querySelector("span").replaceChildren(...links.flatMap((link) => [" ", link]));
+  at("mail").hidden = !words.sendsMail;
+}
+
 at("search").addEventListener("input", ({ target }) => {
   const wanted = target.value.split(/\s+/).map(slugOf);
   for (const { box, label } of rows) {
@@ -70,6 +78,7 @@ onSubmit("revoke", async ({ reason, since }) => {
     row.label.remove();
   }
   await refreshSignIn();
+  pointToAddresses(ticked.map(({ key }) => key));
   return tell("outcome", `${words.done} ${ticked.map(({ key }) => holderLabel(key)).join("; ")}.`);
 });
 

@@ -24,7 +24,9 @@ async function update(method, path, content) {
     return false;
   }
   try {
-    show((await callNotifications(origin, signer, method, path, content)).owners);
+    const { owners } = await callNotifications(origin, signer, method, path, content);
+    (words.since ? showSuspects : show)(owners);
+    at("addresses").hidden = false;
     return true;
   } catch (error) {
     tellFault("outcome", error);
@@ -55,15 +57,25 @@ function show(owners) {
   at("owner").replaceChildren(...owners.map(({ code, name }) => option(code, name)));
   if (owners.some(({ code }) => code === selected)) at("owner").value = selected;
   at("owner").closest(".field").hidden = owners.length === 1;
-  at("addresses").hidden = false;
 }
 
-onSubmit("add", async (fields) => {
+/** Show the addresses that may have come from a leaked key. The service knows only which office added each, and when. */
+function showSuspects(owners) {
+  const isSuspect = (address) => address.added_on >= words.since && words.offices.split(" ").includes(address.added_by_code);
+  const rows = owners.flatMap((owner) => owner.addresses.filter(isSuspect).map((address) => addressRow(owner, address)));
+  table.tBodies[0].replaceChildren(...rows);
+  table.hidden = rows.length === 0;
+  at("no-suspect").hidden = rows.length > 0;
+}
+
+async function add(fields) {
   const address = fields.address.value.trim();
   if (!(await update("POST", "/addresses", { owner: fields.owner.value, address }))) return;
   fields.address.value = "";
   tell("outcome", words.added.replace("{address}", address));
-});
+}
+
+if (!words.since) onSubmit("add", add);
 
 await watchKey(root, (state) => {
   showOwnKey(state);
