@@ -96,7 +96,9 @@ def test_the_first_event_takes_two_commands_and_one_file(site, run):
     assert "Lai Châu" in output
     sample = output.splitlines()[-1]
     assert json.loads(sample)["subject"] == CYCLE
-    Path("event.json").write_text(sample.replace("…", "Báo cáo"), encoding="utf-8")
+    Path("event.json").write_text(sample, encoding="utf-8")
+    assert "summary" in run("event", "send", "event.json", code=3)
+    Path("event.json").write_text(sample.replace('""', '"Báo cáo"'), encoding="utf-8")
     assert "recorded" in run("event", "send", "event.json")
 
     before = files()
@@ -112,7 +114,7 @@ def test_the_first_event_takes_two_commands_and_one_file(site, run):
 def test_an_interrupted_command_resumes_with_the_same_key(site, run, unit, fault):
     link = site.invite(f"/units/{unit}")
     site.fault = fault
-    assert "same link, to resume" in run("key", "join", link.url(site.url), code=7)
+    assert "same invitation, to resume" in run("key", "join", link.url(site.url), code=7)
     [(name, key)] = files().items()
     site.fault = ""
     joined = json.loads(run("key", "join", link.url(site.url), "--json").partition(f"({unit})")[2])
@@ -156,7 +158,8 @@ def test_a_unit_without_a_year_gets_no_sample_and_a_revoked_key_is_not_called_va
 def test_an_authority_gets_a_sample_and_its_link_works_in_one_folder_only(site, run, monkeypatch):
     link = site.invite(f"/authorities/{AUTHORITY}")
     sample = run("key", "join", link.url(site.url, "/en/tham-gia")).splitlines()[-1]
-    Path("event.json").write_text(sample.replace("YYYY-MM-DD", "2020-01-01"), encoding="utf-8")
+    filled = sample.replace("YYYY-MM-DD", "2020-01-01").replace('""', '"Cụm 1"')
+    Path("event.json").write_text(filled, encoding="utf-8")
     run("event", "send", "event.json")
     Path("other").mkdir()
     monkeypatch.chdir("other")

@@ -67,7 +67,7 @@ _DRAFTS_ONLY: Final = both(
 
     Mã thoát 0: khóa đã có hiệu lực; 3: giấy mời không dùng được; 7: chưa xong.
     """,
-    examples=["thidua key join", "thidua key join < link.txt"],
+    examples=["thidua key join", "thidua key join < link.txt > event.json"],
 )
 def join(
     link: Annotated[
@@ -142,7 +142,9 @@ def join(
         "url": parsed.site,
     }
     _write_settings(values)
-    show({**values, "sample": sample}, _result_lines(kid, key_file, sample), as_json=as_json)
+    _note_next_step(kid, key_file, has_sample=sample is not None)
+    lines = [json.dumps(sample, ensure_ascii=False)] if sample else []
+    show({**values, "sample": sample}, lines, as_json=as_json)
 
 
 def _ask_for_link() -> str:
@@ -249,8 +251,9 @@ def _fetch_sample(link: Link, proof: ClientProof, invitation: Invitation) -> dic
             both("Khóa này đã bị thu hồi hoặc thay thế.", "This key was revoked or replaced.")
         )
     code = invitation.code
+    # An empty text is invalid, so a sample that nobody has filled in is never recorded.
     if invitation.owner.startswith("/authorities/"):
-        data = {"cluster": "CUM1", "name_vi": "…", "valid_from": "YYYY-MM-DD", "basis": "…"}
+        data = {"cluster": "CUM1", "name_vi": "", "valid_from": "YYYY-MM-DD", "basis": ""}
         return {"id": "cluster-1", "type": "cluster-formed", "subject": code, "data": data}
     memberships = link.fetch_data(f"/v1/units/{code}", proof)["memberships"]
     for cycle in link.fetch_data("/v1/cycles", proof):
@@ -260,7 +263,7 @@ def _fetch_sample(link: Link, proof: ClientProof, invitation: Invitation) -> dic
                 "id": f"half-year-report:{cycle['cycle']}",
                 "type": "report-submitted",
                 "subject": cycle["cycle"],
-                "data": {"unit": code, "kind": "half-year", "summary": "…"},
+                "data": {"unit": code, "kind": "half-year", "summary": ""},
             }
     return None
 
@@ -289,19 +292,18 @@ def _write_settings(values: dict[str, str]) -> None:
             note(concat(f"THIDUA_{name.upper()} ", overrides))
 
 
-def _result_lines(kid: str, key_file: Path, sample: dict[str, Any] | None) -> list[str]:
+def _note_next_step(kid: str, key_file: Path, *, has_sample: bool) -> None:
     joined = both(
         f"Khóa {kid} đã có hiệu lực. Cấu hình ở {PROJECT_FILE}; hãy giữ bí mật tệp {key_file}.",
         f"The key {kid} is valid. The settings are in {PROJECT_FILE}; keep {key_file} private.",
     )
-    if sample is None:
-        no_year = both(
-            "Đơn vị chưa có năm thi đua nào đang mở. Khi có, chạy lại lệnh này để xem sự kiện mẫu.",
-            "The unit has no open year. Once it has, run this command again for a sample event.",
-        )
-        return [joined, no_year]
-    advice = both(
-        "Ghi sự kiện mẫu sau vào event.json, điền nội dung thật, rồi chạy: thidua event send event.json",
-        "Save this sample as event.json, fill in your own data, and run: thidua event send event.json",
+    no_year = both(
+        "Đơn vị chưa có năm thi đua nào đang mở. Khi có, chạy lại lệnh này với cùng đường dẫn để xem sự kiện mẫu.",
+        "The unit has no open year. Once it has, run this command again with the same link for a sample event.",
     )
-    return [joined, advice, json.dumps(sample, ensure_ascii=False)]
+    advice = both(
+        "Ghi sự kiện mẫu sau vào event.json, điền các ô trống, rồi chạy: thidua event send event.json",
+        "Save this sample as event.json, fill in the empty texts, and run: thidua event send event.json",
+    )
+    note(joined)
+    note(advice if has_sample else no_year)

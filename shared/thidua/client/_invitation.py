@@ -47,8 +47,8 @@ class NotJoinedYetError(RetryError):
     """The site gave no answer, or the key is not valid yet. ``needs_attention`` is true if waiting will not help."""
 
     remedy = both(
-        "Chạy lại lệnh này trong cùng thư mục, với cùng đường dẫn, để làm tiếp.",
-        "Run this command again in the same folder, with the same link, to resume.",
+        "Chạy lại lệnh này trong cùng thư mục, với cùng giấy mời, để làm tiếp.",
+        "Run this command again in the same folder, with the same invitation, to resume.",
     )
 
     def __init__(self, reason: str, *, needs_attention: bool = False) -> None:
@@ -159,7 +159,11 @@ class Link:
                 return {}
             document = read_answer(response, is_expected)
         except httpx.HTTPError as error:
-            reason = concat(both("không trả lời", "no answer"), f" ({error!r})")
+            silence = both(
+                "không trả lời; hãy kiểm tra mạng, địa chỉ, http hay https",
+                "no answer; check the network, the address, and http or https",
+            )
+            reason = concat(silence, f" ({error!r})")
             raise NotJoinedYetError(concat(f"{self.site}: ", reason)) from None
         except NoVerdictError as error:
             reason = concat(f"{self.site}: ", error.reason)

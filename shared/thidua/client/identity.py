@@ -133,11 +133,16 @@ class UnsetError(RejectError):
                 en_alone=f'Give --read-token-file (to verify, explain, archive or event follow), set THIDUA_READ_TOKEN_FILE, or write read_token_file = "…" in {PROJECT_FILE}.',
             )
         flag = self.name.replace("_", "-")
-        return both(
+        advice = both(
             f'Dùng --{flag}, biến THIDUA_{self.name.upper()}, hoặc {self.name} = "…" trong {PROJECT_FILE}.',
             "Set it with the flag, the environment variable or the file.",
             en_alone=f'Give --{flag}, set THIDUA_{self.name.upper()}, or write {self.name} = "…" in {PROJECT_FILE}.',
         )
+        joining = both(
+            "Nếu có giấy mời, hãy chạy thidua key join cho đến khi khóa có hiệu lực.",
+            "If you have an invitation, run thidua key join until the key is valid.",
+        )
+        return concat(advice, "\n", joining) if self.name == "key_file" else advice
 
 
 class SettingValueError(RejectError):
