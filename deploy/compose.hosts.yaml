@@ -16,7 +16,6 @@ services:
       test:
         - CMD-SHELL
         - REDISCLI_AUTH=$$(cat /run/replication/sentinel_password) redis-cli --user sentinel info replication | grep -qE 'master_link_status:up|state=online'
-      start_period: 600s
 
   sentinel:
     profiles: !reset []

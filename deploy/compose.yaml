@@ -3,6 +3,9 @@
 # only the proxy is published.
 name: thidua
 
+# A starting container is not called unhealthy for this long, because a busy machine or a long log can take minutes.
+x-patience: &patience ${THIDUA_UP_SECONDS:-900}s
+
 x-guarded: &guarded
   read_only: true
   cap_drop: [ALL]
@@ -34,13 +37,15 @@ x-service: &service
       - -c
       - |
         import socket
-        c = socket.create_connection(("127.0.0.1", 8000), 4)
+        c = socket.create_connection(("127.0.0.1", 8000), 12)
         c.sendall(b"GET /health/ready HTTP/1.0\r\n\r\n")
-        raise SystemExit(c.recv(64).split()[1:2] != [b"200"])
+        head, _, body = c.makefile("rb").read().partition(b"\r\n\r\n")
+        print(body.decode())
+        raise SystemExit(head.split()[1:2] != [b"200"])
     interval: 15s
-    timeout: 5s
+    timeout: 15s
     retries: 3
-    start_period: 120s
+    start_period: *patience
     start_interval: 4s
 
 x-environment: &environment
@@ -62,9 +67,10 @@ x-access: &access
 x-commit-point: &commit_point
   THIDUA_COMMIT_POINT_URL_FILE: /run/secrets/commit_point_url
 
-# Lets the health check know which containers run on this host.
+# Lets the health check know which containers run on this host, and under which name.
 x-layout: &layout
   COMPOSE_PROFILES: ${COMPOSE_PROFILES:-}
+  THIDUA_DOMAIN: ${THIDUA_DOMAIN:-localhost}
   THIDUA_HOSTS: ${THIDUA_HOSTS:-}
   THIDUA_HOST_ADDRESS: ${THIDUA_HOST_ADDRESS:-}
 
@@ -124,7 +130,7 @@ services:
       interval: 10s
       timeout: 3s
       retries: 3
-      start_period: 120s
+      start_period: *patience
       start_interval: 500ms
 
   # Runs only on three hosts, where compose.hosts.yaml enables it. The Sentinels replace a failed Redis primary.
@@ -147,7 +153,7 @@ services:
       interval: 10s
       timeout: 3s
       retries: 3
-      start_period: 60s
+      start_period: *patience
       start_interval: 500ms
 
   postgres:
@@ -193,7 +199,7 @@ services:
       interval: 10s
       timeout: 3s
       retries: 5
-      start_period: 120s
+      start_period: *patience
       start_interval: 500ms
 
   # Initialises the log on the first start and does nothing on later ones; it never overwrites a log. Without the
@@ -444,7 +450,7 @@ services:
       interval: 30s
       timeout: 5s
       retries: 3
-      start_period: 60s
+      start_period: *patience
       start_interval: 1s
 
   # Optional (COMPOSE_PROFILES=tls): the same site published over TLS, with a separate port for the door.
@@ -465,7 +471,7 @@ services:
       interval: 30s
       timeout: 5s
       retries: 3
-      start_period: 60s
+      start_period: *patience
       start_interval: 1s
 
   # Run by deploy/up with the `tls` profile: creates a self-signed certificate if there is none.
@@ -503,6 +509,8 @@ services:
       REDIS_ADDRESS: ${REDIS_ADDRESS:-}
       POSTGRES_ADDRESS: ${POSTGRES_ADDRESS:-}
       STORES_INTERNAL: ${STORES_INTERNAL:-true}
+      # deploy/up reads it from here.
+      THIDUA_UP_SECONDS: ${THIDUA_UP_SECONDS:-900}
       THIDUA_HOSTS: ${THIDUA_HOSTS:-}
       THIDUA_HOST_ADDRESS: ${THIDUA_HOST_ADDRESS:-}
     volumes:
@@ -646,7 +654,7 @@ services:
       interval: 30s
       timeout: 5s
       retries: 3
-      start_period: 60s
+      start_period: *patience
       start_interval: 1s
 
 networks:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import ssl
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from threading import Thread
-from typing import TYPE_CHECKING
 
 import pytest
 from cryptography import x509
@@ -14,9 +13,6 @@ from services.tools.operations.entry_points import PROXY, SITE, entry_point_urls
 from tests.certificates import PRIVATE, issued
 from tests.loopback import listening
 from thidua.service.embedded_redis import LOOPBACK, free_port
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 class Door(BaseHTTPRequestHandler):
@@ -46,7 +42,10 @@ def test_a_way_leads_when_the_door_answers_through_it() -> None:
     assert not probe_entry_point("site", f"http://{LOOPBACK}:{free_port()}").leads
 
 
-def test_a_certificate_is_told_by_the_days_it_still_holds(tmp_path: Path) -> None:
+@pytest.mark.parametrize(
+    ("domain", "missing"), [("LocalHost", None), ("so.example.vn", "so.example.vn")]
+)
+def test_a_certificate_is_told_by_its_days_and_its_name(tmp_path, domain, missing):
     chain, key = tmp_path / "chain.pem", tmp_path / "key.pem"
     chain.write_bytes(issued(x509.Name.from_rfc4514_string("CN=localhost")))
     key.write_bytes(PRIVATE)
@@ -57,12 +56,13 @@ def test_a_certificate_is_told_by_the_days_it_still_holds(tmp_path: Path) -> Non
     thread = Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01})
     thread.start()
     try:
-        way = probe_entry_point("proxy", f"https://{LOOPBACK}:{server.server_port}")
+        way = probe_entry_point("proxy", f"https://{LOOPBACK}:{server.server_port}", domain)
     finally:
         server.shutdown()
         thread.join()
         server.server_close()
     assert way.leads
+    assert way.missing_name == missing
     assert way.days == pytest.approx(1 / 24, abs=0.01)
 
 

@@ -155,6 +155,10 @@ def test_a_process_that_cannot_be_seen_from_here_is_said_and_is_no_fault() -> No
             replace(WELL, ways=(EntryPointStatus("proxy", leads=True, days=3.2),)),
             "expires in 3 days",
         ),
+        (
+            replace(WELL, ways=(EntryPointStatus("proxy", leads=True, missing_name="so.vn"),)),
+            "is not for so.vn",
+        ),
         (replace(WELL, backup_asked=True), "no backup was found"),
         (replace(WELL, backup_asked=True, backup_hours=27.0), "27 hours old"),
     ],

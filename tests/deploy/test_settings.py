@@ -53,10 +53,11 @@ ONLY_COMPOSE = {
     "THIDUA_HOSTS",
     "THIDUA_HOST_ADDRESS",
     "THIDUA_VAULT_BACKUPS",
+    "THIDUA_UP_SECONDS",
 }
 OF_PUBLISHERS = {"THIDUA_URL", "THIDUA_OUTBOX"}
 """What the commands of publishers read, of which the vault's container sends one."""
-ONLY_UP = {"THIDUA_ENV_FILE", "THIDUA_UP_SECONDS"}
+ONLY_UP = {"THIDUA_ENV_FILE"}
 SHEBANG = re.compile(rb"^#!.*\b(bash|sh)\b")
 
 

@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 import os
+import re
+import ssl
 import subprocess
 from typing import TYPE_CHECKING
 
 import pytest
+from cryptography import x509
 
+from tests.certificates import issued
 from tests.deploy.stack import DEPLOY
 from thidua._release import development_warning
 
@@ -22,11 +26,14 @@ case $* in
   *" config --services") printf 'proxy\n'; for _ in $(seq 1 20000); do echo "another-service"; done ;;
   *" config --format json")
     printf '  "%s": "%s",\n' name thidua file "$HERE/secrets/redis_url_operator" STORES_INTERNAL "${STORES_INTERNAL:-true}" \
-      THIDUA_HOSTS "${THIDUA_HOSTS:-}" THIDUA_HOST_ADDRESS "${THIDUA_HOST_ADDRESS:-}" ;;
+      THIDUA_UP_SECONDS 1200 THIDUA_HOSTS "${THIDUA_HOSTS:-}" THIDUA_HOST_ADDRESS "${THIDUA_HOST_ADDRESS:-}" ;;
   "volume ls --quiet") echo "${VOLUME:-}" ;;
   "network inspect "*" thidua_backend") echo true ;;
   *" ps --quiet $ELSEWHERE") ;;
   *" ps --quiet "*) echo 0a1b2c ;;
+  *" ps --all "*) printf '%s\n' "a redis running:healthy:0" "b init exited::0" "c site ${STATE:-created::0}" "d web created::0" ;;
+  "logs "*) echo "last words of $4" ;;
+  "inspect "*"State.Error"*" c") echo "${ERROR:-}" ;;
   *" logs "*" init") echo "${INIT_LOG:-}" ;;
   *" port "*) echo 127.0.0.1:8443 ;;
   *" printenv THIDUA_DOMAIN") echo thidua.example ;;
@@ -39,6 +46,7 @@ def up(
     *options: str,
     refused: str = "nothing of that",
     elsewhere: str = "none",
+    deploy: Path = DEPLOY,
     **settings: str,
 ) -> tuple[subprocess.CompletedProcess[str], list[str]]:
     """``deploy/up`` with a Compose that refuses one command; what came of it, and what Compose was told."""
@@ -56,7 +64,7 @@ def up(
         **settings,
     }
     done = subprocess.run(
-        [DEPLOY / "up", *options],
+        [deploy / "up", *options],
         env=given,
         capture_output=True,
         text=True,
@@ -120,8 +128,9 @@ def test_every_host_gets_the_same_override_and_only_the_first_sends_notification
     tmp_path: Path, own: str, notifies: bool
 ) -> None:
     _, lines = up(tmp_path, THIDUA_HOSTS="10.0.0.1,10.0.0.12,10.0.0.3", THIDUA_HOST_ADDRESS=own)
-    [start] = [line for line in lines if "--wait-timeout" in line]
+    [start] = [line for line in lines if "--remove-orphans" in line]
     assert "compose.hosts.yaml" in start
+    assert "--wait-timeout 1200" in start
     assert ("notifications=0" not in start) == notifies
 
 
@@ -151,3 +160,60 @@ def test_the_warning_of_a_development_version_reaches_the_operator(tmp_path, ins
     for warning in development_warning():
         done, _ = up(tmp_path, INIT_LOG=warning)
         assert warning in done.stderr
+
+
+@pytest.mark.parametrize("start", ["redis postgres", "--remove-orphans"])
+@pytest.mark.parametrize(
+    ("state", "error", "ending"),
+    [
+        ("restarting:unhealthy:1", "", "last words of c"),
+        ("running:starting:0", "", "last words of c"),
+        ("created::128", "port is already allocated", "choose another in deploy/.env."),
+    ],
+)
+def test_a_failed_start_ends_with_the_failing_containers_words(
+    tmp_path, start, state, error, ending
+):
+    done, _ = up(tmp_path, refused=start, STATE=state, ERROR=error)
+    assert done.returncode == 1
+    assert re.findall("^--- (.*)", done.stderr, re.MULTILINE) == ["site"]
+    assert done.stderr.strip().endswith(ending)
+
+
+def test_a_strict_umask_is_undone_only_for_the_files_that_containers_mount(tmp_path):
+    tracked = subprocess.check_output(["git", "ls-files"], cwd=DEPLOY, text=True).split()
+    copy = tmp_path / "deploy"
+    for name in (*tracked, ".env", "secrets/origin", "proxy/own.conf"):
+        (copy / name).parent.mkdir(0o700, parents=True, exist_ok=True)
+        (copy / name).write_bytes((DEPLOY / name).read_bytes() if name in tracked else b"")
+        (copy / name).chmod(0o700 if os.access(DEPLOY / name, os.X_OK) else 0o600)
+    done, _ = up(tmp_path, deploy=copy)
+    assert done.returncode == 0, done.stderr
+    readable = {str(path.relative_to(copy)) for path in copy.rglob("*") if path.stat().st_mode & 4}
+    mounted = {"redis", "hosts", "proxy"}
+    # Root runs the certificate's script.
+    expected = {name for name in tracked if name.split("/")[0] in mounted} - {"proxy/certificate"}
+    assert readable == mounted | expected
+
+
+def test_only_our_own_certificate_is_replaced_when_the_domain_changes(tmp_path):
+    script = (DEPLOY / "proxy" / "certificate").read_text(encoding="utf-8")
+    script = script.replace("/tls", str(tmp_path)).replace("chown -R 10002:10002", "true")
+    path = tmp_path / "certificate.pem"
+
+    def run(domain):
+        environment = os.environ | {"THIDUA_DOMAIN": domain}
+        return subprocess.check_output(["sh", "-c", script], env=environment, text=True)
+
+    run("localhost")
+    first = path.read_bytes()
+    assert "Publishers need the new certificate" in run("so.example.vn")
+    second = path.read_bytes()
+    assert b"so.example.vn" in ssl.PEM_cert_to_DER_cert(second.decode())
+    assert [kept.read_bytes() for kept in tmp_path.glob("replaced-*/certificate.pem")] == [first]
+    assert run("so.example.vn") == run("localhost") == ""
+    assert path.read_bytes() == second
+
+    path.write_bytes(own := issued(x509.Name.from_rfc4514_string("CN=localhost")))
+    assert "is not for 10.0.0.1" in run("10.0.0.1")
+    assert path.read_bytes() == own

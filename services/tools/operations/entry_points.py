@@ -8,7 +8,7 @@ from http.client import HTTPConnection, HTTPException, HTTPSConnection
 from typing import TYPE_CHECKING, Final
 from urllib.parse import urlsplit
 
-from cryptography.x509 import load_der_x509_certificate
+from cryptography.x509 import SubjectAlternativeName, load_der_x509_certificate
 
 from services.tools.operations.health import EntryPointStatus
 from thidua.clock import WallClock
@@ -16,9 +16,13 @@ from thidua.clock import WallClock
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from cryptography.x509 import Certificate
+
 SITE_NAME: Final = "site"
 SITE: Final = {SITE_NAME: "http://site:8080"}
 PROXY: Final = {"proxy": "https://proxy:8443"}
+DEFAULT_DOMAIN: Final = "localhost"
+"""An operator with a certificate of her own need not set the domain, so this name is not compared."""
 SECONDS: Final = 5.0
 DAY: Final = 86_400.0
 
@@ -28,9 +32,9 @@ def entry_point_urls(profiles: str) -> Mapping[str, str]:
     return SITE | PROXY if "tls" in profiles.split(",") else SITE
 
 
-def probe_entry_point(name: str, url: str) -> EntryPointStatus:
-    """Check whether the door responds at a public URL, and when that URL's TLS certificate expires."""
-    address, days = urlsplit(url), None
+def probe_entry_point(name: str, url: str, domain: str = DEFAULT_DOMAIN) -> EntryPointStatus:
+    """Check whether the door responds at a public URL, when its TLS certificate expires, and whether that is for *domain*."""
+    address, days, missing_name = urlsplit(url), None, None
     connection = HTTPConnection(address.netloc, timeout=SECONDS)
     if address.scheme == "https":
         # The certificate is not issued for Compose host names, so skip verification; browsers verify the
@@ -45,8 +49,21 @@ def probe_entry_point(name: str, url: str) -> EntryPointStatus:
                 connection.sock.getpeercert(binary_form=True) or b""
             )
             days = (certificate.not_valid_after_utc - WallClock().now()).total_seconds() / DAY
-        return EntryPointStatus(name, connection.getresponse().status == HTTPStatus.OK, days)
+            if domain != DEFAULT_DOMAIN and not _is_issued_for(certificate, domain):
+                missing_name = domain
+        leads = connection.getresponse().status == HTTPStatus.OK
+        return EntryPointStatus(name, leads, days, missing_name)
     except (OSError, HTTPException):
         return EntryPointStatus(name, leads=False, days=days)
     finally:
         connection.close()
+
+
+def _is_issued_for(certificate: Certificate, domain: str) -> bool:
+    names = {
+        str(name.value).lower()
+        for extension in certificate.extensions
+        if isinstance(extension.value, SubjectAlternativeName)
+        for name in extension.value
+    }
+    return not names.isdisjoint({domain.lower(), f"*.{domain.lower().partition('.')[2]}"})

@@ -161,6 +161,8 @@ class EntryPointStatus:
     name: str
     leads: bool
     days: float | None = None
+    missing_name: str | None = None
+    """The configured domain, if the certificate is for another."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -465,7 +467,12 @@ def _public_url_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:
                 ),
                 name,
             )
-        if entry_point.days is not None and entry_point.days < CERTIFICATE_DAYS:
+        if domain := entry_point.missing_name:
+            mismatch = both(
+                f"chứng thư không cấp cho {domain}", f"the certificate is not for {domain}"
+            )
+            yield Problem("certificate", f"{name}: " + mismatch, name)
+        elif entry_point.days is not None and entry_point.days < CERTIFICATE_DAYS:
             days_left = f"{entry_point.days:.0f}"
             yield Problem(
                 "certificate",

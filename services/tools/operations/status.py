@@ -20,7 +20,12 @@ from pydantic_settings import BaseSettings, SettingsConfigDict
 
 from services.access.mode import LABELS
 from services.tools.operations.backup_marker import read_marker
-from services.tools.operations.entry_points import SITE_NAME, entry_point_urls, probe_entry_point
+from services.tools.operations.entry_points import (
+    DEFAULT_DOMAIN,
+    SITE_NAME,
+    entry_point_urls,
+    probe_entry_point,
+)
 from services.tools.operations.health import (
     CARETAKER,
     COMBINED_REPORTING,
@@ -101,6 +106,7 @@ class HealthPoller:
     installation: Installation = DIRECT
     language: Language | None = None
     """The language in which to ask for the caretaker's messages; by default they have both."""
+    domain: str = DEFAULT_DOMAIN
 
     def take_snapshot(self, *, count_entries: bool = True) -> HealthSnapshot:
         """Query every process and return a snapshot of the responses. Counting the entries is slow on a large log."""
@@ -111,7 +117,8 @@ class HealthPoller:
             httpx.Client(timeout=TIMEOUT, transport=transport) as http,
             ThreadPoolExecutor(2 * len(PROCESSES)) as pool,
         ):
-            ways = pool.map(probe_entry_point, self.ways.keys(), self.ways.values())
+            probe = partial(probe_entry_point, domain=self.domain)
+            ways = pool.map(probe, self.ways.keys(), self.ways.values())
             urls = self._discover_processes(http, pool)
             metrics = {
                 process: pool.submit(_get_if_reachable, http, f"{url}/metrics")
@@ -360,6 +367,7 @@ def create_poller(
         urls,
         ways={**(entry_point_urls(profiles) if inside else {}), **sites},
         installation=replace(installation, is_compose=inside),
+        domain=os.environ.get("THIDUA_DOMAIN") or DEFAULT_DOMAIN,  # noqa: TID251 - as above
     )
     return poller, expected
 
