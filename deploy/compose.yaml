@@ -37,7 +37,10 @@ x-service: &service
       - -c
       - |
         import socket
-        c = socket.create_connection(("127.0.0.1", 8000), 12)
+        c = socket.socket()
+        c.settimeout(12)
+        if c.connect_ex(("127.0.0.1", 8000)):
+            raise SystemExit("not listening yet")
         c.sendall(b"GET /health/ready HTTP/1.0\r\n\r\n")
         head, _, body = c.makefile("rb").read().partition(b"\r\n\r\n")
         print(body.decode())

@@ -19,8 +19,8 @@ from pydantic.json_schema import GenerateJsonSchema, models_json_schema
 
 from services.archive.event_source import CURSOR
 from services.archive.settings import ReportingSettings
-from services.ballots.app import BallotsSettings
 from services.ballots.app import create_app as ballots_app
+from services.ballots.page.routes import BallotsSettings
 from services.combined import create_app as reporting_app
 from services.door.app import create_app as door_app
 from services.door.settings import DoorSettings

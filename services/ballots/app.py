@@ -1,100 +1,34 @@
-"""Composition root of the ballots service, which connects its judge (decider) to the inbox and serves the voting page."""
+"""The ballots service: it decides the events about conferences, votes and awards, and serves the voting page."""
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Any
+from faststream.asgi import AsgiFastStream
+from faststream.redis import RedisBroker
 
-from pydantic import Field
-
-from services.access.guard import PUBLIC, AccessConfiguration, AccessControlMiddleware
-from services.access.readers import KeyDirectory
-from services.access.settings import AccessSettings
-from services.ballots.domain import JUDGE
-from services.ballots.page.queries import find_running_ballots, find_setup, find_vote
-from services.ballots.page.site import page_routes, respond_without_loading_state
-from thidua.clock import WallClock
-from thidua.deciding.log_index import datetime_from_ms
-from thidua.service.app import ServiceSettings, deciding_app
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from faststream.asgi import AsgiFastStream
-    from faststream.asgi.types import ASGIApp
-
-    from services.ballots.domain.state import Cycle
-    from services.ballots.page.site import ResponseRunner
-    from thidua.deciding.log_index import ServiceState
-    from thidua.service.loop import DecisionLoop
-
-
-class BallotsSettings(ServiceSettings, AccessSettings):
-    """The settings common to all deciding services, plus the public URL of the door."""
-
-    door_url: Annotated[str, Field(pattern=r"^(https?://[A-Za-z0-9.:\[\]-]+)?$")] = ""
-    """The URL at which browsers reach the door; empty if one proxy serves the door and the voting page at the same origin."""
-
-
-def build_voting_page_routes(
-    get_state: Callable[[], ServiceState[Cycle]],
-    respond: ResponseRunner = respond_without_loading_state,
-    *,
-    origin: str,
-    sandbox: bool,
-    door_url: str = "",
-    access: AccessConfiguration = PUBLIC,
-) -> list[tuple[str, ASGIApp]]:
-    """Return the routes of the voting page, which read the service's current state."""
-
-    def ballot_setup_json(subject: str, ballot: str) -> dict[str, Any] | None:
-        state = get_state()
-        setup = find_setup(state.fold, datetime_from_ms(state.clock_ms), subject, ballot)
-        if setup is None:
-            return None
-        return setup.to_json_dict(origin=origin, sandbox=sandbox, door_url=door_url)
-
-    def vote_lookup_json(subject: str, ballot: str, tracker: str) -> dict[str, Any] | None:
-        state = get_state()
-        lookup = find_vote(state.fold, state.position, subject, ballot, tracker)
-        return None if lookup is None else lookup.to_json_dict()
-
-    def running_ballots_json() -> list[dict[str, Any]]:
-        return [
-            running_ballot.to_json_dict()
-            for running_ballot in find_running_ballots(get_state().fold)
-        ]
-
-    async def build_key_directory() -> KeyDirectory:
-        state = get_state()
-        fold = state.fold
-        authorities = dict.fromkeys(
-            (fold.root_authority, *fold.registry(fold.root_authority).authorities)
-        )
-        now = datetime_from_ms(state.clock_ms) if sandbox else WallClock().now()
-        return KeyDirectory([fold.registry(code) for code in authorities], now)
-
-    routes = page_routes(
-        ballot_setup_json, vote_lookup_json, running_ballots_json, door_url, respond
-    )
-    return [
-        (path, AccessControlMiddleware(route, access, build_key_directory))
-        for path, route in routes
-    ]
+from services.ballots.domain.judge import JUDGE
+from services.ballots.page.routes import BallotsSettings, routes_of_service
+from thidua.log import Names
+from thidua.service._committing_log import open_log
+from thidua.service.app import (
+    StreamHandlers,
+    follow_inbox,
+    follow_log,
+    new_decision_loop,
+    service_app,
+)
+from thidua.service.stream_reader import new_broker, new_client
 
 
 def create_app(settings: BallotsSettings | None = None) -> AsgiFastStream:
-    """Create the service's ASGI application, reading *settings* from the environment if they are omitted."""
+    """Create the ASGI application; *settings* default to those in the environment."""
     settings = settings or BallotsSettings.from_environment()
-    door_url, origin, sandbox = settings.door_url, settings.origin, settings.is_sandbox
-
-    def build_page_routes(judging: DecisionLoop[Cycle]) -> list[tuple[str, ASGIApp]]:
-        return build_voting_page_routes(
-            lambda: judging.state,
-            judging.with_cycles_loaded,
-            origin=origin,
-            sandbox=sandbox,
-            door_url=door_url,
-            access=AccessConfiguration.from_settings(settings),
-        )
-
-    return deciding_app(JUDGE, settings, build_page_routes)
+    url, streams = settings.redis_url.get_secret_value(), Names(settings.partition)
+    broker: RedisBroker = new_broker(url, "ballots")
+    # Writes: JUDGE records or refuses each event, and the loop appends that decision to streams.log.
+    event_log = open_log(new_client(url), settings)
+    loop = new_decision_loop(JUDGE, event_log, settings)
+    # Reads: the events that await its decision, and the entries that the other services append.
+    handlers = StreamHandlers(loop)
+    inbox = follow_inbox(broker, streams.inbox("ballots"), handlers.from_inbox, loop)
+    entries = follow_log(broker, streams.log, handlers.from_log, loop)
+    return service_app(broker, handlers, inbox, entries, routes_of_service(loop, settings))

@@ -161,7 +161,7 @@ class YearEndState:
     def officers(self) -> tuple[str, ...]:
         """The unit that acts as the cluster's chair, followed by the deputy units."""
         context = self._context
-        registry, frame, day = context.registry, context.shared_cycle_state, context.day
+        registry, frame, day = context.registry, context.frame, context.day
         deputy = acting_deputy(registry, frame, context.previous_year, day, context.version)
         units = (self.chair, deputy, *more_deputies(registry, frame, day, context.version))
         return tuple(dict.fromkeys(unit for unit in units if unit is not None))

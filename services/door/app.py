@@ -33,7 +33,7 @@ from thidua.service._background import BackgroundTask
 from thidua.service.garbage_collection import collect_seldom
 from thidua.service.health_routes import tell_health
 from thidua.service.stream_reader import (
-    AWAY,
+    REDIS_SILENT,
     Follower,
     new_broker,
     new_client,
@@ -171,7 +171,7 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
     async def render_metrics() -> bytes:
         halted = ["door"] if entries.halted or answers.halted else []
         errors = await readiness_errors()
-        is_up = AWAY not in errors
+        is_up = REDIS_SILENT not in errors
         if is_up:
             with suppress(RedisError, OSError):
                 door.metrics.update_from_status(

@@ -38,7 +38,7 @@ from thidua.refusals import Code, problem
 from thidua.service._background import BackgroundTask
 from thidua.service._optional_settings import rejections
 from thidua.service.health_routes import tell_health
-from thidua.service.stream_reader import AWAY, new_broker
+from thidua.service.stream_reader import REDIS_SILENT, new_broker
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Awaitable, Callable, Iterable
@@ -127,7 +127,7 @@ def create_app(settings: NotificationSettings | None = None) -> FastAPI:  # noqa
 
     async def ready() -> tuple[str, list[str]]:
         cursor = await asyncio.to_thread(lambda: intake.cursor)
-        errors = [] if subscription.is_running or is_waiting else [AWAY]
+        errors = [] if subscription.is_running or is_waiting else [REDIS_SILENT]
         errors += [f"{task.name} fails" for task in tasks if task.failures]
         return f"{GROUP} position={position_of(cursor)}", errors
 

@@ -4,25 +4,28 @@ from __future__ import annotations
 
 import asyncio
 import time
+from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from fastapi import FastAPI
 from sqlalchemy.exc import OperationalError
 
-from services.reporting import projector
 from services.reporting.log_process import LogConnections, LogConsumerProcess, engine_from_settings
 from services.reporting.metrics import ProjectorMetrics
-from services.reporting.projector import Backlog, DatabaseUnavailableError, Projector
+from services.reporting.projector import Backlog, DatabaseUnavailableError, Projector, follow_log
 from services.reporting.settings import ArchiveReaderSettings
 from services.reporting.trimmed_entries import project_trimmed_entries
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
+    from faststream.redis import RedisBroker
     from sqlalchemy import Engine
 
+    from thidua.log.redis_log import RedisLog
     from thidua.service._background import BackgroundTask
+    from thidua.service.stream_reader import Follower
 
 
 DATABASE_WAIT_SECONDS: Final = 60.0
@@ -35,38 +38,36 @@ DATABASE_RETRY_SECONDS: Final = 0.5
 def create_projector(settings: ArchiveReaderSettings | None = None) -> FastAPI:
     """Create the app of the standalone process that builds the read models. It reads the archive and has no signing key."""
     settings = settings or ArchiveReaderSettings.from_environment()
-    side, engine, metrics = (
-        LogConnections.from_settings(settings, "projector"),
-        engine_from_settings(settings),
-        ProjectorMetrics(),
-    )
-    projecting = ProjectorComponent(side, engine, settings.archive_dir, metrics)
+    side = LogConnections.from_settings(settings, "projector")
+    engine, metrics = engine_from_settings(settings), ProjectorMetrics()
+    projecting = connect_projector(side, engine, settings.archive_dir, metrics)
     return LogConsumerProcess("projector", side, engine, (projecting,), metrics).create_app()
 
 
+def connect_projector(
+    side: LogConnections, engine: Engine, archive_dir: Path, metrics: ProjectorMetrics
+) -> ProjectorComponent:
+    """Subscribe the projector to the log. It writes no stream, only the read models in the database *engine*."""
+    broker: RedisBroker = side.broker
+    projector, spans = Projector(engine), side.tracer_for_step("project")
+    entries = follow_log(broker, side.names.log, projector.apply, projector, metrics, spans)
+    return ProjectorComponent(projector, entries, side.log, engine, archive_dir, metrics)
+
+
+@dataclass
 class ProjectorComponent:
     """The process component that runs the projector, which applies the log to the read models."""
 
-    name = "projector"
+    projector: Projector
+    follower: Follower
+    _log: RedisLog
+    _engine: Engine
+    _archive_dir: Path
+    _metrics: ProjectorMetrics
+    name: str = "projector"
 
-    def __init__(
-        self, side: LogConnections, engine: Engine, archive_dir: Path, metrics: ProjectorMetrics
-    ) -> None:
-        self.projector = Projector(engine)
+    def __post_init__(self) -> None:
         self.backlog = Backlog(self.projector)
-        self._side, self._engine, self._archive_dir, self._metrics = (
-            side,
-            engine,
-            archive_dir,
-            metrics,
-        )
-        self.follower = projector.subscribe_projector(
-            side.broker,
-            side.names.log,
-            self.projector,
-            metrics,
-            side.tracer_for_step("project"),
-        )
 
     @property
     def position(self) -> int:
@@ -100,9 +101,9 @@ class ProjectorComponent:
                 await asyncio.sleep(DATABASE_RETRY_SECONDS)
             else:
                 break
-        await project_trimmed_entries(self._side.log, self._archive_dir, self.projector)
+        await project_trimmed_entries(self._log, self._archive_dir, self.projector)
         # The process is ready once the read models include every entry that was in the log at startup.
-        self.backlog.until = await self._side.log.tail()
+        self.backlog.until = await self._log.tail()
 
     def background_tasks(self) -> Sequence[BackgroundTask]:
         """Return no background tasks: the projector has none."""

@@ -16,11 +16,11 @@ from thidua.log import Names
 from thidua.log.redis_log import RedisLog
 from thidua.service.garbage_collection import collect_seldom
 from thidua.service.health_routes import tell_health
-from thidua.service.progress import Telling
+from thidua.service.progress import ProgressReporter
 from thidua.service.settings import Settings
 from thidua.service.stream_reader import (
-    AWAY,
     NOT_RUNNING,
+    REDIS_SILENT,
     Follower,
     new_broker,
     new_client,
@@ -116,13 +116,13 @@ class LogConsumerProcess:
     @asynccontextmanager
     async def _lifespan(self, app: FastAPI) -> AsyncIterator[None]:
         client, event_log = self.side.log.client, self.side.log
-        position_reporter = Telling(
+        position_reporter = ProgressReporter(
             event_log, {part.name: _position_getter(part) for part in self.parts}
         )
         await wait_for_redis(client, until_writable=True)
         for part in self.parts:
             await part.prepare_to_consume()
-        await position_reporter.tell()
+        await position_reporter.report()
         for part in self.parts:
             position_reporter._wake_with(part.follower)
             part.follower.rewind()
@@ -153,7 +153,7 @@ class LogConsumerProcess:
         """Return the reasons why the process is not ready, or an empty list if it is ready."""
         faults = [fault for part in self.parts for fault in part.readiness_problems]
         if not await self.side.broker.ping(1.0):
-            faults.append(AWAY)
+            faults.append(REDIS_SILENT)
         running = all(part.follower.running for part in self.parts)
         return faults if running or faults else [NOT_RUNNING]
 
@@ -168,7 +168,7 @@ class LogConsumerProcess:
         """Update the metrics and return them in the Prometheus text format."""
         halted = [part.name for part in self.parts if part.is_halted]
         faults = await self.readiness_errors()
-        answers = AWAY not in faults
+        answers = REDIS_SILENT not in faults
         await self.metrics.look(
             self.side.log, self.component_positions(), faults, halted, answers=answers
         )

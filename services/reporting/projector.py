@@ -41,7 +41,7 @@ from thidua.service.stream_reader import Follower
 from thidua.service.tracing import ConsumerSpans, traced
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
+    from collections.abc import Callable, Iterable, Sequence
 
     from faststream.redis import RedisBroker
     from sqlalchemy import Connection, Engine
@@ -258,21 +258,22 @@ class Backlog:
         return f"the read models have followed to position {position} of {self.until}"
 
 
-def subscribe_projector(
+def follow_log(
     broker: RedisBroker,
     stream: str,
+    handler: Callable[[list[tuple[int, bytes]]], object],
     projector: Projector,
     metrics: ProjectorMetrics | None = None,
     spans: ConsumerSpans | None = None,
 ) -> Follower:
-    """Return a subscriber that feeds log entries to *projector*, starting after the projector's position."""
+    """Subscribe *handler* to the log's entries after the position of *projector*. It runs in a thread."""
     metrics = metrics or ProjectorMetrics()
 
     async def apply_batch(entries: list[RawEntry]) -> None:
         batch = [(int(name.partition("-")[0]), fields[b"e"]) for name, fields in entries]
         async with traced(spans, batch):
             with metrics.project.time():
-                await asyncio.to_thread(projector.apply, batch)
+                await asyncio.to_thread(handler, batch)
 
     return Follower(
         broker,

@@ -75,7 +75,7 @@ def standings(
     drafted = unwrap(state).branch()
     drafted.apply_all(draft)
     context = _build_cycle_context(drafted, subject, at)
-    rulebook = context.shared_cycle_state.rulebook
+    rulebook = context.frame.rulebook
     if rulebook is None:
         return None
     entrants, _ = entrants_at_closing(context)
@@ -200,7 +200,7 @@ def punctuality_point_changes(
     gave itself different points.
     """
     context = _build_cycle_context(unwrap(state), subject, at)
-    rulebook, sheet = context.shared_cycle_state.rulebook, context.cycle.sheets.get(unit, {})
+    rulebook, sheet = context.frame.rulebook, context.cycle.sheets.get(unit, {})
     if rulebook is None:
         return {}
     prescribed = {

@@ -19,7 +19,7 @@ from services.access.guard import AccessConfiguration, AccessControlMiddleware
 from services.access.policy import AccessLevel, find_rule
 from services.access.readers import KeyDirectory
 from services.archive.store import Archive
-from services.ballots.app import BallotsSettings
+from services.ballots.page.routes import BallotsSettings
 from services.portal.app import create_web
 from services.reporting.database import open_engine
 from services.reporting.projector import Projector

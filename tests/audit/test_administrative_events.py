@@ -286,7 +286,7 @@ def test_every_administrative_event_has_a_builder():
 
     built = {kind for builder in BUILDERS.values() for kind in builder.types}
 
-    assert built == {event.TYPE for topic in topics for event in topic.events}
+    assert built == {event.TYPE for topic in topics for event in topic.rules}
 
 
 @pytest.mark.foreign

@@ -12,7 +12,7 @@ import pytest
 import yaml
 
 from services.archive.settings import ReportingSettings
-from services.ballots.app import BallotsSettings
+from services.ballots.page.routes import BallotsSettings
 from services.door.app import DoorSettings
 from services.tools.backup.commands import backup
 from services.tools.caretaker.alert_settings import AlertSettings

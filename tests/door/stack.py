@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING, Any, Final
 import httpx
 from pydantic import SecretStr
 
-from services.ballots.app import BallotsSettings
 from services.ballots.app import create_app as ballots_app
+from services.ballots.page.routes import BallotsSettings
 from services.door.app import DoorSettings
 from services.door.app import create_app as door_app
 from services.pledges.app import create_app as pledges_app

@@ -45,6 +45,17 @@ def test_an_override_under_either_name_is_called_under_the_other():
                 assert getattr(object.__new__(subclass), called)() == "overridden"
 
 
+def test_a_services_handlers_take_and_give_their_loop_under_its_released_name():
+    class Counting(import_module("thidua.service.app").Deciding):
+        def __init__(self, judging, count):
+            super().__init__(judging=judging)
+            self.count = count
+
+    handlers = Counting(judging="the loop", count=1)
+    assert (handlers.judging, handlers.loop, handlers.count) == ("the loop", "the loop", 1)
+    assert isinstance(hash(handlers), int)
+
+
 def test_overrides_under_both_names_reach_each_other_through_super():
     class Current(Key):
         def may_sign(self, wire_type):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import inspect
 import re
 from functools import reduce
 from importlib import import_module
@@ -40,6 +41,20 @@ def test_every_event_type_is_judged(service: str) -> None:
     newest = {event_of(name) for name, one in CONTRACTS.items() if one.service == service}
     missing = [kind for kind in newest if kind and not issubclass(kind, judged(service))]
     assert [f"{place}: {kind.__name__}" for kind in missing] == []
+
+
+@pytest.mark.parametrize("service", SERVICES)
+def test_every_rule_takes_its_event_type_and_is_named_after_it(service):
+    state = import_module(f"services.{service}.domain.state")
+    for kind, topic in (state.TOPIC_OF | getattr(state, "REGISTRY_TOPIC_OF", {})).items():
+        if issubclass(kind, DerivedEventData):
+            continue
+        rule = inspect.unwrap(topic.rules[kind])
+        annotation = next(iter(rule.__annotations__.values()))
+        taken = eval(annotation, rule.__globals__)
+        assert issubclass(kind, taken), f"{rule.__module__}: {rule.__name__} does not take {kind}"
+        if taken is kind:
+            assert rule.__name__ == f"decide_{kind.word().replace('-', '_')}"
 
 
 def test_every_event_type_that_people_publish_has_a_remedy_or_a_reason_for_having_none() -> None:

@@ -8,7 +8,7 @@ from itertools import count
 from typing import TYPE_CHECKING
 
 from thidua.log.memory import MemoryLog
-from thidua.service.progress import TELL_EVERY, Telling
+from thidua.service.progress import TELL_EVERY, ProgressReporter
 from thidua.service.tasks import ended
 from thidua.testing.waiting import until
 
@@ -29,7 +29,7 @@ class Counting(MemoryLog):
 @asynccontextmanager
 async def kept(log: MemoryLog, positions: Mapping[str, Callable[[], int]]) -> AsyncIterator[None]:
     """The positions kept known to *log* meanwhile."""
-    keeping = asyncio.create_task(Telling(log, positions).keep())
+    keeping = asyncio.create_task(ProgressReporter(log, positions).keep())
     try:
         yield
     finally:
@@ -48,7 +48,7 @@ async def known(log: MemoryLog, expected: Mapping[str, int]) -> None:
 async def test_only_what_the_log_does_not_know_is_told() -> None:
     log = Counting()
     await log.follow("projector", 193)
-    await Telling(log, {"projector": lambda: 193, "archive": lambda: 0}).tell()
+    await ProgressReporter(log, {"projector": lambda: 193, "archive": lambda: 0}).report()
     assert await log.followed() == {"projector": 193, "archive": 0}
     assert log.writes == 2
 

@@ -12,7 +12,7 @@ from thidua.deciding.batch import Signer
 from thidua.log import Admission, Admitted, Names
 from thidua.log.memory import MemoryLog
 from thidua.log.redis_log import RedisLog
-from thidua.service.app import Deciding
+from thidua.service.app import StreamHandlers
 from thidua.service.loop import DecisionLoop
 from thidua.service.stream_reader import new_client
 from thidua.signing import Algorithm, SigningKey
@@ -35,7 +35,7 @@ async def test_after_a_lost_reply_a_service_finds_out_that_its_append_was_writte
     log = LosingReplies(opened_for="memory-1")
     signer = Signer("units", ORIGIN, SigningKey.generate(Algorithm.EDDSA))
     judging = DecisionLoop(JUDGE, log, signer, sandbox=True)
-    deciding = Deciding(judging)
+    deciding = StreamHandlers(judging)
     await deciding.start()
     stale = Admission("units", "BVHTTDL/BGPB/2020", "wake", b"BVHTTDL/BGPB/2020", 0)
     admitted = await log.admit([stale], sandbox=True)

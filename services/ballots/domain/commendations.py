@@ -75,21 +75,7 @@ class State:
     commendations: Mapping[str, Commendation] = field(default_factory=dict)
 
 
-def decide(data: c.CommendationsEvent, context: EventContext) -> Judgement:
-    match data:
-        case c.CommendationProposed():
-            return validate_commendation_proposed_event(data, context)
-        case c.CommendationDecided():
-            return validate_commendation_decided_event(data, context)
-        case c.CommendationRefused():
-            return validate_commendation_refusal(data, context)
-        case c.CommendationRevoked():
-            return validate_commendation_revoked_event(data, context)
-
-
-def validate_commendation_proposed_event(
-    data: c.CommendationProposed, context: EventContext
-) -> Judgement:
+def decide_commendation_proposed(data: c.CommendationProposed, context: EventContext) -> Judgement:
     """Validate a commendation that a member proposes for itself; a decided one cannot be proposed again."""
     if context.event.unit != data.unit:
         facts = {"required": [f"{Role.MEMBER} {data.unit}"], "held": sorted(context.roles)}
@@ -110,9 +96,7 @@ def validate_commendation_proposed_event(
     )
 
 
-def validate_commendation_decided_event(
-    data: c.CommendationDecided, context: EventContext
-) -> Judgement:
+def decide_commendation_decided(data: c.CommendationDecided, context: EventContext) -> Judgement:
     """
     Validate the authority's decision to grant a commendation.
 
@@ -147,7 +131,7 @@ def validate_commendation_decided_event(
     )
 
 
-def validate_commendation_refusal(data: c.CommendationRefused, context: EventContext) -> Judgement:
+def decide_commendation_refused(data: c.CommendationRefused, context: EventContext) -> Judgement:
     """Validate the rejection of a commendation that the authority has not yet answered."""
     commendation = _find_ungranted_commendation(data, context)
     if isinstance(commendation, Refused):
@@ -157,9 +141,7 @@ def validate_commendation_refusal(data: c.CommendationRefused, context: EventCon
     return Recorded()
 
 
-def validate_commendation_revoked_event(
-    data: c.CommendationRevoked, context: EventContext
-) -> Judgement:
+def decide_commendation_revoked(data: c.CommendationRevoked, context: EventContext) -> Judgement:
     """
     Validate the revocation of a granted commendation.
 
@@ -288,7 +270,7 @@ def check_change(item: c.CommendationsEvent, context: EventContext) -> Refused |
 
 def member_actions(context: EventContext, unit: str) -> Iterator[Offer]:
     """Yield the actions with which a unit proposes a new ad hoc commendation or resubmits one of its earlier proposals."""
-    subject, commendations = context.shared_cycle_state.subject, context.decisions.commendations
+    subject, commendations = context.frame.subject, context.decisions.commendations
     input_fields = frozenset(c.CommendationProposed.model_fields) - {"unit", "commendation"}
     # Suggest a commendation rather than a title, because titles are won by competing throughout the year.
     preferred_titles = sorted(
@@ -309,7 +291,7 @@ def member_actions(context: EventContext, unit: str) -> Iterator[Offer]:
 
 def authority_actions(context: EventContext) -> Iterator[Offer]:
     """Yield actions to decide, revoke or refuse each commendation proposed outside the yearly awards."""
-    subject = context.shared_cycle_state.subject
+    subject = context.frame.subject
     for name, commendation in context.decisions.commendations.items():
         proposed, title = commendation.proposed, context.titles.get(commendation.proposed.award)
         about = {"unit": proposed.unit, "commendation": name}
@@ -341,8 +323,12 @@ def authority_actions(context: EventContext) -> Iterator[Offer]:
 
 
 TOPIC: Final = Topic[c.CommendationsEvent](
-    get_args(c.CommendationsEvent),
-    decide=decide,
+    rules={
+        c.CommendationProposed: decide_commendation_proposed,
+        c.CommendationDecided: decide_commendation_decided,
+        c.CommendationRefused: decide_commendation_refused,
+        c.CommendationRevoked: decide_commendation_revoked,
+    },
     evolve=evolve,
     undo=undo,
     check_change=check_change,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date
-from typing import TYPE_CHECKING, Final, Literal, get_args
+from typing import TYPE_CHECKING, Final, Literal
 
 from services.ballots.domain.event_context import (
     EventContext,
@@ -70,21 +70,7 @@ class State:
     dossiers: Mapping[str, Dossier] = field(default_factory=dict)
 
 
-def decide(data: Events, context: EventContext) -> Judgement:
-    match data:
-        case b.DossierSubmitted():
-            return validate_dossier_submitted_event(data, context)
-        case b.DossierReceived():
-            return validate_dossier_received_event(data, context)
-        case b.DossierReturned():
-            return validate_dossier_returned_event(data, context)
-        case b.DossierCompleted():
-            return validate_dossier_completed_event(data, context)
-        case b.DossierAppraised():
-            return validate_dossier_appraised_event(data, context)
-
-
-def validate_dossier_submitted_event(data: b.DossierSubmitted, context: EventContext) -> Judgement:
+def decide_dossier_submitted(data: b.DossierSubmitted, context: EventContext) -> Judgement:
     """
     Validate a unit's single dossier, which may only cover titles for which the unit is proposed.
 
@@ -98,7 +84,7 @@ def validate_dossier_submitted_event(data: b.DossierSubmitted, context: EventCon
     return Recorded()
 
 
-def validate_dossier_received_event(data: b.DossierReceived, context: EventContext) -> Judgement:
+def decide_dossier_received(data: b.DossierReceived, context: EventContext) -> Judgement:
     """
     Validate the authority's record of when a dossier was posted and received.
 
@@ -121,7 +107,7 @@ def validate_dossier_received_event(data: b.DossierReceived, context: EventConte
     )
 
 
-def validate_dossier_returned_event(data: b.DossierReturned, context: EventContext) -> Judgement:
+def decide_dossier_returned(data: b.DossierReturned, context: EventContext) -> Judgement:
     """
     Validate the authority's return of an incomplete dossier to its unit.
 
@@ -139,7 +125,7 @@ def validate_dossier_returned_event(data: b.DossierReturned, context: EventConte
     return Recorded()
 
 
-def validate_dossier_completed_event(data: b.DossierCompleted, context: EventContext) -> Judgement:
+def decide_dossier_completed(data: b.DossierCompleted, context: EventContext) -> Judgement:
     """Check that a unit completes its returned dossier within the working days that the regulation allows."""
     dossier = _find_received_dossier(data.unit, context)
     if isinstance(dossier, Refused):
@@ -157,7 +143,7 @@ def validate_dossier_completed_event(data: b.DossierCompleted, context: EventCon
     return _late_completion_refusal(limit, context)
 
 
-def validate_dossier_appraised_event(data: b.DossierAppraised, context: EventContext) -> Judgement:
+def decide_dossier_appraised(data: b.DossierAppraised, context: EventContext) -> Judgement:
     """
     Validate the appraisal of a dossier; a changed result or "not qualified" requires a reason.
 
@@ -352,7 +338,7 @@ def member_actions(context: EventContext, unit: str) -> Iterator[Offer]:
 
     The dossier is its own, or that of a proposed unit that has merged into it.
     """
-    subject, regulation = context.shared_cycle_state.subject, context.regulation
+    subject, regulation = context.frame.subject, context.regulation
     until = None if regulation is None else regulation.deadlines.dossier
     titles: dict[str, list[str]] = {}
     for proposed_unit, title in context.active_proposals:
@@ -383,7 +369,7 @@ def member_actions(context: EventContext, unit: str) -> Iterator[Offer]:
 
 def authority_actions(context: EventContext) -> Iterator[Offer]:
     """Yield actions to receive, return and appraise each submitted dossier."""
-    subject, today = context.shared_cycle_state.subject, context.day
+    subject, today = context.frame.subject, context.day
     for unit, dossier in context.decisions.dossiers.items():
         received = b.DossierReceived(unit=unit, postmark=dossier.sent_on, received_on=today)
         yield Offer(received, subject, frozenset({"postmark", "received_on"}), is_required=True)
@@ -425,8 +411,13 @@ def working_day_deadline(context: EventContext, clock: str, since: date | None) 
 
 
 TOPIC: Final = Topic[Events](
-    get_args(Events),
-    decide=decide,
+    rules={
+        b.DossierSubmitted: decide_dossier_submitted,
+        b.DossierReceived: decide_dossier_received,
+        b.DossierReturned: decide_dossier_returned,
+        b.DossierCompleted: decide_dossier_completed,
+        b.DossierAppraised: decide_dossier_appraised,
+    },
     evolve=evolve,
     undo=undo,
     check_change=check_change,

@@ -78,7 +78,7 @@ class EventContext:
     roles: frozenset[Role] = frozenset()
 
     @property
-    def shared_cycle_state(self) -> Frame:
+    def frame(self) -> Frame:
         """The cycle state that all services share, such as its year, officers and rulebook."""
         return self.cycle.frame
 
@@ -95,14 +95,12 @@ class EventContext:
     @property
     def regulation(self) -> u.RegulationIssuedV4 | None:
         """The authority's regulation for the year, if issued."""
-        return regulation_in_force(self.registry, self.shared_cycle_state)
+        return regulation_in_force(self.registry, self.frame)
 
     @property
     def cluster_organisation(self) -> Organisation:
         """The cluster's organisational settings for the year."""
-        return self.registry.organised(
-            self.shared_cycle_state.cluster, self.shared_cycle_state.year
-        )
+        return self.registry.organised(self.frame.cluster, self.frame.year)
 
     @property
     def titles(self) -> Mapping[str, TitleV3]:
@@ -113,7 +111,7 @@ class EventContext:
     @property
     def election_years(self) -> tuple[Frame, Frame]:
         """The years for which officers may be elected: this one and the next."""
-        frame = self.shared_cycle_state
+        frame = self.frame
         return frame, self.view.cycle(next_year(frame.subject, frame.year + 1)).frame
 
     @property
@@ -128,7 +126,7 @@ class EventContext:
 
         From version 3 of the decision rules, membership is determined for the cycle's year.
         """
-        return active_members(self.registry, self.shared_cycle_state, self.day, self.version)
+        return active_members(self.registry, self.frame, self.day, self.version)
 
     def members_in_year(self, year: int | None) -> tuple[str, ...]:
         """
@@ -136,9 +134,9 @@ class EventContext:
 
         Only this year and the next are distinguished: any other value gives this year's members.
         """
-        if year != self.shared_cycle_state.year + 1:
+        if year != self.frame.year + 1:
             return self.members
-        frame = Frame(next_year(self.shared_cycle_state.subject, self.shared_cycle_state.year + 1))
+        frame = Frame(next_year(self.frame.subject, self.frame.year + 1))
         return active_members(self.registry, frame, self.day, self.version)
 
     @property
@@ -163,7 +161,7 @@ class EventContext:
 
     def required_documents(self, titles: Collection[str]) -> tuple[u.RequiredPaper, ...]:
         """Return the documents that the authority requires in an application (dossier) for the given awards; empty if it lists none."""
-        requirements = self.registry.papers.get(self.shared_cycle_state.year)
+        requirements = self.registry.papers.get(self.frame.year)
         papers = requirements.papers if requirements is not None else ()
         return tuple(paper for paper in papers if not paper.titles or {*paper.titles} & {*titles})
 
@@ -227,9 +225,7 @@ class EventContext:
     @property
     def contenders(self) -> tuple[str, ...]:
         """The units that can stand for a title: the year's members and, from version 4, ranked units that have since left."""
-        members = members_in_cycle_year(
-            self.registry, self.shared_cycle_state, self.day, self.version
-        )
+        members = members_in_cycle_year(self.registry, self.frame, self.day, self.version)
         ranking = self.eligibility_facts.ranking
         if ranking is None or self.version < RANKED_FORMER_MEMBERS_CONTEND_SINCE:
             return members
@@ -365,7 +361,7 @@ def find_title(context: EventContext, code: str, *, state_level: bool = False) -
 def check_past_date(context: EventContext, day: date) -> Refused | None:
     """Refuse a date that is in the future or too long before the cluster's year."""
     if day <= context.day:
-        return stale_fault(day, context.shared_cycle_state.year, context.version)
+        return stale_fault(day, context.frame.year, context.version)
     return Refused(
         Code.DATE_INVALID, {"given": str(day), "expected": Phrase.DAY_OR_EARLIER(context.day)}
     )
@@ -415,8 +411,8 @@ def check_membership(context: EventContext, unit: str, year: int | None = None) 
         return None
     facts = {
         "unit": unit,
-        "cycle": context.shared_cycle_state.subject,
-        "year": str(year or context.shared_cycle_state.year),
+        "cycle": context.frame.subject,
+        "year": str(year or context.frame.year),
     }
     return Refused(Code.NOT_MEMBER, facts)
 

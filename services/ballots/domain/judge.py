@@ -20,9 +20,9 @@ from services.ballots.domain.nominations.eligibility_rules import (
 )
 from services.ballots.domain.recheck.comparison import due_rechecks
 from services.ballots.domain.state import (
-    STATE_EVENT_TYPES,
     TOPIC_OF,
     TOPICS,
+    TRACKED_EVENTS,
     Cycle,
     evolve_cycle_state,
     initial_cycle,
@@ -41,11 +41,10 @@ from thidua.deciding import (
     Recorded,
     Refused,
     View,
-    check_not_merged,
-    check_required_role,
     role_required,
     with_officer_names,
 )
+from thidua.deciding._publisher_checks import check_cycle_open, check_own_unit, check_publisher
 from thidua.deciding._recording import with_on_behalf_recording
 from thidua.deciding._rule_versions import (
     FORMER_MEMBER_OR_SUCCESSOR_SENDS_DOSSIER_SINCE,
@@ -60,8 +59,6 @@ from thidua.deciding.frozen import replace
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.offers import NOTHING, Offer, hypothetical_event
 from thidua.deciding.registry import Registry, heirs, roles_held
-from thidua.refusals import Code
-from thidua.refusals.fact_steps import Phrase
 
 _ALLOWED_AFTER_CLOSE: Final = (
     b.AwardDecidedV2,
@@ -91,11 +88,11 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     if refusal := check_correction_allowed(event, view.version):
         return refusal
     frame = view.cycle(event.subject).frame
-    if not frame.opened:
-        return Refused(Code.CYCLE_UNKNOWN, {"given": event.subject})
-    if frame.closed and not isinstance(_target_event_data(event), _ALLOWED_AFTER_CLOSE):
-        facts = {"given": event.subject, "date": str(frame.closed_on)}
-        return Refused(Code.CYCLE_CLOSED, facts)
+    refusal = check_cycle_open(frame)
+    if refusal and not (
+        frame.opened and isinstance(_target_event_data(event), _ALLOWED_AFTER_CLOSE)
+    ):
+        return refusal
     context, version = build_event_context(event, view, rx), view.version
     if event.stated is not None and version >= LATER_SUSPENSIONS_DISREGARDED_SINCE:
         then = without_later_suspensions(context.cycle, context.registry, event.stated, version)
@@ -118,7 +115,7 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
         # Another unit may have taken over the conference since.
         roles |= {Role.PRESIDING}
     context = replace(context, roles=roles)
-    judgement = _check_publisher(context) or _run_validation_rule(context)
+    judgement = _check_publisher(context) or _decide_by_topic(context)
     if isinstance(judgement, Recorded):
         return judgement
     presiding = _presiding_unit(event, cycle)
@@ -134,20 +131,20 @@ def _target_event_data(event: Event) -> EventData | None:
     )
 
 
-def _run_validation_rule(context: EventContext) -> Judgement:
+def _decide_by_topic(context: EventContext) -> Judgement:
     match data := context.event.data:
         case DerivedEventData():
             # Only the service itself generates these, so no topic has a rule for them.
             return role_required(data.ROLES, context.roles)
         case b.BallotEventWithdrawn():
-            return _judge_withdrawal(data, context)
+            return _decide_withdrawal(data, context)
         case _ if context.event.correction is not None:
-            return _judge_correction(data, context)
+            return _decide_correction(data, context)
         case _:
-            return TOPIC_OF[type(data)].decide(data, context)
+            return TOPIC_OF[type(data)].rules[type(data)](data, context)
 
 
-def _judge_withdrawal(data: b.BallotEventWithdrawn, context: EventContext) -> Judgement:
+def _decide_withdrawal(data: b.BallotEventWithdrawn, context: EventContext) -> Judgement:
     """
     Validate the withdrawal of a recorded event.
 
@@ -170,13 +167,13 @@ def _judge_withdrawal(data: b.BallotEventWithdrawn, context: EventContext) -> Ju
     after = replace(context, cycle=topic.undo(context.cycle, item) or context.cycle)
     refusal = check_existing_awards_remain_valid(context, after)
     derived = (
-        DerivedEvent(event, context.shared_cycle_state.subject)
+        DerivedEvent(event, context.frame.subject)
         for event in lifecycle.annulment_events(item, data, context.cycle)
     )
     return refusal or Recorded(tuple(derived))
 
 
-def _judge_correction(item: EventData, context: EventContext) -> Judgement:
+def _decide_correction(item: EventData, context: EventContext) -> Judgement:
     """Validate a correction as if it were a new event and the original had never been recorded."""
     # These cannot be decided as new events: later events rest on the original, and only some fields may change.
     if isinstance(item, officers.Events):
@@ -200,25 +197,16 @@ def _check_publisher(context: EventContext) -> Refused | None:
     the dossier of an unrelated unit.
     """
     event, roles, registry = context.event, context.roles, context.registry
-    if refusal := check_not_merged(event, registry, context.day) or check_required_role(
-        event, roles, context.shared_cycle_state.year
-    ):
+    if refusal := check_publisher(event, registry, roles, context.frame, context.day):
         return refusal
-    unit = getattr(event.data, "unit", None)
-    if (
-        Role.AUTHORITY in roles
-        or not isinstance(event.data, _UNIT_DOSSIER_EVENTS)
-        or unit == event.unit
-    ):
+    if Role.AUTHORITY in roles or not isinstance(event.data, _UNIT_DOSSIER_EVENTS):
         return None
     if (
         context.version >= FORMER_MEMBER_OR_SUCCESSOR_SENDS_DOSSIER_SINCE
         and _is_dossier_of_unit_or_predecessor(event, registry, context.day)
     ):
         return None
-    return Refused(
-        Code.ROLE_REQUIRED, {"required": [Phrase.UNIT_SOURCE(unit)], "held": [event.source]}
-    )
+    return check_own_unit(event)
 
 
 def _is_dossier_of_unit_or_predecessor(event: Event, registry: Registry, day: date) -> bool:
@@ -299,7 +287,7 @@ def available_actions(
     context = build_event_context(hypothetical_event(source, subject, rx, NOTHING), view, rx)
     unit = context.event.unit
     # The authority still decides on awards after the year is closed.
-    if unit is not None and context.shared_cycle_state.closed:
+    if unit is not None and context.frame.closed:
         return ()
     leads = unit is not None and (
         meeting.conference_presided_by_unit(context) is not None or unit == context.acting
@@ -309,7 +297,7 @@ def available_actions(
     return actions_of_topics(topics, context, unit, is_chair=leads)
 
 
-def is_year_closed(cycle: Cycle) -> bool:
+def is_cycle_closed(cycle: Cycle) -> bool:
     """Return whether the authority has closed the year."""
     return cycle.frame.closed
 
@@ -323,9 +311,9 @@ JUDGE: Final = with_on_behalf_recording(
         evolve=evolve_cycle_state,
         due=due_derived_events,
         next_deadline=next_timer_deadline,
-        parsed_event_types=STATE_EVENT_TYPES,
+        parsed_event_types=TRACKED_EVENTS,
         offers=available_actions,
-        is_finished=is_year_closed,
+        is_finished=is_cycle_closed,
     )
 )
 """The pure decision logic of the ballots service."""

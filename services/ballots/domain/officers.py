@@ -8,7 +8,7 @@ these events.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Final, get_args
+from typing import Final
 
 from services.ballots.domain.event_context import (
     DECISION_FIELDS,
@@ -59,19 +59,7 @@ def elect_officers(
     ]
 
 
-def decide(data: Events, context: EventContext) -> Judgement:
-    match data:
-        case b.OfficerCarriedOver():
-            return validate_incumbent_officer_registration(data, context)
-        case b.OfficerRecognised():
-            return validate_officer_recognised_event(data, context)
-        case b.RecognitionRefused():
-            return validate_officer_recognition_refusal(data, context)
-
-
-def validate_incumbent_officer_registration(
-    data: b.OfficerCarriedOver, context: EventContext
-) -> Judgement:
+def decide_officer_carried_over(data: b.OfficerCarriedOver, context: EventContext) -> Judgement:
     """
     Validate the authority's appointment of a chair or deputy without a ballot; the office must be vacant.
 
@@ -82,7 +70,7 @@ def validate_incumbent_officer_registration(
     """
     officer = _office_holder(data.office, context)
     seat = office_occupancy(
-        data.office, context.shared_cycle_state, context.registry, context.day, context.version
+        data.office, context.frame, context.registry, context.day, context.version
     )
     joins = bool(seat.held) and seat.vacant_seats > 0 and data.unit not in seat.held
     if officer is not None and not joins and not _has_vacated_office(officer, context):
@@ -90,7 +78,7 @@ def validate_incumbent_officer_registration(
             Code.ALREADY_DONE, {"what": Phrase.OFFICE_OF_UNIT(data.office, officer.unit)}
         )
     has_served = context.version >= FORMER_MEMBER_ENTERED_AS_OFFICER_SINCE and (
-        data.unit in members_since(context.registry, context.shared_cycle_state, data.elected_on)
+        data.unit in members_since(context.registry, context.frame, data.elected_on)
     )
     return (
         (None if has_served else check_membership(context, data.unit))
@@ -100,9 +88,7 @@ def validate_incumbent_officer_registration(
     )
 
 
-def validate_officer_recognised_event(
-    data: b.OfficerRecognised, context: EventContext
-) -> Judgement:
+def decide_officer_recognised(data: b.OfficerRecognised, context: EventContext) -> Judgement:
     """Check that the authority recognises only the officer whom the members elected (TT 07/2019 Art 6(2))."""
     officer = _find_officer(data.office, data.unit, context)
     if isinstance(officer, Refused):
@@ -121,9 +107,7 @@ def validate_officer_recognised_event(
     )
 
 
-def validate_officer_recognition_refusal(
-    data: b.RecognitionRefused, context: EventContext
-) -> Judgement:
+def decide_recognition_refused(data: b.RecognitionRefused, context: EventContext) -> Judgement:
     """Validate the authority's refusal to recognise a newly elected officer, after which the members vote again."""
     officer = _find_officer(data.office, data.unit, context)
     if isinstance(officer, Refused):
@@ -136,9 +120,7 @@ def validate_officer_recognition_refusal(
 
 
 def _office_holder(office: b.Office, context: EventContext) -> Officer | None:
-    return (
-        context.shared_cycle_state.chair if office == "chair" else context.shared_cycle_state.deputy
-    )
+    return context.frame.chair if office == "chair" else context.frame.deputy
 
 
 def _has_vacated_office(officer: Officer, context: EventContext) -> bool:
@@ -153,11 +135,9 @@ def _find_officer(office: b.Office, unit: str, context: EventContext) -> Officer
     """Return the officer record of *unit* for *office*, or a refusal if the unit does not hold that office."""
     officer = _office_holder(office, context)
     if office == "deputy" and unit in more_deputies(
-        context.registry, context.shared_cycle_state, context.day, context.version
+        context.registry, context.frame, context.day, context.version
     ):
-        officer = next(
-            deputy for deputy in context.shared_cycle_state.further if deputy.unit == unit
-        )
+        officer = next(deputy for deputy in context.frame.further if deputy.unit == unit)
     if officer is None:
         elected = b.ChairElected if office == "chair" else b.DeputyElected
         return state_fault(Phrase.NO_OFFICER(office), elected.word())
@@ -175,7 +155,7 @@ def _check_not_in_other_office(
     other: b.Office = "deputy" if office == "chair" else "chair"
     holder = _office_holder(other, context)
     further = (
-        more_deputies(context.registry, context.shared_cycle_state, context.day, context.version)
+        more_deputies(context.registry, context.frame, context.day, context.version)
         if other == "deputy"
         else ()
     )
@@ -202,11 +182,7 @@ def check_officer_event_changeable(
     The original event must still be in force. A rejection cannot be withdrawn once the office has been filled
     again.
     """
-    steps = [
-        officer
-        for office, officer in context.shared_cycle_state.appointments
-        if office == item.office
-    ]
+    steps = [officer for office, officer in context.frame.appointments if office == item.office]
     step = (item.unit, _OFFICER_STATUS[type(item)])
     matches = [index for index, held in enumerate(steps) if (held.unit, held.status) == step]
     if not matches:
@@ -226,24 +202,16 @@ def authority_actions(context: EventContext) -> Iterator[Offer]:
 
     Appointing an officer is a required task while no unit acts as chair.
     """
-    subject, today = context.shared_cycle_state.subject, context.day
+    subject, today = context.frame.subject, context.day
     by_vote = context.cluster_organisation.leadership == "vote"
-    further = {holder.unit: holder for holder in context.shared_cycle_state.further}
-    deputies = more_deputies(context.registry, context.shared_cycle_state, today, context.version)
-    officers = {
-        holder.unit
-        for holder in (context.shared_cycle_state.chair, context.shared_cycle_state.deputy)
-        if holder
-    }
+    further = {holder.unit: holder for holder in context.frame.further}
+    deputies = more_deputies(context.registry, context.frame, today, context.version)
+    officers = {holder.unit for holder in (context.frame.chair, context.frame.deputy) if holder}
     officers.update(deputies)
     members = context.members
     free = [unit for unit in members if unit not in officers]
     for office in OFFICES:
-        officer = (
-            context.shared_cycle_state.chair
-            if office == "chair"
-            else context.shared_cycle_state.deputy
-        )
+        officer = context.frame.chair if office == "chair" else context.frame.deputy
         for unit in free[:1]:
             carried = b.OfficerCarriedOver(office=office, unit=unit, elected_on=today, basis=TEXT)
             vacant = office == "chair" and context.acting is None
@@ -264,4 +232,11 @@ def authority_actions(context: EventContext) -> Iterator[Offer]:
             yield Offer(refused, subject, frozenset({"reason", "decided_on"}))
 
 
-TOPIC: Final = Topic[Events](get_args(Events), decide=decide, authority_actions=authority_actions)
+TOPIC: Final = Topic[Events](
+    rules={
+        b.OfficerCarriedOver: decide_officer_carried_over,
+        b.OfficerRecognised: decide_officer_recognised,
+        b.RecognitionRefused: decide_recognition_refused,
+    },
+    authority_actions=authority_actions,
+)

@@ -88,7 +88,7 @@ TOPICS: Final[tuple[Topic[Any], ...]] = (
 """The topics, in the order in which they receive an event and their actions are listed."""
 TOPIC_OF: Final = topics_by_event(TOPICS)
 _EVOLVING_TOPICS: Final = followers_by_event(TOPICS)
-STATE_EVENT_TYPES: Final[frozenset[type[EventData]]] = ELIGIBILITY_EVENT_TYPES | {
+TRACKED_EVENTS: Final[frozenset[type[EventData]]] = ELIGIBILITY_EVENT_TYPES | {
     *get_args(b.BallotsEvent),
     *_EVOLVING_TOPICS,
 }

@@ -91,7 +91,7 @@ class State:
     typing_errors: TypingErrors = field(default_factory=TypingErrors, repr=False, compare=False)
 
 
-def _decide(data: b.TypingErrorConfirmed, context: EventContext) -> Judgement:
+def decide_typing_error_confirmed(data: b.TypingErrorConfirmed, context: EventContext) -> Judgement:
     event, cycle, registry = context.event, context.cycle, context.registry
     statement = cycle.typing_errors.statement_of(event.source, event.rx)
     if statement is None:
@@ -214,8 +214,7 @@ def _evolve(cycle: Cycle, event: Event) -> Cycle:
 
 
 TOPIC: Final = Topic[b.TypingErrorConfirmed](
-    (b.TypingErrorConfirmed,),
-    decide=_decide,
+    rules={b.TypingErrorConfirmed: decide_typing_error_confirmed},
     evolve=_evolve,
     follows=(
         *(u.TypingErrorStated, u.RankingRechecked, u.RankingConsolidatedV3),

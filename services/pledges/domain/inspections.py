@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from datetime import date
 from itertools import pairwise
-from typing import TYPE_CHECKING, Final, get_args
+from typing import TYPE_CHECKING, Final
 
 from services.pledges.domain.context import Context, SharedState, unknown_reference_refusal
 from services.pledges.domain.topic import Topic
@@ -23,9 +22,6 @@ if TYPE_CHECKING:
     from services.pledges.domain.state import Cycle
 
 
-_Events = p.InspectionPlanned | p.InspectionRecorded | p.ShortcomingMended
-
-
 @dataclass(frozen=True)
 class Inspection:
     """The state of an inspection: its plan, its recorded result, and the shortcomings that have been fixed."""
@@ -40,29 +36,18 @@ class State(SharedState):
     inspections: Mapping[str, Inspection] = field(default_factory=dict)
 
 
-def _decide(data: _Events, context: Context) -> Judgement:
-    match data:
-        case p.InspectionPlanned():
-            return validate_inspection_planned_event(data, context.cycle, context.members)
-        case p.InspectionRecorded():
-            return validate_inspection_recorded_event(data, context.cycle, context.today)
-        case p.ShortcomingMended():
-            return validate_shortcoming_fixed_event(data, context.cycle)
-
-
-def validate_inspection_planned_event(
-    data: p.InspectionPlanned, cycle: Cycle, members: tuple[str, ...]
-) -> Judgement:
+def decide_inspection_planned(data: p.InspectionPlanned, context: Context) -> Judgement:
     """
     Validate an inspection plan: members inspect other members, never themselves.
 
     A later plan replaces an earlier one until the result is recorded.
     """
+    cycle = context.cycle
     inspection = cycle.inspections.get(data.inspection)
     if inspection is not None and inspection.record is not None:
         return Refused(Code.ALREADY_DONE, {"what": p.InspectionRecorded.word()})
     for unit in (data.lead, *data.members, *data.inspected):
-        if unit not in members:
+        if unit not in context.members:
             return Refused(Code.NOT_MEMBER, {"unit": unit, "year": str(cycle.frame.year)})
     if data.lead not in data.members:
         return unknown_reference_refusal(Phrase.MEMBER_OF_TEAM(data.inspection), data.lead)
@@ -71,16 +56,15 @@ def validate_inspection_planned_event(
     return Recorded()
 
 
-def validate_inspection_recorded_event(
-    data: p.InspectionRecorded, cycle: Cycle, today: date
-) -> Judgement:
+def decide_inspection_recorded(data: p.InspectionRecorded, context: Context) -> Judgement:
     """
     Validate the result of an inspection.
 
     A member of the inspection team must report it, on or after the planned date. It may only concern the
     inspected units.
     """
-    inspection = cycle.inspections.get(data.inspection)
+    today = context.today
+    inspection = context.cycle.inspections.get(data.inspection)
     if inspection is None or data.unit not in inspection.plan.members:
         return unknown_reference_refusal(Phrase.INSPECTION_OF_TEAM, data.inspection)
     if inspection.mended:
@@ -104,9 +88,9 @@ def validate_inspection_recorded_event(
     )
 
 
-def validate_shortcoming_fixed_event(data: p.ShortcomingMended, cycle: Cycle) -> Judgement:
+def decide_shortcoming_mended(data: p.ShortcomingMended, context: Context) -> Judgement:
     """Validate a unit's report that it fixed a shortcoming found by an inspection; a later report replaces it."""
-    inspection = cycle.inspections.get(data.inspection)
+    inspection = context.cycle.inspections.get(data.inspection)
     shortcomings = (
         inspection.record.shortcomings
         if inspection is not None and inspection.record is not None
@@ -243,9 +227,12 @@ def _chair_actions(context: Context) -> Iterator[Offer]:
         )
 
 
-TOPIC: Final = Topic[_Events](
-    get_args(_Events),
-    decide=_decide,
+TOPIC: Final = Topic[EventData](
+    rules={
+        p.InspectionPlanned: decide_inspection_planned,
+        p.InspectionRecorded: decide_inspection_recorded,
+        p.ShortcomingMended: decide_shortcoming_mended,
+    },
     evolve=_evolve,
     undo=_undo,
     member_actions=_member_actions,

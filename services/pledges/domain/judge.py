@@ -26,12 +26,11 @@ from thidua.deciding import (
     Judge,
     Judgement,
     Recorded,
-    Refused,
     View,
-    check_not_merged,
     check_required_role,
     with_officer_names,
 )
+from thidua.deciding._publisher_checks import check_cycle_open, check_own_unit, check_publisher
 from thidua.deciding._recording import with_on_behalf_recording
 from thidua.deciding._topic import actions_of_topics
 from thidua.deciding.corrections import (
@@ -42,8 +41,6 @@ from thidua.deciding.corrections import (
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.offers import Offer
 from thidua.deciding.registry import acting_chair, roles_held
-from thidua.refusals import Code
-from thidua.refusals.fact_steps import Phrase
 
 
 def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
@@ -59,31 +56,32 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     # The approval belongs to the registry, so there is no cycle from which to build a topic's context.
     if isinstance(data, p.MovementApproved):
         roles = roles_held(event.source, registry, None, None, local_day(rx))
-        return check_required_role(event, roles, None) or movement.validate_campaign_approval(
+        return check_required_role(event, roles, None) or movement.decide_movement_approved(
             data, event, registry, rx, view.version
         )
     cycle = cycle_with_targets(view, event.subject)
-    if not cycle.frame.opened:
-        return Refused(Code.CYCLE_UNKNOWN, {"given": event.subject})
-    if cycle.frame.closed:
-        facts = {"given": event.subject, "date": str(cycle.frame.closed_on)}
-        return Refused(Code.CYCLE_CLOSED, facts)
+    if refusal := check_cycle_open(cycle.frame):
+        return refusal
     before, day, version = view.cycle(cycle.frame.before).frame, local_day(rx), view.version
     roles = roles_held(event.source, registry, cycle.frame, before, day, version)
-    judgement: Judgement | None = (
-        check_not_merged(event, registry, day)
-        or check_required_role(event, roles, cycle.frame.year)
-        or _check_publisher_acts_for_own_unit(event)
+    judgement = (
+        check_publisher(event, registry, roles, cycle.frame, day)
+        or check_own_unit(event)
+        or _decide_by_topic(event, Context(cycle, view, rx), roles)
     )
-    if isinstance(data, p.PledgeEventWithdrawn):
-        judgement = judgement or _judge_withdrawal(data, event, Context(cycle, view, rx), roles)
-    else:
-        rule = TOPIC_OF[type(data)].decide if event.correction is None else _validate_correction
-        judgement = judgement or rule(data, Context(cycle, view, rx))
     return with_officer_names(judgement, registry, cycle.frame, before, day, version)
 
 
-def _validate_correction(data: EventData, context: Context) -> Judgement:
+def _decide_by_topic(event: Event, context: Context, roles: frozenset[Role]) -> Judgement:
+    data = event.data
+    if isinstance(data, p.PledgeEventWithdrawn):
+        return _decide_withdrawal(data, event, context, roles)
+    if event.correction is not None:
+        return _decide_correction(data, context)
+    return TOPIC_OF[type(data)].rules[type(data)](data, context)
+
+
+def _decide_correction(data: EventData, context: Context) -> Judgement:
     """Validate a correction like a new event of its type, as if the event that it corrects had not been recorded."""
     judgement = TOPIC_OF[type(data)].decide_correction(
         data,
@@ -95,7 +93,7 @@ def _validate_correction(data: EventData, context: Context) -> Judgement:
     return Recorded() if isinstance(judgement, Recorded) else judgement
 
 
-def _judge_withdrawal(
+def _decide_withdrawal(
     data: p.PledgeEventWithdrawn, event: Event, context: Context, roles: frozenset[Role]
 ) -> Judgement:
     """
@@ -112,22 +110,12 @@ def _judge_withdrawal(
     return topic.check_withdrawal(item, context.cycle, context) or Recorded()
 
 
-def _check_publisher_acts_for_own_unit(event: Event) -> Refused | None:
-    """Refuse an event that a member publishes on behalf of another unit."""
-    unit = getattr(event.data, "unit", None)
-    if unit is None or unit == event.unit:
-        return None
-    return Refused(
-        Code.ROLE_REQUIRED, {"required": [Phrase.UNIT_SOURCE(unit)], "held": [event.source]}
-    )
-
-
 def available_actions(
     view: View[Cycle], subject: str, source: str, rx: datetime
 ) -> Iterator[Offer]:
     """Yield the actions that the unit or authority *source* might take in the cycle or registry *subject*."""
     if "/" not in subject:
-        yield from movement.available_campaign_actions(subject, local_day(rx))
+        yield from movement.available_approval_actions(subject, local_day(rx))
         return
     cycle = cycle_with_targets(view, subject)
     if not cycle.frame.opened or cycle.frame.closed:

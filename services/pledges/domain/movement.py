@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime
-from typing import TYPE_CHECKING, Final, get_args
+from typing import TYPE_CHECKING, Final
 
 from services.pledges.domain.context import (
     Context,
@@ -29,9 +29,6 @@ if TYPE_CHECKING:
     from services.pledges.domain.state import Cycle
 
 
-_Events = p.MovementLaunched | p.ExampleReported | p.ExampleFollowed | p.ExampleAdopted
-
-
 @dataclass(frozen=True, kw_only=True)
 class State(SharedState):
     """
@@ -47,20 +44,13 @@ class State(SharedState):
     adopted: frozenset[tuple[str, str]] = frozenset()
 
 
-def _decide(data: _Events, context: Context) -> Judgement:
-    cycle = context.cycle
-    match data:
-        case p.MovementLaunched() if cycle.launched:
-            return Refused(Code.ALREADY_DONE, {"what": Phrase.MOVEMENT})
-        case p.MovementLaunched():
-            return Recorded()
-        case p.ExampleReported():
-            return validate_good_practice_report(data, cycle)
-        case p.ExampleFollowed() | p.ExampleAdopted():
-            return validate_good_practice_follow_up(data, cycle)
+def decide_movement_launched(_data: p.MovementLaunched, context: Context) -> Judgement:
+    if context.cycle.launched:
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.MOVEMENT})
+    return Recorded()
 
 
-def validate_campaign_approval(
+def decide_movement_approved(
     data: p.MovementApproved, event: Event, registry: Registry, rx: datetime, version: int
 ) -> Judgement:
     if event.correction is not None and data.year not in registry.movements:
@@ -74,23 +64,23 @@ def validate_campaign_approval(
     )
 
 
-def validate_good_practice_report(data: p.ExampleReported, cycle: Cycle) -> Judgement:
+def decide_example_reported(data: p.ExampleReported, context: Context) -> Judgement:
     """Validate a report of a good example (a model practice); only the unit that first reported it may update it."""
-    example = cycle.examples.get(data.example)
+    example = context.cycle.examples.get(data.example)
     if example is not None and example.unit != data.unit:
         return Refused(Code.OVERLAP, {"what": Phrase.GOOD_EXAMPLE})
     return Recorded()
 
 
-def validate_good_practice_follow_up(
-    data: p.ExampleFollowed | p.ExampleAdopted, cycle: Cycle
+def decide_example_followed_or_adopted(
+    data: p.ExampleFollowed | p.ExampleAdopted, context: Context
 ) -> Judgement:
     """
-    Validate an event that follows up or adopts a good-practice example reported this year.
+    Validate an event that follows up or adopts a good example reported this year.
 
     A unit may not adopt its own example.
     """
-    example = cycle.examples.get(data.example)
+    example = context.cycle.examples.get(data.example)
     if example is None:
         return unknown_reference_refusal(Phrase.GOOD_EXAMPLE, data.example)
     if isinstance(data, p.ExampleAdopted) and data.unit == example.unit:
@@ -144,7 +134,7 @@ def _check_withdrawable(item: EventData, context: Context) -> Refused | None:
             return None
 
 
-def available_campaign_actions(authority: str, today: date) -> Iterator[Offer]:
+def available_approval_actions(authority: str, today: date) -> Iterator[Offer]:
     """Yield the authority's actions that approve the emulation movement for this year and the next."""
     for year in (today.year, today.year + 1):
         approved = p.MovementApproved(
@@ -154,7 +144,7 @@ def available_campaign_actions(authority: str, today: date) -> Iterator[Offer]:
 
 
 def _member_actions(context: Context, unit: str) -> Iterator[Offer]:
-    """Yield the actions with which a unit reports a good practice, updates its earlier report, or adopts another unit's practice."""
+    """Yield the actions with which a unit reports a good example, updates its earlier report, or adopts another unit's example."""
     cycle, subject = context.cycle, context.cycle.frame.subject
     input_fields = frozenset(p.ExampleReported.model_fields) - {"unit", "example"}
     name = free_name(unit.lower(), cycle.examples)
@@ -179,9 +169,13 @@ def _chair_actions(context: Context) -> Iterator[Offer]:
         yield Offer(followed, subject, frozenset({"stage", "note"}))
 
 
-TOPIC: Final = Topic[_Events](
-    get_args(_Events),
-    decide=_decide,
+TOPIC: Final = Topic[EventData](
+    rules={
+        p.MovementLaunched: decide_movement_launched,
+        p.ExampleReported: decide_example_reported,
+        p.ExampleFollowed: decide_example_followed_or_adopted,
+        p.ExampleAdopted: decide_example_followed_or_adopted,
+    },
     evolve=_evolve,
     undo=_undo,
     member_actions=_member_actions,

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal
 from itertools import pairwise
-from typing import TYPE_CHECKING, Final, get_args
+from typing import TYPE_CHECKING, Final
 
 from services.units.domain.event_context import (
     CycleContext,
@@ -32,7 +32,6 @@ if TYPE_CHECKING:
 
 
 _DECIDING_ROLES: Final = {"cluster": (Role.CHAIR, Role.DEPUTY), "authority": (Role.AUTHORITY,)}
-_Events = c.ClassesAdopted | c.UnitClassed
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -43,17 +42,7 @@ class State(SharedState):
     classed: Mapping[str, str] = field(default_factory=dict)
 
 
-def _decide(data: _Events, context: CycleContext) -> Judgement:
-    match data:
-        case c.ClassesAdopted():
-            return validate_performance_classes_adopted_event(data, context)
-        case c.UnitClassed():
-            return validate_unit_classification(data, context)
-
-
-def validate_performance_classes_adopted_event(
-    data: c.ClassesAdopted, context: CycleContext
-) -> Judgement:
+def decide_classes_adopted(data: c.ClassesAdopted, context: CycleContext) -> Judgement:
     """
     Validate the adoption of a year's performance classes (the rating categories for units).
 
@@ -69,9 +58,7 @@ def validate_performance_classes_adopted_event(
         and context.event.stated
     )
     if current == data and not is_redated:
-        return Refused(
-            Code.ALREADY_DONE, {"what": Phrase.CLASSES_OF_YEAR(context.shared_cycle_state.year)}
-        )
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.CLASSES_OF_YEAR(context.frame.year)})
     if _point_thresholds(current) != _point_thresholds(data) and (
         refusal := _check_thresholds_changeable(context)
     ):
@@ -112,7 +99,7 @@ def check_classes_can_be_withdrawn(context: CycleContext) -> Refused | None:
     return check_scoring_open(context) if _point_thresholds(context.cycle.classes) else None
 
 
-def validate_unit_classification(data: c.UnitClassed, context: CycleContext) -> Judgement:
+def decide_unit_classed(data: c.UnitClassed, context: CycleContext) -> Judgement:
     """Validate a unit's assignment to one of the year's performance classes; no unit may classify itself."""
     if (
         refusal := check_publisher(context, data, data.unit)
@@ -135,7 +122,7 @@ def available_class_actions(context: CycleContext) -> Iterator[Offer]:
     Assigning a class is a required task for each ranked unit that has none.
     """
     subject, adopted, publisher = (
-        context.shared_cycle_state.subject,
+        context.frame.subject,
         context.cycle.classes,
         context.event.unit,
     )
@@ -232,9 +219,8 @@ def _undo(cycle: Cycle, item: EventData) -> Cycle | None:
             return None
 
 
-TOPIC: Final = Topic[_Events](
-    get_args(_Events),
-    decide=_decide,
+TOPIC: Final = Topic[EventData](
+    rules={c.ClassesAdopted: decide_classes_adopted, c.UnitClassed: decide_unit_classed},
     evolve=_evolve,
     check_withdrawable=_check_withdrawable,
     undo=_undo,

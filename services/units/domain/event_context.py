@@ -76,7 +76,7 @@ class CycleContext(NamedTuple):
         return self.version >= Withdrawal.SINCE
 
     @property
-    def shared_cycle_state(self) -> Frame:
+    def frame(self) -> Frame:
         """The cycle state that all services share: status, rulebook and officers."""
         return self.cycle.frame
 
@@ -87,7 +87,7 @@ class CycleContext(NamedTuple):
 
         From judge version 4, this includes the units that left after they were scored.
         """
-        frame = self.shared_cycle_state
+        frame = self.frame
         members = members_in_cycle_year(self.registry, frame, self.day, self.version)
         if self.version < CLOSING_DAY_IRRELEVANT_SINCE or self.cycle.scored_on.keys() <= set(
             members
@@ -98,13 +98,13 @@ class CycleContext(NamedTuple):
     @property
     def acting(self) -> str | None:
         """The code of the unit that acts as chair."""
-        frame = self.shared_cycle_state
+        frame = self.frame
         return acting_chair(self.registry, frame, self.previous_year, self.day, self.version)
 
     @property
     def allows_outside_scorers(self) -> bool:
         """Whether the regulation lets units outside the cluster score its members."""
-        regulation = regulation_in_force(self.registry, self.shared_cycle_state)
+        regulation = regulation_in_force(self.registry, self.frame)
         return regulation is not None and regulation.outside_scorers
 
     @property
@@ -175,7 +175,7 @@ def check_root_authority(context: RegistryContext) -> Refused | None:
 
 def check_cycle_open(context: CycleContext) -> Refused | None:
     """Refuse the event unless its cycle has been opened and is not closed."""
-    frame = context.shared_cycle_state
+    frame = context.frame
     subject = frame.subject
     if not frame.opened:
         return Refused(Code.CYCLE_UNKNOWN, {"given": subject, "subject": subject})
@@ -216,9 +216,7 @@ def check_publisher(context: CycleContext, data: EventData, *units: str) -> Refu
     # For a member, skip the lookup of the acting chair and deputy.
     acts_as_member = Role.MEMBER in data.ROLES and publisher in context.members
     if not acts_as_member and (
-        refusal := check_required_role(
-            context.event, publisher_roles(context), context.shared_cycle_state.year
-        )
+        refusal := check_required_role(context.event, publisher_roles(context), context.frame.year)
     ):
         return refusal
     if data.ROLES == (Role.MEMBER,) and units != source:
@@ -248,7 +246,7 @@ def publisher_roles(context: CycleContext) -> frozenset[Role]:
     roles = roles_held(
         context.event.source,
         context.registry,
-        context.shared_cycle_state,
+        context.frame,
         context.previous_year,
         context.day,
         context.version,
@@ -269,8 +267,8 @@ def check_membership(context: CycleContext, unit: str) -> Refused | None:
         return None
     facts = {
         "unit": unit,
-        "cycle": context.shared_cycle_state.subject,
-        "year": context.shared_cycle_state.year,
+        "cycle": context.frame.subject,
+        "year": context.frame.year,
     }
     return Refused(Code.NOT_MEMBER, facts)
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final, get_args
+from typing import TYPE_CHECKING, Final
 
 from services.units.domain.event_context import (
     CycleContext,
@@ -32,7 +32,6 @@ if TYPE_CHECKING:
 
 EVIDENCE_STORE_SOURCE: Final = Phrase.DOOR_SOURCE
 """The event source that publishes on behalf of the evidence store."""
-_Events = u.EvidenceStoredV2 | u.EvidenceChecked | u.EvidenceDeleted | u.PaperAttached
 MAX_DOCUMENT_OFFERS: Final = 100
 """
 Maximum number of documents offered for signing; more than a unit has in a year.
@@ -93,21 +92,7 @@ class State(SharedState):
         return dict(reversed(events))
 
 
-def _decide(data: _Events, context: CycleContext) -> Judgement:
-    match data:
-        case u.EvidenceStoredV2():
-            return validate_evidence_stored_event(data, context)
-        case u.EvidenceChecked():
-            return validate_evidence_checked_event(data, context)
-        case u.EvidenceDeleted():
-            return validate_evidence_deleted_event(data, context)
-        case u.PaperAttached():
-            return validate_signed_document_attached_event(data, context)
-
-
-def validate_signed_document_attached_event(
-    data: u.PaperAttached, context: CycleContext
-) -> Judgement:
+def decide_paper_attached(data: u.PaperAttached, context: CycleContext) -> Judgement:
     """
     Validate the attachment of a signed document to the event from which it was generated.
 
@@ -141,7 +126,7 @@ def check_may_attach_document(context: CycleContext, event: str) -> Refused | No
     return None
 
 
-def validate_evidence_stored_event(data: u.EvidenceStoredV2, context: CycleContext) -> Judgement:
+def decide_evidence_stored(data: u.EvidenceStoredV2, context: CycleContext) -> Judgement:
     """
     Validate the record of a stored evidence file, once per file, owner and cycle.
 
@@ -149,7 +134,7 @@ def validate_evidence_stored_event(data: u.EvidenceStoredV2, context: CycleConte
     version 2, the cluster's authority may also own files, such as its decisions. From version 4, the year
     need not be open for that, because a file is stored before the batch that opens the year and cites it.
     """
-    frame = context.shared_cycle_state
+    frame = context.frame
     if context.version >= AUTHORITY_OWNS_FILES_SINCE and data.unit == frame.authority:
         is_any_year = (
             context.version >= AUTHORITY_FILES_FOR_UNOPENED_YEAR_SINCE
@@ -170,7 +155,7 @@ def validate_evidence_stored_event(data: u.EvidenceStoredV2, context: CycleConte
     return check_evidence_criterion(context, data.evidence) or Recorded()
 
 
-def validate_evidence_checked_event(data: u.EvidenceChecked, context: CycleContext) -> Judgement:
+def decide_evidence_checked(data: u.EvidenceChecked, context: CycleContext) -> Judgement:
     """Validate the result of checking the digital signatures in a stored file. It is accepted even after the year is closed."""
     if context.event.source != EVIDENCE_STORE_SOURCE:
         return Refused(
@@ -186,7 +171,7 @@ def validate_evidence_checked_event(data: u.EvidenceChecked, context: CycleConte
 
 
 def check_evidence_criterion(context: CycleContext, evidence: Evidence) -> Refused | None:
-    rulebook = context.shared_cycle_state.rulebook
+    rulebook = context.frame.rulebook
     if (
         evidence.criterion is None
         or rulebook is None
@@ -196,7 +181,7 @@ def check_evidence_criterion(context: CycleContext, evidence: Evidence) -> Refus
     return Refused(Code.CRITERION_UNKNOWN, {"criterion": evidence.criterion})
 
 
-def validate_evidence_deleted_event(data: u.EvidenceDeleted, context: CycleContext) -> Judgement:
+def decide_evidence_deleted(data: u.EvidenceDeleted, context: CycleContext) -> Judgement:
     """
     Validate the event that records the deletion of an evidence file.
 
@@ -263,12 +248,16 @@ def _available_signed_document_actions(
     ]
     for event in events[-MAX_DOCUMENT_OFFERS:]:
         attached = u.PaperAttached(event=event, document=HASH)
-        yield Offer(attached, context.shared_cycle_state.subject, frozenset({"document"}))
+        yield Offer(attached, context.frame.subject, frozenset({"document"}))
 
 
-TOPIC: Final = Topic[_Events](
-    get_args(_Events),
-    decide=_decide,
+TOPIC: Final = Topic[EventData](
+    rules={
+        u.EvidenceStoredV2: decide_evidence_stored,
+        u.EvidenceChecked: decide_evidence_checked,
+        u.EvidenceDeleted: decide_evidence_deleted,
+        u.PaperAttached: decide_paper_attached,
+    },
     evolve=_evolve,
     check_withdrawable=_check_withdrawable,
     undo=_undo,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import date
-from typing import Final, get_args
+from typing import Final
 
 from services.units.domain.event_context import (
     RegistryContext,
@@ -21,19 +21,27 @@ from thidua.refusals.fact_steps import Phrase
 _Events = u.HonourRulesSetV2 | u.HonoursDecidedV2
 
 
-def _decide(data: _Events, context: RegistryContext) -> Judgement:
+def decide_honour_rules_set(data: u.HonourRulesSetV2, context: RegistryContext) -> Judgement:
+    if refusal := _check_office(data, context):
+        return refusal
+    if context.registry.honour_rules.get((data.unit, data.year)) == data:
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.HONOUR_RULES(data.unit, data.year)})
+    fault = next(_faults_of_rules(data), None)
+    return Recorded() if fault is None else Refused(Code.RULEBOOK_INVALID, {"fault": fault})
+
+
+def decide_honours_decided(data: u.HonoursDecidedV2, context: RegistryContext) -> Judgement:
+    return _check_office(data, context) or _check_decision(data, context) or Recorded()
+
+
+def _check_office(data: _Events, context: RegistryContext) -> Refused | None:
     registry = context.registry
     if data.unit != registry.authority and data.unit not in registry.units:
         return Refused(Code.UNIT_UNKNOWN, {"given": data.unit, "date": str(context.day)})
     if context.event.unit not in {None, data.unit}:
         may = [Phrase.AUTHORITY_SOURCE(registry.authority), Phrase.UNIT_SOURCE(data.unit)]
         return Refused(Code.ROLE_REQUIRED, {"required": may, "held": [context.event.source]})
-    if isinstance(data, u.HonoursDecidedV2):
-        return _check_decision(data, context) or Recorded()
-    if registry.honour_rules.get((data.unit, data.year)) == data:
-        return Refused(Code.ALREADY_DONE, {"what": Phrase.HONOUR_RULES(data.unit, data.year)})
-    fault = next(_faults_of_rules(data), None)
-    return Recorded() if fault is None else Refused(Code.RULEBOOK_INVALID, {"fault": fault})
+    return None
 
 
 def _faults_of_rules(rules: u.HonourRulesSetV2) -> Iterator[str]:
@@ -141,4 +149,6 @@ def available_honour_actions(context: RegistryContext) -> Iterator[Offer]:
         yield build_action_with_editable_fields(rules, context, "unit", "year")
 
 
-TOPIC: Final = RegistryTopic[_Events](get_args(_Events), decide=_decide)
+TOPIC: Final = RegistryTopic[_Events](
+    rules={u.HonourRulesSetV2: decide_honour_rules_set, u.HonoursDecidedV2: decide_honours_decided}
+)

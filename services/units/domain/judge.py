@@ -47,7 +47,7 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
         decision = (
             check_registry_publisher(context)
             or shared_units.check_other_authorities_units(context)
-            or _validate_registry_change(data, context, view)
+            or _decide_registry_change(data, context, view)
         )
         if isinstance(decision, Refused):
             return decision
@@ -55,20 +55,20 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
         marks = recheck.rechecks_of_closed_years(context, copies)
         return Recorded((*decision.follows, *copies, *marks))
     year_context = cycle_context(event, view, rx)
-    judgement = _validate_cycle_event(data, year_context)
+    judgement = _decide_cycle_event(data, year_context)
     if isinstance(judgement, Recorded):
         return judgement
     return with_officer_names(
         judgement,
         year_context.registry,
-        year_context.shared_cycle_state,
+        year_context.frame,
         year_context.previous_year,
         year_context.day,
         view.version,
     )
 
 
-def _validate_registry_change(
+def _decide_registry_change(
     data: u.UnitsRegistryEvent, context: RegistryContext, view: View[Cycle]
 ) -> Judgement:
     """
@@ -77,9 +77,9 @@ def _validate_registry_change(
     An amended regulation or cluster organisation is refused if it would contradict a published ranking.
     """
     if context.event.correction is not None:
-        rule = partial(_validate_registry_event, data, view=view)
+        rule = partial(_decide_registry_event, data, view=view)
         return registry_remedies.judge_correction(data, context, view, rule)
-    judgement = _validate_registry_event(data, context, view)
+    judgement = _decide_registry_event(data, context, view)
     is_amendment = type(data) in {u.RegulationIssuedV4, u.ClusterOrganised}
     if (
         is_amendment
@@ -92,20 +92,20 @@ def _validate_registry_change(
     return judgement
 
 
-def _validate_registry_event(
+def _decide_registry_event(
     data: u.UnitsRegistryEvent, context: RegistryContext, view: View[Cycle]
 ) -> Judgement:
     if isinstance(data, u.RegistryEventWithdrawn):
         return registry_remedies.judge_withdrawal(data, context, view)
-    return REGISTRY_TOPIC_OF[type(data)].decide(data, context)
+    return REGISTRY_TOPIC_OF[type(data)].rules[type(data)](data, context)
 
 
-def _validate_cycle_event(data: u.UnitsCycleEvent, context: CycleContext) -> Judgement:
+def _decide_cycle_event(data: u.UnitsCycleEvent, context: CycleContext) -> Judgement:
     if isinstance(data, u.CycleEventWithdrawn):
         return remedies.judge_withdrawal(data, context)
     if context.event.correction is not None:
         return remedies.judge_correction(data, context)
-    return TOPIC_OF[type(data)].decide(data, context)
+    return TOPIC_OF[type(data)].rules[type(data)](data, context)
 
 
 def is_cycle_closed(cycle: Cycle) -> bool:

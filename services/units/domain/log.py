@@ -8,11 +8,11 @@ authority.
 from __future__ import annotations
 
 from datetime import timedelta
-from typing import Final, get_args
+from typing import Final
 
 from services.units.domain.event_context import RegistryContext, check_root_authority
 from services.units.domain.topic import RegistryTopic
-from thidua.contracts import SERVICES
+from thidua.contracts import SERVICES, EventData
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding._rule_versions import SIGNER_CODES_UNIQUE_SINCE
@@ -20,45 +20,18 @@ from thidua.deciding.arrivals import AHEAD_MS
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 
-_Events = (
-    u.LogOpened
-    | u.LogRestored
-    | u.JudgeActivatedV2
-    | u.ClockAdvanced
-    | u.ClockCorrected
-    | u.AuthorityEstablished
-)
 
-
-def _decide(data: _Events, context: RegistryContext) -> Judgement:
-    match data:
-        case u.LogOpened():
-            return validate_log_opened_event(data, context)
-        case u.LogRestored():
-            return validate_log_restored_event(data, context)
-        case u.JudgeActivatedV2():
-            return validate_rules_version_activated_event(data, context)
-        case u.ClockAdvanced():
-            return validate_clock_advanced_event(data, context)
-        case u.ClockCorrected():
-            return validate_clock_corrected_event(context)
-        case u.AuthorityEstablished():
-            return validate_authority_established_event(data, context)
-
-
-def validate_log_opened_event(_data: u.LogOpened, context: RegistryContext) -> Judgement:
+def decide_log_opened(_data: u.LogOpened, context: RegistryContext) -> Judgement:
     """Refuse an event that opens the log again; only the log's first entry opens it."""
     return Refused(Code.ALREADY_DONE, {"what": Phrase.LOG_NAMED(context.root.origin)})
 
 
-def validate_log_restored_event(_data: u.LogRestored, context: RegistryContext) -> Judgement:
+def decide_log_restored(_data: u.LogRestored, context: RegistryContext) -> Judgement:
     """Record a log restore if the authority that initialised the log reports it."""
     return check_root_authority(context) or Recorded()
 
 
-def validate_rules_version_activated_event(
-    data: u.JudgeActivatedV2, context: RegistryContext
-) -> Judgement:
+def decide_judge_activated(data: u.JudgeActivatedV2, context: RegistryContext) -> Judgement:
     """Validate the activation of the next version of a service's decision rules; versions cannot be skipped."""
     if refusal := check_root_authority(context):
         return refusal
@@ -78,7 +51,7 @@ def validate_rules_version_activated_event(
     return Recorded()
 
 
-def validate_clock_advanced_event(data: u.ClockAdvanced, context: RegistryContext) -> Judgement:
+def decide_clock_advanced(data: u.ClockAdvanced, context: RegistryContext) -> Judgement:
     """Validate a move of the log's clock: only in a sandbox, and never backwards."""
     if not context.root.sandbox:
         return state_fault(Phrase.REAL_LOG, Phrase.SANDBOX)
@@ -92,7 +65,7 @@ def validate_clock_advanced_event(data: u.ClockAdvanced, context: RegistryContex
     return Recorded()
 
 
-def validate_clock_corrected_event(context: RegistryContext) -> Judgement:
+def decide_clock_corrected(_data: u.ClockCorrected, context: RegistryContext) -> Judgement:
     """
     Validate a correction of a production log's clock.
 
@@ -113,7 +86,7 @@ def validate_clock_corrected_event(context: RegistryContext) -> Judgement:
     return Recorded()
 
 
-def validate_authority_established_event(
+def decide_authority_established(
     data: u.AuthorityEstablished, context: RegistryContext
 ) -> Judgement:
     """
@@ -132,4 +105,13 @@ def validate_authority_established_event(
     return Recorded()
 
 
-TOPIC: Final = RegistryTopic[_Events](get_args(_Events), decide=_decide)
+TOPIC: Final = RegistryTopic[EventData](
+    rules={
+        u.LogOpened: decide_log_opened,
+        u.LogRestored: decide_log_restored,
+        u.JudgeActivatedV2: decide_judge_activated,
+        u.ClockAdvanced: decide_clock_advanced,
+        u.ClockCorrected: decide_clock_corrected,
+        u.AuthorityEstablished: decide_authority_established,
+    }
+)

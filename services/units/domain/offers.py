@@ -58,10 +58,10 @@ def available_actions(
         context.cycle.personal_name_commitments(context.version) - context.registry.erased
     ):
         yield available_erasure_action(context.registry.authority, unit, commitment, subject)
-    if not context.shared_cycle_state.opened:
+    if not context.frame.opened:
         return
     yield from available_recording_actions(context)
-    if context.shared_cycle_state.closed:
+    if context.frame.closed:
         return
     is_chair = event.unit is not None and event.unit == context.acting
     yield from actions_of_topics(TOPICS, context, event.unit, is_chair=is_chair)

@@ -19,8 +19,9 @@ from thidua.contracts import Event
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.base import next_year
-from thidua.deciding import DerivedEvent, View, role_required
+from thidua.deciding import DerivedEvent, View
 from thidua.deciding._rule_versions import RANKING_LISTS_EVERY_MEMBER_SINCE, RESULTS_RECOUNTED_SINCE
+from thidua.deciding._topic import derived_events
 from thidua.deciding.evolve import evolve_registry
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import NOTHING, hypothetical_event
@@ -255,8 +256,7 @@ def _evolve(cycle: Cycle, event: Event) -> Cycle:
 
 
 TOPIC: Final = Topic[u.RankingRechecked](
-    (u.RankingRechecked,),
-    decide=lambda data, _context: role_required(data.ROLES, frozenset()),
+    rules=derived_events(u.RankingRechecked),
     evolve=_evolve,
     follows=(
         u.RankingConsolidatedV3,

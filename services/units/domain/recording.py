@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date
-from typing import TYPE_CHECKING, Final, Literal, get_args
+from typing import TYPE_CHECKING, Final, Literal
 
 from services.units.domain.event_context import (
     CycleContext,
@@ -15,7 +15,7 @@ from services.units.domain.event_context import (
     publisher_roles,
 )
 from services.units.domain.topic import SharedState, Topic
-from thidua.contracts import Event, Role
+from thidua.contracts import Event, EventData, Role
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
 from thidua.contracts.remedies import REMEDIES, Remedy
@@ -39,9 +39,6 @@ if TYPE_CHECKING:
     from services.units.domain.state import Cycle
 
 
-_Events = (
-    r.RecordingGranted | r.RecordingEnded | r.RecordConfirmed | r.RecordDisputed | r.DisputeAnswered
-)
 RecordState = Literal["recorded", "confirmed", "disputed", "upheld", "rejected"]
 
 
@@ -62,28 +59,14 @@ class State(SharedState):
     """The records made on a unit's behalf, by event hash."""
 
 
-def _decide(data: _Events, context: CycleContext) -> Judgement:
-    match data:
-        case r.RecordingGranted():
-            return validate_recording_permission_granted_event(data, context)
-        case r.RecordingEnded():
-            return validate_recording_permission_ended_event(data, context)
-        case r.RecordConfirmed() | r.RecordDisputed():
-            return validate_paper_record_response(data, context)
-        case r.DisputeAnswered():
-            return validate_dispute_answered_event(data, context)
-
-
-def validate_recording_permission_granted_event(
-    data: r.RecordingGranted, context: CycleContext
-) -> Judgement:
+def decide_recording_granted(data: r.RecordingGranted, context: CycleContext) -> Judgement:
     """
     Validate a permission for someone (the recorder) to enter events on behalf of the listed units.
 
     The recorder must be the authority or a member. Each unit must be a member of the cluster at some time in
     the year.
     """
-    frame = context.shared_cycle_state
+    frame = context.frame
     if refusal := check_cycle_open(context) or _check_publisher_role(context):
         return refusal
     if twice := first_duplicate(data.units):
@@ -99,9 +82,7 @@ def validate_recording_permission_granted_event(
     return Recorded()
 
 
-def validate_recording_permission_ended_event(
-    data: r.RecordingEnded, context: CycleContext
-) -> Judgement:
+def decide_recording_ended(data: r.RecordingEnded, context: CycleContext) -> Judgement:
     """
     Validate the end of a permission to enter events on units' behalf.
 
@@ -111,12 +92,12 @@ def validate_recording_permission_ended_event(
     for unit in data.units:
         if refusal := _check_publisher_is_unit(context, unit, or_authority=True):
             return refusal
-        if (data.recorder, unit) not in context.shared_cycle_state.recording.grants:
+        if (data.recorder, unit) not in context.frame.recording.grants:
             return Refused(Code.GRANT_REQUIRED, {"recorder": data.recorder, "unit": unit})
     return Recorded()
 
 
-def validate_paper_record_response(
+def decide_record_confirmed_or_disputed(
     data: r.RecordConfirmed | r.RecordDisputed, context: CycleContext
 ) -> Judgement:
     """
@@ -136,7 +117,7 @@ def validate_paper_record_response(
     return Recorded()
 
 
-def validate_dispute_answered_event(data: r.DisputeAnswered, context: CycleContext) -> Judgement:
+def decide_dispute_answered(data: r.DisputeAnswered, context: CycleContext) -> Judgement:
     """
     Validate the answer to a unit's dispute of an event that was entered on its behalf.
 
@@ -154,7 +135,7 @@ def validate_dispute_answered_event(data: r.DisputeAnswered, context: CycleConte
         return state_fault(Phrase.RECORD_NOT_DISPUTED, r.RecordDisputed.word())
     if record.state == data.outcome or (record.state != "disputed" and officer is not None):
         return Refused(Code.ALREADY_DONE, {"what": data.word()})
-    current = {author.event for author in context.shared_cycle_state.recording.authors.values()}
+    current = {author.event for author in context.frame.recording.authors.values()}
     must_be_replaced = record.is_changeable and (
         context.version < UPHELD_DISPUTE_WITHDRAWS_RECORD_SINCE or record.is_rulebook
     )
@@ -174,9 +155,7 @@ def check_no_open_dispute(cycle: Cycle) -> Refused | None:
 
 
 def _check_publisher_role(context: CycleContext) -> Refused | None:
-    return check_required_role(
-        context.event, publisher_roles(context), context.shared_cycle_state.year
-    )
+    return check_required_role(context.event, publisher_roles(context), context.frame.year)
 
 
 def _check_publisher_is_unit(
@@ -207,7 +186,7 @@ def _find_record(
 
 def _members_during_year(context: CycleContext) -> tuple[str, ...]:
     """Return the units that belong to the cluster on any day of the cycle's year."""
-    return members_since(context.registry, context.shared_cycle_state, date.min)
+    return members_since(context.registry, context.frame, date.min)
 
 
 def available_recording_actions(context: CycleContext) -> Iterator[Offer]:
@@ -217,7 +196,7 @@ def available_recording_actions(context: CycleContext) -> Iterator[Offer]:
     The actions that confirm or dispute such an event are not included; they are offered where that event is
     shown.
     """
-    frame, unit = context.shared_cycle_state, context.event.unit
+    frame, unit = context.frame, context.event.unit
     subject, recording = frame.subject, frame.recording
     if unit is None and (members := _members_during_year(context)):
         chair = acting_chair(
@@ -279,4 +258,13 @@ def note_record(cycle: Cycle, event: Event) -> Cycle:
     return replace(cycle, records={**cycle.records, event.hash: record})
 
 
-TOPIC: Final = Topic[_Events](get_args(_Events), decide=_decide, evolve=_evolve)
+TOPIC: Final = Topic[EventData](
+    rules={
+        r.RecordingGranted: decide_recording_granted,
+        r.RecordingEnded: decide_recording_ended,
+        r.RecordConfirmed: decide_record_confirmed_or_disputed,
+        r.RecordDisputed: decide_record_confirmed_or_disputed,
+        r.DisputeAnswered: decide_dispute_answered,
+    },
+    evolve=_evolve,
+)

@@ -30,7 +30,7 @@ _NO_INPUT_OF_RANKING: Final = frozenset(
     kind.word()
     for kinds in (
         (u.ScoringClosed, u.PeriodReportedV2, u.MidYearReviewHeld, u.PaperAttached),
-        classes.TOPIC.events,
+        tuple(classes.TOPIC.rules),
     )
     for kind in kinds
 )
@@ -54,7 +54,7 @@ def judge_withdrawal(data: u.CycleEventWithdrawn, context: CycleContext) -> Judg
     """
     item, publisher = cast("EventData", withdrawn_event_data(data)), context.event.unit
     changes_ranking = isinstance(item, s.ScoreReviewedV2 | s.PointsDeducted)
-    reopens_year = isinstance(item, u.CycleClosed) and context.shared_cycle_state.opened
+    reopens_year = isinstance(item, u.CycleClosed) and context.frame.opened
     return (
         (None if reopens_year else check_cycle_open(context))
         or (check_unit_exists(context.registry, publisher, context.day) if publisher else None)

@@ -38,7 +38,6 @@ if TYPE_CHECKING:
     from services.units.domain.state import Cycle
 
 
-_Events = u.ReportSubmittedV3 | u.ReportWithdrawn | u.PeriodReportedV2
 _REPORT_KINDS: Final = get_args(u.ReportSubmittedV3.model_fields["kind"].annotation)
 
 
@@ -83,17 +82,7 @@ class State(SharedState):
         return Reporting(deadlines, {kind: local_day(at) for kind, at in times.items() if at})
 
 
-def _decide(data: _Events, context: CycleContext) -> Judgement:
-    match data:
-        case u.ReportSubmittedV3():
-            return validate_report_submitted_event(data, context)
-        case u.ReportWithdrawn():
-            return validate_report_withdrawn_event(data, context)
-        case u.PeriodReportedV2():
-            return validate_periodic_report(data, context)
-
-
-def validate_report_submitted_event(data: u.ReportSubmittedV3, context: CycleContext) -> Judgement:
+def decide_report_submitted(data: u.ReportSubmittedV3, context: CycleContext) -> Judgement:
     """
     Validate a unit's report; it may replace the previous one while :func:`check_reports_open` allows.
 
@@ -117,7 +106,7 @@ def validate_report_submitted_event(data: u.ReportSubmittedV3, context: CycleCon
     return Recorded()
 
 
-def validate_report_withdrawn_event(data: u.ReportWithdrawn, context: CycleContext) -> Judgement:
+def decide_report_withdrawn(data: u.ReportWithdrawn, context: CycleContext) -> Judgement:
     """Validate a report's withdrawal; the report that it had replaced becomes current again."""
     if refusal := check_publisher(context, data, data.unit) or check_reports_open(
         context, data.unit
@@ -137,7 +126,7 @@ def points_for_report_punctuality(context: CycleContext, unit: str, ladder: Ladd
     The argument *ladder* maps the number of days late to points. A unit that has not reported gets the
     minimum.
     """
-    deadlines = deadlines_in_force(context.registry, context.shared_cycle_state)
+    deadlines = deadlines_in_force(context.registry, context.frame)
     return context.cycle.reporting(unit, deadlines, context.version).points(ladder)
 
 
@@ -153,14 +142,14 @@ def report_deadline(registry: Registry, frame: Frame, kind: str) -> Deadline | N
 
 
 def check_reports_open(context: CycleContext, unit: str) -> Refused | None:
-    """
-    Refuse to replace or withdraw a report of *unit* after its cross-check or the close of scoring.
+    """Refuse to replace or withdraw a report of *unit* once scoring is closed, because points depend on its date."""
+    if context.version < REPORTS_CHANGED_AFTER_CROSS_CHECK_SINCE:
+        return _check_reports_open_until_cross_check(context, unit)
+    return check_scoring_open(context)
 
-    By then, the unit's points may depend on the report's date. From judge version 4, they follow that date
-    until scoring is closed, so the cross-check does not matter.
-    """
-    if context.version >= REPORTS_CHANGED_AFTER_CROSS_CHECK_SINCE:
-        return check_scoring_open(context)
+
+def _check_reports_open_until_cross_check(context: CycleContext, unit: str) -> Refused | None:
+    """Before judge version 4, a unit's points for punctuality were fixed by its cross-check."""
     closed, checked = check_scoring_open(context), check_not_cross_checked(context, unit)
     return (closed or checked) if context.supports_corrections else (checked or closed)
 
@@ -190,8 +179,8 @@ def _check_restated_date(data: u.ReportSubmittedV3, context: CycleContext) -> Re
     arrived = context.cycle.report_arrival_time(data.unit, data.kind, context.version)
     if arrived is None or local_day(arrived) == context.day:
         return None
-    rulebook = context.shared_cycle_state.rulebook
-    deadline = report_deadline(context.registry, context.shared_cycle_state, data.kind)
+    rulebook = context.frame.rulebook
+    deadline = report_deadline(context.registry, context.frame, data.kind)
     if deadline is None or rulebook is None:
         return check_scoring_open(context)
     changes_points = any(
@@ -203,13 +192,11 @@ def _check_restated_date(data: u.ReportSubmittedV3, context: CycleContext) -> Re
     return check_reports_open(context, data.unit) if changes_points else check_scoring_open(context)
 
 
-def validate_periodic_report(data: u.PeriodReportedV2, context: CycleContext) -> Judgement:
+def decide_period_reported(data: u.PeriodReportedV2, context: CycleContext) -> Judgement:
     """Validate a report on a period that the cluster defines; a later report replaces it while the cycle is open."""
     if refusal := check_publisher(context, data, data.unit):
         return refusal
-    periods = context.registry.organised(
-        context.shared_cycle_state.cluster, context.shared_cycle_state.year
-    ).periods
+    periods = context.registry.organised(context.frame.cluster, context.frame.year).periods
     if data.period not in {period.code for period in periods}:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.REPORT_PERIOD, "given": data.period})
     if twice := first_duplicate(tuple(evidence.sha256 for evidence in data.evidence)):
@@ -287,11 +274,11 @@ def _available_report_actions(context: CycleContext, unit: str) -> Iterator[Offe
     regulation sets a deadline for it.
     """
     for kind in _REPORT_KINDS:
-        deadline = report_deadline(context.registry, context.shared_cycle_state, kind)
+        deadline = report_deadline(context.registry, context.frame, kind)
         submitted = context.cycle.report_arrival_time(unit, kind, context.version) is not None
         yield Offer(
             u.ReportSubmittedV3(unit=unit, kind=kind),
-            context.shared_cycle_state.subject,
+            context.frame.subject,
             frozenset({"summary", "figures", "evidence"}),
             deadline,
             is_required=has_cycle_year_started(context)
@@ -299,7 +286,7 @@ def _available_report_actions(context: CycleContext, unit: str) -> Iterator[Offe
             and (kind == "yearly" or deadline is not None),
         )
         withdrawn = u.ReportWithdrawn(unit=unit, kind=kind, reason=TEXT)
-        yield Offer(withdrawn, context.shared_cycle_state.subject, frozenset({"reason"}))
+        yield Offer(withdrawn, context.frame.subject, frozenset({"reason"}))
 
 
 def _available_period_report_actions(context: CycleContext, unit: str) -> Iterator[Offer]:
@@ -308,15 +295,13 @@ def _available_period_report_actions(context: CycleContext, unit: str) -> Iterat
 
     The reports are required tasks once the year has begun.
     """
-    organised = context.registry.organised(
-        context.shared_cycle_state.cluster, context.shared_cycle_state.year
-    )
+    organised = context.registry.organised(context.frame.cluster, context.frame.year)
     for period in organised.periods:
         yield Offer(
             u.PeriodReportedV2(unit=unit, period=period.code),
-            context.shared_cycle_state.subject,
+            context.frame.subject,
             frozenset({"summary", "figures", "evidence"}),
-            organised.due(period, context.shared_cycle_state.year),
+            organised.due(period, context.frame.year),
             is_required=has_cycle_year_started(context)
             and (unit, period.code) not in context.cycle.periods,
         )
@@ -324,12 +309,15 @@ def _available_period_report_actions(context: CycleContext, unit: str) -> Iterat
 
 def has_cycle_year_started(context: CycleContext) -> bool:
     """Return whether the cycle's year has begun; a cycle may be opened in the year before."""
-    return context.day.year >= context.shared_cycle_state.year
+    return context.day.year >= context.frame.year
 
 
-TOPIC: Final = Topic[_Events](
-    get_args(_Events),
-    decide=_decide,
+TOPIC: Final = Topic[EventData](
+    rules={
+        u.ReportSubmittedV3: decide_report_submitted,
+        u.ReportWithdrawn: decide_report_withdrawn,
+        u.PeriodReportedV2: decide_period_reported,
+    },
     evolve=_evolve,
     check_withdrawable=_check_withdrawable,
     undo=_undo,

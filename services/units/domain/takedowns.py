@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final, get_args
+from typing import TYPE_CHECKING, Final
 
 from services.units.domain.event_context import RegistryContext
 from services.units.domain.topic import RegistryTopic, SharedState
-from thidua.contracts import Event
+from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
-from thidua.deciding import Judgement, Recorded, Refused, View
+from thidua.deciding import Judgement, Recorded, Refused
 from thidua.deciding._rule_versions import SIGNER_NAMES_ERASABLE_SINCE
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import TEXT, Offer
@@ -20,9 +20,6 @@ from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
-
-
-_Events = u.PersonalDataErased | u.TextWithheld | u.FileTakenDown
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -45,17 +42,7 @@ class State(SharedState):
         )
 
 
-def _decide(data: _Events, context: RegistryContext) -> Judgement:
-    match data:
-        case u.PersonalDataErased():
-            return validate_personal_data_erased_event(data, context, context.view)
-        case u.TextWithheld():
-            return validate_text_takedown(data, context)
-        case u.FileTakenDown():
-            return validate_file_taken_down_event(data, context)
-
-
-def validate_text_takedown(data: u.TextWithheld, context: RegistryContext) -> Judgement:
+def decide_text_withheld(data: u.TextWithheld, context: RegistryContext) -> Judgement:
     """
     Validate an order to hide a log entry's text; it is refused if the text is already hidden.
 
@@ -67,16 +54,14 @@ def validate_text_takedown(data: u.TextWithheld, context: RegistryContext) -> Ju
     return Recorded()
 
 
-def validate_file_taken_down_event(data: u.FileTakenDown, context: RegistryContext) -> Judgement:
+def decide_file_taken_down(data: u.FileTakenDown, context: RegistryContext) -> Judgement:
     """Validate an order to remove an evidence file; it is refused if the file's removal was already ordered."""
     if data.file in context.registry.files_taken_down:
         return Refused(Code.ALREADY_DONE, {"what": data.word()})
     return Recorded()
 
 
-def validate_personal_data_erased_event(
-    data: u.PersonalDataErased, context: RegistryContext, view: View[Cycle]
-) -> Judgement:
+def decide_personal_data_erased(data: u.PersonalDataErased, context: RegistryContext) -> Judgement:
     """
     Validate the erasure of the personal data behind a hash commitment in the log.
 
@@ -95,7 +80,7 @@ def validate_personal_data_erased_event(
     commitments = (
         delegates
         if data.cycle is None
-        else view.cycle(data.cycle).personal_name_commitments(context.version)
+        else context.view.cycle(data.cycle).personal_name_commitments(context.version)
     )
     if erased not in commitments:
         return Refused(
@@ -137,9 +122,12 @@ def available_erasure_action(
     return Offer(erased, authority, frozenset({"ground", "basis"}))
 
 
-TOPIC: Final = RegistryTopic[_Events](
-    get_args(_Events),
-    decide=_decide,
+TOPIC: Final = RegistryTopic[EventData](
+    rules={
+        u.PersonalDataErased: decide_personal_data_erased,
+        u.TextWithheld: decide_text_withheld,
+        u.FileTakenDown: decide_file_taken_down,
+    },
     evolve=_evolve,
     follows=(p.PledgeSigned, p.ExampleReported, b.CountingBoardElected),
 )

@@ -52,7 +52,7 @@ def _outcome(ranking: u.RankingConsolidatedV3, cycle: Cycle) -> object:
     return ranking.rulebook, set(ranking.left_out), rows
 
 
-def _decide(data: u.TypingErrorStated, context: CycleContext) -> Judgement:
+def decide_typing_error_stated(data: u.TypingErrorStated, context: CycleContext) -> Judgement:
     # The statement comes before the authority reopens a closed year.
     if context.cycle.frame.closed and Role.AUTHORITY in publisher_roles(context):
         return Recorded()
@@ -66,5 +66,7 @@ def _evolve(cycle: Cycle, event: Event) -> Cycle:
 
 
 TOPIC: Final = Topic[u.TypingErrorStated](
-    (u.TypingErrorStated,), decide=_decide, evolve=_evolve, follows=(b.TypingErrorConfirmed,)
+    rules={u.TypingErrorStated: decide_typing_error_stated},
+    evolve=_evolve,
+    follows=(b.TypingErrorConfirmed,),
 )

@@ -43,15 +43,6 @@ if TYPE_CHECKING:
 
 
 _FULL_PERCENT: Final = Decimal(100)
-_Events = (
-    u.CycleOpened
-    | u.CycleClosed
-    | u.ExceptionGranted
-    | u.UnitSuspended
-    | u.SuspensionLifted
-    | u.ParticipationRegistered
-    | u.MidYearReviewHeld
-)
 
 
 @dataclass(frozen=True)
@@ -81,59 +72,33 @@ class State(SharedState):
         return tuple(unit for unit in members if self.takes_part_in_scoring(unit))
 
 
-def _decide(data: _Events, context: CycleContext) -> Judgement:
-    match data:
-        case u.CycleOpened():
-            return validate_cycle_opened_event(context)
-        case u.CycleClosed():
-            return validate_cycle_closed_event(context)
-        case u.ExceptionGranted():
-            return validate_rule_exemption_granted_event(data, context)
-        case u.UnitSuspended():
-            return validate_unit_suspended_event(data, context)
-        case u.SuspensionLifted():
-            return validate_suspension_lifted_event(data, context)
-        case u.ParticipationRegistered():
-            return validate_participation_registered_event(data, context)
-        case u.MidYearReviewHeld():
-            return validate_mid_year_review_held_event(data, context)
-
-
-def validate_cycle_opened_event(context: CycleContext) -> Judgement:
+def decide_cycle_opened(_data: u.CycleOpened, context: CycleContext) -> Judgement:
     """Validate the opening of a cycle: the authority opens it once, for an existing cluster."""
-    if context.shared_cycle_state.opened and context.event.correction is None:
-        return Refused(
-            Code.ALREADY_DONE, {"what": Phrase.CYCLE_NAMED(context.shared_cycle_state.subject)}
-        )
-    if context.shared_cycle_state.cluster not in context.registry.clusters:
+    if context.frame.opened and context.event.correction is None:
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.CYCLE_NAMED(context.frame.subject)})
+    if context.frame.cluster not in context.registry.clusters:
         return Refused(
             Code.REFERENCE_UNKNOWN,
-            {"what": Phrase.CLUSTER, "given": context.shared_cycle_state.cluster},
+            {"what": Phrase.CLUSTER, "given": context.frame.cluster},
         )
     return (
-        check_required_role(
-            context.event, publisher_roles(context), context.shared_cycle_state.year
-        )
+        check_required_role(context.event, publisher_roles(context), context.frame.year)
         or Recorded()
     )
 
 
-def validate_cycle_closed_event(context: CycleContext) -> Judgement:
+def decide_cycle_closed(_data: u.CycleClosed, context: CycleContext) -> Judgement:
     """Validate the closing of a cycle: the authority closes it once."""
-    if context.shared_cycle_state.closed:
-        return Refused(
-            Code.ALREADY_DONE, {"what": Phrase.END_OF(context.shared_cycle_state.subject)}
-        )
+    if context.frame.closed:
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.END_OF(context.frame.subject)})
     return (
         check_cycle_open(context)
-        or check_required_role(
-            context.event, publisher_roles(context), context.shared_cycle_state.year
-        )
+        or check_required_role(context.event, publisher_roles(context), context.frame.year)
         or Recorded()
     )
 
 
-def validate_participation_registered_event(
+def decide_participation_registered(
     data: u.ParticipationRegistered, context: CycleContext
 ) -> Judgement:
     """
@@ -143,11 +108,11 @@ def validate_participation_registered_event(
     """
     if refusal := check_publisher(context, data, data.unit) or check_membership(context, data.unit):
         return refusal
-    regulation = regulation_in_force(context.registry, context.shared_cycle_state)
+    regulation = regulation_in_force(context.registry, context.frame)
     if regulation is None:
         return Refused(
             Code.REFERENCE_UNKNOWN,
-            {"what": Phrase.REGULATION, "given": str(context.shared_cycle_state.year)},
+            {"what": Phrase.REGULATION, "given": str(context.frame.year)},
         )
     original = context.cycle.participations.get(data.unit)
     if original is not None and context.event.correction is None:
@@ -183,9 +148,7 @@ def validate_participation_registered_event(
     return Recorded()
 
 
-def validate_rule_exemption_granted_event(
-    data: u.ExceptionGranted, context: CycleContext
-) -> Judgement:
+def decide_exception_granted(data: u.ExceptionGranted, context: CycleContext) -> Judgement:
     """Validate an exception that exempts one member from one rule; it can be granted only once."""
     if refusal := check_publisher(context, data, data.unit) or check_membership(context, data.unit):
         return refusal
@@ -194,7 +157,7 @@ def validate_rule_exemption_granted_event(
     return Recorded()
 
 
-def validate_unit_suspended_event(data: u.UnitSuspended, context: CycleContext) -> Judgement:
+def decide_unit_suspended(data: u.UnitSuspended, context: CycleContext) -> Judgement:
     """Validate a suspension: the unit must be a member and not already suspended."""
     if refusal := check_publisher(context, data, data.unit) or check_membership(context, data.unit):
         return refusal
@@ -203,7 +166,7 @@ def validate_unit_suspended_event(data: u.UnitSuspended, context: CycleContext) 
     return Recorded()
 
 
-def validate_suspension_lifted_event(data: u.SuspensionLifted, context: CycleContext) -> Judgement:
+def decide_suspension_lifted(data: u.SuspensionLifted, context: CycleContext) -> Judgement:
     """Validate the lifting of a suspension: the unit must currently be suspended."""
     if refusal := check_publisher(context, data):
         return refusal
@@ -212,9 +175,7 @@ def validate_suspension_lifted_event(data: u.SuspensionLifted, context: CycleCon
     return Recorded()
 
 
-def validate_mid_year_review_held_event(
-    data: u.MidYearReviewHeld, context: CycleContext
-) -> Judgement:
+def decide_mid_year_review_held(data: u.MidYearReviewHeld, context: CycleContext) -> Judgement:
     """
     Validate the record of the mid-year review meeting.
 
@@ -224,27 +185,23 @@ def validate_mid_year_review_held_event(
     if refusal := check_publisher(context, data):
         return refusal
     if context.cycle.reviewed:
-        return Refused(
-            Code.ALREADY_DONE, {"what": Phrase.MID_YEAR_REVIEW(context.shared_cycle_state.year)}
-        )
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.MID_YEAR_REVIEW(context.frame.year)})
     if data.held_on > context.day:
         return Refused(
             Code.DATE_INVALID,
             {"given": str(data.held_on), "expected": Phrase.UNTIL_DAY(context.day)},
         )
-    if refusal := stale_fault(data.held_on, context.shared_cycle_state.year, context.version):
+    if refusal := stale_fault(data.held_on, context.frame.year, context.version):
         return refusal
     if twice := first_duplicate(data.present):
         return Refused(Code.OVERLAP, {"what": Phrase.ANOTHER_PRESENT_UNIT, "given": twice})
-    members = members_in_cycle_year(
-        context.registry, context.shared_cycle_state, data.held_on, context.version
-    )
+    members = members_in_cycle_year(context.registry, context.frame, data.held_on, context.version)
     for unit in data.present:
         if unit not in members:
             facts = {
                 "unit": unit,
-                "cycle": context.shared_cycle_state.subject,
-                "year": context.shared_cycle_state.year,
+                "cycle": context.frame.subject,
+                "year": context.frame.year,
             }
             return Refused(Code.NOT_MEMBER, facts)
     return Recorded()
@@ -311,12 +268,12 @@ def _undo(cycle: Cycle, item: EventData) -> Cycle | None:
 
 
 def _available_registration_actions(context: CycleContext, unit: str) -> Iterator[Offer]:
-    regulation = regulation_in_force(context.registry, context.shared_cycle_state)
+    regulation = regulation_in_force(context.registry, context.frame)
     titles = () if regulation is None else regulation.titles
     aims = tuple(u.Aim(title=title.code) for title in titles[:1]) or (u.Aim(title="0"),)
     yield Offer(
         u.ParticipationRegistered(unit=unit, aims=aims),
-        context.shared_cycle_state.subject,
+        context.frame.subject,
         frozenset({"aims", "goals", "women_percent"}),
         None if regulation is None else regulation.deadlines.registration,
         is_required=True,
@@ -335,16 +292,14 @@ def _available_mid_year_review_actions(context: CycleContext) -> Iterator[Offer]
             present=context.members,
             reports=sum(report is not None for report in reported),
         )
-        yield Offer(
-            review, context.shared_cycle_state.subject, frozenset(u.MidYearReviewHeld.model_fields)
-        )
+        yield Offer(review, context.frame.subject, frozenset(u.MidYearReviewHeld.model_fields))
 
 
 def _available_authority_actions(context: CycleContext) -> Iterator[Offer]:
     """Yield the authority's candidate actions; the user chooses the unit for an exception or a suspension."""
-    subject, cycle = context.shared_cycle_state.subject, context.cycle
+    subject, cycle = context.frame.subject, context.cycle
     # Closing a year that has not begun can only be a mistake.
-    if context.day.year >= context.shared_cycle_state.year:
+    if context.day.year >= context.frame.year:
         yield Offer(u.CycleClosed(), subject, frozenset({"reason"}))
     pairs = ((unit, rule) for unit in context.members for rule in get_args(Rule))
     if (
@@ -360,9 +315,16 @@ def _available_authority_actions(context: CycleContext) -> Iterator[Offer]:
         yield Offer(lifted, subject, frozenset({"reason", "basis"}))
 
 
-TOPIC: Final = Topic[_Events](
-    get_args(_Events),
-    decide=_decide,
+TOPIC: Final = Topic[EventData](
+    rules={
+        u.CycleOpened: decide_cycle_opened,
+        u.CycleClosed: decide_cycle_closed,
+        u.ExceptionGranted: decide_exception_granted,
+        u.UnitSuspended: decide_unit_suspended,
+        u.SuspensionLifted: decide_suspension_lifted,
+        u.ParticipationRegistered: decide_participation_registered,
+        u.MidYearReviewHeld: decide_mid_year_review_held,
+    },
     evolve=_evolve,
     check_withdrawable=_check_withdrawable,
     undo=_undo,

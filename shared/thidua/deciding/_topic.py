@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from thidua.contracts import Event, EventData
 from thidua.deciding.corrections import unknown_item_refusal
+from thidua.deciding.judge import role_required
 from thidua.deciding.offers import Offer, as_optional
 
 if TYPE_CHECKING:
@@ -24,13 +25,12 @@ class Topic(Generic[CycleT, ContextT, DataT]):
     A group of event types (``DataT``) with their rules, for a service's state of a cycle and its context of a decision.
 
     Each function is called only with events of those types. In a withdrawn *item*, only the fields that identify
-    the event are set. Registry events have only ``decide``: their effect and undoing are in ``thidua.deciding``,
+    the event are set. Registry events have only rules: their effect and undoing are in ``thidua.deciding``,
     because every service keeps the registry. The judge filters the actions by deciding each of them.
     """
 
-    events: tuple[type[DataT], ...]
-    decide: Callable[[DataT, ContextT], Judgement]
-    """Record or refuse an event. A correction is decided as if the item that it replaces had been undone."""
+    rules: Mapping[type[DataT], Callable[[Any, ContextT], Judgement]]
+    """The rule that records or refuses each event type. A correction is decided as if its original had been undone."""
     evolve: Callable[[CycleT, Event], CycleT] = lambda cycle, _event: cycle
     """Return the state after a recorded event or its correction."""
     undo: Callable[[CycleT, DataT], CycleT | None] = lambda *_: None
@@ -64,13 +64,19 @@ class Topic(Generic[CycleT, ContextT, DataT]):
         if without_item is None:
             return unknown_item_refusal(data)
         earlier = cycle if isinstance(data, self.replacing) else without_item
-        return self.check_change(data, context) or self.decide(data, context_with(earlier))
+        rule = self.rules[type(data)]
+        return self.check_change(data, context) or rule(data, context_with(earlier))
 
     def check_withdrawal(self, item: DataT, cycle: CycleT, context: ContextT) -> Refused | None:
         """Refuse to withdraw an item that is not in force or must stay so."""
         if self.undo(cycle, item) is None:
             return unknown_item_refusal(item)
         return self.check_change(item, context) or self.check_withdrawable(item, context)
+
+
+def derived_events(*kinds: type[DataT]) -> dict[type[DataT], Callable[[DataT, object], Refused]]:
+    """Return the rules of event types that only the service itself may generate, which refuse every publisher."""
+    return dict.fromkeys(kinds, lambda data, _context: role_required(data.ROLES, frozenset()))
 
 
 def actions_of_topics(
@@ -98,15 +104,15 @@ def topics_by_event(
     topics: Iterable[Topic[CycleT, ContextT, Any]],
 ) -> dict[type[EventData], Topic[CycleT, ContextT, Any]]:
     """Return the topic that decides each event type. The key guarantees the type of the data, hence ``Any``."""
-    return {kind: topic for topic in topics for kind in topic.events}
+    return {kind: topic for topic in topics for kind in topic.rules}
 
 
 def followers_by_event(
     topics: Collection[Topic[CycleT, Any, Any]],
 ) -> dict[type[EventData], tuple[Topic[CycleT, Any, Any], ...]]:
     """Return, for each event type, the topics whose ``evolve`` receives it, in the order of *topics*."""
-    kinds = {kind for topic in topics for kind in (*topic.events, *topic.follows)}
+    kinds = {kind for topic in topics for kind in (*topic.rules, *topic.follows)}
     return {
-        kind: tuple(topic for topic in topics if kind in (*topic.events, *topic.follows))
+        kind: tuple(topic for topic in topics if kind in (*topic.rules, *topic.follows))
         for kind in kinds
     }

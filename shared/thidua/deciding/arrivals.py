@@ -14,6 +14,8 @@ from __future__ import annotations
 from copy import copy
 from typing import TYPE_CHECKING, Any, Final, Self
 
+from thidua._former_attributes import former_attributes
+
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
@@ -21,6 +23,7 @@ AHEAD_MS: Final = 7 * 86_400_000
 """Minimum clock error that can be corrected; a smaller error is left to pass with time."""
 
 
+@former_attributes(going_on="after_correction")
 class Arrivals:
     """The latest arrival times in a log, tracked per service (in a sandbox, per service and subject)."""
 
@@ -94,7 +97,9 @@ class Arrivals:
                     return max(before, self._right_ms)
         return last
 
-    def going_on(self, right_ms: int, wrong_ms: int, services: Iterable[str]) -> dict[str, int]:
+    def after_correction(
+        self, right_ms: int, wrong_ms: int, services: Iterable[str]
+    ) -> dict[str, int]:
         """
         Return, for each service, the time to which a correction of the clock would reset its latest arrival time.
 
@@ -104,3 +109,7 @@ class Arrivals:
         corrected.correct(right_ms, wrong_ms)
         earliest = {service: corrected.least(service) for service in services}
         return {name: least for name, least in earliest.items() if least < right_ms + AHEAD_MS}
+
+    # Former names.
+    if TYPE_CHECKING:
+        going_on = after_correction

@@ -34,7 +34,7 @@ def check_log_control_event(event: Event, arrivals: Arrivals) -> Refused | None:
     if not isinstance(data, ClockCorrected):
         return None
     right_ms, wrong_ms = to_ms(event.time), to_ms(event.rx)
-    if right_ms + AHEAD_MS > wrong_ms or arrivals.going_on(right_ms, wrong_ms, ("units",)):
+    if right_ms + AHEAD_MS > wrong_ms or arrivals.after_correction(right_ms, wrong_ms, ("units",)):
         return None
     facts = {
         "given": format_ms(right_ms),

@@ -5,8 +5,9 @@ from __future__ import annotations
 import asyncio
 from collections.abc import AsyncIterator, Callable, Iterable
 from contextlib import asynccontextmanager
+from dataclasses import dataclass, field
 from functools import partial
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 import structlog
 from faststream.asgi import AsgiFastStream, AsgiResponse, AsyncAPIRoute, get, make_ping_asgi
@@ -14,6 +15,7 @@ from faststream.specification import AsyncAPI
 from pydantic import SecretStr
 from redis.exceptions import RedisError
 
+from thidua._former_attributes import former_attributes
 from thidua.clock import WallClock
 from thidua.deciding.batch import Signer
 from thidua.log import Names, clock_watch
@@ -22,14 +24,15 @@ from thidua.service._background import BackgroundTask
 from thidua.service._committing_log import CommittingLog, open_log
 from thidua.service.garbage_collection import collect_seldom
 from thidua.service.loop import PAGE, DecisionLoop, inbox_item
-from thidua.service.metrics import CONTENT_TYPE, DecidingMetrics
-from thidua.service.progress import Telling
+from thidua.service.metrics import CONTENT_TYPE
+from thidua.service.progress import ProgressReporter
 from thidua.service.settings import Settings
 from thidua.service.stream_reader import (
-    AWAY,
+    REDIS_SILENT,
     SEVERAL,
     Follower,
     RawEntry,
+    Take,
     new_broker,
     new_client,
     traces_of,
@@ -41,20 +44,22 @@ from thidua.signing import SigningKey
 
 if TYPE_CHECKING:
     from faststream.asgi.types import ASGIApp
+    from faststream.redis import RedisBroker
 
     from thidua.deciding import Judge
+    from thidua.log.redis_log import RedisLog
 
 S = TypeVar("S")
 log = structlog.get_logger(__name__)
 
 TICK_SECONDS = 0.25
-BELL_SECONDS = 0.02
+LOG_PAUSE_SECONDS = 0.02
 """
 The pause in seconds after a notification of new log entries.
 
 The inbox is not delayed by it, and most notifications are for the service's own entries.
 """
-CROWD_SECONDS = 0.1
+BURST_PAUSE_SECONDS = 0.1
 """The pause in seconds after a notification that covered several new log entries."""
 GATHER_SECONDS = 0.025
 """The pause in seconds after an inbox batch of several events. Fewer, larger appends cost less and conflict less."""
@@ -72,15 +77,18 @@ class ServiceSettings(Settings):
         return Signer(service, self.origin, key)
 
 
-class Deciding:
+@former_attributes(judging="loop")
+@dataclass(eq=False)
+class StreamHandlers:
     """
-    The adapter that feeds a service's decision loop with inbox entries, log entries and timer ticks.
+    The handlers that feed a service's decision loop with inbox entries, log entries and timer ticks.
 
     A lock ensures that these three sources change the service's state one at a time.
     """
 
-    def __init__(self, judging: DecisionLoop[Any]) -> None:
-        self.judging = judging
+    loop: DecisionLoop[Any]
+
+    def __post_init__(self) -> None:
         self._lock = asyncio.Lock()
         self._clock = WallClock()
         self._notified_position = 0
@@ -91,21 +99,21 @@ class Deciding:
     async def start(self) -> None:
         """Load the service's state from the log and queue a timer wake-up for each deadline that has passed."""
         async with self._lock:
-            await self.judging.start()
-            self._notified_position = self.judging.position
-            await self.judging.wake(self._clock.now_ms())
+            await self.loop.start()
+            self._notified_position = self.loop.position
+            await self.loop.wake(self._clock.now_ms())
 
     async def from_inbox(self, entries: list[RawEntry]) -> None:
         """Decide on a batch of inbox entries and append the results to the log."""
         items = [inbox_item(stream_id, fields) for stream_id, fields in entries]
-        traces = None if self.judging.tracing is None else traces_of(entries)
+        traces = None if self.loop.tracing is None else traces_of(entries)
         async with self._lock:
             try:
-                await self.judging.consume(items, traces)
+                await self.loop.consume(items, traces)
             except (RedisError, OSError):
                 self._reply_lost = True
                 raise
-            await self.judging.wake(self._clock.now_ms())
+            await self.loop.wake(self._clock.now_ms())
 
     async def from_log(self, entries: list[RawEntry]) -> None:
         """
@@ -115,12 +123,12 @@ class Deciding:
         already applied them.
         """
         async with self._lock:
-            if int(entries[-1][0].partition("-")[0]) > self.judging.position:
-                await self.judging.catch_up()
-            await self.judging.wake(self._clock.now_ms())
-        is_burst = self.judging.position - self._notified_position >= SEVERAL
-        self._notified_position = self.judging.position
-        await asyncio.sleep(CROWD_SECONDS if is_burst else BELL_SECONDS)
+            if int(entries[-1][0].partition("-")[0]) > self.loop.position:
+                await self.loop.catch_up()
+            await self.loop.wake(self._clock.now_ms())
+        is_burst = self.loop.position - self._notified_position >= SEVERAL
+        self._notified_position = self.loop.position
+        await asyncio.sleep(BURST_PAUSE_SECONDS if is_burst else LOG_PAUSE_SECONDS)
 
     async def tick(self) -> None:
         """
@@ -130,9 +138,9 @@ class Deciding:
         """
         async with self._lock:
             if self._reply_lost:
-                await self.judging.ask_offset()
+                await self.loop.ask_offset()
                 self._reply_lost = False
-            await self.judging.wake(self._clock.now_ms())
+            await self.loop.wake(self._clock.now_ms())
 
     async def keep_time(self) -> None:
         """Call ``tick`` periodically until cancelled."""
@@ -140,96 +148,94 @@ class Deciding:
 
     async def _keep_up_with_commit_point(self, event_log: CommittingLog) -> None:
         """Repair Redis from the commit point if there has been a failover."""
-        judging = self.judging
+        loop = self.loop
         try:
-            await event_log.keep_up(judging.judge.service, judging.offset, judging.position)
+            await event_log.keep_up(loop.judge.service, loop.offset, loop.position)
         finally:
             if self._numbering != event_log.numbering:
                 self._numbering = event_log.numbering
                 async with self._lock:
-                    judging.repeat_wake_ups()
+                    loop.repeat_wake_ups()
+
+    # Former names.
+    if TYPE_CHECKING:
+        judging: DecisionLoop[Any] = field(init=False)
 
 
-def deciding_app(
-    judge: Judge[S],
-    settings: ServiceSettings,
-    pages: Callable[[DecisionLoop[S]], Iterable[tuple[str, ASGIApp]]] | None = None,
+def new_decision_loop(
+    judge: Judge[S], event_log: RedisLog, settings: ServiceSettings
+) -> DecisionLoop[S]:
+    """Return the loop that asks *judge* about each event, and appends its decision to *event_log*."""
+    return DecisionLoop(
+        judge,
+        event_log,
+        settings.signer(judge.service),
+        sandbox=settings.is_sandbox,
+        tracing=Tracing.of(settings, judge.service),
+        index=EntryIndex(event_log.client, event_log.names),
+    )
+
+
+def follow_inbox(
+    broker: RedisBroker, stream: str, handler: Take, loop: DecisionLoop[Any]
+) -> Follower:
+    """Subscribe *handler* to a service's inbox, from the first event that *loop* has not decided."""
+    return Follower(broker, stream, handler, lambda: loop.offset, most=PAGE, gather=GATHER_SECONDS)
+
+
+def follow_log(
+    broker: RedisBroker, stream: str, handler: Take, loop: DecisionLoop[Any]
+) -> Follower:
+    """Subscribe *handler* to notifications of the entries that *loop* has not applied."""
+    return Follower(broker, stream, handler, lambda: f"{loop.position}-0", most=1, bell=True)
+
+
+def service_app(
+    broker: RedisBroker,
+    handlers: StreamHandlers,
+    inbox: Follower,
+    entries: Follower,
+    routes: Iterable[tuple[str, ASGIApp]] = (),
 ) -> AsgiFastStream:
     """
-    Create the ASGI app of a service that accepts or refuses events. Nothing runs until the app's lifespan starts.
-
-    The argument *pages* is a function that returns additional routes. These may read the service's state but
-    not change it.
+    Add start-up, timers, health, metrics and the commit point to a service's subscribers. Nothing runs until the lifespan starts.
 
     ``/health/live`` returns 204 while Redis responds. ``/health/ready`` returns 200 while both stream readers
     run and the log is open for writing, and otherwise 503 with the reason. ``/metrics`` serves Prometheus.
     """
-    service = judge.service
-    names = Names(settings.partition)
-    url = settings.redis_url.get_secret_value()
-    broker = new_broker(url, service)
-    client = new_client(url)
-    event_log = open_log(client, settings)
+    loop = handlers.loop
+    service, metrics = loop.judge.service, loop.metrics
+    event_log = cast("RedisLog", loop.log)
     committing = event_log if isinstance(event_log, CommittingLog) else None
-    metrics = DecidingMetrics()
+    progress = ProgressReporter(event_log, {service: lambda: loop.deadlines_queued_through})
+    progress._wake_with(inbox, entries)
+    clock = BackgroundTask("clock", event_log.look_at_clock, clock_watch.CHECK_SECONDS)
+    metrics.tasks.add(handlers._timers, progress.task, clock)
     if committing is not None:
         gauge = metrics.gauge("commit_point_up", "1 while entries can be committed to the bucket")
         gauge.set_function(lambda: committing.fault is None)
-    signer = settings.signer(service)
-    tracing = Tracing.of(settings, service)
-    judging = DecisionLoop(
-        judge,
-        event_log,
-        signer,
-        sandbox=settings.is_sandbox,
-        metrics=metrics,
-        tracing=tracing,
-        index=EntryIndex(client, names),
-    )
-    deciding = Deciding(judging)
-    progress = Telling(event_log, {service: lambda: judging.deadlines_queued_through})
-    metrics.tasks.add(
-        deciding._timers,
-        progress.task,
-        BackgroundTask("clock", event_log.look_at_clock, clock_watch.CHECK_SECONDS),
-    )
-    if committing is not None:
-        keep_up = partial(deciding._keep_up_with_commit_point, committing)
+        keep_up = partial(handlers._keep_up_with_commit_point, committing)
         metrics.tasks.add(BackgroundTask("commit-point", keep_up, TICK_SECONDS))
-    inbox = Follower(
-        broker,
-        names.inbox(service),
-        deciding.from_inbox,
-        lambda: judging.offset,
-        most=PAGE,
-        gather=GATHER_SECONDS,
-    )
-    entries = Follower(
-        broker, names.log, deciding.from_log, lambda: f"{judging.position}-0", most=1, bell=True
-    )
-    progress._wake_with(inbox, entries)
 
     @asynccontextmanager
     async def lifespan() -> AsyncIterator[None]:
-        await wait_for_redis(client, until_writable=True)
-        await deciding.start()
+        await wait_for_redis(event_log.client, until_writable=True)
+        await handlers.start()
         inbox.rewind()
         entries.rewind()
         collect_seldom()
-        await progress.tell()
-        log.info(
-            "service_started", service=service, position=judging.position, offset=judging.offset
-        )
+        await progress.report()
+        log.info("service_started", service=service, position=loop.position, offset=loop.offset)
         try:
             async with metrics.tasks.running():
                 yield
         finally:
-            await client.aclose()
-            stop(tracing)
-            log.info("service_stopped", service=service, position=judging.position)
+            await event_log.client.aclose()
+            stop(loop.tracing)
+            log.info("service_stopped", service=service, position=loop.position)
 
     async def readiness_errors() -> list[str]:
-        errors = await why_not_ready(broker, event_log, judging.position, (inbox, entries))
+        errors = await why_not_ready(broker, event_log, loop.position, (inbox, entries))
         return (
             errors
             if committing is None or committing.fault is None
@@ -239,28 +245,51 @@ def deciding_app(
     @get
     async def serve_readiness(_scope: object) -> AsgiResponse:
         errors = await readiness_errors()
-        body = f"{service} position={judging.position} offset={judging.offset} {' '.join(errors)}".encode()
+        body = (
+            f"{service} position={loop.position} offset={loop.offset} {' '.join(errors)}".encode()
+        )
         return AsgiResponse(body, 503 if errors else 200)
 
     @get
     async def serve_metrics(_scope: object) -> AsgiResponse:
         halted = [service] if inbox.halted or entries.halted else []
         errors = await readiness_errors()
-        positions = {service: judging.position}
-        await metrics.look(event_log, positions, errors, halted, answers=AWAY not in errors)
+        positions = {service: loop.position}
+        await metrics.look(event_log, positions, errors, halted, answers=REDIS_SILENT not in errors)
         return AsgiResponse(metrics.page(), 200, {"content-type": CONTENT_TYPE})
 
     return AsgiFastStream(
         broker,
         lifespan=lifespan,
-        specification=AsyncAPI(title=f"thidua {service}", version=str(judge.version)),
+        specification=AsyncAPI(title=f"thidua {service}", version=str(loop.judge.version)),
         asgi_routes=[
             ("/health/live", make_ping_asgi(broker, timeout=1.0)),
             ("/health/ready", serve_readiness),
             ("/metrics", serve_metrics),
-            *(pages(judging) if pages else ()),
+            *routes,
         ],
         # By default FastStream adds a route that publishes any message with this service's Redis account.
         asyncapi_path=AsyncAPIRoute("/asyncapi", try_it_out_path=None),
         logger=None,
     )
+
+
+def deciding_app(
+    judge: Judge[S],
+    settings: ServiceSettings,
+    pages: Callable[[DecisionLoop[S]], Iterable[tuple[str, ASGIApp]]] | None = None,
+) -> AsgiFastStream:
+    """Create the ASGI app of a service with this *judge*. *pages* returns further routes, which may read its state."""
+    url, streams = settings.redis_url.get_secret_value(), Names(settings.partition)
+    broker = new_broker(url, judge.service)
+    loop = new_decision_loop(judge, open_log(new_client(url), settings), settings)
+    handlers = StreamHandlers(loop)
+    inbox = follow_inbox(broker, streams.inbox(judge.service), handlers.from_inbox, loop)
+    entries = follow_log(broker, streams.log, handlers.from_log, loop)
+    return service_app(broker, handlers, inbox, entries, pages(loop) if pages else ())
+
+
+# Former names, which released programs import.
+BELL_SECONDS = LOG_PAUSE_SECONDS
+CROWD_SECONDS = BURST_PAUSE_SECONDS
+Deciding = StreamHandlers

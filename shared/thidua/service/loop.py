@@ -390,7 +390,9 @@ class DecisionLoop(Generic[S]):
                 else:
                     waiting.add(subject)
         if self._history is not None:
-            await self._history.rest(self._subjects_to_check - waiting - self._deadlines.keys())
+            await self._history.mark_finished(
+                self._subjects_to_check - waiting - self._deadlines.keys()
+            )
             self._history.forget()
         self._subjects_to_check = waiting
         if not waiting:
@@ -481,7 +483,7 @@ class DecisionLoop(Generic[S]):
         if not corrections:
             return {}
         right_ms, wrong_ms = to_ms(corrections[-1].time), to_ms(corrections[-1].rx)
-        earliest = self.state.arrivals.going_on(right_ms, wrong_ms, SERVICES)
+        earliest = self.state.arrivals.after_correction(right_ms, wrong_ms, SERVICES)
         # A service may yet log an entry at the wrong time, as this batch does, and can then go back only to the right one.
         return {service: max(least, right_ms) for service, least in earliest.items()}
 

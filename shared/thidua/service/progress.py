@@ -11,6 +11,7 @@ import asyncio
 from itertools import count
 from typing import TYPE_CHECKING, Final
 
+from thidua._former_attributes import former_attributes
 from thidua.service._background import BackgroundTask
 
 if TYPE_CHECKING:
@@ -28,7 +29,8 @@ ASK_EVERY: Final = 25
 """The number of polls between checks of the positions stored in Redis, which can lose writes when it restarts."""
 
 
-class Telling:
+@former_attributes(tell="report")
+class ProgressReporter:
     """
     A reporter that stores in Redis how far each of this process's consumers has read the log.
 
@@ -54,7 +56,7 @@ class Telling:
             active_seconds=LOOK_SECONDS,
         )
 
-    async def tell(self) -> None:
+    async def report(self) -> None:
         """Report each consumer's position if it differs from the one stored in Redis."""
         self._reported = await self._log.followed()
         self._polls_since_report.clear()
@@ -73,7 +75,7 @@ class Telling:
         if self.task.is_active and next(self._polls) % ASK_EVERY:
             await self._publish_changed_log_positions()
         else:
-            await self.tell()
+            await self.report()
 
     async def _publish_changed_log_positions(self) -> None:
         for name, position in self._positions.items():
@@ -84,3 +86,11 @@ class Telling:
                 self._wake_up.set()
                 await self._log.follow(name, current)
                 self._reported[name], self._polls_since_report[name] = current, 1
+
+    # Former names.
+    if TYPE_CHECKING:
+        tell = report
+
+
+# Former names, which released programs import.
+Telling = ProgressReporter

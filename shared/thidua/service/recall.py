@@ -57,7 +57,7 @@ def _retry_if_archive_unreachable() -> Iterator[None]:
         raise NotRecalledError(message_of(error)) from None
 
 
-@former_attributes(answered="with_cycles_loaded")
+@former_attributes(answered="with_cycles_loaded", rest="mark_finished")
 class HistoryLoader(Generic[S]):
     """The loader that reads finished cycles and old events from the log into a service's in-memory state."""
 
@@ -146,7 +146,7 @@ class HistoryLoader(Generic[S]):
         if ids:
             state.ids |= await self._log.used(ids)
 
-    async def rest(self, subjects: AbstractSet[str]) -> None:
+    async def mark_finished(self, subjects: AbstractSet[str]) -> None:
         """
         Mark as closed those of the given cycles (cluster years) that have finished, so that they can be evicted from memory.
 
@@ -218,6 +218,7 @@ class HistoryLoader(Generic[S]):
     # Former names.
     if TYPE_CHECKING:
         answered = with_cycles_loaded
+        rest = mark_finished
 
 
 # Former names, which released programs import.

@@ -55,7 +55,7 @@ SEVERAL = 8
 """The batch size that suggests that more entries are about to arrive."""
 GRACE_SECONDS = 3.0
 """The seconds that a stopping broker waits for running batches, out of the eight that a process has to stop."""
-AWAY = "Redis does not answer"
+REDIS_SILENT = "Redis does not answer"
 NOT_RUNNING = "a follower does not run"
 TRACEPARENT = b"traceparent"
 """The name of the stream entry field that holds an event's trace context."""
@@ -132,7 +132,7 @@ class Follower:
         self.beats = 0
         self._take = take
         self._position = position
-        self._bell = bell
+        self._only_notifies = bell
         self._gather = gather
         self._most = most
         self._failures = 0
@@ -244,7 +244,7 @@ class Follower:
             self._last_error = None
             self._failures = 0
             self.beats += 1
-            if self._bell:
+            if self._only_notifies:
                 self.rewind()
             if self._gather and SEVERAL <= len(entries) < self._most:
                 await asyncio.sleep(self._gather)
@@ -298,12 +298,12 @@ async def why_not_ready(
     broker: RedisBroker, event_log: RedisLog, position: int, followers: Sequence[Follower]
 ) -> list[str]:
     """Return the reasons why a process that writes to the log is not ready, or an empty list if it is."""
-    closed: str | None = AWAY
+    closed: str | None = REDIS_SILENT
     try:
         if await broker.ping(1.0):
             closed = await event_log.why_closed(position) or await event_log.why_not_written()
     except (RedisConnectionError, RedisTimeoutError):
-        closed = AWAY
+        closed = REDIS_SILENT
     reasons = [
         closed,
         *(error for follower in followers for error in (follower.halted, follower.failing)),
@@ -311,3 +311,7 @@ async def why_not_ready(
     errors = [error for error in reasons if error]
     running = all(follower.running for follower in followers)
     return errors if running or errors else [NOT_RUNNING]
+
+
+# Former names, which released programs import.
+AWAY = REDIS_SILENT

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from pydantic import ValidationError
 
-from services.ballots.app import BallotsSettings
+from services.ballots.page.routes import BallotsSettings
 from services.ballots.page.site import page_routes, static_files
 
 if TYPE_CHECKING:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, Final
 import pytest
 from playwright.sync_api import expect
 
-from services.ballots.app import build_voting_page_routes
+from services.ballots.page.routes import build_voting_page_routes
 from services.portal.core.desk.request_context import ROOT
 from tests.portal.journeys.person import wait_for_outcome
 from tests.portal.support.open_desk import OpenDesk

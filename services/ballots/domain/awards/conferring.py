@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from datetime import date
 from fractions import Fraction
 from math import ceil
-from typing import TYPE_CHECKING, Final, get_args
+from typing import TYPE_CHECKING, Final
 
 from services.ballots.domain.awards.council import (
     has_council_approved,
@@ -95,20 +95,6 @@ class State:
         return award, decided_on
 
 
-def decide(data: Events, context: EventContext) -> Judgement:
-    match data:
-        case b.AwardDecidedV2():
-            return validate_award_decision(data, context)
-        case b.AwardRefused():
-            return validate_award_refusal(data, context)
-        case b.AwardRevoked():
-            return validate_award_revoked_event(data, context)
-        case b.AwardDowngraded():
-            return validate_award_downgraded_event(data, context)
-        case b.ResultNotified():
-            return validate_result_notification(data, context)
-
-
 def reward_amount(title: Title, salary: int, step: int) -> int:
     """
     Return the reward in đồng: the title's multiple × base salary × factor, rounded up to a multiple of *step*.
@@ -120,7 +106,7 @@ def reward_amount(title: Title, salary: int, step: int) -> int:
     return max(0, ceil(steps)) * step
 
 
-def validate_award_decision(data: b.AwardDecidedV2, context: EventContext) -> Judgement:
+def decide_award_decided(data: b.AwardDecidedV2, context: EventContext) -> Judgement:
     """
     Validate the conferral of an award, including its prerequisites, quota and reward amount.
 
@@ -147,7 +133,7 @@ def validate_award_decision(data: b.AwardDecidedV2, context: EventContext) -> Ju
     )
 
 
-def validate_award_refusal(data: b.AwardRefused, context: EventContext) -> Judgement:
+def decide_award_refused(data: b.AwardRefused, context: EventContext) -> Judgement:
     """Validate the authority's rejection of an award proposal; a conferred award must be revoked instead."""
     proposal = (data.unit, data.title)
     if proposal not in context.cycle.proposed_unit_titles:
@@ -163,12 +149,12 @@ def validate_award_refusal(data: b.AwardRefused, context: EventContext) -> Judge
     return Recorded()
 
 
-def validate_award_revoked_event(data: b.AwardRevoked, context: EventContext) -> Judgement:
+def decide_award_revoked(data: b.AwardRevoked, context: EventContext) -> Judgement:
     """Validate the revocation of a current award, which is allowed even years later (NĐ 91/2017 Art 78)."""
     return _check_award_correction(context, (data.unit, data.award), data.decided_on) or Recorded()
 
 
-def validate_award_downgraded_event(data: b.AwardDowngraded, context: EventContext) -> Judgement:
+def decide_award_downgraded(data: b.AwardDowngraded, context: EventContext) -> Judgement:
     """Validate the replacement of an award by a lesser one, whose reward is calculated on the new decision's date."""
     if refusal := _check_award_correction(context, (data.unit, data.award), data.decided_on):
         return refusal
@@ -191,7 +177,7 @@ def validate_award_downgraded_event(data: b.AwardDowngraded, context: EventConte
     )
 
 
-def validate_result_notification(data: b.ResultNotified, context: EventContext) -> Judgement:
+def decide_result_notified(data: b.ResultNotified, context: EventContext) -> Judgement:
     """
     Validate the notification of award results: the authority must have made a decision about each notified unit.
 
@@ -433,7 +419,7 @@ def _available_award_actions(context: EventContext, cycle: Cycle) -> Iterator[Of
 
     An award can be conferred once the awards council has voted on it, or at once if it needs no council vote.
     """
-    subject, today, decisions = context.shared_cycle_state.subject, context.day, context.decisions
+    subject, today, decisions = context.frame.subject, context.day, context.decisions
     held_on: dict[UnitTitle, date | None] = {
         **{
             pair: None
@@ -485,7 +471,7 @@ def current_reward_amount(context: EventContext, title: Title) -> int | None:
 def _available_award_correction_actions(context: EventContext) -> Iterator[Offer]:
     """Yield actions to revoke each award or replace it with a lesser one."""
     subject, later = (
-        context.shared_cycle_state.subject,
+        context.frame.subject,
         {"decision": TEXT, "decided_on": context.day},
     )
     input_fields = DECISION_FIELDS | {"reason"}
@@ -512,7 +498,7 @@ def _available_notification_actions(context: EventContext) -> Iterator[Offer]:
         input_fields = frozenset({"units", "notified_on"})
         yield Offer(
             notified,
-            context.shared_cycle_state.subject,
+            context.frame.subject,
             input_fields,
             until,
             is_required=bool(waiting),
@@ -520,8 +506,13 @@ def _available_notification_actions(context: EventContext) -> Iterator[Offer]:
 
 
 TOPIC: Final = Topic[Events](
-    get_args(Events),
-    decide=decide,
+    rules={
+        b.AwardDecidedV2: decide_award_decided,
+        b.AwardRefused: decide_award_refused,
+        b.AwardRevoked: decide_award_revoked,
+        b.AwardDowngraded: decide_award_downgraded,
+        b.ResultNotified: decide_result_notified,
+    },
     evolve=evolve,
     undo=undo,
     check_change=check_change,

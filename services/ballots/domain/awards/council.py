@@ -28,9 +28,6 @@ if TYPE_CHECKING:
     from services.ballots.domain.state import AwardProcessState, Cycle
 
 
-Events = b.QuotaSet | b.CouncilVoted
-
-
 @dataclass(frozen=True)
 class CouncilVote:
     """The council's latest vote on awarding a title to a unit; the regulation determines whether it passed."""
@@ -55,14 +52,6 @@ class State:
     revisions: Mapping[str, int] = field(default_factory=dict)
 
 
-def decide(data: Events, context: EventContext) -> Judgement:
-    match data:
-        case b.QuotaSet():
-            return validate_quota_change(data, context)
-        case b.CouncilVoted():
-            return validate_council_vote(data, context)
-
-
 def has_council_approved(vote: CouncilVote, council: Council) -> bool:
     """
     Return whether the council approved an award.
@@ -78,7 +67,7 @@ def has_council_approved(vote: CouncilVote, council: Council) -> bool:
     return tie and council.tie == "chair-decides" and vote.chair_agrees
 
 
-def validate_quota_change(data: b.QuotaSet, context: EventContext) -> Judgement:
+def decide_quota_set(data: b.QuotaSet, context: EventContext) -> Judgement:
     """Validate a title's yearly quota, which cannot be lower than the number of awards already conferred."""
     title = find_title(context, data.title)
     if isinstance(title, Refused):
@@ -95,7 +84,7 @@ def quota_exceeded_refusal(title: str, quota: int, given: int) -> Refused:
     return Refused(Code.QUOTA_EXCEEDED, facts)
 
 
-def validate_council_vote(data: b.CouncilVoted, context: EventContext) -> Judgement:
+def decide_council_voted(data: b.CouncilVoted, context: EventContext) -> Judgement:
     """Validate a council vote, which needs a quorum and qualified dossiers and may be repeated."""
     title = find_title(context, data.title)
     if isinstance(title, Refused):
@@ -106,7 +95,7 @@ def validate_council_vote(data: b.CouncilVoted, context: EventContext) -> Judgem
     if council is None:
         return Refused(
             Code.REFERENCE_UNKNOWN,
-            {"what": Phrase.REGULATION, "given": context.shared_cycle_state.year},
+            {"what": Phrase.REGULATION, "given": context.frame.year},
         )
     return (
         _check_vote_counts(data, council) or _check_dossiers_qualified(data, context) or Recorded()
@@ -217,7 +206,7 @@ def quota_actions(context: EventContext) -> Iterator[Offer]:
         if not title.state_level:
             awarded = context.count_awards(title.code)
             quota = b.QuotaSet(title=title.code, quota=awarded, basis=TEXT)
-            yield Offer(quota, context.shared_cycle_state.subject, frozenset({"quota", "basis"}))
+            yield Offer(quota, context.frame.subject, frozenset({"quota", "basis"}))
 
 
 def vote_actions(context: EventContext) -> Iterator[Offer]:
@@ -243,15 +232,16 @@ def vote_actions(context: EventContext) -> Iterator[Offer]:
         )
         waiting = {(unit, title) for unit in units} & proposed - decisions.council.keys()
         input_fields = frozenset({"held_on", "present", "votes", "chair_agrees"})
-        yield Offer(
-            voted, context.shared_cycle_state.subject, input_fields, is_required=bool(waiting)
-        )
+        yield Offer(voted, context.frame.subject, input_fields, is_required=bool(waiting))
 
 
 QUOTAS: Final = Topic[b.QuotaSet](
-    (b.QuotaSet,), decide, evolve, undo, authority_actions=quota_actions
+    rules={b.QuotaSet: decide_quota_set}, evolve=evolve, undo=undo, authority_actions=quota_actions
 )
 VOTES: Final = Topic[b.CouncilVoted](
-    (b.CouncilVoted,), decide, evolve, undo, authority_actions=vote_actions
+    rules={b.CouncilVoted: decide_council_voted},
+    evolve=evolve,
+    undo=undo,
+    authority_actions=vote_actions,
 )
 """Separate from the quotas, because the dossiers come between them in the authority's work."""

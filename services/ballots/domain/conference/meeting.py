@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import TYPE_CHECKING, Final, Literal, Self, get_args
+from functools import wraps
+from typing import TYPE_CHECKING, Final, Literal, Self, TypeVar
 
 from services.ballots.domain.event_context import (
     EventContext,
@@ -80,46 +81,70 @@ class State:
         )
 
 
-def decide(  # noqa: C901, PLR0911 - one return per rule
-    data: Events, context: EventContext
-) -> Judgement:
-    """Validate a conference event against the conference's state and presiding unit."""
-    cycle = context.cycle
-    conference = cycle.conferences.get(data.conference)
-    if isinstance(data, b.ConferenceConvened):
-        if conference is not None:
-            return Refused(Code.ALREADY_DONE, {"what": Phrase.CONFERENCE_NAMED(data.conference)})
-        return Recorded()
-    if conference is None:
-        return Refused(
-            Code.REFERENCE_UNKNOWN, {"what": Phrase.CONFERENCE, "given": data.conference}
-        )
-    if isinstance(data, b.ConferenceOpened):
-        return _validate_conference_opening(data, context, conference)
-    if isinstance(data, b.ConferenceTakenOver):
-        return _validate_presiding_unit_change(data, context, conference)
-    if context.event.unit != conference.presiding:
-        return Refused(
-            Code.ROLE_REQUIRED, {"required": [Phrase.PRESIDING], "held": sorted(context.roles)}
-        )
-    if isinstance(data, b.MinutesIssued):
-        return _validate_minutes(data, cycle, conference)
-    if isinstance(data, b.ProceedingsRecorded):
-        has_met = conference.state in ("open", "closed")
-        return Recorded() if has_met else _wrong_state_refusal(conference, "open")
+_DataT = TypeVar("_DataT", bound=Events)
+_Rule = Callable[[_DataT, EventContext], Judgement]
+_ConferenceRule = Callable[[_DataT, EventContext, Conference], Judgement]
+
+
+def _of_conference(rule: _ConferenceRule[_DataT]) -> _Rule[_DataT]:
+    """Give *rule* the conference that its event names, or refuse the event if there is none."""
+
+    @wraps(rule)
+    def decide(data: _DataT, context: EventContext) -> Judgement:
+        if conference := context.cycle.conferences.get(data.conference):
+            return rule(data, context, conference)
+        facts = {"what": Phrase.CONFERENCE, "given": data.conference}
+        return Refused(Code.REFERENCE_UNKNOWN, facts)
+
+    return decide
+
+
+def _check_presiding(context: EventContext, conference: Conference) -> Refused | None:
+    if context.event.unit == conference.presiding:
+        return None
+    facts = {"required": [Phrase.PRESIDING], "held": sorted(context.roles)}
+    return Refused(Code.ROLE_REQUIRED, facts)
+
+
+def _check_in_session(context: EventContext, conference: Conference) -> Refused | None:
+    """Refuse an act that is not the presiding unit's, or a new one while the conference does not meet."""
+    if refusal := _check_presiding(context, conference):
+        return refusal
     if conference.state != "open" and context.event.correction is None:
         return _wrong_state_refusal(conference, "open")
-    match data:
-        case b.ConferenceAdjourned():
-            return _check_no_running_ballot(cycle, conference) or Recorded()
-        case b.AttendanceRecorded():
-            return _validate_attendance(data, context)
-        case b.CountingBoardElected():
-            return _validate_counting_board_election(data, context, cycle, conference)
-        case b.ScoresAccepted():
-            return check_current_ranking(data.ranking, cycle) or Recorded()
-        case b.ConferenceClosed():
-            return _check_no_running_ballot(cycle, conference) or Recorded()
+    return None
+
+
+def decide_conference_convened(data: b.ConferenceConvened, context: EventContext) -> Judgement:
+    if data.conference in context.cycle.conferences:
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.CONFERENCE_NAMED(data.conference)})
+    return Recorded()
+
+
+@_of_conference
+def decide_conference_adjourned_or_closed(
+    _data: b.ConferenceAdjourned | b.ConferenceClosed, context: EventContext, conference: Conference
+) -> Judgement:
+    refusal = _check_in_session(context, conference)
+    return refusal or _check_no_running_ballot(context.cycle, conference) or Recorded()
+
+
+@_of_conference
+def decide_scores_accepted(
+    data: b.ScoresAccepted, context: EventContext, conference: Conference
+) -> Judgement:
+    refusal = _check_in_session(context, conference)
+    return refusal or check_current_ranking(data.ranking, context.cycle) or Recorded()
+
+
+@_of_conference
+def decide_proceedings_recorded(
+    _data: b.ProceedingsRecorded, context: EventContext, conference: Conference
+) -> Judgement:
+    if refusal := _check_presiding(context, conference):
+        return refusal
+    has_met = conference.state in ("open", "closed")
+    return Recorded() if has_met else _wrong_state_refusal(conference, "open")
 
 
 def check_current_ranking(version: int, cycle: Cycle) -> Refused | None:
@@ -156,7 +181,8 @@ def find_proposals_that_skip_ranking_order(cycle: Cycle) -> frozenset[tuple[str,
     )
 
 
-def _validate_conference_opening(
+@_of_conference
+def decide_conference_opened(
     data: b.ConferenceOpened, context: EventContext, conference: Conference
 ) -> Judgement:
     """Validate the opening of a conference; a deputy must give the reason for the chair's absence."""
@@ -167,7 +193,8 @@ def _validate_conference_opening(
     return Recorded()
 
 
-def _validate_presiding_unit_change(
+@_of_conference
+def decide_conference_taken_over(
     data: b.ConferenceTakenOver, context: EventContext, conference: Conference
 ) -> Judgement:
     """
@@ -184,8 +211,13 @@ def _validate_presiding_unit_change(
     return Recorded()
 
 
-def _validate_attendance(data: b.AttendanceRecorded, context: EventContext) -> Judgement:
+@_of_conference
+def decide_attendance_recorded(
+    data: b.AttendanceRecorded, context: EventContext, conference: Conference
+) -> Judgement:
     """Check that every member, and no other unit, is listed exactly once as present, remote or absent."""
+    if refusal := _check_in_session(context, conference):
+        return refusal
     listed = (*data.present, *data.remote, *data.absent)
     if len(set(listed)) != len(listed):
         return Refused(Code.OVERLAP, {"what": Phrase.ATTENDANCE})
@@ -199,9 +231,13 @@ def _validate_attendance(data: b.AttendanceRecorded, context: EventContext) -> J
     return Recorded()
 
 
-def _validate_counting_board_election(
-    data: b.CountingBoardElected, context: EventContext, cycle: Cycle, conference: Conference
+@_of_conference
+def decide_counting_board_elected(
+    data: b.CountingBoardElected, context: EventContext, conference: Conference
 ) -> Judgement:
+    if refusal := _check_in_session(context, conference):
+        return refusal
+    cycle = context.cycle
     rulebook = cycle.frame.rulebook
     size = rulebook.voting.board_size if rulebook is not None else 3
     members = data.members
@@ -229,12 +265,18 @@ def _validate_counting_board_election(
     return Recorded()
 
 
-def _validate_minutes(data: b.MinutesIssued, cycle: Cycle, conference: Conference) -> Judgement:
+@_of_conference
+def decide_minutes_issued(
+    data: b.MinutesIssued, context: EventContext, conference: Conference
+) -> Judgement:
     """
     Validate the minutes of a conference.
 
     The minutes must list exactly those award proposals in which a unit was preferred to a better-ranked one.
     """
+    if refusal := _check_presiding(context, conference):
+        return refusal
+    cycle = context.cycle
     if conference.state not in ("open", "closed"):
         return _wrong_state_refusal(conference, "open")
     if refusal := _check_no_running_ballot(cycle, conference):
@@ -392,7 +434,7 @@ def chair_actions(context: EventContext) -> Iterator[Offer]:
     """
     cycle, subject, regulation = (
         context.cycle,
-        context.shared_cycle_state.subject,
+        context.frame.subject,
         context.regulation,
     )
     until = None if regulation is None else regulation.deadlines.cluster_report
@@ -433,7 +475,7 @@ def _available_open_or_take_over_actions(
     """Yield actions to open or take over a conference; a deputy must explain the chair's absence."""
     is_chair = context.event.unit == context.acting
     absent, input_fields = (None, ()) if is_chair else (TEXT, ("chair_absent",))
-    name, subject = conference.name, context.shared_cycle_state.subject
+    name, subject = conference.name, context.frame.subject
     opened = b.ConferenceOpened(conference=name, chair_absent=absent)
     yield Offer(opened, subject, frozenset(input_fields), conference.starts, is_required=is_chair)
     takeover = b.ConferenceTakenOver(conference=name, chair_absent=absent)
@@ -444,7 +486,7 @@ def _available_agenda_actions(conference: Conference, context: EventContext) -> 
     """Yield the presiding unit's actions during a conference, in agenda order."""
     name, subject, ranking = (
         conference.name,
-        context.shared_cycle_state.subject,
+        context.frame.subject,
         context.eligibility_facts.ranking,
     )
     members = context.members
@@ -465,7 +507,7 @@ def _closing_actions(context: EventContext) -> Iterator[Offer]:
     for conference in cycle.conferences.values():
         if context.event.unit == conference.presiding:
             yield from _available_minutes_and_closing_actions(
-                conference, context.shared_cycle_state.subject, cycle
+                conference, context.frame.subject, cycle
             )
 
 
@@ -497,11 +539,7 @@ def _available_counting_board_actions(
     The rulebook sets the board's size. The suggested members are the attending units that are not nominated
     for an office, with the presiding unit last.
     """
-    size = (
-        3
-        if context.shared_cycle_state.rulebook is None
-        else context.shared_cycle_state.rulebook.voting.board_size
-    )
+    size = 3 if context.frame.rulebook is None else context.frame.rulebook.voting.board_size
     office_nominees = {unit for about, unit, _ in context.decisions.nominations if about in OFFICES}
     attending = [unit for unit in members if unit in conference.attending] or members
     available = [unit for unit in attending if unit not in office_nominees]
@@ -514,17 +552,27 @@ def _available_counting_board_actions(
             for place in range(size)
         )
         elected = b.CountingBoardElected(conference=conference.name, members=board)
-        yield Offer(elected, context.shared_cycle_state.subject, frozenset({"members"}))
+        yield Offer(elected, context.frame.subject, frozenset({"members"}))
 
 
 TOPIC: Final = Topic[Events](
-    get_args(Events),
-    decide=decide,
+    rules={
+        b.ConferenceConvened: decide_conference_convened,
+        b.ConferenceOpened: decide_conference_opened,
+        b.ConferenceTakenOver: decide_conference_taken_over,
+        b.ConferenceAdjourned: decide_conference_adjourned_or_closed,
+        b.AttendanceRecorded: decide_attendance_recorded,
+        b.CountingBoardElected: decide_counting_board_elected,
+        b.ScoresAccepted: decide_scores_accepted,
+        b.ProceedingsRecorded: decide_proceedings_recorded,
+        b.MinutesIssued: decide_minutes_issued,
+        b.ConferenceClosed: decide_conference_adjourned_or_closed,
+    },
     evolve=evolve,
     undo=undo,
     check_change=check_change,
     check_withdrawable=check_withdrawable,
     chair_actions=chair_actions,
 )
-CLOSING: Final = Topic[Events]((), decide=decide, chair_actions=_closing_actions)
+CLOSING: Final = Topic[Events](rules={}, chair_actions=_closing_actions)
 """The actions that end a conference, which are listed after those of its ballots."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final, get_args
+from typing import TYPE_CHECKING, Final
 
 from services.ballots.domain.conference.meeting import (
     check_current_ranking,
@@ -46,22 +46,13 @@ class State:
     reported: int | None = None
 
 
-def decide(data: Events, context: EventContext) -> Judgement:
-    match data:
-        case b.RankingApproved():
-            return validate_ranking_approved_event(data, context, context.cycle)
-        case b.ClusterReportSubmitted():
-            return validate_cluster_report_submitted_event(data, context)
-
-
-def validate_ranking_approved_event(
-    data: b.RankingApproved, context: EventContext, cycle: Cycle
-) -> Judgement:
+def decide_ranking_approved(data: b.RankingApproved, context: EventContext) -> Judgement:
     """
     Validate the approval of the current ranking.
 
     At a conference the presiding unit approves it; otherwise the chair or a deputy does.
     """
+    cycle = context.cycle
     if data.conference is not None:
         conference = cycle.conferences.get(data.conference)
         if conference is None:
@@ -82,7 +73,7 @@ def validate_ranking_approved_event(
     return check_current_ranking(data.ranking, cycle) or Recorded()
 
 
-def validate_cluster_report_submitted_event(
+def decide_cluster_report_submitted(
     data: b.ClusterReportSubmitted, context: EventContext
 ) -> Judgement:
     """
@@ -137,7 +128,7 @@ def check_withdrawable(item: Events, context: EventContext) -> Refused | None:
 
 def chair_actions(context: EventContext) -> Iterator[Offer]:
     """Yield the actions that approve the ranking and submit the cluster's report, both due with the report."""
-    subject, regulation = context.shared_cycle_state.subject, context.regulation
+    subject, regulation = context.frame.subject, context.regulation
     until = None if regulation is None else regulation.deadlines.cluster_report
     ranking = context.eligibility_facts.ranking
     if ranking is None:
@@ -153,8 +144,10 @@ def chair_actions(context: EventContext) -> Iterator[Offer]:
 
 
 TOPIC: Final = Topic[Events](
-    get_args(Events),
-    decide=decide,
+    rules={
+        b.RankingApproved: decide_ranking_approved,
+        b.ClusterReportSubmitted: decide_cluster_report_submitted,
+    },
     evolve=evolve,
     undo=undo,
     check_withdrawable=check_withdrawable,

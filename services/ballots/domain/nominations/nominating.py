@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final, get_args
+from typing import TYPE_CHECKING, Final
 
 from services.ballots.domain.awards.conferring import check_exclusive_titles
 from services.ballots.domain.conference.meeting import conference_presided_by_unit
@@ -47,21 +47,11 @@ class State:
     state_titles: frozenset[UnitTitle] = frozenset()
 
 
-def decide(data: Events, context: EventContext) -> Judgement:
-    match data:
-        case b.NominationSubmitted():
-            return validate_nomination_submitted_event(data, context)
-        case b.StateTitleProposed():
-            return validate_national_title_proposal(data, context)
-
-
-def validate_nomination_submitted_event(
-    data: b.NominationSubmitted, context: EventContext
-) -> Judgement:
+def decide_nomination_submitted(data: b.NominationSubmitted, context: EventContext) -> Judgement:
     """Validate a nomination: any member may nominate any member, including itself, but duplicates are refused."""
     if refusal := check_candidate(context, data.nominee, data.about, data.for_year):
         return refusal
-    if nomination_key(data, context.shared_cycle_state.year) in context.decisions.nominations:
+    if nomination_key(data, context.frame.year) in context.decisions.nominations:
         return Refused(
             Code.ALREADY_DONE, {"what": Phrase.NOMINATION_FOR_OFFICE(data.about, data.nominee)}
         )
@@ -73,9 +63,7 @@ def validate_nomination_submitted_event(
     return refusal or Recorded()
 
 
-def validate_national_title_proposal(
-    data: b.StateTitleProposed, context: EventContext
-) -> Judgement:
+def decide_state_title_proposed(data: b.StateTitleProposed, context: EventContext) -> Judgement:
     """
     Validate the proposal of a unit for a national (State-level) title.
 
@@ -113,7 +101,7 @@ def _check_title_nomination(data: b.NominationSubmitted, context: EventContext) 
     title = find_title(context, data.about)
     if isinstance(title, Refused):
         return title
-    year = context.shared_cycle_state.year
+    year = context.frame.year
     if data.for_year not in {None, year}:
         return Refused(Code.DATE_INVALID, {"given": str(data.for_year), "expected": str(year)})
     return check_recipient_kind(title, "unit") or check_eligibility(
@@ -127,7 +115,7 @@ def _check_office_nomination(data: b.NominationSubmitted, context: EventContext)
 
     The term of office must be this year or next year. The nominee must not be on a board that counts ballots.
     """
-    year = context.shared_cycle_state.year
+    year = context.frame.year
     if data.for_year not in {year, year + 1}:
         given = "" if data.for_year is None else str(data.for_year)
         return Refused(
@@ -176,7 +164,7 @@ def undo(cycle: Cycle, item: EventData) -> Cycle | None:
 def check_change(item: Events, context: EventContext) -> Refused | None:
     if not isinstance(item, b.NominationSubmitted) or context.is_officer:
         return None
-    key = nomination_key(item, context.shared_cycle_state.year)
+    key = nomination_key(item, context.frame.year)
     return check_responsible_publisher({context.decisions.nominations[key]}, context)
 
 
@@ -185,7 +173,7 @@ def member_actions(context: EventContext, unit: str) -> Iterator[Offer]:
     for title in context.titles.values():
         if title.state_level:
             proposed = b.StateTitleProposed(unit=unit, title=title.code, basis=TEXT)
-            yield Offer(proposed, context.shared_cycle_state.subject, frozenset({"basis"}))
+            yield Offer(proposed, context.frame.subject, frozenset({"basis"}))
 
 
 def _available_nomination_actions(context: EventContext, unit: str) -> Iterator[Offer]:
@@ -195,14 +183,14 @@ def _available_nomination_actions(context: EventContext, unit: str) -> Iterator[
     The suggested nominee is *unit* itself if it qualifies, or else the first unit that does. The presiding
     unit is required to make the first nomination for an office, because nobody can be elected without one.
     """
-    subject, input_fields = context.shared_cycle_state.subject, frozenset({"nominee", "reason"})
+    subject, input_fields = context.frame.subject, frozenset({"nominee", "reason"})
     members = context.members
     nominations = context.decisions.nominations
     units = sorted(members, key=lambda code: (code != unit, code))
     determined = context.eligibility_facts.determined
     rows = () if determined is None else determined.rows
     eligible = {(row.unit, row.title) for row in rows if row.eligible}
-    year = context.shared_cycle_state.year
+    year = context.frame.year
     for title in context.titles:
         candidates = (candidate for candidate in units if (candidate, title) in eligible)
         nominee = next(
@@ -252,7 +240,7 @@ def _available_nomination_actions(context: EventContext, unit: str) -> Iterator[
 
 
 def authority_actions(context: EventContext) -> Iterator[Offer]:
-    subject = context.shared_cycle_state.subject
+    subject = context.frame.subject
     members = context.members
     for title in context.titles.values():
         if title.state_level:
@@ -264,8 +252,10 @@ def authority_actions(context: EventContext) -> Iterator[Offer]:
 
 
 TOPIC: Final = Topic[Events](
-    get_args(Events),
-    decide=decide,
+    rules={
+        b.NominationSubmitted: decide_nomination_submitted,
+        b.StateTitleProposed: decide_state_title_proposed,
+    },
     evolve=evolve,
     undo=undo,
     check_change=check_change,

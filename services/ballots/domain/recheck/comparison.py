@@ -18,7 +18,8 @@ from services.ballots.domain.recheck.circumstances import ResultKey
 from services.ballots.domain.recheck.recount import Recount, recount_agreement, recount_vote
 from services.ballots.domain.topic import Topic
 from thidua.contracts import ballots as b
-from thidua.deciding import DerivedEvent, View, role_required
+from thidua.deciding import DerivedEvent, View
+from thidua.deciding._topic import derived_events
 from thidua.deciding.offers import NOTHING, hypothetical_event
 
 if TYPE_CHECKING:
@@ -177,8 +178,7 @@ def _version_at(view: View[Cycle], subject: str, rx: datetime) -> int:
 
 
 TOPIC: Final = Topic[b.ResultRechecked](
-    (b.ResultRechecked,),
-    decide=lambda data, _context: role_required(data.ROLES, frozenset()),
+    rules=derived_events(b.ResultRechecked),
     evolve=circumstances.evolve,
     follows=circumstances.FOLLOWED,
 )

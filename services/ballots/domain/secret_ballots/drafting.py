@@ -59,21 +59,15 @@ _PLACEHOLDER_UUID: Final = "1" * 14
 """A placeholder for the random UUID of a new election."""
 
 
-def decide(data: s.ElectionDrafted, context: EventContext) -> Judgement:
-    return validate_election_drafted_event(
-        data, context, context.cycle, context.office_holders(data)
-    )
-
-
-def validate_election_drafted_event(
-    data: s.ElectionDrafted, context: EventContext, cycle: Cycle, seat: OfficeHoldersAndSeats
-) -> Judgement:
+def decide_election_drafted(data: s.ElectionDrafted, context: EventContext) -> Judgement:
     """
     Validate the draft of a secret ballot.
 
     If the draft reuses an earlier election's keys, the election parameters are fixed immediately. The check
     that the cluster may vote on the question happens later, when the ballot is opened.
     """
+    cycle = context.cycle
+    seat = context.office_holders(data)
     if data.ballot in cycle.elections or data.ballot in cycle.ballots:
         return Refused(Code.ALREADY_DONE, {"what": Phrase.BALLOT_NAMED(data.ballot)})
     rulebook = cycle.frame.rulebook
@@ -337,12 +331,12 @@ def chair_actions(context: EventContext) -> Iterator[Offer]:
 
     If there is no conference, the actions are those of a cluster officer.
     """
-    cycle, subject = context.cycle, context.shared_cycle_state.subject
+    cycle, subject = context.cycle, context.frame.subject
     for name, election in cycle.elections.items():
         if name not in cycle.ballots and election.fixed is not None:
             opened = build_opening_event_from_draft(election.draft, context.event.rx + _DAY)
             yield Offer(opened, subject, frozenset({"closes"}), is_required=True)
-    rulebook = context.shared_cycle_state.rulebook
+    rulebook = context.frame.rulebook
     if rulebook is None or len(context.members) < _MEMBER_TRUSTEE_COUNT:
         return
     for question in rulebook.voting.questions:
@@ -356,7 +350,7 @@ def _drafting_actions(context: EventContext, question: Question) -> Iterator[Off
     A draft that names no conference may be assigned to one that is already convened.
     """
     cycle = context.cycle
-    frame = context.shared_cycle_state
+    frame = context.frame
     for_year = frame.year + 1 if question.about in OFFICES else None
     drafted = s.ElectionDrafted(
         ballot=free_name("phieu", {*cycle.ballots, *cycle.elections}),
@@ -415,5 +409,5 @@ def _default_trustee_groups(authority: str, members: tuple[str, ...]) -> tuple[s
 
 
 TOPIC: Final = Topic[s.ElectionDrafted](
-    (s.ElectionDrafted,), decide=decide, evolve=evolve, chair_actions=chair_actions
+    rules={s.ElectionDrafted: decide_election_drafted}, evolve=evolve, chair_actions=chair_actions
 )

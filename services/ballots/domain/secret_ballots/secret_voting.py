@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from dataclasses import replace
-from typing import TYPE_CHECKING, Final, cast, get_args
+from typing import TYPE_CHECKING, Final, cast
 
 from services.ballots.domain.event_context import EventContext
 from services.ballots.domain.secret_ballots.crypto_records import (
@@ -22,6 +22,7 @@ from thidua.contracts import Event
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
+from thidua.deciding._topic import derived_events
 from thidua.deciding.offers import Offer
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
@@ -42,25 +43,14 @@ _PLACEHOLDER_DIGEST: Final = "A" * 43
 _PLACEHOLDER_PROOF: Final = s.Proof(challenge="0", response="0")
 
 
-def decide(data: Events, context: EventContext) -> Judgement:
-    match data:
-        case s.CredentialRegistered():
-            return validate_credential_registered_event(data, context, context.cycle)
-        case s.SecretVoteCast():
-            return validate_secret_vote_cast_event(data, context, context.cycle)
-        case s.TrackerChecked():
-            return validate_voter_confirmation_of_vote(data, context, context.cycle)
-
-
-def validate_credential_registered_event(
-    data: s.CredentialRegistered, context: EventContext, cycle: Cycle
-) -> Judgement:
+def decide_credential_registered(data: s.CredentialRegistered, context: EventContext) -> Judgement:
     """
     Validate the registration of a member's credential for a secret ballot.
 
     The member must prove that it holds the credential's private key. Registration ends when the ballot opens,
     because the voters must be fixed before the first vote (rule I2 in ``docs/rules.md``).
     """
+    cycle = context.cycle
     election = cycle.elections.get(data.ballot)
     if election is None:
         return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})
@@ -136,19 +126,18 @@ def open_election(
         registered=len(credentials),
         timestamp=int(context.event.rx.timestamp()),
     )
-    subject = context.shared_cycle_state.subject
+    subject = context.frame.subject
     return Recorded((DerivedEvent(frozen, subject), DerivedEvent(election_opened, subject)))
 
 
-def validate_secret_vote_cast_event(
-    data: s.SecretVoteCast, context: EventContext, cycle: Cycle
-) -> Judgement:
+def decide_secret_vote_cast(data: s.SecretVoteCast, context: EventContext) -> Judgement:
     """
     Validate an encrypted vote: its proofs must verify, and it must use the member's own credential.
 
     Each member's votes must be numbered consecutively. Depending on the rulebook, either the member's last
     vote counts or only its first is accepted (rules I8 and I1 in ``docs/rules.md``).
     """
+    cycle = context.cycle
     ballot, election = cycle.ballots.get(data.ballot), cycle.elections.get(data.ballot)
     if ballot is None or (ballot.mode == "secret" and election is None):
         return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})
@@ -181,15 +170,13 @@ def validate_secret_vote_cast_event(
     return Recorded(close_secret_ballot(after, replace(election, votes=votes), cycle, "all-voted"))
 
 
-def validate_voter_confirmation_of_vote(
-    data: s.TrackerChecked, context: EventContext, cycle: Cycle
-) -> Judgement:
+def decide_tracker_checked(data: s.TrackerChecked, context: EventContext) -> Judgement:
     """
     Validate a member's confirmation that it found its secret vote in the log by the vote's tracking code.
 
     Each tracking code can be confirmed only once.
     """
-    election = cycle.elections.get(data.ballot)
+    election = context.cycle.elections.get(data.ballot)
     if election is None:
         return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})
     own_votes = election.votes.get(context.event.unit or "", ())
@@ -303,5 +290,12 @@ def _available_secret_ballot_actions(
 
 
 TOPIC: Final = Topic[Events](
-    get_args(Events | _Derived), decide=decide, evolve=evolve, member_actions=member_actions
+    rules={
+        s.CredentialRegistered: decide_credential_registered,
+        s.SecretVoteCast: decide_secret_vote_cast,
+        s.TrackerChecked: decide_tracker_checked,
+        **derived_events(s.ElectionOpened, s.TallyEncrypted),
+    },
+    evolve=evolve,
+    member_actions=member_actions,
 )

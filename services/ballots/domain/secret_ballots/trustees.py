@@ -6,12 +6,13 @@ Trustees generate the key, rehearse a decryption, decrypt the result and finally
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 from datetime import datetime, timedelta
-from typing import TYPE_CHECKING, Final, cast, get_args
+from functools import wraps
+from typing import TYPE_CHECKING, Final, TypeVar, cast
 
-from services.ballots.domain.event_context import EventContext, OfficeHoldersAndSeats
+from services.ballots.domain.event_context import EventContext
 from services.ballots.domain.secret_ballots.crypto_records import (
     GROUP,
     invalid_ballot_refusal,
@@ -26,10 +27,11 @@ from services.ballots.domain.secret_ballots.secret_count import (
 )
 from services.ballots.domain.topic import Topic
 from thidua.clock import local_day
-from thidua.contracts import Event
+from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding._topic import derived_events
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua.voting.canonical import written
@@ -50,43 +52,39 @@ if TYPE_CHECKING:
 
 
 _KeyEvent = s.TrusteeCommitted | s.TrusteePublished | s.TrusteeSharesSealed | s.TrusteeKeyConfirmed
+
+
 _Derived = s.ElectionFixed | s.ResultPublished
+_DataT = TypeVar("_DataT", bound=s.TrusteeEvent)
 
 
-def decide(data: s.TrusteeEvent, context: EventContext) -> Judgement:
-    """Validate a trustee's event: the publisher must hold the key share, and every proof must verify."""
-    cycle = context.cycle
-    election = cycle.elections.get(data.ballot)
-    if election is None:
-        return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})
-    seat = context.office_holders(election.draft)
-    place = election.find_trustee_position(data.owner)
-    if place is None or place.source != context.event.source:
-        holder = Phrase.TRUSTEE_NUMBER(data.owner) if place is None else place.source
-        return Refused(Code.ROLE_REQUIRED, {"required": [holder], "held": [context.event.source]})
-    if isinstance(data, s.KeyShareDestroyed):
-        return _validate_key_share_destruction(data, context, cycle, election)
-    if election.is_voided:
-        return Refused(Code.BALLOT_CLOSED, {"ballot": data.ballot, "closed": Phrase.VOID})
-    try:
-        match data:
-            case s.TrusteeDrillPassed():
-                return _validate_test_decryption(data, election)
-            case s.PartiallyDecrypted():
-                return _validate_partial_decryption(data, context, cycle, election, seat)
-            case _:
-                return _validate_key_generation(data, place, context, cycle, election, seat)
-    except BallotFaultError as error:
-        return invalid_ballot_refusal(error)
+def _by_trustee(
+    rule: Callable[[_DataT, EventContext, Election, Place], Judgement],
+) -> Callable[[_DataT, EventContext], Judgement]:
+    """Give *rule* the election and the trustee's place, if the publisher holds that key share. A failed proof is a refusal."""
+
+    @wraps(rule)
+    def decide(data: _DataT, context: EventContext) -> Judgement:
+        election, source = context.cycle.elections.get(data.ballot), context.event.source
+        if election is None:
+            return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})
+        place = election.find_trustee_position(data.owner)
+        if place is None or place.source != source:
+            holder = Phrase.TRUSTEE_NUMBER(data.owner) if place is None else place.source
+            return Refused(Code.ROLE_REQUIRED, {"required": [holder], "held": [source]})
+        if election.is_voided and not isinstance(data, s.KeyShareDestroyed):
+            return Refused(Code.BALLOT_CLOSED, {"ballot": data.ballot, "closed": Phrase.VOID})
+        try:
+            return rule(data, context, election, place)
+        except BallotFaultError as error:
+            return invalid_ballot_refusal(error)
+
+    return decide
 
 
-def _validate_key_generation(
-    data: _KeyEvent,
-    place: Place,
-    context: EventContext,
-    cycle: Cycle,
-    election: Election,
-    seat: OfficeHoldersAndSeats,
+@_by_trustee
+def decide_key_generation(
+    data: _KeyEvent, context: EventContext, election: Election, place: Place
 ) -> Judgement:
     """
     Validate a key generation message.
@@ -130,8 +128,9 @@ def _validate_key_generation(
             check_confirmed(GROUP, place, _peer_public_keys(place, election), data)
             complete = replace(keys, confirmed={**keys.confirmed, data.owner: data})
             if complete.is_complete:
+                seat = context.office_holders(election.draft)
                 return finalise_election_parameters(
-                    replace(election, keys=complete), context, cycle, seat
+                    replace(election, keys=complete), context, context.cycle, seat
                 )
     return Recorded()
 
@@ -140,7 +139,10 @@ def _peer_public_keys(place: Place, election: Election) -> list[Published]:
     return [published(election.keys.published[owner], GROUP) for owner in place.peers]
 
 
-def _validate_test_decryption(data: s.TrusteeDrillPassed, election: Election) -> Judgement:
+@_by_trustee
+def decide_trustee_drill_passed(
+    data: s.TrusteeDrillPassed, _context: EventContext, election: Election, _place: Place
+) -> Judgement:
     """
     Validate a trustee's test decryption (drill) before the ballot opens.
 
@@ -159,12 +161,9 @@ def _validate_test_decryption(data: s.TrusteeDrillPassed, election: Election) ->
     return Recorded()
 
 
-def _validate_partial_decryption(
-    data: s.PartiallyDecrypted,
-    context: EventContext,
-    cycle: Cycle,
-    election: Election,
-    seat: OfficeHoldersAndSeats,
+@_by_trustee
+def decide_partially_decrypted(
+    data: s.PartiallyDecrypted, context: EventContext, election: Election, _place: Place
 ) -> Judgement:
     """
     Validate one trustee's part of the decryption of a secret ballot's result.
@@ -187,15 +186,17 @@ def _validate_partial_decryption(
     after = replace(election, decrypted=decryptions)
     if not has_enough_decryptions(after):
         return Recorded()
-    events = decrypt_result(after, fixed, tally, cycle, seat, version=context.version)
+    seat = context.office_holders(election.draft)
+    events = decrypt_result(after, fixed, tally, context.cycle, seat, version=context.version)
     return Recorded(events)
 
 
-def _validate_key_share_destruction(
-    data: s.KeyShareDestroyed, context: EventContext, cycle: Cycle, election: Election
+@_by_trustee
+def decide_key_share_destroyed(
+    data: s.KeyShareDestroyed, context: EventContext, election: Election, _place: Place
 ) -> Judgement:
     """Allow a key share's destruction only after the complaint period of every ballot that used it has ended."""
-    keys = election.keys
+    cycle, keys = context.cycle, election.keys
     if data.owner in keys.destroyed:
         return _duplicate_submission_refusal(data)
     if data.owner not in keys.confirmed:
@@ -286,6 +287,16 @@ def _mark_share_destroyed(
     }
 
 
-TOPIC: Final = Topic[s.TrusteeEvent](
-    get_args(s.TrusteeEvent | _Derived), decide=decide, evolve=evolve
+TOPIC: Final = Topic[EventData](
+    rules={
+        s.TrusteeCommitted: decide_key_generation,
+        s.TrusteePublished: decide_key_generation,
+        s.TrusteeSharesSealed: decide_key_generation,
+        s.TrusteeKeyConfirmed: decide_key_generation,
+        s.TrusteeDrillPassed: decide_trustee_drill_passed,
+        s.PartiallyDecrypted: decide_partially_decrypted,
+        s.KeyShareDestroyed: decide_key_share_destroyed,
+        **derived_events(s.ElectionFixed, s.ResultPublished),
+    },
+    evolve=evolve,
 )

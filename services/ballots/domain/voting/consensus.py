@@ -28,13 +28,14 @@ if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
 
 
-def validate_award_consensus(data: b.TitleAgreed, context: EventContext, cycle: Cycle) -> Judgement:
+def decide_title_agreed(data: b.TitleAgreed, context: EventContext) -> Judgement:
     """
     Validate a conference's agreement, without a ballot, to propose units for an award title.
 
     The result includes one proposal event per unit, in ranking order. Every attending voter counts as
     agreeing. The units do not compete, so no proposal departs from the ranking.
     """
+    cycle = context.cycle
     conference = cycle.conferences.get(data.conference)
     if conference is None:
         return Refused(

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from typing import TYPE_CHECKING, Final, get_args
+from collections.abc import Callable, Iterator, Mapping
+from functools import wraps
+from typing import TYPE_CHECKING, Final, TypeVar
 
 from services.ballots.domain.conference.meeting import Conference
 from services.ballots.domain.event_context import (
     EventContext,
-    OfficeHoldersAndSeats,
     check_responsible_publisher,
     dependent_event_refusal,
 )
@@ -32,51 +32,35 @@ Events = (
 )
 
 
-def decide(data: Events, context: EventContext) -> Judgement:
-    """
-    Validate an event of the board that counts a paper ballot.
-
-    The ballot must be open, and the publisher must be the unit of one of the board's members.
-    """
-    cycle = context.cycle
-    ballot = cycle.ballots.get(data.ballot)
-    holders = context.office_holders(ballot)
-    if ballot is None:
-        return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})
-    if ballot.state != "open":
-        when = ballot.closed_at.isoformat() if ballot.closed_at is not None else ""
-        return Refused(Code.BALLOT_CLOSED, {"ballot": ballot.name, "closed": when})
-    if ballot.mode != "paper":
-        return Refused(Code.MODE_WRONG, {"mode": ballot.mode, "needed": Phrase.PAPER})
-    conference = cycle.conferences[ballot.conference or ""]
-    event = context.event
-    if event.unit not in {member.unit for member in conference.board}:
-        return Refused(Code.ROLE_REQUIRED, {"required": [Phrase.COUNTING_BOARD], "held": []})
-    match data:
-        case b.SlipsIssued():
-            return _validate_ballot_papers_issued_event(data, ballot, conference)
-        case b.BoxSealed():
-            return _validate_box_sealed_or_opened_event(
-                ballot,
-                ready=ballot.issued is not None and ballot.box == "none",
-                needed=b.SlipsIssued.word(),
-            )
-        case b.BoxOpened():
-            return _validate_box_sealed_or_opened_event(
-                ballot, ready=ballot.box == "sealed", needed=b.BoxSealed.word()
-            )
-        case b.CountRecorded():
-            return _validate_paper_ballot_count(data, event, ballot, conference)
-        case b.CountSigned():
-            return _validate_count_signature(data, context, ballot, cycle, holders)
-        case b.CountDisputed():
-            return (
-                _check_board_member_and_count_exist(data, event, ballot, conference) or Recorded()
-            )
+_DataT = TypeVar("_DataT", bound=Events)
 
 
-def _validate_ballot_papers_issued_event(
-    data: b.SlipsIssued, ballot: Ballot, conference: Conference
+def _by_counting_board(
+    rule: Callable[[_DataT, EventContext, Ballot, Conference], Judgement],
+) -> Callable[[_DataT, EventContext], Judgement]:
+    """Give *rule* the open paper ballot and its conference, if the publisher is the unit of a member of its board."""
+
+    @wraps(rule)
+    def decide(data: _DataT, context: EventContext) -> Judgement:
+        ballot = context.cycle.ballots.get(data.ballot)
+        if ballot is None:
+            return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})
+        if ballot.state != "open":
+            when = ballot.closed_at.isoformat() if ballot.closed_at is not None else ""
+            return Refused(Code.BALLOT_CLOSED, {"ballot": ballot.name, "closed": when})
+        if ballot.mode != "paper":
+            return Refused(Code.MODE_WRONG, {"mode": ballot.mode, "needed": Phrase.PAPER})
+        conference = context.cycle.conferences[ballot.conference or ""]
+        if context.event.unit not in {member.unit for member in conference.board}:
+            return Refused(Code.ROLE_REQUIRED, {"required": [Phrase.COUNTING_BOARD], "held": []})
+        return rule(data, context, ballot, conference)
+
+    return decide
+
+
+@_by_counting_board
+def decide_slips_issued(
+    data: b.SlipsIssued, _context: EventContext, ballot: Ballot, conference: Conference
 ) -> Judgement:
     """
     Validate the handing out of paper ballot slips.
@@ -102,12 +86,20 @@ def _validate_ballot_papers_issued_event(
     return Recorded()
 
 
-def _validate_box_sealed_or_opened_event(ballot: Ballot, *, ready: bool, needed: str) -> Judgement:
-    return Recorded() if ready else state_fault(Phrase[f"BOX_{ballot.box.upper()}"], needed)
+@_by_counting_board
+def decide_box_sealed_or_opened(
+    data: b.BoxSealed | b.BoxOpened, _context: EventContext, ballot: Ballot, _conference: Conference
+) -> Judgement:
+    if isinstance(data, b.BoxSealed):
+        is_ready, needed = ballot.issued is not None and ballot.box == "none", b.SlipsIssued.word()
+    else:
+        is_ready, needed = ballot.box == "sealed", b.BoxSealed.word()
+    return Recorded() if is_ready else state_fault(Phrase[f"BOX_{ballot.box.upper()}"], needed)
 
 
-def _validate_paper_ballot_count(
-    data: b.CountRecorded, event: Event, ballot: Ballot, conference: Conference
+@_by_counting_board
+def decide_count_recorded(
+    data: b.CountRecorded, context: EventContext, ballot: Ballot, conference: Conference
 ) -> Judgement:
     if ballot.box != "opened":
         return state_fault(Phrase[f"BOX_{ballot.box.upper()}"], b.BoxOpened.word())
@@ -115,7 +107,7 @@ def _validate_paper_ballot_count(
     unknown = [counter for counter in data.counters if counter not in members]
     if unknown:
         return Refused(Code.BOARD_INVALID, {"fault": Phrase.NOT_ON_THE_BOARD, "given": unknown[0]})
-    if event.unit not in {members[counter] for counter in data.counters}:
+    if context.event.unit not in {members[counter] for counter in data.counters}:
         return Refused(Code.ROLE_REQUIRED, {"required": list(data.counters), "held": []})
     if data.count in ballot.counts or data.count in ballot.replaced:
         return Refused(Code.ALREADY_DONE, {"what": Phrase.COUNT_OF(data.count, ballot.name)})
@@ -171,12 +163,18 @@ def _check_board_member_and_count_exist(
     return None
 
 
-def _validate_count_signature(
-    data: b.CountSigned,
-    context: EventContext,
-    ballot: Ballot,
-    cycle: Cycle,
-    holders: OfficeHoldersAndSeats,
+@_by_counting_board
+def decide_count_disputed(
+    data: b.CountDisputed, context: EventContext, ballot: Ballot, conference: Conference
+) -> Judgement:
+    return (
+        _check_board_member_and_count_exist(data, context.event, ballot, conference) or Recorded()
+    )
+
+
+@_by_counting_board
+def decide_count_signed(
+    data: b.CountSigned, context: EventContext, ballot: Ballot, conference: Conference
 ) -> Judgement:
     """
     Validate a counting board member's signature on a count of paper ballots.
@@ -184,7 +182,6 @@ def _validate_count_signature(
     A count can be signed only if other counters have recorded the same figures. The ballot concludes once a
     majority of the board, including its head, has signed (rules P4 and P5 in ``docs/rules.md``).
     """
-    conference = cycle.conferences[ballot.conference or ""]
     if refusal := _check_board_member_and_count_exist(data, context.event, ballot, conference):
         return refusal
     signed = ballot.signed.get(data.count, frozenset())
@@ -204,6 +201,7 @@ def _validate_count_signature(
     if 2 * len(signed) <= len(conference.board) or not heads <= signed:
         return Recorded()
     after = replace(ballot, signed={**ballot.signed, data.count: signed})
+    cycle, holders = context.cycle, context.office_holders(ballot)
     return Recorded(
         conclude_ballot(after, cycle, holders, "counted", count, version=context.version)
     )
@@ -400,8 +398,14 @@ def _available_next_count_action(
 
 
 TOPIC: Final = Topic[Events](
-    get_args(Events),
-    decide=decide,
+    rules={
+        b.SlipsIssued: decide_slips_issued,
+        b.BoxSealed: decide_box_sealed_or_opened,
+        b.BoxOpened: decide_box_sealed_or_opened,
+        b.CountRecorded: decide_count_recorded,
+        b.CountSigned: decide_count_signed,
+        b.CountDisputed: decide_count_disputed,
+    },
     evolve=evolve,
     undo=undo,
     check_change=check_change,

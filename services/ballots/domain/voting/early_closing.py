@@ -19,7 +19,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 
 
-def decide(data: b.RollCallClosed, context: EventContext) -> Judgement:
+def decide_roll_call_closed(data: b.RollCallClosed, context: EventContext) -> Judgement:
     cycle = context.cycle
     ballot = find_ballot_presided_by_publisher(data.ballot, context, cycle)
     if isinstance(ballot, Refused):
@@ -54,12 +54,12 @@ def earliest_closing(ballot: Ballot, version: int) -> datetime | None:
 
 
 def chair_actions(context: EventContext) -> Iterator[Offer]:
-    subject = context.shared_cycle_state.subject
+    subject = context.frame.subject
     for ballot in context.cycle.ballots.values():
         if ballot.state == "open":
             yield Offer(b.RollCallClosed(ballot=ballot.name), subject, due=ballot.closes)
 
 
 TOPIC: Final = Topic[b.RollCallClosed](
-    (b.RollCallClosed,), decide=decide, chair_actions=chair_actions
+    rules={b.RollCallClosed: decide_roll_call_closed}, chair_actions=chair_actions
 )

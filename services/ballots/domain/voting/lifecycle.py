@@ -8,7 +8,7 @@ annulled in the same way.
 from __future__ import annotations
 
 from datetime import datetime
-from typing import TYPE_CHECKING, Final, Literal, cast, get_args
+from typing import TYPE_CHECKING, Final, Literal, cast
 
 from services.ballots.domain.awards.council import increment_title_revision
 from services.ballots.domain.event_context import (
@@ -32,11 +32,11 @@ from services.ballots.domain.voting.ballot import (
     Proposal,
     find_ballot_presided_by_publisher,
 )
-from services.ballots.domain.voting.consensus import validate_award_consensus
-from services.ballots.domain.voting.opening import validate_ballot_opened_event
+from services.ballots.domain.voting.consensus import decide_title_agreed
+from services.ballots.domain.voting.opening import decide_opening
 from services.ballots.domain.voting.opening_offers import chair_actions
 from services.ballots.domain.voting.outcome import conclude_ballot, count_participants
-from services.ballots.domain.voting.ties import validate_tie_break_decision
+from services.ballots.domain.voting.ties import decide_tie_decided
 from thidua.clock import local_day
 from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
@@ -45,6 +45,7 @@ from thidua.deciding._rule_versions import (
     OTHER_UNITS_BALLOT_NOT_VOIDED_SINCE,
     QUORATE_BALLOT_NOT_VOIDED_SINCE,
 )
+from thidua.deciding._topic import derived_events
 from thidua.deciding.frozen import replace
 from thidua.deciding.registry import heirs
 from thidua.refusals import Code
@@ -55,44 +56,21 @@ if TYPE_CHECKING:
 
 
 Events = b.BallotOpened | b.BallotExtended | b.BallotVoided | b.TieDecided | b.TitleAgreed
-_Derived = (
-    b.RollFrozen
-    | b.BallotClosed
-    | b.OutcomeDecided
-    | b.RevoteOrdered
-    | b.TieLeftOpen
-    | b.ProposalRecorded
-)
 
 
-def decide(data: Events, context: EventContext) -> Judgement:
+def decide_ballot_opened(data: b.BallotOpened, context: EventContext) -> Judgement:
     cycle = context.cycle
-    match data:
-        case b.BallotOpened():
-            opened = validate_ballot_opened_event(
-                data, context, cycle, context.office_holders(data)
-            )
-            return open_election(data, opened, context, cycle) if data.mode == "secret" else opened
-        case b.BallotExtended():
-            return validate_ballot_extended_event(data, context, cycle)
-        case b.BallotVoided():
-            return validate_ballot_voided_event(data, context, cycle)
-        case b.TieDecided():
-            holders = context.office_holders(cycle.ballots.get(data.ballot))
-            return validate_tie_break_decision(data, context, cycle, holders)
-        case b.TitleAgreed():
-            return validate_award_consensus(data, context, cycle)
+    opened = decide_opening(data, context, cycle, context.office_holders(data))
+    return open_election(data, opened, context, cycle) if data.mode == "secret" else opened
 
 
-def validate_ballot_extended_event(
-    data: b.BallotExtended, context: EventContext, cycle: Cycle
-) -> Judgement:
+def decide_ballot_extended(data: b.BallotExtended, context: EventContext) -> Judgement:
     """
     Validate an extension of a ballot's closing time, up to the number of extensions that the rulebook allows.
 
     An extension is refused once the quorum has voted, so that nobody can wait for a favourable count.
     """
-    ballot = find_ballot_presided_by_publisher(data.ballot, context, cycle)
+    ballot = find_ballot_presided_by_publisher(data.ballot, context, context.cycle)
     if isinstance(ballot, Refused):
         return ballot
     if ballot.mode == "paper" or ballot.closes is None:
@@ -108,9 +86,7 @@ def validate_ballot_extended_event(
     return Recorded()
 
 
-def validate_ballot_voided_event(
-    data: b.BallotVoided, context: EventContext, cycle: Cycle
-) -> Judgement:
+def decide_ballot_voided(data: b.BallotVoided, context: EventContext) -> Judgement:
     """
     Validate the presiding unit's voiding of an open ballot, or of a secret ballot that has no result yet.
 
@@ -118,6 +94,7 @@ def validate_ballot_voided_event(
     officer therefore cannot void another officer's ballot once it has enough votes. From version 3, an
     officer cannot void its own ballot then either, unless the votes are secret.
     """
+    cycle = context.cycle
     election = cycle.elections.get(data.ballot)
     if election is not None:
         if election.is_voided or election.result is not None:
@@ -375,8 +352,21 @@ def annulment_events(
 
 
 TOPIC: Final = Topic[Events](
-    get_args(Events | _Derived),
-    decide=decide,
+    rules={
+        b.BallotOpened: decide_ballot_opened,
+        b.BallotExtended: decide_ballot_extended,
+        b.BallotVoided: decide_ballot_voided,
+        b.TieDecided: decide_tie_decided,
+        b.TitleAgreed: decide_title_agreed,
+        **derived_events(
+            b.RollFrozen,
+            b.BallotClosed,
+            b.OutcomeDecided,
+            b.RevoteOrdered,
+            b.TieLeftOpen,
+            b.ProposalRecorded,
+        ),
+    },
     evolve=evolve,
     undo=undo,
     check_withdrawable=check_withdrawable,

@@ -47,7 +47,7 @@ if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
 
 
-def validate_ballot_opened_event(
+def decide_opening(
     data: b.BallotOpened,
     context: EventContext,
     cycle: Cycle,
@@ -98,7 +98,7 @@ def validate_ballot_opened_event(
         places=number_of_winners_allowed(data, context, cycle, question, holders),
         round=ordered.round if ordered is not None else 1,
     )
-    return Recorded((DerivedEvent(frozen, context.shared_cycle_state.subject),))
+    return Recorded((DerivedEvent(frozen, context.frame.subject),))
 
 
 def voter_roll(context: EventContext, cycle: Cycle) -> frozenset[str]:
@@ -203,12 +203,10 @@ def _check_voting_round(
 def _check_office_vacant(
     data: b.BallotOpened, context: EventContext, holders: OfficeHoldersAndSeats
 ) -> Refused | None:
-    if data.for_year not in {context.shared_cycle_state.year, context.shared_cycle_state.year + 1}:
+    if data.for_year not in {context.frame.year, context.frame.year + 1}:
         return _invalid_year_refusal(
             data,
-            Phrase.YEAR_AND_NEXT(
-                context.shared_cycle_state.year, context.shared_cycle_state.year + 1
-            ),
+            Phrase.YEAR_AND_NEXT(context.frame.year, context.frame.year + 1),
         )
     holder = holders.blocking_holder()
     if holder is None:
@@ -232,8 +230,8 @@ def _check_nominees(
     title = find_title(context, data.about)
     if isinstance(title, Refused):
         return title
-    if data.for_year not in {None, context.shared_cycle_state.year}:
-        return _invalid_year_refusal(data, f"{context.shared_cycle_state.year}")
+    if data.for_year not in {None, context.frame.year}:
+        return _invalid_year_refusal(data, f"{context.frame.year}")
     if refusal := check_recipient_kind(title, "unit") or check_scoring_closed(cycle):
         return refusal
     ranking = cycle.considered.ranking

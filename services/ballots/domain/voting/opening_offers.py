@@ -54,7 +54,7 @@ def chair_actions(context: EventContext) -> Iterator[Offer]:
                 ballot=ballot.name, conference=conference, chosen=chosen, reason=TEXT
             )
             input_fields = frozenset({"chosen", "reason"})
-            yield Offer(decided, context.shared_cycle_state.subject, input_fields, is_required=True)
+            yield Offer(decided, context.frame.subject, input_fields, is_required=True)
         if ballot.name not in followed and (among := next_round_nominees(ballot, context)):
             yield _available_roll_call_action(
                 context, cycle, conference, ballot.about, among, ballot.for_year, ballot
@@ -66,7 +66,7 @@ def chair_actions(context: EventContext) -> Iterator[Offer]:
 def _available_first_round_actions(
     context: EventContext, cycle: Cycle, conference: str | None
 ) -> Iterator[Offer]:
-    rulebook, nominations = context.shared_cycle_state.rulebook, context.decisions.nominations
+    rulebook, nominations = context.frame.rulebook, context.decisions.nominations
     if rulebook is None:
         return
     for question in rulebook.voting.questions:
@@ -118,9 +118,7 @@ def _available_consensus_actions(
             name = free_name("thong-nhat", used_names)
             agreed = b.TitleAgreed(conference=conference, ballot=name, title=title, units=eligible)
             first = all(item != title for _, item in proposed)
-            yield Offer(
-                agreed, context.shared_cycle_state.subject, frozenset({"units"}), is_required=first
-            )
+            yield Offer(agreed, context.frame.subject, frozenset({"units"}), is_required=first)
 
 
 def _available_roll_call_action(
@@ -149,9 +147,7 @@ def _available_roll_call_action(
     )
     input_fields = {"mode", "closes"} if previous is not None else {"mode", "closes", "nominees"}
     is_required = conference is not None or previous is not None
-    return Offer(
-        opened, context.shared_cycle_state.subject, frozenset(input_fields), is_required=is_required
-    )
+    return Offer(opened, context.frame.subject, frozenset(input_fields), is_required=is_required)
 
 
 def _title_nominees(title: str, context: EventContext) -> tuple[str, ...]:
@@ -194,7 +190,7 @@ def _office_nominees(
 
 
 def _available_extend_and_void_actions(ballot: Ballot, context: EventContext) -> Iterator[Offer]:
-    subject = context.shared_cycle_state.subject
+    subject = context.frame.subject
     if ballot.closes is not None:
         extended = b.BallotExtended(ballot=ballot.name, closes=ballot.closes + _DAY, reason=TEXT)
         yield Offer(extended, subject, frozenset({"closes", "reason"}), ballot.closes)

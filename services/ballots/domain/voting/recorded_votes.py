@@ -9,7 +9,7 @@ from services.ballots.domain.topic import Topic
 from services.ballots.domain.voting import lifecycle
 from services.ballots.domain.voting.ballot import Ballot
 from services.ballots.domain.voting.counting import check_count_totals, inconsistent_counts_refusal
-from services.ballots.domain.voting.opening import validate_ballot_opened_event
+from services.ballots.domain.voting.opening import decide_opening
 from services.ballots.domain.voting.outcome import conclude_ballot
 from thidua.contracts import ballots as b
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 MODES: Final[dict[str, b.Mode]] = {"hands": "roll-call", "paper": "paper"}
 
 
-def decide(data: b.VoteRecorded, context: EventContext) -> Judgement:
+def decide_vote_recorded(data: b.VoteRecorded, context: EventContext) -> Judgement:
     """
     Validate a finished vote, and derive the events that open, close and decide its ballot.
 
@@ -43,7 +43,7 @@ def decide(data: b.VoteRecorded, context: EventContext) -> Judgement:
         for_year=data.for_year,
         previous=data.previous,
     )
-    judgement = validate_ballot_opened_event(opened, context, cycle, holders, is_counted=True)
+    judgement = decide_opening(opened, context, cycle, holders, is_counted=True)
     if isinstance(judgement, Refused):
         return judgement
     opening = (DerivedEvent(opened, cycle.frame.subject), *judgement.follows)
@@ -91,4 +91,4 @@ def evolve(cycle: Cycle, event: Event) -> Cycle:
     return replace(cycle, recorded_votes={**cycle.recorded_votes, data.ballot: data})
 
 
-TOPIC: Final = Topic[b.VoteRecorded]((b.VoteRecorded,), decide=decide, evolve=evolve)
+TOPIC: Final = Topic[b.VoteRecorded](rules={b.VoteRecorded: decide_vote_recorded}, evolve=evolve)

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Final, cast, get_args
+from typing import TYPE_CHECKING, Final, cast
 
 from services.ballots.domain.event_context import (
     EventContext,
@@ -42,27 +42,16 @@ Events = b.VoteCast | b.VoteCorrected | b.HandsRecorded | b.WrittenOpinionReceiv
 """The non-secret vote events, which change only their own ballot."""
 
 
-def decide(data: Events, context: EventContext) -> Judgement:
-    cycle = context.cycle
-    if isinstance(data, b.HandsRecorded):
-        return validate_show_of_hands(data, context, cycle)
-    holders = context.office_holders(cycle.ballots.get(data.ballot))
-    if isinstance(data, b.WrittenOpinionReceived):
-        return validate_absentee_written_vote(data, context, cycle, holders)
-    return validate_vote_cast_event(data, context, cycle, holders)
-
-
-def validate_vote_cast_event(
-    data: b.VoteCast | b.VoteCorrected,
-    context: EventContext,
-    cycle: Cycle,
-    holders: OfficeHoldersAndSeats,
+def decide_vote_cast_or_corrected(
+    data: b.VoteCast | b.VoteCorrected, context: EventContext
 ) -> Judgement:
     """
     Validate a roll-call vote by a member on the voter roll that has attended at any time during it.
 
     The rulebook determines whether a member's first or last vote counts.
     """
+    cycle = context.cycle
+    holders = context.office_holders(cycle.ballots.get(data.ballot))
     if data.ballot in cycle.elections:
         return Refused(Code.VOTE_IN_PLAIN, {"path": "/data/marks"})
     ballot = find_open_ballot(data.ballot, cycle)
@@ -73,7 +62,7 @@ def validate_vote_cast_event(
     unit = context.event.unit or ""
     conference = cycle.conferences.get(ballot.conference or "")
     if conference is None or context.version < ATTENDANCE_HISTORY_SINCE:
-        return _validate_vote_without_history(data, ballot, context, holders)
+        return _decide_vote_without_history(data, ballot, context, holders)
     if unit not in ballot.roll or unit not in conference.attending | ballot.left:
         return Refused(Code.NOT_ON_ROLL, {"unit": unit})
     if refusal := check_vote_choices(data.marks, unit, ballot):
@@ -87,7 +76,7 @@ def validate_vote_cast_event(
     return Recorded(_close_if_all_voted(_apply_vote(ballot, data, unit), context, holders))
 
 
-def _validate_vote_without_history(
+def _decide_vote_without_history(
     data: b.VoteCast | b.VoteCorrected,
     ballot: Ballot,
     context: EventContext,
@@ -113,13 +102,12 @@ def _validate_vote_without_history(
     return Recorded()
 
 
-def validate_absentee_written_vote(
-    data: b.WrittenOpinionReceived,
-    context: EventContext,
-    cycle: Cycle,
-    holders: OfficeHoldersAndSeats,
+def decide_written_opinion_received(
+    data: b.WrittenOpinionReceived, context: EventContext
 ) -> Judgement:
     """Validate an absent member's written opinion; a late opinion is recorded but not counted."""
+    cycle = context.cycle
+    holders = context.office_holders(cycle.ballots.get(data.ballot))
     if data.ballot in cycle.elections:
         return Refused(Code.VOTE_IN_PLAIN, {"path": "/data/marks"})
     ballot = cycle.ballots.get(data.ballot)
@@ -207,13 +195,14 @@ def _close_if_all_voted(
     return conclude_ballot(ballot, cycle, holders, "all-voted", version=version) if closes else ()
 
 
-def validate_show_of_hands(data: b.HandsRecorded, context: EventContext, cycle: Cycle) -> Judgement:
+def decide_hands_recorded(data: b.HandsRecorded, context: EventContext) -> Judgement:
     """
     Validate a recorded show of hands by the usual voting rules.
 
     It never replaces a vote that a member signed itself. It does not close the ballot either: until the
     closing time, each member may correct the vote recorded for it.
     """
+    cycle = context.cycle
     if data.ballot in cycle.elections:
         return Refused(Code.VOTE_IN_PLAIN, {"path": "/data/yes"})
     ballot = find_ballot_presided_by_publisher(data.ballot, context, cycle)
@@ -325,7 +314,7 @@ def check_change(item: Events, context: EventContext) -> Refused | None:
 
 def member_actions(context: EventContext, unit: str) -> Iterator[Offer]:
     """Yield the candidate voting actions of *unit* in every open ballot that is not secret."""
-    cycle, subject = context.cycle, context.shared_cycle_state.subject
+    cycle, subject = context.cycle, context.frame.subject
     for ballot in cycle.ballots.values():
         if ballot.state == "open" and ballot.name not in cycle.elections:
             yield from _available_roll_call_actions(ballot, subject, unit)
@@ -398,8 +387,12 @@ def _build_blank_vote(ballot: Ballot) -> b.Marks:
 
 
 TOPIC: Final = Topic[Events](
-    get_args(Events),
-    decide=decide,
+    rules={
+        b.VoteCast: decide_vote_cast_or_corrected,
+        b.VoteCorrected: decide_vote_cast_or_corrected,
+        b.HandsRecorded: decide_hands_recorded,
+        b.WrittenOpinionReceived: decide_written_opinion_received,
+    },
     evolve=evolve,
     undo=undo,
     check_change=check_change,

@@ -39,14 +39,14 @@ if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
 
 
-def validate_tie_break_decision(
-    data: b.TieDecided, context: EventContext, cycle: Cycle, holders: OfficeHoldersAndSeats
-) -> Judgement:
+def decide_tie_decided(data: b.TieDecided, context: EventContext) -> Judgement:
     """
     Validate the decision that breaks a tie, and generate the events that elect or propose the chosen units.
 
     A tie can be decided only once.
     """
+    cycle = context.cycle
+    holders = context.office_holders(cycle.ballots.get(data.ballot))
     ballot = cycle.ballots.get(data.ballot)
     if ballot is None or ballot.tied is None or ballot.outcome is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.TIE_LEFT_OPEN, "given": data.ballot})

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 from decimal import Decimal
-from typing import TYPE_CHECKING, Final, get_args
+from typing import TYPE_CHECKING, Final
 
 from services.pledges.domain.context import Context, SharedState, check_scoring_open, pledge_members
 from services.pledges.domain.pledge.derived_events import (
@@ -17,14 +17,13 @@ from services.pledges.domain.topic import Topic
 from thidua.clock import local_day
 from thidua.contracts import Event, EventData
 from thidua.contracts import pledges as p
-from thidua.contracts.base import Deadline, DerivedEventData, next_year
+from thidua.contracts.base import Deadline, next_year
 from thidua.deciding import (
     DerivedEvent,
     Judgement,
     Recorded,
     Refused,
     View,
-    role_required,
     state_fault,
 )
 from thidua.deciding._rule_versions import (
@@ -34,6 +33,7 @@ from thidua.deciding._rule_versions import (
     PLEDGE_SIGNED_LATE_SINCE,
     UNSENT_PLEDGE_IN_FORCE_SINCE,
 )
+from thidua.deciding._topic import derived_events
 from thidua.deciding.deadlines import missed_deadline_refusal
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import TEXT, Offer
@@ -43,18 +43,6 @@ from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.pledges.domain.state import Cycle
-
-
-_Events = (
-    p.PledgeDraftedV3
-    | p.PledgeOpened
-    | p.PledgeContinued
-    | p.PledgeDiscontinued
-    | p.PledgeSigned
-    | p.PledgeDeclined
-    | p.PledgeConcluded
-    | p.PledgeSent
-)
 
 
 @dataclass(frozen=True)
@@ -111,28 +99,9 @@ class State(SharedState):
         return frozenset((*self.signed, *self.declined))
 
 
-def _decide(data: _Events, context: Context) -> Judgement:
-    cycle, view, rx = context.cycle, context.view, context.rx
-    match data:
-        case p.PledgeDraftedV3():
-            return validate_pledge_draft(data, cycle, view, rx)
-        case p.PledgeSigned() | p.PledgeDeclined():
-            return validate_pledge_signature_or_decline(
-                data, cycle, context.registry, rx, view.version
-            )
-        case p.PledgeSent() if context.is_correction and data.version == cycle.pledge_version:
-            # The original was already checked against the deadline and the answers.
-            return Recorded()
-        case p.PledgeSent():
-            return validate_pledge_submission(data, cycle, context.registry, rx, view.version)
-        case DerivedEventData():
-            return role_required(data.ROLES, frozenset())
-
-
-def validate_pledge_draft(
-    data: p.PledgeDraftedV3, cycle: Cycle, view: View[Cycle], rx: datetime
-) -> Judgement:
+def decide_pledge_drafted(data: p.PledgeDraftedV3, context: Context) -> Judgement:
     """Validate a draft of the pledge: its version number, its targets and its final year."""
+    cycle, view = context.cycle, context.view
     registry, version = view.registry(cycle.frame.subject), view.version
     if cycle.opened is not None and (refusal := _check_pledge_replaceable(cycle, view)):
         return refusal
@@ -142,7 +111,7 @@ def validate_pledge_draft(
     names = [target.target for target in data.targets]
     if len(set(names)) != len(names):
         return Refused(Code.OVERLAP, {"what": Phrase.TARGETS})
-    members = pledge_members(registry, cycle.frame, local_day(rx), version)
+    members = pledge_members(registry, cycle.frame, local_day(context.rx), version)
     for target in data.targets:
         for unit in target.of:
             if unit not in members:
@@ -172,58 +141,64 @@ def _check_pledge_replaceable(cycle: Cycle, view: View[Cycle]) -> Refused | None
     return check_scoring_open(cycle)
 
 
-def validate_pledge_signature_or_decline(
-    data: p.PledgeSigned | p.PledgeDeclined,
-    cycle: Cycle,
-    registry: Registry,
-    rx: datetime,
-    version: int,
+def decide_pledge_signed_or_declined(
+    data: p.PledgeSigned | p.PledgeDeclined, context: Context
 ) -> Judgement:
     """
-    Validate a member's signature on the pledge, or its refusal to sign.
+    Decide a member's signature on the pledge, or its refusal to sign.
 
     Each member answers once. The pledge is concluded when all units that were members at its opening have
-    answered. From version 3 of the decision rules, members may still answer after that, including those that
-    joined later.
+    answered. Members may still answer after that, including those that joined later.
     """
-    opened, is_roll_final = cycle.opened, version < PLEDGE_SIGNED_LATE_SINCE
-    if opened is None or (cycle.concluded and is_roll_final):
-        return Refused(
-            Code.PLEDGE_NOT_OPEN,
-            {"state": Phrase.PLEDGE_CONCLUDED if opened is not None else Phrase.PLEDGE_NOT_OPENED},
-        )
+    cycle, opened, version = context.cycle, context.cycle.opened, context.view.version
+    if opened is None:
+        return Refused(Code.PLEDGE_NOT_OPEN, {"state": Phrase.PLEDGE_NOT_OPENED})
+    if version < PLEDGE_SIGNED_LATE_SINCE and (
+        refusal := _check_no_late_answer(data, cycle, opened)
+    ):
+        return refusal
     if data.version != opened.version:
-        return Refused(
-            Code.PLEDGE_TEXT_DIFFERS, {"given": data.version, "expected": opened.version}
-        )
-    if is_roll_final and data.unit not in opened.members:
-        return Refused(Code.NOT_ON_ROLL, {"unit": data.unit})
+        facts = {"given": data.version, "expected": opened.version}
+        return Refused(Code.PLEDGE_TEXT_DIFFERS, facts)
     if data.unit in cycle.responded_units:
         return Refused(Code.SIGNED_ALREADY, {"unit": data.unit})
-    if cycle.concluded or units_yet_to_sign_or_decline(cycle, registry, local_day(rx), version) - {
-        data.unit
-    }:
+    awaited = units_yet_to_sign_or_decline(cycle, context.registry, context.today, version)
+    if cycle.concluded or awaited - {data.unit}:
         return Recorded()
     signs = isinstance(data, p.PledgeSigned)
     signed = (*cycle.signed, data.unit) if signs else cycle.signed
     declined = cycle.declined if signs else (*cycle.declined, data.unit)
-    return Recorded(
-        (DerivedEvent(build_pledge_concluded_event(opened, signed, declined), cycle.frame.subject),)
-    )
+    concluded = build_pledge_concluded_event(opened, signed, declined)
+    return Recorded((DerivedEvent(concluded, cycle.frame.subject),))
 
 
-def validate_pledge_submission(
-    data: p.PledgeSent, cycle: Cycle, registry: Registry, rx: datetime, version: int
-) -> Judgement:
+def _check_no_late_answer(
+    data: p.PledgeSigned | p.PledgeDeclined,
+    cycle: Cycle,
+    opened: p.PledgeOpened | p.PledgeContinued,
+) -> Refused | None:
+    """Before judge version 3, only the members at the opening answered, and only until the pledge was concluded."""
+    if cycle.concluded:
+        return Refused(Code.PLEDGE_NOT_OPEN, {"state": Phrase.PLEDGE_CONCLUDED})
+    if data.version == opened.version and data.unit not in opened.members:
+        return Refused(Code.NOT_ON_ROLL, {"unit": data.unit})
+    return None
+
+
+def decide_pledge_sent(data: p.PledgeSent, context: Context) -> Judgement:
     """
     Validate the submission of the concluded pledge to the authority before the year's deadline.
 
     From judge version 2, the pledge may be submitted on the last day without every answer; the remaining
     members may still sign.
     """
+    cycle, registry, rx = context.cycle, context.registry, context.rx
+    if context.is_correction and data.version == cycle.pledge_version:
+        # The original was already checked against the deadline and the answers.
+        return Recorded()
     deadline = _original_deadline(cycle, registry)
     tomorrow = local_day(rx) + timedelta(days=1)
-    waits = version < INCOMPLETE_PLEDGE_SENT_ON_LAST_DAY_SINCE or (
+    waits = context.view.version < INCOMPLETE_PLEDGE_SENT_ON_LAST_DAY_SINCE or (
         deadline is not None and not deadline.days_late(tomorrow)
     )
     if cycle.opened is None or not (cycle.concluded or (cycle.signed and not waits)):
@@ -401,9 +376,16 @@ def _available_draft_action(
     )
 
 
-TOPIC: Final = Topic[_Events](
-    get_args(_Events),
-    decide=_decide,
+TOPIC: Final = Topic[EventData](
+    rules={
+        p.PledgeDraftedV3: decide_pledge_drafted,
+        p.PledgeSigned: decide_pledge_signed_or_declined,
+        p.PledgeDeclined: decide_pledge_signed_or_declined,
+        p.PledgeSent: decide_pledge_sent,
+        **derived_events(
+            p.PledgeOpened, p.PledgeContinued, p.PledgeDiscontinued, p.PledgeConcluded
+        ),
+    },
     evolve=_evolve,
     undo=_undo,
     member_actions=_member_actions,

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from datetime import date, datetime
+from datetime import date
 from decimal import Decimal
-from typing import TYPE_CHECKING, Final, get_args
+from typing import TYPE_CHECKING, Final
 
 from services.pledges.domain.context import (
     Context,
@@ -28,15 +28,11 @@ from thidua.deciding._rule_versions import (
 )
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
-from thidua.deciding.registry import Registry
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.pledges.domain.state import Cycle
-
-
-_Events = p.TargetRevisedV2 | p.TargetResultReportedV2
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -73,23 +69,13 @@ def cycle_with_targets(view: View[Cycle], subject: str) -> Cycle:
     return replace(cycle, targets=targets)
 
 
-def _decide(data: _Events, context: Context) -> Judgement:
-    cycle, registry, version = context.cycle, context.registry, context.view.version
-    match data:
-        case p.TargetRevisedV2():
-            return validate_target_revision(data, cycle, registry, context.rx, version)
-        case p.TargetResultReportedV2():
-            return validate_target_result(data, cycle, registry, context.rx, version)
-
-
-def validate_target_revision(
-    data: p.TargetRevisedV2, cycle: Cycle, registry: Registry, rx: datetime, version: int
-) -> Judgement:
+def decide_target_revised(data: p.TargetRevisedV2, context: Context) -> Judgement:
     """
     Validate a change to a target of the pledge in force.
 
     Every unit that signed the pledge and is still a member must have been notified.
     """
+    cycle, registry, rx, version = context.cycle, context.registry, context.rx, context.view.version
     if refusal := check_pledge_in_force(cycle, registry, rx, version):
         return refusal
     if data.target not in cycle.targets:
@@ -106,15 +92,14 @@ def validate_target_revision(
     return Recorded()
 
 
-def validate_target_result(
-    data: p.TargetResultReportedV2, cycle: Cycle, registry: Registry, rx: datetime, version: int
-) -> Judgement:
+def decide_target_result_reported(data: p.TargetResultReportedV2, context: Context) -> Judgement:
     """
     Validate a unit's reported result for a pledge target.
 
     The unit must have signed the pledge, the target must apply to it, and the date must not be in the future.
     """
-    if refusal := check_pledge_in_force(cycle, registry, rx, version):
+    cycle, rx, version = context.cycle, context.rx, context.view.version
+    if refusal := check_pledge_in_force(cycle, context.registry, rx, version):
         return refusal
     target = cycle.targets.get(data.target)
     if target is None or (target.of and data.unit not in target.of):
@@ -198,9 +183,11 @@ def _chair_actions(context: Context) -> Iterator[Offer]:
         yield Offer(revised, subject, frozenset({"value", "reason"}))
 
 
-TOPIC: Final = Topic[_Events](
-    get_args(_Events),
-    decide=_decide,
+TOPIC: Final = Topic[EventData](
+    rules={
+        p.TargetRevisedV2: decide_target_revised,
+        p.TargetResultReportedV2: decide_target_result_reported,
+    },
     evolve=_evolve,
     undo=_undo,
     member_actions=_member_actions,

@@ -217,7 +217,7 @@ class DisplayNames:
     @cached_property
     def criteria(self) -> Mapping[str, str]:
         """The names of the scoring criteria, by code."""
-        rulebook = self._ledger.shared_cycle_state(self._subject).rulebook
+        rulebook = self._ledger.frame(self._subject).rulebook
         lines = rulebook.scoring.lines.values() if rulebook is not None else ()
         return {line.code: f"{line.code} {line.name_vi}" for line in lines}
 
@@ -235,7 +235,7 @@ class DisplayNames:
 
         The fields for a measured value are hidden if no scoring criterion uses one.
         """
-        rulebook = self._ledger.shared_cycle_state(self._subject).rulebook if self.cycle else None
+        rulebook = self._ledger.frame(self._subject).rulebook if self.cycle else None
         lines = rulebook.scoring.criteria if rulebook is not None else ()
         return (
             frozenset()
@@ -246,9 +246,7 @@ class DisplayNames:
     def heading(self, kind: str, code: str) -> str:
         """Return the heading of a table row; a criterion's heading includes its maximum points."""
         name = self.options(kind).get(code, code)
-        rulebook = (
-            self._ledger.shared_cycle_state(self._subject).rulebook if kind == "criterion" else None
-        )
+        rulebook = self._ledger.frame(self._subject).rulebook if kind == "criterion" else None
         criteria = rulebook.scoring.criteria if rulebook is not None else ()
         line = next((item for item in criteria if item.code == code), None)
         if line is None:
@@ -263,7 +261,7 @@ class DisplayNames:
     @cached_property
     def criterion_notes(self) -> Mapping[str, RowNote]:
         """The section and scoring guidance of each criterion, by code."""
-        rulebook = self._ledger.shared_cycle_state(self._subject).rulebook if self.cycle else None
+        rulebook = self._ledger.frame(self._subject).rulebook if self.cycle else None
         criteria = rulebook.scoring.criteria if rulebook is not None else ()
         return criterion_notes(criteria, self._formatter.t("Nhóm", "Group"))
 
@@ -272,9 +270,7 @@ class DisplayNames:
         recorded = read_unit_scores(self._read, self.cycle, unit).adjustments if self.cycle else []
         found = next((item for item in recorded if item["adjustment"] == code), None)
         if found is None:
-            rulebook = (
-                self._ledger.shared_cycle_state(self._subject).rulebook if self.cycle else None
-            )
+            rulebook = self._ledger.frame(self._subject).rulebook if self.cycle else None
             items = rulebook.scoring.adjustments.values() if rulebook else ()
             return next((item.name_vi for item in items if item.code == code), None)
         kind = self._formatter.inline_label("ground", found["kind"])
@@ -373,7 +369,7 @@ class DisplayNames:
         if contested := self._contested_criterion(task):
             unit, criterion = contested
             lines = read_unit_scores(self._read, self.cycle, unit).criteria
-            rulebook = self._ledger.shared_cycle_state(self._subject).rulebook
+            rulebook = self._ledger.frame(self._subject).rulebook
             line = rulebook.scoring.lines.get(criterion) if rulebook is not None else None
             return {
                 "score": next((score for score in lines if score.criterion == criterion), None),
@@ -389,14 +385,14 @@ class DisplayNames:
             case _:
                 pass
         if task.event_name == b.HandsRecorded.word():
-            rulebook = self._ledger.shared_cycle_state(self._subject).rulebook
+            rulebook = self._ledger.frame(self._subject).rulebook
             return {
                 "most": self.max_choices(task),
                 "self_vote": rulebook and rulebook.voting.self_vote,
             }
         context: dict[str, Any] = {"most": self.max_choices(task)}
         if task.event_name == c.CommendationProposed.word():
-            frame = self._ledger.shared_cycle_state(self._subject)
+            frame = self._ledger.frame(self._subject)
             regulation = regulation_in_force(self._ledger.registry(frame.authority), frame)
             titles = regulation.titles if regulation else ()
             context["recipients"] = {
@@ -439,7 +435,7 @@ class DisplayNames:
         name = event_field(task.offer.data, "ballot")
         opened = list_ballots(self._read, self.cycle) if self.cycle and name else []
         about = next((item for item in opened if item.ballot == name), None)
-        rulebook = self._ledger.shared_cycle_state(self._subject).rulebook
+        rulebook = self._ledger.frame(self._subject).rulebook
         if about is None or rulebook is None:
             return None
         questions = rulebook.voting.questions

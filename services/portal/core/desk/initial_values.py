@@ -185,9 +185,7 @@ def _lists_dossier_documents(shape: FieldSpec) -> bool:
 
 def _criteria_scored_by_report_date(ledger: Ledger, subject: str) -> frozenset[str]:
     """Return the criteria whose points are computed from a report's submission date."""
-    rulebook = (
-        ledger.shared_cycle_state(subject).rulebook if parse_subject(subject).is_cycle else None
-    )
+    rulebook = ledger.frame(subject).rulebook if parse_subject(subject).is_cycle else None
     lines = rulebook.scoring.lines if rulebook is not None else {}
     return frozenset(code for code, line in lines.items() if line.ladder is not None)
 

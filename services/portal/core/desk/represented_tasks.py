@@ -44,7 +44,7 @@ def tasks_on_behalf_of_unit(
     Such an event can be backdated to its paper document, so a task is listed if it is available now or was
     earlier in the year.
     """
-    frame = ledger.shared_cycle_state(cycle)
+    frame = ledger.frame(cycle)
     is_own_decision = source == f"/authorities/{unit}" and unit == frame.authority
     is_granted = (signer_code(source), unit) in frame.recording.grants
     if not (is_own_decision or is_granted) or not can_record_on_behalf(ledger):
@@ -80,7 +80,7 @@ def _sample_times_in_year(
     They are the unit's latest day as a member, the present, and its first day as a member, when no deadline
     had passed yet.
     """
-    frame = ledger.shared_cycle_state(cycle)
+    frame = ledger.frame(cycle)
     registry, version = ledger.registry(frame.authority), ledger.units.version()
     first, last = cycle_date_range(registry, frame)
     own = [

@@ -123,7 +123,7 @@ class Ledger:
         keys = self.registry(self.root_authority).keys.values()
         return next((key.spki for key in keys), "")
 
-    def shared_cycle_state(self, subject: str) -> Frame:
+    def frame(self, subject: str) -> Frame:
         """Return the part of a cycle's state that all services share, such as its officers and rulebook."""
         frame: Frame = next(iter(self._folds.values())).cycle(subject).frame
         return frame

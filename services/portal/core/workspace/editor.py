@@ -208,7 +208,7 @@ class YearEditor:
 
     @property
     def frame(self) -> Frame:
-        return self.ledger.shared_cycle_state(self.cycle)
+        return self.ledger.frame(self.cycle)
 
     @property
     def registry(self) -> Registry:
@@ -259,7 +259,7 @@ class YearEditor:
         """The year before and the year after, with whether each is set up, if it is or the signer could do that."""
         ledger, number, found = self.request.ledger, self.frame.year, []
         for other in (number - 1, number + 1):
-            frame = ledger.shared_cycle_state(next_year(self.cycle, other))
+            frame = ledger.frame(next_year(self.cycle, other))
             can_open = self.is_authority and self.is_editable and abs(other - self.today.year) <= 1
             if frame.opened or can_open:
                 is_set_up = (
@@ -282,7 +282,7 @@ class YearEditor:
         if actor != OFFICER:
             return self.frame.authority if actor == AUTHORITY else actor
         ledger = self.ledger
-        state = (self.registry, self.frame, ledger.shared_cycle_state(self.frame.before))
+        state = (self.registry, self.frame, ledger.frame(self.frame.before))
         version = ledger.units.version()
         if roles_held(self.request.source, *state, self.today, version) & {Role.CHAIR, Role.DEPUTY}:
             return self.request.code

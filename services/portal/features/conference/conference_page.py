@@ -78,7 +78,7 @@ class _ConferencePage(DeskPages):
     def show_join_page(self, cycle: given.Cycle) -> Response:
         """Render the page that the QR code on the conference's screen leads to, on which a delegate selects their unit unless their session names it."""
         ledger = self.live.latest_snapshot()
-        require_found(ledger.shared_cycle_state(cycle).opened or None, cycle)
+        require_found(ledger.frame(cycle).opened or None, cycle)
         members = ledger.members(cycle, local_day(ledger.now(self.clock.now())))
         reader = READER.get()
         key = (
@@ -171,7 +171,7 @@ class _ConferencePage(DeskPages):
         view = hall.view
         screen = Screen(request, self.live, cycle, is_projected=is_projected, state=hall.state)
         has_attendance = screen.is_in_session and screen.conference.attending
-        recorders = ledger.shared_cycle_state(cycle).recording.recorders
+        recorders = ledger.frame(cycle).recording.recorders
         join = f"{site}{formatter.root}{ROOT}{_JOIN}/{cycle}"
         return self.render_page(
             "conference.html",

@@ -167,7 +167,7 @@ class CycleView:
     @cached_property
     def is_officer(self) -> bool:
         """Whether the user is an officer of the cluster in this year."""
-        frame = self.request.ledger.shared_cycle_state(self.cycle)
+        frame = self.request.ledger.frame(self.cycle)
         holders = {officer.unit for officer in (frame.chair, frame.deputy) if officer}
         return not self.is_authority and (
             any(task.event_name in _OFFICER_EVENTS for task in self.tasks)
@@ -187,16 +187,14 @@ class CycleView:
     @property
     def represented_units(self) -> tuple[str, ...]:
         """The units on whose behalf the user may enter events in this year."""
-        return self.request.ledger.shared_cycle_state(self.cycle).recording.units_granted_to(
-            self.request.code
-        )
+        return self.request.ledger.frame(self.cycle).recording.units_granted_to(self.request.code)
 
     @property
     def has_on_behalf_recorder(self) -> bool:
         """Whether someone else may enter events on the user's behalf in this year, or has already done so."""
         code, grants = (
             self.request.code,
-            self.request.ledger.shared_cycle_state(self.cycle).recording.grants,
+            self.request.ledger.frame(self.cycle).recording.grants,
         )
         recorders = {recorder for recorder, unit in grants if unit == code}
         return bool(
@@ -434,7 +432,7 @@ def current_cycle_views(request: DeskRequest) -> list[CycleView]:
     today = local_day(request.now)
 
     def is_current(view: CycleView) -> bool:
-        frame = request.ledger.shared_cycle_state(view.cycle)
+        frame = request.ledger.frame(view.cycle)
         first, last = cycle_date_range(request.ledger.registry(frame.authority), frame)
         return first <= today <= last
 

@@ -38,7 +38,7 @@ def idle_chores(request: DeskRequest) -> dict[type[EventData], str]:
     records = (record for year in years for record in read_paper_records(read, year).values())
     if not any(record.recorder == code != record.unit for record in records):
         return {}
-    regulations = (regulation_in_force(registry, ledger.shared_cycle_state(year)) for year in years)
+    regulations = (regulation_in_force(registry, ledger.frame(year)) for year in years)
     # Under this rule an elected chair cannot act until it is recognised.
     must_recognise = any(rules and rules.acting == "outgoing" for rules in regulations)
     idle = {

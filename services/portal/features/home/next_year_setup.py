@@ -59,7 +59,7 @@ def next_year_checklist(
     if this_year is None or (due is not None and today < due.date):
         return None
     cycles = [f"{authority}/{cluster}/{year}" for cluster in registry.clusters]
-    unopened = [cycle for cycle in cycles if not ledger.shared_cycle_state(cycle).opened]
+    unopened = [cycle for cycle in cycles if not ledger.frame(cycle).opened]
     done = (
         year in registry.calendars,
         year in registry.regulations,

@@ -235,7 +235,7 @@ def _officer_drafts(
     seats: set[tuple[str, str]] = set()
     for unit in reading.units:
         cycle = f"{context.request.code}/{unit.cluster}/{year}"
-        is_open = context.request.ledger.shared_cycle_state(cycle).opened
+        is_open = context.request.ledger.frame(cycle).opened
         if (
             unit.office
             and unit.cluster

@@ -95,20 +95,20 @@ def _check_titles(year: YearEditor, tables: Sequence[Table]) -> None:
 def _drafted_table(year: YearEditor) -> ScoringTableV5 | None:
     """Return the year's scoring table. One that is only in the draft counts, even if the year cannot be opened yet."""
     imported, reused = year.cells.get(IMPORTED_TABLE), year.cells.get("quy-che/nhu-nam-truoc")
-    recorded = year.request.ledger.shared_cycle_state(year.cycle).rulebook
+    recorded = year.request.ledger.frame(year.cycle).rulebook
     rulebook = year.frame.rulebook
     if imported and imported.value and rulebook == recorded:
         with suppress(ValidationError):
             return ScoringTableV5.model_validate_json(imported.text)
     if rulebook is None and reused and reused.value:
-        rulebook = year.ledger.shared_cycle_state(year.frame.before).rulebook
+        rulebook = year.ledger.frame(year.frame.before).rulebook
     return rulebook.scoring if rulebook else None
 
 
 def _read_table(year: YearEditor, source: CriteriaOutline) -> ScoringTableV5 | None:
     """Return the scoring table of an outline. What a file cannot say stays as in the year's table, or else last year's."""
     reading = criteria.read_criteria(source)
-    last_year = year.ledger.shared_cycle_state(year.frame.before).rulebook
+    last_year = year.ledger.frame(year.frame.before).rulebook
     earlier = _drafted_table(year) or (last_year and last_year.scoring)
     old = {(comparable(x.name_vi), x.maximum): x for x in earlier.criteria} if earlier else {}
     lines, members = [], set(year.members)
@@ -170,7 +170,7 @@ def _replacing(year: YearEditor, key: str, value: str, *rows: str) -> list[Draft
 
 
 def _table_changes(year: YearEditor, table: ScoringTableV5) -> list[DraftChange]:
-    recorded = year.request.ledger.shared_cycle_state(year.cycle).rulebook
+    recorded = year.request.ledger.frame(year.cycle).rulebook
     text = table.model_dump_json(exclude_none=True, exclude_unset=True)
     changes = _replacing(year, IMPORTED_TABLE, text, "tieu-chi/", f"{ITEMS}/")
     is_same = recorded is not None and recorded.scoring.model_dump() == table.model_dump()

@@ -37,8 +37,8 @@ class HandOver:
     def __init__(self, request: DeskRequest, cycle: str) -> None:
         self._request = request
         self.cycle = cycle
-        self.frame = request.ledger.shared_cycle_state(cycle)
-        self.before = request.ledger.shared_cycle_state(self.frame.before)
+        self.frame = request.ledger.frame(cycle)
+        self.before = request.ledger.frame(self.frame.before)
         self.registry = request.ledger.registry(self.frame.authority)
         self._regulation = regulation_in_force(self.registry, self.frame)
 

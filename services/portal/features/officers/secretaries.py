@@ -63,7 +63,7 @@ def former_secretaries(request: DeskRequest, authority: str) -> list[FormerSecre
         return []
     successor = last_year = ""
     for (cycle,) in sorted(request.read.values(cycles, "cycle", authority=authority)):
-        frame = request.ledger.shared_cycle_state(cycle)
+        frame = request.ledger.frame(cycle)
         if (
             frame.chair
             and frame.chair.status != "refused"
@@ -71,7 +71,7 @@ def former_secretaries(request: DeskRequest, authority: str) -> list[FormerSecre
         ):
             successor = frame.chair.unit
             last_year = frame.before
-    if not successor or not request.ledger.shared_cycle_state(last_year).closed:
+    if not successor or not request.ledger.frame(last_year).closed:
         return []
     # Whoever joined after the chair's unit did not hand over to it.
     joined = list(holders.values())

@@ -18,7 +18,7 @@ def render_unopened_year(
     pages: DeskPages, request: DeskRequest, cycle: str, tab: str
 ) -> Response | None:
     """Say who opens the year, or return ``None`` if it is open, cannot be opened yet, or is the user's to open."""
-    frame = request.ledger.shared_cycle_state(cycle)
+    frame = request.ledger.frame(cycle)
     if (
         frame.opened
         or request.code == frame.authority

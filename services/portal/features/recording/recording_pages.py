@@ -72,7 +72,7 @@ class _OnBehalfEntryHandlers(DeskPages):
         with self.read_models.open_snapshot() as read:
             request = self._open_year(code, cycle, read)
             frame, path = (
-                request.ledger.shared_cycle_state(cycle),
+                request.ledger.frame(cycle),
                 f"{ROOT}/{code}/nhap-thay/{cycle}",
             )
             own_tasks = request.tasks(request.now, cycle)
@@ -142,7 +142,7 @@ class _OnBehalfEntryHandlers(DeskPages):
 
     def _open_year(self, code: str, cycle: str, read: ReadSnapshot) -> DeskRequest:
         request = self.build_request_context(code, read)
-        require_found(request.ledger.shared_cycle_state(cycle).opened or None, cycle)
+        require_found(request.ledger.frame(cycle).opened or None, cycle)
         return request
 
 

@@ -24,7 +24,7 @@ def late_penalties(
     The argument *after* lists the tasks that become available once the report is submitted. One of them is
     the unit's score sheet, whose prefilled points are used.
     """
-    data, rulebook = task.offer.data, ledger.shared_cycle_state(task.offer.subject).rulebook
+    data, rulebook = task.offer.data, ledger.frame(task.offer.subject).rulebook
     if not isinstance(data, u.ReportSubmittedV3) or rulebook is None:
         return ()
     lines = rulebook.scoring.lines

@@ -43,7 +43,7 @@ def default_regulation(template: str) -> dict[str, Any]:
 
 def default_questions(ledger: Ledger, cycle: str) -> dict[str, dict[str, Any]]:
     """Return the questions that a year's titles and organisation call for, by title or office."""
-    frame = ledger.shared_cycle_state(cycle)
+    frame = ledger.frame(cycle)
     registry = ledger.registry(frame.authority)
     regulation = regulation_in_force(registry, frame)
     organisation = registry.organised(frame.cluster, frame.year)
@@ -71,7 +71,7 @@ def default_rulebook(ledger: Ledger, cycle: str) -> dict[str, Any]:
 
     These defaults allow a show of hands for every vote, and make every ranked unit eligible.
     """
-    frame = ledger.shared_cycle_state(cycle)
+    frame = ledger.frame(cycle)
     regulation = regulation_in_force(ledger.registry(frame.authority), frame)
     titles = regulation.titles if regulation else ()
     questions = default_questions(ledger, cycle)

@@ -296,10 +296,10 @@ _BY_ARTICLE_84: Final = Word(
 def _initial_rulebook(
     ledger: Ledger, task: Task, offered: u.RulebookAdoptedV5
 ) -> InitialRulesFormState:
-    frame = ledger.shared_cycle_state(task.offer.subject)
+    frame = ledger.frame(task.offer.subject)
     rulebooks = {
         frame.year: frame.rulebook,
-        frame.year - 1: ledger.shared_cycle_state(frame.before).rulebook,
+        frame.year - 1: ledger.frame(frame.before).rulebook,
     }
     known = next((year for year, item in rulebooks.items() if item is not None), None)
     if known is not None:

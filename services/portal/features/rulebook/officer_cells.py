@@ -73,7 +73,7 @@ class OfficerCells:
 def _is_election_ahead(year: YearEditor) -> bool:
     """Return whether last year's conference can still elect this year's officers."""
     frame = year.frame
-    before = year.ledger.shared_cycle_state(frame.before)
+    before = year.ledger.frame(frame.before)
     leadership = year.registry.organised(frame.cluster, frame.year).leadership
     if leadership != "vote" or not before.opened or before.closed:
         return False
@@ -86,7 +86,7 @@ def _is_election_ahead(year: YearEditor) -> bool:
 
 
 def _seats(year: YearEditor, basis: Basis, *, suggests_former: bool) -> Iterator[_Seat]:
-    t, frame, before = year.t, year.frame, year.ledger.shared_cycle_state(year.frame.before)
+    t, frame, before = year.t, year.frame, year.ledger.frame(year.frame.before)
     held = {
         office: officer.unit
         for office, officer in (("chair", frame.chair), ("deputy", frame.deputy))
@@ -138,7 +138,7 @@ def _seats(year: YearEditor, basis: Basis, *, suggests_former: bool) -> Iterator
 
 
 def _recorder_cell(year: YearEditor, basis: Basis) -> Cell:
-    frames = (year.frame, year.ledger.shared_cycle_state(year.frame.before))
+    frames = (year.frame, year.ledger.frame(year.frame.before))
     now, before = (
         next((code for code in frame.recording.recorders if code != frame.authority), None)
         for frame in frames

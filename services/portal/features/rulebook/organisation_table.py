@@ -45,7 +45,7 @@ class OrganisationCells:
         self._is_recorded = (frame.cluster, frame.year) in year.registry.organisations
         self._in_force = _in_force(year)
         is_organised = any(cluster == frame.cluster for cluster, _ in year.registry.organisations)
-        has_begun = frame.opened or year.ledger.shared_cycle_state(frame.before).opened
+        has_begun = frame.opened or year.ledger.frame(frame.before).opened
         # An interrupted batch may have recorded the organisation, and still needs its template for the regulation.
         is_offered = basis.is_starting and not has_begun
         is_offered &= not is_organised or _TEMPLATE in year.draft

@@ -63,7 +63,7 @@ class RulebookCells:
         self._cells: list[Cell] = []
         cell = partial(self._cell, year)
         self.reuse: Cell | None = None
-        last_year = year.ledger.shared_cycle_state(year.frame.before).rulebook
+        last_year = year.ledger.frame(year.frame.before).rulebook
         if current is None and last_year is not None and not self.lock_reason:
             label = t(
                 "Dùng lại bảng chấm điểm, cách biểu quyết của năm trước",

@@ -73,9 +73,7 @@ def without_blank_findings(task: Task, typed: FormInput) -> FormInput:
 
 def with_all_criteria(ledger: Ledger, task: Task, typed: FormInput) -> FormInput:
     """Return the input of a score-checking (cross-check) form with a blank row added for each criterion that has no row."""
-    rulebook = (
-        ledger.shared_cycle_state(task.offer.subject).rulebook if _is_cross_check(task) else None
-    )
+    rulebook = ledger.frame(task.offer.subject).rulebook if _is_cross_check(task) else None
     if rulebook is None:
         return typed
     result = dict(without_blank_findings(task, typed))
@@ -97,7 +95,7 @@ def build_cross_check_view(
     data, cycle, read = task.offer.data, task.offer.subject, request.read
     if not isinstance(data, CrossCheckRecordedV3):
         return None
-    rulebook = request.ledger.shared_cycle_state(cycle).rulebook
+    rulebook = request.ledger.frame(cycle).rulebook
     if rulebook is None:
         return None
     sheet = read.first(sheets, cycle=cycle, unit=data.unit)

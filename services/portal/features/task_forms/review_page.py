@@ -164,7 +164,7 @@ def render_review(
         ],
         total=score_sheet_total(
             event.data,
-            desk_request.ledger.shared_cycle_state(event.subject).rulebook
+            desk_request.ledger.frame(event.subject).rulebook
             if parse_subject(event.subject).is_cycle
             else None,
         ),

@@ -33,16 +33,12 @@ def first_year_warnings(
 ) -> Iterator[str]:
     """Yield a warning if the events open the first year of clusters for which nobody chose a kind of year."""
     ledger, formatter = request.ledger, request.formatter
-    frames = (
-        ledger.shared_cycle_state(one["subject"])
-        for one in envelopes
-        if one["type"] == CycleOpened.TYPE
-    )
+    frames = (ledger.frame(one["subject"]) for one in envelopes if one["type"] == CycleOpened.TYPE)
     names = "; ".join(
         formatter.full_name(f"{frame.authority}/{frame.cluster}")
         for frame in frames
         if ledger.registry(frame.authority).organised(frame.cluster, frame.year) is UNSAID
-        and not (frame.opened or ledger.shared_cycle_state(frame.before).opened)
+        and not (frame.opened or ledger.frame(frame.before).opened)
     )
     if names:
         message = formatter.t(

@@ -76,11 +76,7 @@ def back_links(desk_request: DeskRequest, task: Task) -> dict[str, str | bool | 
         "meeting": meeting or (subject if task.event_name == ELECTION_DRAFTED else None),
         "awards": subject if task.event_name in SECTION_BY_EVENT else None,
         "records_for_others": parse_subject(subject).is_cycle
-        and bool(
-            desk_request.ledger.shared_cycle_state(subject).recording.units_granted_to(
-                desk_request.code
-            )
-        ),
+        and bool(desk_request.ledger.frame(subject).recording.units_granted_to(desk_request.code)),
     }
 
 

@@ -3,28 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Final, get_args
+from typing import Final
 
 from services.units.domain.event_context import RegistryContext, check_unit_exists
 from services.units.domain.keys.signing_keys import check_key_owner, check_key_prefix, check_new_key
 from services.units.domain.topic import RegistryTopic
+from thidua.contracts import EventData
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding.registry import Registry
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-_Events = u.InvitationIssued | u.InvitationAccepted | u.InvitationRevoked
-
-
-def _decide(data: _Events, context: RegistryContext) -> Judgement:
-    match data:
-        case u.InvitationIssued():
-            return validate_invitation_issued_event(data, context)
-        case u.InvitationAccepted():
-            return validate_invitation_accepted_event(data, context)
-        case u.InvitationRevoked():
-            return validate_invitation_revoked_event(data, context)
 
 
 def needs_confirmation(owner: str, registries: Iterable[Registry]) -> bool:
@@ -45,9 +34,7 @@ def needs_confirmation(owner: str, registries: Iterable[Registry]) -> bool:
     return False
 
 
-def validate_invitation_issued_event(
-    data: u.InvitationIssued, context: RegistryContext
-) -> Judgement:
+def decide_invitation_issued(data: u.InvitationIssued, context: RegistryContext) -> Judgement:
     """
     Validate an invitation to register a signing key.
 
@@ -68,9 +55,7 @@ def validate_invitation_issued_event(
     )
 
 
-def validate_invitation_accepted_event(
-    data: u.InvitationAccepted, context: RegistryContext
-) -> Judgement:
+def decide_invitation_accepted(data: u.InvitationAccepted, context: RegistryContext) -> Judgement:
     """
     Validate the acceptance of an invitation to register a signing key.
 
@@ -101,9 +86,7 @@ def validate_invitation_accepted_event(
     )
 
 
-def validate_invitation_revoked_event(
-    data: u.InvitationRevoked, context: RegistryContext
-) -> Judgement:
+def decide_invitation_revoked(data: u.InvitationRevoked, context: RegistryContext) -> Judgement:
     """Validate the revocation of an invitation: it must be unused, or the key registered with it must still await confirmation."""
     invitation = context.registry.invitations.get(data.invitation)
     if invitation is None:
@@ -128,4 +111,10 @@ def _check_inviter(owner: str, context: RegistryContext) -> Refused | None:
     return Refused(Code.ROLE_REQUIRED, facts)
 
 
-TOPIC: Final = RegistryTopic[_Events](get_args(_Events), decide=_decide)
+TOPIC: Final = RegistryTopic[EventData](
+    rules={
+        u.InvitationIssued: decide_invitation_issued,
+        u.InvitationAccepted: decide_invitation_accepted,
+        u.InvitationRevoked: decide_invitation_revoked,
+    }
+)

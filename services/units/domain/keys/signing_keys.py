@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Container, Iterator
-from typing import Final, get_args
+from typing import Final
 
 from services.units.domain.event_context import (
     RegistryContext,
@@ -12,7 +12,7 @@ from services.units.domain.event_context import (
     check_unit_exists,
 )
 from services.units.domain.topic import RegistryTopic
-from thidua.contracts import SERVICES, Role
+from thidua.contracts import SERVICES, EventData, Role
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, role_required, state_fault
 from thidua.deciding._key_revocation import is_revocation_new
@@ -27,45 +27,12 @@ from thidua.signing import check_possession
 from thidua.signing.keys import VerifyingKey
 
 _SERVICES_WITH_KEYS: Final = (*SERVICES, "reporting", "door")
-_Events = (
-    u.KeyRegisteredV2
-    | u.KeyRotated
-    | u.KeyRevoked
-    | u.KeyOfficeNamed
-    | u.ReadTokenIssued
-    | u.ReadTokenRevoked
-    | u.DelegateAppointed
-    | u.AccessGranted
-    | u.AccessRevoked
-)
 _MAX_KID_PREFIX: Final = 58
 """Maximum length of a key id's prefix, which leaves room for a numeric suffix."""
 _PLACEHOLDER_KEY: Final = {"alg": "EdDSA", "spki": "A" * 60, "proof": "A" * 60}
 
 
-def _decide(data: _Events, context: RegistryContext) -> Judgement:
-    match data:
-        case u.KeyRegisteredV2():
-            return validate_key_registered_event(data, context)
-        case u.KeyRotated():
-            return validate_key_rotated_event(data, context)
-        case u.KeyRevoked():
-            return validate_key_revoked_event(data, context)
-        case u.KeyOfficeNamed():
-            return validate_key_office_named_event(data, context)
-        case u.ReadTokenIssued():
-            return validate_read_token_issued_event(data, context)
-        case u.ReadTokenRevoked():
-            return validate_read_token_revoked_event(data, context)
-        case u.DelegateAppointed():
-            return validate_delegate_appointed_event(data, context)
-        case u.AccessGranted():
-            return validate_access_granted_event(data, context)
-        case u.AccessRevoked():
-            return validate_access_revoked_event(data, context)
-
-
-def validate_key_registered_event(data: u.KeyRegisteredV2, context: RegistryContext) -> Judgement:
+def decide_key_registered(data: u.KeyRegisteredV2, context: RegistryContext) -> Judgement:
     """
     Validate a new key: its owner must exist, and the event must prove possession of the private key.
 
@@ -77,7 +44,7 @@ def validate_key_registered_event(data: u.KeyRegisteredV2, context: RegistryCont
     return check_new_key(context, data.kid, data.alg, data.spki, data.proof) or Recorded()
 
 
-def validate_key_rotated_event(data: u.KeyRotated, context: RegistryContext) -> Judgement:
+def decide_key_rotated(data: u.KeyRotated, context: RegistryContext) -> Judgement:
     """Validate a key rotation: the event must be signed with the active key that is being replaced."""
     key = context.registry.keys.get(data.kid)
     if key is None:
@@ -92,7 +59,7 @@ def validate_key_rotated_event(data: u.KeyRotated, context: RegistryContext) -> 
     return check_new_key(context, data.new_kid, data.alg, data.spki, data.proof) or Recorded()
 
 
-def validate_key_revoked_event(data: u.KeyRevoked, context: RegistryContext) -> Judgement:
+def decide_key_revoked(data: u.KeyRevoked, context: RegistryContext) -> Judgement:
     """Validate a key revocation by the owner or the authority; an authority must keep one active signing key."""
     key = context.registry.keys.get(data.kid)
     if key is None:
@@ -129,7 +96,7 @@ def validate_key_revoked_event(data: u.KeyRevoked, context: RegistryContext) -> 
     return Recorded()
 
 
-def validate_key_office_named_event(data: u.KeyOfficeNamed, context: RegistryContext) -> Judgement:
+def decide_key_office_named(data: u.KeyOfficeNamed, context: RegistryContext) -> Judgement:
     """Validate the office of a key, which must be an active key or an unused invitation of the authority itself."""
     key = context.registry.event_key(data.kid)
     if key is None or key.owner != context.event.source:
@@ -141,9 +108,7 @@ def validate_key_office_named_event(data: u.KeyOfficeNamed, context: RegistryCon
     return Recorded()
 
 
-def validate_read_token_issued_event(
-    data: u.ReadTokenIssued, context: RegistryContext
-) -> Judgement:
+def decide_read_token_issued(data: u.ReadTokenIssued, context: RegistryContext) -> Judgement:
     """Validate the issue of a read-only access token: no authority may have issued it before, and it must not have expired."""
     if any(data.digest in registry.read_tokens for registry in context.all):
         return Refused(Code.ALREADY_DONE, {"what": Phrase.READ_TOKEN})
@@ -153,9 +118,7 @@ def validate_read_token_issued_event(
     return Recorded()
 
 
-def validate_read_token_revoked_event(
-    data: u.ReadTokenRevoked, context: RegistryContext
-) -> Judgement:
+def decide_read_token_revoked(data: u.ReadTokenRevoked, context: RegistryContext) -> Judgement:
     """Validate the revocation of a read token by the authority that issued it."""
     token = context.registry.read_tokens.get(data.digest)
     if token is None:
@@ -165,9 +128,7 @@ def validate_read_token_revoked_event(
     return Recorded()
 
 
-def validate_delegate_appointed_event(
-    data: u.DelegateAppointed, context: RegistryContext
-) -> Judgement:
+def decide_delegate_appointed(data: u.DelegateAppointed, context: RegistryContext) -> Judgement:
     """Validate a delegate's appointment: a unit appoints only its own delegates, each under a unique name."""
     if context.event.unit != data.unit:
         return Refused(
@@ -184,7 +145,7 @@ def validate_delegate_appointed_event(
     return Recorded()
 
 
-def validate_access_granted_event(data: u.AccessGranted, context: RegistryContext) -> Judgement:
+def decide_access_granted(data: u.AccessGranted, context: RegistryContext) -> Judgement:
     """Validate a grant of direct Redis access: the unit must exist and not have access yet."""
     if refusal := check_unit_exists(context.registry, data.unit, context.day):
         return refusal
@@ -193,7 +154,7 @@ def validate_access_granted_event(data: u.AccessGranted, context: RegistryContex
     return Recorded()
 
 
-def validate_access_revoked_event(data: u.AccessRevoked, context: RegistryContext) -> Judgement:
+def decide_access_revoked(data: u.AccessRevoked, context: RegistryContext) -> Judgement:
     """
     Validate the revocation of a unit's direct access to Redis.
 
@@ -335,4 +296,16 @@ def key_registration(unit: str, used_names: Container[str]) -> u.KeyRegisteredV2
     )
 
 
-TOPIC: Final = RegistryTopic[_Events](get_args(_Events), decide=_decide)
+TOPIC: Final = RegistryTopic[EventData](
+    rules={
+        u.KeyRegisteredV2: decide_key_registered,
+        u.KeyRotated: decide_key_rotated,
+        u.KeyRevoked: decide_key_revoked,
+        u.KeyOfficeNamed: decide_key_office_named,
+        u.ReadTokenIssued: decide_read_token_issued,
+        u.ReadTokenRevoked: decide_read_token_revoked,
+        u.DelegateAppointed: decide_delegate_appointed,
+        u.AccessGranted: decide_access_granted,
+        u.AccessRevoked: decide_access_revoked,
+    }
+)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import date
 from itertools import islice
-from typing import Final, get_args
+from typing import Final
 
 from services.units.domain.event_context import (
     RegistryContext,
@@ -14,6 +14,7 @@ from services.units.domain.event_context import (
 )
 from services.units.domain.registry.departments import check_unit_changeable
 from services.units.domain.topic import RegistryTopic
+from thidua.contracts import EventData
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding.offers import TEXT, Offer, free_name
@@ -23,32 +24,17 @@ from thidua.refusals.fact_steps import Phrase
 
 MAX_MEMBERS: Final = 64
 """Maximum members per cluster: the ranking of all members, with its details, must fit in one log entry."""
-_Events = u.ClusterFormed | u.ClusterOrganised | u.MembershipStarted | u.MembershipEnded
 _MEMBERSHIP_CANDIDATES: Final = 3
 
 
-def _decide(data: _Events, context: RegistryContext) -> Judgement:
-    match data:
-        case u.ClusterFormed():
-            return validate_cluster_formed_event(data, context)
-        case u.ClusterOrganised():
-            return validate_cluster_organisation_settings(data, context)
-        case u.MembershipStarted():
-            return validate_membership_started_event(data, context)
-        case u.MembershipEnded():
-            return validate_membership_ended_event(data, context)
-
-
-def validate_cluster_formed_event(data: u.ClusterFormed, context: RegistryContext) -> Judgement:
+def decide_cluster_formed(data: u.ClusterFormed, context: RegistryContext) -> Judgement:
     """Validate a new cluster: its code must be unique under its authority."""
     if data.cluster in context.registry.clusters:
         return Refused(Code.ALREADY_DONE, {"what": Phrase.CLUSTER_NAMED(data.cluster)})
     return Recorded()
 
 
-def validate_cluster_organisation_settings(
-    data: u.ClusterOrganised, context: RegistryContext
-) -> Judgement:
+def decide_cluster_organised(data: u.ClusterOrganised, context: RegistryContext) -> Judgement:
     """Validate a cluster's organisational settings for a year; a later event for the same year replaces them."""
     if data.cluster not in context.registry.clusters:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.CLUSTER, "given": data.cluster})
@@ -57,9 +43,7 @@ def validate_cluster_organisation_settings(
     return Recorded()
 
 
-def validate_membership_started_event(
-    data: u.MembershipStarted, context: RegistryContext
-) -> Judgement:
+def decide_membership_started(data: u.MembershipStarted, context: RegistryContext) -> Judgement:
     """Validate a new membership: the unit must exist on the start date and not already belong to the cluster."""
     if data.cluster not in context.registry.clusters:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.CLUSTER, "given": data.cluster})
@@ -82,7 +66,7 @@ def validate_membership_started_event(
     return Recorded()
 
 
-def validate_membership_ended_event(data: u.MembershipEnded, context: RegistryContext) -> Judgement:
+def decide_membership_ended(data: u.MembershipEnded, context: RegistryContext) -> Judgement:
     """Validate the end of an open-ended membership: it cannot end before it started."""
     open_ended = [
         membership
@@ -156,4 +140,11 @@ def available_actions_for_cluster(registry: Registry, cluster: str, day: date) -
         yield Offer(u.CycleOpened(), subject, frozenset({"basis"}), is_required=year == day.year)
 
 
-TOPIC: Final = RegistryTopic[_Events](get_args(_Events), decide=_decide)
+TOPIC: Final = RegistryTopic[EventData](
+    rules={
+        u.ClusterFormed: decide_cluster_formed,
+        u.ClusterOrganised: decide_cluster_organised,
+        u.MembershipStarted: decide_membership_started,
+        u.MembershipEnded: decide_membership_ended,
+    }
+)

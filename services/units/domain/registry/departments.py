@@ -6,7 +6,7 @@ import unicodedata
 from collections.abc import Iterator
 from datetime import date
 from itertools import pairwise
-from typing import Final, get_args
+from typing import Final
 
 from services.units.domain.event_context import (
     RegistryContext,
@@ -15,6 +15,7 @@ from services.units.domain.event_context import (
     first_duplicate,
 )
 from services.units.domain.topic import RegistryTopic
+from thidua.contracts import EventData
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding._rule_versions import SIGNER_CODES_UNIQUE_SINCE, UNIT_NAME_ON_ONE_LINE_SINCE
@@ -23,40 +24,8 @@ from thidua.deciding.registry import Registry
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 
-_Events = (
-    u.UnitRegisteredV2
-    | u.UnitRenamedV2
-    | u.AwardImportedV2
-    | u.LetterheadSet
-    | u.RecordingOfficeNamed
-    | u.UnitMerged
-    | u.UnitSplit
-    | u.UnitDissolved
-)
 
-
-def _decide(data: _Events, context: RegistryContext) -> Judgement:
-    match data:
-        case u.UnitRegisteredV2():
-            return validate_unit_registered_event(data, context)
-        case u.UnitRenamedV2():
-            return validate_unit_renamed_event(data, context)
-        case u.AwardImportedV2():
-            return validate_award_imported_event(data, context)
-        case u.LetterheadSet():
-            return validate_letterhead_change(data, context)
-        case u.RecordingOfficeNamed(unit=unit):
-            refusal = check_unit_exists(context.registry, unit, context.day) if unit else None
-            return refusal or Recorded()
-        case u.UnitMerged():
-            return validate_unit_merged_event(data, context)
-        case u.UnitSplit():
-            return validate_unit_split_event(data, context)
-        case u.UnitDissolved():
-            return validate_unit_dissolved_event(data, context)
-
-
-def validate_unit_registered_event(data: u.UnitRegisteredV2, context: RegistryContext) -> Judgement:
+def decide_unit_registered(data: u.UnitRegisteredV2, context: RegistryContext) -> Judgement:
     """Validate a new unit: its code identifies a signer, so it must be unique in the whole log."""
     if any(
         data.unit in registry.units and data.unit not in registry.referenced
@@ -68,7 +37,7 @@ def validate_unit_registered_event(data: u.UnitRegisteredV2, context: RegistryCo
     return _check_names(data, context) or Recorded()
 
 
-def validate_unit_renamed_event(data: u.UnitRenamedV2, context: RegistryContext) -> Judgement:
+def decide_unit_renamed(data: u.UnitRenamedV2, context: RegistryContext) -> Judgement:
     """Validate a unit's new name: the unit must exist on the date the name takes effect."""
     if refusal := check_unit_changeable(context.registry, data.unit, data.valid_from):
         return refusal
@@ -92,7 +61,7 @@ def _check_names(
     return None
 
 
-def validate_letterhead_change(data: u.LetterheadSet, context: RegistryContext) -> Judgement:
+def decide_letterhead_set(data: u.LetterheadSet, context: RegistryContext) -> Judgement:
     """Validate a letterhead: the unit must exist, and only the unit itself or the authority may set it."""
     if refusal := check_unit_exists(context.registry, data.unit, context.day):
         return refusal
@@ -102,7 +71,7 @@ def validate_letterhead_change(data: u.LetterheadSet, context: RegistryContext) 
     return Recorded()
 
 
-def validate_award_imported_event(data: u.AwardImportedV2, context: RegistryContext) -> Judgement:
+def decide_award_imported(data: u.AwardImportedV2, context: RegistryContext) -> Judgement:
     """
     Validate an award from before the log existed, which the authority enters from its own files.
 
@@ -119,12 +88,19 @@ def validate_award_imported_event(data: u.AwardImportedV2, context: RegistryCont
     return Recorded()
 
 
-def validate_unit_merged_event(data: u.UnitMerged, context: RegistryContext) -> Judgement:
+def decide_recording_office_named(
+    data: u.RecordingOfficeNamed, context: RegistryContext
+) -> Judgement:
+    refusal = check_unit_exists(context.registry, data.unit, context.day) if data.unit else None
+    return refusal or Recorded()
+
+
+def decide_unit_merged(data: u.UnitMerged, context: RegistryContext) -> Judgement:
     """Validate a merger: the merged units end on the given date, and the receiving unit must exist then."""
     return _check_restructuring(context.registry, data.units, (data.into,), data.on) or Recorded()
 
 
-def validate_unit_split_event(data: u.UnitSplit, context: RegistryContext) -> Judgement:
+def decide_unit_split(data: u.UnitSplit, context: RegistryContext) -> Judgement:
     """Validate a split: the resulting units must already be registered and exist on the given date."""
     ending = () if data.continues else (data.unit,)
     return (
@@ -133,7 +109,7 @@ def validate_unit_split_event(data: u.UnitSplit, context: RegistryContext) -> Ju
     )
 
 
-def validate_unit_dissolved_event(data: u.UnitDissolved, context: RegistryContext) -> Judgement:
+def decide_unit_dissolved(data: u.UnitDissolved, context: RegistryContext) -> Judgement:
     """
     Validate the dissolution of a unit.
 
@@ -224,4 +200,15 @@ def available_unit_actions(context: RegistryContext) -> Iterator[Offer]:
         yield build_action_with_editable_fields(split, context)
 
 
-TOPIC: Final = RegistryTopic[_Events](get_args(_Events), decide=_decide)
+TOPIC: Final = RegistryTopic[EventData](
+    rules={
+        u.UnitRegisteredV2: decide_unit_registered,
+        u.UnitRenamedV2: decide_unit_renamed,
+        u.AwardImportedV2: decide_award_imported,
+        u.LetterheadSet: decide_letterhead_set,
+        u.RecordingOfficeNamed: decide_recording_office_named,
+        u.UnitMerged: decide_unit_merged,
+        u.UnitSplit: decide_unit_split,
+        u.UnitDissolved: decide_unit_dissolved,
+    }
+)

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import asdict
 from itertools import islice, product
-from typing import Final, get_args
+from typing import Final
 
 from services.units.domain.event_context import RegistryContext, build_action_with_editable_fields
 from services.units.domain.registry.clusters import MAX_MEMBERS
@@ -19,27 +19,16 @@ from services.units.domain.topic import RegistryTopic
 from thidua.contracts import EventData
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
-from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, role_required, state_fault
+from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
+from thidua.deciding._topic import derived_events
 from thidua.deciding.evolve import evolve_registry
 from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import Unit
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 
-_Events = u.UnitShared | u.UnitReferenced | u.UnitReferenceEnded
 
-
-def _decide(data: _Events, context: RegistryContext) -> Judgement:
-    match data:
-        case u.UnitShared():
-            return validate_unit_shared_with_authority_event(data, context)
-        case u.UnitReferenced() | u.UnitReferenceEnded():
-            return role_required(data.ROLES, frozenset())
-
-
-def validate_unit_shared_with_authority_event(
-    data: u.UnitShared, context: RegistryContext
-) -> Judgement:
+def decide_unit_shared(data: u.UnitShared, context: RegistryContext) -> Judgement:
     """
     Validate the consent that lets a unit join the clusters of a second authority.
 
@@ -146,4 +135,9 @@ def available_unit_sharing_actions(
         yield build_action_with_editable_fields(consent, context, *fixed_fields)
 
 
-TOPIC: Final = RegistryTopic[_Events](get_args(_Events), decide=_decide)
+TOPIC: Final = RegistryTopic[EventData](
+    rules={
+        u.UnitShared: decide_unit_shared,
+        **derived_events(u.UnitReferenced, u.UnitReferenceEnded),
+    }
+)

@@ -80,7 +80,7 @@ _MINIMAL_RULEBOOK: Final = {
 """Fields of the minimal valid rulebook, used to prefill the form for a cluster that has never had one."""
 
 
-def validate_rulebook_adopted_event(data: u.RulebookAdoptedV5, context: CycleContext) -> Judgement:
+def decide_rulebook_adopted(data: u.RulebookAdoptedV5, context: CycleContext) -> Judgement:
     """
     Validate a cluster's rulebook.
 
@@ -89,9 +89,7 @@ def validate_rulebook_adopted_event(data: u.RulebookAdoptedV5, context: CycleCon
     """
     if refusal := check_publisher(context, data):
         return refusal
-    current = (
-        context.shared_cycle_state.rulebook.version if context.shared_cycle_state.rulebook else 0
-    )
+    current = context.frame.rulebook.version if context.frame.rulebook else 0
     if data.version <= current and context.event.correction is None:
         return Refused(Code.ALREADY_DONE, {"what": Phrase.RULEBOOK_VERSION(data.version)})
     if data.version > current + 1:
@@ -106,7 +104,7 @@ def validate_rulebook_adopted_event(data: u.RulebookAdoptedV5, context: CycleCon
             {"given": str(data.adopted_on), "expected": Phrase.UNTIL_DAY(context.day)},
         )
     if refusal := stale_fault(
-        data.adopted_on, context.shared_cycle_state.year, context.version
+        data.adopted_on, context.frame.year, context.version
     ) or _check_criterion_point_sums(data.scoring):
         return refusal
     error = (
@@ -132,7 +130,7 @@ def _check_existing_scores_remain_valid(
     After the first scores, only a correction changes the scoring table. Before judge version 4, all scores
     must fit the new table at once; from then on, they must fit when scoring is closed.
     """
-    current, cycle = context.shared_cycle_state.rulebook, context.cycle
+    current, cycle = context.frame.rulebook, context.cycle
     if current is None or not (cycle.sheets or cycle.checks):
         return None
     same_table = is_same_scoring_table(current.scoring, data.scoring)
@@ -355,16 +353,14 @@ def _find_voting_error(data: u.RulebookAdoptedV5, context: CycleContext) -> str 
         return Phrase.QUORUM_OUT_OF_RANGE
     if twice := first_duplicate(tuple(question.about for question in voting.questions)):
         return Phrase.QUESTION_STANDS_TWICE(twice)
-    regulation = regulation_in_force(context.registry, context.shared_cycle_state)
+    regulation = regulation_in_force(context.registry, context.frame)
     titles = {} if regulation is None else {title.code: title for title in regulation.titles}
     for question in voting.questions:
         if error := _find_question_error(question):
             return Phrase.QUESTION_FAULT(question.about, error)
         if question.about in {"chair", "deputy"}:
             # Judge version 1 accepted more places, but still elected only one unit.
-            organised = context.registry.organised(
-                context.shared_cycle_state.cluster, context.shared_cycle_state.year
-            )
+            organised = context.registry.organised(context.frame.cluster, context.frame.year)
             max_places = organised.deputies if question.about == "deputy" else 1
             if (
                 context.version >= OFFICE_PLACES_LIMITED_SINCE
@@ -402,7 +398,7 @@ def _find_deadline_error(table: ScoringTableV5, context: CycleContext) -> str | 
         ladder = criterion.ladder
         if (
             ladder is not None
-            and report_deadline(context.registry, context.shared_cycle_state, ladder.report) is None
+            and report_deadline(context.registry, context.frame, ladder.report) is None
         ):
             return Phrase.CRITERION_FAULT(code, Phrase.NO_DEADLINE_FOR_REPORT(ladder.report))
     return None
@@ -418,10 +414,10 @@ def _available_rulebook_actions(context: CycleContext) -> Iterator[Offer]:
 
     Each is prefilled with the current rulebook, last year's, or a minimal one.
     """
-    regulation = regulation_in_force(context.registry, context.shared_cycle_state)
+    regulation = regulation_in_force(context.registry, context.frame)
     # The rulebook must precede the pledge, so it has the same deadline.
     until = None if regulation is None else regulation.deadlines.pledge_sent
-    current = context.shared_cycle_state.rulebook
+    current = context.frame.rulebook
     version = 1 if current is None else current.version + 1
     new_fields = {"version": version, "adopted_on": context.day}
     input_fields = frozenset(u.RulebookAdoptedV5.model_fields) - {"version"}
@@ -430,7 +426,7 @@ def _available_rulebook_actions(context: CycleContext) -> Iterator[Offer]:
             adopted = base.model_copy(update=new_fields)
             yield Offer(
                 adopted,
-                context.shared_cycle_state.subject,
+                context.frame.subject,
                 input_fields,
                 until,
                 is_required=current is None,
@@ -438,7 +434,7 @@ def _available_rulebook_actions(context: CycleContext) -> Iterator[Offer]:
     minimal = u.RulebookAdoptedV5.model_validate({**_MINIMAL_RULEBOOK, **new_fields})
     yield Offer(
         minimal,
-        context.shared_cycle_state.subject,
+        context.frame.subject,
         input_fields,
         until,
         is_required=current is None,
@@ -446,8 +442,7 @@ def _available_rulebook_actions(context: CycleContext) -> Iterator[Offer]:
 
 
 TOPIC: Final = Topic[u.RulebookAdoptedV5](
-    (u.RulebookAdoptedV5,),
-    decide=validate_rulebook_adopted_event,
+    rules={u.RulebookAdoptedV5: decide_rulebook_adopted},
     undo=_undo,
     replacing=(u.RulebookAdoptedV5,),
     chair_actions=_available_rulebook_actions,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import date, timedelta
 from decimal import Decimal
-from typing import TYPE_CHECKING, Final, get_args
+from typing import Final
 
 from services.units.domain.event_context import (
     CycleContext,
@@ -15,10 +15,11 @@ from services.units.domain.event_context import (
     first_duplicate,
 )
 from services.units.domain.topic import RegistryTopic, Topic
+from thidua.contracts import EventData
 from thidua.contracts import units as u
 from thidua.contracts.base import Share
 from thidua.contracts.rulebook import Council, Deadlines, TitleV3, WorkingDays
-from thidua.deciding import Judgement, Recorded, Refused, View, state_fault
+from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding._rule_versions import (
     DEADLINES_FOLLOW_SCHOOL_YEAR_SINCE,
     REGULATION_AMENDED_AFTER_RANKING_SINCE,
@@ -30,11 +31,6 @@ from thidua.deciding.working_days import is_weekend
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 
-if TYPE_CHECKING:
-    from services.units.domain.state import Cycle
-
-
-_Events = u.CalendarPublishedV2 | u.BaseSalarySet | u.RegulationIssuedV4 | u.DossierRequirementsSet
 _MORE_THAN_HALF: Final = Share(num=1, den=2, op="more-than")
 _MINIMAL_REGULATION: Final = {
     "basis": TEXT,
@@ -53,21 +49,7 @@ _MINIMAL_REGULATION: Final = {
 """Fields of the minimal valid regulation, used to prefill the form for an authority that has never had one."""
 
 
-def _decide(data: _Events, context: RegistryContext) -> Judgement:
-    match data:
-        case u.CalendarPublishedV2():
-            return validate_calendar_published_event(data, context)
-        case u.BaseSalarySet():
-            return validate_base_salary_change(data, context)
-        case u.RegulationIssuedV4():
-            return validate_regulation_issued_event(data, context, context.view)
-        case u.DossierRequirementsSet():
-            return validate_dossier_requirements_change(data, context)
-
-
-def validate_calendar_published_event(
-    data: u.CalendarPublishedV2, context: RegistryContext
-) -> Judgement:
+def decide_calendar_published(data: u.CalendarPublishedV2, context: RegistryContext) -> Judgement:
     """Validate a year's holidays and working weekend days; a later calendar replaces the earlier one."""
     registry = context.registry
     current = registry.calendars.get(data.year), registry.worked.get(data.year)
@@ -95,16 +77,14 @@ def _check_working_weekends(data: u.CalendarPublishedV2) -> Refused | None:
     return None
 
 
-def validate_base_salary_change(data: u.BaseSalarySet, context: RegistryContext) -> Judgement:
+def decide_base_salary_set(data: u.BaseSalarySet, context: RegistryContext) -> Judgement:
     """Validate the base salary from a given date; a different amount for the same date is a correction."""
     if (data.valid_from, data.amount) in context.registry.salaries:
         return Refused(Code.ALREADY_DONE, {"what": Phrase.BASE_SALARY_FROM(data.valid_from)})
     return Recorded()
 
 
-def validate_regulation_issued_event(
-    data: u.RegulationIssuedV4, context: RegistryContext, view: View[Cycle]
-) -> Judgement:
+def decide_regulation_issued(data: u.RegulationIssuedV4, context: RegistryContext) -> Judgement:
     """
     Validate the regulation that the authority issues for a year.
 
@@ -138,12 +118,12 @@ def validate_regulation_issued_event(
         return Recorded()
     for cluster in sorted(context.registry.clusters):
         subject = f"{context.registry.authority}/{cluster}/{data.year}"
-        if view.cycle(subject).ranking is not None:
+        if context.view.cycle(subject).ranking is not None:
             return state_fault(Phrase.RANKING_OF(subject), needed)
     return Recorded()
 
 
-def validate_deadline_extended_event(data: u.DeadlineExtended, context: CycleContext) -> Judgement:
+def decide_deadline_extended(data: u.DeadlineExtended, context: CycleContext) -> Judgement:
     """
     Validate the extension of one deadline for one cycle.
 
@@ -152,7 +132,7 @@ def validate_deadline_extended_event(data: u.DeadlineExtended, context: CycleCon
     """
     if refusal := check_publisher(context, data):
         return refusal
-    frame = context.shared_cycle_state
+    frame = context.frame
     regulation = regulation_in_force(context.registry, Frame(frame.subject))
     deadline = None if regulation is None else getattr(regulation.deadlines, data.deadline)
     if deadline is None:
@@ -169,7 +149,7 @@ def validate_deadline_extended_event(data: u.DeadlineExtended, context: CycleCon
     return Recorded()
 
 
-def validate_dossier_requirements_change(
+def decide_dossier_requirements_set(
     data: u.DossierRequirementsSet, context: RegistryContext
 ) -> Judgement:
     """
@@ -343,7 +323,7 @@ def _same_date_next_year(day: date) -> date:
 
 def _available_extension_actions(context: CycleContext) -> Iterator[Offer]:
     """Yield the actions that extend a deadline, each prefilled with one more day; the user can change the date."""
-    regulation = regulation_in_force(context.registry, context.shared_cycle_state)
+    regulation = regulation_in_force(context.registry, context.frame)
     if regulation is None:
         return
     for name, deadline in regulation.deadlines:
@@ -352,14 +332,20 @@ def _available_extension_actions(context: CycleContext) -> Iterator[Offer]:
             extended = u.DeadlineExtended.model_validate({**fields, "reason": TEXT})
             yield Offer(
                 extended,
-                context.shared_cycle_state.subject,
+                context.frame.subject,
                 frozenset({*fields, "reason", "basis"}),
             )
 
 
-TOPIC: Final = RegistryTopic[_Events](get_args(_Events), decide=_decide)
+TOPIC: Final = RegistryTopic[EventData](
+    rules={
+        u.CalendarPublishedV2: decide_calendar_published,
+        u.BaseSalarySet: decide_base_salary_set,
+        u.RegulationIssuedV4: decide_regulation_issued,
+        u.DossierRequirementsSet: decide_dossier_requirements_set,
+    }
+)
 EXTENSIONS: Final = Topic[u.DeadlineExtended](
-    (u.DeadlineExtended,),
-    decide=validate_deadline_extended_event,
+    rules={u.DeadlineExtended: decide_deadline_extended},
     authority_actions=_available_extension_actions,
 )

@@ -74,7 +74,7 @@ class State(SharedState):
         }
 
 
-def validate_points_adjusted_event(data: u.PointsAdjusted, context: CycleContext) -> Judgement:
+def decide_points_adjusted(data: u.PointsAdjusted, context: CycleContext) -> Judgement:
     """
     Validate bonus or penalty points for a unit.
 
@@ -84,7 +84,7 @@ def validate_points_adjusted_event(data: u.PointsAdjusted, context: CycleContext
         context, data.unit
     ):
         return refusal
-    rulebook = context.shared_cycle_state.rulebook
+    rulebook = context.frame.rulebook
     if rulebook is None:
         return state_fault(Phrase.NO_RULEBOOK, Phrase.RULEBOOK)
     if earlier := context.cycle.adjustments.get((data.unit, data.adjustment)):
@@ -215,7 +215,7 @@ def _undo(cycle: Cycle, item: EventData) -> Cycle | None:
 
 def _available_adjustment_actions(context: CycleContext) -> Iterator[Offer]:
     """Yield the actions that give bonus points and penalty points under an unused identifier, and each item of the table."""
-    rulebook = context.shared_cycle_state.rulebook
+    rulebook = context.frame.rulebook
     if rulebook is None:
         return
     used_names = {name for _, name in (*context.cycle.adjustments, *context.cycle.claims)}
@@ -227,7 +227,7 @@ def _available_adjustment_actions(context: CycleContext) -> Iterator[Offer]:
             adjusted = u.PointsAdjusted.model_validate(
                 {**fields, "points": rulebook.scoring.step, "reason": TEXT}
             )
-            yield Offer(adjusted, context.shared_cycle_state.subject, input_fields)
+            yield Offer(adjusted, context.frame.subject, input_fields)
     for item in rulebook.scoring.adjustments.values():
         given = context.cycle.adjustments
         for unit in [unit for unit in context.scored_members if (unit, item.code) not in given][:1]:
@@ -238,12 +238,11 @@ def _available_adjustment_actions(context: CycleContext) -> Iterator[Offer]:
                 points=item.points or rulebook.scoring.step,
                 reason=TEXT,
             )
-            yield Offer(adjusted, context.shared_cycle_state.subject, input_fields)
+            yield Offer(adjusted, context.frame.subject, input_fields)
 
 
 TOPIC: Final = Topic[u.PointsAdjusted](
-    (u.PointsAdjusted,),
-    decide=validate_points_adjusted_event,
+    rules={u.PointsAdjusted: decide_points_adjusted},
     evolve=_evolve,
     check_withdrawable=_check_withdrawable,
     undo=_undo,

@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from thidua.contracts.rulebook import ScoringTableV5
 
 
-def validate_agreed_scores(data: s.ScoresAgreed, context: CycleContext) -> Judgement:
+def decide_scores_agreed(data: s.ScoresAgreed, context: CycleContext) -> Judgement:
     """
     Validate the cluster's scores for one unit. They may be partial, because closing checks that none is missing.
 
@@ -43,7 +43,7 @@ def validate_agreed_scores(data: s.ScoresAgreed, context: CycleContext) -> Judge
         or _check_regulation_allows(data, context)
     ):
         return refusal
-    rulebook = context.shared_cycle_state.rulebook
+    rulebook = context.frame.rulebook
     if rulebook is None:
         return state_fault(Phrase.NO_RULEBOOK, Phrase.RULEBOOK)
     if context.cycle.has_agreed_scores(data.unit):
@@ -55,7 +55,7 @@ def _check_regulation_allows(data: s.ScoresAgreed, context: CycleContext) -> Ref
     """Refuse what the regulation does not provide for. Scores that it allowed earlier can still be corrected."""
     if context.event.correction is not None:
         return None
-    regulation = regulation_in_force(context.registry, context.shared_cycle_state)
+    regulation = regulation_in_force(context.registry, context.frame)
     if regulation is None or not regulation.agreed_scores:
         return state_fault(Phrase.CROSS_CHECK_REQUIRED, Phrase.AGREED_SCORES_ALLOWED)
     if any(line.scorer for line in data.scores) and not regulation.outside_scorers:
@@ -109,7 +109,7 @@ def _undo(cycle: Cycle, item: EventData) -> Cycle | None:
 
 def _available_actions(context: CycleContext) -> Iterator[Offer]:
     """Yield an action for each member without agreed scores, with a row for each criterion that people score."""
-    frame = context.shared_cycle_state
+    frame = context.frame
     regulation = regulation_in_force(context.registry, frame)
     if frame.rulebook is None or regulation is None or not regulation.agreed_scores:
         return
@@ -129,8 +129,7 @@ def _available_actions(context: CycleContext) -> Iterator[Offer]:
 
 
 TOPIC: Final = Topic[s.ScoresAgreed](
-    (s.ScoresAgreed,),
-    decide=validate_agreed_scores,
+    rules={s.ScoresAgreed: decide_scores_agreed},
     evolve=_evolve,
     check_withdrawable=lambda _item, context: check_scoring_open(context),
     undo=_undo,

@@ -22,13 +22,13 @@ if TYPE_CHECKING:
     from services.units.domain.state import Cycle
 
 
-def validate_bonus_claim(data: s.BonusClaimed, context: CycleContext) -> Judgement:
+def decide_bonus_claimed(data: s.BonusClaimed, context: CycleContext) -> Judgement:
     """Validate a unit's claim to bonus points; a later claim of the same name replaces it."""
     if refusal := check_publisher(context, data, data.unit) or check_unit_can_score_itself(
         context, data.unit
     ):
         return refusal
-    rulebook = context.shared_cycle_state.rulebook
+    rulebook = context.frame.rulebook
     if rulebook is None:
         return state_fault(Phrase.NO_RULEBOOK, Phrase.RULEBOOK)
     given = context.cycle.adjustments.get((data.unit, data.adjustment))
@@ -60,7 +60,7 @@ def _undo(cycle: Cycle, item: EventData) -> Cycle | None:
 
 def _available_claim_actions(context: CycleContext, unit: str) -> Iterator[Offer]:
     """Yield an action to claim each bonus item that the unit has neither claimed nor got, and one for any other bonus."""
-    frame, cycle = context.shared_cycle_state, context.cycle
+    frame, cycle = context.frame, context.cycle
     if frame.rulebook is None:
         return
     table = frame.rulebook.scoring
@@ -84,12 +84,11 @@ def _available_answer_actions(context: CycleContext) -> Iterator[Offer]:
             {"unit": unit, "adjustment": name, "kind": "bonus", "points": "0", "reason": TEXT}
         )
         asked = frozenset({"points", "reason", "evidence"})
-        yield Offer(answer, context.shared_cycle_state.subject, asked, is_required=True)
+        yield Offer(answer, context.frame.subject, asked, is_required=True)
 
 
 TOPIC: Final = Topic[s.BonusClaimed](
-    (s.BonusClaimed,),
-    decide=validate_bonus_claim,
+    rules={s.BonusClaimed: decide_bonus_claimed},
     evolve=_evolve,
     check_withdrawable=lambda _item, context: check_scoring_open(context),
     undo=_undo,

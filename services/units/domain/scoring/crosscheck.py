@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal
 from itertools import chain
-from typing import TYPE_CHECKING, Any, Final, get_args
+from typing import TYPE_CHECKING, Any, Final
 
 from services.units.domain.event_context import (
     CycleContext,
@@ -44,9 +44,6 @@ from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
-
-
-_Events = u.CrossCheckPlanned | u.CrossCheckRecordedV3
 
 
 @dataclass(frozen=True)
@@ -95,17 +92,7 @@ def with_assessment(cycle: Cycle, unit: str, **parts: Any) -> Cycle:
     return replace(cycle, checks=checks)
 
 
-def _decide(data: _Events, context: CycleContext) -> Judgement:
-    match data:
-        case u.CrossCheckPlanned():
-            return validate_cross_check_planned_event(data, context)
-        case u.CrossCheckRecordedV3():
-            return validate_cross_check_recorded_event(data, context)
-
-
-def validate_cross_check_planned_event(
-    data: u.CrossCheckPlanned, context: CycleContext
-) -> Judgement:
+def decide_cross_check_planned(data: u.CrossCheckPlanned, context: CycleContext) -> Judgement:
     """
     Validate the plan that assigns teams to verify the units' self-assessed scores.
 
@@ -114,7 +101,7 @@ def validate_cross_check_planned_event(
     """
     if refusal := check_publisher(context, data):
         return refusal
-    if context.shared_cycle_state.rulebook is None:
+    if context.frame.rulebook is None:
         return state_fault(Phrase.NO_RULEBOOK, Phrase.RULEBOOK)
     if data.ends < data.starts:
         return Refused(
@@ -165,9 +152,7 @@ def _check_team(team: u.Team, context: CycleContext) -> Refused | None:
     return None
 
 
-def validate_cross_check_recorded_event(
-    data: u.CrossCheckRecordedV3, context: CycleContext
-) -> Judgement:
+def decide_cross_check_recorded(data: u.CrossCheckRecordedV3, context: CycleContext) -> Judgement:
     """
     Validate the results of a cross-check, in which a team verifies another unit's self-assessed scores.
 
@@ -213,7 +198,7 @@ def _check_team_is_assigned_to_unit(
 
 
 def _check_findings(data: u.CrossCheckRecordedV3, context: CycleContext) -> Refused | None:
-    rulebook, sheet = context.shared_cycle_state.rulebook, context.cycle.sheets.get(data.unit)
+    rulebook, sheet = context.frame.rulebook, context.cycle.sheets.get(data.unit)
     if sheet is None and context.allows_outside_scorers:
         sheet = {}
     if rulebook is None or sheet is None:
@@ -335,7 +320,7 @@ def _available_cross_check_plan_actions(context: CycleContext) -> Iterator[Offer
         frozenset(u.CrossCheckPlanned.model_fields),
     )
     if plan is not None:
-        subject, is_stuck = context.shared_cycle_state.subject, is_plan_stuck(plan, context)
+        subject, is_stuck = context.frame.subject, is_plan_stuck(plan, context)
         if not is_stuck:
             yield Offer(plan, subject, input_fields)
         yield Offer(revised_plan(plan, context), subject, input_fields, is_required=is_stuck)
@@ -350,9 +335,7 @@ def _available_cross_check_plan_actions(context: CycleContext) -> Iterator[Offer
     if teams:
         planned = u.CrossCheckPlanned(teams=teams, starts=context.day, ends=context.day)
         is_required = plan is None and not any(map(context.cycle.has_agreed_scores, members))
-        yield Offer(
-            planned, context.shared_cycle_state.subject, input_fields, is_required=is_required
-        )
+        yield Offer(planned, context.frame.subject, input_fields, is_required=is_required)
 
 
 def _available_cross_check_actions(context: CycleContext, unit: str) -> Iterator[Offer]:
@@ -366,7 +349,7 @@ def _available_cross_check_actions(context: CycleContext, unit: str) -> Iterator
             findings = tuple(_suggest_score_corrections(context, checked))
             yield Offer(
                 u.CrossCheckRecordedV3(unit=checked, team=team.team, findings=findings),
-                context.shared_cycle_state.subject,
+                context.frame.subject,
                 frozenset({"findings"}),
                 Deadline(date=plan.ends, kind="at-latest"),
                 is_required=not context.cycle.has_agreed_scores(checked),
@@ -379,7 +362,7 @@ def _suggest_score_corrections(context: CycleContext, unit: str) -> Iterator[u.F
 
     The table prescribes points by how late a report was or by the range in which a measured value lies.
     """
-    rulebook, sheet = context.shared_cycle_state.rulebook, context.cycle.sheets.get(unit, {})
+    rulebook, sheet = context.frame.rulebook, context.cycle.sheets.get(unit, {})
     if rulebook is None:
         return
     for code, line in rulebook.scoring.criteria_for_unit(unit).items():
@@ -424,9 +407,11 @@ def _example_value_in_score_band(band: Band) -> Decimal:
     return band.high if band.high_belongs else (band.low + band.high) / 2
 
 
-TOPIC: Final = Topic[_Events](
-    get_args(_Events),
-    decide=_decide,
+TOPIC: Final = Topic[EventData](
+    rules={
+        u.CrossCheckPlanned: decide_cross_check_planned,
+        u.CrossCheckRecordedV3: decide_cross_check_recorded,
+    },
     evolve=_evolve,
     check_withdrawable=_check_withdrawable,
     undo=_undo,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal
-from typing import TYPE_CHECKING, Final, get_args
+from typing import TYPE_CHECKING, Final
 
 from services.units.domain.event_context import CycleContext, check_publisher, check_scoring_open
 from services.units.domain.scoring.adjustments import check_adjusted_points, check_item
@@ -36,9 +36,6 @@ if TYPE_CHECKING:
     from services.units.domain.state import Cycle
 
 
-_Events = u.ScoreProtestedV3 | s.AdjustmentProtested | u.ProtestResolvedV2
-
-
 @dataclass(frozen=True)
 class Protest:
     """
@@ -59,17 +56,7 @@ class State(SharedState):
     protests: Mapping[tuple[str, str], Protest] = field(default_factory=dict)
 
 
-def _decide(data: _Events, context: CycleContext) -> Judgement:
-    match data:
-        case u.ScoreProtestedV3():
-            return validate_score_protest(data, context)
-        case s.AdjustmentProtested():
-            return validate_adjustment_protest(data, context)
-        case u.ProtestResolvedV2():
-            return validate_protest_resolved_event(data, context)
-
-
-def validate_score_protest(data: u.ScoreProtestedV3, context: CycleContext) -> Judgement:
+def decide_score_protested(data: u.ScoreProtestedV3, context: CycleContext) -> Judgement:
     """
     Validate a unit's protest against the points that the cross-check gave it.
 
@@ -79,7 +66,7 @@ def validate_score_protest(data: u.ScoreProtestedV3, context: CycleContext) -> J
         context, data.unit
     ):
         return refusal
-    rulebook = context.shared_cycle_state.rulebook
+    rulebook = context.frame.rulebook
     if data.unit not in context.cycle.checks or rulebook is None:
         return state_fault(Phrase.NOT_CROSS_CHECKED(data.unit), Phrase.CROSS_CHECKED(data.unit))
     return (
@@ -93,7 +80,7 @@ def validate_score_protest(data: u.ScoreProtestedV3, context: CycleContext) -> J
     )
 
 
-def validate_adjustment_protest(data: s.AdjustmentProtested, context: CycleContext) -> Judgement:
+def decide_adjustment_protested(data: s.AdjustmentProtested, context: CycleContext) -> Judgement:
     """
     Validate a unit's protest against bonus or penalty points.
 
@@ -151,7 +138,7 @@ def _check_adjustment_points(
 ) -> Refused | None:
     adjustment, rulebook = (
         context.cycle.adjustments.get((unit, name)),
-        context.shared_cycle_state.rulebook,
+        context.frame.rulebook,
     )
     if adjustment is None or rulebook is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.ADJUSTMENT, "given": name})
@@ -173,7 +160,7 @@ def check_protest_unanswered(context: CycleContext, unit: str, name: str) -> Ref
     return state_fault(Phrase.ANSWER_TO_PROTEST_OF(name, unit), Phrase.ANSWER_WITHDRAWN_FIRST(name))
 
 
-def validate_protest_resolved_event(data: u.ProtestResolvedV2, context: CycleContext) -> Judgement:
+def decide_protest_resolved(data: u.ProtestResolvedV2, context: CycleContext) -> Judgement:
     """
     Validate a protest's resolution by the chair, or by the deputy if the chair's unit protested.
 
@@ -200,7 +187,7 @@ def validate_protest_resolved_event(data: u.ProtestResolvedV2, context: CycleCon
             if data.points is None and data.value is None
             else state_fault(Phrase.REJECTED, Phrase.UPHELD_TO_SET_POINTS)
         )
-    rulebook, code = context.shared_cycle_state.rulebook, protest.criterion or ""
+    rulebook, code = context.frame.rulebook, protest.criterion or ""
     if data.points is None or rulebook is None:
         return Refused(Code.SCORES_INCOMPLETE, {"missing": [protest.adjustment or code]})
     if protest.adjustment is not None:
@@ -298,7 +285,7 @@ def _available_protest_actions(context: CycleContext, unit: str) -> Iterator[Off
 
     A protest on a criterion is prefilled with the unit's self-assessed points.
     """
-    cycle, subject = context.cycle, context.shared_cycle_state.subject
+    cycle, subject = context.cycle, context.frame.subject
     used_names = {name for owner, name in cycle.protests if owner == unit}
     name, sheet = free_name(f"kn-{unit.lower()}", used_names), cycle.sheets.get(unit, {})
     input_fields = frozenset(
@@ -321,7 +308,7 @@ def _available_protest_actions(context: CycleContext, unit: str) -> Iterator[Off
 
 def _available_protest_resolution_actions(context: CycleContext) -> Iterator[Offer]:
     """Yield an action to resolve each open protest."""
-    rulebook = context.shared_cycle_state.rulebook
+    rulebook = context.frame.rulebook
     lines = (
         rulebook.scoring.criteria if rulebook and context.version >= POINTS_COMPUTED_SINCE else ()
     )
@@ -333,14 +320,15 @@ def _available_protest_resolution_actions(context: CycleContext) -> Iterator[Off
             if protest.criterion in measured:
                 input_fields |= {"value"}
             is_required = (unit == context.acting) != (context.event.unit == context.acting)
-            yield Offer(
-                rejected, context.shared_cycle_state.subject, input_fields, is_required=is_required
-            )
+            yield Offer(rejected, context.frame.subject, input_fields, is_required=is_required)
 
 
-TOPIC: Final = Topic[_Events](
-    get_args(_Events),
-    decide=_decide,
+TOPIC: Final = Topic[EventData](
+    rules={
+        u.ScoreProtestedV3: decide_score_protested,
+        s.AdjustmentProtested: decide_adjustment_protested,
+        u.ProtestResolvedV2: decide_protest_resolved,
+    },
     evolve=_evolve,
     check_withdrawable=_check_withdrawable,
     undo=_undo,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final, get_args
+from typing import TYPE_CHECKING, Final
 
 from services.units.domain.event_context import CycleContext, check_publisher, check_scoring_open
 from services.units.domain.recheck import is_published_ranking
@@ -30,7 +30,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.rulebook import ScoringTableV5
-from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, role_required, state_fault
+from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
 from thidua.deciding._points import Score, is_measured
 from thidua.deciding._rule_versions import (
     POINTS_COMPUTED_SINCE,
@@ -39,6 +39,7 @@ from thidua.deciding._rule_versions import (
     SCORES_FIT_TABLE_AT_CLOSING_SINCE,
     UNCHANGED_RANKING_KEPT_SINCE,
 )
+from thidua.deciding._topic import derived_events
 from thidua.deciding.derived_events import fits_an_entry
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
@@ -48,9 +49,6 @@ from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
-
-
-_Events = u.ScoringClosed | u.RankingConsolidatedV3 | u.ScoreCorrectedV4
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -66,17 +64,7 @@ class State(SharedState):
     learned: frozenset[tuple[str, str]] = frozenset()
 
 
-def _decide(data: _Events, context: CycleContext) -> Judgement:
-    match data:
-        case u.ScoringClosed():
-            return validate_scoring_closed_event(data, context)
-        case u.ScoreCorrectedV4():
-            return validate_score_corrected_event(data, context)
-        case u.RankingConsolidatedV3():
-            return role_required(data.ROLES, frozenset())
-
-
-def validate_scoring_closed_event(data: u.ScoringClosed, context: CycleContext) -> Judgement:
+def decide_scoring_closed(data: u.ScoringClosed, context: CycleContext) -> Judgement:
     """
     Validate the close of scoring and publish the ranking as a derived event.
 
@@ -84,13 +72,11 @@ def validate_scoring_closed_event(data: u.ScoringClosed, context: CycleContext) 
     """
     if refusal := check_publisher(context, data):
         return refusal
-    rulebook = context.shared_cycle_state.rulebook
+    rulebook = context.frame.rulebook
     if rulebook is None:
         return state_fault(Phrase.NO_RULEBOOK, Phrase.RULEBOOK)
     if context.cycle.scoring_closed:
-        return Refused(
-            Code.ALREADY_DONE, {"what": Phrase.END_OF_SCORING(context.shared_cycle_state.year)}
-        )
+        return Refused(Code.ALREADY_DONE, {"what": Phrase.END_OF_SCORING(context.frame.year)})
     entrants, missing = entrants_at_closing(context)
     considered = entrants.ranked
     if missing or not considered:
@@ -175,7 +161,7 @@ def _check_unit_fits_table(
     return next(filter(None, refusals), None)
 
 
-def validate_score_corrected_event(data: u.ScoreCorrectedV4, context: CycleContext) -> Judgement:
+def decide_score_corrected(data: u.ScoreCorrectedV4, context: CycleContext) -> Judgement:
     """
     Validate the correction of a score after the ranking was published; no unit may correct its own score.
 
@@ -184,7 +170,7 @@ def validate_score_corrected_event(data: u.ScoreCorrectedV4, context: CycleConte
     """
     if refusal := check_publisher(context, data) or check_not_own_unit(context, data.unit):
         return refusal
-    ranking, rulebook = context.cycle.ranking, context.shared_cycle_state.rulebook
+    ranking, rulebook = context.cycle.ranking, context.frame.rulebook
     if ranking is None or rulebook is None:
         return state_fault(Phrase.NO_RANKING, Phrase.RANKING)
     if context.supports_corrections and (refusal := check_scoring_open(context)):
@@ -222,7 +208,7 @@ def record_and_recompute_ranking(context: CycleContext) -> Judgement:
     ranking = context.cycle.ranking
     if ranking is None or not context.cycle.scoring_closed:
         return Recorded()
-    rulebook = context.shared_cycle_state.rulebooks[ranking.rulebook]
+    rulebook = context.frame.rulebooks[ranking.rulebook]
     after = context._replace(cycle=context.cycle.after(context.event))
     return _record_with_ranking(rank(after, rulebook, entrants_of_next_version(context)), context)
 
@@ -231,7 +217,7 @@ def _record_with_ranking(ranking: u.RankingConsolidatedV3, context: CycleContext
     # From judge version 4, former members are listed too, so the limit on members does not bound a ranking.
     if context.version >= RANKING_LISTS_EVERY_MEMBER_SINCE and not is_publishable(ranking):
         return state_fault(Phrase.RANKING_TOO_LARGE(MAX_MEMBERS), Phrase.FEWER_MEMBERS)
-    return Recorded(follows=(DerivedEvent(in_oldest(ranking), context.shared_cycle_state.subject),))
+    return Recorded(follows=(DerivedEvent(in_oldest(ranking), context.frame.subject),))
 
 
 def is_publishable(ranking: u.RankingConsolidatedV3) -> bool:
@@ -250,7 +236,7 @@ def _evolve(cycle: Cycle, event: Event) -> Cycle:
         case p.ExampleAdopted(unit=unit, example=name):
             return replace(cycle, learned=cycle.learned | {(name, unit)})
         case p.PledgeEventWithdrawn() as withdrawal:
-            return _remove_good_practice_example(cycle, withdrawn_event_data(withdrawal))
+            return _remove_example(cycle, withdrawn_event_data(withdrawal))
         case p.ExampleReported(unit=unit, example=name):
             return replace(cycle, examples={**cycle.examples, name: unit})
         case _:
@@ -279,9 +265,9 @@ def _undo(cycle: Cycle, item: EventData) -> Cycle | None:
             return None
 
 
-def _remove_good_practice_example(cycle: Cycle, item: EventData | None) -> Cycle:
+def _remove_example(cycle: Cycle, item: EventData | None) -> Cycle:
     """
-    Return *cycle* with a good-practice example or its adoption removed.
+    Return *cycle* with a good example or its adoption removed.
 
     The hash commitments to personal names stay, so that the names can still be erased.
     """
@@ -295,10 +281,10 @@ def _remove_good_practice_example(cycle: Cycle, item: EventData | None) -> Cycle
 
 
 def _chair_actions(context: CycleContext) -> Iterator[Offer]:
-    regulation = regulation_in_force(context.registry, context.shared_cycle_state)
+    regulation = regulation_in_force(context.registry, context.frame)
     # Scoring must close before the cluster reports, so it has the same deadline.
     report = None if regulation is None else regulation.deadlines.cluster_report
-    subject = context.shared_cycle_state.subject
+    subject = context.frame.subject
     yield Offer(u.ScoringClosed(), subject, frozenset({"note"}), report, is_required=True)
     yield from _available_correction_actions(context)
 
@@ -310,7 +296,7 @@ def _available_correction_actions(context: CycleContext) -> Iterator[Offer]:
     It is prefilled with the first correctable criterion of another unit.
     """
     ranking = context.cycle.ranking
-    rulebook = context.shared_cycle_state.rulebook
+    rulebook = context.frame.rulebook
     if ranking is None or rulebook is None:
         return
     unit = next((row.unit for row in ranking.rows if row.unit != context.event.unit), None)
@@ -336,14 +322,15 @@ def _available_correction_actions(context: CycleContext) -> Iterator[Offer]:
     corrected = u.ScoreCorrectedV4(
         unit=unit, criterion=line.code, points=points, value=value, reason=TEXT, reference=TEXT
     )
-    yield Offer(
-        corrected, context.shared_cycle_state.subject, frozenset(u.ScoreCorrectedV4.model_fields)
-    )
+    yield Offer(corrected, context.frame.subject, frozenset(u.ScoreCorrectedV4.model_fields))
 
 
-TOPIC: Final = Topic[_Events](
-    get_args(_Events),
-    decide=_decide,
+TOPIC: Final = Topic[EventData](
+    rules={
+        u.ScoringClosed: decide_scoring_closed,
+        u.ScoreCorrectedV4: decide_score_corrected,
+        **derived_events(u.RankingConsolidatedV3),
+    },
     evolve=_evolve,
     check_withdrawable=_check_withdrawable,
     undo=_undo,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Final, get_args
+from typing import TYPE_CHECKING, Final
 
 from services.units.domain.event_context import (
     CycleContext,
@@ -36,20 +36,7 @@ if TYPE_CHECKING:
     from services.units.domain.state import Cycle
 
 
-_Events = s.BonusApproved | s.ScoreReviewedV2 | s.PointsDeducted
-
-
-def _decide(data: _Events, context: CycleContext) -> Judgement:
-    match data:
-        case s.BonusApproved():
-            return validate_bonus_approved_event(data, context)
-        case s.ScoreReviewedV2():
-            return validate_score_reviewed_event(data, context)
-        case s.PointsDeducted():
-            return validate_points_deducted_event(data, context)
-
-
-def validate_bonus_approved_event(data: s.BonusApproved, context: CycleContext) -> Judgement:
+def decide_bonus_approved(data: s.BonusApproved, context: CycleContext) -> Judgement:
     """
     Validate the approval of bonus points that an officer gave its own unit.
 
@@ -68,13 +55,13 @@ def validate_bonus_approved_event(data: s.BonusApproved, context: CycleContext) 
     return Recorded()
 
 
-def validate_score_reviewed_event(data: s.ScoreReviewedV2, context: CycleContext) -> Judgement:
+def decide_score_reviewed(data: s.ScoreReviewedV2, context: CycleContext) -> Judgement:
     """Validate the authority's points for one criterion of a cross-checked unit; a later review replaces them."""
     if refusal := check_publisher(context, data, data.unit) or _check_scored_unit(
         context, data.unit
     ):
         return refusal
-    rulebook = context.shared_cycle_state.rulebook
+    rulebook = context.frame.rulebook
     if rulebook is None or data.unit not in context.cycle.checks:
         return state_fault(Phrase.NOT_CROSS_CHECKED(data.unit), Phrase.CROSS_CHECKED(data.unit))
     score = _score(data)
@@ -89,7 +76,7 @@ def _score(review: s.ScoreReviewedV2) -> Score:
     return Score(review.criterion, "review", review.points, review.value)
 
 
-def validate_points_deducted_event(data: s.PointsDeducted, context: CycleContext) -> Judgement:
+def decide_points_deducted(data: s.PointsDeducted, context: CycleContext) -> Judgement:
     """
     Validate the authority's deduction of points from a unit.
 
@@ -100,12 +87,12 @@ def validate_points_deducted_event(data: s.PointsDeducted, context: CycleContext
         context, data.unit
     ):
         return refusal
-    if context.shared_cycle_state.rulebook is None:
+    if context.frame.rulebook is None:
         return state_fault(Phrase.NO_RULEBOOK, Phrase.RULEBOOK)
     if (data.unit, data.deduction) in context.cycle.deductions:
         return Refused(Code.ALREADY_DONE, {"what": Phrase.DEDUCTION_OF(data.deduction, data.unit)})
     step, others = (
-        context.shared_cycle_state.rulebook.scoring.step,
+        context.frame.rulebook.scoring.step,
         context.cycle.adjusted_points(data.unit, "minus", context.version),
     )
     return check_adjusted_points(
@@ -133,7 +120,7 @@ def available_approval_actions(context: CycleContext) -> Iterator[Offer]:
         approved = s.BonusApproved(unit=unit, adjustment=name, points=bonus.points)
         yield Offer(
             approved,
-            context.shared_cycle_state.subject,
+            context.frame.subject,
             frozenset(),
             is_required=context.event.unit is not None,
         )
@@ -143,8 +130,8 @@ def available_review_actions(context: CycleContext) -> Iterator[Offer]:
     """Yield the authority's actions to review a criterion and to deduct points; the user chooses the unit."""
     cycle, rulebook, subject = (
         context.cycle,
-        context.shared_cycle_state.rulebook,
-        context.shared_cycle_state.subject,
+        context.frame.rulebook,
+        context.frame.subject,
     )
     if rulebook is None:
         return
@@ -217,9 +204,12 @@ def _authority_actions(context: CycleContext) -> Iterator[Offer]:
     yield from available_review_actions(context)
 
 
-TOPIC: Final = Topic[_Events](
-    get_args(_Events),
-    decide=_decide,
+TOPIC: Final = Topic[EventData](
+    rules={
+        s.BonusApproved: decide_bonus_approved,
+        s.ScoreReviewedV2: decide_score_reviewed,
+        s.PointsDeducted: decide_points_deducted,
+    },
     evolve=_evolve,
     check_withdrawable=_check_withdrawable,
     undo=_undo,

@@ -29,7 +29,7 @@ from thidua.refusals.fact_steps import Phrase
 
 def verified_scores(context: CycleContext, unit: str) -> dict[str, Score]:
     """Return the score of *unit* that counts for each criterion; there is none until the cluster has scored it."""
-    frame = context.shared_cycle_state
+    frame = context.frame
     if frame.rulebook is None or unit not in context.cycle.checks:
         return {}
     deadlines = deadlines_in_force(context.registry, frame)
@@ -57,7 +57,7 @@ def check_unit_can_be_scored(context: CycleContext, unit: str) -> Refused | None
 
 def check_unit_can_score_itself(context: CycleContext, unit: str) -> Refused | None:
     """Refuse a unit's own sheet or claim like any other score. Where agreed scores need no registration, these need none either."""
-    regulation = regulation_in_force(context.registry, context.shared_cycle_state)
+    regulation = regulation_in_force(context.registry, context.frame)
     if regulation is not None and regulation.agreed_scores:
         return check_scoring_open(context) or check_membership(context, unit)
     return check_unit_can_be_scored(context, unit)

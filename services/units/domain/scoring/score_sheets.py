@@ -50,9 +50,7 @@ class State(SharedState):
     sheets: Mapping[str, Mapping[str, u.Mark]] = field(default_factory=dict)
 
 
-def validate_score_sheet_submitted_event(
-    data: u.ScoreSheetSubmittedV3, context: CycleContext
-) -> Judgement:
+def decide_score_sheet_submitted(data: u.ScoreSheetSubmittedV3, context: CycleContext) -> Judgement:
     """
     Validate a score sheet: it must score every criterion once and cite the required evidence.
 
@@ -69,7 +67,7 @@ def validate_score_sheet_submitted_event(
     )
     if is_final and (refusal := check_not_cross_checked(context, data.unit)):
         return refusal
-    rulebook = context.shared_cycle_state.rulebook
+    rulebook = context.frame.rulebook
     if rulebook is None or not _uses_current_scoring_table(context, data.rulebook):
         return Refused(
             Code.REFERENCE_UNKNOWN, {"what": Phrase.RULEBOOK_IN_FORCE, "given": str(data.rulebook)}
@@ -88,7 +86,7 @@ def _check_no_own_raise(
     is_own = (context.event.signer or context.event.source) == f"/units/{data.unit}"
     if not is_own or data.unit not in context.cycle.checking_teams:
         return None
-    deadlines = deadlines_in_force(context.registry, context.shared_cycle_state)
+    deadlines = deadlines_in_force(context.registry, context.frame)
     reporting = context.cycle.reporting(data.unit, deadlines, context.version)
     before, after = (
         points_of(
@@ -114,8 +112,8 @@ def _uses_current_scoring_table(context: CycleContext, version: int) -> bool:
     Before version 3 of the decision rules, only the current rulebook version qualifies.
     """
     current, named = (
-        context.shared_cycle_state.rulebook,
-        context.shared_cycle_state.rulebooks.get(version),
+        context.frame.rulebook,
+        context.frame.rulebooks.get(version),
     )
     if current is None or named is None:
         return False
@@ -197,7 +195,7 @@ def _available_score_sheet_actions(context: CycleContext, unit: str) -> Iterator
 
     It has the same deadline as the yearly report and is prefilled with the unit's current score sheet.
     """
-    rulebook = context.shared_cycle_state.rulebook
+    rulebook = context.frame.rulebook
     if rulebook is None:
         return
     current_sheet = context.cycle.sheets.get(unit)
@@ -212,9 +210,9 @@ def _available_score_sheet_actions(context: CycleContext, unit: str) -> Iterator
     )
     yield Offer(
         u.ScoreSheetSubmittedV3(unit=unit, rulebook=rulebook.version, marks=tuple(marks)),
-        context.shared_cycle_state.subject,
+        context.frame.subject,
         frozenset({"marks"}),
-        report_deadline(context.registry, context.shared_cycle_state, "yearly"),
+        report_deadline(context.registry, context.frame, "yearly"),
         is_required=has_cycle_year_started(context)
         and current_sheet is None
         and unit not in context.cycle.checks,
@@ -240,8 +238,7 @@ def _prefilled_self_score(context: CycleContext, unit: str, line: CriterionV3) -
 
 
 TOPIC: Final = Topic[u.ScoreSheetSubmittedV3](
-    (u.ScoreSheetSubmittedV3,),
-    decide=validate_score_sheet_submitted_event,
+    rules={u.ScoreSheetSubmittedV3: decide_score_sheet_submitted},
     evolve=_evolve,
     check_withdrawable=_check_withdrawable,
     undo=_undo,

@@ -49,7 +49,7 @@ def rank(
 
 def ranking_by_facts(context: CycleContext) -> u.RankingConsolidatedV3 | None:
     """Return the ranking that the facts in force give from judge version 4, or ``None`` without a rulebook."""
-    rulebook = context.shared_cycle_state.rulebook
+    rulebook = context.frame.rulebook
     if rulebook is None:
         return None
     return rank(context, rulebook, entrants_by_facts(context.registry, context.cycle))

@@ -76,7 +76,7 @@ def test_a_year_is_read_when_it_is_asked_for_and_once(engine, archive, log, monk
         monkeypatch.setattr(module, "recorded_event", counted)
 
     known = LiveLedger(archive, engine=engine, far=1).latest_snapshot()
-    assert known.shared_cycle_state("BVHTTDL/BGPB/2021").opened
+    assert known.frame("BVHTTDL/BGPB/2021").opened
     assert not reports
 
     for fold in known.folds.values():

@@ -21,5 +21,5 @@ def test_the_seed_year_tried_event_by_event_is_judged_as_it_was() -> None:
         )
         assert (tried.refused and tried.refused.code) == line.expect, line
         ledger = tried.ledger
-    assert ledger.shared_cycle_state("BVHTTDL/BGPB/2021").chair.unit == "LCA"
-    assert ledger.shared_cycle_state("BVHTTDL/BGPB/2021").deputy.unit == "HGI"
+    assert ledger.frame("BVHTTDL/BGPB/2021").chair.unit == "LCA"
+    assert ledger.frame("BVHTTDL/BGPB/2021").deputy.unit == "HGI"

@@ -24,10 +24,10 @@ if TYPE_CHECKING:
 
 def awaits_next_year(ledger: Ledger, cycle: str) -> bool:
     """Return whether a cycle's conference is convened or in session while the following year is not open."""
-    frame = ledger.shared_cycle_state(cycle)
+    frame = ledger.frame(cycle)
     if frame.closed or not ballots.has_unclosed_conference(ledger.ballots, cycle):
         return False
-    return not ledger.shared_cycle_state(next_year(cycle, frame.year + 1)).opened
+    return not ledger.frame(next_year(cycle, frame.year + 1)).opened
 
 
 def year_opening_step(screen: Screen) -> Step:

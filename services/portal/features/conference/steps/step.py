@@ -83,9 +83,7 @@ class Screen:
             self.year.create_unedited()
         self.t = self.year.t
         self.authority = self.year.frame.authority
-        self.next_year = request.ledger.shared_cycle_state(
-            next_year(cycle, self.year.frame.year + 1)
-        )
+        self.next_year = request.ledger.frame(next_year(cycle, self.year.frame.year + 1))
         self.state = state or ballots.YearEndState(request.ledger.ballots, cycle, request.now)
         self.conference = self.state.conference or ballots.Conference(
             self.state.unused_name("hoi-nghi")
