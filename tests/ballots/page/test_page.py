@@ -14,6 +14,7 @@ from tests.ballots.page.test_script import CHANGES
 from tests.shared.browser.axe import barriers
 from tests.shared.browser.door import sealed
 from tests.shared.browser.legible import legible
+from tests.shared.browser.password_fields import savable_fields
 from tests.shared.browser.sign_in_codes import code_of, signing_key
 from tests.shared.voting.making import appoint, chance
 from thidua.refusals import Code, problem
@@ -545,6 +546,7 @@ def test_a_unit_votes_with_a_key_under_a_passphrase(page: Page, tmp_path: Path) 
         page.locator("#key").set_input_files(path)
         expect(page.locator("#key-words")).to_be_visible()
         page.locator("#key-words").fill("ba từ dễ nhớ")
+        assert savable_fields(page) == ["key-code"]
         page.locator("#send").click()
         expect(page.locator("#key-wrong")).not_to_be_empty()
         assert "Sai câu mật khẩu" in page.locator("#key-wrong").inner_text()

@@ -120,6 +120,7 @@ class Person:
     def _open_key(self) -> None:
         self.page.goto(f"{self.site}{ROOT}/khoa")
         expect(self.page.locator("#ready")).to_have_js_property("hidden", True)
+        self.page.locator("#by-file summary").click()
         self.page.locator("#file-key").set_input_files(self.key)
         self.page.locator("#file-words").fill(PASSPHRASE)
         self.page.locator("#file [type=submit]").click()

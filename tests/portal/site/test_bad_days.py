@@ -78,7 +78,7 @@ def fills_in(page: Page) -> None:
 
 def opens_key(page: Page, desk: OpenDesk, unit: str) -> None:
     """Open the unit's key on the page where something is to be signed."""
-    expect(page.locator("#file-key")).to_be_visible()
+    expect(page.locator("#by-file")).to_be_visible()
     page.locator("#file-key").set_input_files(desk.keys / f"{unit}.pem")
     page.locator("#file-words").fill(WORDS)
     page.locator("#file [type=submit]").first.click()
@@ -269,7 +269,7 @@ def test_a_key_is_opened_as_soon_as_the_line_is_back(page: Page, desk: OpenDesk)
     click_on(page, "Kiểm tra và xem lại")
     expect(page.locator("#key")).not_to_be_empty()
 
-    expect(page.locator("#file-key")).to_be_visible()
+    expect(page.locator("#by-file")).to_be_visible()
     with losing(page, "dang-nhap/khoa/"):
         page.locator("#file-key").set_input_files(desk.keys / "LSN.pem")
         page.locator("#file-words").fill(WORDS)

@@ -19,11 +19,13 @@ export function keyField(field, { keys: known, roll }) {
   const user = made("input", { type: "text", autocomplete: "username", value: "Sổ thi đua", "aria-label": "Tên / Name", hidden: "" });
   const units = made("select", { id: `${field}-unit`, "aria-label": "Đơn vị / Unit", hidden: "" });
   const open = made("span", { class: "hint", role: "status" });
-  const words = made("input", { id: `${field}-words`, type: "password", autocomplete: "current-password" });
+  // Without its mark (for Chrome) and its own user name (for Firefox), the passphrase would be saved over the sign-in code.
+  const otherUser = made("input", { type: "text", value: "Không phải mã đăng nhập", "aria-label": "Tên / Name", hidden: "" });
+  const words = made("input", { id: `${field}-words`, type: "password", autocomplete: "one-time-code" });
   const label = made("label", { for: `${field}-words`, hidden: "" }, ...both("Câu mật khẩu của tệp khóa", "The file's passphrase"));
   words.hidden = true;
   at(field).parentElement.prepend(open, user, codeLabel, code);
-  at(field).after(label, words, units);
+  at(field).after(otherUser, label, words, units);
   for (const input of [code, words]) input.addEventListener("input", () => mark(field));
   at(field).addEventListener("change", async () => {
     mark(field);

@@ -102,7 +102,6 @@ def test_a_code_is_saved_before_its_key_is_registered_and_awaits_confirmation_on
         expect(shared.get_by_text("Ai có mã này đều ký được")).to_be_visible()
         shared.emulate_media(media="screen")
         code = save_code(shared)
-        expect(shared.locator("#code-password")).to_have_value(code)
         shared.locator("#join [type=submit]").click()
         expect(shared.locator("#waiting")).to_be_visible()
         check_code = shared.locator("#check-code").inner_text()

@@ -12,6 +12,7 @@ import { looksLikeCode } from "./sign_in_code.js";
 import { office, origin, refreshSignIn, root, signIn, signOut } from "./signed_in.js";
 
 const CONFIRMATION_POLL_MS = 5000;
+const TYPED_GROUP = /[^\s\p{Pd}\p{Cf}.,]{1,6}/gu;
 const at = (id) => document.getElementById(id);
 const element = (name, given) => Object.assign(document.createElement(name), given);
 const isShort = (passphrase) => passphrase.normalize("NFC").length < SHORTEST;
@@ -60,6 +61,7 @@ export function attendOpening({ say, opened }) {
         if (wrong) return say(wrong, true);
         for (const form of at("closed").querySelectorAll("form")) form.reset();
         showFilePassphrase();
+        showCodeGroups();
         await signIn();
         if ((await keyState(root)).open === null) at("unconfirmed").focus();
         else await opened();
@@ -131,18 +133,31 @@ export function attendOpening({ say, opened }) {
 }
 
 function showFilePassphrase() {
-  for (const part of at("file").querySelectorAll("[data-needs-file]")) part.hidden = at("file-key").files.length === 0;
+  const hasFile = at("file-key").files.length > 0;
+  for (const part of at("file").querySelectorAll("[data-needs-file]")) part.hidden = !hasFile;
+  // Firefox restores the chosen file when the page is reloaded.
+  if (hasFile) at("by-file").open = true;
+}
+
+/** Show the code below its field. The field stays a password, because browsers write text fields to disk to restore their tabs. */
+function showCodeGroups() {
+  const input = at("sign-in-code");
+  const groups = at("show-code").checked ? [...input.value.matchAll(TYPED_GROUP)] : [];
+  at("shown-code").hidden = !at("show-code").checked;
+  at("code-groups").replaceChildren(...groups.map(({ 0: digits, index }) => {
+    const select = () => {
+      input.focus();
+      input.setSelectionRange(index, index + digits.length);
+    };
+    return element("button", { type: "button", textContent: digits, onclick: select });
+  }));
 }
 
 function attendFields() {
   at("file-key").addEventListener("change", showFilePassphrase);
   showFilePassphrase();
-  at("show-code").addEventListener("change", ({ target }) => {
-    at("sign-in-code").type = target.checked ? "text" : "password";
-  });
-  at("by-code").addEventListener("reset", () => {
-    at("sign-in-code").type = "password";
-  });
+  at("by-code").addEventListener("input", showCodeGroups);
+  showCodeGroups();
   at("code-words").form.addEventListener("submit", (event) => {
     event.preventDefault();
     at("by-code").querySelector("[type=submit]").click();

@@ -24,9 +24,7 @@ export function askOwnCode(isOwn) {
 /** Name the code's holder on its sheet, in its file and for a password manager. */
 export function nameCode(holder) {
   // The time keeps a password manager from overwriting a code that is still needed.
-  const name = `${holder}, ${momentOf(Date.now())}`;
-  at("code-holder").textContent = name;
-  at("code-user").value = name;
+  at("code-holder").textContent = `${holder}, ${momentOf(Date.now())}`;
   const lines = [...at("code-sheet").children].map((line) => line.textContent.trim());
   at("save-code").href = URL.createObjectURL(new Blob(["\ufeff", lines.join("\r\n\r\n"), "\r\n"], { type: "text/plain;charset=utf-8" }));
 }
@@ -60,16 +58,22 @@ export async function chosenCode(count) {
 /** Return the fields with which an event registers a derived key as `kid`. */
 export const keyFields = async (key, kid) => ({ alg: key.alg, spki: key.spki, proof: await possession(origin, { ...key, kid }) });
 
+/** Offer the new code for saving. Until it has a key, the fields stay empty, because a manager would save a code that opens nothing. */
+function offerToPasswordManager() {
+  const id = at("code-holder").textContent;
+  at("code-user").value = id;
+  at("code-password").value = code;
+  // Chrome may ignore a password field that a script has filled.
+  if (globalThis.PasswordCredential) navigator.credentials.store(new globalThis.PasswordCredential({ id, password: code })).catch(() => {});
+}
+
 /** Wait until the pages, which lag behind the log, know the key `spki`; then sign in with its code and clear the form. */
 export async function finishCode(chosen, spki, isSamePerson) {
   while ((await registrationsOf(spki, sayWaiting)).length === 0) await new Promise((resolve) => setTimeout(resolve, POLL_MS));
   const found = await findKeys(chosen.code, sayWaiting);
   const isNew = chosen.code === code;
   await signInWithCode(found, { passphrase: isNew ? at("device-words").value : "", isSamePerson });
-  if (isNew && globalThis.PasswordCredential) {
-    // Chrome may ignore a password field that a script has filled.
-    navigator.credentials.store(new globalThis.PasswordCredential({ id: at("code-user").value, password: code })).catch(() => {});
-  }
+  if (isNew) offerToPasswordManager();
   URL.revokeObjectURL(at("save-code").href);
   at("code-form").closest("form").hidden = true;
   at("code-form").remove();
@@ -77,7 +81,6 @@ export async function finishCode(chosen, spki, isSamePerson) {
 }
 
 at("code-text").textContent = code.replaceAll("-", " ");
-at("code-password").value = code;
 at("code-address").textContent = `${location.origin}/ban-lam-viec/khoa`;
 at("save-code").addEventListener("click", () => markSaved());
 at("print-code").addEventListener("click", () => print());

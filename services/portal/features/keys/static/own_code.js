@@ -8,6 +8,13 @@ import { looksLikeCode } from "./sign_in_code.js";
 
 export const sayWaiting = (text) => tell("outcome", text, text !== "");
 
+// A password manager may fill in the code, but must not save what is typed: a passphrase, or a code that is being replaced.
+for (const input of document.querySelectorAll("[data-fill-only]")) {
+  const mark = () => input.setAttribute("autocomplete", input.value === "" ? "current-password" : "one-time-code");
+  input.addEventListener("input", mark);
+  mark();
+}
+
 /** Return the ids of the stored codes that may be the user's: if she signed in with codes, only those. */
 async function ownCopies() {
   const { held, kept } = await keyState(root);
