@@ -546,7 +546,7 @@ def test_a_unit_votes_with_a_key_under_a_passphrase(page: Page, tmp_path: Path) 
         page.locator("#key").set_input_files(path)
         expect(page.locator("#key-words")).to_be_visible()
         page.locator("#key-words").fill("ba từ dễ nhớ")
-        assert savable_fields(page) == ["key-code"]
+        assert savable_fields(page) == ["key-code", "check-key-code"]
         page.locator("#send").click()
         expect(page.locator("#key-wrong")).not_to_be_empty()
         assert "Sai câu mật khẩu" in page.locator("#key-wrong").inner_text()

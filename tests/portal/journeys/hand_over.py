@@ -125,7 +125,7 @@ def hand_over_by_secretary(
     if sign_in_code is None:
         chair.press(chair_page.locator("#save-code"))
     else:
-        chair_page.locator("#own-code input").fill(sign_in_code)
+        chair_page.locator("#own-code-text").fill(sign_in_code)
     chair.press(chair_page.locator("#join [type=submit]"))
     chair.signatures += 1
     expect(chair_page.locator("#waiting")).to_be_visible()
