@@ -13,7 +13,12 @@ from sqlalchemy.exc import OperationalError
 
 from services.reporting.log_process import LogConnections, LogConsumerProcess, engine_from_settings
 from services.reporting.metrics import ProjectorMetrics
-from services.reporting.projector import Backlog, DatabaseUnavailableError, Projector, follow_log
+from services.reporting.projector import (
+    Backlog,
+    DatabaseUnavailableError,
+    Projector,
+    follow_entries,
+)
 from services.reporting.settings import ArchiveReaderSettings
 from services.reporting.trimmed_entries import project_trimmed_entries
 
@@ -38,20 +43,20 @@ DATABASE_RETRY_SECONDS: Final = 0.5
 def create_projector(settings: ArchiveReaderSettings | None = None) -> FastAPI:
     """Create the app of the standalone process that builds the read models. It reads the archive and has no signing key."""
     settings = settings or ArchiveReaderSettings.from_environment()
-    side = LogConnections.from_settings(settings, "projector")
+    redis = LogConnections.from_settings(settings, "projector")
     engine, metrics = engine_from_settings(settings), ProjectorMetrics()
-    projecting = connect_projector(side, engine, settings.archive_dir, metrics)
-    return LogConsumerProcess("projector", side, engine, (projecting,), metrics).create_app()
+    projecting = connect_projector(redis, engine, settings.archive_dir, metrics)
+    return LogConsumerProcess("projector", redis, engine, (projecting,), metrics).create_app()
 
 
 def connect_projector(
-    side: LogConnections, engine: Engine, archive_dir: Path, metrics: ProjectorMetrics
+    redis: LogConnections, engine: Engine, archive_dir: Path, metrics: ProjectorMetrics
 ) -> ProjectorComponent:
     """Subscribe the projector to the log. It writes no stream, only the read models in the database *engine*."""
-    broker: RedisBroker = side.broker
-    projector, spans = Projector(engine), side.tracer_for_step("project")
-    entries = follow_log(broker, side.names.log, projector.apply, projector, metrics, spans)
-    return ProjectorComponent(projector, entries, side.log, engine, archive_dir, metrics)
+    broker: RedisBroker = redis.broker
+    projector, spans = Projector(engine), redis.tracer_for_step("project")
+    entries = follow_entries(broker, redis.names.log, projector.apply, projector, metrics, spans)
+    return ProjectorComponent(projector, entries, redis.log, engine, archive_dir, metrics)
 
 
 @dataclass

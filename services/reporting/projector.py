@@ -258,7 +258,7 @@ class Backlog:
         return f"the read models have followed to position {position} of {self.until}"
 
 
-def follow_log(
+def follow_entries(
     broker: RedisBroker,
     stream: str,
     handler: Callable[[list[tuple[int, bytes]]], object],

@@ -53,7 +53,7 @@ async def test_what_is_written_to_the_log_is_projected_and_sealed_and_a_wiped_lo
     for position, raw in year.raw[:60]:
         await client.xadd(names.log, {"e": raw}, id=f"{position}-0")
     broker = new_broker(redis_url, "reporting")
-    projecting = following.follow_log(broker, names.log, projector.apply, projector)
+    projecting = following.follow_entries(broker, names.log, projector.apply, projector)
     sealing = sealing_in(tmp_path, broker, log, {"the projector": lambda: projector.position})
     await sealing.try_become_writer()
     for follower in (projecting, sealing.follower):

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from importlib import import_module
 from pathlib import Path
 
 import pytest
@@ -11,6 +10,7 @@ import pytest
 from services.__main__ import PORTS
 from services.door.evidence import announcer
 from services.tools.runtime.factories import FACTORIES
+from tests.docs.service_readmes import readme_text
 from thidua.contracts.base import DerivedEventData
 from thidua.contracts.registry import CONTRACTS
 
@@ -42,16 +42,10 @@ def own_events(service: str, *, derived: bool) -> set[str]:
 
 
 @EACH_JUDGE
-def test_a_readme_lists_the_events_that_its_service_decides(service: str) -> None:
+def test_a_readme_lists_the_events_that_its_service_consumes(service: str) -> None:
+    assert readme(service) == readme_text(service), "run make golden"
     listed = set(EVENT.findall(section(service, "From its inbox")))
     assert listed == own_events(service, derived=False)
-
-
-@EACH_JUDGE
-def test_a_readme_lists_the_other_services_events_that_its_judge_reads(service: str) -> None:
-    parsed = import_module(f"services.{service}.domain").JUDGE.parsed_event_types
-    listed = set(EVENT.findall(section(service, "From the log")))
-    assert listed == {kind.word() for kind in parsed if f".{service}." not in kind.TYPE}
 
 
 @EACH_JUDGE

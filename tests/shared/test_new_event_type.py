@@ -11,10 +11,12 @@ from pathlib import Path
 
 import pytest
 
+from tests.rules.mistakes.years import EXTENDED, PLAYED_FROM_EXAMPLE, year_named
 from tests.shared.contracts.schemas import GOLDEN
 from thidua.contracts import CONTRACTS, SERVICES, EventData, event_of
 from thidua.contracts.base import DerivedEventData
 from thidua.contracts.remedies import REMEDIES, NoRemedy
+from thidua.deciding.judge_versions import CHANGES, NEWEST
 from thidua.words.events import EVENTS, event_name
 
 ROOT = Path(__file__).parents[2]
@@ -35,12 +37,53 @@ def judged(service: str) -> tuple[type[EventData], ...]:
     return (*own, *module.TOPIC_OF, *getattr(module, "REGISTRY_TOPIC_OF", ()))
 
 
-@pytest.mark.parametrize("service", SERVICES)
-def test_every_event_type_is_judged(service: str) -> None:
-    place = f"services/{service}/domain/judge.py"
-    newest = {event_of(name) for name, one in CONTRACTS.items() if one.service == service}
-    missing = [kind for kind in newest if kind and not issubclass(kind, judged(service))]
-    assert [f"{place}: {kind.__name__}" for kind in missing] == []
+def declared_types():
+    """Yield every class with a wire name in the topics' modules, whether or not it is registered."""
+    for path in sorted((ROOT / "shared/thidua/contracts/_topics").glob("*.py")):
+        module = import_module(f"thidua.contracts._topics.{path.stem}")
+        kinds = (kind for kind in vars(module).values() if inspect.isclass(kind))
+        yield from (kind for kind in kinds if issubclass(kind, EventData) and "TYPE" in vars(kind))
+
+
+def lacks_of(kind):
+    """Yield each file that lacks something for an event type, with what that is."""
+    service = kind.TYPE.split(".")[1]
+    if kind.TYPE not in CONTRACTS:
+        yield f"shared/thidua/contracts/{service}.py: its export, and its place in the union"
+        return
+    if not (GOLDEN / f"{kind.TYPE}.json").exists():
+        yield f"tests/shared/contracts/golden/{kind.TYPE}.json: an example"
+    elif kind in PLAYED_FROM_EXAMPLE and (fault := fault_in_playing(kind)):
+        yield f"tests/shared/contracts/golden/{kind.TYPE}.json: an example that its year records: {fault}"
+    if kind is not event_of(kind.TYPE):
+        return
+    if not issubclass(kind, judged(service)):
+        yield f"services/{service}/domain/: a row in the rules of its topic"
+    if issubclass(kind, DerivedEventData) == (kind in REMEDIES):
+        yield f"{kind.__module__}: a remedy in _about, unless the service generates the event"
+    if f"`{kind.word()}`" not in (ROOT / "services" / service / "README.md").read_text("utf-8"):
+        yield f"services/{service}/README.md: run make golden, or add a generated event to Emits"
+    if kind.SINCE == NEWEST:
+        if not any(kind.word() in change.en for change in CHANGES[NEWEST]):
+            yield "shared/thidua/deciding/judge_versions.py: a change whose English names the type"
+        if f"`{kind.word()}`" not in (ROOT / "docs/rules.md").read_text("utf-8"):
+            yield "docs/rules.md: a sentence that names the type"
+
+
+def fault_in_playing(kind):
+    for year in map(year_named, EXTENDED):
+        if any(type(step.data) is kind for step in year.steps):
+            try:
+                year.play()
+            except (AssertionError, KeyError) as error:
+                return repr(error)
+            return None
+    return "no extended year has its subject"
+
+
+def test_no_event_type_lacks_anything():
+    kinds = {*declared_types(), *(contract.data for contract in CONTRACTS.values())}
+    assert sorted(f"{kind.__name__}: {lack}" for kind in kinds for lack in lacks_of(kind)) == []
 
 
 @pytest.mark.parametrize("service", SERVICES)
@@ -57,14 +100,6 @@ def test_every_rule_takes_its_event_type_and_is_named_after_it(service):
             assert rule.__name__ == f"decide_{kind.word().replace('-', '_')}"
 
 
-def test_every_event_type_that_people_publish_has_a_remedy_or_a_reason_for_having_none() -> None:
-    published = {
-        kind for kind in map(event_of, CONTRACTS) if not issubclass(kind, DerivedEventData)
-    }
-    mismatched = published.symmetric_difference(REMEDIES)
-    assert [f"{kind.__module__}: {kind.__name__}._about" for kind in mismatched] == []
-
-
 def test_every_remedy_has_a_way_a_key_of_real_fields_and_texts_in_both_languages() -> None:
     for kind, remedy in REMEDIES.items():
         if isinstance(remedy, NoRemedy):
@@ -75,11 +110,6 @@ def test_every_remedy_has_a_way_a_key_of_real_fields_and_texts_in_both_languages
             assert set(remedy.key) <= kind.model_fields.keys(), kind
             assert set(remedy.superseded_by) <= REMEDIES.keys(), kind
         assert all(vi.strip() and en.strip() and vi != en for vi, en in texts), kind
-
-
-def test_every_event_type_has_its_golden_example() -> None:
-    examples = [GOLDEN / f"{wire_type}.json" for wire_type in CONTRACTS]
-    assert [str(path.relative_to(ROOT)) for path in examples if not path.exists()] == []
 
 
 def test_every_event_type_has_its_words_made_of_its_own_members() -> None:

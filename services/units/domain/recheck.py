@@ -21,7 +21,7 @@ from thidua.contracts import units as u
 from thidua.contracts.base import next_year
 from thidua.deciding import DerivedEvent, View
 from thidua.deciding._rule_versions import RANKING_LISTS_EVERY_MEMBER_SINCE, RESULTS_RECOUNTED_SINCE
-from thidua.deciding._topic import derived_events
+from thidua.deciding._topic import only_generated
 from thidua.deciding.evolve import evolve_registry
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import NOTHING, hypothetical_event
@@ -256,7 +256,7 @@ def _evolve(cycle: Cycle, event: Event) -> Cycle:
 
 
 TOPIC: Final = Topic[u.RankingRechecked](
-    rules=derived_events(u.RankingRechecked),
+    rules=only_generated(u.RankingRechecked),
     evolve=_evolve,
     follows=(
         u.RankingConsolidatedV3,

@@ -28,6 +28,12 @@ class About:
     en: str
     remedy: Remedy | NoRemedy | None = None
     """How a mistake is put right. Only an event that a service generates has none."""
+    dated_after: tuple[type[EventData], ...] = ()
+    """
+    The types about the same unit, conference or other item, before which this one cannot be dated when it is entered from paper.
+
+    Set-up events, plans and grants have none, so that a past year can be entered today. The judges read it, so a released type's never changes.
+    """
     mending: Bilingual | None = None
     """The form's note on correcting the event, where the general note would mislead."""
     document: Bilingual | None = None

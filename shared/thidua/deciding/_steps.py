@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
+from thidua.contracts._declared import ABOUT, BY_WORD
 from thidua.contracts.remedies import identifying_fields, withdrawn_event_data
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.frozen import omit
@@ -23,41 +24,18 @@ StepKey = tuple[str, tuple[tuple[str, str], ...]]
 """The short name of an event type, and the names and values of its identifying fields."""
 
 _SCORES: Final = ("cross-check-recorded", "scores-agreed")
-_OPENING: Final = ("conference-opened",)
 DEPENDS_ON: Final[Mapping[str, tuple[str, ...]]] = {
-    "score-sheet-submitted": ("participation-registered",),
-    "cross-check-recorded": ("score-sheet-submitted",),
-    "score-protested": _SCORES,
-    "score-corrected": _SCORES,
-    "adjustment-protested": ("points-adjusted",),
-    "bonus-approved": ("points-adjusted",),
-    "protest-resolved": ("score-protested", "adjustment-protested"),
-    "scoring-closed": (*_SCORES, "protest-resolved"),
-    "attendance-recorded": _OPENING,
-    "scores-accepted": (*_OPENING, "ranking-consolidated"),
-    "ballot-opened": _OPENING,
-    "vote-recorded": _OPENING,
-    "title-agreed": _OPENING,
-    "ranking-approved": (*_OPENING, "ranking-consolidated"),
-    "minutes-issued": _OPENING,
-    "conference-closed": _OPENING,
-    "cluster-report-submitted": ("ranking-approved",),
-    "dossier-completed": ("dossier-submitted",),
-    "pledge-sent": ("pledge-signed",),
-    "example-adopted": ("example-reported",),
-    "shortcoming-mended": ("inspection-recorded",),
+    word: tuple(earlier.word() for earlier in ABOUT[kind.TYPE].dated_after)
+    for word, kind in BY_WORD.items()
+    if ABOUT[kind.TYPE].dated_after
 }
-"""
-The types of step that cannot be dated before others about the same unit, conference or other item.
-
-Set-up events, plans and grants are absent, so that a past year can be entered today.
-"""
 ABOUT_THE_YEAR: Final = frozenset(
     {"report-submitted", "period-reported", "score-sheet-submitted", *_SCORES, "scoring-closed"}
 )
 """The types of step that describe a year's work, and so cannot be dated before the year begins."""
 _CONFERENCE_ACTS: Final = frozenset(
-    {kind for kind, earlier in DEPENDS_ON.items() if _OPENING[0] in earlier} - {"minutes-issued"}
+    {kind for kind, earlier in DEPENDS_ON.items() if "conference-opened" in earlier}
+    - {"minutes-issued"}
     | {"proceedings-recorded", "tie-decided"}
 )
 """The types of step that a conference takes while it meets."""

@@ -74,7 +74,7 @@ class Topic(Generic[CycleT, ContextT, DataT]):
         return self.check_change(item, context) or self.check_withdrawable(item, context)
 
 
-def derived_events(*kinds: type[DataT]) -> dict[type[DataT], Callable[[DataT, object], Refused]]:
+def only_generated(*kinds: type[DataT]) -> dict[type[DataT], Callable[[DataT, object], Refused]]:
     """Return the rules of event types that only the service itself may generate, which refuse every publisher."""
     return dict.fromkeys(kinds, lambda data, _context: role_required(data.ROLES, frozenset()))
 

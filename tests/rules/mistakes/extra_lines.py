@@ -1,4 +1,8 @@
-"""Lines that the tests add to a shipped year, so that every correctable event type occurs in some year."""
+"""
+Lines that the tests add to a shipped year, so that every correctable event type occurs in some year.
+
+A new type needs none: its golden example is played in the year that it names.
+"""
 
 from __future__ import annotations
 
@@ -122,9 +126,7 @@ EXTRA_LINES: Final[dict[str, list[tuple[Any, ...]]]] = {
     "khoi-xa": [
         ("2024-11-28 08:00", "XA1", classes.UnitClassed, {"unit": "XA3", "unit_class": "Hoàn thành nhiệm vụ"} | _REASON),
     ],
-    "border-2020": [
-        ("2020-11-21 09:12", "CBG", b.CountDisputed, {"ballot": "phieu-1", "count": 1, "member": "uy-vien-2"} | _REASON),
-    ],
+    "border-2020": [],
 }
 """For each extended year: the local time, publisher, type and fields of each line, and its subject if not the usual one."""
 # fmt: on

@@ -11,9 +11,13 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 import services.tools.scenarios
 from services.tools.scenarios.format import read_scenario
 from tests.rules.mistakes.extra_lines import EXTRA_FIELDS, EXTRA_LINES
+from tests.shared.contracts.schemas import GOLDEN
 from tests.system.together import Together
 from thidua.clock import to_ms
+from thidua.contracts.ballots import CountDisputed
+from thidua.contracts.envelope import read_envelope
 from thidua.contracts.registry import CONTRACTS, upcast
+from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.deciding import Recorded
 from thidua.deciding.genesis import Founding, founding_events
 from thidua.deciding.judge_versions import NEWEST
@@ -30,6 +34,16 @@ FOLDER: Final = Path(services.tools.scenarios.__file__).parent
 SHIPPED: Final = tuple(sorted(path.stem for path in FOLDER.glob("*.jsonl")))
 EXTENDED: Final = tuple(f"{name}+" for name in EXTRA_LINES)
 """The names of the shipped years with extra lines, for the event types that no shipped year contains."""
+_EXAMPLES_PLAYED_SINCE: Final = 8
+PLAYED_FROM_EXAMPLE: Final = (
+    CountDisputed,
+    *(
+        kind
+        for kind, remedy in REMEDIES.items()
+        if isinstance(remedy, Remedy) and kind.SINCE >= _EXAMPLES_PLAYED_SINCE
+    ),
+)
+"""The correctable types whose golden example is also their extra line. Older examples fit no shipped year."""
 
 
 class Step(NamedTuple):
@@ -157,7 +171,16 @@ def year_named(name: str) -> Year:
                     local(at), source(publisher), next(iter(subject), default), _parse(kind, fields)
                 )
             )
+        steps += (step for step in _example_steps() if step.subject.startswith(authority))
     return Year(name, scenario, tuple(sorted(steps, key=lambda step: step.at)))
+
+
+def _example_steps():
+    for kind in PLAYED_FROM_EXAMPLE:
+        path = GOLDEN / f"{kind.TYPE}.json"
+        if path.exists():
+            example = read_envelope(path.read_bytes())
+            yield Step(example.time, example.source, example.subject, example.data, kind.SINCE)
 
 
 def _merged(fields: dict[str, Any], update: dict[str, Any]) -> dict[str, Any]:

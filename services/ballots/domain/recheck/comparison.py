@@ -19,7 +19,7 @@ from services.ballots.domain.recheck.recount import Recount, recount_agreement, 
 from services.ballots.domain.topic import Topic
 from thidua.contracts import ballots as b
 from thidua.deciding import DerivedEvent, View
-from thidua.deciding._topic import derived_events
+from thidua.deciding._topic import only_generated
 from thidua.deciding.offers import NOTHING, hypothetical_event
 
 if TYPE_CHECKING:
@@ -178,7 +178,7 @@ def _version_at(view: View[Cycle], subject: str, rx: datetime) -> int:
 
 
 TOPIC: Final = Topic[b.ResultRechecked](
-    rules=derived_events(b.ResultRechecked),
+    rules=only_generated(b.ResultRechecked),
     evolve=circumstances.evolve,
     follows=circumstances.FOLLOWED,
 )

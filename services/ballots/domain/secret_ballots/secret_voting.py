@@ -22,7 +22,7 @@ from thidua.contracts import Event
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
-from thidua.deciding._topic import derived_events
+from thidua.deciding._topic import only_generated
 from thidua.deciding.offers import Offer
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
@@ -294,7 +294,7 @@ TOPIC: Final = Topic[Events](
         s.CredentialRegistered: decide_credential_registered,
         s.SecretVoteCast: decide_secret_vote_cast,
         s.TrackerChecked: decide_tracker_checked,
-        **derived_events(s.ElectionOpened, s.TallyEncrypted),
+        **only_generated(s.ElectionOpened, s.TallyEncrypted),
     },
     evolve=evolve,
     member_actions=member_actions,

@@ -31,7 +31,7 @@ from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding._topic import derived_events
+from thidua.deciding._topic import only_generated
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua.voting.canonical import written
@@ -296,7 +296,7 @@ TOPIC: Final = Topic[EventData](
         s.TrusteeDrillPassed: decide_trustee_drill_passed,
         s.PartiallyDecrypted: decide_partially_decrypted,
         s.KeyShareDestroyed: decide_key_share_destroyed,
-        **derived_events(s.ElectionFixed, s.ResultPublished),
+        **only_generated(s.ElectionFixed, s.ResultPublished),
     },
     evolve=evolve,
 )

@@ -45,7 +45,7 @@ from thidua.deciding._rule_versions import (
     OTHER_UNITS_BALLOT_NOT_VOIDED_SINCE,
     QUORATE_BALLOT_NOT_VOIDED_SINCE,
 )
-from thidua.deciding._topic import derived_events
+from thidua.deciding._topic import only_generated
 from thidua.deciding.frozen import replace
 from thidua.deciding.registry import heirs
 from thidua.refusals import Code
@@ -358,7 +358,7 @@ TOPIC: Final = Topic[Events](
         b.BallotVoided: decide_ballot_voided,
         b.TieDecided: decide_tie_decided,
         b.TitleAgreed: decide_title_agreed,
-        **derived_events(
+        **only_generated(
             b.RollFrozen,
             b.BallotClosed,
             b.OutcomeDecided,

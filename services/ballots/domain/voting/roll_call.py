@@ -62,7 +62,7 @@ def decide_vote_cast_or_corrected(
     unit = context.event.unit or ""
     conference = cycle.conferences.get(ballot.conference or "")
     if conference is None or context.version < ATTENDANCE_HISTORY_SINCE:
-        return _decide_vote_without_history(data, ballot, context, holders)
+        return _decide_by_current_attendance(data, ballot, context, holders)
     if unit not in ballot.roll or unit not in conference.attending | ballot.left:
         return Refused(Code.NOT_ON_ROLL, {"unit": unit})
     if refusal := check_vote_choices(data.marks, unit, ballot):
@@ -76,7 +76,7 @@ def decide_vote_cast_or_corrected(
     return Recorded(_close_if_all_voted(_apply_vote(ballot, data, unit), context, holders))
 
 
-def _decide_vote_without_history(
+def _decide_by_current_attendance(
     data: b.VoteCast | b.VoteCorrected,
     ballot: Ballot,
     context: EventContext,

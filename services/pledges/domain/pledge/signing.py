@@ -33,7 +33,7 @@ from thidua.deciding._rule_versions import (
     PLEDGE_SIGNED_LATE_SINCE,
     UNSENT_PLEDGE_IN_FORCE_SINCE,
 )
-from thidua.deciding._topic import derived_events
+from thidua.deciding._topic import only_generated
 from thidua.deciding.deadlines import missed_deadline_refusal
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import TEXT, Offer
@@ -382,7 +382,7 @@ TOPIC: Final = Topic[EventData](
         p.PledgeSigned: decide_pledge_signed_or_declined,
         p.PledgeDeclined: decide_pledge_signed_or_declined,
         p.PledgeSent: decide_pledge_sent,
-        **derived_events(
+        **only_generated(
             p.PledgeOpened, p.PledgeContinued, p.PledgeDiscontinued, p.PledgeConcluded
         ),
     },

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING, Any, Final
 from pydantic import ValidationError
 
 from services.portal.core.workspace.cells import YES
-from services.portal.core.workspace.draft import Change
 from services.portal.features.officers.hand_over import HandOver
+from services.portal.features.rulebook.set_up import SetUp, SetUpCells, seat_key
 from services.portal.features.workspace.routes import load_year_editor, plan_draft
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
@@ -26,8 +26,6 @@ _PASSES_ROLE: Final = "ban-giao/thu-ky"
 _OWN_UNIT: Final = "ban-giao/don-vi"
 _INVITATION: Final = "giay-moi"
 """The field in which the browser puts the public half of a one-time key. Every other field is a cell."""
-_CHAIR: Final = "lanh-dao/0"
-_RECORDER: Final = "quy-che/nhap-thay"
 
 
 class HandOverPlan:
@@ -38,12 +36,14 @@ class HandOverPlan:
     ) -> None:
         self.hand_over = HandOver(request, cycle)
         self._typed = typed
-        self.chair = typed.get(_CHAIR) or self.hand_over.chair
+        self.chair = typed.get(seat_key(0)) or self.hand_over.chair
         self.own_kid = request.ledger.signing_kid
-        self.year = load_year_editor(request, live, cycle, self._draft())
+        draft = self._set_up().draft({key: text for key, text in typed.items() if "/" in key})
+        self.year = load_year_editor(request, live, cycle, draft)
         self._declare_cells()
         self.planner = plan_draft(self.year).planner
         self.batch = self.planner.batch
+        self.tab = SetUpCells(self.year)
         self.year_cells = self._year_cells()
         self.has_key_offices = self.year.judge_version >= u.KeyOfficeNamed.SINCE
         self.is_inviting = False
@@ -55,19 +55,15 @@ class HandOverPlan:
     def is_complete(self) -> bool:
         return self.year.require(*self.planner.questions.values()) and not self.year.invalid_cells
 
-    def _draft(self) -> dict[str, Change]:
+    def _set_up(self) -> SetUp:
+        # The rulebook is the new chair's act, and nobody's role is carried over unasked.
         hand_over = self.hand_over
-        texts = {key: text for key, text in self._typed.items() if "/" in key}
-        if not hand_over.is_set_up:
-            # The rulebook is the new chair's act, and last year's recorder is not carried over unasked.
-            texts["quy-che/nhu-nam-truoc"] = ""
-            if not hand_over.frame.recording.recorders:
-                texts[_RECORDER] = ""
-            if not hand_over.officers:
-                texts = {_CHAIR: "", "lanh-dao/1": "", **texts}
-        if self.chair and texts.get(LETS_RECORD) == YES:
-            texts[_RECORDER] = self.chair
-        return {key: Change(text) for key, text in texts.items()}
+        return SetUp(
+            carries_rulebook=hand_over.is_set_up,
+            carries_recorder=hand_over.is_set_up or bool(hand_over.frame.recording.recorders),
+            carries_officers=hand_over.is_set_up or bool(hand_over.officers),
+            recorder=self.chair if self._typed.get(LETS_RECORD) == YES else None,
+        )
 
     def _declare_cells(self) -> None:
         t = self.year.t
@@ -106,14 +102,14 @@ class HandOverPlan:
 
     def _year_cells(self) -> list[Cell]:
         """Return the cells of the Rules tab that the page asks for, including any that last year cannot supply."""
-        cells = self.year.cells
-        keys = [] if self.hand_over.is_set_up else ["quy-che/can-cu"]
-        if not cells[_CHAIR].lock_reason:
-            keys += [key for key in cells if key.rpartition("/")[0] == "lanh-dao"]
-            if not cells["quy-che/ngay"].recorded_text:
-                keys.append("quy-che/ngay")
-        keys += [key for key in self._typed if key in cells]
-        asked = {key: cells[key] for key in keys if not cells[key].lock_reason}
+        tab = self.tab
+        wanted = [] if self.hand_over.is_set_up else [tab.basis]
+        if not tab.chair.lock_reason:
+            wanted += tab.officers
+            if not tab.day.recorded_text:
+                wanted.append(tab.day)
+        wanted += [self.year.cells[key] for key in self._typed if key in self.year.cells]
+        asked = {cell.key: cell for cell in wanted if not cell.lock_reason}
         asked |= {cell.key: cell for cell in self.year.invalid_cells}
         on_tabs = (cell for key, cell in asked.items() if self.year.tab_of[key])
         return [*on_tabs, *self.planner.questions.values()]
@@ -162,13 +158,13 @@ class HandOverPlan:
     @property
     def offers_role(self) -> bool:
         """Whether a secretary holds the authority's key, and the chair is or can be set to another unit."""
-        can_name_chair = not self.year.cells[_CHAIR].lock_reason
+        can_name_chair = not self.tab.chair.lock_reason
         return self.hand_over.can_pass_role or (can_name_chair and bool(self.hand_over.key_holders))
 
     def _invite(self) -> None:
         year = self.year
         cell = self.passes_role
-        if not year.require(year.cells[_CHAIR]):
+        if not year.require(self.tab.chair):
             return
         try:
             invitation = u.InvitationIssued.model_validate_json(self._typed.get(_INVITATION, ""))

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.portal.core.workspace.editor import AUTHORITY, OFFICER
+from services.portal.features.rulebook.set_up import BASIS_KEY, DAY_KEY
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.deciding.registry import Frame, regulation_in_force
@@ -34,7 +35,7 @@ class Basis:
         is_set_up = self.regulation is not None and frame.opened
         self.is_starting = year.is_editing and not lock and not is_set_up
         self.document = year.cell(
-            "quy-che/can-cu",
+            BASIS_KEY,
             "line",
             t("Văn bản căn cứ (số, ngày)", "Legal basis (number and date)"),
             self.regulation and self.regulation.basis,
@@ -44,7 +45,7 @@ class Basis:
         )
         named = next(iter(year.recorded.all(b.OfficerCarriedOver)), None)
         self.day = year.cell(
-            "quy-che/ngay",
+            DAY_KEY,
             "day",
             t(
                 "Ngày thông qua quy chế, cử đơn vị đứng đầu",

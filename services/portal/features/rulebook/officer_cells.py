@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from services.portal.core.workspace.editor import AUTHORITY, SUGGESTION_PREFIX
 from services.portal.core.workspace.facts import Fact
+from services.portal.features.rulebook.set_up import RECORDER_KEY, seat_key
 from services.reporting.projections.conference.conferences import list_conferences
 from thidua.contracts import ballots as b
 from thidua.contracts.recording import RecordingEnded, RecordingGranted
@@ -102,7 +103,7 @@ def _seats(year: YearEditor, basis: Basis, *, suggests_former: bool) -> Iterator
     names = {unit: year.formatter.name(unit) for unit in year.members}
     for index, (office, unit, earlier) in enumerate(seats):
         old = year.recorded.find(b.OfficerCarriedOver, office=office, unit=unit)
-        lock, key = year.lock_reason(AUTHORITY), f"lanh-dao/{index}"
+        lock, key = year.lock_reason(AUTHORITY), seat_key(index)
         if unit and old is None:
             lock = lock or t(
                 "Do hội nghị năm trước bầu; sửa ở thẻ Hội nghị của năm đó.",
@@ -148,7 +149,7 @@ def _recorder_cell(year: YearEditor, basis: Basis) -> Cell:
         "Đơn vị được nhập thay các đơn vị khác, nếu có", "Unit that records for the others, if any"
     )
     return year.cell(
-        "quy-che/nhap-thay",
+        RECORDER_KEY,
         "choice",
         label,
         now,

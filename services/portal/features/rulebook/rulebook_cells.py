@@ -20,6 +20,7 @@ from services.portal.features.rulebook.further_rules import (
     with_share,
 )
 from services.portal.features.rulebook.item_cells import ItemCells
+from services.portal.features.rulebook.set_up import KEEPS_RULEBOOK_KEY
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Question, ScoringTableV5
 from thidua.words.codes import Word
@@ -71,7 +72,7 @@ class RulebookCells:
             )
             # Adopting the rulebook is the chair's act.
             suggested = (basis.is_starting and expects_chair) or None
-            self.reuse = cell("quy-che/nhu-nam-truoc", "yes", label, None, suggested=suggested)
+            self.reuse = cell(KEEPS_RULEBOOK_KEY, "yes", label, None, suggested=suggested)
         model = current or (last_year if self.reuse and self.reuse.value else None)
         self._rules: dict[str, Any] = (
             model.model_dump(exclude_none=True)

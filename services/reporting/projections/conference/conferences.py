@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, Literal
 
 from services.reporting.columns import (
     code_column,
@@ -289,7 +289,7 @@ class Conference:
     """
 
     conference: str
-    state: str
+    state: Literal["convened", "opened", "adjourned", "closed"]
     starts: str | None
     place: str | None
     agenda: list[str]

@@ -61,7 +61,7 @@ class Ballot:
     """
     The current state of a ballot.
 
-    ``state`` is ``open``, ``closed``, ``tallied``, ``decided`` or ``void``. ``votes`` is the number of yes
+    ``votes`` is the number of yes
     votes per nominee, and ``needed`` is the threshold in votes, computed from ``base``. ``seal_set`` and
     ``seal_broken`` are the times at which the paper ballot box was sealed and opened. Fields are empty until
     known. ``passed`` lists the nominees chosen by the votes and the ranking. ``tie`` describes a tie that
@@ -71,7 +71,7 @@ class Ballot:
     """
 
     ballot: str
-    state: str
+    state: Literal["open", "closed", "tallied", "decided", "void"]
     about: str
     mode: str
     conference: str | None

@@ -20,7 +20,7 @@ from thidua.contracts import EventData
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
-from thidua.deciding._topic import derived_events
+from thidua.deciding._topic import only_generated
 from thidua.deciding.evolve import evolve_registry
 from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import Unit
@@ -138,6 +138,6 @@ def available_unit_sharing_actions(
 TOPIC: Final = RegistryTopic[EventData](
     rules={
         u.UnitShared: decide_unit_shared,
-        **derived_events(u.UnitReferenced, u.UnitReferenceEnded),
+        **only_generated(u.UnitReferenced, u.UnitReferenceEnded),
     }
 )

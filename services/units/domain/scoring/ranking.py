@@ -39,7 +39,7 @@ from thidua.deciding._rule_versions import (
     SCORES_FIT_TABLE_AT_CLOSING_SINCE,
     UNCHANGED_RANKING_KEPT_SINCE,
 )
-from thidua.deciding._topic import derived_events
+from thidua.deciding._topic import only_generated
 from thidua.deciding.derived_events import fits_an_entry
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
@@ -329,7 +329,7 @@ TOPIC: Final = Topic[EventData](
     rules={
         u.ScoringClosed: decide_scoring_closed,
         u.ScoreCorrectedV4: decide_score_corrected,
-        **derived_events(u.RankingConsolidatedV3),
+        **only_generated(u.RankingConsolidatedV3),
     },
     evolve=_evolve,
     check_withdrawable=_check_withdrawable,

@@ -8,6 +8,7 @@ from pydantic import Field
 
 from thidua.contracts._about import About
 from thidua.contracts._remedy import NOTHING_CHANGES, OFFICERS, UNTIL_YEAR_CLOSED, Bilingual, Remedy
+from thidua.contracts._topics.scoring import RankingConsolidatedV3
 from thidua.contracts.base import (
     Code,
     Commitment,
@@ -177,6 +178,7 @@ class AttendanceRecorded(EventData):
                     "A correction marks the counted votes that it would change as outdated. A new list made during the conference applies only from then on.",
                 ),
             ),
+            dated_after=(ConferenceOpened,),
         )
 
 
@@ -257,6 +259,7 @@ class ScoresAccepted(EventData):
                     "The conference must accept a ranking before it votes on titles.",
                 ),
             ),
+            dated_after=(ConferenceOpened, RankingConsolidatedV3),
         )
 
 
@@ -286,6 +289,7 @@ class RankingApproved(EventData):
                     "Bảng xếp hạng phải được thông qua lại.", "The ranking must be approved again."
                 ),
             ),
+            dated_after=(ConferenceOpened, RankingConsolidatedV3),
         )
 
 
@@ -328,6 +332,7 @@ class MinutesIssued(EventData):
                 until=UNTIL_YEAR_CLOSED,
                 effect=NOTHING_CHANGES,
             ),
+            dated_after=(ConferenceOpened,),
             document=Bilingual("Biên bản hội nghị", "Conference minutes"),
         )
 
@@ -379,6 +384,7 @@ class ConferenceClosed(EventData):
                     "The conference is open again; its results do not change.",
                 ),
             ),
+            dated_after=(ConferenceOpened,),
             mending=Bilingual(
                 "Hội nghị đã bế mạc thì không mở lại được: việc bỏ phiếu còn dở phải biểu quyết ngoài hội nghị, không dùng được phiếu giấy. Biên bản vẫn gửi được.",
                 "A closed conference cannot be reopened: unfinished ballots must be held outside the conference, and not on paper. The minutes can still be sent.",
@@ -410,5 +416,6 @@ class ClusterReportSubmitted(EventData):
                     "A correction keeps the original date; a report sent after a withdrawal counts from its own date.",
                 ),
             ),
+            dated_after=(RankingApproved,),
             document=Bilingual("Báo cáo tổng kết", "Cluster report"),
         )

@@ -159,6 +159,7 @@ class DossierCompleted(EventData):
                     "A correction keeps the date; after a withdrawal, the dossier is incomplete again.",
                 ),
             ),
+            dated_after=(DossierSubmitted,),
             document=Bilingual("Hồ sơ bổ sung", "Addition to the dossier"),
             answers=(DossierSubmitted, DossierReturned, cls),
             shared_fields=("unit",),

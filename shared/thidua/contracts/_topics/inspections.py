@@ -108,6 +108,7 @@ class ShortcomingMended(EventData):
             vi="{unit} báo cáo khắc phục sau kiểm tra: {done}",
             en="{unit} corrected a shortcoming found by an inspection: {done}",
             remedy=correctable_by_publisher(MEMBER, "unit", "inspection", "shortcoming"),
+            dated_after=(InspectionRecorded,),
             answers=(InspectionRecorded,),
             shared_fields=("inspection",),
             labels={"done": FieldWords("Đã khắc phục thế nào", "What was done about it")},

@@ -215,6 +215,7 @@ class ExampleAdopted(EventData):
                     "A withdrawn adoption no longer counts in a tie-break.",
                 ),
             ),
+            dated_after=(ExampleReported,),
             answers=(ExampleReported,),
             shared_fields=("example",),
             labels={

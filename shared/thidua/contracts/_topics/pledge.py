@@ -291,6 +291,7 @@ class PledgeSent(EventData):
                     "A correction keeps the day of sending. After a withdrawal, the deadline applies to the new sending.",
                 ),
             ),
+            dated_after=(PledgeSigned,),
         )
 
 

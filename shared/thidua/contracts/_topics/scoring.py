@@ -10,6 +10,7 @@ from pydantic import Field, SerializeAsAny
 
 from thidua.contracts._about import About
 from thidua.contracts._remedy import AUTHORITY, OFFICERS, YEAR_OPEN, Bilingual, Remedy
+from thidua.contracts._topics.year import ParticipationRegistered
 from thidua.contracts.base import (
     Code,
     CriterionCode,
@@ -150,6 +151,7 @@ class ScoreSheetSubmittedV3(ScoreSheetSubmittedV2):
                     "Criteria without a finding follow the new sheet; a unit cannot raise its own cross-checked points.",
                 ),
             ),
+            dated_after=(ParticipationRegistered,),
             mending=Bilingual(
                 "Chấm lại được cho đến khi đơn vị được chấm chéo; bản sau thay bản trước.",
                 "It can be replaced until the unit is cross-checked.",
@@ -269,6 +271,7 @@ class CrossCheckRecordedV3(CrossCheckRecordedV2):
                 until=_SCORING_OPEN,
                 effect=_DECISIONS_KEPT,
             ),
+            dated_after=(ScoreSheetSubmittedV3,),
             document=Bilingual("Kết quả chấm chéo", "Cross-check findings"),
         )
 
@@ -447,6 +450,7 @@ class ScoreProtestedV3(ScoreProtestedV2):
             vi="{unit} kiến nghị về điểm tiêu chí {criterion}: {reason}",
             en="{unit} protested against its points on {criterion}: {reason}",
             remedy=_PROTEST,
+            dated_after=(CrossCheckRecordedV3, ScoresAgreed),
             document=Bilingual("Kiến nghị về điểm", "Protest"),
             creates="protest",
         )
@@ -487,6 +491,7 @@ class ProtestResolvedV2(ProtestResolved):
                     "The points of the earlier answer no longer count. After a withdrawal, the protest needs a new answer.",
                 ),
             ),
+            dated_after=(ScoreProtestedV3, AdjustmentProtested),
             answers=(ScoreProtestedV3, AdjustmentProtested),
             shared_fields=("unit", "protest"),
             labels=_CORRECTED_VALUE,
@@ -514,6 +519,7 @@ class ScoringClosed(EventData):
                     "Scoring is open again. Closing it gives the next version of the ranking, which needs a new approval.",
                 ),
             ),
+            dated_after=(CrossCheckRecordedV3, ScoresAgreed, ProtestResolvedV2),
         )
 
 
@@ -657,6 +663,7 @@ class ScoreCorrectedV4(ScoreCorrectedV3):
                 until=_SCORING_OPEN,
                 effect=_NEXT_RANKING,
             ),
+            dated_after=(CrossCheckRecordedV3, ScoresAgreed),
             labels=_CORRECTED_VALUE,
         )
 
@@ -685,6 +692,7 @@ class AdjustmentProtested(EventData):
             vi="{unit} kiến nghị về điểm thưởng, điểm trừ {adjustment}: {reason}",
             en="{unit} protested against the bonus or minus points {adjustment}: {reason}",
             remedy=_PROTEST,
+            dated_after=(PointsAdjusted,),
             document=Bilingual("Kiến nghị về điểm thưởng, điểm trừ", "Protest"),
             creates="protest",
             answers=(PointsAdjusted,),
@@ -721,6 +729,7 @@ class BonusApproved(EventData):
                     "The bonus must be approved again or withdrawn before scoring is closed.",
                 ),
             ),
+            dated_after=(PointsAdjusted,),
             answers=(PointsAdjusted,),
             shared_fields=("unit", "adjustment"),
         )

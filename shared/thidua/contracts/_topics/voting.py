@@ -15,7 +15,7 @@ from thidua.contracts._remedy import (
     Bilingual,
     Remedy,
 )
-from thidua.contracts._topics.conference import Version
+from thidua.contracts._topics.conference import ConferenceOpened, Version
 from thidua.contracts.base import (
     Code,
     Count,
@@ -92,6 +92,7 @@ class BallotOpened(EventData):
                 ),
                 effect=_RESULT_FALLS,
             ),
+            dated_after=(ConferenceOpened,),
             creates="ballot",
             labels={
                 "closes": FieldWords(
@@ -598,6 +599,7 @@ class VoteRecorded(EventData):
                     "The result stays. If the count is wrong, the authority annuls the ballot by withdrawing its opening, and the right count is then recorded. After stating a typing error, it can instead correct a count that gives the same result.",
                 ),
             ),
+            dated_after=(ConferenceOpened,),
             labels={"marks": FieldWords("Số phiếu của từng đơn vị", "Votes of each nominee")},
         )
 
@@ -779,6 +781,7 @@ class TitleAgreed(EventData):
                 until=UNTIL_YEAR_CLOSED,
                 effect=_RESULT_FALLS,
             ),
+            dated_after=(ConferenceOpened,),
             labels={"units": FieldWords("Đề nghị tặng", "Proposed", known="unit")},
         )
 

@@ -178,7 +178,7 @@ def ranking_step(screen: Screen, title: str) -> Step:
     return Step(
         name=f"ranking {ranking.version}",
         title=title,
-        details={"ranking": ranking},
+        ranking=ranking,
         button=t("Ký thông qua điểm và xếp hạng", "Sign to approve the scores and ranking"),
         facts=[
             screen.act(kind, conference=screen.conference.name, ranking=ranking.version)

@@ -87,7 +87,8 @@ def own_pledge_step(screen: Screen, title: str) -> Step | None:
         name=f"pledge {draft.version}",
         title=title,
         fields=[role],
-        details={"pledge": draft, "targets": pledges.targets_in_force(state, frame.subject)},
+        pledge=draft,
+        targets=pledges.targets_in_force(state, frame.subject),
         button=screen.t("Ký giao ước", "Sign the pledge"),
         facts=[signed],
         is_next_year=True,
@@ -150,7 +151,7 @@ def _drafting_step(screen: Screen, title: str, offered: p.PledgeDraftedV3) -> St
         title=title,
         notes=[copied] if wording or targets else [],
         fields=[*([keeps] if targets else []), theme, role, text],
-        details={"targets": targets},
+        targets=targets,
         button=t("Ký và mời các đơn vị ký", "Sign and ask the units to sign"),
         facts=[drafted, signed],
         is_next_year=True,
@@ -199,6 +200,7 @@ def awaited_pledge_step(screen: Screen, title: str) -> Step:
     return Step(
         title=title,
         notes=notes,
-        details={"pledge": draft, "targets": draft.targets} if draft else {},
+        pledge=draft,
+        targets=draft.targets if draft else (),
         other_links=[*links, *links_to_presiding(screen)],
     )

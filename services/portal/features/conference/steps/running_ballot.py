@@ -3,39 +3,26 @@
 from __future__ import annotations
 
 from datetime import timedelta
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import TYPE_CHECKING, Final
 
 from services.ballots import queries as ballots
 from services.portal.core.field_names import event_field
 from services.portal.core.workspace.facts import Fault
 from services.portal.core.workspace.tabs import Link
 from services.portal.features.conference.steps.meeting import step_of_another
-from services.portal.features.conference.steps.step import Step
+from services.portal.features.conference.steps.step import HandRow, Step
 from thidua.contracts import ballots as b
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
 
-    from services.portal.core.workspace.cells import Cell
     from services.portal.features.conference.steps.step import Screen
 
 _FURTHER_HANDS: Final = "Ghi bổ sung đơn vị chưa biểu quyết"
 _NO_HANDS: Final = Word(
     "Hãy đánh dấu ý kiến của ít nhất một đơn vị.", "Mark at least one unit's answer."
 )
-
-
-class _HandRow(NamedTuple):
-    """One unit's hands, by nominee. A blank row is not recorded, so that the unit can still vote."""
-
-    unit: str
-    cells: dict[str, Cell]
-    abstains: Cell
-
-    @property
-    def marks(self) -> dict[str, str]:
-        return {nominee: cell.text for nominee, cell in self.cells.items() if cell.value}
 
 
 def ballot_step(screen: Screen, ballot: ballots.Ballot) -> Step | None:
@@ -105,7 +92,7 @@ def _own_task(screen: Screen, ballot: ballots.Ballot) -> Step | None:
     return Step(title=title, link=links[0]) if links else None
 
 
-def _hand_row(screen: Screen, ballot: ballots.Ballot, unit: str) -> _HandRow:
+def _hand_row(screen: Screen, ballot: ballots.Ballot, unit: str) -> HandRow:
     t = screen.t
     answers = {"yes": t("✓ Có", "✓ Yes"), "no": t("✗ Không", "✗ No")}
     cells = {
@@ -119,7 +106,7 @@ def _hand_row(screen: Screen, ballot: ballots.Ballot, unit: str) -> _HandRow:
         if nominee != unit or ballot.rules.self_vote
     }
     label = f"{screen.name(unit)}: {t('không giơ tay', 'no hand raised')}"
-    return _HandRow(unit, cells, screen.cell(f"abstains/{unit}", "yes", label))
+    return HandRow(unit, cells, screen.cell(f"abstains/{unit}", "yes", label))
 
 
 def _hands_step(
@@ -158,7 +145,8 @@ def _hands_step(
         name=f"hands {ballot.name}",
         title=t("Ghi ý kiến của đơn vị không dùng điện thoại", "Hands of the units without phones"),
         notes=notes,
-        details={"hands": groups, "nominees": ballot.nominees},
+        hands=groups,
+        nominees=ballot.nominees,
         button=t("Ký ý kiến giơ tay", "Sign the show of hands"),
         facts=[*faults, recorded],
         other_links=screen.links(

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.ballots import queries as ballots
 from services.portal.core.desk.display_names import task_title
@@ -29,11 +29,25 @@ if TYPE_CHECKING:
     from services.portal.core.workspace.cells import Cell, Kind
     from services.portal.core.workspace.draft import Draft
     from services.portal.core.workspace.facts import Fault
+    from services.reporting.projections.scoring.ranking import Ranking
     from thidua.contracts import EventData
+    from thidua.contracts.pledges import PledgeDraftedV3, Target
 
 _SERVICES: Final = ("ballots", "pledges")
 STEP_FIELD: Final = "step"
 _NOT_PERSONAL_FIELD: Final = "not-personal"
+
+
+class HandRow(NamedTuple):
+    """One unit's hands, by nominee. A blank row is not recorded, so that the unit can still vote."""
+
+    unit: str
+    cells: dict[str, Cell]
+    abstains: Cell
+
+    @property
+    def marks(self) -> dict[str, str]:
+        return {nominee: cell.text for nominee, cell in self.cells.items() if cell.value}
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -48,8 +62,12 @@ class Step:
     units: Sequence[Cell] = ()
     """A cell for each unit, under the heading ``legend``."""
     legend: str = ""
-    details: Mapping[str, Any] = field(default_factory=dict)
-    """The ``ranking``, ``hands`` or ``pledge`` that the template shows."""
+    ranking: Ranking | None = None
+    pledge: PledgeDraftedV3 | None = None
+    targets: Sequence[Target] = ()
+    hands: Mapping[str, Sequence[HandRow]] = field(default_factory=dict)
+    """The rows of a show of hands under their headings, with a column for each of the ``nominees``."""
+    nominees: Sequence[str] = ()
     button: str = ""
     facts: Sequence[Fact | Fault] = ()
     is_next_year: bool = False
