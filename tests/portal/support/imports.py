@@ -47,7 +47,14 @@ def reviewed(read, files, answers=None):
 
 def questions(account):
     account.close()
-    return [question.problem.describe(False) for question in account.doubts]
+    return [" ".join([one.problem.describe(False), *one.unread]) for one in account.doubts]
+
+
+def unread_texts(account):
+    """Return the texts that the user must confirm as changing nothing. There must be no other question."""
+    asked = questions(account)
+    assert all(one.unread for one in account.doubts), asked
+    return [text for one in account.doubts for text in one.unread]
 
 
 def choices(review):

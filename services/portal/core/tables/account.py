@@ -21,6 +21,7 @@ from services.portal.core.tables.answers import (
     RECORD_KEYS,
     ROW_KEYS,
     TABLE_KEYS,
+    UNREAD_KEYS,
     VALUE_KEYS,
     YES,
     cell_key,
@@ -29,7 +30,7 @@ from services.portal.core.tables.answers import (
     table_key,
     text_keys,
 )
-from services.portal.core.tables.cells import PICTURE, POINTS, CellError, Problem
+from services.portal.core.tables.cells import PICTURE, CellError, Problem, is_none_mark
 from services.portal.core.tables.edits import edited, rearranged
 from services.portal.core.tables.prose import is_label
 from thidua.excel.faults import quoted
@@ -47,6 +48,11 @@ CHECKED: Final = Word("Số tổng, đã đối chiếu", "A total, which was ch
 TITLE: Final = Word("Tiêu đề, lời văn ngoài bảng", "Title or text outside the table")
 SIGNATURE: Final = Word("Phần ký, ghi chú", "Signature block or remark")
 REMARK: Final = Word("Ghi chú, sổ không lưu", "A remark that is not kept")
+UNREAD_HEADINGS: Final = Word("Đề mục chưa hiểu", "Headings that are not understood")
+_CHANGES_NOTHING: Final = Word(
+    "Tôi đã xem: các nội dung này không làm thay đổi kết quả",
+    "I have checked that they change nothing",
+)
 _MAX_QUOTED: Final = 8
 _SENTENCE_END: Final = re.compile(r"(?:[;,]|(?<!\.)(?<!v\.v)\.)$")
 _ODD_END: Final = re.compile(r"[^\w)\]>%‰+”’\"'…?.]$|_$|[^\w.)%”\"…]\.$")
@@ -79,6 +85,15 @@ class Control(NamedTuple):
     def is_structural(self) -> bool:
         """Whether it is about a table, a column or a row, and not about a value."""
         return self.key.startswith((TABLE_KEYS, *COLUMN_KEYS, ROW_KEYS))
+
+    @property
+    def unread(self) -> dict[str, list[Cell]]:
+        """The cells that have each distinct text, if it is about cells that are not read."""
+        found: dict[str, list[Cell]] = {}
+        if self.key.startswith(UNREAD_KEYS) and self.problem.place:
+            for cell in (self.problem.place, *self.others):
+                found.setdefault(cell.single_line_text, []).append(cell)
+        return found
 
 
 class RecordField(NamedTuple):
@@ -118,6 +133,10 @@ class Account:
         """The computed totals, which the text around a table may repeat."""
         self._asked: dict[str, dict[tuple[int, int, int], Cell]] = {}
         """The cells of each control, by its key."""
+        self.unread_sheets: list[Grid] = []
+        """The sheets whose names are not understood."""
+        self._unread: dict[Word, list[Cell]] = {}
+        """The filled cells that are not read, by the column or the kind of text that they belong to."""
         self._with_hidden_cells = {
             number for number, grid in enumerate(grids) if any(_hidden_labels(grid))
         }
@@ -155,6 +174,12 @@ class Account:
     def leave_out(self, cells: Iterable[Cell]) -> None:
         """Mark cells as dropped by the user, even if they were read, so that the summary names them."""
         self.marks.update((cell.position, BY_USER) for cell in cells)
+
+    def leave_unread(self, subject: Word, cells: Iterable[Cell]) -> None:
+        """Make the user confirm that *cells* change nothing, once for all with the same *subject*."""
+        self._unread.setdefault(subject, []).extend(
+            cell for cell in cells if not is_none_mark(cell.text)
+        )
 
     def show(self, cell: Cell, reading: Word | str) -> None:
         """Show under a cell what it was read as, unless its text says just that."""
@@ -343,7 +368,7 @@ class Account:
             self.ask(error.problem)
 
     def close(self) -> None:
-        """Doubt each row that has a cell without a mark, unless a doubt covers it, and the text around the tables that is no label."""
+        """Doubt each row that has a cell without a mark, unless a doubt covers it, and all that is not read."""
         asked = {place[:2] for one in self.doubts for place in self._asked[one.key]}
         for number, table in self.tables.items():
             for row in range(len(table.grid.rows)):
@@ -353,6 +378,8 @@ class Account:
                         if not self._is_left_out(cell, table.header):
                             break
                         self.ignore(BY_USER, [cell])
+            table.note_unread_cells()
+        self._ask_about_unread()
         self._ask_about_text_around(asked)
         self.settled = {key: self._with_others(one) for key, one in self.settled.items()}
         self.doubts = self._with_shared_edits(list(map(self._with_others, self.doubts)))
@@ -379,15 +406,41 @@ class Account:
             options = {IGNORE: Word("Bỏ qua ô này", "Leave it out"), JOIN: JOIN_LABEL}
             guess = JOIN if cell.text[0].islower() else ""
             return bool(self.ask(problem, options, row_key(cell.grid, cell.row), guess))
-        if POINTS.fullmatch(cell.text):
-            figures = {
-                YES: Word(
-                    "Bỏ qua các số tô vàng ở cột này", "Leave out this column's highlighted figures"
+        table = self.tables[cell.grid.number]
+        if cell.column == table.name_column:
+            return self.confirm(problem, "Bỏ qua ô này", "Leave it out", is_safe=False)
+        self.leave_unread(table.column_name(cell.column), [cell])
+        return True
+
+    def _ask_about_unread(self) -> None:
+        """Ask once for each column or kind of unread text, without the cells that need a choice of their own."""
+        if self.doubts:
+            # An answer may still change which cells are read.
+            return
+        decided = {
+            (cell.position, cell.text)
+            for control in (*self.doubts, *self.settled.values())
+            if not (control.guess or control.is_structural)
+            for cell in self._asked[control.key].values()
+        }
+        for subject, found in self._unread.items():
+            texts = {(cell.position, cell.text): cell for cell in found}
+            places = sorted(texts.keys() - decided)
+            # The key holds the texts, so the confirmation lapses when one changes.
+            key = UNREAD_KEYS + digest(subject.en, places)
+            for place in places:
+                problem = texts[place].problem(
+                    f"{subject.vi}: sổ không đọc các nội dung sau. Nếu chúng làm thay đổi kết quả, hãy sửa hoặc bỏ qua các dòng đó.",
+                    f"{subject.en}: these texts are not read. If they change the result, correct those rows or leave them out.",
                 )
-            }
-            return bool(self.ask(problem, figures, f"hoi/so-{cell.grid.number}-{cell.column}", ""))
-        is_name = cell.column == self.tables[cell.grid.number].name_column
-        return self.confirm(problem, "Bỏ qua ô này", "Leave it out", is_safe=not is_name)
+                self.ask(problem, {YES: _CHANGES_NOTHING}, key, "")
+        sheets = (grid for grid in self.unread_sheets if table_key(grid) not in self._asked)
+        if names := ", ".join(dict.fromkeys(f"“{grid.name}”" for grid in sheets)):
+            problem = Problem(
+                f"Chưa hiểu tên trang tính {names}. Nếu tên đó làm thay đổi kết quả, hãy sửa các dòng hoặc bỏ qua bảng.",
+                f"These sheets' names are not understood: {names}. If they change the result, correct the rows or leave the table out.",
+            )
+            self.ask(problem, {YES: _CHANGES_NOTHING}, UNREAD_KEYS + digest(names), "")
 
     def _with_others(self, doubt: Control) -> Control:
         return doubt._replace(others=tuple(self._asked[doubt.key].values())[1:])
@@ -423,7 +476,7 @@ class Account:
         return merged
 
     def _ask_about_text_around(self, asked: Container[tuple[int, ...]]) -> None:
-        """Highlight, as one doubt, all text around the tables that is more than a label."""
+        """Make the user confirm, once, all text around the tables that is more than a label."""
         around = (
             self.grids[number].cell(row, column)
             for (number, row, column), reason in sorted(self.marks.items())
@@ -436,7 +489,7 @@ class Account:
                 f"Sổ không làm theo lời văn, ghi chú ngoài bảng: {listed}. Nếu chúng làm thay đổi nội dung cần nhập, hãy sửa ô liên quan.",
                 f"These remarks are not applied: {listed}. If they change what should be imported, edit the cells concerned.",
             )
-            self.confirm(problem, "Nhập theo bảng", "Import the table as it is")
+            self.confirm(problem, "Nhập theo bảng", "Import the table as it is", is_safe=False)
 
 
 def _hidden_labels(grid: Grid) -> Iterator[str]:

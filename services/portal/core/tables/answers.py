@@ -15,6 +15,7 @@ The keys of the user's answers on the review page, which form one flat mapping o
 ``them/GRID/FIELD``               the value of a field that the table lacks, for all its rows
 ``sua/RECORD/FIELD``              the text that replaces a field of a resulting record
 ``trang/TABLE``                   the first row that the page shows of a long table
+``chua-doc/DIGEST``               the confirmation that these unread texts change nothing
 ``hoi/DIGEST``                    any other choice
 ================================  ==========================================================================
 
@@ -46,6 +47,7 @@ COLUMN_KEYS: Final = ("cot/", "cot-cua/")
 ROW_KEYS: Final = "dong/"
 VALUE_KEYS: Final = "gia-tri/"
 RECORD_KEYS: Final = "sua/"
+UNREAD_KEYS: Final = "chua-doc/"
 
 
 def digest(*values: object) -> str:

@@ -55,6 +55,8 @@ class ColumnSpec(NamedTuple):
     is_decisive: bool = False
     reads_none: bool = False
     """Whether a mark for "none" says more than a blank, which may mean "unknown" or "as above"."""
+    identity: str = ""
+    """The headings of an ignored field's row numbers, contact and identity details, which are left out without a choice."""
 
 
 def has_letters(text: str) -> bool:
@@ -62,9 +64,10 @@ def has_letters(text: str) -> bool:
     return any(map(str.isalpha, text))
 
 
-def ignored_columns(key: str, label: Word, headings: str) -> ColumnSpec:
+def ignored_columns(key: str, label: Word, headings: str, identity: str = "") -> ColumnSpec:
     """Return the specification of columns that are known, and not needed."""
-    return ColumnSpec(key, label, headings, repeats=True, is_ignored=True)
+    headings = ", ".join(filter(None, (identity, headings)))
+    return ColumnSpec(key, label, headings, repeats=True, is_ignored=True, identity=identity)
 
 
 def _may_be_number(text: str) -> bool:

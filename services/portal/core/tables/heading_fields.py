@@ -11,7 +11,7 @@ from services.portal.core.tables.cells import Problem
 from services.portal.core.tables.headers import NUMBER
 from services.portal.core.tables.numbering import ROW_NUMBER, number_style, split_number
 from services.portal.core.tables.parts import UNNAMED_SHEET, carried_over
-from services.portal.core.tables.prose import CHANGE
+from services.portal.core.tables.prose import CHANGE, TITLE_LINE
 from services.portal.core.tables.tables import is_sheet
 from services.portal.core.tables.titles import PLANNED
 from thidua.excel.faults import quoted
@@ -29,6 +29,8 @@ if TYPE_CHECKING:
 
 _INITIAL: Final = re.compile(r"[K-U]\. ?")
 """A letter too late in the alphabet to number a sheet, as in "P. Kế hoạch"."""
+_MAX_INITIALS: Final = 2
+"""The length up to which a sheet's name, such as "DS", is only a tag."""
 
 
 class _Scope(NamedTuple):
@@ -58,6 +60,8 @@ def fill_from_headings(
     labels = {table: _label_scope(table, of_label) for table in tables}
     scopes: dict[Table, list[_Scope]] = {}
     for table, label in labels.items():
+        if _has_unread_name(table, label):
+            table.account.unread_sheets.append(table.grid)
         own = [label] if label else list(carried_over(table, scopes) or ())
         filled: dict[str, dict[int, str]] = {}
         for row, scope in _scoped_rows(table, own, of_heading, is_outline=is_outline):
@@ -66,6 +70,17 @@ def fill_from_headings(
             scopes[table] = own
         for key, texts in filled.items():
             table.derive_column(key, texts)
+
+
+def _has_unread_name(table: Table, scope: _Scope | None) -> bool:
+    """Return whether a sheet of awards or persons has a name that fills no field and says more than its columns."""
+    label = sheet_label(table)
+    if label is None or not table.grants or (scope and scope.caption.name == label.name):
+        return False
+    specs = (table.fields[key] for key in table.kept_fields)
+    known = (f"{spec.headings}, {spec.harmless}" for spec in specs)
+    words = table.unknown_words(TITLE_LINE.sub("", label.name), *known)
+    return len(words) > _MAX_INITIALS
 
 
 def labels_of(table: Table) -> list[Caption]:

@@ -8,8 +8,9 @@ from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple
 
 from services.portal.core.tables import answers as keys
 from services.portal.core.tables.edits import SEPARATORS
-from services.portal.core.tables.summary import summarise
+from services.portal.core.tables.summary import name_in, summarise
 from services.portal.core.tables.tables import LEAVE_OUT, ROW_ROLES, is_guide
+from thidua.excel.faults import quoted
 from thidua.excel.scanning import column_letters
 
 if TYPE_CHECKING:
@@ -145,6 +146,13 @@ class SourceView:
             cell.column >= cell.grid.width
         )
 
+    def row_of(self, cell: Cell, english: bool) -> str:
+        """Return a cell's address, with its table if several are read, and whom or what its row is about."""
+        tables = self._account.tables
+        address = cell.address(english, cell.grid if len(tables) == 1 else None)
+        name = name_in(tables[cell.grid.number], cell.row)
+        return f"{address} ({quoted(name)})" if name and name not in cell.text else address
+
     def _slot(self, key: str, chosen: str, *place: object) -> Slot:
         controls = self._places.get(place, ())
         doubt = next((one for one in controls if one.control.key == key and one.number), None)
@@ -263,7 +271,11 @@ def _place_of(control: Control) -> tuple[object, ...]:
     key, cell = control.key, control.problem.place
     if key.startswith(keys.TABLE_KEYS):
         return "table", int(key.split("/")[1])
-    if cell is None or key.startswith(keys.RECORD_KEYS) or cell.row >= len(cell.grid.rows):
+    if (
+        cell is None
+        or key.startswith((keys.RECORD_KEYS, keys.UNREAD_KEYS))
+        or cell.row >= len(cell.grid.rows)
+    ):
         return ("upload",)
     if key.startswith(keys.COLUMN_KEYS):
         return "column", cell.grid.number, cell.column

@@ -58,7 +58,7 @@ def summarise(account: Account) -> Iterator[TableSummary]:
             [_row(grid, row) for row, role in roles.items() if role == HEADING],
             [
                 *(
-                    _row(grid, row, name=_name_in(table, row))
+                    _row(grid, row, name=name_in(table, row))
                     for row, role in roles.items()
                     if role in {IGNORE, TOTAL} and row >= table.header.top
                 ),
@@ -79,11 +79,11 @@ def summarise(account: Account) -> Iterator[TableSummary]:
         grid = table.grid
         first = next((text for texts in grid.rows for text in texts if text), "")
         rows = range(table.header.end, len(grid.rows))
-        named = [_row(grid, row, name=name) for row in rows if (name := _name_in(table, row))]
+        named = [_row(grid, row, name=name) for row in rows if (name := name_in(table, row))]
         yield TableSummary(grid, quoted(first), None, [], named, [])
 
 
-def _name_in(table: Table, row: int) -> str:
+def name_in(table: Table, row: int) -> str:
     """Return the person, unit or criterion that a row is about."""
     columns = (*table.columns.get("surname", ()), table.name_column)
     return " ".join(
@@ -123,7 +123,7 @@ def _dropped_cells(table: Table, roles: Mapping[int, str]) -> Iterator[Mention]:
             if is_dropped and table.meanings.get(cell.column, IGNORE) != IGNORE:
                 place = Word(*(cell.address(english, table.grid) for english in (False, True)))
                 texts = (
-                    _name_in(table, row),
+                    name_in(table, row),
                     table.heading(cell.column).text,
                     cell.single_line_text,
                 )

@@ -40,7 +40,7 @@ from thidua.excel._layout import is_note_row, is_signature_row, normalise_words
 from thidua.excel.columns import CODE_OF
 from thidua.excel.faults import quoted
 from thidua.excel.forms import FORMS
-from thidua.excel.scanning import MAX_COLUMNS
+from thidua.excel.scanning import MAX_COLUMNS, column_letters
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -64,6 +64,7 @@ TABLE_CHOICES: Final = {IGNORE: LEAVE_OUT, YES: Word("Nhập bảng này", "Impo
 _HEADINGS: Final = Word("Tên cột", "Column heading")
 _ROW_NUMBER: Final = Word("Số thứ tự", "Row number")
 _NONE: Final = Word("Coi như ô trống", "Read as blank")
+_COMMENTS: Final = Word("Chú thích gắn vào ô", "Comments on cells")
 _NEW_PART: Final = re.compile(r"(?:[IVX]+|[A-Ea-e])\b[.)]?(?: |$)|(?i:(?:cụm|khối) (?!trưởng|phó))")
 _ENDS_TABLE: Final = re.compile(
     r"\W*(?:ghi chú|lưu ý|chú thích)$|điều \d+\. |trên đây là ", re.IGNORECASE
@@ -184,6 +185,8 @@ class Table:
     """The rows that were read as headings of the rows below them."""
     is_list: bool = False
     """Whether it lists persons or units."""
+    grants: bool = False
+    """Whether it lists awards or persons, so that only the user passes over unknown words above them."""
     is_header_doubtful: bool = False
     """Whether the header rests on one word that a row of data may have too, such as "Cụm trưởng"."""
     variant: str = ""
@@ -413,6 +416,37 @@ class Table:
         )
         return Cell(text, self.grid, row, column)
 
+    def column_name(self, column: int) -> Word:
+        """Return a column's lowest heading or else its letters, which the parts of a list share."""
+        headings = self.header.levels[column][-1:]
+        name = f"“{quoted(headings[0])}”" if headings else column_letters(column + 1)
+        return Word(f"Cột {name}", f"Column {name}")
+
+    def note_unread_cells(self) -> None:
+        """Pass on the comments, and the cells of remarks and of columns that are left out, in the rows that count."""
+        account, grid = self.account, self.grid
+        if any(map(self._is_reference, grid.hidden_columns)):
+            # This software's forms explain themselves in further columns.
+            columns = [column for column in self.texts if self.meanings.get(column) == IGNORE]
+        else:
+            columns = list(filter(self._may_be_unread, self.texts))
+        rows = {row.index for row in self.body if self.role_of(row.index) != IGNORE}
+        for column in columns:
+            cells = (grid.cell(row, column) for row in rows)
+            unread = (cell for cell in cells if account.marks.get(cell.position))
+            account.leave_unread(self.column_name(column), unread)
+        comments = (Cell(text, grid, row, column) for row, column, text in grid.comments)
+        account.leave_unread(_COMMENTS, (cell for cell in comments if cell.row in rows))
+
+    def _may_be_unread(self, column: int) -> bool:
+        key = self.meanings.get(column)
+        if key not in self.fields:
+            return key == IGNORE
+        spec, heading = self.fields[key], self.heading(column).text
+        rest = unknown_words(heading, spec.identity)
+        is_identity = rest != unknown_words(heading) and not self.unknown_words(rest)
+        return (spec.is_ignored or spec.is_prose) and not is_identity
+
     def missing_fields(self) -> list[ColumnSpec]:
         """Return the required fields without a column. ``score/X`` counts as ``score``."""
         found = {key.partition("/")[0] for key in self.meanings.values()}
@@ -559,18 +593,17 @@ class Table:
         ):
             self.unclear.add(column)
 
-    def _unknown_words(self, column: int) -> str:
+    def _unknown_in_heading(self, column: int) -> str:
         """Return the words of a column's headings that neither its field nor the reader accounts for."""
         spec = self.fields.get(self.meanings.get(column, ""))
         known = (spec.headings, spec.harmless) if spec else ()
-        text = parse_date(parse_references(" ".join(self.header.levels[column])).rest).rest
-        words = unknown_words(
-            parse_periods(text).rest,
-            _HARMLESS,
-            self.harmless,
-            self.understood.get(column, ""),
-            *known,
-        )
+        heading = " ".join(self.header.levels[column])
+        return self.unknown_words(heading, self.understood.get(column, ""), *known)
+
+    def unknown_words(self, text: str, *known: str) -> str:
+        """Return the words of a heading that are neither harmless, *known*, a period nor a cited document."""
+        text = parse_date(parse_references(text).rest).rest
+        words = unknown_words(parse_periods(text).rest, _HARMLESS, self.harmless, *known)
         # A figure alone numbers the column or repeats its maximum.
         return " ".join(word for word in words.split() if not word.isdecimal())
 
@@ -591,7 +624,7 @@ class Table:
                 or self.account.answers.get(self.column_key(column)) == key
             ):
                 continue
-            words = normalise_words(unknown := self._unknown_words(column)) or unknown
+            words = normalise_words(unknown := self._unknown_in_heading(column)) or unknown
             if words or not key:
                 is_shared = words and not self.account.answers.get(self.column_key(column))
                 causes.setdefault((bool(key), words) if is_shared else column, []).append(column)
@@ -614,6 +647,8 @@ class Table:
 
     def _guess(self, column: int, options: Mapping[str, Word]) -> str:
         """Return the meaning to fill in for a column in doubt. Only the user leaves out points or a recognised field."""
+        if self.grants and column in self.meanings:
+            return ""
         likely = self._likely_meaning(column, options)
         takes_points = any(spec.is_numeric for spec in self.fields.values())
         has_points = takes_points and mostly(POINTS, self.texts.get(column, ()))
@@ -638,7 +673,7 @@ class Table:
             return likely
         periods = parse_periods(self.heading(column).text).value
         has_rival = any(
-            held == key and other != column and not self._unknown_words(other)
+            held == key and other != column and not self._unknown_in_heading(other)
             and parse_periods(self.heading(other).text).value == periods
             for other, held in self.meanings.items()
         )  # fmt: skip
@@ -689,7 +724,7 @@ class Table:
         name = quoted(heading.text or cell.single_line_text)
         vi, en = f"Chưa rõ cột “{name}” ghi gì.", f"The column “{name}” was not recognised."
         if self.meanings.get(cell.column) in self.fields:
-            words = quoted(self._unknown_words(cell.column))
+            words = quoted(self._unknown_in_heading(cell.column))
             vi = f"Chưa hiểu “{words}” trong tên cột “{name}”. Hãy chọn cột này ghi gì."
             en = f"“{words}” in the heading “{name}” was not understood. Choose what the column holds."
         elif (

@@ -133,8 +133,9 @@ _MATERNITY: Final = ignored_columns(
 _NOT_NEEDED: Final = ignored_columns(
     "other",
     Word("Không cần cho việc xét, không chép sang sổ", "Not needed, and not copied to the workbook"),
-    "cccd, cmnd, so cccd, can cuoc, dinh danh, dien thoai, sdt, email, dia chi, que quan, noi o, dan toc, ton giao, trinh do, chuyen mon, "
-    "ngach, ma ngach, bac luong, he so, phu cap, dang vien, tien thuong, ty le, tong so phieu, de nghi, dang ky, chuan nghe nghiep, chuan nn",
+    "trinh do, chuyen mon, ngach, ma ngach, bac luong, he so, phu cap, dang vien, tien thuong, ty le, tong so phieu, de nghi, dang ky, "
+    "chuan nghe nghiep, chuan nn",
+    identity="cccd, cmnd, so cccd, can cuoc, dinh danh, dien thoai, sdt, email, dia chi, que quan, noi o, dan toc, ton giao",
 )
 # fmt: on
 _DECISIVE: Final = frozenset(
@@ -225,6 +226,7 @@ def without_years(heading: str) -> str:
 def assign_meanings(names: TitleNames, table: Table) -> None:
     """Match a table's headings again without their years, and apply what only their diacritics or cells show."""
     header = table.header
+    table.grants = True
     if not any(header.levels):
         return
     plain = [tuple(filter(None, map(without_years, texts))) for texts in header.levels]

@@ -30,14 +30,14 @@ if TYPE_CHECKING:
 def add_implied_fields(tables: Sequence[Table], titles: TitleNames) -> None:
     """Give the tables a column for each field that they state in another way."""
     for table in tables:
-        split_columns(table, columns.second_field, {columns.DIVISION.key: _is_division})
+        split_columns(table, columns.second_field, {columns.DIVISION.key: is_division})
     labels = {table: labels_of(table) for table in tables}
     fill_from_headings(
         tables, partial(_field_of_label, titles, labels), partial(_field_of_heading, titles)
     )
 
 
-def _is_division(text: str) -> bool:
+def is_division(text: str) -> bool:
     """Return whether a text starts like a division's name, as "Tổ Toán" does and "Tổ trưởng" does not."""
     kinds = tuple(f"{kind} " for kind in columns.DIVISION.headings.split(", "))
     is_post = re.match(r"\w+ (?:trưởng|phó)\b", text.casefold())
@@ -86,10 +86,10 @@ def _field_of_label(
     ]
     if any(label.name == each.name for other in parts for each in labels[other]):
         return ""
-    if _is_division(label.name):
+    if is_division(label.name):
         return columns.DIVISION.key if parts or label.parts else ""
     is_only_hint = label == sheet_label(table) and not any(
-        _is_division(each.name) for each in labels[table]
+        is_division(each.name) for each in labels[table]
     )
     return _ask_about_sheet(table, parts) if is_only_hint else ""
 

@@ -193,7 +193,8 @@ class Reading:
                 doubt_other_year(row.table, row.cell(columns.ROW_YEAR, inherit=True), row_year)
             for number, text in comments.get(row.index, ()):
                 when = layout.years.get(number) or row_year or layout.year
-                self.remarks.append(Remark(record, grid.cell(row.index, number), text, when))
+                noted = grid.cell(row.index, number)._replace(text=text)
+                self.remarks.append(Remark(record, noted, text, when))
             if self._is_rejected(row):
                 row.ignore(_REJECTED)
                 continue

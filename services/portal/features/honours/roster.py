@@ -47,6 +47,7 @@ _DEGREES: Final = re.compile(
     r"^(?:(?:P?GS|TS(?:KH)?|Th\.?[Ss]|THS|(?:[BD][Ss])?CK ?(?:II?|[12])|[BDK][Ss]|KTS|CN|ĐD|NG[ƯN][TD]|TT[ƯN][TD])(?:[.,] ?| ))+(?=\S+ \S)"
 )
 _REMARK: Final = re.compile(r" ?(\([^()]*\)|[*?]+)$")
+_AFTER_NAME: Final = Word("Ghi chú sau họ tên", "Remarks after names")
 _OF_NAME: Final = Word("Một phần của họ tên", "Part of the name")
 
 
@@ -307,6 +308,7 @@ class Roster:
         self._listed.add(id(record))
         if not self._is_own and (remark := _REMARK.search(name)) and remark[1] not in record.name:
             self.remarks.append((record, cell, remark[1]))
+            self._account.leave_unread(_AFTER_NAME, [cell])
         record.sex, record.birth = record.sex or given.sex, record.birth or given.birth
         record.post = record.post or given.post
         # Earlier years may show an earlier division; the list shows the present one.

@@ -7,13 +7,14 @@ from collections import Counter
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.portal.core.tables.account import BY_USER, SIGNATURE
+from services.portal.core.tables.account import BY_USER, SIGNATURE, UNREAD_HEADINGS
 from services.portal.core.tables.answers import HEADING, IGNORE, ITEM, TOTAL
 from services.portal.core.tables.captions import read_caption
 from services.portal.core.tables.heading_fields import field_options, heading_key
 from services.portal.core.tables.numbering import ROW_NUMBER, split_number
 from services.portal.core.tables.prose import CHANGE, is_label
 from services.portal.features.honours import columns
+from services.portal.features.honours.implied_fields import is_division
 from services.portal.features.honours.layout import has_persons
 from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
@@ -180,6 +181,7 @@ def _section(line: _Line, titles: TitleNames) -> Section:
     row.use_as_heading()
     # A count or a class beside a heading is not read.
     account.marks.update((other.position, BY_USER) for other in line.texts[1:])
+    account.leave_unread(UNREAD_HEADINGS, line.texts[1:])
     name = read_caption(cell.text).name
     key = heading_key(row)
     options = _GROUPS | field_options(row.table)
@@ -190,6 +192,9 @@ def _section(line: _Line, titles: TitleNames) -> Section:
         meaning = account.assume(
             problem, options, filled or _OF_KIND.get(normalise_words(name), _DIVISION), key
         )
+        is_understood = filled or is_division(name) or not row.table.unknown_words(name)
+        if not (is_understood or key in account.answers):
+            account.leave_unread(UNREAD_HEADINGS, [cell])
         is_collective = (
             filled and titles.find("division", name) and not titles.find("individual", name)
         )

@@ -6,7 +6,7 @@ import re
 from itertools import dropwhile
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.portal.core.tables.account import BY_USER, REMARK
+from services.portal.core.tables.account import BY_USER, REMARK, UNREAD_HEADINGS
 from services.portal.core.tables.answers import (
     HEADING,
     IGNORE,
@@ -108,8 +108,9 @@ FIELDS: Final = (
     ignored_columns(
         "unneeded",
         Word("Không cần cho khen thưởng", "Not needed for an award"),
-        "dia chi, linh vuc, linh vuc hoat dong, tien thuong, muc thuong, muc tien thuong, so tien, phan loai doi tuong, "
-        "phan loai khen thuong, chuc vu, chuc danh, danh xung",
+        "linh vuc, linh vuc hoat dong, tien thuong, muc thuong, muc tien thuong, so tien, phan loai doi tuong, "
+        "phan loai khen thuong",
+        identity="dia chi, chuc vu, chuc danh, danh xung",
     ),
 )
 
@@ -271,6 +272,10 @@ def _dated_rows(
             year = _year_in(heading.text) or year
             if not (_is_year(heading.text) or _names_awards(table)):
                 section = heading
+            unread = [cell for cell in row.filled if cell != row.cell(NUMBER)]
+            if heading is section or not table.unknown_words(heading.text):
+                unread = [cell for cell in unread if cell.position != heading.position]
+            table.account.leave_unread(UNREAD_HEADINGS, unread)
         else:
             year = row.take(YEAR).single_line_text or year
             yield row, year, section
@@ -344,6 +349,7 @@ def _year_of_column(table: Table, column: int) -> str:
 
 
 def _settle_columns(table: Table) -> None:
+    table.grants = True
     _find_year_columns(table)
     found = set(table.meanings.values())
     if found & {TITLE.key, _OF_YEAR.key, _OF_TITLE.key} and found.isdisjoint(

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from contextlib import suppress
 from decimal import Decimal
-from functools import partial
+from functools import cached_property, partial
 from itertools import accumulate, pairwise
 from textwrap import shorten
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple
@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING, Final, Literal, NamedTuple
 from pydantic import ValidationError
 
 from services.portal.core.tables.account import BY_USER, CHECKED
-from services.portal.core.tables.answers import IGNORE
-from services.portal.core.tables.cells import Problem, format_number
+from services.portal.core.tables.answers import IGNORE, digest
+from services.portal.core.tables.cells import Problem, format_number, is_none_mark
 from services.portal.core.tables.column_splits import split_columns
 from services.portal.core.tables.finding import find_tables
 from services.portal.core.tables.headers import ignored_columns
@@ -97,6 +97,10 @@ _DEDUCTION: Final = re.compile(r"^[-–]|trừ|/ ?[^\d ]", re.IGNORECASE)
 _LEVELS_OR_PARTS: Final = {
     "muc": Word("Các mức điểm: chỉ được một mức", "Levels, of which one applies"),
     "phan": Word("Các phần: cộng lại", "Parts, which add up"),
+}
+_EACH_OR_AT_MOST: Final = {
+    "moi-lan": Word("Điểm cho mỗi lần", "Each time"),
+    "toi-da": Word("Mức tối đa trong năm", "At most, in the year"),
 }
 _LIKE_EXTRA: Final = re.compile(
     r"^(?:thưởng|cộng điểm|trừ điểm)\b|\b(?:điểm (?:thưởng|cộng(?! đồng)|khuyến khích)|bị trừ điểm$|điểm trừ\)?$)|^(?:khung |thang điểm |tiêu chuẩn )?xếp loại thi đua$|^(?-i:XẾP LOẠI)$",
@@ -304,15 +308,20 @@ class _CriteriaReader:
         text = " ".join([*lines, item.points_cell.text] if item.fault else lines)
         stated = {Decimal(figure.replace(",", ".")) for figure in _POINTS.findall(text)} - {_ZERO}
         points, maximum = None, abs(item.points or _ZERO) or None
-        if each := _EACH.search(text):
+        each = _EACH.search(text)
+        is_repeated = not item.is_cap and "mỗi" in item.name.lower()
+        if each:
             points = Decimal((each[1] or each[2]).replace(",", "."))
-        elif not item.is_cap and "mỗi" in item.name.lower():
+        elif is_repeated:
             points, maximum = maximum, None
         elif stated and not (item.is_cap or _UP_TO.search(text)):
             points = maximum
         # Other figures are levels, which fixed points could not give.
         if stated - {points, maximum} or (points and maximum and points > maximum):
             points = None
+        is_open = maximum and not (each or is_repeated or item.is_cap)
+        if is_open and not all(map(is_none_mark, lines[1:])) and self._is_for_each_time(item):
+            points, maximum = maximum, None
         if not (points or maximum) or (kind == "bonus" and (item.points or 0) < 0):
             return None
         values = {
@@ -325,6 +334,18 @@ class _CriteriaReader:
         with suppress(ValidationError):
             return AdjustmentItem.model_validate({name: one for name, one in values.items() if one})
         return None
+
+    def _is_for_each_time(self, item: Item) -> bool:
+        """Ask, once for all items with text beside them, whether their figures are ceilings."""
+        problem = item.points_cell.problem(
+            "Sổ không đọc lời ghi cạnh các mục điểm thưởng, điểm trừ tô vàng. Số điểm của các mục đó là điểm mỗi lần hay mức tối đa? Mục nào khác thì sửa sau ở thẻ Quy chế.",
+            "The text beside the highlighted bonus and minus items is not read. Are their points given each time, or at most? Change any exception on the Rules tab afterwards.",
+        )
+        return self._account.ask(problem, _EACH_OR_AT_MOST, self._items_key, "") == "moi-lan"
+
+    @cached_property
+    def _items_key(self) -> str:
+        return f"hoi/{digest([(item.name, item.guidance) for item in self._source.items])}"
 
     def _read_bonus_column(self) -> None:
         """Take the limit on bonus points from the total row. A line's own bonus stays in its guidance, like its deductions."""

@@ -19,9 +19,10 @@ from services.portal.core.signing.batch_review import render_batch_review
 from services.portal.core.tables.account import Account
 from services.portal.core.tables.answers import digest
 from services.portal.core.tables.cells import Problem
-from services.portal.core.tables.excel_files import ACCEPTED_EXTENSIONS, WorkbookReader
+from services.portal.core.tables.excel_files import ACCEPTED_EXTENSIONS, XLSX, WorkbookReader
 from services.portal.core.tables.review import review_upload
 from services.portal.core.tables.source_view import SourceView
+from services.portal.features.importing.empty_sheet import write_empty_sheet
 from services.portal.features.importing.import_form import (
     GRIDS_FIELD,
     MAX_FORM_BYTES,
@@ -90,6 +91,7 @@ def import_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveL
             path = f"{desk}/nhap/{kind.slug}{_CYCLE if kind.tab else ''}"
             handler = pages.import_into_year if kind.tab else pages.import_into_registry
             routes.add_api_route(path, handler, methods=["GET", "POST"])
+            routes.add_api_route(f"{desk}/nhap/{kind.slug}/so-trong.xlsx", pages.download_sheet)
     return routes
 
 
@@ -108,6 +110,14 @@ class _ImportPages(DeskPages):
     ) -> Response:
         """Handle an import into a year's draft, which the browser posts along."""
         return await self._handle(request, code, cycle)
+
+    def download_sheet(self, code: given.Code) -> Response:
+        """Return the empty sheet."""
+        with self.read_models.open_snapshot() as read:
+            # An unknown code is a 404, as on every page of the desk.
+            self.build_request_context(code, read)
+        headers = {"content-disposition": f'attachment; filename="{self.kind.slug}.xlsx"'}
+        return Response(write_empty_sheet(self.kind), media_type=XLSX, headers=headers)
 
     async def _handle(self, request: Request, code: str, cycle: str | None) -> Response:
         typed: FormInput = {}

@@ -12,6 +12,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.tables.account import RecordField
     from services.portal.core.tables.cells import Cell
+    from services.portal.core.tables.headers import ColumnSpec
     from thidua.contracts import EventData
 
 DraftChange = tuple[str, str] | tuple[str]
@@ -29,6 +30,8 @@ class ImportKind(NamedTuple):
     example: str
     tab: str = ""
     next_step: Word = Word("Tiếp tục: xem lại và ký", "Continue to review and sign")
+    columns: tuple[ColumnSpec, ...] = ()
+    """The columns of its empty sheet."""
 
 
 class ImportSetting(NamedTuple):

@@ -438,6 +438,7 @@ UNITS: Final = ImportKind(
         "The units' names are enough. A cluster's name can be in its own column, in a row above its units, or the name of a sheet.",
     ),
     "STT\tTên đơn vị\nI\tCụm thi đua số 1\n1\tSở Nội vụ\n2\tSở Tài chính",
+    columns=(units.CLUSTER, units.NAME, units.SHORT, units.CODE),
 )
 AWARDS: Final = ImportKind(
     "khen-thuong",
@@ -448,6 +449,7 @@ AWARDS: Final = ImportKind(
         "One row per award, or one column per year. The units must be registered first.",
     ),
     "Đơn vị\tNăm\tDanh hiệu\tSố quyết định\nSở Nội vụ\t2023\tCờ thi đua\t12/QĐ-UBND",
+    columns=(units.NAME, awards.YEAR, awards.TITLE, awards.DECISION, awards.DATE, awards.ISSUER),
 )
 REGISTRY_IMPORTS: Final[Mapping[ImportKind, Callable[[ImportContext, Account], Preview]]] = {
     UNITS: _preview_units,

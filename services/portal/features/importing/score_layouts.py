@@ -112,7 +112,7 @@ _NOT_NEEDED: Final = ignored_columns(
     "other",
     Word("Không cần cho điểm", "Not needed for scores"),
     f"ma don vi, bang diem so, de nghi khen thuong, de nghi, xep loai, danh hieu, {OTHER_WORDS}",
-)
+)._replace(identity=f"ma don vi, {CODE.headings}")
 EXTRAS: Final = {
     "bonus": Word("Điểm thưởng", "Bonus points"),
     "minus": Word("Điểm trừ", "Minus points"),
@@ -123,12 +123,17 @@ _EXTRA_COLUMNS: Final = tuple(
     for side, label in SIDES.items()
 )
 _OUT_OF: Final = re.compile(r"\d[\d.,]* ?/ ?\d[\d.,]*")
+_SIDE_COLUMNS: Final = (
+    ColumnSpec(OWN, SIDES[OWN], OWN_WORDS, unlike=f"{_OTHER}, giai trinh"),
+    ColumnSpec(AGREED, SIDES[AGREED], AGREED_WORDS, unlike=f"{_OTHER}, y kien"),
+)
+PLAIN_COLUMNS: Final = (_UNIT, CODE, NAME, MAXIMUM, *_SIDE_COLUMNS)
+"""The layout that is the same in every year: a row for each unit and criterion."""
 _FIELDS: Final = (
     CODE,
     NAME,
     MAXIMUM._replace(is_numeric=False),
-    ColumnSpec(OWN, SIDES[OWN], OWN_WORDS, unlike=f"{_OTHER}, giai trinh"),
-    ColumnSpec(AGREED, SIDES[AGREED], AGREED_WORDS, unlike=f"{_OTHER}, y kien"),
+    *_SIDE_COLUMNS,
     _SCORE,
     *_EXTRA_COLUMNS,
     VALUE,
@@ -239,6 +244,10 @@ def _is_line(row: Row) -> bool:
     side, name = _side_cell(row), normalise_words(row.cell(NAME).text)
     if _VERDICT.fullmatch(name) and not (row.is_data or row.cell(MAXIMUM).text):
         row.ignore(_NOT_NEEDED.label)
+        label = row.cell(NAME)
+        subject = Word(f"Dòng “{quoted(label.text)}”", f"Row “{quoted(label.text)}”")
+        verdicts = (cell for cell in row.filled if cell.column > label.column)
+        row.table.account.leave_unread(subject, verdicts)
         return False
     return side is None or any(cell != side for cell in row.cells(NAME))
 

@@ -322,7 +322,7 @@ def _ask_about_remark(account: Account, cell: Cell) -> None:
         f"Ghi chú “{text}” chưa được tính vào mức phấn đấu. Nếu cần, hãy sửa ô ghi mức hoặc đơn vị tính.",
         f"The remark “{text}” was not applied. If it changes a value, edit the value or its unit of measure.",
     )
-    account.confirm(problem, "Các mức đã đúng", "The values are right")
+    account.confirm(problem, "Các mức đã đúng", "The values are right", is_safe=False)
 
 
 def _numbered_name(row: Row) -> tuple[tuple[str, ...], str]:

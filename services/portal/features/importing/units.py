@@ -118,7 +118,8 @@ _COUNT: Final = ColumnSpec(
 _CONTACT: Final = ignored_columns(
     "contact",
     Word("Thông tin liên hệ, sổ không lưu", "Contact details, which are not kept"),
-    "dia chi, dien thoai, so dien thoai, sdt, email, e mail, thu dien tu, hop thu, lien he, nguoi dai dien, nguoi dung dau, ho va ten, ho ten, lanh dao, hieu truong, giam doc, dau moi, thu truong, ma so thue",
+    "",
+    identity="dia chi, dien thoai, so dien thoai, sdt, email, e mail, thu dien tu, hop thu, lien he, nguoi dai dien, nguoi dung dau, ho va ten, ho ten, lanh dao, hieu truong, giam doc, dau moi, thu truong, ma so thue",
 )
 _MEMBERS: Final = ColumnSpec(
     "name/cluster",

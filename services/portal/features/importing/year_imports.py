@@ -22,9 +22,15 @@ from services.portal.core.workspace.draft import Change
 from services.portal.core.workspace.editor import OFFICER, YearEditor
 from services.portal.features.importing import criteria, targets
 from services.portal.features.importing.class_bands import class_changes, read_classes
-from services.portal.features.importing.outline import GUIDANCE, MAXIMUM, NAME, CriteriaOutline
+from services.portal.features.importing.outline import (
+    CODE,
+    GUIDANCE,
+    MAXIMUM,
+    NAME,
+    CriteriaOutline,
+)
 from services.portal.features.importing.preview import DraftChange, ImportKind, Preview
-from services.portal.features.importing.score_layouts import SIDES, ScoreLayouts
+from services.portal.features.importing.score_layouts import PLAIN_COLUMNS, SIDES, ScoreLayouts
 from services.portal.features.importing.scores import Scores, follows_table
 from services.portal.features.importing.target_scopes import EVERY_UNIT, UNIT
 from services.portal.features.pledge.text_cells import IMPORTED_TARGETS
@@ -553,6 +559,7 @@ SCORING: Final = ImportKind(
     "STT\tNội dung\tĐiểm chuẩn\nI\tThực hiện nhiệm vụ\t60\n1\tHoàn thành kế hoạch\t40\n2\tBáo cáo đúng hạn\t20",
     "quy-che",
     _INTO_DRAFT,
+    (CODE, NAME, MAXIMUM, GUIDANCE),
 )
 TARGETS: Final = ImportKind(
     "chi-tieu",
@@ -565,6 +572,7 @@ TARGETS: Final = ImportKind(
     "Chỉ tiêu\tĐơn vị tính\tMức phấn đấu\nHồ sơ giải quyết đúng hạn\t%\t98\nSố vụ vi phạm\tvụ\tkhông quá 2",
     "giao-uoc",
     _INTO_DRAFT,
+    (targets.NAME, targets.MEASURE, targets.VALUE, UNIT),
 )
 SCORES: Final = ImportKind(
     "diem",
@@ -577,6 +585,7 @@ SCORES: Final = ImportKind(
     "STT\tNội dung\tĐiểm chuẩn\tSở Nội vụ\tSở Tài chính\n1\tHoàn thành kế hoạch\t40\t38\t39,5",
     "diem",
     _INTO_DRAFT,
+    PLAIN_COLUMNS,
 )
 YEAR_IMPORTS: Final[Mapping[ImportKind, Callable[[YearEditor, Account], Preview]]] = {
     SCORING: _preview_scoring_table,

@@ -132,6 +132,10 @@ class Clerk:
         return await self.answer(json.loads(html.unescape(found[1])))
 
     async def _confirm_if_clear(self):
+        """Go on if nothing is highlighted, or only unread texts, which the clerk ticks as changing nothing."""
+        unread = re.findall(r'data-answer="(chua-doc/\w+)"\s+value="co">', self.page)
+        if unread and len(unread) == len(self.questions):
+            await self.review(dict.fromkeys(unread, "co"))
         is_clear = "data-confirmed" in self.page and not self.questions
         return await self.confirm() if is_clear else self
 

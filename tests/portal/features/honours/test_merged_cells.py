@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.portal.features.honours.test_reading import read
+from tests.portal.features.honours.test_reading import read, read_and_confirm
 from tests.portal.support.table_files import rows_of, xlsx
 
 LIST = "Mã|Họ tên|Xếp loại 2026\n1|Lê A|Tốt\n2|Lê B|Tốt"
@@ -27,7 +27,7 @@ def workbook(*tables):
 def test_a_cell_merged_across_persons_counts_for_each(headings, cells, field, expected, merged):
     below = "|".join("^" if n in merged else text for n, text in enumerate(cells.split("|")))
     log = f"Mã|Họ tên|{headings}\n1|Lê A|{cells}\n2|Lê B|{below}"
-    records, questions = read(workbook(LIST, log))
+    records, questions = read_and_confirm(workbook(LIST, log))
     assert ([getattr(each, field) for each in records], questions) == ([expected] * 2, [])
 
 

@@ -36,18 +36,29 @@ def read(content, answers=()):
 
 
 def reviewed_staff(answers=(), **sheets):
-    """Return the records once the review page's guesses are accepted, and its highlights."""
+    """Return the records once the review page's guesses are accepted and its unread texts confirmed, and its other highlights."""
 
     def read_records(account):
         tables = find_staff_tables(account, RULES)
         return Reading(account, tables, RULES, latest_appraised_year(tables) or 2026).records
 
     review = reviewed(read_records, to_xlsx(sheets), dict(answers))
+    if unread := [key for key, doubt in review.doubts.items() if doubt.unread]:
+        review = reviewed(
+            read_records, to_xlsx(sheets), dict(answers) | dict.fromkeys(unread, "co")
+        )
     return list(review.result.values()), list(review.doubts.values())
 
 
+def read_and_confirm(content):
+    """Read a workbook as a user who confirms that its unread texts change nothing."""
+    records, questions = read(content)
+    unread = {question.key: "co" for question in questions if question.unread}
+    return read(content, unread) if unread else (records, questions)
+
+
 def exactly(**sheets):
-    records, questions = read(to_xlsx(sheets))
+    records, questions = read_and_confirm(to_xlsx(sheets))
     assert [question.problem.en for question in questions] == []
     return records
 

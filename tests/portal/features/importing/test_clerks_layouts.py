@@ -19,6 +19,7 @@ from tests.portal.support.imports import (
     read_targets,
     read_units,
     table_of,
+    unread_texts,
 )
 from tests.portal.support.table_files import (
     LETTERHEAD,
@@ -113,14 +114,9 @@ EXACT = {
         f"{CRITERIA}|Điểm trừ\n1|Thu|9|2\nII|Điểm thưởng không quá 8 điểm, gồm\n1|Sáng kiến (2 điểm/lần)|6\n2|Cờ|4\n3|Khác (tối đa)|3",
         "1 Thu 9 Điểm trừ: 2; 2/6; 0/4; 0/3; ≤8",
     ),
-    "last year's column": (
-        read_targets,
-        "TT|Chỉ tiêu|ĐVT|Thực hiện 2024|Kế hoạch 2025\n1|Nợ xấu|%|4|3% hoặc ít hơn",
-        ["at-most 3 %"],
-    ),
     "a row for each side": (
         scores,
-        f"{CRITERIA}|Sở Tài chính|Bình quân\n1|Thu NS|60\n|Tự chấm||20|20\n|Cụm chấm||18|18\n|Xếp loại||Tốt",
+        f"{CRITERIA}|Sở Tài chính\n1|Thu NS|60\n|Tự chấm||20\n|Cụm chấm||18",
         {"tu-cham/TC/1": 20, "cum-cham/TC/1": 18},
     ),
     "a section for each side": (
@@ -222,7 +218,11 @@ ONE_UNIT = f"Sở Tài chính\n{CRITERIA}|"
         ),
         (scores, f"{ONE_UNIT}Điểm\n1|Thu ngân sách|60|55", "tự chấm hay do Cụm"),
         (scores, f"{ONE_UNIT}Tự chấm\n1|Chi ngân sách|60|55", "là tiêu chí nào"),
-        (scores, f"{ONE_UNIT}Tự chấm|Điểm trừ\n1|Thu ngân sách|60|55|2", "Chưa hiểu “2”"),
+        (
+            scores,
+            f"{ONE_UNIT}Tự chấm|Điểm trừ\n1|Thu ngân sách|60|55|2",
+            "Cột “Điểm trừ”: sổ không đọc",
+        ),
         (
             scores,
             f"{ONE_UNIT}Tự chấm|Đề nghị của Khối\n1|Thu ngân sách|60|55|50",
@@ -309,3 +309,15 @@ def test_a_documents_pictures_are_mentioned():
         docx(rows_of(TWO)), "word/document.xml", lambda xml: xml.replace("</w:body>", picture)
     )
     assert ["hình ảnh" in note.vi for note in opened(raw).notes] == [True]
+
+
+def test_last_years_column_is_only_confirmed():
+    account = opened("TT|Chỉ tiêu|ĐVT|Thực hiện 2024|Kế hoạch 2025\n1|Nợ xấu|%|4|3% hoặc ít hơn")
+    assert (read_targets(account), unread_texts(account)) == (["at-most 3 %"], ["4"])
+
+
+def test_means_and_verdicts_beside_scores_are_only_confirmed():
+    rows = "1|Thu NS|60\n|Tự chấm||20|20\n|Cụm chấm||18|18\n|Xếp loại||Tốt"
+    account = opened(f"{CRITERIA}|Sở Tài chính|Bình quân\n{rows}")
+    assert scores(account) == {"tu-cham/TC/1": 20, "cum-cham/TC/1": 18}
+    assert sorted(unread_texts(account)) == ["18", "20", "Tốt"]

@@ -117,6 +117,9 @@ def test_the_user_can_choose_other_columns_and_sees_the_result_first(clerk):
     layout = re.search(r'data-answer="(cot/[^"]+)/0"', preview)[1]
     answers = {f"{layout}/0": "name", f"{layout}/1": "-"}
     changed = clerk.submit(preview, **{"tra-loi": json.dumps(answers), "cum": "Cụm số 2"})
+    assert "“x2”" in changed
+    answers[re.search(r'data-answer="(chua-doc/\w+)"', changed)[1]] = "co"
+    changed = clerk.submit(changed, **{"tra-loi": json.dumps(answers)})
     assert 'id="review"' not in changed
     events = events_of(clerk.submit(changed))
     assert [event["data"].get("name_vi", event["data"].get("cluster")) for event in events] == [

@@ -102,7 +102,7 @@ FILES = {
         1|Sở Nội vụ|NV|Nội vụ|Cụm trưởng
         2|Sở Tài chính (Cụm phó)|TC|Tài chính
         II|Khối các xã (gồm 1 đơn vị)
-        1|Xã An|XA|An|Thành viên""",
+        1|Xã An|XA|An""",
     ),
     "units with crosses": (
         units,

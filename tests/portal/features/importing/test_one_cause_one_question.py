@@ -14,6 +14,7 @@ from tests.portal.support.imports import (
     read_units,
     reviewed,
     table_of,
+    unread_texts,
 )
 from tests.portal.support.table_files import pasted, rows_of, xlsx
 
@@ -39,7 +40,8 @@ def answered(read, source, answer=None):
     key = question.key if question.options or question.is_typed else question.edit
     key = key or SourceView.key_of(question.problem.place)
     result = read(account := account_of(raw, {key: answer or question.guess}))
-    assert questions(account) == []
+    # What the user leaves out is then shown for confirmation.
+    assert not unread_texts(account) or (answer or question.guess) == "-"
     return result
 
 
@@ -67,7 +69,8 @@ def test_an_unknown_unit_is_asked_about_once_for_both_its_columns():
 
 @pytest.mark.parametrize("heading", ["Chênh lệch", "Tỷ lệ (%)", "%", "+/-"])
 def test_a_difference_or_percentage_beside_each_units_scores_is_not_needed(heading):
-    assert exactly(scores, by_unit(BOTH, f"{SIDES}|{heading}", "55|54|1|53|52|1")) == FOUR
+    account = account_of(pasted(rows_of(by_unit(BOTH, f"{SIDES}|{heading}", "55|54|1|53|52|1"))))
+    assert (scores(account), unread_texts(account)) == (FOUR, ["1"])
 
 
 @pytest.mark.parametrize(

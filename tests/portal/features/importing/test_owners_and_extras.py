@@ -15,6 +15,7 @@ from tests.portal.support.imports import (
     read_units,
     table_of,
     targets_of,
+    unread_texts,
 )
 from tests.portal.support.table_files import docx, pasted, rows_of, xlsx
 
@@ -44,7 +45,8 @@ def scores(account):
 )
 def test_targets_apply_to_the_unit_that_the_table_names(text):
     found = read_targets(account := opened(text))
-    assert (found, questions(account)) == (["at-least 90 % @TC", "at-least 80 % @XD"], [])
+    assert found == ["at-least 90 % @TC", "at-least 80 % @XD"]
+    assert unread_texts(account) == (["1", "2"] if "TH 2024" in text else [])
 
 
 @pytest.mark.parametrize("heading", ["Sở Y tế", "Văn hóa"])
@@ -133,7 +135,8 @@ def test_an_abbreviated_chair_can_be_its_member():
 def test_a_remark_is_quoted_in_the_summary_beside_its_unit(remark):
     read_units(account := opened(f"TT|Đơn vị|Ghi chú\n1|Xã An|{remark}"))
     [summary] = summarise(account)
-    assert (questions(account), [one.text for one in summary.remarks]) == ([], [f"Xã An: {remark}"])
+    assert [one.text for one in summary.remarks] == [f"Xã An: {remark}"]
+    assert unread_texts(account) == [remark]
 
 
 def test_a_target_merged_across_units_is_that_of_each():

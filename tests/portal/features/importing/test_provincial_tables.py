@@ -3,7 +3,7 @@
 import pytest
 
 from tests.portal.features.importing.test_readers import answered, asked, every_format, exactly
-from tests.portal.support.imports import account_of, read_criteria
+from tests.portal.support.imports import account_of, choices, read_criteria, reviewed
 from tests.portal.support.table_files import rows_of, xlsx
 
 HEADER = """
@@ -162,7 +162,9 @@ def test_a_heading_may_include_the_bonus_that_stands_under_it():
 @pytest.mark.parametrize("line", ["1 | Báo cáo | 5 | {}", "1 | Báo cáo | 5 |\n- | {} | |"])
 def test_a_bonus_with_levels_has_only_a_ceiling(line, rule, fixed):
     table = "TT | Tiêu chí | Điểm tối đa | Cách chấm\nI | Hồ sơ | 20 |\nII | Điểm thưởng | 5 |"
-    reading = exactly(read_criteria, xlsx(rows_of(f"{table}\n{line.format(rule)}")))
+    file = xlsx(rows_of(f"{table}\n{line.format(rule)}"))
+    answers = {one.key: "toi-da" for one in choices(reviewed(read_criteria, file))}
+    reading = exactly(read_criteria, file, answers=answers)
     assert ([item.points for item in reading.adjustment_items], reading.bonus_cap) == (fixed, 5)
 
 

@@ -20,6 +20,7 @@ from tests.portal.support.imports import (
     read_units,
     registry_with,
     table_of,
+    unread_texts,
 )
 from tests.portal.support.table_files import FORMATS, LETTERHEAD, docx, html, pasted, rows_of, xlsx
 from thidua.excel.faults import SheetCode, WorkbookError
@@ -178,7 +179,9 @@ def outline(reading):
 @every_format
 @pytest.mark.parametrize(("table", "expected"), SCORING_TABLES.values(), ids=SCORING_TABLES)
 def test_a_scoring_table_is_read_in_every_layout(table, expected, save):
-    assert outline(exactly(read_criteria, save(rows_of(table)))) == expected
+    account = account_of(save(rows_of(table)))
+    assert outline(read_criteria(account)) == expected
+    assert unread_texts(account) == (["5", "4", "1"] if "Khối chấm" in table else [])
 
 
 def read_table(name):
@@ -236,10 +239,8 @@ def test_two_columns_that_could_be_the_maximum_are_a_question_and_its_answer_fit
         assert question.startswith("Ô C1: Chưa rõ cột “Điểm chuẩn” ghi gì.")
         answers[account.doubts[0].key] = "maximum"
     answers[account.doubts[0].key] = "-"
-    assert (
-        outline(exactly(read_criteria, xlsx(rows_of(f"{header}1 | B | 1 | 2")), answers=answers))
-        == "1=2"
-    )
+    account = account_of(xlsx(rows_of(f"{header}1 | B | 1 | 2")), answers)
+    assert (outline(read_criteria(account)), unread_texts(account)) == ("1=2", ["1"])
 
 
 @pytest.mark.parametrize(("answer", "expected"), [("muc", "1=5"), ("phan", "§ 1.1=5 1.2=3")])
@@ -602,7 +603,7 @@ def test_a_minimum_and_a_maximum_column_are_both_read():
     found = exactly(read_targets, xlsx(rows_of(rows)))
     assert found == ["at-least 42.5 %", "at-most 0 vụ", "at-least 3 tỷ"]
     [question] = asked(read_targets, xlsx(rows_of(rows.replace("| -", "| 50"))))
-    assert "D2: Chưa hiểu “50”." in question
+    assert "D2: Cột “Tối đa”: sổ không đọc" in question
 
 
 def test_clusters_side_by_side_are_all_read_and_a_mark_after_a_name_is_a_question():
@@ -646,7 +647,7 @@ def test_a_name_continues_in_the_next_row_and_a_footnote_goes_to_its_mark():
     found = answered(read_criteria, xlsx(rows_of(rows.replace(" do", ""))), "ten").criteria
     assert found[0].name_vi == "Phong trào Tỉnh phát động"
     [question] = asked(read_criteria, xlsx(rows_of(rows.replace("25 (*)", "25"))))
-    assert "Chưa hiểu “(*)" in question
+    assert question.endswith("(*) Trừ đơn vị tự chủ")
 
 
 def workbook_of(*sheets):

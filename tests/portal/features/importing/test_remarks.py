@@ -14,6 +14,7 @@ from tests.portal.support.imports import (
     read_units,
     registry_with,
     reviewed,
+    unread_texts,
 )
 from tests.portal.support.table_files import docx
 
@@ -35,7 +36,9 @@ TARGETS = "TT|Chỉ tiêu|ĐVT|Kế hoạch|Ghi chú"
     [("Không quá", "at-most"), ("(tối đa)", "at-most"), ("Tỷ lệ do Sở tính", "at-least")],
 )
 def test_a_targets_remark_gives_its_direction(note, sense):
-    assert read(read_targets, TARGETS, f"1|Điều tra|vụ|3|{note}") == ([f"{sense} 3 vụ"], [])
+    account = account_of(f"{TARGETS}\n1|Điều tra|vụ|3|{note}".replace("|", "\t").encode())
+    assert read_targets(account) == [f"{sense} 3 vụ"]
+    assert unread_texts(account) == ([note] if sense == "at-least" else [])
 
 
 @pytest.mark.parametrize(
@@ -94,7 +97,8 @@ def test_headings_may_have_their_maximum_in_a_column_of_their_own():
     table, asked = read(
         read_criteria, header, "I|Kinh tế||60||", "1|Thu|tỷ||60|55", "II|Điểm thưởng||5||"
     )
-    assert (table.total, table.bonus_cap, asked) == (60, 5, [])
+    assert (table.total, table.bonus_cap) == (60, 5)
+    assert [question.split()[-1] for question in asked] == ["tỷ", "55"]
 
 
 def test_a_remark_may_follow_the_points_in_a_name():

@@ -112,7 +112,8 @@ async def test_a_tie_is_compared_with_the_rank_that_the_rulebook_gives(office):
 
 
 async def test_a_unit_fills_only_its_own_cells_and_is_told_about_the_others(office):
-    _, changes = await import_into(office, "bang-diem", xlsx(rows_of(CONSOLIDATED)))
+    criteria = [row[:3] for row in rows_of(CONSOLIDATED)[:-2]]
+    _, changes = await import_into(office, "bang-diem", xlsx(criteria))
     await office.sign(
         {key: text for key, text in WITHOUT_TABLE.items() if key != "lanh-dao/1"} | changes
     )

@@ -1,0 +1,151 @@
+"""Filled cells, headings and sheets' names that are not read need a choice."""
+
+from __future__ import annotations
+
+import random
+
+import pytest
+
+from tests.portal.features.honours.example import to_xlsx
+from tests.portal.features.importing.test_no_word_is_dropped import FILES, staff, units
+from tests.portal.support.imports import (
+    account_of,
+    choices,
+    read_awards,
+    read_criteria,
+    reviewed,
+    unread_texts,
+)
+from tests.portal.support.table_files import pasted, rows_of
+from tests.seeds import seeds
+
+HEADINGS = ("Ghi chú", "Ý kiến lãnh đạo", "Kết luận của Hội đồng", "Đề nghị", "Zorg", "")
+WORDS = ("không", "xét", "đang", "chờ", "zorg", "đã", "rút", "hồ sơ", "lần", "sau")
+STAFF = "STT|Họ và tên|Xếp loại 2026|{}\n1|Lê Văn An|HTTNV|{}\n2|Hồ Thị Bé|HTTNV|{}"
+AWARDS = "STT|Đơn vị|Năm|{}\n{}\n1|Xã A|2024|Cờ thi đua"
+
+
+def review_of(read, source, answers=None):
+    return reviewed(read, pasted(rows_of(source)), answers)
+
+
+def carelessly(read, file):
+    """Return the review at which pressing the button ends or stops."""
+    review = reviewed(read, file)
+    while review.doubts and not choices(review):
+        review = reviewed(read, file, review.confirmed)
+    return review
+
+
+@pytest.mark.search
+@pytest.mark.parametrize("heading", HEADINGS)
+@pytest.mark.parametrize(("read", "source"), FILES.values(), ids=FILES)
+def test_a_column_of_arbitrary_remarks_is_kept_or_needs_a_choice(read, source, heading):
+    read(account := account_of(pasted(rows_of(source))))
+    table = account.tables[0]
+    items = [row.index for row in table.body if table.role_of(row.index) == "so-lieu"]
+    for seed in seeds(1):
+        draw = random.Random(f"{seed}{heading}{source}")
+        remark, at = " ".join(draw.sample(WORDS, 3)), draw.choice(items)
+        rows = [[*row, *[""] * (table.grid.width + 1 - len(row))] for row in rows_of(source)]
+        rows[table.header.top][-1], rows[at][-1] = heading, remark
+        review = carelessly(read, pasted(rows))
+        places = (one.problem.place for one in choices(review))
+        is_asked = any(place and place.column == len(rows[0]) - 1 for place in places)
+        assert is_asked or remark in repr(review.result), (seed, remark, at)
+
+
+def test_a_column_is_one_choice_with_its_distinct_values_and_their_rows():
+    more = "\n3|Tô Văn Cư|HTTNV|-\n4|Vũ Thị Dư|HTTNV|Không xét\n5|Hà Văn Em|HTTNV|"
+    [choice] = choices(review_of(staff, STAFF.format("Ghi chú", "Đi học", "Không xét") + more))
+    rows = {text: [cell.row for cell in cells] for text, cells in choice.unread.items()}
+    assert rows == {"Đi học": [1], "Không xét": [2, 4]}
+
+
+def test_a_confirmation_lapses_when_a_value_changes():
+    source = STAFF.format("Ghi chú", "", "Đi học")
+    [choice] = choices(review_of(staff, source))
+    assert review_of(staff, source, {choice.key: "co"}).is_complete
+    for cell in ("o/0/2/3", "o/0/1/3"):
+        assert not review_of(staff, source, {choice.key: "co", cell: "Không xét"}).is_complete
+
+
+@pytest.mark.parametrize("answers", [{"dong/0/2": "-"}, {"o/0/2/3": ""}])
+def test_leaving_out_or_correcting_the_row_settles_its_remark(answers):
+    assert not review_of(staff, STAFF.format("Ghi chú", "", "Không xét"), answers).doubts
+
+
+def test_a_remembered_column_that_is_left_out_still_needs_its_confirmation():
+    source = STAFF.format("Hình thức xử lý", "", "Khiển trách")
+    review = review_of(staff, source, review_of(staff, source).confirmed)
+    assert [list(one.unread) for one in choices(review)] == [["Khiển trách"]]
+
+
+def test_a_remark_after_a_name_needs_a_choice():
+    [choice] = choices(review_of(staff, STAFF.format("", "", "").replace("Bé", "Bé (đi học)")))
+    assert list(choice.unread) == ["Hồ Thị Bé (đi học)"]
+
+
+def test_a_serious_remark_has_only_its_own_question():
+    source = STAFF.format("Ghi chú", "", "Bị kỷ luật khiển trách")
+    [choice] = choices(review_of(staff, source))
+    assert not review_of(staff, source, {choice.key: "2026"}).doubts
+
+
+@pytest.mark.parametrize(
+    ("read", "source", "expected"),
+    [
+        (staff, STAFF.format("Số CCCD", "0123", "0456"), []),
+        (staff, STAFF.format("Bậc lương", "3", "4"), ["3", "4"]),
+        (units, "TT|Đơn vị|Số điện thoại liên hệ\n1|Xã An|0912", []),
+        (units, "TT|Đơn vị|Ý kiến lãnh đạo\n1|Xã An|Rút", ["Rút"]),
+        (read_criteria, "TT|Nội dung|Điểm chuẩn|Ghi chú\n1|Thu|60|Thiếu thì trừ", []),
+        (staff, STAFF.format("", "", "").replace("\n1", "\nI|Phòng Dược\n1"), []),
+        (staff, STAFF.format("", "", "").replace("\n1", "\nI|Diện chờ xét\n1"), ["Diện chờ xét"]),
+        (read_awards, AWARDS.format("Danh hiệu", "I|Năm 2024"), []),
+    ],
+)
+def test_only_identity_details_guidance_and_known_headings_need_no_choice(read, source, expected):
+    read(account := account_of(pasted(rows_of(source))))
+    assert unread_texts(account) == expected
+
+
+@pytest.mark.parametrize(
+    "source",
+    [
+        AWARDS.format("Danh hiệu", "I|Đang đề nghị"),
+        AWARDS.format("Danh hiệu", "I|Năm 2024, chờ duyệt"),
+        AWARDS.format("Danh hiệu đề nghị", ""),
+        AWARDS.format("Danh hiệu", "") + "\nGhi chú: đã thu hồi cờ của Xã A",
+    ],
+)
+def test_words_over_or_under_awards_that_are_not_understood_need_a_choice(source):
+    assert choices(carelessly(read_awards, pasted(rows_of(source))))
+
+
+@pytest.mark.parametrize(
+    ("read", "source"),
+    [(staff, STAFF.format("", "", "")), (read_awards, AWARDS.format("Danh hiệu", ""))],
+)
+@pytest.mark.parametrize(
+    ("name", "count"), [("Sheet1", 0), ("DS", 0), ("Danh sách khen thưởng", 0), ("Chờ duyệt", 1)]
+)
+def test_a_sheets_name_that_is_not_understood_needs_a_choice(read, source, name, count):
+    assert len(choices(reviewed(read, to_xlsx({name: rows_of(source)})))) == count
+
+
+@pytest.mark.parametrize(
+    ("answer", "expected"),
+    [("moi-lan", [(5, None), (2, None)]), ("toi-da", [(None, 5), (None, 2)])],
+)
+def test_items_with_text_beside_them_are_one_choice(answer, expected):
+    source = """TT|Nội dung|Điểm chuẩn|Cách chấm
+    I|Nhiệm vụ|100
+    II|ĐIỂM TRỪ
+    1|Báo cáo trễ|-5|Mỗi lần
+    2|Vắng họp|-2|Theo biên bản
+    3|Vi phạm khác|-9"""
+    [choice] = choices(review_of(read_criteria, source))
+    review = review_of(read_criteria, source, {choice.key: answer})
+    found = [(item.points, item.maximum) for item in review.result.adjustment_items]
+    assert (found, review.doubts) == ([*expected, (None, 9)], {})
