@@ -439,7 +439,7 @@ class Table:
         account.leave_unread(_COMMENTS, (cell for cell in comments if cell.row in rows))
 
     def _may_be_unread(self, column: int) -> bool:
-        key = self.meanings.get(column)
+        key = self.meanings.get(column, "")
         if key not in self.fields:
             return key == IGNORE
         spec, heading = self.fields[key], self.heading(column).text

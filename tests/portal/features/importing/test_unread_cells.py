@@ -6,7 +6,9 @@ import random
 
 import pytest
 
-from tests.portal.features.honours.example import to_xlsx
+from services.portal.features.honours.workbook import write_workbook
+from tests.portal.features.honours import generated
+from tests.portal.features.honours.example import edited, to_xlsx
 from tests.portal.features.importing.test_no_word_is_dropped import FILES, staff, units
 from tests.portal.support.imports import (
     account_of,
@@ -84,6 +86,20 @@ def test_a_remembered_column_that_is_left_out_still_needs_its_confirmation():
 def test_a_remark_after_a_name_needs_a_choice():
     [choice] = choices(review_of(staff, STAFF.format("", "", "").replace("Bé", "Bé (đi học)")))
     assert list(choice.unread) == ["Hồ Thị Bé (đi học)"]
+
+
+def test_the_products_own_workbook_is_asked_only_about_a_column_that_somebody_added():
+    own = write_workbook(generated.staff(random.Random(0), 3, 2026), 2026, {}, ())
+    assert not reviewed(staff, own).doubts
+
+    def add_remark(book):
+        sheet = book["Cá nhân"]
+        column = sheet.max_column + 1
+        sheet.cell(1, column, "Ghi chú")
+        sheet.cell(2, column, "Không xét")
+
+    [choice] = choices(reviewed(staff, edited(own, add_remark)))
+    assert list(choice.unread) == ["Không xét"]
 
 
 def test_a_serious_remark_has_only_its_own_question():

@@ -17,7 +17,10 @@ from tests.portal.support.table_files import pasted, rows_of
 IMPORTS = {
     "nhap/don-vi": ("Cụm số 2|Xã An||\nCụm số 2|Xã Ba|Ba|XB", "XB"),
     "nhap/khen-thuong": ("Đơn vị AA|2023|Cờ thi đua|12/QĐ-UBND|15/01/2024|UBND tỉnh", "12/QĐ-UBND"),
-    f"nhap/bang-diem/{CYCLE}": ("I|Nhiệm vụ|90\n1|Kế hoạch|60|Trễ thì trừ\n2|Báo cáo|30", "Trễ thì trừ"),
+    f"nhap/bang-diem/{CYCLE}": (
+        "I|Nhiệm vụ|90\n1|Kế hoạch|60|Trễ thì trừ\n2|Báo cáo|30",
+        "Trễ thì trừ",
+    ),
     f"nhap/chi-tieu/{CYCLE}": ("Thu ngân sách|%|98\nHồ sơ chờ|hồ sơ|không quá 2|Đơn vị BB", "98"),
     f"nhap/diem/{CYCLE}": (
         """Đơn vị AA|1|Kế hoạch|60|58|55,5
