@@ -197,8 +197,8 @@ lock: $(STAMP)
 .PHONY: engine
 engine:
 	@docker version >/dev/null 2>&1 || { \
-	  echo "Không có Docker engine nào trả lời: hãy cài và khởi động Docker." >&2; \
-	  echo "No Docker engine is running: install Docker and start it." >&2; exit 1; }
+	  [ "$$THIDUA_LANGUAGE" = en ] || echo "Không có Docker engine nào trả lời: hãy cài và khởi động Docker." >&2; \
+	  [ "$$THIDUA_LANGUAGE" = vi ] || echo "No Docker engine is running: install Docker and start it." >&2; exit 1; }
 
 up: engine
 	@deploy/up

@@ -486,7 +486,9 @@ services:
     user: "0:0"
     cap_add: [CHOWN, DAC_OVERRIDE, FOWNER]
     entrypoint: [/etc/thidua-proxy/certificate]
-    environment: *proxied
+    environment:
+      <<: *proxied
+      THIDUA_LANGUAGE: ${THIDUA_LANGUAGE:-}
     volumes: ["./proxy:/etc/thidua-proxy:ro", "${THIDUA_SECRETS:-./secrets}/tls:/tls"]
     network_mode: none
     mem_limit: 64m

@@ -22,6 +22,8 @@ from typing import TYPE_CHECKING, Annotated, Final
 import typer
 
 from services.tools.runtime.factories import FACTORIES, PROCESSES
+from thidua._language import both, concat
+from thidua.cli._terminal import echo
 from thidua.errors import RejectError, SettingsError
 from thidua.service.garbage_collection import collect_seldom
 
@@ -66,7 +68,9 @@ def run(
         raise typer.Exit(_run_all_processes())
     if name not in FACTORIES:
         known = ", ".join((*FACTORIES, "all"))
-        raise typer.BadParameter(f"{name!r}: chọn một trong / choose one of: {known}")
+        raise typer.BadParameter(
+            concat(f"{name!r}: ", both("chọn một trong", "choose one of"), f": {known}")
+        )
     # A crash of the interpreter would otherwise leave nothing in the log.
     faulthandler.enable()
     collect_seldom()
@@ -83,7 +87,7 @@ def run(
         module, _, factory = FACTORIES[name].partition(":")
         asgi = create_without_invalid_features(getattr(import_module(module), factory), os.environ)
     except SettingsError as error:
-        typer.echo(f"{error}\n{error.diagnostics()}", err=True)
+        echo(concat(error, "\n", error._printed_advice()), err=True)
         raise typer.Exit(2) from None
     config = uvicorn.Config(
         asgi,
@@ -169,12 +173,12 @@ def provision(
         secrets = SecretsFolder(folder, owned, *stores, replicated)
         access = secrets.settle_access_mode(parse_mode(os.environ.get(ACCESS))) if mounts else None
     except (RejectError, SettingsError) as error:
-        typer.echo(f"{error}\n{error.diagnostics()}", err=True)
+        echo(concat(error, "\n", error._printed_advice()), err=True)
         raise typer.Exit(1) from None
     if access and access.reason:
-        typer.echo(access.notice(OPEN_UNDER_COMPOSE), err=True)
+        echo(access.notice(OPEN_UNDER_COMPOSE), err=True)
     for name in secrets.create_missing_secrets():
-        typer.echo(name)
+        echo(name)
     if mounts:
         secrets.populate_container_folders(origin)
     for path in backup_folder or ():
@@ -182,8 +186,11 @@ def provision(
             prepare_application_folder(path)
         except OSError as error:
             # A network share may refuse this. The system must start anyway; a failed backup is reported.
-            typer.echo(
-                f"không chuẩn bị được thư mục / cannot prepare the folder: {error}", err=True
+            echo(
+                concat(
+                    both("không chuẩn bị được thư mục", "cannot prepare the folder"), ": ", error
+                ),
+                err=True,
             )
 
 

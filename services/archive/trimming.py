@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from itertools import chain, islice
 from typing import TYPE_CHECKING, Final
 
+from thidua._language import both
 from thidua.contracts import SERVICES
 from thidua.errors import ThiduaError
 from thidua.log import EntryError
@@ -34,7 +35,7 @@ PAGE: Final = 1000
 class NotTrimmedError(ThiduaError):
     """An error that explains why no old log entries were removed from Redis."""
 
-    remedy = "Chưa cắt gì. / Nothing was trimmed."
+    remedy = both("Chưa cắt gì.", "Nothing was trimmed.")
 
     def __init__(self, vi: str, en: str) -> None:
         super().__init__(f"{vi} / {en}")

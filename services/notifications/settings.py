@@ -22,6 +22,7 @@ from services.notifications.news import QUIET_SECONDS
 from services.notifications.smtp import SmtpSender, SmtpServer, is_address
 from services.notifications.webhook import Target
 from services.reporting.settings import ArchiveReaderSettings
+from thidua._language import both, concat
 from thidua.client.feed import FeedFilter
 from thidua.contracts import CONTRACTS
 from thidua.errors import SettingsError
@@ -45,7 +46,9 @@ class Endpoint(Target):
     def _require_known_types(cls, types: tuple[str, ...]) -> tuple[str, ...]:
         known = {*CONTRACTS, *(contract.data.word() for contract in CONTRACTS.values())}
         if unknown := [name for name in types if name not in known]:
-            raise ValueError(f"không có loại sự kiện / unknown event type: {unknown[0]}")
+            raise ValueError(
+                concat(both("không có loại sự kiện", "unknown event type"), f": {unknown[0]}")
+            )
         return types
 
     @property
@@ -86,10 +89,12 @@ class NotificationSettings(ArchiveReaderSettings):
         """Return these settings after checking that they are consistent with each other."""
         if self.mail_preview and not self.is_sandbox:
             raise SettingsError(
-                "THIDUA_MAIL_PREVIEW", "chỉ dùng cho sổ thử / is for sandboxes only"
+                "THIDUA_MAIL_PREVIEW", both("chỉ dùng cho sổ thử", "is for sandboxes only")
             )
         if self.mail_from and not is_address(self.mail_from):
-            raise SettingsError("THIDUA_MAIL_FROM", "cần một địa chỉ thư / expected a mail address")
+            raise SettingsError(
+                "THIDUA_MAIL_FROM", both("cần một địa chỉ thư", "expected a mail address")
+            )
         has_server = bool(self.smtp_url.get_secret_value().strip()) or self.mail_preview
         needed = {
             "THIDUA_SMTP_URL": has_server,
@@ -98,7 +103,7 @@ class NotificationSettings(ArchiveReaderSettings):
         }
         for name, value in needed.items():
             if (has_server or self.mail_from) and not value:
-                raise SettingsError(name, "cần có để gửi thư / is required for sending mail")
+                raise SettingsError(name, both("cần có để gửi thư", "is required for sending mail"))
         return self
 
     def tls(self) -> ssl.SSLContext:
@@ -108,7 +113,7 @@ class NotificationSettings(ArchiveReaderSettings):
             try:
                 context.load_verify_locations(cadata=self.notification_roots[start:])
             except (ssl.SSLError, TypeError):
-                fault = "cần chứng thư dạng PEM / expected PEM certificates"
+                fault = both("cần chứng thư dạng PEM", "expected PEM certificates")
                 raise SettingsError("THIDUA_NOTIFICATION_ROOTS", fault) from None
         return context
 

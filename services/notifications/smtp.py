@@ -14,6 +14,7 @@ from email.utils import format_datetime, formataddr
 from typing import TYPE_CHECKING, Final, NamedTuple, Self
 from urllib.parse import unquote, urlsplit
 
+from thidua._language import both, concat
 from thidua._network import failure_reason
 from thidua.clock import LOCAL
 from thidua.errors import RetryError, ThiduaError
@@ -28,8 +29,14 @@ MAX_ADDRESS_LENGTH: Final = 254
 SENDER_NAME: Final = "Sổ thi đua"
 TIMEOUT_SECONDS: Final = 20.0
 _DEFAULT_PORTS: Final = {"smtp": 587, "smtps": 465}
-_NO_STARTTLS: Final = "máy chủ thư không có STARTTLS, là yêu cầu bắt buộc / the mail server does not offer STARTTLS, which is required"
-_NO_LOGIN: Final = "máy chủ thư không nhận đăng nhập; hãy bỏ tên và mật khẩu / the mail server offers no login; leave out the user and the password"
+_NO_STARTTLS: Final = both(
+    "máy chủ thư không có STARTTLS, là yêu cầu bắt buộc",
+    "the mail server does not offer STARTTLS, which is required",
+)
+_NO_LOGIN: Final = both(
+    "máy chủ thư không nhận đăng nhập; hãy bỏ tên và mật khẩu",
+    "the mail server offers no login; leave out the user and the password",
+)
 _FIRST_PERMANENT_CODE: Final = 500
 _SERVER_CODES: Final = frozenset({421, 530})
 """The replies that concern the connection or the login, whichever command they answer."""
@@ -47,13 +54,15 @@ _NOT_THE_RECIPIENT: Final = re.compile(
 class SmtpUnavailableError(RetryError):
     """The mail server cannot be used. The message never quotes its reply, which may contain an address."""
 
-    remedy = "Kiểm tra THIDUA_SMTP_URL và máy chủ thư. / Check THIDUA_SMTP_URL and the mail server."
+    remedy = both(
+        "Kiểm tra THIDUA_SMTP_URL và máy chủ thư.", "Check THIDUA_SMTP_URL and the mail server."
+    )
 
 
 class MailRefusedError(ThiduaError):
     """The mail server refused the recipient's address."""
 
-    remedy = "Kiểm tra địa chỉ người nhận. / Check the recipient's address."
+    remedy = both("Kiểm tra địa chỉ người nhận.", "Check the recipient's address.")
 
     def __init__(self, code: int) -> None:
         super().__init__(f"SMTP {code}")
@@ -63,9 +72,9 @@ class MailRefusedError(ThiduaError):
 class SendingRefusedError(RetryError):
     """The mail server refused a mail for a reason that is not the recipient's, such as a quota or a relay rule."""
 
-    remedy = (
-        "Đề nghị quản trị máy chủ thư cho phép THIDUA_MAIL_FROM gửi thư và kiểm tra hạn mức. / "
-        "Ask the mail administrator to let THIDUA_MAIL_FROM send, and to check its quota."
+    remedy = both(
+        "Đề nghị quản trị máy chủ thư cho phép THIDUA_MAIL_FROM gửi thư và kiểm tra hạn mức.",
+        "Ask the mail administrator to let THIDUA_MAIL_FROM send, and to check its quota.",
     )
     PREFIX: Final = "sending refused: "
 
@@ -138,8 +147,10 @@ class SmtpServer:
                 port = parts.port or _DEFAULT_PORTS[parts.scheme]
                 return cls(parts.scheme, parts.hostname, port, *login)
         raise ValueError(
-            "cần dạng / expected smtp://USER:PASSWORD@HOST:587 or smtps://…, in ASCII, "
-            "with special characters percent-encoded"
+            concat(
+                both("cần dạng", "expected"),
+                " smtp://USER:PASSWORD@HOST:587 or smtps://…, in ASCII, with special characters percent-encoded",
+            )
         )
 
 
@@ -205,7 +216,10 @@ def _translate_errors() -> Iterator[None]:
         raise _refusal(error.smtp_code, error.smtp_error) from None
     except smtplib.SMTPAuthenticationError as error:
         raise SmtpUnavailableError(
-            f"máy chủ thư từ chối đăng nhập / the mail server refused the login (SMTP {error.smtp_code})"
+            concat(
+                both("máy chủ thư từ chối đăng nhập", "the mail server refused the login"),
+                f" (SMTP {error.smtp_code})",
+            )
         ) from None
     except smtplib.SMTPResponseException as error:
         raise SmtpUnavailableError(f"{type(error).__name__} {error.smtp_code}") from None

@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Annotated, Final
 import httpx
 from pydantic import AfterValidator, BaseModel, ConfigDict, Field, SecretStr, field_validator
 
+from thidua._language import both, concat
 from thidua._network import AsyncTransport, failure_reason
 from thidua.errors import RetryError
 
@@ -42,7 +43,9 @@ def _require_http_url(url: SecretStr) -> SecretStr:
         parsed = httpx.URL(url.get_secret_value())
         if parsed.scheme in {"http", "https"} and parsed.host and (parsed.port or 0) < 2**16:
             return url
-    raise ValueError("cần địa chỉ / expected an address such as https://HOST/PATH")
+    raise ValueError(
+        concat(both("cần địa chỉ", "expected an address such as"), " https://HOST/PATH")
+    )
 
 
 HttpUrl = Annotated[SecretStr, AfterValidator(_require_http_url)]
@@ -125,5 +128,8 @@ def _decode_secret(secret: SecretStr) -> bytes:
         if text.startswith(SECRET_PREFIX) and len(key) in _KEY_BYTES:
             return key
     raise ValueError(
-        "cần / expected whsec_ + 24…64 bytes in base64: echo whsec_$(openssl rand -base64 32)"
+        concat(
+            both("cần", "expected"),
+            " whsec_ + 24…64 bytes in base64: echo whsec_$(openssl rand -base64 32)",
+        )
     )

@@ -33,6 +33,7 @@ from services.reporting.projection import ProjectionPlan
 from services.reporting.projections import ALL
 from services.reporting.projections.log.parked import park_entries, parked
 from services.reporting.rows import BufferedRows
+from thidua._language import both
 from thidua.errors import LogCorruptError, StopError
 
 if TYPE_CHECKING:
@@ -50,14 +51,17 @@ BATCH_SIZE = 1000
 class NoPreviousGenerationError(StopError):
     """An error raised when there is no previous set of read-model tables to roll back to."""
 
-    remedy = (
-        "Số liệu vẫn như trước. Nếu đang quay về bản cũ, hãy làm tiếp bước sau. / "
-        "The read models are unchanged. If you are returning to an earlier release, continue with the next step."
+    remedy = both(
+        "Số liệu vẫn như trước. Nếu đang quay về bản cũ, hãy làm tiếp bước sau.",
+        "The read models are unchanged. If you are returning to an earlier release, continue with the next step.",
     )
 
     def __init__(self) -> None:
         super().__init__(
-            "không có số liệu cũ nào cần dùng lại / no earlier generation is kept, so there is nothing to undo"
+            both(
+                "không có số liệu cũ nào cần dùng lại",
+                "no earlier generation is kept, so there is nothing to undo",
+            )
         )
 
 

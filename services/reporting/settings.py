@@ -8,6 +8,7 @@ from typing import Annotated, Final
 from pydantic import Field, field_validator
 
 from services.access.settings import AccessSettings
+from thidua._language import both
 
 _IMAGE_SUFFIXES: Final = (".png", ".jpg", ".jpeg", ".svg")
 
@@ -38,6 +39,9 @@ class ArchiveReaderSettings(AccessSettings):
     @classmethod
     def _require_image_file(cls, path: str) -> str:
         if path and not (path.lower().endswith(_IMAGE_SUFFIXES) and Path(path).is_file()):
-            message = "cần đường dẫn đến một tệp PNG, JPEG hoặc SVG có sẵn / must be the path of an existing PNG, JPEG or SVG file"
+            message = both(
+                "cần đường dẫn đến một tệp PNG, JPEG hoặc SVG có sẵn",
+                "must be the path of an existing PNG, JPEG or SVG file",
+            )
             raise ValueError(message)
         return path

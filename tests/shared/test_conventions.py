@@ -41,6 +41,45 @@ def parsed(path: Path) -> ast.Module:
     return ast.parse(path.read_text(encoding="utf-8"), filename=str(path), feature_version=(3, 11))
 
 
+VIETNAMESE = re.compile("[ăâđêôơưạ-ỹàáãèéìíòóõùúýĩũ]", re.IGNORECASE)
+ALWAYS_BOTH_LANGUAGES = (
+    # Descriptions in the documents of the HTTP and stream interfaces.
+    "services/portal/",
+    "services/door/",
+    "services/asyncapi.py",
+    "services/reporting/log_process.py",
+    # Files, alerts and statements, whose reader has chosen no language.
+    "services/tools/auditing/exporting.py",
+    "services/tools/caretaker/alert_message.py",
+    "services/tools/serve/systemd.py",
+    "shared/thidua/voting/setup.py",
+    "shared/thidua/refusals/fact_steps.py",
+)
+
+
+def two_language_literals(tree):
+    """Yield the line of each string, other than a docstring, that has Vietnamese and then " / " and English."""
+    docstrings = {node.value for node in ast.walk(tree) if isinstance(node, ast.Expr)}
+    for node in ast.walk(tree):
+        parts = node.values if isinstance(node, ast.JoinedStr) else [node]
+        texts = (part.value if isinstance(part, ast.Constant) else "{}" for part in parts)
+        first, _, second = "".join(map(str, texts)).partition(" / ")
+        is_pair = VIETNAMESE.search(first) and re.match("[A-Za-z{]|--", second)
+        if is_pair and node not in docstrings:
+            yield node.lineno
+
+
+def test_a_text_that_a_command_prints_keeps_its_languages_apart():
+    assert [*two_language_literals(ast.parse('echo(f"đã xóa {name} / deleted")'))] == [1]
+    found = [
+        f"{place(path)}:{line}: use both(vi, en)"
+        for path in SOURCES
+        if not place(path).startswith(ALWAYS_BOTH_LANGUAGES)
+        for line in two_language_literals(parsed(path))
+    ]
+    assert found == []
+
+
 def test_a_module_opens_with_a_sentence_and_has_a_specific_name() -> None:
     for path in SOURCES:
         opening = ast.get_docstring(parsed(path)) or ""

@@ -11,15 +11,11 @@ from math import ceil
 from typing import TYPE_CHECKING, Any
 
 from services.tools.auditing.balloting import explain_ballot
-from services.tools.auditing.chain import (
-    BilingualText,
-    Explanation,
-    add_triggering_event,
-    format_votes,
-)
+from services.tools.auditing.chain import Explanation, add_triggering_event, format_votes
 from services.tools.auditing.not_awarded import explain_no_award
 from services.tools.auditing.scoring import explain_ranking
 from services.tools.auditing.ties import find_tie_decision
+from thidua._language import Bilingual
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.words.codes import WORDS
@@ -52,12 +48,10 @@ def explain_award(facts: CycleEvents, chain: Explanation, unit: str, title: str)
     )
     _explain_dossier(facts, chain, unit, needed=decision is not None and not is_from_file)
     if decision is None:
-        words = BilingualText(
+        words = Bilingual(
             "mới là đề nghị, cấp có thẩm quyền chưa quyết định", "proposed, not decided"
         )
-        chain.conclusion = BilingualText(
-            f"{unit}, {title}: {words.vi}", f"{unit}, {title}: {words.en}"
-        )
+        chain.conclusion = Bilingual(f"{unit}, {title}: {words.vi}", f"{unit}, {title}: {words.en}")
         return
     council = facts.events_before_position(decision.position).last_of_type(
         b.CouncilVoted, lambda data: data.title == title and unit in data.votes
@@ -114,9 +108,7 @@ def explain_eligibility(facts: CycleEvents, chain: Explanation, unit: str, title
                 f"basis of the rule “{rule[1]}”",
             )
     all_met = all(item.holds for item in row.findings)
-    chain.check_equal(
-        determination, BilingualText("đủ điều kiện", "eligible"), all_met, row.eligible
-    )
+    chain.check_equal(determination, Bilingual("đủ điều kiện", "eligible"), all_met, row.eligible)
 
 
 def _explain_proposal(
@@ -134,7 +126,7 @@ def _explain_proposal(
     outcome = explain_ballot(earlier, chain, data.ballot)
     if outcome is not None:
         votes = outcome.data.votes.get(data.unit)
-        chain.check_equal(proposal, BilingualText("số phiếu", "votes"), votes, data.votes)
+        chain.check_equal(proposal, Bilingual("số phiếu", "votes"), votes, data.votes)
         tie = find_tie_decision(earlier, data.ballot)
         if data.unit not in {*outcome.data.passed, *(tie.data.chosen if tie else ())}:
             chain.add_finding(
@@ -213,7 +205,7 @@ def _check_reward_amount(
     multiple_vi = f"{award.multiple}".replace(".", ",")
     chain.check_equal(
         decision,
-        BilingualText(
+        Bilingual(
             f"tiền thưởng: {multiple_vi} × {newest.data.amount} × {award.factor}, tròn lên {step}",
             f"reward: {award.multiple} × {newest.data.amount} × {award.factor}, rounded up to {step}",
         ),

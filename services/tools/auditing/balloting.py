@@ -10,10 +10,11 @@ from __future__ import annotations
 from collections import Counter
 from typing import TYPE_CHECKING, Any, Final
 
-from services.tools.auditing.chain import BilingualText, Explanation, add_triggering_event
+from services.tools.auditing.chain import Explanation, add_triggering_event
 from services.tools.auditing.secret import explain_secret_ballot, secret_ballot_voters
 from services.tools.auditing.ties import explain_tie
 from services.tools.auditing.votes import explain_votes
+from thidua._language import Bilingual
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.deciding._rule_versions import ATTENDANCE_HISTORY_SINCE
@@ -117,9 +118,7 @@ def _check_tally(
     }
     chain.check_equal(
         tally,
-        BilingualText(
-            "phiếu từng đơn vị (tán thành, không, không ý kiến)", "votes (yes, no, none)"
-        ),
+        Bilingual("phiếu từng đơn vị (tán thành, không, không ý kiến)", "votes (yes, no, none)"),
         marks,
         recorded,
     )
@@ -142,7 +141,7 @@ def _explain_recorded_vote(
     )
     chain.check_equal(
         recorded,
-        BilingualText("thu về = hợp lệ + không hợp lệ", "returned = valid + invalid"),
+        Bilingual("thu về = hợp lệ + không hợp lệ", "returned = valid + invalid"),
         data.valid + sum(data.invalid.values()),
         data.returned,
     )
@@ -181,7 +180,7 @@ def _find_signed_paper_count(
     data = signed_counts[-1].data
     chain.check_equal(
         signed_counts[-1],
-        BilingualText("thu về = hợp lệ + không hợp lệ", "returned = valid + invalid"),
+        Bilingual("thu về = hợp lệ + không hợp lệ", "returned = valid + invalid"),
         data.valid + sum(data.invalid.values()),
         data.returned,
     )
@@ -253,16 +252,14 @@ def _check_outcome(
     ):
         questions = [item for item in rules.data.voting.questions if item.about == data.about]
         if questions:
-            rule = BilingualText("ngưỡng theo quy chế", "the rulebook's threshold")
+            rule = Bilingual("ngưỡng theo quy chế", "the rulebook's threshold")
             chain.check_equal(outcome, rule, questions[0].threshold, data.share)
     votes = {unit: counts.yes for unit, counts in tally.data.marks.items()}
-    chain.check_equal(
-        outcome, BilingualText("phiếu tán thành", "yes votes"), votes, dict(data.votes)
-    )
+    chain.check_equal(outcome, Bilingual("phiếu tán thành", "yes votes"), votes, dict(data.votes))
     if roll is not None:
-        members = BilingualText("số được biểu quyết", "on the roll")
+        members = Bilingual("số được biểu quyết", "on the roll")
         chain.check_equal(outcome, members, len(roll.data.roll), data.members)
-        chain.check_equal(outcome, BilingualText("túc số", "quorum"), roll.data.quorum, data.quorum)
+        chain.check_equal(outcome, Bilingual("túc số", "quorum"), roll.data.quorum, data.quorum)
         closed = facts.events_before_position(tally.position)
         opened = closed.last_of_type(b.BallotOpened, lambda item: item.ballot == data.ballot)
         present = (
@@ -271,13 +268,13 @@ def _check_outcome(
             else 0
         )
         bases = {"members": len(roll.data.roll), "valid": tally.data.valid, "present": present}
-        chain.check_equal(outcome, BilingualText("cơ số", "base"), bases[data.base_of], data.base)
+        chain.check_equal(outcome, Bilingual("cơ số", "base"), bases[data.base_of], data.base)
     vi, en = _BASE_LABELS[data.base_of]
     compared = ">" if data.share.op == "more-than" else "≥"
     fraction = f"{data.share.num}/{data.share.den}"
     chain.check_equal(
         outcome,
-        BilingualText(
+        Bilingual(
             f"cần số phiếu {compared} {fraction} × {data.base} ({vi})",
             f"needed: votes {compared} {fraction} × {data.base} ({en})",
         ),
@@ -313,9 +310,7 @@ def _check_winners(
     # A unit that was elected to the other office in the meantime drops out of the election.
     if data.about in _OFFICES:
         reached &= recorded
-    chain.check_equal(
-        outcome, BilingualText("đạt ngưỡng", "reached the threshold"), reached, recorded
-    )
+    chain.check_equal(outcome, Bilingual("đạt ngưỡng", "reached the threshold"), reached, recorded)
     left = [votes[unit] for unit in reached - set(data.passed)]
     chosen = [votes.get(unit, 0) for unit in data.passed]
     if not set(data.passed) <= reached or (left and chosen and max(left) > min(chosen)):
@@ -323,7 +318,7 @@ def _check_winners(
             outcome, "được chọn không theo số phiếu", "the winners do not have the most votes"
         )
     if data.next == "done":
-        count = BilingualText("số được chọn", "how many passed")
+        count = Bilingual("số được chọn", "how many passed")
         chain.check_equal(outcome, count, min(len(reached), data.places), len(data.passed))
 
 

@@ -6,6 +6,7 @@ from dataclasses import asdict, dataclass, field
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple, TypeGuard, TypeVar
 
+from thidua._language import Bilingual
 from thidua.audit._caveats import Caveat, Severity
 from thidua.contracts.base import Share, format_points
 
@@ -18,14 +19,7 @@ else:
     D = TypeVar("D")
 
 
-class BilingualText(NamedTuple):
-    """A sentence in Vietnamese and in English."""
-
-    vi: str
-    en: str
-
-
-NO_TEXT: Final = BilingualText("", "")
+NO_TEXT: Final = Bilingual("", "")
 
 
 @dataclass(slots=True)
@@ -39,9 +33,9 @@ class ExplanationEntry:
 
     position: int
     hash: str
-    why: list[BilingualText] = field(default_factory=list)
-    figures: list[BilingualText] = field(default_factory=list)
-    sentence: BilingualText = NO_TEXT
+    why: list[Bilingual] = field(default_factory=list)
+    figures: list[Bilingual] = field(default_factory=list)
+    sentence: Bilingual = NO_TEXT
     rx: str = ""
     signer: str = ""
     proof: tuple[str, ...] = ()
@@ -52,7 +46,7 @@ class Inconsistency:
     """A problem found while explaining a result: an inconsistency or a missing log entry, with its position if it has one."""
 
     position: int | None
-    words: BilingualText
+    words: Bilingual
 
 
 NoteKind = Literal["tie", "version", "change"]
@@ -63,7 +57,7 @@ class Note(NamedTuple):
 
     kind: NoteKind
     position: int
-    words: BilingualText
+    words: Bilingual
 
 
 @dataclass(slots=True)
@@ -76,7 +70,7 @@ class Explanation:
     """
 
     result: str
-    conclusion: BilingualText = NO_TEXT
+    conclusion: Bilingual = NO_TEXT
     concluded_by: int | None = None
     links: dict[int, ExplanationEntry] = field(default_factory=dict)
     findings: list[Inconsistency] = field(default_factory=list)
@@ -88,7 +82,7 @@ class Explanation:
     """The ties on the way to the result, its versions, and the changes between them."""
     not_found: Inconsistency | None = None
     """The finding that the log has no such result. It is a fault of the question, not of the log."""
-    names: dict[str, BilingualText] = field(default_factory=dict)
+    names: dict[str, Bilingual] = field(default_factory=dict)
     """The names of the units, titles and ballots by their codes, for the printed explanation."""
 
     @property
@@ -102,29 +96,27 @@ class Explanation:
             recorded_event.position,
             ExplanationEntry(recorded_event.position, recorded_event.event.hash),
         )
-        if (why := BilingualText(vi, en)) not in link.why:
+        if (why := Bilingual(vi, en)) not in link.why:
             link.why.append(why)
         return link
 
     def add_figure(self, recorded_event: RecordedEvent[Any], vi: str, en: str) -> None:
         """Attach a computed figure to an event that is already part of the explanation."""
         figures = self.links[recorded_event.position].figures
-        if (figure := BilingualText(vi, en)) not in figures:
+        if (figure := Bilingual(vi, en)) not in figures:
             figures.append(figure)
 
     def add_note(
         self, kind: NoteKind, recorded_event: RecordedEvent[Any], vi: str, en: str
     ) -> None:
         """Add a line to the summary, about an event that is already part of the explanation."""
-        if (note := Note(kind, recorded_event.position, BilingualText(vi, en))) not in self.notes:
+        if (note := Note(kind, recorded_event.position, Bilingual(vi, en))) not in self.notes:
             self.notes.append(note)
 
     def add_finding(self, recorded_event: RecordedEvent[Any] | None, vi: str, en: str) -> None:
         """Record an inconsistency or a missing entry."""
         self.findings.append(
-            Inconsistency(
-                recorded_event.position if recorded_event else None, BilingualText(vi, en)
-            )
+            Inconsistency(recorded_event.position if recorded_event else None, Bilingual(vi, en))
         )
 
     def set_not_found(self, vi: str, en: str) -> None:
@@ -135,7 +127,7 @@ class Explanation:
 
     def add_outdated_result(self, position: int, vi: str, en: str) -> None:
         """Note in the explanation that the result at the given log position is outdated, because its inputs have changed."""
-        self.outdated.append(Inconsistency(position, BilingualText(vi, en)))
+        self.outdated.append(Inconsistency(position, Bilingual(vi, en)))
 
     def add_required_event(
         self, recorded_event: RecordedEvent[D] | None, vi: str, en: str
@@ -150,13 +142,13 @@ class Explanation:
     def check_equal(
         self,
         recorded_event: RecordedEvent[Any],
-        what: BilingualText,
+        what: Bilingual,
         computed: object,
         recorded: object,
     ) -> None:
         """Compare a recomputed figure with the recorded one, and record a finding if they differ."""
         shown, written = (
-            BilingualText(_format_value(value, english=False), _format_value(value, english=True))
+            Bilingual(_format_value(value, english=False), _format_value(value, english=True))
             for value in (computed, recorded)
         )
         if computed == recorded:

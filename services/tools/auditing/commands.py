@@ -293,7 +293,9 @@ def diff(
         archive = _open_archive(folder, policy)
         if (other is None) == (between is None):
             raise _UsageError(
-                "cần thư mục thứ hai hoặc --between P1 P2 / give a second folder or --between"
+                both(
+                    "cần thư mục thứ hai hoặc --between P1 P2", "give a second folder or --between"
+                )
             )
         if other is not None:
             document, text, diverged = _compare_copies(archive, _open_archive(other, policy))
@@ -507,7 +509,7 @@ def minutes(
     if docx is not None:
         digest = sha256(generated.paper).hexdigest()
         document["docx"] = {"file": str(docx), "sha256": digest}
-        text += f"\nĐã ghi / written\t{docx}\tSHA-256 {digest}"
+        text += concat("\n", both("Đã ghi", "written"), f"\t{docx}\tSHA-256 {digest}")
     _print_result(document, text, as_json=as_json)
 
 
@@ -562,7 +564,11 @@ def paper(  # noqa: PLR0917 - one parameter for each option
     with _exit_on_error():
         if evidence is not None and (kind is not None or not evidence.is_dir()):
             raise _UsageError(
-                "--evidence cần một thư mục, không kèm loại văn bản / requires a folder and cannot be combined with a kind"
+                both(
+                    "--evidence cần một thư mục, không kèm loại văn bản",
+                    "requires a folder and cannot be combined with a kind",
+                    en_alone="--evidence requires a folder and cannot be combined with a kind",
+                )
             )
         typed, archive = read_details(details, cycle), _open_archive(folder, policy)
         into.mkdir(parents=True, exist_ok=True)

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.tools.auditing.chain import BilingualText
 from services.tools.auditing.names import title_names
 from services.tools.auditing.ties import find_tie_decision
+from thidua._language import Bilingual
 from thidua.contracts import ballots as b
 from thidua.words.codes import WORDS
 
@@ -16,31 +16,31 @@ if TYPE_CHECKING:
     from services.tools.auditing.facts import CycleEvents
 
 
-def conclude_without_outcome(facts: CycleEvents, ballot: str) -> BilingualText | None:
+def conclude_without_outcome(facts: CycleEvents, ballot: str) -> Bilingual | None:
     """Say why a ballot has no outcome, or return ``None`` if the log gives no reason."""
     if facts.find_ballot_annulment(ballot) is not None:
-        return BilingualText(
+        return Bilingual(
             f"Cuộc bỏ phiếu {ballot} đã bị hủy, không còn kết quả.",
             f"The ballot {ballot} was annulled and has no outcome.",
         )
     if void := facts.last_of_type(b.BallotVoided, lambda data: data.ballot == ballot):
         reason = void.data.reason.rstrip(".")
-        return BilingualText(
+        return Bilingual(
             f"Cuộc bỏ phiếu {ballot} bị hủy, không có kết quả: {reason}.",
             f"The ballot {ballot} is void and has no outcome: {reason}.",
         )
     if facts.last_of_type(b.OutcomeDecided, lambda data: data.ballot == ballot) is not None:
         return None
-    return BilingualText(
+    return Bilingual(
         f"Cuộc bỏ phiếu {ballot} chưa có kết quả.", f"The ballot {ballot} has no outcome yet."
     )
 
 
-def conclude_with_outcome(facts: CycleEvents, outcome: b.OutcomeDecided) -> BilingualText:
+def conclude_with_outcome(facts: CycleEvents, outcome: b.OutcomeDecided) -> Bilingual:
     """Say whom a ballot elected or proposed, and what becomes of the places that it left open."""
     decided = find_tie_decision(facts, outcome.ballot)
     winners = (*outcome.passed, *(decided.data.chosen if decided else ()))
-    who = _name_units(facts, winners) if winners else BilingualText("Không đơn vị nào", "No unit")
+    who = _name_units(facts, winners) if winners else Bilingual("Không đơn vị nào", "No unit")
     won = _describe_win(facts, outcome)
     vi = f"{who.vi} {won.vi}"
     en = f"{who.en} {'were' if len(winners) > 1 else 'was'} {won.en}"
@@ -49,20 +49,20 @@ def conclude_with_outcome(facts: CycleEvents, outcome: b.OutcomeDecided) -> Bili
         vi += f" ở vòng {outcome.round}"
         en += f" in round {outcome.round}"
     if rest := _describe_open_places(facts, outcome, len(winners)):
-        return BilingualText(f"{vi}. {rest.vi}.", f"{en}. {rest.en}.")
-    return BilingualText(f"{vi}.", f"{en}.")
+        return Bilingual(f"{vi}. {rest.vi}.", f"{en}. {rest.en}.")
+    return Bilingual(f"{vi}.", f"{en}.")
 
 
-def _describe_win(facts: CycleEvents, outcome: b.OutcomeDecided) -> BilingualText:
+def _describe_win(facts: CycleEvents, outcome: b.OutcomeDecided) -> Bilingual:
     office = WORDS["office"].get(outcome.about)
     if office is None:
-        title = title_names(facts).get(outcome.about, BilingualText(outcome.about, outcome.about))
-        return BilingualText(f"được đề nghị tặng “{title.vi}”", f"proposed for “{title.en}”")
+        title = title_names(facts).get(outcome.about, Bilingual(outcome.about, outcome.about))
+        return Bilingual(f"được đề nghị tặng “{title.vi}”", f"proposed for “{title.en}”")
     opened = facts.last_of_type(b.BallotOpened, lambda data: data.ballot == outcome.ballot)
     held_in = int(facts.cycle.rpartition("/")[2])
     year = (opened.data.for_year if opened else None) or held_in
     terms = facts.terms(year)
-    return BilingualText(
+    return Bilingual(
         f"được bầu làm {terms.say(office.vi)} năm {terms.year(year)}",
         f"elected {office.en.lower()} for {terms.span(year)}",
     )
@@ -70,29 +70,29 @@ def _describe_win(facts: CycleEvents, outcome: b.OutcomeDecided) -> BilingualTex
 
 def _describe_open_places(
     facts: CycleEvents, outcome: b.OutcomeDecided, filled: int
-) -> BilingualText | None:
+) -> Bilingual | None:
     left = outcome.places - filled
     if left <= 0 or outcome.next == "done":
         return None
     places = "1 place" if left == 1 else f"{left} places"
     if revote := facts.last_of_type(b.RevoteOrdered, lambda data: data.ballot == outcome.ballot):
         among = _name_units(facts, revote.data.among)
-        return BilingualText(
+        return Bilingual(
             f"Còn {left} vị trí, đưa sang vòng {revote.data.round} đối với {among.vi}",
             f"Round {revote.data.round} was ordered for {places}, with {among.en}",
         )
     tie = facts.last_of_type(b.TieLeftOpen, lambda data: data.ballot == outcome.ballot)
     if tie is not None and find_tie_decision(facts, outcome.ballot) is None:
         among = _name_units(facts, tie.data.among)
-        return BilingualText(
+        return Bilingual(
             f"{among.vi} bằng phiếu và đồng hạng, còn {left} vị trí chưa phân định",
             f"{among.en} are equal in votes and rank, which leaves {places} undecided",
         )
-    return BilingualText(f"Còn {left} vị trí để khuyết", f"This leaves {places} empty")
+    return Bilingual(f"Còn {left} vị trí để khuyết", f"This leaves {places} empty")
 
 
-def _name_units(facts: CycleEvents, units: Iterable[str]) -> BilingualText:
+def _name_units(facts: CycleEvents, units: Iterable[str]) -> Bilingual:
     *others, last = (name.short_vi if (name := facts.unit_name(unit)) else unit for unit in units)
     if not others:
-        return BilingualText(last, last)
-    return BilingualText(f"{', '.join(others)} và {last}", f"{', '.join(others)} and {last}")
+        return Bilingual(last, last)
+    return Bilingual(f"{', '.join(others)} và {last}", f"{', '.join(others)} and {last}")

@@ -14,6 +14,7 @@ from services.portal.features.documents.dossier import build_dossier, render_clu
 from services.reporting.projections.awards.award_queries import read_awards
 from services.tools.auditing.minutes import write_document
 from services.tools.auditing.replaying import replay_read_models
+from thidua._language import both, concat
 from thidua.client.evidence import sha256_of
 from thidua.errors import RejectError
 
@@ -27,8 +28,8 @@ if TYPE_CHECKING:
 class DossierIncompleteError(RejectError):
     """The error raised, before a dossier is written, if its evidence files are missing or too large in total."""
 
-    remedy = (
-        "Chép lại kho minh chứng rồi lập lại hồ sơ. / Copy the evidence store again, then repeat."
+    remedy = both(
+        "Chép lại kho minh chứng rồi lập lại hồ sơ.", "Copy the evidence store again, then repeat."
     )
 
 
@@ -56,12 +57,22 @@ class EvidenceFolder:
         lost = [f"{item.called} ({item.sha256})" for item, path in zip(attached, places, strict=True) if path is None]  # fmt: skip
         if lost:
             listed = "; ".join(lost)
-            msg = f"{unit}: thư mục minh chứng {self._folder} không có / the evidence folder lacks: {listed}"
+            msg = concat(
+                f"{unit}: ",
+                both(f"thư mục minh chứng {self._folder} không có", "the evidence folder lacks"),
+                f": {listed}",
+            )
             raise DossierIncompleteError(msg)
         paths = [item for item in places if item is not None]
         size = sum(item.stat().st_size for item in paths)
         if size > MAX_DOSSIER_BYTES:
-            msg = f"{unit}: hồ sơ có {size} byte, nhiều nhất {MAX_DOSSIER_BYTES} / the dossier has {size} bytes, at most {MAX_DOSSIER_BYTES}"
+            msg = concat(
+                f"{unit}: ",
+                both(
+                    f"hồ sơ có {size} byte, nhiều nhất {MAX_DOSSIER_BYTES}",
+                    f"the dossier has {size} bytes, at most {MAX_DOSSIER_BYTES}",
+                ),
+            )
             raise DossierIncompleteError(msg)
         return [item.read_bytes() for item in paths]
 

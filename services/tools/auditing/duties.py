@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from importlib.metadata import entry_points
 from typing import TYPE_CHECKING, Any
 
+from thidua._language import both, concat, join
 from thidua.clock import format_instant, from_ms, local_day
 from thidua.deciding.duties import everything, last_day, over_at, source_of
 from thidua.deciding.log_index import ServiceState
@@ -29,7 +30,13 @@ class UnknownSourceError(RejectError):
 
     def __init__(self, code: str) -> None:
         super().__init__(
-            f"{code}: sổ không có đơn vị, cơ quan mang mã này / no unit and no authority of the log has this code"
+            concat(
+                f"{code}: ",
+                both(
+                    "sổ không có đơn vị, cơ quan mang mã này",
+                    "no unit and no authority of the log has this code",
+                ),
+            )
         )
 
 
@@ -101,22 +108,28 @@ def _terms_for_subject(fold: Folded[Any], subject: str) -> Terms:
 def format_task_list(duties: TaskList) -> str:
     """Format the tasks and the available actions as two lists with one line per item."""
     lines = [f"{duties.source} · {display_moment(duties.at)}"]
-    for is_required, title in ((True, "PHẢI LÀM / required"), (False, "CÓ THỂ LÀM / available")):
+    for is_required, title in (
+        (True, both("PHẢI LÀM", "required")),
+        (False, both("CÓ THỂ LÀM", "available")),
+    ):
         part = [
             _format_action(offer, duties)
             for offer in duties.offers
             if offer.is_required is is_required
         ]
-        lines += ["", f"{title}: {len(part)}", *part]
-    return "\n".join(lines)
+        lines += ["", concat(title, f": {len(part)}"), *part]
+    return join("\n", lines)
 
 
 def _format_action(offer: Offer, duties: TaskList) -> str:
     vi, en = (event_name(offer.data.TYPE, language) for language in ("vi", "en"))
     vi = duties.terms[offer.subject].say(vi)
     known = [str(value) for _, value in _known_fields(offer) if isinstance(value, str | int)]
-    return (
-        f"- {vi} / {en}  [{' '.join((offer.subject, *known))}]{_format_deadline(offer, duties.at)}"
+    return concat(
+        "- ",
+        both(vi, en),
+        f"  [{' '.join((offer.subject, *known))}]",
+        _format_deadline(offer, duties.at),
     )
 
 
@@ -126,9 +139,16 @@ def _format_deadline(offer: Offer, at: datetime) -> str:
         return ""
     shown = display_moment(over) if day is None else display_date(day)
     if over > at:
-        return f"  đến / until {shown}"
+        return concat("  ", both("đến", "until"), f" {shown}")
     late = (local_day(at) - local_day(over)).days + 1
-    return f"  QUÁ HẠN {late} ngày, hạn {shown} / {late} days overdue"
+    return concat(
+        "  ",
+        both(
+            f"QUÁ HẠN {late} ngày, hạn {shown}",
+            f"{late} days overdue",
+            en_alone=f"{late} days overdue, due {shown}",
+        ),
+    )
 
 
 def _known_fields(offer: Offer) -> list[tuple[str, Any]]:

@@ -5,8 +5,9 @@ from __future__ import annotations
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any, Final, NamedTuple, cast
 
-from services.tools.auditing.chain import BilingualText, Explanation, format_points_text
+from services.tools.auditing.chain import Explanation, format_points_text
 from services.tools.auditing.points import ZERO, current_reports
+from thidua._language import Bilingual
 from thidua.clock import format_instant, to_ms
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
@@ -38,7 +39,7 @@ class _Figure(NamedTuple):
     """What one step compares for a unit, and the events that give it. The lower ``order`` goes first."""
 
     order: Decimal | int
-    text: BilingualText
+    text: Bilingual
     basis: tuple[RecordedEvent[Any], ...] = ()
 
 
@@ -86,8 +87,8 @@ def explain_equal_totals(
         )
 
 
-def _points(value: Decimal) -> BilingualText:
-    return BilingualText(format_points_text(value), format_points_text(value, english=True))
+def _points(value: Decimal) -> Bilingual:
+    return Bilingual(format_points_text(value), format_points_text(value, english=True))
 
 
 def _figure(earlier: CycleEvents, step: TieRule, entrant: Entrant, judge: int) -> _Figure:
@@ -121,26 +122,26 @@ def _adopted_examples(earlier: CycleEvents, unit: str) -> _Figure:
         if owners.get(one.data.example) == unit
     )
     count = len(adoptions)
-    return _Figure(-count, BilingualText(f"{count} lượt", str(count)), adoptions)
+    return _Figure(-count, Bilingual(f"{count} lượt", str(count)), adoptions)
 
 
 def _share_of_women(earlier: CycleEvents, unit: str) -> _Figure:
     registered = earlier.last_of_type(u.ParticipationRegistered, lambda data: data.unit == unit)
     if registered is None or (percent := registered.data.women_percent) is None:
-        return _Figure(1, BilingualText("không kê khai", "not declared"))
+        return _Figure(1, Bilingual("không kê khai", "not declared"))
     is_enough = percent >= _WOMEN_PERCENT
     compared = f"{'≥' if is_enough else '<'} {_WOMEN_PERCENT}%"
-    text = BilingualText(*(f"{number}% {compared}" for number in _points(percent)))
+    text = Bilingual(*(f"{number}% {compared}" for number in _points(percent)))
     return _Figure(0 if is_enough else 1, text, (registered,))
 
 
 def _report_date(earlier: CycleEvents, unit: str, judge: int) -> _Figure:
-    missing = _Figure(Decimal("Infinity"), BilingualText("không có báo cáo", "no report"))
+    missing = _Figure(Decimal("Infinity"), Bilingual("không có báo cáo", "no report"))
     if (current := current_reports(earlier, unit).get("yearly")) is None:
         return missing
     day, report = current
     if judge >= REPORTS_OF_ONE_DAY_EQUAL_SINCE:
-        return _Figure(day.toordinal(), BilingualText(f"{day:%d/%m/%Y}", f"{day}"), (report,))
+        return _Figure(day.toordinal(), Bilingual(f"{day:%d/%m/%Y}", f"{day}"), (report,))
     # Judge version 1 compares milliseconds, and a withdrawal does not restore the report before.
     withdrawn = earlier.last_of_type(
         u.ReportWithdrawn, lambda data: (data.unit, data.kind) == (unit, "yearly")
@@ -148,7 +149,7 @@ def _report_date(earlier: CycleEvents, unit: str, judge: int) -> _Figure:
     if withdrawn is not None and withdrawn.position > report.position:
         return missing
     instant = format_instant(report.event.effective)
-    return _Figure(to_ms(report.event.effective), BilingualText(instant, instant), (report,))
+    return _Figure(to_ms(report.event.effective), Bilingual(instant, instant), (report,))
 
 
 def _last_year_as_chair(earlier: CycleEvents, unit: str) -> _Figure:
@@ -161,13 +162,13 @@ def _last_year_as_chair(earlier: CycleEvents, unit: str) -> _Figure:
                 frame = evolve_frame(frame, recorded.event)
         chair = frame.chair
         if chair is None and not frame.opened:
-            return _Figure(0, BilingualText("chưa từng", "never"))
+            return _Figure(0, Bilingual("chưa từng", "never"))
         if chair is not None and chair.unit == unit and chair.status != "refused":
             basis = tuple(recorded for recorded in events if recorded.event.hash == chair.by)
             kind = earlier.year_kind(frame.year)
             return _Figure(
                 frame.year,
-                BilingualText(f"năm {kind.name(frame.year)}", kind.span(frame.year)),
+                Bilingual(f"năm {kind.name(frame.year)}", kind.span(frame.year)),
                 basis,
             )
         subject = frame.before

@@ -13,7 +13,7 @@ from services.reporting.projections.recording.records import Record, open_disput
 from services.tools.auditing.awarding import explain_award
 from services.tools.auditing.balloting import explain_ballot
 from services.tools.auditing.caveats import find_caveats
-from services.tools.auditing.chain import BilingualText, Explanation, format_points_text
+from services.tools.auditing.chain import Explanation, format_points_text
 from services.tools.auditing.classing import explain_performance_classes
 from services.tools.auditing.conclusions import conclude_with_outcome, conclude_without_outcome
 from services.tools.auditing.corrections import (
@@ -35,7 +35,7 @@ from services.tools.auditing.replaying import replay_read_models
 from services.tools.auditing.scoring import explain_ranking
 from services.tools.auditing.ties import tied_for_the_last_place
 from services.tools.auditing.versions import explain_versions
-from thidua._language import both, concat
+from thidua._language import Bilingual, both, concat
 from thidua.audit.registered_keys import keys_of
 from thidua.clock import format_instant
 from thidua.contracts.ballots import OutcomeDecided
@@ -128,9 +128,7 @@ def _add_ties_to_conclusion(
     for note in chain.notes:
         if note.kind == "tie" and (kind == "ranking" or note.position in votes):
             parts = zip(chain.conclusion, note.words, strict=True)
-            chain.conclusion = BilingualText(
-                *(f"{so_far.rstrip('.')}. {tie}" for so_far, tie in parts)
-            )
+            chain.conclusion = Bilingual(*(f"{so_far.rstrip('.')}. {tie}" for so_far, tie in parts))
 
 
 def _set_ranking_conclusion(
@@ -152,7 +150,7 @@ def _set_ranking_conclusion(
             )
             for english in (False, True)
         )
-        chain.conclusion = BilingualText(f"xếp hạng: {vi}", f"ranking: {en}")
+        chain.conclusion = Bilingual(f"xếp hạng: {vi}", f"ranking: {en}")
 
 
 def _set_ballot_conclusion(facts: CycleEvents, chain: Explanation, ballot: str) -> None:
@@ -190,7 +188,7 @@ def _annotate_entries(
         for link in chain.links.values():
             recorded = by_position[link.position]
             if (sentence := sentences.get(link.position)) is not None:
-                link.sentence = BilingualText(sentence.vi, sentence.en)
+                link.sentence = Bilingual(sentence.vi, sentence.en)
                 if sentence.record is not None:
                     link.figures.append(_describe_paper_source(sentence.record))
                 if since := sentence.suspect_from:
@@ -212,7 +210,7 @@ def _annotate_entries(
                 )
 
 
-def _describe_paper_source(record: Record) -> BilingualText:
+def _describe_paper_source(record: Record) -> Bilingual:
     """Describe the source document of an event that was entered from paper, and what the event's signature does not prove."""
     vi, en = f"văn bản gốc: {record.document}", f"source document: {record.document}"
     if record.unit:
@@ -221,7 +219,7 @@ def _describe_paper_source(record: Record) -> BilingualText:
         en += f"; the signature is that of the recorder {record.recorder}; {state.en}"
     if record.own_unit:
         vi, en = f"{vi}; liên quan đến chính bên nhập", f"{en}; it concerns the recorder itself"
-    return BilingualText(vi, en)
+    return Bilingual(vi, en)
 
 
 def _is_signed(archive: HeldFolder, position: int, keys: Mapping[str, KeyLine]) -> bool:

@@ -13,6 +13,7 @@ from services.reporting.columns import canonical_json
 from services.reporting.open_data import data_dictionary, table_csv, tables_to_workbook
 from services.reporting.projections import ALL
 from services.tools.auditing.replaying import replay_read_models
+from thidua._language import both, concat
 from thidua.clock import format_ms, from_ms
 from thidua.deciding.log_index import recorded_event
 from thidua.errors import RejectError, StopError
@@ -44,25 +45,29 @@ class FormatError(RejectError):
 
     def __init__(self, given: str) -> None:
         why = (
-            "cần cài pyarrow; gói này không kèm theo / needs pyarrow, which is not installed"
+            both("cần cài pyarrow; gói này không kèm theo", "needs pyarrow, which is not installed")
             if given == "parquet"
-            else f"không có dạng này / no such format; {', '.join(FORMATS)}"
+            else concat(both("không có dạng này", "no such format"), f"; {', '.join(FORMATS)}")
         )
-        super().__init__(f"{given}: {why}")
+        super().__init__(concat(f"{given}: ", why))
 
 
 class FolderInUseError(RejectError):
     """The error raised if the export folder is not empty."""
 
     def __init__(self, path: Path) -> None:
-        super().__init__(f"{path}: không trống, không ghi đè / is not empty, nothing was written")
+        super().__init__(
+            concat(
+                f"{path}: ", both("không trống, không ghi đè", "is not empty, nothing was written")
+            )
+        )
 
 
 class EmptyLogError(RejectError):
     """The error raised if the log had no entries at the requested time, so there is nothing to export."""
 
     def __init__(self) -> None:
-        super().__init__("chưa có mục nào đến lúc đó / no entry had arrived by then")
+        super().__init__(both("chưa có mục nào đến lúc đó", "no entry had arrived by then"))
 
 
 class EmptyReadModelError(StopError):
@@ -70,7 +75,11 @@ class EmptyReadModelError(StopError):
 
     def __init__(self, model: str, kinds: list[str]) -> None:
         super().__init__(
-            f"{model}: trống dù nhật ký có / is empty though the log has {', '.join(kinds)}"
+            concat(
+                f"{model}: ",
+                both("trống dù nhật ký có", "is empty though the log has"),
+                f" {', '.join(kinds)}",
+            )
         )
 
 
@@ -180,7 +189,10 @@ def _check_empty_tables(read: ReadSnapshot, kinds: set[str], exported: ExportRes
         wanted = sorted(kind.TYPE for kind in model.populating_types if kind.TYPE in kinds)
         if len(empty) == len(model.tables) and wanted:
             raise EmptyReadModelError(model.name, wanted)
-        why = "không sự kiện nào đến vị trí này để lại dòng ở đây / no event up to this position adds a row"
+        why = both(
+            "không sự kiện nào đến vị trí này để lại dòng ở đây",
+            "no event up to this position adds a row",
+        )
         exported.empty |= dict.fromkeys(empty, why)
 
 

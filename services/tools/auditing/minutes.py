@@ -17,8 +17,9 @@ from services.portal.features.documents.catalogue import DOCUMENT_KINDS, build_d
 from services.portal.features.voting.counting_minutes import CountingMinutes, build_counting_minutes
 from services.reporting.projections.year.cycles import find_cycle
 from services.tools.auditing.replaying import replay_read_models
+from thidua._language import both, concat, join
 from thidua.errors import RejectError
-from thidua.words.codes import in_both
+from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -31,7 +32,14 @@ class NoMinutesError(RejectError):
 
     def __init__(self, cycle: str, ballot: str, position: int) -> None:
         super().__init__(
-            f"{cycle}/{ballot}: chưa có kết quả đến vị trí {position}, nên chưa có biên bản / no outcome up to that position"
+            concat(
+                f"{cycle}/{ballot}: ",
+                both(
+                    f"chưa có kết quả đến vị trí {position}, nên chưa có biên bản",
+                    "no outcome up to that position",
+                    en_alone=f"no outcome up to position {position}",
+                ),
+            )
         )
 
 
@@ -39,12 +47,15 @@ class DocumentNotWrittenError(RejectError):
     """The error raised if a document file cannot be written; no existing file is overwritten."""
 
     def __init__(self, path: Path, why: str) -> None:
-        super().__init__(f"{path}: {why}")
+        super().__init__(concat(f"{path}: ", why))
 
     @classmethod
     def already_exists(cls, path: Path) -> DocumentNotWrittenError:
         """Return the error for a file that already exists, which may be a copy that someone has filled in."""
-        why = "đã có, không ghi đè; hãy chọn tên khác / exists and is not overwritten: choose another name"
+        why = both(
+            "đã có, không ghi đè; hãy chọn tên khác",
+            "exists and is not overwritten: choose another name",
+        )
         return cls(path, why)
 
 
@@ -86,7 +97,7 @@ def write_document(path: Path, paper: bytes) -> None:
         # Remove the partial file that a full disk may have left.
         with suppress(OSError):
             path.unlink(missing_ok=True)
-        why = f"không ghi được / cannot be written: {error.strerror}"
+        why = concat(both("không ghi được", "cannot be written"), f": {error.strerror}")
         raise DocumentNotWrittenError(path, why) from None
 
 
@@ -100,32 +111,54 @@ def format_minutes(minutes: CountingMinutes) -> str:
     ballot, names = minutes.ballot, minutes.names
     lines = [
         f"{minutes.cycle} · {ballot.ballot} · {ballot.about}",
-        f"Hình thức / mode\t{in_both('mode', ballot.mode)}",
-        f"Tình trạng / state\t{in_both('ballot state', ballot.state)}",
-        f"Phát, thu, hợp lệ / issued, returned, valid\t{ballot.issued}\t{ballot.returned}\t{ballot.valid}",
-        "Cần / needed\t–\t(bỏ phiếu lại, không áp dụng tỷ lệ / a re-vote, no threshold applies)"
+        concat(both("Hình thức", "mode"), "\t", _label("mode", ballot.mode)),
+        concat(both("Tình trạng", "state"), "\t", _label("ballot state", ballot.state)),
+        concat(
+            both("Phát, thu, hợp lệ", "issued, returned, valid"),
+            f"\t{ballot.issued}\t{ballot.returned}\t{ballot.valid}",
+        ),
+        concat(
+            both("Cần", "needed"),
+            "\t–\t(",
+            both("bỏ phiếu lại, không áp dụng tỷ lệ", "a re-vote, no threshold applies"),
+            ")",
+        )
         if ballot.tie_round
-        else f"Cần / needed\t{ballot.needed}\t({ballot.share} / {ballot.base} {in_both('base', ballot.base_of)})",
+        else concat(
+            both("Cần", "needed"),
+            f"\t{ballot.needed}\t({ballot.share} / {ballot.base} ",
+            _label("base", ballot.base_of),
+            ")",
+        ),
         *(
-            "\t".join(
+            join(
+                "\t",
                 (
                     names.get(line.unit, line.unit),
                     f"{line.yes}",
                     "–" if line.percent is None else f"{line.percent}%".replace(".", ","),
-                    in_both("nominee outcome", line.outcome),
-                )
+                    _label("nominee outcome", line.outcome),
+                ),
             )
             for line in minutes.lines
         ),
     ]
     if minutes.by_hand:
-        lines.append(f"Giơ tay / by hand\t{', '.join(minutes.by_hand)}")
+        lines.append(concat(both("Giơ tay", "by hand"), f"\t{', '.join(minutes.by_hand)}"))
     if ballot.void_reason:
-        lines.append(f"Đã hủy / void\t{ballot.void_reason}")
+        lines.append(concat(both("Đã hủy", "void"), f"\t{ballot.void_reason}"))
     if minutes.secret is not None:
         lines += [
-            f"Mã băm / fingerprint\t{minutes.secret.fingerprint}",
+            concat(both("Mã băm", "fingerprint"), f"\t{minutes.secret.fingerprint}"),
             f".bel SHA-256\t{minutes.secret.bel_sha256}",
-            *(f"Mã tra cứu / tracker\t{tracker}" for tracker in minutes.secret.trackers),
+            *(
+                concat(both("Mã tra cứu", "tracker"), f"\t{tracker}")
+                for tracker in minutes.secret.trackers
+            ),
         ]
-    return "\n".join(lines)
+    return join("\n", lines)
+
+
+def _label(kind: str, code: str | None) -> str:
+    word = WORDS[kind].get(code or "")
+    return both(word.vi, word.en) if word else code or "–"

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any
 
-from services.tools.auditing.chain import BilingualText, Explanation
-from thidua._language import Language
+from services.tools.auditing.chain import Explanation
+from thidua._language import Bilingual, Language
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.deciding.log_index import recorded_event
@@ -100,9 +100,9 @@ def find_ballot(facts: CycleEvents, chain: Explanation, given: str) -> str | Non
     if on_it := [data.ballot for data in opened if data.about == given]:
         return on_it[-1]
     vi, en = _list_described(_ballots(facts).items())
-    agreed = BilingualText("", "")
+    agreed = Bilingual("", "")
     if facts.last_of_type(b.TitleAgreed, lambda data: given in (data.ballot, data.title)):
-        agreed = BilingualText(" (hội nghị thống nhất, không bỏ phiếu)", " (agreed without one)")
+        agreed = Bilingual(" (hội nghị thống nhất, không bỏ phiếu)", " (agreed without one)")
     chain.set_not_found(
         f"không có cuộc bỏ phiếu {given}{agreed.vi}; các cuộc bỏ phiếu của năm: {vi}",
         f"there is no ballot {given}{agreed.en}; the year's ballots: {en}",
@@ -110,7 +110,7 @@ def find_ballot(facts: CycleEvents, chain: Explanation, given: str) -> str | Non
     return None
 
 
-def collect_names(facts: CycleEvents, asked: list[str]) -> dict[str, BilingualText]:
+def collect_names(facts: CycleEvents, asked: list[str]) -> dict[str, Bilingual]:
     """Return the names of the units, titles and ballots by code. A code that reads as a word or number must be among those *asked* for."""
     is_year = facts.cycle.count("/") > 1
     names = title_names(facts) | _ballots(facts) if is_year else {}
@@ -118,13 +118,13 @@ def collect_names(facts: CycleEvents, asked: list[str]) -> dict[str, BilingualTe
         if not isinstance(event.data, u.UnitRegisteredV2 | u.UnitReferenced):
             continue
         if name := facts.unit_name(event.data.unit):
-            names[event.data.unit] = BilingualText(name.short_vi, name.short_vi)
+            names[event.data.unit] = Bilingual(name.short_vi, name.short_vi)
     return {
         code: name for code, name in names.items() if code.isupper() or "-" in code or code in asked
     }
 
 
-def with_names(chain: Explanation, language: Language, words: BilingualText) -> str:
+def with_names(chain: Explanation, language: Language, words: Bilingual) -> str:
     """Return a sentence with a name after the first mention of each code, unless it already has that name."""
     sentence = language.choose(*words)
     unnamed = {code: language.choose(*name) for code, name in chain.names.items()}
@@ -137,13 +137,12 @@ def with_names(chain: Explanation, language: Language, words: BilingualText) -> 
     return re.sub(r"[\w/-]+", add_name, sentence)
 
 
-def _ballots(facts: CycleEvents) -> dict[str, BilingualText]:
-    offices = {code: BilingualText(name.vi, name.en) for code, name in WORDS["office"].items()}
+def _ballots(facts: CycleEvents) -> dict[str, Bilingual]:
+    offices = {code: Bilingual(name.vi, name.en) for code, name in WORDS["office"].items()}
     subjects = title_names(facts) | offices
     opened = (one.data for one in facts.history if isinstance(one.data, b.BallotOpened))
     return {
-        data.ballot: subjects.get(data.about, BilingualText(data.about, data.about))
-        for data in opened
+        data.ballot: subjects.get(data.about, Bilingual(data.about, data.about)) for data in opened
     }
 
 
@@ -153,11 +152,11 @@ def _subjects(entries: Iterable[tuple[int, bytes]], kind: type[Any]) -> str:
     return ", ".join(sorted({one.subject for one in events if isinstance(one.data, kind)})) or "–"
 
 
-def title_names(facts: CycleEvents) -> dict[str, BilingualText]:
+def title_names(facts: CycleEvents) -> dict[str, Bilingual]:
     """Return the names of the titles in the year's regulation, by code."""
     rules = facts.regulation()
     titles = rules.data.titles if rules is not None else ()
-    return {one.code: BilingualText(one.name_vi, one.name_en or one.name_vi) for one in titles}
+    return {one.code: Bilingual(one.name_vi, one.name_en or one.name_vi) for one in titles}
 
 
 def _list_units(facts: CycleEvents, codes: Iterable[str]) -> str:
@@ -168,9 +167,9 @@ def _list_units(facts: CycleEvents, codes: Iterable[str]) -> str:
     return ", ".join(named) or "–"
 
 
-def _list_described(items: Iterable[tuple[str, BilingualText]]) -> BilingualText:
+def _list_described(items: Iterable[tuple[str, Bilingual]]) -> Bilingual:
     described = dict(items).items()
-    return BilingualText(
+    return Bilingual(
         ", ".join(f"{code} ({text.vi})" for code, text in described) or "–",
         ", ".join(f"{code} ({text.en})" for code, text in described) or "–",
     )

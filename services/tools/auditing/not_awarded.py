@@ -5,9 +5,10 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.tools.auditing.balloting import explain_ballot
-from services.tools.auditing.chain import BilingualText, Explanation, format_votes
+from services.tools.auditing.chain import Explanation, format_votes
 from services.tools.auditing.names import name_the_titles, name_the_units
 from services.tools.auditing.scoring import explain_standings
+from thidua._language import Bilingual
 from thidua.contracts import ballots as b
 from thidua.contracts.units import RankingConsolidatedV3
 from thidua.words.codes import WORDS
@@ -41,7 +42,7 @@ def explain_no_award(facts: CycleEvents, chain: Explanation, unit: str, title: s
     )
     award = titles[title]
     short = name.short_vi
-    chain.conclusion = BilingualText(
+    chain.conclusion = Bilingual(
         f"{short} không được đề nghị tặng {award.name_vi}: {reason.vi}",
         f"{name.name_en or short} was not proposed for {award.name_en}: {reason.en}",
     )
@@ -54,7 +55,7 @@ def _titles_by_code(facts: CycleEvents) -> dict[str, Title]:
 
 def _reason_for_losing_ballot(
     facts: CycleEvents, chain: Explanation, unit: str, title: str
-) -> BilingualText | None:
+) -> Bilingual | None:
     """Return why a unit did not win the last ballot in which it was nominated, or ``None`` if it was never nominated."""
     opened = facts.last_of_type(
         b.BallotOpened, lambda data: data.about == title and unit in data.nominees
@@ -65,28 +66,28 @@ def _reason_for_losing_ballot(
     if facts.last_of_type(b.BallotClosed, lambda data: data.ballot == ballot) is None:
         chain.add_event(opened, "mở cuộc biểu quyết", "the ballot was opened")
         if facts.last_of_type(b.BallotVoided, lambda data: data.ballot == ballot) is None:
-            return BilingualText("cuộc biểu quyết chưa kết thúc", "the ballot is still open")
+            return Bilingual("cuộc biểu quyết chưa kết thúc", "the ballot is still open")
     outcome = explain_ballot(facts, chain, ballot)
     if outcome is None:
-        return BilingualText("cuộc biểu quyết không có kết quả", "the ballot has no outcome")
+        return Bilingual("cuộc biểu quyết không có kết quả", "the ballot has no outcome")
     return _vote_shortfall_reason(chain, outcome, unit)
 
 
 def _vote_shortfall_reason(
     chain: Explanation, outcome: RecordedEvent[b.OutcomeDecided], unit: str
-) -> BilingualText:
+) -> Bilingual:
     data = outcome.data
     votes = data.votes.get(unit, 0)
     if unit in data.passed:
         chain.add_finding(outcome, "thiếu: đề nghị của hội nghị", "missing: the cluster's proposal")
     if unit not in data.reached:
-        return BilingualText(
+        return Bilingual(
             f"được {votes} phiếu tán thành, cần từ {data.needed} phiếu",
             f"{format_votes(votes)} in favour, {data.needed} needed",
         )
     if data.next in ("revote", "second-round"):
-        return BilingualText("phải biểu quyết lại", "a further round is ordered")
-    return BilingualText(
+        return Bilingual("phải biểu quyết lại", "a further round is ordered")
+    return Bilingual(
         f"đủ tỷ lệ ({votes} phiếu) nhưng ngoài số lượng đề nghị ({data.places})",
         f"enough votes ({votes}), but beyond the number of places ({data.places})",
     )
@@ -94,7 +95,7 @@ def _vote_shortfall_reason(
 
 def _ineligibility_reason(
     facts: CycleEvents, chain: Explanation, unit: str, title: str
-) -> BilingualText | None:
+) -> Bilingual | None:
     """Return the award conditions that the unit failed in its latest eligibility check, or ``None`` if it failed none."""
     for determination in reversed(facts.all_of_type(b.EligibilityDeterminedV2)):
         row = next(
@@ -112,7 +113,7 @@ def _ineligibility_reason(
         if row.eligible:
             return None
         rules = [(WORDS["rule"][item.rule], item.fact) for item in unmet]
-        return BilingualText(
+        return Bilingual(
             "chưa đủ điều kiện: " + "; ".join(f"{rule[0]} ({fact})" for rule, fact in rules),
             "not eligible: " + "; ".join(rule[1] for rule, _ in rules),
         )
@@ -121,7 +122,7 @@ def _ineligibility_reason(
 
 def _exclusion_reason(
     facts: CycleEvents, chain: Explanation, unit: str, title: Title, titles: dict[str, Title]
-) -> BilingualText | None:
+) -> Bilingual | None:
     """
     Return a message if the unit was already proposed for another award that cannot be combined with this one.
 
@@ -137,7 +138,7 @@ def _exclusion_reason(
             and (other.code in title.excludes or title.code in other.excludes)
         ):
             chain.add_event(proposal, "được đề nghị hình thức khác", "proposed for another title")
-            return BilingualText(
+            return Bilingual(
                 f"đã được đề nghị tặng {other.name_vi}, không nhận cả hai trong một năm",
                 f"it was proposed for {other.name_en}, and one unit does not get both in a year",
             )
@@ -146,7 +147,7 @@ def _exclusion_reason(
 
 def _agreement_reason(
     facts: CycleEvents, chain: Explanation, unit: str, title: str
-) -> BilingualText | None:
+) -> Bilingual | None:
     """Return which units the conference agreed on without a ballot, or ``None`` if it did not."""
     agreements = facts.all_of_type(b.TitleAgreed, lambda data: data.title == title)
     for agreed in agreements:
@@ -158,14 +159,10 @@ def _agreement_reason(
     if ranking := earlier.last_of_type(RankingConsolidatedV3):
         explain_standings(facts.events_before_position(ranking.position), chain, ranking, {unit})
     chosen = ", ".join(units)
-    return BilingualText(
-        f"hội nghị thống nhất đề nghị {chosen}", f"the conference agreed on {chosen}"
-    )
+    return Bilingual(f"hội nghị thống nhất đề nghị {chosen}", f"the conference agreed on {chosen}")
 
 
-def _nomination_reason(
-    facts: CycleEvents, chain: Explanation, unit: str, title: str
-) -> BilingualText:
+def _nomination_reason(facts: CycleEvents, chain: Explanation, unit: str, title: str) -> Bilingual:
     nomination = facts.last_of_type(
         b.NominationSubmitted, lambda data: (data.about, data.nominee) == (title, unit)
     )
@@ -174,9 +171,9 @@ def _nomination_reason(
         chain.add_event(nomination, "đề cử", "the nomination")
     if ballot is not None:
         chain.add_event(ballot, "danh sách biểu quyết", "the nominees of the ballot")
-        return BilingualText(
+        return Bilingual(
             "không có trong danh sách biểu quyết", "it was not a nominee of the ballot"
         )
     if nomination is not None:
-        return BilingualText("đã được đề cử, chưa biểu quyết", "nominated, and not yet voted on")
-    return BilingualText("chưa được đề cử", "it was not nominated")
+        return Bilingual("đã được đề cử, chưa biểu quyết", "nominated, and not yet voted on")
+    return Bilingual("chưa được đề cử", "it was not nominated")

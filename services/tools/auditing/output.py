@@ -103,16 +103,16 @@ def format_rows(
 
 def format_changes(first: int, second: int, changes: Sequence[RowChange]) -> str:
     """Format the rows that were added, removed or changed between two log positions."""
-    lines = [f"Từ vị trí {first} đến {second} / from position {first} to {second}"]
+    lines = [both(f"Từ vị trí {first} đến {second}", f"from position {first} to {second}")]
     counted = Counter(change.model for change in changes)
     for name, number in counted.items():
-        lines.append(f"  {_MODEL_LABELS[name]}: {number}")
+        lines.append(concat("  ", _MODEL_LABELS[name], f": {number}"))
     for change in changes[:MAX_CHANGES_SHOWN]:
         key = " ".join(map(_format_cell, change.key))
         if change.before is None:
-            lines.append(f"+ {change.table} {key}: mới / new")
+            lines.append(concat(f"+ {change.table} {key}: ", both("mới", "new")))
         elif change.after is None:
-            lines.append(f"- {change.table} {key}: không còn / removed")
+            lines.append(concat(f"- {change.table} {key}: ", both("không còn", "removed")))
         else:
             pairs = (
                 f"{name}: {_format_cell(a)} → {_format_cell(b)}"
@@ -121,10 +121,10 @@ def format_changes(first: int, second: int, changes: Sequence[RowChange]) -> str
             lines.append(f"~ {change.table} {key}: {'; '.join(pairs)}")
     if len(changes) > MAX_CHANGES_SHOWN:
         rest = len(changes) - MAX_CHANGES_SHOWN
-        lines.append(f"… còn {rest} dòng, xem --json / {rest} more with --json")
+        lines.append(both(f"… còn {rest} dòng, xem --json", f"{rest} more with --json"))
     if not changes:
-        lines.append("Không số liệu nào đổi. / No figure changed.")
-    return "\n".join(lines)
+        lines.append(both("Không số liệu nào đổi.", "No figure changed."))
+    return join("\n", lines)
 
 
 def format_comparison(comparison: Compared, sentences: Sequence[str]) -> str:
@@ -134,23 +134,34 @@ def format_comparison(comparison: Compared, sentences: Sequence[str]) -> str:
     Either one copy is a prefix of the other, or the output shows where they diverge and the proof of that.
     """
     sizes = f"{comparison.first.size}, {comparison.second.size}"
-    lines = [f"Số mục / entries: {sizes}; giống nhau / the same: {comparison.common}"]
+    lines = [
+        concat(
+            both("Số mục", "entries"),
+            f": {sizes}; ",
+            both("giống nhau", "the same"),
+            f": {comparison.common}",
+        )
+    ]
     if not comparison.parts:
         same = comparison.first.size == comparison.second.size
         sentence = (
-            "Hai bản có cùng gốc: cùng một nhật ký. / Both have the same root: one log."
+            both("Hai bản có cùng gốc: cùng một nhật ký.", "Both have the same root: one log.")
             if same
-            else "Bản ngắn là phần đầu của bản dài. / The shorter one is a prefix of the longer."
+            else both(
+                "Bản ngắn là phần đầu của bản dài.", "The shorter one is a prefix of the longer."
+            )
         )
-        return "\n".join([*lines, sentence])
+        return join("\n", [*lines, sentence])
     place = comparison.common + 1
-    lines.append(f"KHÁC NHAU từ mục {place} / they diverge at entry {place}:")
+    lines.append(concat(both(f"KHÁC NHAU từ mục {place}", f"they diverge at entry {place}"), ":"))
     lines += [f"  {name}: {sentence}" for name, sentence in zip("AB", sentences, strict=True)]
     lines.append(
-        "Hai mã xác nhận dưới đây cùng một khóa ký mà trái nhau: giữ cả hai làm bằng chứng. / "
-        "The two checkpoints below are signed by one key and contradict each other: keep both as evidence."
+        both(
+            "Hai mã xác nhận dưới đây cùng một khóa ký mà trái nhau: giữ cả hai làm bằng chứng.",
+            "The two checkpoints below are signed by one key and contradict each other: keep both as evidence.",
+        )
     )
-    return "\n".join([*lines, "", comparison.first.note, comparison.second.note])
+    return join("\n", [*lines, "", comparison.first.note, comparison.second.note])
 
 
 def format_explanation(chain: Explanation, checkpoint: Checkpoint, language: Language) -> str:
@@ -184,7 +195,7 @@ def format_explanation(chain: Explanation, checkpoint: Checkpoint, language: Lan
             *(f"  {t('vì', 'why')}: {named(text)}" for text in link.why),
             *(f"  = {t(*text)}" for text in link.figures),
         ]
-    return "\n".join(lines)
+    return join("\n", lines)
 
 
 def _verdict_lines(chain: Explanation, language: Language) -> list[str]:
@@ -255,8 +266,22 @@ def _format_note(chain: Explanation, note: Note, language: Language) -> str:
 def format_export(exported: ExportResult, to: Path) -> str:
     """Format the list of exported files and the reason for each empty table."""
     lines = [f"{value}  {name}" for name, value in sorted(exported.files.items())]
-    lines += [f"– {name}: {why}" for name, why in sorted(exported.empty.items())]
-    return "\n".join([*lines, "", f"Đã ghi {len(exported.files)} tệp vào / files written to {to}"])
+    lines += [concat(f"– {name}: ", why) for name, why in sorted(exported.empty.items())]
+    return join(
+        "\n",
+        [
+            *lines,
+            "",
+            concat(
+                both(
+                    f"Đã ghi {len(exported.files)} tệp vào",
+                    "files written to",
+                    en_alone=f"{len(exported.files)} files written to",
+                ),
+                f" {to}",
+            ),
+        ],
+    )
 
 
 def _header_lines(position: int, checkpoint_id: str | None) -> list[str]:
@@ -289,7 +314,15 @@ def format_dossiers(dossiers: Iterable[GeneratedDossier]) -> str:
         lines.append(f"{dossier.path}")
         if dossier.missing is None:
             lines.append(
-                "  chưa có danh mục văn bản của năm / the authority has set no list of documents"
+                concat(
+                    "  ",
+                    both(
+                        "chưa có danh mục văn bản của năm",
+                        "the authority has set no list of documents",
+                    ),
+                )
             )
-        lines += [f"  ✗ Thiếu / missing: {name}" for name in dossier.missing or ()]
-    return "\n".join(lines)
+        lines += [
+            concat("  ✗ ", both("Thiếu", "missing"), f": {name}") for name in dossier.missing or ()
+        ]
+    return join("\n", lines)

@@ -18,6 +18,7 @@ from services.portal.features.documents.files import render_files
 from services.reporting.projections.year.cycles import find_cycle
 from services.tools.auditing.minutes import write_document
 from services.tools.auditing.replaying import replay_read_models
+from thidua._language import both, concat
 from thidua.errors import RejectError
 
 if TYPE_CHECKING:
@@ -32,7 +33,17 @@ class NoSuchDocumentError(RejectError):
     def __init__(self, requested: str, position: int) -> None:
         known = ", ".join(DOCUMENT_KINDS)
         super().__init__(
-            f"{requested}: đến vị trí {position} chưa đủ số liệu để lập / not enough data up to that position; có / known: {known}"
+            concat(
+                f"{requested}: ",
+                both(
+                    f"đến vị trí {position} chưa đủ số liệu để lập",
+                    "not enough data up to that position",
+                    en_alone=f"not enough data up to position {position}",
+                ),
+                "; ",
+                both("có", "known"),
+                f": {known}",
+            )
         )
 
 
@@ -41,8 +52,13 @@ class DetailsFileError(RejectError):
 
     def __init__(self, path: Path) -> None:
         super().__init__(
-            f'{path}: cần một tệp JSON dạng {{"khóa": "nội dung"}}, như tệp lưu từ thẻ Văn bản / '
-            "expected a JSON object of texts by key, as saved from the Documents tab"
+            concat(
+                f"{path}: ",
+                both(
+                    'cần một tệp JSON dạng {"khóa": "nội dung"}, như tệp lưu từ thẻ Văn bản',
+                    "expected a JSON object of texts by key, as saved from the Documents tab",
+                ),
+            )
         )
 
 
@@ -51,8 +67,13 @@ class OtherYearError(RejectError):
 
     def __init__(self, path: Path, saved_for: str) -> None:
         super().__init__(
-            f"{path}: tệp lưu cho {saved_for}; hãy nạp nó ở thẻ Văn bản của năm cần lập rồi lưu lại / "
-            f"saved for {saved_for}; load it on the Documents tab of the wanted year, and save it again"
+            concat(
+                f"{path}: ",
+                both(
+                    f"tệp lưu cho {saved_for}; hãy nạp nó ở thẻ Văn bản của năm cần lập rồi lưu lại",
+                    f"saved for {saved_for}; load it on the Documents tab of the wanted year, and save it again",
+                ),
+            )
         )
 
 

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from services.tools.auditing.chain import BilingualText, Explanation, add_triggering_event
+from services.tools.auditing.chain import Explanation, add_triggering_event
 from services.tools.auditing.names import name_the_units
+from thidua._language import Bilingual
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.words.events import event_name
@@ -58,7 +59,7 @@ def explain_pledge(facts: CycleEvents, chain: Explanation) -> None:
     )
     if concluded is None:
         count = f"{len(signed)}/{len(opened.data.members)}"
-        chain.conclusion = BilingualText(
+        chain.conclusion = Bilingual(
             f"chưa ký kết xong, mới {count}", f"not concluded, {count} signed"
         )
         return
@@ -67,12 +68,12 @@ def explain_pledge(facts: CycleEvents, chain: Explanation) -> None:
     earlier, version = facts.events_before_position(concluded.position), opened.data.version
     for words, computed, recorded in (
         (
-            BilingualText("đã ký", "signed"),
+            Bilingual("đã ký", "signed"),
             {answer.data.unit for answer in _pledge_responses(earlier, p.PledgeSigned, version)},
             set(concluded.data.signed),
         ),
         (
-            BilingualText("không ký", "declined"),
+            Bilingual("không ký", "declined"),
             {answer.data.unit for answer in _pledge_responses(earlier, p.PledgeDeclined, version)},
             set(concluded.data.declined),
         ),
@@ -97,7 +98,7 @@ def explain_pledge(facts: CycleEvents, chain: Explanation) -> None:
         chain.add_event(revised, "điều chỉnh chỉ tiêu", "a target was revised")
     units = {*opened.data.members, *(signature.data.unit for signature in signed)}
     count = f"{len(signed)}/{len(units)}"
-    chain.conclusion = BilingualText(f"ký kết: {count} chữ ký", f"concluded: {count} signatures")
+    chain.conclusion = Bilingual(f"ký kết: {count} chữ ký", f"concluded: {count} signatures")
 
 
 def _pledge_responses(
@@ -132,7 +133,7 @@ def _explain_continued_pledge(
             signature, f"chữ ký của {signature.data.unit}", f"signature of {signature.data.unit}"
         )
     count = f"{len({*pledge.signed, *(signature.data.unit for signature in signed)})}/{len(pledge.members)}"
-    chain.conclusion = BilingualText(
+    chain.conclusion = Bilingual(
         f"giao ước ký năm {kind.name(pledge.first)}, đến hết năm {kind.name(pledge.until)}: {count} chữ ký",
         f"signed in {kind.span(pledge.first)}, until {kind.span(pledge.until)}: {count} signatures",
     )
@@ -146,18 +147,18 @@ def explain_unit(facts: CycleEvents, chain: Explanation, unit: str) -> None:
     for event in facts.all_of_type(u.RegistryEvent, lambda data: mentions_unit(data, unit)):
         wire_type = event.data.TYPE
         chain.add_event(event, event_name(wire_type, "vi"), event_name(wire_type, "en"))
-    memberships: dict[str, BilingualText] = {}
+    memberships: dict[str, Bilingual] = {}
     for recorded in facts.events:
         data = recorded.data
         if isinstance(data, u.MembershipStarted) and data.unit == unit:
-            memberships[data.cluster] = BilingualText(data.cluster, data.cluster)
+            memberships[data.cluster] = Bilingual(data.cluster, data.cluster)
         elif isinstance(data, u.MembershipEnded) and data.unit == unit:
-            memberships[data.cluster] = BilingualText(
+            memberships[data.cluster] = Bilingual(
                 f"{data.cluster} đến hết {data.last_day:%d/%m/%Y}",
                 f"{data.cluster} until {data.last_day}",
             )
     listed = sorted(memberships.values())
-    chain.conclusion = BilingualText(
+    chain.conclusion = Bilingual(
         f"{unit}: thành viên của {', '.join(text.vi for text in listed) or '–'}",
         f"{unit}: cluster {', '.join(text.en for text in listed) or '–'}",
     )

@@ -5,7 +5,8 @@ from __future__ import annotations
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any, Final
 
-from services.tools.auditing.chain import BilingualText, Explanation, format_points_text
+from services.tools.auditing.chain import Explanation, format_points_text
+from thidua._language import Bilingual
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
@@ -26,9 +27,7 @@ _NO_REPORTS: Final = Reporting(Deadlines(), {})
 _Sourced = tuple[Score, "RecordedEvent[Any]"]
 
 
-def format_formula(
-    first: Decimal, factor: Decimal, divisor: Decimal, result: Decimal
-) -> BilingualText:
+def format_formula(first: Decimal, factor: Decimal, divisor: Decimal, result: Decimal) -> Bilingual:
     """Format the calculation ``first × factor ÷ divisor → result`` in Vietnamese and in English number format."""
     vi, en = (
         "{} × {} ÷ {} → {}".format(
@@ -39,7 +38,7 @@ def format_formula(
         )
         for english in (False, True)
     )
-    return BilingualText(vi, en)
+    return Bilingual(vi, en)
 
 
 def explain_points(

@@ -6,14 +6,10 @@ from decimal import Decimal
 from itertools import combinations, pairwise
 from typing import TYPE_CHECKING, Final
 
-from services.tools.auditing.chain import (
-    BilingualText,
-    Explanation,
-    add_triggering_event,
-    format_points_text,
-)
+from services.tools.auditing.chain import Explanation, add_triggering_event, format_points_text
 from services.tools.auditing.equal_totals import Entrant, explain_equal_totals
 from services.tools.auditing.points import explain_points, format_formula, sum_adjustments
+from thidua._language import Bilingual
 from thidua.contracts import units as u
 from thidua.deciding._points import sum_for_unit, sum_points_by_group
 from thidua.words.codes import WORDS
@@ -149,11 +145,11 @@ def _check_ranking_row(
         ("tổng điểm", "total", total, row.total),
     ):
         chain.check_equal(
-            ranking, BilingualText(f"{unit}: {name}", f"{unit}: {english}"), computed, recorded
+            ranking, Bilingual(f"{unit}: {name}", f"{unit}: {english}"), computed, recorded
         )
     chain.check_equal(
         ranking,
-        BilingualText(f"{unit}: điểm theo nhóm", f"{unit}: by group"),
+        Bilingual(f"{unit}: điểm theo nhóm", f"{unit}: by group"),
         groups,
         dict(row.groups),
     )

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.tools.auditing.chain import BilingualText
 from services.tools.auditing.votes import describe_replacement
+from thidua._language import Bilingual
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.voting.setup import answers_of
@@ -48,7 +48,7 @@ def explain_secret_ballot(
     if draft is None:
         chain.add_finding(None, "thiếu: chuẩn bị phiếu kín", "missing: the draft")
         return
-    counted = BilingualText("số phiếu được cộng", "votes added up")
+    counted = Bilingual("số phiếu được cộng", "votes added up")
     chain.check_equal(result, counted, len(voters), result.data.counted)
     computed = answers_of(
         draft.data.form, draft.data.nominees, result.data.result, result.data.counted
@@ -56,9 +56,7 @@ def explain_secret_ballot(
     recorded = {
         unit: (counts.yes, counts.no, counts.none) for unit, counts in tally.data.marks.items()
     }
-    words = BilingualText(
-        "phiếu từng đơn vị (tán thành, không, không ý kiến)", "votes (yes, no, none)"
-    )
+    words = Bilingual("phiếu từng đơn vị (tán thành, không, không ý kiến)", "votes (yes, no, none)")
     chain.check_equal(tally, words, computed, recorded)
 
 

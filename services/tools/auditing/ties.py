@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.tools.auditing.chain import BilingualText, Explanation, format_votes
+from services.tools.auditing.chain import Explanation, format_votes
 from services.tools.auditing.scoring import explain_standings
+from thidua._language import Bilingual
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.words.codes import WORDS
@@ -37,14 +38,14 @@ def explain_tie(
     tied_ranks = {ranks.get(unit) for unit in open_tie.data.among}
     chain.check_equal(
         open_tie,
-        BilingualText("số mức phiếu, số hạng", "different votes, ranks"),
+        Bilingual("số mức phiếu, số hạng", "different votes, ranks"),
         (len(votes), len(tied_ranks)),
         (1, 1),
     )
     if (decided := find_tie_decision(facts, data.ballot)) is not None:
-        by = BilingualText("các đơn vị điều hành quyết định", "chair and deputy decided")
+        by = Bilingual("các đơn vị điều hành quyết định", "chair and deputy decided")
         if decided.data.conference is not None:
-            by = BilingualText("hội nghị quyết định", "the conference decided")
+            by = Bilingual("hội nghị quyết định", "the conference decided")
         chain.add_event(decided, by.vi, by.en)
 
 
@@ -53,18 +54,16 @@ def find_tie_decision(facts: CycleEvents, ballot: str) -> RecordedEvent[b.TieDec
     return facts.last_of_type(b.TieDecided, lambda event: event.ballot == ballot)
 
 
-def ballot_conclusion(facts: CycleEvents, outcome: b.OutcomeDecided) -> BilingualText:
+def ballot_conclusion(facts: CycleEvents, outcome: b.OutcomeDecided) -> Bilingual:
     """Return a sentence that names a ballot's winners and any units that are still tied."""
     open_tie = facts.last_of_type(b.TieLeftOpen, lambda event: event.ballot == outcome.ballot)
     decided = find_tie_decision(facts, outcome.ballot)
     passed = ", ".join((*outcome.passed, *(decided.data.chosen if decided else ()))) or "–"
-    words = BilingualText(
-        f"{outcome.ballot}: được chọn {passed}", f"{outcome.ballot}: passed {passed}"
-    )
+    words = Bilingual(f"{outcome.ballot}: được chọn {passed}", f"{outcome.ballot}: passed {passed}")
     if open_tie is None or decided is not None:
         return words
     among, places = ", ".join(open_tie.data.among), open_tie.data.places
-    return BilingualText(
+    return Bilingual(
         f"{words.vi}; {among} bằng phiếu và đồng hạng, còn {places} vị trí chưa phân định",
         f"{words.en}; {among} are equal in votes and rank, {places} places are open",
     )

@@ -5,10 +5,11 @@ from __future__ import annotations
 from itertools import zip_longest
 from typing import TYPE_CHECKING, Any
 
-from services.tools.auditing.chain import BilingualText, Explanation, format_points_text
+from services.tools.auditing.chain import Explanation, format_points_text
 from services.tools.auditing.pledging import mentions_unit
 from services.tools.auditing.scoring import explain_standings
 from services.tools.auditing.ties import ballot_conclusion
+from thidua._language import Bilingual
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
@@ -60,7 +61,7 @@ def _explain_rankings(facts: CycleEvents, chain: Explanation, unit: str | None) 
         number = ranking.data.version
         state = _explain_approval(facts, chain, number)
         if following is not None:
-            state = BilingualText(f"{state.vi}; đã có bản mới", f"{state.en}; replaced")
+            state = Bilingual(f"{state.vi}; đã có bản mới", f"{state.en}; replaced")
         rows = [row for row in figures[number] if unit in (None, row.unit)]
         vi, en = (
             ", ".join(
@@ -82,18 +83,18 @@ def _explain_rankings(facts: CycleEvents, chain: Explanation, unit: str | None) 
             chain.add_note("change", change, *since)
 
 
-def _explain_approval(facts: CycleEvents, chain: Explanation, version: int) -> BilingualText:
+def _explain_approval(facts: CycleEvents, chain: Explanation, version: int) -> Bilingual:
     if approval := facts.last_of_type(b.RankingApproved, lambda data: data.ranking == version):
         chain.add_event(approval, f"thông qua bản {version}", f"approval of version {version}")
         at = approval.position
-        return BilingualText(f"đã thông qua (mục {at})", f"approved (entry {at})")
+        return Bilingual(f"đã thông qua (mục {at})", f"approved (entry {at})")
     if accepted := facts.last_of_type(b.ScoresAccepted, lambda data: data.ranking == version):
         chain.add_event(accepted, f"chấp nhận bản {version}", f"acceptance of version {version}")
-        return BilingualText(
+        return Bilingual(
             f"hội nghị chấp nhận làm căn cứ (mục {accepted.position}), chưa thông qua",
             f"accepted as the basis of the votes (entry {accepted.position}), not approved",
         )
-    return BilingualText("chưa thông qua", "not approved")
+    return Bilingual("chưa thông qua", "not approved")
 
 
 def _changes(
@@ -184,21 +185,21 @@ def _explain_rounds(
         chain.add_note("change", answer, *why)
 
 
-def _state_of_ballot(facts: CycleEvents, ballot: str) -> BilingualText:
+def _state_of_ballot(facts: CycleEvents, ballot: str) -> Bilingual:
     outcome = facts.last_of_type(b.OutcomeDecided, lambda data: data.ballot == ballot)
     annulment = facts.find_ballot_annulment(ballot)
     if outcome is None:
-        state = BilingualText(f"{ballot}: không có kết quả", f"{ballot}: no outcome")
+        state = Bilingual(f"{ballot}: không có kết quả", f"{ballot}: no outcome")
     else:
         before = facts.events_before_position(annulment.position) if annulment else facts
         state = ballot_conclusion(before, outcome.data)
         if outcome.data.next in {"revote", "second-round"}:
             then = WORDS["next"][outcome.data.next]
-            state = BilingualText(f"{state.vi}; {then.vi}", f"{state.en}; {then.en}")
+            state = Bilingual(f"{state.vi}; {then.vi}", f"{state.en}; {then.en}")
     if annulment is None:
         return state
     at = annulment.position
-    return BilingualText(f"{state.vi}; đã bị hủy (mục {at})", f"{state.en}; annulled (entry {at})")
+    return Bilingual(f"{state.vi}; đã bị hủy (mục {at})", f"{state.en}; annulled (entry {at})")
 
 
 def _explain_decisions(facts: CycleEvents, chain: Explanation, unit: str, title: str) -> None:
@@ -238,10 +239,10 @@ def _explain_pledges(facts: CycleEvents, chain: Explanation) -> None:
     concluded = {one.data.version: one for one in facts.all_of_type(p.PledgeConcluded)}
     if len(drafts) > 1:
         for draft in drafts:
-            number, state = draft.data.version, BilingualText("chưa ký kết", "not concluded")
+            number, state = draft.data.version, Bilingual("chưa ký kết", "not concluded")
             if (conclusion := concluded.get(number)) is not None:
                 at = conclusion.position
-                state = BilingualText(f"đã ký kết (mục {at})", f"concluded (entry {at})")
+                state = Bilingual(f"đã ký kết (mục {at})", f"concluded (entry {at})")
                 chain.add_event(
                     conclusion, f"ký kết bản {number}", f"conclusion of version {number}"
                 )

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from services.tools.auditing.chain import BilingualText, Explanation
+from services.tools.auditing.chain import Explanation
+from thidua._language import Bilingual
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 
@@ -115,9 +116,9 @@ def _describe_vote(chain: Explanation, vote: _Vote, replaced_by: int | None = No
     chain.add_figure(vote.recorded, f"{vote.unit}: {vi}", f"{vote.unit}: {en}")
 
 
-def describe_replacement(position: int) -> BilingualText:
+def describe_replacement(position: int) -> Bilingual:
     """Return the remark for a vote that does not count because of the entry at *position*."""
-    return BilingualText(
+    return Bilingual(
         f"không tính: đã được thay bằng mục {position}",
         f"does not count: replaced by entry {position}",
     )

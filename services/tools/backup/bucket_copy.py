@@ -21,6 +21,7 @@ from services.tools.backup.manifest import (
     read_manifest,
 )
 from services.tools.backup.retention import parse_backup_names
+from thidua._language import both, concat
 from thidua.errors import RejectError, RetryError
 from thidua.service._bucket import Bucket
 
@@ -42,10 +43,16 @@ _MANIFESTS: Final = "manifests/"
 class BackupNotInBucketError(RejectError):
     """The bucket has no backup with the given name."""
 
-    remedy = "Xem danh sách bằng / list the backups with: thidua backups list"
+    remedy = concat(both("Xem danh sách bằng", "list the backups with"), ": thidua backups list")
 
     def __init__(self, name: object, address: BucketAddress) -> None:
-        super().__init__(f"{name}: không có bản sao lưu này trong / no such backup in {address}")
+        super().__init__(
+            concat(
+                f"{name}: ",
+                both("không có bản sao lưu này trong", "no such backup in"),
+                f" {address}",
+            )
+        )
 
 
 class UploadDiffersError(RetryError):
@@ -53,7 +60,10 @@ class UploadDiffersError(RetryError):
 
     def __init__(self, name: str, address: BucketAddress) -> None:
         super().__init__(
-            f"{address}/{name}: nội dung đọc lại khác nội dung đã gửi / differs from what was uploaded"
+            concat(
+                f"{address}/{name}: ",
+                both("nội dung đọc lại khác nội dung đã gửi", "differs from what was uploaded"),
+            )
         )
 
 
@@ -119,7 +129,7 @@ class BackupBucket:
                     chunks = self._bucket.read_chunks(_object_name(name.series, file))
                     sha256 = draft.write_chunks(file.path, chunks)
                 except FileNotFoundError:
-                    sha256 = "không có / is missing"
+                    sha256 = both("không có", "is missing")
                 if sha256 != file.sha256:
                     raise InvalidBackupError(file.path, f"sha256 {file.sha256}", sha256)
             return manifest, draft.finish(manifest)

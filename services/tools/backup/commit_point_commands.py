@@ -33,7 +33,7 @@ from services.tools.operations.log_commands import (
     run_with_log,
 )
 from services.tools.operations.restore_log import LogToRestore, running_services
-from thidua._language import both
+from thidua._language import both, concat, labelled
 from thidua.cli._help import command_help
 from thidua.cli.answers import AsJson, Exit, show
 from thidua.errors import SettingsError
@@ -235,7 +235,13 @@ def _download_evidence(address: BucketAddress, folder: Path | None) -> tuple[int
         if folder is None:
             raise SettingsError(
                 "THIDUA_EVIDENCE_FOLDER",
-                "cần thư mục để chép tệp kiểm chứng về / a folder for the evidence files is needed (--evidence)",
+                concat(
+                    both(
+                        "cần thư mục để chép tệp kiểm chứng về",
+                        "a folder for the evidence files is needed",
+                    ),
+                    " (--evidence)",
+                ),
             )
         local = FolderStore(folder)
         for use in uses:
@@ -257,36 +263,52 @@ def _stored_evidence(address: BucketAddress | None) -> set[str]:
 
 def _format_check(result: dict[str, Any]) -> Iterator[str]:
     missing = result["missing_evidence"]
-    yield f"{'CHƯA ĐỦ / INCOMPLETE' if missing else 'ĐÚNG / HOLDS'}   {result['commit_point']}"
-    yield f"sổ / log                    {result['origin']}"
-    yield f"vị trí / position           {result['position']}"
-    yield f"khớp kho lưu / as archived  {result['compared']}"
+    yield concat(
+        both("CHƯA ĐỦ", "INCOMPLETE") if missing else both("ĐÚNG", "HOLDS"),
+        f"   {result['commit_point']}",
+    )
+    yield labelled(both("sổ", "log"), 28, f"{result['origin']}")
+    yield labelled(both("vị trí", "position"), 28, f"{result['position']}")
+    yield labelled(both("khớp kho lưu", "as archived"), 28, f"{result['compared']}")
     if result["evidence"] is None:
-        yield "tệp kiểm chứng / evidence   ở kho riêng, không kiểm / in its own bucket, not checked"
+        yield labelled(
+            both("tệp kiểm chứng", "evidence"),
+            28,
+            both("ở kho riêng, không kiểm", "in its own bucket, not checked"),
+        )
     else:
-        yield f"tệp kiểm chứng / evidence   {result['evidence']}"
+        yield labelled(both("tệp kiểm chứng", "evidence"), 28, f"{result['evidence']}")
     for sha256 in missing:
-        yield f"  ! thiếu / missing: {sha256}"
+        yield concat("  ! ", both("thiếu", "missing"), f": {sha256}")
     if missing:
-        yield "Điểm chốt mới đặt: chờ door chuyển xong các tệp. / If the commit point is new, wait until the door has moved its files."
+        yield both(
+            "Điểm chốt mới đặt: chờ door chuyển xong các tệp.",
+            "If the commit point is new, wait until the door has moved its files.",
+        )
 
 
 def _format_disabling(result: dict[str, Any]) -> Iterator[str]:
     yield (
-        "ĐÃ THÔI DÙNG ĐIỂM CHỐT / COMMIT POINT DISABLED"
+        both("ĐÃ THÔI DÙNG ĐIỂM CHỐT", "COMMIT POINT DISABLED")
         if result["was_enabled"]
-        else "Sổ không dùng điểm chốt. / The log has no commit point."
+        else both("Sổ không dùng điểm chốt.", "The log has no commit point.")
     )
-    yield f"vị trí / position           {result['position']}"
+    yield labelled(both("vị trí", "position"), 28, f"{result['position']}")
     if result["bucket_read"]:
-        yield f"tệp kiểm chứng / evidence   {result['evidence']}"
+        yield labelled(both("tệp kiểm chứng", "evidence"), 28, f"{result['evidence']}")
     elif result["was_enabled"]:
-        yield "  ! không đọc kho cũ, không chép tệp kiểm chứng về / the old bucket was not read, so no evidence was copied"
+        yield concat(
+            "  ! ",
+            both(
+                "không đọc kho cũ, không chép tệp kiểm chứng về",
+                "the old bucket was not read, so no evidence was copied",
+            ),
+        )
     for sha256 in result["missing_evidence"]:
-        yield f"  ! thiếu hoặc hỏng / missing or damaged: {sha256}"
+        yield concat("  ! ", both("thiếu hoặc hỏng", "missing or damaged"), f": {sha256}")
     yield (
-        "Để trống hoặc sửa tệp secrets/commit_point_url (THIDUA_COMMIT_POINT_URL), khởi động, rồi sao lưu và sao lại khóa; "
-        "đừng khôi phục từ kho cũ nữa. / "
-        "Empty or change the file secrets/commit_point_url (THIDUA_COMMIT_POINT_URL), start the services, then make a backup "
-        "and copy the keys again. Do not restore from the old bucket again."
+        both(
+            "Để trống hoặc sửa tệp secrets/commit_point_url (THIDUA_COMMIT_POINT_URL), khởi động, rồi sao lưu và sao lại khóa; đừng khôi phục từ kho cũ nữa.",
+            "Empty or change the file secrets/commit_point_url (THIDUA_COMMIT_POINT_URL), start the services, then make a backup and copy the keys again. Do not restore from the old bucket again.",
+        )
     )

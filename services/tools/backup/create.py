@@ -382,7 +382,11 @@ def _describe_omissions(
     if figures is None:
         yield _NO_FINGERPRINTS
     if sources.bucket:
-        yield f"tệp kiểm chứng: ở {sources.bucket} / evidence: is in the bucket"
+        yield both(
+            f"tệp kiểm chứng: ở {sources.bucket}",
+            "evidence: is in the bucket",
+            en_alone=f"evidence: is in {sources.bucket}",
+        )
     elif sources.evidence is None and sources.committed_evidence is None:
         yield _NO_EVIDENCE_FOLDER
     if sources.has_commit_point:

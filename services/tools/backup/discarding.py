@@ -21,7 +21,7 @@ from services.tools.operations.init import POLICY_FILE, RECORD
 from services.tools.operations.log_commands import HOME, Home, RedisUrl, exit_on_error
 from services.tools.operations.redis_connection import ANSWER_SECONDS
 from services.tools.operations.restore_log import running_services
-from thidua._language import both
+from thidua._language import both, concat, labelled
 from thidua.cli._help import command_help
 from thidua.cli.answers import AsJson, Exit, show
 from thidua.clock import WallClock
@@ -44,27 +44,32 @@ PAGE: Final = 1000
 class LogNotDiscardableError(RejectError):
     """An error raised when a production log cannot be deleted, because it has been used since it was initialised."""
 
-    remedy = (
-        "Sổ thật đã có lời của người khác thì giữ mãi; sổ mới lập trên máy khác. / "
-        "A production log with events from others is permanent; initialise a new log on another machine."
+    remedy = both(
+        "Sổ thật đã có lời của người khác thì giữ mãi; sổ mới lập trên máy khác.",
+        "A production log with events from others is permanent; initialise a new log on another machine.",
     )
 
     def __init__(self, origin: str, what: str) -> None:
-        super().__init__(f"{origin}: {what}; chưa xóa gì / nothing was removed")
+        super().__init__(
+            concat(f"{origin}: ", what, "; ", both("chưa xóa gì", "nothing was removed"))
+        )
 
 
 class StillRunningError(RejectError):
     """Service processes are still connected and would write to the data being deleted."""
 
-    remedy = (
-        "Với thidua serve: dừng bằng Ctrl-C hoặc trình quản lý dịch vụ, rồi chạy lại lệnh này. / "
-        "With thidua serve: stop it with Ctrl-C or its service manager, then repeat this command.\n"
-        "Với Compose / with Compose: docker compose -f deploy/compose.yaml stop "
-        "door units ballots pledges projector archive web notifications caretaker"
+    remedy = concat(
+        both(
+            "Với thidua serve: dừng bằng Ctrl-C hoặc trình quản lý dịch vụ, rồi chạy lại lệnh này.",
+            "With thidua serve: stop it with Ctrl-C or its service manager, then repeat this command.",
+        ),
+        "\n",
+        both("Với Compose", "with Compose"),
+        ": docker compose -f deploy/compose.yaml stop door units ballots pledges projector archive web notifications caretaker",
     )
 
     def __init__(self, names: str) -> None:
-        super().__init__(f"hãy dừng các tiến trình / stop these first: {names}")
+        super().__init__(concat(both("hãy dừng các tiến trình", "stop these first"), f": {names}"))
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,11 +84,16 @@ class LogContents:
     def describe_added_data(self, genesis_entries: int) -> str | None:
         """Describe any data that was added after the log was initialised, or return ``None`` if there is none."""
         if (last := max(self.entries, self.sealed)) > genesis_entries:
-            return f"{last - genesis_entries} mục sau khi khởi tạo / entries after initialisation"
+            return concat(
+                f"{last - genesis_entries} ",
+                both("mục sau khi khởi tạo", "entries after initialisation"),
+            )
         if self.waiting:
-            return f"{self.waiting} sự kiện chờ xét / events are waiting to be judged"
+            return concat(
+                f"{self.waiting} ", both("sự kiện chờ xét", "events are waiting to be judged")
+            )
         if self.evidence:
-            return f"{self.evidence} tệp kiểm chứng / evidence files"
+            return concat(f"{self.evidence} ", both("tệp kiểm chứng", "evidence files"))
         return None
 
 
@@ -259,13 +269,31 @@ def _move_keys_aside(home: Path) -> Path:
 def _format_report(
     origin: str, contents: LogContents, discarded_folder: Path | None
 ) -> Iterator[str]:
-    yield f"sổ / log                    {origin}"
-    yield f"mục / entries               {contents.entries} (đã niêm / sealed {contents.sealed})"
-    yield f"chờ xét / waiting           {contents.waiting}"
-    yield f"tệp kiểm chứng / evidence   {contents.evidence}"
+    yield labelled(both("sổ", "log"), 28, f"{origin}")
+    yield labelled(
+        both("mục", "entries"),
+        28,
+        f"{contents.entries} (",
+        both("đã niêm", "sealed"),
+        f" {contents.sealed})",
+    )
+    yield labelled(both("chờ xét", "waiting"), 28, f"{contents.waiting}")
+    yield labelled(both("tệp kiểm chứng", "evidence"), 28, f"{contents.evidence}")
     if discarded_folder is None:
-        yield "Chưa xóa gì; bỏ sổ này thì chạy lại với --yes. / Nothing was removed: to delete this log, run the command again with --yes."
+        yield both(
+            "Chưa xóa gì; bỏ sổ này thì chạy lại với --yes.",
+            "Nothing was removed: to delete this log, run the command again with --yes.",
+        )
     else:
-        yield f"Đã bỏ; khóa cũ ở {discarded_folder}. / Removed; its keys are kept there."
-        yield "Tiếp theo: sửa deploy/.env rồi make up. / Next: correct deploy/.env, then make up."
-        yield "Với thidua serve: sửa settings.env rồi chạy lại. / With thidua serve: correct settings.env and start it again."
+        yield both(
+            f"Đã bỏ; khóa cũ ở {discarded_folder}.",
+            "Removed; its keys are kept there.",
+            en_alone=f"Removed; its keys are kept in {discarded_folder}.",
+        )
+        yield both(
+            "Tiếp theo: sửa deploy/.env rồi make up.", "Next: correct deploy/.env, then make up."
+        )
+        yield both(
+            "Với thidua serve: sửa settings.env rồi chạy lại.",
+            "With thidua serve: correct settings.env and start it again.",
+        )

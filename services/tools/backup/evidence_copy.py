@@ -7,7 +7,7 @@ from contextlib import nullcontext
 from typing import TYPE_CHECKING, Final
 
 from services.door.evidence.store import SPOOL_FOLDER, StoreDamagedError, deletion_lock
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.contracts import wire_names
 from thidua.contracts.envelope import type_of
 from thidua.contracts.units import EvidenceDeleted, EvidenceStoredV2
@@ -59,7 +59,10 @@ class EvidenceBackupCopier:
     @property
     def omissions(self) -> list[str]:
         """A line for each file that is damaged in the store, and the notes of :meth:`fill_gaps`."""
-        damaged = [f"{name}: hỏng trong kho / damaged in the store" for name in self._damaged]
+        damaged = [
+            concat(f"{name}: ", both("hỏng trong kho", "damaged in the store"))
+            for name in self._damaged
+        ]
         return sorted(damaged + self._notes)
 
     def copy_contents(self) -> None:

@@ -37,7 +37,7 @@ from services.tools.operations.log_commands import (
 from services.tools.operations.redis_connection import ANSWER_SECONDS
 from services.tools.operations.restore_log import CLIENT_NAME_PREFIX
 from services.tools.operations.suggestions import Installation
-from thidua._language import both
+from thidua._language import both, concat, labelled
 from thidua._release import development_warning
 from thidua.cli._help import command_help
 from thidua.cli.answers import AsJson, note, show
@@ -59,23 +59,28 @@ class NothingToUpgradeError(StopError):
     """An error raised when there is nothing to upgrade, because no read models have been built yet."""
 
     def __init__(self) -> None:
-        super().__init__("chưa có số liệu để xem / there are no read models; start reporting first")
+        super().__init__(
+            both("chưa có số liệu để xem", "there are no read models; start reporting first")
+        )
 
 
 class ReportingStillRunningError(RejectError):
     """An error raised when the read models cannot be rolled back, because a running reporting process would undo it."""
 
-    remedy = "Dừng thidua serve, hoặc riêng reporting, trước. / Stop thidua serve, or just reporting, first."
+    remedy = both(
+        "Dừng thidua serve, hoặc riêng reporting, trước.",
+        "Stop thidua serve, or just reporting, first.",
+    )
 
     def __init__(self) -> None:
-        super().__init__("reporting đang chạy / is running; nothing was changed")
+        super().__init__(concat("reporting ", both("đang chạy", "is running; nothing was changed")))
 
 
 class BackupMissingError(RejectError):
     """No folder was given for the backup that precedes an upgrade."""
 
     def __init__(self) -> None:
-        super().__init__("cần thư mục cho bản sao lưu / a folder for the backup is needed")
+        super().__init__(both("cần thư mục cho bản sao lưu", "a folder for the backup is needed"))
 
 
 @dataclass(frozen=True, slots=True)
@@ -212,27 +217,50 @@ def _is_reporting_running(settings: BackupSettings) -> bool:
 
 
 def _upgrade_report(result: dict[str, Any]) -> Iterator[str]:
-    yield f"sao lưu / backup            {result['backup']}  {result['sha256']}"
-    yield f"bản mới xét lại / judged by the new release: {result['judged']} chữ ký / signatures, {result['position']} mục / entries"
+    yield labelled(both("sao lưu", "backup"), 28, f"{result['backup']}  {result['sha256']}")
+    yield concat(
+        both("bản mới xét lại", "judged by the new release"),
+        f": {result['judged']} ",
+        both("chữ ký", "signatures"),
+        f", {result['position']} ",
+        both("mục", "entries"),
+    )
     if not result["changed"]:
-        yield "số liệu / read models       không đổi / unchanged"
+        yield labelled(both("số liệu", "read models"), 28, both("không đổi", "unchanged"))
     else:
-        yield f"số liệu / read models       dựng bên cạnh / built alongside the old ones @ {result['position']}, {result['per_second']}/s"
-        yield (
-            "                            đã chuyển / switched"
-            if result["live"]
-            else "                            bản mới khởi động sẽ chuyển / the new release switches when it starts"
+        yield labelled(
+            both("số liệu", "read models"),
+            28,
+            both("dựng bên cạnh", "built alongside the old ones"),
+            f" @ {result['position']}, {result['per_second']}/s",
         )
-    yield "Tiếp theo / next: khởi động bản mới / start the new release."
+        yield (
+            concat("                            ", both("đã chuyển", "switched"))
+            if result["live"]
+            else concat(
+                "                            ",
+                both("bản mới khởi động sẽ chuyển", "the new release switches when it starts"),
+            )
+        )
+    yield concat(
+        both("Tiếp theo", "next"), ": ", both("khởi động bản mới", "start the new release"), "."
+    )
     is_served = Installation.from_environment(os.environ).data is not None  # noqa: TID251 - describes this process
     process, command = ("thidua serve", "thidua admin") if is_served else ("reporting", "thidua")
     yield (
-        f"Đường về / to roll back: dừng {process}, {command} upgrade --back, khởi động bản cũ; "
-        "sổ đã có sự kiện mà bản cũ không biết thì chỉ còn bản sao lưu. / "
-        f"stop {process}, {command} upgrade --back, start the old release; once the log contains events that the old release does not "
-        "know, you can roll back only by restoring the backup."
+        concat(
+            both("Đường về", "to roll back"),
+            ": ",
+            both(
+                f"dừng {process}, {command} upgrade --back, khởi động bản cũ; sổ đã có sự kiện mà bản cũ không biết thì chỉ còn bản sao lưu.",
+                f"stop {process}, {command} upgrade --back, start the old release; once the log contains events that the old release does not know, you can roll back only by restoring the backup.",
+            ),
+        )
     )
 
 
 def _rollback_report(result: dict[str, Any]) -> Iterator[str]:
-    yield f"Đang dùng lại số liệu cũ / the earlier read models are live again: {result['back']}"
+    yield concat(
+        both("Đang dùng lại số liệu cũ", "the earlier read models are live again"),
+        f": {result['back']}",
+    )

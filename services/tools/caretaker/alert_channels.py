@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from services.notifications.smtp import Mail
 from services.notifications.webhook import TIMEOUT_SECONDS, WebhookError, new_client, send_webhook
-from thidua._language import message_of
+from thidua._language import both, message_of
 from thidua._network import failure_reason
 from thidua.errors import SettingsError, ThiduaError
 
@@ -44,7 +44,7 @@ def configured_recipients(settings: AlertSettings) -> list[Recipient]:
     configuration, recipients = settings.alert_file(), []
     if configuration.mail:
         if (sender := settings.smtp_sender()) is None:
-            fault = "cần có để gửi cảnh báo qua thư / is required for alerts by e-mail"
+            fault = both("cần có để gửi cảnh báo qua thư", "is required for alerts by e-mail")
             raise SettingsError("THIDUA_SMTP_URL", fault)
         for number, address in enumerate(configuration.mail, 1):
             send = partial(_send_mail, sender, address)

@@ -20,8 +20,9 @@ from services.tools.caretaker.alert_channels import (
 from services.tools.caretaker.alert_message import AlertMessage
 from services.tools.caretaker.alert_rules import Alert
 from services.tools.caretaker.alert_settings import AlertSettings, InvalidAlertsError
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._help import command_help
+from thidua.cli._terminal import echo
 from thidua.cli.answers import Exit, note
 from thidua.clock import WallClock, format_instant
 from thidua.errors import SettingsError
@@ -102,18 +103,28 @@ def acknowledge_finding(
     """
     checks = read_checks(archive)
     if not checks or (finding := find_wrong_checkpoints(checks[0])) is None:
-        note("Lần tự kiểm gần nhất không có lỗi V11. / V11 did not fail in the latest self-check.")
+        note(
+            both(
+                "Lần tự kiểm gần nhất không có lỗi V11.",
+                "V11 did not fail in the latest self-check.",
+            )
+        )
         raise typer.Exit(Exit.FAILED)
-    typer.echo(f"V11, mục / entry {finding.position}: {finding.description}")
-    typer.echo(f"số sự kiện / events: {finding.cases}")
+    echo(concat("V11, ", both("mục", "entry"), f" {finding.position}: ", finding.description))
+    echo(concat(both("số sự kiện", "events"), f": {finding.cases}"))
     if cases != finding.cases or not reason.strip():
         note(
-            "Chưa xác nhận. Xem xét xong thì chạy lại với / Not acknowledged. "
-            f'After investigating, run this again with: --cases {finding.cases} --reason "…"'
+            concat(
+                both(
+                    "Chưa xác nhận. Xem xét xong thì chạy lại với",
+                    "Not acknowledged. After investigating, run this again with",
+                ),
+                f': --cases {finding.cases} --reason "…"',
+            )
         )
         raise typer.Exit(Exit.FAILED)
     acknowledge(archive, finding, reason.strip(), format_instant(WallClock().now()))
-    typer.echo("đã xác nhận / acknowledged")
+    echo(both("đã xác nhận", "acknowledged"))
 
 
 def _test_deliveries() -> dict[str, Callable[[], Awaitable[None]]]:
@@ -130,14 +141,16 @@ def _test_deliveries() -> dict[str, Callable[[], Awaitable[None]]]:
     if (heartbeat := configured_heartbeat(settings)) is not None:
         deliveries["heartbeat"] = heartbeat
     if not deliveries:
-        raise SettingsError("THIDUA_ALERTS", "chưa có nơi nhận / names no recipient")
+        raise SettingsError("THIDUA_ALERTS", both("chưa có nơi nhận", "names no recipient"))
     return deliveries
 
 
 async def _try_delivery(name: str, send: Callable[[], Awaitable[None]]) -> bool:
     reason = await delivery_error(send())
     outcome = (
-        "đã gửi / delivered" if reason is None else f"không gửi được / not delivered: {reason}"
+        both("đã gửi", "delivered")
+        if reason is None
+        else concat(both("không gửi được", "not delivered"), ": ", reason)
     )
-    typer.echo(f"{name}: {outcome}")
+    echo(concat(f"{name}: ", outcome))
     return reason is None

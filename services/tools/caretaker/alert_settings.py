@@ -11,6 +11,7 @@ from pydantic import BaseModel, ConfigDict, Field, SecretStr, field_validator
 from services.notifications.settings import NotificationSettings, ReceiverName, parse_toml_setting
 from services.notifications.smtp import is_address
 from services.notifications.webhook import HttpUrl, Target
+from thidua._language import both, concat
 from thidua.errors import SettingsError
 
 
@@ -23,13 +24,20 @@ class InvalidAlertsError(SettingsError):
     def __str__(self) -> str:
         is_in_file = self.name.removesuffix("_FILE") == "THIDUA_ALERTS"
         place = "secrets/alerts.toml (THIDUA_ALERTS)" if is_in_file else self.name
-        return f"cảnh báo đang tắt vì thiết lập sai / alerts are off because of a mistake in {place}: {self.fault}"
+        return concat(
+            both("cảnh báo đang tắt vì thiết lập sai", "alerts are off because of a mistake in"),
+            f" {place}: ",
+            self.fault,
+        )
 
     def diagnostics(self) -> str:
         """Return the advice to restart, because the caretaker reads its settings only once."""
-        return (
-            "hãy sửa rồi khởi động lại caretaker hoặc thidua serve / correct it, then restart the caretaker or thidua serve "
-            "(docs/vi/van-hanh.md, docs/alerts.md)"
+        return concat(
+            both(
+                "hãy sửa rồi khởi động lại caretaker hoặc thidua serve",
+                "correct it, then restart the caretaker or thidua serve",
+            ),
+            " (docs/vi/van-hanh.md, docs/alerts.md)",
         )
 
 
@@ -49,7 +57,9 @@ class AlertFile(BaseModel):
     @classmethod
     def _require_addresses(cls, addresses: tuple[str, ...]) -> tuple[str, ...]:
         if not all(map(is_address, addresses)):
-            raise ValueError("mỗi mục là một địa chỉ thư / each item must be one mail address")
+            raise ValueError(
+                both("mỗi mục là một địa chỉ thư", "each item must be one mail address")
+            )
         return tuple(dict.fromkeys(addresses))
 
     @property

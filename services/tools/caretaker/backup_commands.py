@@ -55,8 +55,9 @@ from services.tools.operations.suggestions import (
     Suggestion,
     with_commands,
 )
-from thidua._language import both
+from thidua._language import both, concat, join, labelled
 from thidua.cli._help import command_help
+from thidua.cli._terminal import echo
 from thidua.cli.answers import AsJson, Exit, note, show
 from thidua.clock import WallClock, parse_instant
 from thidua.errors import RejectError, SettingsError
@@ -82,16 +83,16 @@ app = typer.Typer(
 class CopyRejectedError(RejectError):
     """A folder is not a current copy of this log's backup or keys."""
 
-    remedy = "Chưa ghi nhận gì. / Nothing was recorded."
+    remedy = both("Chưa ghi nhận gì.", "Nothing was recorded.")
 
     def __init__(self, folder: Path, reason: str) -> None:
-        super().__init__(f"{folder}: {reason}")
+        super().__init__(concat(f"{folder}: ", reason))
 
 
 class BackupChoiceError(RejectError):
     """The given name does not select backups that the command can use."""
 
-    remedy = "Xem danh sách bằng / list the backups with: thidua backups list"
+    remedy = concat(both("Xem danh sách bằng", "list the backups with"), ": thidua backups list")
 
 
 @app.command()
@@ -113,16 +114,28 @@ def run() -> None:
         if folder.exists() and folder.stat().st_uid != os.geteuid():
             raise SettingsError(
                 "THIDUA_BACKUP_DIR",
-                "thuộc người dùng khác; hãy dùng / belongs to another user; use: docker compose exec caretaker thidua backups run",
+                concat(
+                    both("thuộc người dùng khác; hãy dùng", "belongs to another user; use"),
+                    ": docker compose exec caretaker thidua backups run",
+                ),
             )
         schedule = scheduler.schedule(WallClock().now())
         if schedule is None or not schedule.tasks:
-            raise SettingsError("THIDUA_BACKUP_HOURS", "0: sao lưu tự động đang tắt / turned off")
+            raise SettingsError(
+                "THIDUA_BACKUP_HOURS", concat("0: ", both("sao lưu tự động đang tắt", "turned off"))
+            )
         has_failed = False
         for task in schedule.tasks:
             failure = asyncio.run(_run_when_free(scheduler, task))
             has_failed |= failure is not None
-            typer.echo(f"{task}\t{f'LỖI / FAILED: {failure.reason}' if failure else 'xong / done'}")
+            echo(
+                concat(
+                    f"{task}\t",
+                    concat(both("LỖI", "FAILED"), ": ", failure.reason)
+                    if failure
+                    else "xong / done",
+                )
+            )
     raise typer.Exit(Exit.FAILED if has_failed else Exit.GOOD)
 
 
@@ -144,13 +157,17 @@ def list_all(as_json: AsJson = False) -> None:
     lines = [
         f"{row['place']}\t{row['name']}\t"
         + (
-            f"{row['origin']}\tvị trí / position {row['position']}\t{row['bytes'] / MIB:.1f} MiB"
+            concat(
+                f"{row['origin']}\t",
+                both("vị trí", "position"),
+                f" {row['position']}\t{row['bytes'] / MIB:.1f} MiB",
+            )
             if row["origin"]
-            else "HỎNG / DAMAGED"
+            else both("HỎNG", "DAMAGED")
         )
         for row in rows
     ]
-    show({"backups": rows}, lines or ["không có / none"], as_json=as_json)
+    show({"backups": rows}, lines or [both("không có", "none")], as_json=as_json)
 
 
 @app.command()
@@ -178,10 +195,10 @@ def fetch(
             if chosen is None:
                 raise BackupNotInBucketError(name, address)
             manifest, sha256 = bucket.fetch(chosen, folder)
-    typer.echo(f"ĐÃ TẢI VỀ / FETCHED   {chosen} → {folder}")
-    typer.echo(f"sổ / log              {manifest.origin}")
-    typer.echo(f"vị trí / position     {manifest.log.position}")
-    typer.echo(f"mã băm / fingerprint  {sha256}")
+    echo(labelled(both("ĐÃ TẢI VỀ", "FETCHED"), 22, f"{chosen} → {folder}"))
+    echo(labelled(both("sổ", "log"), 22, f"{manifest.origin}"))
+    echo(labelled(both("vị trí", "position"), 22, f"{manifest.log.position}"))
+    echo(labelled(both("mã băm", "fingerprint"), 22, f"{sha256}"))
 
 
 @app.command("delete-series")
@@ -215,13 +232,22 @@ def delete_series(
                 raise BackupNotInBucketError(series, address)
             if not _is_superseded(bucket, doomed, names[names.index(doomed[-1]) + 1 :]):
                 raise BackupChoiceError(
-                    f"{series}: không xóa, vì chưa có bản sao lưu mới hơn của cùng sổ với đủ các mục / "
-                    "not deleted, because no newer backup of the same log has as many entries"
+                    concat(
+                        f"{series}: ",
+                        both(
+                            "không xóa, vì chưa có bản sao lưu mới hơn của cùng sổ với đủ các mục",
+                            "not deleted, because no newer backup of the same log has as many entries",
+                        ),
+                    )
                 )
             if yes:
                 bucket.delete_series(series)
-    verdict = "đã xóa / deleted" if yes else "sẽ xóa nếu có / would be deleted with --yes"
-    typer.echo("\n".join(f"{name}\t{verdict}" for name in doomed))
+    verdict = (
+        both("đã xóa", "deleted")
+        if yes
+        else concat(both("sẽ xóa nếu có", "would be deleted with"), " --yes")
+    )
+    echo(join("\n", (concat(f"{name}\t", verdict) for name in doomed)))
 
 
 @app.command("copy-keys")
@@ -266,20 +292,36 @@ def copy_keys(
                 check_folders_separate(other, folder)
         write_copy = write_encrypted_copy if encrypt else back_up_keys
         manifest = write_copy(secrets or home, folder, GenesisRecord.read(home).origin)
-    typer.echo(f"{folder}: {len(manifest.files)} tệp / files")
+    echo(concat(f"{folder}: {len(manifest.files)} ", both("tệp", "files")))
     if encrypt:
-        note("Mất câu mật khẩu là mất bản sao này. / Without the passphrase, this copy is lost.")
+        note(
+            both(
+                "Mất câu mật khẩu là mất bản sao này.", "Without the passphrase, this copy is lost."
+            )
+        )
     else:
         note(
-            "Bản sao không mã hóa; muốn mã hóa, thêm / the copy is not encrypted; for that, add --encrypt"
+            concat(
+                both(
+                    "Bản sao không mã hóa; muốn mã hóa, thêm",
+                    "the copy is not encrypted; for that, add",
+                ),
+                " --encrypt",
+            )
         )
     installation = Installation.from_environment(os.environ)  # noqa: TID251 - describes this process
     name = os.path.relpath(folder, "/keys") if installation.is_compose else str(folder.absolute())
     confirm = installation.command(Suggestion.CONFIRM_KEYS, name)
     if not installation.is_compose and installation.data is None:
         confirm += f" --home {shlex.quote(str(home))}"
-    text = "Hãy cất ở ngoài máy này rồi ghi nhận nơi cất / store it off this machine, then record where:"
-    typer.echo(with_commands(text, confirm))
+    text = concat(
+        both(
+            "Hãy cất ở ngoài máy này rồi ghi nhận nơi cất",
+            "store it off this machine, then record where",
+        ),
+        ":",
+    )
+    echo(with_commands(text, confirm))
 
 
 @app.command("confirm-copy")
@@ -319,11 +361,16 @@ def confirm_copy(
     An encrypted copy of the keys is decrypted, which proves that you know its passphrase.
     """
     if not place.strip():
-        raise typer.BadParameter("không được để trống / must not be empty", param_hint="--place")
+        raise typer.BadParameter(
+            both("không được để trống", "must not be empty"), param_hint="--place"
+        )
     _refuse_placeholder(folder)
     if place.strip() in PLACE_WORDINGS:
         raise typer.BadParameter(
-            "hãy thay chữ mẫu bằng nơi cất bản chép / replace the placeholder with the place where the copy is stored",
+            both(
+                "hãy thay chữ mẫu bằng nơi cất bản chép",
+                "replace the placeholder with the place where the copy is stored",
+            ),
             param_hint="--place",
         )
     with exit_on_error():
@@ -340,17 +387,26 @@ def confirm_copy(
         write_record(path, copies)
         # The caretaker runs as another user than the operator's container.
         path.chmod(0o644)
-    typer.echo("ĐÃ GHI NHẬN / RECORDED")
+    echo(both("ĐÃ GHI NHẬN", "RECORDED"))
     if copies.backup is not None:
-        typer.echo(f"sao lưu / backup  {copies.backup.made:%Y-%m-%d}: {copies.backup.place}")
+        echo(
+            labelled(
+                both("sao lưu", "backup"),
+                18,
+                f"{copies.backup.made:%Y-%m-%d}: {copies.backup.place}",
+            )
+        )
     if copies.keys is not None:
-        typer.echo(f"khóa / keys       {copies.keys.place}")
+        echo(labelled(both("khóa", "keys"), 18, f"{copies.keys.place}"))
 
 
 def _refuse_placeholder(folder: Path) -> None:
     if folder.name == FOLDER:
         raise typer.BadParameter(
-            f"hãy thay chữ mẫu {FOLDER} bằng thư mục của bản chép / replace the placeholder {FOLDER} with the folder of the copy"
+            both(
+                f"hãy thay chữ mẫu {FOLDER} bằng thư mục của bản chép",
+                f"replace the placeholder {FOLDER} with the folder of the copy",
+            )
         )
 
 
@@ -362,7 +418,7 @@ async def _run_when_free(scheduler: BackupScheduler, task: Task) -> Failure | No
             return await scheduler.run(task)
         except BackupRunningError as error:
             if not is_reported:
-                note(f"{error}; đang chờ / waiting")
+                note(concat(error, "; ", both("đang chờ", "waiting")))
             is_reported = True
             await asyncio.sleep(1)
 
@@ -379,7 +435,7 @@ def _check_copy(
     same_content = (Path(file.path) for file in files if file.sha256 == identifier)
     if (record := next((path for path in same_content if path.name == RECORD), None)) is None:
         raise CopyRejectedError(
-            shown_as, f"không có {RECORD} của sổ này / does not contain this log's {RECORD}"
+            shown_as, both(f"không có {RECORD} của sổ này", f"does not contain this log's {RECORD}")
         )
     if backup is not None:
         return BackupCopy(made=parse_instant(backup.made), place=place)
@@ -401,16 +457,24 @@ def _check_copy(
         secrets=secret_digests(home, folder / record.parent.parent),
     )
     if not current <= digests:
-        fault = "thiếu khóa đang dùng / lacks a current key"
+        fault = both("thiếu khóa đang dùng", "lacks a current key")
     elif copy.names_former_commit_point(current):
-        fault = "còn địa chỉ của điểm chốt đã thôi dùng / has the URL of a former commit point"
+        fault = both(
+            "còn địa chỉ của điểm chốt đã thôi dùng", "has the URL of a former commit point"
+        )
     elif outdated := secrets - copy.secrets:
-        fault = f"chưa có nội dung hiện tại của / lacks the current {list_secret_names(outdated)}"
+        fault = concat(
+            both("chưa có nội dung hiện tại của", "lacks the current"),
+            f" {list_secret_names(outdated)}",
+        )
     else:
         return copy
     again = Installation.from_environment(os.environ).command(Suggestion.COPY_KEYS)  # noqa: TID251 - describes this process
     raise CopyRejectedError(
-        shown_as, with_commands(f"{fault}; hãy sao lại khóa / copy the keys again:", again)
+        shown_as,
+        with_commands(
+            concat(fault, "; ", both("hãy sao lại khóa", "copy the keys again"), ":"), again
+        ),
     )
 
 
@@ -436,7 +500,13 @@ def _latest_backup(bucket: BackupBucket) -> BackupName | None:
     if len(origins) > 1:
         listed = ", ".join(sorted(origins))
         raise BackupChoiceError(
-            f"{listed}: kho có bản sao lưu của nhiều sổ, hãy nêu tên / the bucket has backups of several logs; give a name"
+            concat(
+                f"{listed}: ",
+                both(
+                    "kho có bản sao lưu của nhiều sổ, hãy nêu tên",
+                    "the bucket has backups of several logs; give a name",
+                ),
+            )
         )
     return names[-1] if names else None
 

@@ -43,6 +43,7 @@ from services.tools.operations.backup_marker import FILE as MARKER_FILE
 from services.tools.operations.backup_marker import read_marker
 from services.tools.operations.backup_report import BackupReport
 from services.tools.operations.suggestions import Installation
+from thidua._language import both, concat
 from thidua.cli._terminal import LANGUAGE_VARIABLE
 from thidua.errors import RetryError, ThiduaError
 
@@ -71,7 +72,9 @@ class BackupRunningError(RetryError):
     """Another process is running a backup task in the same folder."""
 
     def __init__(self, folder: Path) -> None:
-        super().__init__(f"{folder}: đang có một lần sao lưu khác / another backup is running")
+        super().__init__(
+            concat(f"{folder}: ", both("đang có một lần sao lưu khác", "another backup is running"))
+        )
 
 
 class TaskFailedError(ThiduaError):
@@ -112,8 +115,10 @@ class BackupScheduler:
         try:
             schedule = self.schedule(now)
         except OSError as error:
-            message = (
-                f"không đọc được trạng thái sao lưu / cannot read the state of the backups: {error}"
+            message = concat(
+                both("không đọc được trạng thái sao lưu", "cannot read the state of the backups"),
+                ": ",
+                error,
             )
             return BackupReport(problems={"backup-state": message})
         if schedule is None:
@@ -210,7 +215,7 @@ class BackupScheduler:
         name = BackupName(self._now().replace(microsecond=0), schedule.series)
         if task == "bucket":
             if last_good is None:
-                raise TaskFailedError("chưa có bản sao lưu / there is no backup yet")
+                raise TaskFailedError(both("chưa có bản sao lưu", "there is no backup yet"))
             await self._run_child((task, str(last_good)), lock, None)
             return last_good.made
         if task == "vault":
@@ -261,7 +266,9 @@ class BackupScheduler:
                     while not (await asyncio.wait([finished], timeout=WATCH_SECONDS))[0]:
                         self._check_reserve(folder)
             except TimeoutError:
-                reason = f"quá {TASK_HOURS} giờ chưa xong / not finished after {TASK_HOURS} hours"
+                reason = both(
+                    f"quá {TASK_HOURS} giờ chưa xong", f"not finished after {TASK_HOURS} hours"
+                )
                 raise TaskFailedError(reason) from None
             finally:
                 with suppress(ProcessLookupError):
@@ -278,8 +285,14 @@ class BackupScheduler:
         reserve = self._settings.backup_reserve
         if folder is not None and (free := shutil.disk_usage(folder).free) < reserve:
             raise TaskFailedError(
-                f"{folder}: đĩa còn {free // MIB} MiB, dưới mức dự trữ / the disk has {free // MIB} MiB free, "
-                f"less than the reserve (THIDUA_BACKUP_RESERVE: {reserve // MIB} MiB)"
+                concat(
+                    f"{folder}: ",
+                    both(
+                        f"đĩa còn {free // MIB} MiB, dưới mức dự trữ",
+                        f"the disk has {free // MIB} MiB free, less than the reserve",
+                    ),
+                    f" (THIDUA_BACKUP_RESERVE: {reserve // MIB} MiB)",
+                )
             )
 
     def _record_failure(self, task: Task, error: Exception) -> Failure:
@@ -376,5 +389,8 @@ def _lock_folder(folder: Path) -> Iterator[int]:
 
 def _describe_exit(code: int, output: str) -> str:
     if code < 0:
-        return f"bị dừng bởi tín hiệu {-code}, có thể do thiếu bộ nhớ / killed by signal {-code}, possibly for lack of memory"
-    return output or f"mã thoát / exit code {code}"
+        return both(
+            f"bị dừng bởi tín hiệu {-code}, có thể do thiếu bộ nhớ",
+            f"killed by signal {-code}, possibly for lack of memory",
+        )
+    return output or concat(both("mã thoát", "exit code"), f" {code}")

@@ -8,6 +8,7 @@ from typing import Annotated, Final, Self
 from pydantic import ByteSize, Field, SecretStr
 
 from services.tools.backup.retention import Retention
+from thidua._language import both, concat
 from thidua.errors import SettingsError
 from thidua.service._bucket import BucketAddress
 from thidua.service.settings import Settings
@@ -53,13 +54,13 @@ class BackupScheduleSettings(Settings):
     def require_backup_dir(self) -> Path:
         """Return the folder of the scheduled backups; raise ``SettingsError`` if there is none."""
         if self.backup_dir is None:
-            raise SettingsError("THIDUA_BACKUP_DIR", "chưa đặt / is not set")
+            raise SettingsError("THIDUA_BACKUP_DIR", both("chưa đặt", "is not set"))
         return self.backup_dir
 
     def require_bucket_address(self) -> BucketAddress:
         """Return the address of the bucket; raise ``SettingsError`` if there is none."""
         if (address := self.bucket_address) is None:
-            raise SettingsError(BUCKET_URL, "chưa đặt / is not set")
+            raise SettingsError(BUCKET_URL, both("chưa đặt", "is not set"))
         return address
 
     def checked(self) -> Self:
@@ -70,6 +71,8 @@ class BackupScheduleSettings(Settings):
             if log.is_relative_to(vault) or vault.is_relative_to(log):
                 raise SettingsError(
                     "THIDUA_VAULT_BACKUP_DIR",
-                    "phải tách riêng khỏi / must be separate from THIDUA_BACKUP_DIR",
+                    concat(
+                        both("phải tách riêng khỏi", "must be separate from"), " THIDUA_BACKUP_DIR"
+                    ),
                 )
         return self

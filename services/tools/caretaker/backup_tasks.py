@@ -40,6 +40,8 @@ from services.tools.operations.log_commands import (
     load_trust_policy,
 )
 from services.tools.vault.backup import read_vault_backup, write_vault_backup
+from thidua._language import both, concat
+from thidua.cli._terminal import echo
 from thidua.clock import WallClock
 from thidua.errors import RetryError, StopError
 from thidua.tlog.writing import sync_folders
@@ -54,10 +56,12 @@ NICENESS: Final = 10
 class VaultMissingError(StopError):
     """The vault's file is gone, although it was backed up before."""
 
-    remedy = "Khôi phục bằng / restore it with: thidua vault restore"
+    remedy = concat(both("Khôi phục bằng", "restore it with"), ": thidua vault restore")
 
     def __init__(self, path: Path) -> None:
-        super().__init__(f"{path}: không còn kho dữ liệu cá nhân / the vault is missing")
+        super().__init__(
+            concat(f"{path}: ", both("không còn kho dữ liệu cá nhân", "the vault is missing"))
+        )
 
 
 def back_up_log(settings: BackupScheduleSettings, name: BackupName, previous: str | None) -> None:
@@ -132,8 +136,8 @@ def _configuration_files(settings: BackupScheduleSettings) -> Iterator[Path]:
         if redact_secrets(text := path.read_text(encoding="utf-8")) == text:
             yield path
         else:
-            message = "có mật khẩu nên không sao lưu / contains a password and was left out"
-            typer.echo(f"{path}: {message}", err=True)
+            message = both("có mật khẩu nên không sao lưu", "contains a password and was left out")
+            echo(concat(f"{path}: ", message), err=True)
 
 
 def _run(task: str, text: str, previous: str | None = None) -> None:
@@ -158,7 +162,7 @@ def main() -> int:
         return stop.exit_code
     except Exception as error:  # noqa: BLE001 - its message may quote personal data, so only its origin is reported
         frame = traceback.extract_tb(error.__traceback__)[-1]
-        typer.echo(f"{type(error).__name__} ({frame.filename}:{frame.lineno})", err=True)
+        echo(f"{type(error).__name__} ({frame.filename}:{frame.lineno})", err=True)
         return 1
     return 0
 

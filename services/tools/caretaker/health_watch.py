@@ -25,6 +25,7 @@ from services.tools.operations.health import (
 )
 from services.tools.operations.key_changes import recent_key_changes
 from services.tools.operations.status import HealthPoller, create_poller, parse_metrics
+from thidua._language import both
 from thidua.errors import SettingsError
 
 if TYPE_CHECKING:
@@ -69,7 +70,10 @@ class HealthWatch:
         )
         self._heartbeat = configured_heartbeat(settings)
         if self._reaches_somebody and not self._poller.addresses:
-            fault = "cần địa chỉ của các tiến trình để theo dõi / alerts need the addresses of the processes to watch"
+            fault = both(
+                "cần địa chỉ của các tiến trình để theo dõi",
+                "alerts need the addresses of the processes to watch",
+            )
             raise SettingsError("THIDUA_PROCESS_URLS", fault)
         self._previous: HealthSnapshot | None = None
         self._is_heartbeat_failing = self._has_warned_of_replicas = False

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from services.tools.operations.root_key import find_pages_url, publisher_with_root_key
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._help import command_help
 from thidua.cli.key_registering import confirm
 from thidua.client.door_client import DoorClient
@@ -39,14 +39,19 @@ class KeyNotRegisteredError(RejectError):
 class WrongKeyOwnerError(RejectError):
     """A key request names an owner other than the authority."""
 
-    remedy = (
-        "Khóa của đơn vị do cơ quan chủ trì đăng ký trên bàn làm việc, hoặc bằng thidua key register. / "
-        "The authority registers units' keys on the desk, or with thidua key register."
+    remedy = both(
+        "Khóa của đơn vị do cơ quan chủ trì đăng ký trên bàn làm việc, hoặc bằng thidua key register.",
+        "The authority registers units' keys on the desk, or with thidua key register.",
     )
 
     def __init__(self, owner: str, authority: str) -> None:
         super().__init__(
-            f"{owner}: không phải khóa của / is not a key of {authority}; chưa gửi gì / nothing was sent"
+            concat(
+                f"{owner}: ",
+                both("không phải khóa của", "is not a key of"),
+                f" {authority}; ",
+                both("chưa gửi gì", "nothing was sent"),
+            )
         )
 
 

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.archive.gatekeeper import compare_log_with_archive
 from services.tools.operations.restore_log import final_checkpoint
-from thidua._language import message_of
+from thidua._language import both, message_of
 from thidua.audit.authentic import Authenticity
 from thidua.errors import StopError, ThiduaError
 from thidua.log import read_entry
@@ -28,7 +28,7 @@ MIN_REASON_LENGTH: Final = 5
 class AlarmNotClearedError(ThiduaError):
     """The alarm could not be cleared."""
 
-    remedy = "Cảnh báo còn nguyên. / The alarm is still raised."
+    remedy = both("Cảnh báo còn nguyên.", "The alarm is still raised.")
 
     def __init__(self, vi: str, en: str) -> None:
         super().__init__(f"{vi} / {en}")

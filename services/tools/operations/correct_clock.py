@@ -10,8 +10,9 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from services.tools.operations.root_key import find_pages_url, publisher_with_root_key
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._help import command_help
+from thidua.cli._terminal import echo
 from thidua.client.door_client import DoorClient
 from thidua.client.identity import DEFAULT_URL
 from thidua.clock import WallClock, format_instant
@@ -97,9 +98,15 @@ def correct_clock(
     """
     now = WallClock().now()
     if not yes:
-        typer.echo(
-            f"Bây giờ là / it is now {format_instant(now)}. "
-            "Chưa gửi gì; đúng giờ thì chạy lại với --yes. / Nothing was sent: if that is right, run this again with --yes.",
+        echo(
+            concat(
+                both("Bây giờ là", "it is now"),
+                f" {format_instant(now)}. ",
+                both(
+                    "Chưa gửi gì; đúng giờ thì chạy lại với --yes.",
+                    "Nothing was sent: if that is right, run this again with --yes.",
+                ),
+            ),
             err=True,
         )
         return

@@ -14,8 +14,9 @@ import typer
 
 from services.tools.operations.health import assess_health
 from services.tools.operations.status import create_poller, format_report
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._help import command_help
+from thidua.cli._terminal import echo
 from thidua.cli.answers import SCHEMA_VERSION, note
 from thidua.errors import RejectError
 
@@ -45,10 +46,10 @@ _SECRET: Final = (
 class BundleExistsError(RejectError):
     """The output file already exists; nothing was overwritten."""
 
-    remedy = "Chọn tên khác: --out TỆP. / Choose another name: --out FILE."
+    remedy = both("Chọn tên khác: --out TỆP.", "Choose another name: --out FILE.")
 
     def __init__(self, path: Path) -> None:
-        super().__init__(f"{path} đã có / exists already; nothing was written")
+        super().__init__(concat(f"{path} ", both("đã có", "exists already; nothing was written")))
 
 
 def build_support_bundle(snapshot: HealthSnapshot, expected: frozenset[str]) -> dict[str, str]:
@@ -151,7 +152,7 @@ def doctor(
         note(f"{len(text.encode()):>8}  {name}")
     if not dry_run:
         write_bundle(out, members)
-        typer.echo(str(out))
+        echo(str(out))
 
 
 def _format_json(document: object) -> str:

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from services.tools.operations.init import RECORD
 from services.tools.operations.provision import FOUNDING
 from services.tools.operations.secret_mounts import COMMIT_POINT_FILE
+from thidua._language import both
 from thidua.errors import RejectError, SettingsError
 from thidua.service._bucket import BucketAddress
 
@@ -20,9 +21,9 @@ if TYPE_CHECKING:
 class HostsNotReadyError(RejectError):
     """The installation lacks something that it needs before it can run on several hosts."""
 
-    remedy = (
-        "Khởi động một máy có điểm chốt trước, rồi chép deploy/secrets sang các máy khác: docs/vi/mat-may.md. / "
-        "Start one machine with a commit point first, then copy deploy/secrets to the other hosts: docs/failover.md."
+    remedy = both(
+        "Khởi động một máy có điểm chốt trước, rồi chép deploy/secrets sang các máy khác: docs/vi/mat-may.md.",
+        "Start one machine with a commit point first, then copy deploy/secrets to the other hosts: docs/failover.md.",
     )
 
 
@@ -40,16 +41,21 @@ def check_failover_settings(
     if hosts and redis.is_given:
         raise SettingsError(
             "REDIS_ADDRESS",
-            "để trống khi có THIDUA_HOSTS / leave it empty when THIDUA_HOSTS is set",
+            both("để trống khi có THIDUA_HOSTS", "leave it empty when THIDUA_HOSTS is set"),
         )
     if hosts and not url:
         raise HostsNotReadyError(
-            f"THIDUA_HOSTS cần điểm chốt trong secrets/{COMMIT_POINT_FILE}, nếu không sẽ mất sự kiện khi chuyển máy / "
-            f"THIDUA_HOSTS needs a commit point in secrets/{COMMIT_POINT_FILE}, or a failover would lose events"
+            both(
+                f"THIDUA_HOSTS cần điểm chốt trong secrets/{COMMIT_POINT_FILE}, nếu không sẽ mất sự kiện khi chuyển máy",
+                f"THIDUA_HOSTS needs a commit point in secrets/{COMMIT_POINT_FILE}, or a failover would lose events",
+            )
         )
     if hosts and not (folder / FOUNDING / RECORD).exists():
         raise HostsNotReadyError(
-            "THIDUA_HOSTS cần các khóa của một sổ đã khởi tạo / THIDUA_HOSTS needs the secrets of an initialised log"
+            both(
+                "THIDUA_HOSTS cần các khóa của một sổ đã khởi tạo",
+                "THIDUA_HOSTS needs the secrets of an initialised log",
+            )
         )
     if not url:
         return
@@ -57,5 +63,8 @@ def check_failover_settings(
     if is_internal:
         raise SettingsError(
             "STORES_INTERNAL",
-            "đặt là false để các dịch vụ đến được điểm chốt / set it to false, so that the services can reach the commit point",
+            both(
+                "đặt là false để các dịch vụ đến được điểm chốt",
+                "set it to false, so that the services can reach the commit point",
+            ),
         )

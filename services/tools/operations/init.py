@@ -16,6 +16,7 @@ from services.tools.operations.redis_connection import ANSWER_SECONDS, describe_
 from thidua._language import both, concat
 from thidua._release import development_warning
 from thidua.cli._help import command_help
+from thidua.cli._terminal import echo
 from thidua.cli.answers import note
 from thidua.client.door_client import Publisher
 from thidua.client.receipts import DOOR
@@ -307,7 +308,12 @@ def init(
         if once and is_log_initialised(origin, url, home / RECORD):
             if not (home / RECORD).exists():
                 asyncio.run(recreate_genesis_record(home, url))
-            typer.echo(f"{origin}: đã khởi tạo từ trước / already initialised, nothing was written")
+            echo(
+                concat(
+                    f"{origin}: ",
+                    both("đã khởi tạo từ trước", "already initialised, nothing was written"),
+                )
+            )
             return
         if settings.commit_point_address and not asyncio.run(existing_log_name(url)):
             check_commit_point_unused(settings.commit_point_address)
@@ -319,19 +325,19 @@ def init(
         details = "; ".join(
             f"{'.'.join(map(str, detail['loc']))}: {detail['msg']}" for detail in error.errors()
         )
-        typer.echo(f"không dùng được / not usable: {details}", err=True)
+        echo(concat(both("không dùng được", "not usable"), f": {details}"), err=True)
         raise typer.Exit(1) from None
     except TimeoutError as error:
-        typer.echo(describe_store_error("Redis", error), err=True)
+        echo(describe_store_error("Redis", error), err=True)
         raise typer.Exit(1) from None
     except StoreRefusedError as error:
-        typer.echo(f"{error}\n{error.diagnostics()}", err=True)
+        echo(concat(error, "\n", error._printed_advice()), err=True)
         raise typer.Exit(1) from None
     except (ThiduaError, ValueError) as error:
-        typer.echo(f"{error}", err=True)
+        echo(error, err=True)
         raise typer.Exit(1) from None
     root = founding.root.verifying_key.spki
-    typer.echo(write_genesis_record(home, origin, count, founding.root_kid, root))
+    echo(write_genesis_record(home, origin, count, founding.root_kid, root))
 
 
 def write_genesis_record(

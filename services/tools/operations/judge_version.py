@@ -10,9 +10,10 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 import typer
 
 from services.tools.operations.root_key import find_pages_url, publisher_with_root_key
-from thidua._language import both
+from thidua._language import both, concat
 from thidua._release import development_warning
 from thidua.cli._help import command_help
+from thidua.cli._terminal import echo
 from thidua.cli.answers import Exit, note
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.identity import DEFAULT_URL
@@ -112,13 +113,15 @@ def judge_version(
             for step in _inactive_rule_versions(door, publisher, service, version)
         ]
         for line in _describe_changes(steps):
-            typer.echo(line, err=True)
+            echo(line, err=True)
         if steps and version == NEWEST and (warning := development_warning()):
             note(both(*warning))
         if steps and not yes:
-            typer.echo(
-                "Chưa gửi gì; báo cho người kiểm toán rồi chạy lại với --yes. / "
-                "Nothing was sent: notify the auditors, then run this again with --yes.",
+            echo(
+                both(
+                    "Chưa gửi gì; báo cho người kiểm toán rồi chạy lại với --yes.",
+                    "Nothing was sent: notify the auditors, then run this again with --yes.",
+                ),
                 err=True,
             )
             raise typer.Exit(Exit.GOOD)
@@ -161,9 +164,9 @@ def _activate_versions(
 def _describe_changes(steps: list[tuple[str, int]]) -> list[str]:
     """Return lines of text that describe what changes with each new version of the decision rules."""
     if not steps:
-        return ["Sổ đang theo phiên bản này. / The log is judged by this version."]
+        return [both("Sổ đang theo phiên bản này.", "The log is judged by this version.")]
     lines = []
     for version in sorted({number for _, number in steps}):
-        lines.append(f"Phiên bản / version {version}:")
+        lines.append(concat(both("Phiên bản", "version"), f" {version}:"))
         lines += [f"  - {change.vi} / {change.en}" for change in CHANGES[version]]
     return lines

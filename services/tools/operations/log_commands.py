@@ -169,11 +169,13 @@ def restore_log(
                 result |= _restore_from_commit_point(restoration, commit_point, archive, redis_url)
     typer.echo(json.dumps(result, ensure_ascii=False))
     if not result["written"]:
-        echo("Sổ đã đủ, không ghi gì. / The log is complete, nothing was written.", err=True)
+        echo(both("Sổ đã đủ, không ghi gì.", "The log is complete, nothing was written."), err=True)
     elif commit_point is None and not result["announced"]:
         echo(
-            "Cơ quan chủ trì cần ký log-restored trên bàn làm việc; đến lúc đó mọi trang đều cảnh báo. / "
-            "The authority must now publish log-restored from its desk; until then every page shows a warning.",
+            both(
+                "Cơ quan chủ trì cần ký log-restored trên bàn làm việc; đến lúc đó mọi trang đều cảnh báo.",
+                "The authority must now publish log-restored from its desk; until then every page shows a warning.",
+            ),
             err=True,
         )
 

@@ -18,8 +18,9 @@ from services.notifications.report import DeliveryReport, delivery_report
 from services.notifications.settings import NotificationSettings
 from services.notifications.smtp import Mail, is_address
 from services.notifications.store import FILE, Store, addresses
-from thidua._language import both
+from thidua._language import both, concat, labelled
 from thidua.cli._help import command_help
+from thidua.cli._terminal import echo
 from thidua.cli.answers import AsJson, Exit, show
 from thidua.clock import WallClock
 from thidua.errors import SettingsError
@@ -36,7 +37,10 @@ app = typer.Typer(
 def _open_store() -> Iterator[tuple[NotificationSettings, Store]]:
     settings = NotificationSettings.from_environment()
     if not (settings.notifications_dir / FILE).exists():
-        fault = f"{settings.notifications_dir}: dịch vụ chưa chạy ở đây / the service has never run here"
+        fault = concat(
+            f"{settings.notifications_dir}: ",
+            both("dịch vụ chưa chạy ở đây", "the service has never run here"),
+        )
         raise SettingsError("THIDUA_NOTIFICATIONS_DIR", fault)
     with closing(Store(settings.notifications_dir)) as store:
         yield settings, store
@@ -71,7 +75,14 @@ def retry() -> None:
     with _open_store() as (settings, store):
         count = retry_now(store)
         resumed = sum(reset_endpoint(store, name) for name in settings.endpoints())
-    typer.echo(f"sẽ gửi lại / to be retried: {count} thư / mails, {resumed} webhook")
+    echo(
+        concat(
+            both("sẽ gửi lại", "to be retried"),
+            f": {count} ",
+            both("thư", "mails"),
+            f", {resumed} webhook",
+        )
+    )
 
 
 @app.command()
@@ -100,10 +111,18 @@ def replay(
     with _open_store() as (settings, store):
         sealed = SealedLog(settings.archive_dir).position
         if after > sealed:
-            raise typer.BadParameter(f"--after: sổ mới có / the log ends at {sealed}")
+            raise typer.BadParameter(
+                concat("--after: ", both("sổ mới có", "the log ends at"), f" {sealed}")
+            )
         if not (endpoint in settings.endpoints() and reset_endpoint(store, endpoint, after)):
-            raise typer.BadParameter(f"{endpoint}: không có / the service knows no such endpoint")
-    typer.echo(f"{endpoint}: gửi tiếp sau vị trí / continues after position {after}")
+            raise typer.BadParameter(
+                concat(f"{endpoint}: ", both("không có", "the service knows no such endpoint"))
+            )
+    echo(
+        concat(
+            f"{endpoint}: ", both("gửi tiếp sau vị trí", "continues after position"), f" {after}"
+        )
+    )
 
 
 @app.command()
@@ -124,7 +143,7 @@ def erase(
     """
     with _open_store() as (_, store):
         count = erase_addresses(store, func.lower(addresses.c.address) == address.strip().lower())
-    typer.echo(f"đã xóa / erased: {count}")
+    echo(concat(both("đã xóa", "erased"), f": {count}"))
     raise typer.Exit(Exit.GOOD if count else Exit.FAILED)
 
 
@@ -136,26 +155,38 @@ def send_test_mail(
     """Send one mail to check the mail server's settings."""
     settings = NotificationSettings.from_environment()
     if (sender := settings.smtp_sender()) is None:
-        raise SettingsError("THIDUA_SMTP_URL", "chưa đặt / is not set")
+        raise SettingsError("THIDUA_SMTP_URL", both("chưa đặt", "is not set"))
     if not is_address(address):
-        raise typer.BadParameter("cần một địa chỉ thư / expected a mail address")
+        raise typer.BadParameter(both("cần một địa chỉ thư", "expected a mail address"))
     body = f"Sổ thi đua tại {settings.site.url} đã gửi được thư điện tử.\n"
     with sender.connect() as send:
         send(Mail(secrets.token_hex(16), address, "Thư thử", body, WallClock().now()))
-    typer.echo("máy chủ thư đã nhận / the mail server accepted it")
+    echo(both("máy chủ thư đã nhận", "the mail server accepted it"))
 
 
 def _format_report(report: DeliveryReport, sealed: int) -> Iterator[str]:
-    yield f"địa chỉ / addresses        {report.addresses}"
-    yield "thư / mails                " + "  ".join(
+    yield labelled(both("địa chỉ", "addresses"), 27, f"{report.addresses}")
+    yield concat(both("thư", "mails"), "                ") + "  ".join(
         f"{state} {n}" for state, n in report.mails.items()
     )
     if report.smtp_failures:
-        yield f"  ! máy chủ thư / the mail server: {report.smtp_error} × {report.smtp_failures}"
+        yield concat(
+            "  ! ",
+            both("máy chủ thư", "the mail server"),
+            f": {report.smtp_error} × {report.smtp_failures}",
+        )
     if report.refused:
-        yield f"  ! địa chỉ bị từ chối / refused addresses of: {', '.join(report.refused)}"
+        yield concat(
+            "  ! ",
+            both("địa chỉ bị từ chối", "refused addresses of"),
+            f": {', '.join(report.refused)}",
+        )
     for endpoint in report.endpoints:
         yield f"webhook {endpoint.name:<18} {endpoint.position} / {sealed}"
         if endpoint.failures:
-            state = "tạm dừng / suspended" if endpoint.is_suspended else "sẽ thử lại / will retry"
-            yield f"  ! {endpoint.error} × {endpoint.failures}; {state}"
+            state = (
+                both("tạm dừng", "suspended")
+                if endpoint.is_suspended
+                else both("sẽ thử lại", "will retry")
+            )
+            yield concat(f"  ! {endpoint.error} × {endpoint.failures}; ", state)

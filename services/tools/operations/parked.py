@@ -8,6 +8,7 @@ from typing import Any
 import httpx
 from pydantic import SecretStr
 
+from thidua._language import both, concat
 from thidua.cli.answers import identity
 from thidua.errors import RetryError
 from thidua.service.settings import Settings
@@ -17,7 +18,7 @@ class ReportingUnavailableError(RetryError):
     """The reporting service did not return a valid response."""
 
     def __init__(self, url: str, reason: str) -> None:
-        super().__init__(f"{url} không trả lời / does not answer: {reason}")
+        super().__init__(concat(f"{url} ", both("không trả lời", "does not answer"), ": ", reason))
 
 
 def fetch_parked_entries(reporting: str, timeout: float) -> list[dict[str, Any]]:

@@ -46,6 +46,7 @@ from services.tools.operations.secret_mounts import (
     link_mounts,
 )
 from services.tools.operations.store_address import StoreAddress, postgres_address, redis_address
+from thidua._language import both, concat
 from thidua.contracts import SERVICES
 from thidua.errors import RejectError
 from thidua.log import Names
@@ -254,31 +255,42 @@ class LogNameMismatchError(RejectError):
 
     def __init__(self, recorded: str, configured: str) -> None:
         super().__init__(
-            f"THIDUA_ORIGIN={configured}, nhưng sổ ở đây đã khởi tạo với tên {recorded}; chưa dừng hay đổi gì / "
-            f"the log here was initialised as {recorded}; nothing was stopped or changed"
+            concat(
+                f"THIDUA_ORIGIN={configured}, ",
+                both(
+                    f"nhưng sổ ở đây đã khởi tạo với tên {recorded}; chưa dừng hay đổi gì",
+                    f"the log here was initialised as {recorded}; nothing was stopped or changed",
+                    en_alone=f"but the log here was initialised as {recorded}; nothing was stopped or changed",
+                ),
+            )
         )
         self.recorded = recorded
 
     def diagnostics(self) -> str:
         """Return the setting that fixes the error and a pointer to the instructions for starting a new log."""
-        return (
-            f"Sửa lại THIDUA_ORIGIN={self.recorded}. Muốn lập sổ khác: docs/vi/trien-khai.md, mục Lập lại sổ. / "
-            f"Set THIDUA_ORIGIN={self.recorded} again. For another log: docs/deployment.md, Founding it again."
+        return both(
+            f"Sửa lại THIDUA_ORIGIN={self.recorded}. Muốn lập sổ khác: docs/vi/trien-khai.md, mục Lập lại sổ.",
+            f"Set THIDUA_ORIGIN={self.recorded} again. For another log: docs/deployment.md, Founding it again.",
         )
 
 
 class PlaceholderLogNameError(RejectError):
     """A production log would be initialised under a name that is reserved for examples."""
 
-    remedy = (
-        "Đặt THIDUA_ORIGIN là tên của mình, như thidua.bnv.gov.vn/p0, hoặc sandbox/… để thử. / "
-        "Set THIDUA_ORIGIN to a name of your own, or to sandbox/… for a trial."
+    remedy = both(
+        "Đặt THIDUA_ORIGIN là tên của mình, như thidua.bnv.gov.vn/p0, hoặc sandbox/… để thử.",
+        "Set THIDUA_ORIGIN to a name of your own, or to sandbox/… for a trial.",
     )
 
     def __init__(self, origin: str) -> None:
         super().__init__(
-            f"{origin} là tên ví dụ, sổ thật không được mang tên đó; chưa khởi tạo gì / "
-            "is an example name, which a production log must not use; nothing was initialised"
+            concat(
+                f"{origin} ",
+                both(
+                    "là tên ví dụ, sổ thật không được mang tên đó; chưa khởi tạo gì",
+                    "is an example name, which a production log must not use; nothing was initialised",
+                ),
+            )
         )
 
 

@@ -9,8 +9,9 @@ from typing import Annotated, Final
 import typer
 
 from services.door.evidence.recheck import PdfRecheckRequest
-from thidua._language import both
+from thidua._language import both, labelled
 from thidua.cli._help import command_help
+from thidua.cli._terminal import echo
 from thidua.cli.answers import Exit
 
 _POLL_SECONDS: Final = 0.5
@@ -48,22 +49,32 @@ def recheck(
     request.submit()
     while request.is_pending():
         if time.monotonic() >= deadline:
-            typer.echo(
-                "Chưa xong; cổng tiếp nhận sẽ tự làm tiếp khi đang chạy. / "
-                "Not finished yet; the door continues on its own while it is running."
+            echo(
+                both(
+                    "Chưa xong; cổng tiếp nhận sẽ tự làm tiếp khi đang chạy.",
+                    "Not finished yet; the door continues on its own while it is running.",
+                )
             )
             raise typer.Exit(Exit.UNAVAILABLE)
         time.sleep(_POLL_SECONDS)
     result = request.result()
     if not result.recordable:
-        typer.echo(
-            "Cơ quan chủ trì cần áp dụng bộ quy tắc xét phiên bản 3 thì mới ghi được kết quả mới. / "
-            "The authority must activate judge version 3 before new verdicts can be recorded.",
+        echo(
+            both(
+                "Cơ quan chủ trì cần áp dụng bộ quy tắc xét phiên bản 3 thì mới ghi được kết quả mới.",
+                "The authority must activate judge version 3 before new verdicts can be recorded.",
+            ),
             err=True,
         )
         raise typer.Exit(Exit.REFUSED)
-    typer.echo(f"tệp đã kiểm tra / files checked   {result.checked}")
-    typer.echo(f"kết quả mới / new verdicts        {result.changed}")
+    echo(labelled(both("tệp đã kiểm tra", "files checked"), 34, f"{result.checked}"))
+    echo(labelled(both("kết quả mới", "new verdicts"), 34, f"{result.changed}"))
     if result.skipped:
-        typer.echo(f"bỏ qua, hãy chạy lại sau / skipped, run again later   {result.skipped}")
+        echo(
+            labelled(
+                both("bỏ qua, hãy chạy lại sau", "skipped, run again later"),
+                54,
+                f"{result.skipped}",
+            )
+        )
         raise typer.Exit(Exit.UNAVAILABLE)

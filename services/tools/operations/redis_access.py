@@ -27,8 +27,9 @@ from services.tools.operations.provision import (
     write_private_file,
 )
 from services.tools.operations.redis_connection import open_full_log_reader, run_with_redis
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._help import command_help
+from thidua.cli._terminal import echo
 from thidua.errors import RejectError, StopError
 from thidua.log import Names
 from thidua.log.names import parse_stream_id
@@ -43,36 +44,50 @@ _SUBSCRIBER_NAME: Final = re.compile(r"[a-z][a-z0-9-]{1,31}")
 class AccessNotGrantedError(RejectError):
     """The log does not grant the unit direct access to Redis."""
 
-    remedy = "Cơ quan chủ trì gửi thidua.units.access-granted.v1 trước. / The authority publishes it first."
+    remedy = both(
+        "Cơ quan chủ trì gửi thidua.units.access-granted.v1 trước.",
+        "The authority publishes it first.",
+        en_alone="The authority publishes thidua.units.access-granted.v1 first.",
+    )
 
     def __init__(self, publisher: str) -> None:
         super().__init__(
-            f"{publisher}: trong sổ không có quyền gửi thẳng đang hiệu lực (access-granted) / "
-            "the log grants it no access now; nothing was changed"
+            concat(
+                f"{publisher}: ",
+                both(
+                    "trong sổ không có quyền gửi thẳng đang hiệu lực (access-granted)",
+                    "the log grants it no access now; nothing was changed",
+                ),
+            )
         )
 
 
 class SubscriberNameError(RejectError):
     """An error raised when a name is not allowed for a subscriber."""
 
-    remedy = (
-        "Dùng 2 đến 32 chữ thường, chữ số hoặc dấu gạch ngang, như so-noi-vu. / "
-        "Use 2 to 32 lower-case letters, digits or hyphens, such as so-noi-vu."
+    remedy = both(
+        "Dùng 2 đến 32 chữ thường, chữ số hoặc dấu gạch ngang, như so-noi-vu.",
+        "Use 2 to 32 lower-case letters, digits or hyphens, such as so-noi-vu.",
     )
 
     def __init__(self, name: str) -> None:
         super().__init__(
-            f"{name[:40]!r}: tên không hợp lệ hoặc dành cho hệ thống / the name is invalid or reserved"
+            concat(
+                f"{name[:40]!r}: ",
+                both("tên không hợp lệ hoặc dành cho hệ thống", "the name is invalid or reserved"),
+            )
         )
 
 
 class UnknownSubscriberError(RejectError):
     """There is no such subscriber."""
 
-    remedy = "Xem danh sách / see the list: thidua access list"
+    remedy = concat(both("Xem danh sách", "see the list"), ": thidua access list")
 
     def __init__(self, name: str) -> None:
-        super().__init__(f"{name}: không có hệ thống nhận này / there is no such subscriber")
+        super().__init__(
+            concat(f"{name}: ", both("không có hệ thống nhận này", "there is no such subscriber"))
+        )
 
 
 def check_subscriber_name(name: str) -> None:
@@ -84,23 +99,41 @@ def check_subscriber_name(name: str) -> None:
 class AclNotSavedError(StopError):
     """The ACL change took effect but could not be saved, so a Redis restart will undo it."""
 
-    remedy = "Chạy lại với --access-list TỆP. / Run it again with --access-list FILE, the file Redis reads at startup."
+    remedy = both(
+        "Chạy lại với --access-list TỆP.",
+        "Run it again with --access-list FILE, the file Redis reads at startup.",
+    )
 
     def __init__(self, reason: str) -> None:
         super().__init__(
-            f"Redis không lưu được danh sách quyền, khởi động lại sẽ mất / not kept over a restart: {reason}"
+            concat(
+                both(
+                    "Redis không lưu được danh sách quyền, khởi động lại sẽ mất",
+                    "not kept over a restart",
+                ),
+                ": ",
+                reason,
+            )
         )
 
 
 class ReplicasNotChangedError(StopError):
     """The ACL change is missing on some replicas, so a failover to one of them would undo it."""
 
-    remedy = "Chạy lại lệnh này khi các máy đó hoạt động. / Run this command again when those servers are up."
+    remedy = both(
+        "Chạy lại lệnh này khi các máy đó hoạt động.",
+        "Run this command again when those servers are up.",
+    )
 
     def __init__(self, servers: list[str]) -> None:
         super().__init__(
-            "đã đổi quyền trên máy chính, chưa đổi hoặc chưa lưu được trên / "
-            f"changed on the primary, but not changed or not saved on: {', '.join(servers)}"
+            concat(
+                both(
+                    "đã đổi quyền trên máy chính, chưa đổi hoặc chưa lưu được trên",
+                    "changed on the primary, but not changed or not saved on",
+                ),
+                f": {', '.join(servers)}",
+            )
         )
 
 
@@ -359,9 +392,20 @@ def grant(
 
     _run_with_access_manager(redis_url_file, access_list, grant_access)
     names = Names()
-    typer.echo(
-        f"{publisher}: được ghi vào {names.incoming(publisher)}, đọc {names.receipts(publisher)} / may append to the "
-        f"first stream and read the second. Người dùng / user: {PUBLISHER}{publisher}; mật khẩu / password: {path}"
+    echo(
+        concat(
+            f"{publisher}: ",
+            both(
+                f"được ghi vào {names.incoming(publisher)}, đọc {names.receipts(publisher)}",
+                "may append to the first stream and read the second",
+                en_alone=f"may append to {names.incoming(publisher)} and read {names.receipts(publisher)}",
+            ),
+            ". ",
+            both("Người dùng", "user"),
+            f": {PUBLISHER}{publisher}; ",
+            both("mật khẩu", "password"),
+            f": {path}",
+        )
     )
 
 
@@ -374,14 +418,19 @@ def revoke(
 
     async def revoke_access(access: RedisAccessManager) -> None:
         if await access.revoke(publisher):
-            typer.echo(
-                f"{publisher}: trong sổ quyền vẫn còn; cơ quan chủ trì cần gửi access-revoked / "
-                "the log still grants it access: the authority must publish access-revoked",
+            echo(
+                concat(
+                    f"{publisher}: ",
+                    both(
+                        "trong sổ quyền vẫn còn; cơ quan chủ trì cần gửi access-revoked",
+                        "the log still grants it access: the authority must publish access-revoked",
+                    ),
+                ),
                 err=True,
             )
 
     _run_with_access_manager(redis_url_file, access_list, revoke_access)
-    typer.echo(f"{publisher}: đã cắt quyền / access revoked")
+    echo(concat(f"{publisher}: ", both("đã cắt quyền", "access revoked")))
 
 
 @app.command()
@@ -423,9 +472,17 @@ def subscribe(
         await access.subscribe(subscriber, digest)
 
     _run_with_access_manager(redis_url_file, access_list, create_user)
-    typer.echo(
-        f"Luồng / stream: {Names().events(subscriber)}; nhóm / group: {subscriber}; "
-        f"người dùng / user: {SUBSCRIBER}{subscriber}; mật khẩu / password: {path}"
+    echo(
+        concat(
+            both("Luồng", "stream"),
+            f": {Names().events(subscriber)}; ",
+            both("nhóm", "group"),
+            f": {subscriber}; ",
+            both("người dùng", "user"),
+            f": {SUBSCRIBER}{subscriber}; ",
+            both("mật khẩu", "password"),
+            f": {path}",
+        )
     )
 
 
@@ -439,7 +496,7 @@ def unsubscribe(
     _run_with_access_manager(
         redis_url_file, access_list, lambda access: access.unsubscribe(subscriber)
     )
-    typer.echo(f"{subscriber}: đã cắt quyền / access revoked")
+    echo(concat(f"{subscriber}: ", both("đã cắt quyền", "access revoked")))
 
 
 @app.command("list")
@@ -463,11 +520,17 @@ def list_access(redis_url_file: _UrlFile) -> None:
             await access.publishers_with_redis_user(),
         )
         for publisher in sorted(granted | let_in):
-            by_log = "có / yes" if publisher in granted else "không / no"
-            in_redis = "có / yes" if publisher in let_in else "không / no"
-            typer.echo(f"{publisher}: sổ / log {by_log}; Redis {in_redis}")
+            by_log = both("có", "yes") if publisher in granted else both("không", "no")
+            in_redis = both("có", "yes") if publisher in let_in else both("không", "no")
+            echo(concat(f"{publisher}: ", both("sổ", "log"), " ", by_log, "; Redis ", in_redis))
         for subscriber, (read, written) in (await access.subscriber_positions()).items():
-            typer.echo(f"{SUBSCRIBER}{subscriber}: đã đọc đến / has read to {read} / {written}")
+            echo(
+                concat(
+                    f"{SUBSCRIBER}{subscriber}: ",
+                    both("đã đọc đến", "has read to"),
+                    f" {read} / {written}",
+                )
+            )
 
     _run_with_access_manager(redis_url_file, None, print_access)
 
@@ -477,9 +540,11 @@ def _run_with_access_manager(
 ) -> None:
     async def run(client: Any) -> None:
         if access_list is not None and isinstance(client.connection_pool, PrimaryPool):
-            typer.echo(
-                "Mỗi máy có danh sách quyền riêng: chạy lệnh này trên từng máy, với cùng tệp mật khẩu. / "
-                "Each host has its own access list: run this command on every host, with the same password file.",
+            echo(
+                both(
+                    "Mỗi máy có danh sách quyền riêng: chạy lệnh này trên từng máy, với cùng tệp mật khẩu.",
+                    "Each host has its own access list: run this command on every host, with the same password file.",
+                ),
                 err=True,
             )
         await work(RedisAccessManager(client, access_list))

@@ -27,7 +27,7 @@ from services.tools.operations.log_commands import HOME, Home, RedisUrl, run_wit
 from services.tools.operations.restore_log import LogToRestore, verify_for_restore
 from services.tools.operations.root_key import find_pages_url, publisher_with_root_key
 from services.tools.operations.suggestions import Installation, Suggestion
-from thidua._language import both
+from thidua._language import both, concat, labelled
 from thidua.cli._help import command_help
 from thidua.cli.answers import AsJson, show
 from thidua.client.door_client import DoorClient
@@ -59,15 +59,22 @@ class KeyNameUsedError(RejectError):
 
     def __init__(self, kid: str, unused: str) -> None:
         super().__init__(
-            f"{kid}: tên này đã dùng cho khóa khác hoặc khóa đã hết hiệu lực; hãy chạy lại với {unused} / "
-            f"this name belongs to another key, or to one that is no longer active; run this again with {unused}"
+            concat(
+                f"{kid}: ",
+                both(
+                    f"tên này đã dùng cho khóa khác hoặc khóa đã hết hiệu lực; hãy chạy lại với {unused}",
+                    f"this name belongs to another key, or to one that is no longer active; run this again with {unused}",
+                ),
+            )
         )
 
 
 class StepNotRecordedError(RejectError):
     """The log has not recorded an event of the replacement."""
 
-    remedy = "Khắc phục rồi chạy lại đúng lệnh này. / Fix that, then run the same command again."
+    remedy = both(
+        "Khắc phục rồi chạy lại đúng lệnh này.", "Fix that, then run the same command again."
+    )
 
     def __init__(self, data: EventData, reply: Reply) -> None:
         document = reply.document
@@ -254,32 +261,67 @@ def _event_file(data: KeyRevoked, authority: str) -> dict[str, Any]:
 def _format_unsigned(unsigned: _Unsigned, authority: str) -> Iterator[str]:
     if unsigned == _Unsigned():
         return
-    yield "CHƯA XONG: cơ quan chủ trì cần ký bằng khóa của mình / NOT FINISHED: the authority must sign with its own key"
+    yield both(
+        "CHƯA XONG: cơ quan chủ trì cần ký bằng khóa của mình",
+        "NOT FINISHED: the authority must sign with its own key",
+    )
     if request := unsigned.registration:
-        yield f"Đăng ký khóa mới / register the new key; mã kiểm tra / check code {request.check_code}:"
+        yield concat(
+            both("Đăng ký khóa mới", "register the new key"),
+            "; ",
+            both("mã kiểm tra", "check code"),
+            f" {request.check_code}:",
+        )
         yield f"  thidua key register {shlex.quote(request.line)} --authority {authority}"
     for number, data in enumerate(unsigned.revocations, 1):
         name = f"thu-hoi-{number}.json"
-        yield f"Thu hồi / revoke {data.kid}: lưu dòng sau vào {name} rồi gửi / save this line as {name}, then send it:"
+        yield concat(
+            both("Thu hồi", "revoke"),
+            f" {data.kid}: ",
+            both(f"lưu dòng sau vào {name} rồi gửi", f"save this line as {name}, then send it"),
+            ":",
+        )
         yield f"  {json.dumps(_event_file(data, authority), ensure_ascii=False)}"
         yield f"  thidua event send {name}"
-    yield "Sau đó chạy lại đúng lệnh này. / Then run this same command again."
-    yield "Có khóa gốc ở đây thì chỉ cần thêm --yes. / If the root key is here, add --yes instead."
+    yield both("Sau đó chạy lại đúng lệnh này.", "Then run this same command again.")
+    yield both(
+        "Có khóa gốc ở đây thì chỉ cần thêm --yes.", "If the root key is here, add --yes instead."
+    )
 
 
 def _format_installed(key: Key, unused: str, installation: Installation) -> Iterator[str]:
-    yield f"ĐÃ ĐẶT KHÓA / INSTALLED   {key.kid}"
-    yield "1. Khởi động lại nếu chưa làm, để cổng dùng khóa này / restart, unless you have, so that the door uses it:"
+    yield labelled(both("ĐÃ ĐẶT KHÓA", "INSTALLED"), 26, f"{key.kid}")
+    yield concat(
+        "1. ",
+        both(
+            "Khởi động lại nếu chưa làm, để cổng dùng khóa này",
+            "restart, unless you have, so that the door uses it",
+        ),
+        ":",
+    )
     if installation.is_compose:
         yield f"  {_RESTART_UNDER_COMPOSE}"
     elif installation.data is not None:
-        yield "  dừng rồi chạy lại / stop and start: thidua serve (systemd: sudo systemctl restart thidua)"
-    yield "2. Sao lại khóa, rồi sao lưu / copy the keys again, then make a backup:"
+        yield concat(
+            "  ",
+            both("dừng rồi chạy lại", "stop and start"),
+            ": thidua serve (systemd: sudo systemctl restart thidua)",
+        )
+    yield concat(
+        "2. ", both("Sao lại khóa, rồi sao lưu", "copy the keys again, then make a backup"), ":"
+    )
     yield f"  {installation.command(Suggestion.COPY_KEYS)}"
     yield f"  {installation.command(Suggestion.RUN_BACKUPS)}"
-    yield "3. Gửi khóa công khai cho các phần mềm / give programs the public key:"
+    yield concat(
+        "3. ", both("Gửi khóa công khai cho các phần mềm", "give programs the public key"), ":"
+    )
     yield f"  {key.spki}"
-    yield "   dạng PEM, cho các mẫu / as PEM, for the samples (THIDUA_DOOR_KEY):"
+    yield concat(
+        "   ", both("dạng PEM, cho các mẫu", "as PEM, for the samples"), " (THIDUA_DOOR_KEY):"
+    )
     public = load_der_public_key(decode_base64url(key.spki))
     yield public.public_bytes(Encoding.PEM, PublicFormat.SubjectPublicKeyInfo).decode().rstrip()
-    yield f"Muốn thay cả khóa này, chạy lệnh với {unused}. / To replace this key too, run the command with {unused}."
+    yield both(
+        f"Muốn thay cả khóa này, chạy lệnh với {unused}.",
+        f"To replace this key too, run the command with {unused}.",
+    )

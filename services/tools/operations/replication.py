@@ -12,6 +12,7 @@ from hashlib import sha256
 from ipaddress import IPv4Address
 from typing import Final, Self
 
+from thidua._language import both, concat
 from thidua.errors import SettingsError
 
 PRIMARY_NAME: Final = "thidua"
@@ -63,13 +64,21 @@ class Hosts:
         if len(set(listed)) < max(MIN_HOSTS, len(listed)) or not all(map(_is_host, listed)):
             raise SettingsError(
                 "THIDUA_HOSTS",
-                "cần ít nhất ba địa chỉ IPv4 khác nhau trong mạng riêng / expected at least three different "
-                "IPv4 addresses of a private network, such as 10.0.0.1,10.0.0.2,10.0.0.3",
+                both(
+                    "cần ít nhất ba địa chỉ IPv4 khác nhau trong mạng riêng",
+                    "expected at least three different IPv4 addresses of a private network, such as 10.0.0.1,10.0.0.2,10.0.0.3",
+                ),
             )
         if own not in listed:
             raise SettingsError(
                 "THIDUA_HOST_ADDRESS",
-                f"cần địa chỉ của máy này, là một trong / expected this host's address, one of {addresses}",
+                concat(
+                    both(
+                        "cần địa chỉ của máy này, là một trong",
+                        "expected this host's address, one of",
+                    ),
+                    f" {addresses}",
+                ),
             )
         return cls(listed, own)
 

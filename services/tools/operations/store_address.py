@@ -6,6 +6,7 @@ import re
 from dataclasses import dataclass
 from typing import Final
 
+from thidua._language import both, concat
 from thidua.errors import RejectError
 
 _REDIS: Final = re.compile(r"rediss?(\+sentinel)?://[^\s/@?]+(/\S*)?")
@@ -24,13 +25,19 @@ class StoreAddressError(RejectError):
 
     def __init__(self, name: str, example: str) -> None:
         super().__init__(
-            f"{name}: cần địa chỉ không có người dùng và mật khẩu / expected an address without user and password"
+            concat(
+                f"{name}: ",
+                both(
+                    "cần địa chỉ không có người dùng và mật khẩu",
+                    "expected an address without user and password",
+                ),
+            )
         )
         self.example = example
 
     def diagnostics(self) -> str:
         """Return an example of a valid address."""
-        return f"Ví dụ / example: {self.example}"
+        return concat(both("Ví dụ", "example"), f": {self.example}")
 
 
 @dataclass(frozen=True, slots=True)

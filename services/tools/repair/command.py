@@ -21,8 +21,9 @@ from services.tools.repair.lost_entries import REASON, check_log_length
 from services.tools.repair.redis_files import check_redis_files
 from services.tools.repair.start import CONFIGURATION, DATA, has_log, update_warnings
 from services.tools.repair.stores import Stores
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._help import command_help
+from thidua.cli._terminal import echo
 
 if TYPE_CHECKING:
     from services.tools.repair.start import Check
@@ -81,14 +82,16 @@ def repair(
     """
     environment = os.environ  # noqa: TID251 - this is the composition root
     if not {"THIDUA_INSIDE_COMPOSE", "THIDUA_VAULT_BACKUP_DIR"} & environment.keys():
-        raise typer.BadParameter("hãy chạy / run: thidua admin repair, deploy/repair (Compose)")
+        raise typer.BadParameter(
+            concat(both("hãy chạy", "run"), ": thidua admin repair, deploy/repair (Compose)")
+        )
     stores = replace(Stores.from_environment(environment), backup=backup)
     with exit_on_error(), ExitStack() as stack:
         if clear:
             _clear(stores)
             return
         if stores.is_running():
-            raise typer.BadParameter("hãy dừng hệ thống trước / stop the system first")
+            raise typer.BadParameter(both("hãy dừng hệ thống trước", "stop the system first"))
         # Only the first run reads the keys, so a passphrase is asked for once.
         if keys is not None and before_redis:
             stores = replace(stores, keys_copy=stack.enter_context(open_keys_copy(keys)))
@@ -98,18 +101,18 @@ def repair(
             checks += CONFIGURATION if before_redis else [*DATA, log_length, check_vault]
         for check in checks:
             for damage in check(stores):
-                typer.echo(f"Đang sửa / repairing {damage}")
+                echo(concat(both("Đang sửa", "repairing"), " ", damage))
                 damage.repair()
                 if damage.loss:
-                    typer.echo(f"  Đã mất / lost: {damage.loss}")
+                    echo(concat("  ", both("Đã mất", "lost"), ": ", damage.loss))
     if not before_redis:
-        typer.echo("Xong; hãy khởi động hệ thống. / Done; start the system.")
+        echo(both("Xong; hãy khởi động hệ thống.", "Done; start the system."))
 
 
 def _clear(stores: Stores) -> None:
     for parent in damage_folders(stores.installation):
         for folder in filter(Path.is_dir, list(parent.glob("*"))):
             shutil.rmtree(folder)
-            typer.echo(f"Đã xóa / deleted {folder}")
+            echo(concat(both("Đã xóa", "deleted"), f" {folder}"))
     for warning in update_warnings(stores):
-        typer.echo(warning)
+        echo(warning)

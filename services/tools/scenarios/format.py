@@ -16,6 +16,7 @@ from typing import Annotated, Any, Literal, TypeVar
 
 from pydantic import AwareDatetime, BaseModel, ConfigDict, Field, StringConstraints, ValidationError
 
+from thidua._language import both, concat
 from thidua.clock import LOCAL
 from thidua.contracts.base import Code, Name, Reason
 from thidua.contracts.envelope import SourceDocument
@@ -35,7 +36,7 @@ class ScenarioError(RejectError):
     remedy = "Xem docs/scenarios.md / the format is described in docs/scenarios.md"
 
     def __init__(self, line: int, fault: str) -> None:
-        super().__init__(f"dòng {line} / line {line}: {fault}")
+        super().__init__(concat(both(f"dòng {line}", f"line {line}"), ": ", fault))
         self.line = line
         self.fault = fault
 
@@ -43,14 +44,19 @@ class ScenarioError(RejectError):
 class InvalidUntilOptionError(RejectError):
     """The ``--until`` value is invalid or outside the scenario; the message gives the valid days and lines."""
 
-    remedy = "Ví dụ / for example: --until 2020-03-10, --until 46"
+    remedy = concat(both("Ví dụ", "for example"), ": --until 2020-03-10, --until 46")
 
     def __init__(self, until: str, scenario: Scenario) -> None:
         days = [f"{line.arrival_time.astimezone(LOCAL):%Y-%m-%d}" for line in scenario.lines]
         first, last = scenario.numbers[1], scenario.numbers[-1]
         super().__init__(
-            f"--until {until[:40]}: cần ngày sau {days[0]} đến {days[-1]}, hoặc dòng {first}–{last} / "
-            f"a day after {days[0]} up to {days[-1]}, or a line {first}–{last} is expected"
+            concat(
+                f"--until {until[:40]}: ",
+                both(
+                    f"cần ngày sau {days[0]} đến {days[-1]}, hoặc dòng {first}–{last}",
+                    f"a day after {days[0]} up to {days[-1]}, or a line {first}–{last} is expected",
+                ),
+            )
         )
 
 
@@ -161,7 +167,7 @@ def read_scenario(path: Path) -> Scenario:
     try:
         text = as_utf8(path.read_bytes()).decode()
     except (OSError, UnicodeDecodeError) as error:
-        raise ScenarioError(0, f"{path}: {error}") from None
+        raise ScenarioError(0, concat(f"{path}: ", error)) from None
     return parse_scenario(text)
 
 
@@ -182,7 +188,9 @@ def parse_scenario(text: str) -> Scenario:
         lines.append(line)
         numbers.append(number)
     if setup is None:
-        raise ScenarioError(1, 'cần {"setup": {…}} ở dòng đầu / the first line is {"setup": {…}}')
+        raise ScenarioError(
+            1, both('cần {"setup": {…}} ở dòng đầu', 'the first line is {"setup": {…}}')
+        )
     return Scenario(setup, tuple(lines), tuple(numbers))
 
 
@@ -190,16 +198,18 @@ def _parse_object(number: int, raw: str) -> dict[str, Any]:
     try:
         fields = _composed(json.loads(raw))
     except (ValueError, RecursionError) as error:
-        raise ScenarioError(number, f"không phải JSON / no JSON: {error}") from None
+        raise ScenarioError(
+            number, concat(both("không phải JSON", "no JSON"), ": ", error)
+        ) from None
     if not isinstance(fields, dict):
-        raise ScenarioError(number, "cần một đối tượng JSON / a JSON object is expected")
+        raise ScenarioError(number, both("cần một đối tượng JSON", "a JSON object is expected"))
     return fields
 
 
 def _parse_setup(number: int, fields: dict[str, Any]) -> Setup:
     if fields.keys() != {"setup"} or not isinstance(fields["setup"], dict):
         raise ScenarioError(
-            number, 'cần {"setup": {…}} ở dòng đầu / the first line is {"setup": {…}}'
+            number, both('cần {"setup": {…}} ở dòng đầu', 'the first line is {"setup": {…}}')
         )
     return _validate_model(Setup, number, fields["setup"])
 
@@ -216,9 +226,17 @@ def _validate_model(model: type[Model], number: int, fields: dict[str, Any]) -> 
 def _check_line(line: Line, setup: Setup, earlier: list[Line], number: int) -> None:
     if line.publisher != setup.authority.code and line.publisher not in setup.publishers:
         raise ScenarioError(
-            number, f"publisher {line.publisher}: không có trong setup / is not in the set-up"
+            number,
+            concat(
+                f"publisher {line.publisher}: ",
+                both("không có trong setup", "is not in the set-up"),
+            ),
         )
     if line.arrival_time < line.time:
-        raise ScenarioError(number, "arrives: sớm hơn time / is earlier than time")
+        raise ScenarioError(
+            number, concat("arrives: ", both("sớm hơn time", "is earlier than time"))
+        )
     if earlier and line.arrival_time < earlier[-1].arrival_time:
-        raise ScenarioError(number, "chưa sắp theo giờ đến / lines are not sorted by arrival")
+        raise ScenarioError(
+            number, both("chưa sắp theo giờ đến", "lines are not sorted by arrival")
+        )

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final
 
 from services.tools.operations.init import load_or_create_key
+from thidua._language import both, concat
 from thidua.client.door_client import DoorClient, DoorUnreachableError, Publisher, Reply
 from thidua.client.validation import form_faults
 from thidua.clock import to_ms
@@ -34,7 +35,10 @@ EVERYBODY: Final = (*SERVICES, "projector", "archive")
 class UnexpectedResponseError(StopError):
     """A scenario line received a different response from the one it expects."""
 
-    remedy = "Sửa dòng đó của kịch bản, hoặc `expect` của nó. / Fix that line of the scenario, or its `expect`."
+    remedy = both(
+        "Sửa dòng đó của kịch bản, hoặc `expect` của nó.",
+        "Fix that line of the scenario, or its `expect`.",
+    )
 
     def __init__(self, number: int, line: Line, reply: Reply) -> None:
         document = reply.document
@@ -46,21 +50,30 @@ class UnexpectedResponseError(StopError):
             detail = "; ".join(map(str, form_faults(event))) or detail
         wanted = line.expect or "recorded"
         super().__init__(
-            f"dòng {number} / line {number} ({line.publisher} {line.type}): {wanted} expected, {code}: {detail}"
+            concat(
+                both(f"dòng {number}", f"line {number}"),
+                f" ({line.publisher} {line.type}): {wanted} expected, {code}: {detail}",
+            )
         )
 
 
 class CatchUpTimeoutError(StopError):
     """The services did not catch up in time; the message gives the door's last status or the connection error."""
 
-    remedy = (
-        "Máy đang chậm, hoặc một tiến trình đã dừng: xem nhật ký của nó. / "
-        "The machine is slow, or a process has stopped: see its log."
+    remedy = both(
+        "Máy đang chậm, hoặc một tiến trình đã dừng: xem nhật ký của nó.",
+        "The machine is slow, or a process has stopped: see its log.",
     )
 
     def __init__(self, last: dict[str, Any] | DoorUnreachableError, seconds: float) -> None:
         super().__init__(
-            f"các dịch vụ chưa xét xong sau {seconds:.0f} giây / the services did not settle within {seconds:.0f} s: {last}"
+            concat(
+                both(
+                    f"các dịch vụ chưa xét xong sau {seconds:.0f} giây",
+                    f"the services did not settle within {seconds:.0f} s",
+                ),
+                f": {last}",
+            )
         )
 
 

@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.tools.scenarios.format import Line, Scenario
 from services.tools.scenarios.voters import SimulatedTrustees, Voters
+from thidua._language import both, concat
 from thidua.contracts import EventData, event_of
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
@@ -57,7 +58,10 @@ class ElectionMismatchError(StopError):
 
     def __init__(self, ballot: str) -> None:
         super().__init__(
-            f"{ballot}: nội dung phiếu không khớp / the election does not match the draft"
+            concat(
+                f"{ballot}: ",
+                both("nội dung phiếu không khớp", "the election does not match the draft"),
+            )
         )
 
 

@@ -12,6 +12,7 @@ from services.tools.operations.founding_record import GenesisRecord
 from services.tools.setup.commands import Home
 from thidua._language import both
 from thidua.cli._help import command_help
+from thidua.cli._terminal import echo
 from thidua.cli.answers import note
 from thidua.errors import SettingsError
 
@@ -37,14 +38,18 @@ def access(
     if mode == "public" and configured == "members":
         raise SettingsError(
             ACCESS,
-            "đang là members nên sổ sẽ đóng lại; hãy để trống trước, hoặc chạy thidua serve --access public / "
-            "is members, which would close the log again; empty it first, or run thidua serve --access public",
+            both(
+                "đang là members nên sổ sẽ đóng lại; hãy để trống trước, hoặc chạy thidua serve --access public",
+                "is members, which would close the log again; empty it first, or run thidua serve --access public",
+            ),
         )
     if mode is not None:
         store_mode(home, mode)
         note(
-            "Khởi động lại các tiến trình để áp dụng, rồi sao lưu và sao lại khóa. / "
-            "Restart the processes to apply it, then make a backup and copy the keys again."
+            both(
+                "Khởi động lại các tiến trình để áp dụng, rồi sao lưu và sao lại khóa.",
+                "Restart the processes to apply it, then make a backup and copy the keys again.",
+            )
         )
     stored = read_mode(home)
-    typer.echo(LABELS[stored] if stored else "chưa lưu / not stored")
+    echo(LABELS[stored] if stored else both("chưa lưu", "not stored"))

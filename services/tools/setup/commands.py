@@ -32,9 +32,10 @@ from services.tools.setup.identity import (
     code_from_name,
 )
 from services.tools.setup.link import SETUP_PATH, InvitationLink
-from thidua._language import Message, both
+from thidua._language import Message, both, concat, join
 from thidua._network import Transport
 from thidua.cli._help import command_help
+from thidua.cli._terminal import echo, localised
 from thidua.cli.answers import note
 from thidua.client._answers import NoVerdictError, read_answer
 from thidua.client.client_proof import ClientProof
@@ -190,17 +191,17 @@ def set_up(
             founded_at=founded_at,
             once=True,
         )
-        typer.echo("\n".join(prepare_paper_record(home)))
+        echo("\n".join(prepare_paper_record(home)))
         return
     check_commit_point_unused(settings.commit_point_address)
     check_identity(given)
     link = InvitationLink()
-    message = "\n".join(setup_link_lines(public_url, link))
-    identity = ask_in_browser((host, port), link, given, lambda: typer.echo(message))
+    message = join("\n", setup_link_lines(public_url, link))
+    identity = ask_in_browser((host, port), link, given, lambda: echo(message))
     store_mode(home, parse_mode(identity[ACCESS]) or "members")
     initialise_log(home, redis_url, given | identity, link)
-    typer.echo(f"{settings.origin}: đã khởi tạo / initialised")
-    typer.echo("\n".join(prepare_paper_record(home)))
+    echo(concat(f"{settings.origin}: ", both("đã khởi tạo", "initialised")))
+    echo("\n".join(prepare_paper_record(home)))
 
 
 @command_help(
@@ -275,13 +276,13 @@ def invite(
         if confirm is not None:
             key, older = _key_with_check_code(invitations, publisher.origin, confirm)
             _publish(door, publisher, key)
-            typer.echo(f"{key.kid}: đã có hiệu lực / is now valid")
+            echo(concat(f"{key.kid}: ", both("đã có hiệu lực", "is now valid")))
             # The pages leave out only the first root key.
             older = [kid for kid in older if kid != publisher.kid]
             revoke = revoke or [kid for kid in older if _offer_to_revoke(kid)]
         for kid in revoke or ():
             _publish(door, publisher, KeyRevoked(kid=kid, reason=_REPLACED))
-            typer.echo(f"{kid}: đã thu hồi / is revoked")
+            echo(concat(f"{kid}: ", both("đã thu hồi", "is revoked")))
         if confirm is not None or revoke:
             return
         for invitation in invitations:
@@ -289,18 +290,31 @@ def invite(
                 _publish(door, publisher, InvitationRevoked(invitation=invitation["kid"]))
         link = InvitationLink()
         _publish(door, publisher, link.to_invitation_event(publisher.origin, authority))
-    note("Dùng một lần, trong 7 ngày. / It works once, within 7 days.")
-    typer.echo(link.url(public_url))
+    note(both("Dùng một lần, trong 7 ngày.", "It works once, within 7 days."))
+    echo(link.url(public_url))
 
 
 def _offer_to_revoke(kid: str) -> bool:
     """Ask at a terminal whether to revoke an older key. Elsewhere, name the option that does."""
-    warning = f"{kid}: khóa cũ vẫn ký được / this older key can still sign"
+    warning = concat(f"{kid}: ", both("khóa cũ vẫn ký được", "this older key can still sign"))
     if sys.stdin.isatty():
-        return typer.confirm(f"{warning}. Đã mất, thu hồi ngay? / If it is lost, revoke it now?")
-    typer.echo(
-        f"{warning}. Nếu đã mất, chạy lại lệnh, thay --confirm bằng / "
-        f"if it is lost, run this command again with, instead of --confirm: --revoke {kid}"
+        return typer.confirm(
+            localised(
+                concat(
+                    warning, ". ", both("Đã mất, thu hồi ngay?", "If it is lost, revoke it now?")
+                )
+            )
+        )
+    echo(
+        concat(
+            warning,
+            ". ",
+            both(
+                "Nếu đã mất, chạy lại lệnh, thay --confirm bằng",
+                "if it is lost, run this command again with, instead of --confirm",
+            ),
+            f": --revoke {kid}",
+        )
     )
     return False
 
@@ -330,8 +344,9 @@ def _key_with_check_code(
             key = KeyRegisteredV2(kid=invitation["new_kid"], **terms, **invitation["request"])
             if KeyRequest(origin, key).check_code.replace("-", "") == letters:
                 return key, invitation["active_kids"]
-    message = (
-        f"{code}: không có khóa nào chờ xác nhận với mã này / no waiting key has this check code"
+    message = concat(
+        f"{code}: ",
+        both("không có khóa nào chờ xác nhận với mã này", "no waiting key has this check code"),
     )
     raise InvitationRefusedError(message)
 

@@ -18,8 +18,9 @@ from services.tools.backup.manifest import (
 )
 from services.tools.operations.redis_connection import open_full_log_reader, run_with_redis
 from services.tools.vault.store import Erasure, Vault
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._help import command_help
+from thidua.cli._terminal import echo
 from thidua.client.personal_data import DisclosedRow
 from thidua.clock import WallClock, format_instant
 from thidua.contracts.units import PersonalDataErased
@@ -77,7 +78,14 @@ def backup(
     Keep the backup on an encrypted disk for at most 30 days.
     """
     copy = write_vault_backup(vault, folder)
-    typer.echo(f"{folder}: {len(copy.rows)} giữ / kept, {len(copy.erased)} đã xóa / erased")
+    echo(
+        concat(
+            f"{folder}: {len(copy.rows)} ",
+            both("giữ", "kept"),
+            f", {len(copy.erased)} ",
+            both("đã xóa", "erased"),
+        )
+    )
 
 
 def write_vault_backup(url: str, folder: Path) -> VaultBackup:
@@ -133,8 +141,15 @@ def restore(
         store.restore(rows, [*copy.erased, *erased_since])
     finally:
         store.close()
-    typer.echo(
-        f"{len(rows)} giữ / kept, {len(copy.erased)} đã xóa / erased, {len(erased_since)} xóa sau bản sao lưu / erased since"
+    echo(
+        concat(
+            f"{len(rows)} ",
+            both("giữ", "kept"),
+            f", {len(copy.erased)} ",
+            both("đã xóa", "erased"),
+            f", {len(erased_since)} ",
+            both("xóa sau bản sao lưu", "erased since"),
+        )
     )
 
 

@@ -18,8 +18,9 @@ from services.tools.operations.provision import write_private_file
 from services.tools.operations.redis_connection import open_full_log_reader, run_with_redis
 from services.tools.vault import backup as backup_commands
 from services.tools.vault.store import Erasure, Vault
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._help import command_help
+from thidua.cli._terminal import echo
 from thidua.cli.answers import (
     AsJson,
     Exit,
@@ -64,14 +65,20 @@ class DisclosureRejectedError(RejectError):
     """An error raised when a file of personal data has the wrong signer, or its rows do not match their hashes."""
 
     def __init__(self, path: Path, reason: str) -> None:
-        super().__init__(f"{path}: không nhận / not accepted: {reason}")
+        super().__init__(concat(f"{path}: ", both("không nhận", "not accepted"), ": ", reason))
 
 
 class NotAuthorisedError(RejectError):
     """An error raised when someone may not disclose or erase a row. Only the row's unit and its authority may."""
 
     def __init__(self, source: str, allowed: tuple[str, str]) -> None:
-        super().__init__(f"{source}: không được; chỉ / not allowed; only {' · '.join(allowed)}")
+        super().__init__(
+            concat(
+                f"{source}: ",
+                both("không được; chỉ", "not allowed; only"),
+                f" {' · '.join(allowed)}",
+            )
+        )
 
 
 class RefusedEventNotFoundError(RejectError):
@@ -79,7 +86,13 @@ class RefusedEventNotFoundError(RejectError):
 
     def __init__(self, event_hash: str) -> None:
         super().__init__(
-            f"{event_hash}: không phải sự kiện bị trả vì sai dạng / not an event that failed schema validation"
+            concat(
+                f"{event_hash}: ",
+                both(
+                    "không phải sự kiện bị trả vì sai dạng",
+                    "not an event that failed schema validation",
+                ),
+            )
         )
 
 
@@ -129,15 +142,23 @@ def read_verified_disclosure(path: Path, registries: RegistryCache, origin: str)
         raise DisclosureError(str(path), error.strerror or str(error)) from None
     _verify_signer(path, disclosure, parsed, registries)
     if disclosure.aud != origin:
-        raise DisclosureRejectedError(path, f"dành cho sổ khác / for another log: {disclosure.aud}")
+        raise DisclosureRejectedError(
+            path, concat(both("dành cho sổ khác", "for another log"), f": {disclosure.aud}")
+        )
     for row in disclosure.rows:
         if disclosure.by not in row.speakers:
             raise DisclosureRejectedError(
-                path, f"{row.ref}: không phải của / does not belong to {disclosure.by}"
+                path,
+                concat(
+                    f"{row.ref}: ",
+                    both("không phải của", "does not belong to"),
+                    f" {disclosure.by}",
+                ),
             )
         if not row.holds:
             raise DisclosureRejectedError(
-                path, f"{row.ref}: không mở cam kết / does not match its commitment"
+                path,
+                concat(f"{row.ref}: ", both("không mở cam kết", "does not match its commitment")),
             )
     return disclosure
 
@@ -149,7 +170,11 @@ def _verify_signer(
     if key is None or key.status != "active" or key.owner != disclosure.by:
         raise DisclosureRejectedError(
             path,
-            f"{parsed.kid} không phải khóa còn hiệu lực của / is not a valid key of {disclosure.by}",
+            concat(
+                f"{parsed.kid} ",
+                both("không phải khóa còn hiệu lực của", "is not a valid key of"),
+                f" {disclosure.by}",
+            ),
         )
     parsed.verify(VerifyingKey.from_spki(key.spki, key.alg))
 
@@ -247,8 +272,8 @@ def put(
     disclosure = read_verified_disclosure(file, registries, identity(origin=origin).need("origin"))
     with _open_vault(vault) as store:
         for row in disclosure.rows:
-            status = "đã nhận / taken" if store.put(row) else "đã có / was there"
-            typer.echo(f"{row.ref}\t{row.unit}\t{row.subject}\t{row.field}\t{status}")
+            status = both("đã nhận", "taken") if store.put(row) else both("đã có", "was there")
+            echo(concat(f"{row.ref}\t{row.unit}\t{row.subject}\t{row.field}\t", status))
 
 
 @app.command("list")
@@ -263,12 +288,20 @@ def list_rows(vault: _VaultUrl, as_json: AsJson = False) -> None:
         {**row.to_event_data(), "ref": row.ref, "position": row.position} for row in erased
     ]
     lines = [
-        f"{row.ref}\t{row.unit}\t{row.subject}\t{row.field}\tđến / until {row.keep_until}"
-        + ("\tQUÁ HẠN / OVER" if row.keep_until < today else "")
+        concat(
+            f"{row.ref}\t{row.unit}\t{row.subject}\t{row.field}\t",
+            both("đến", "until"),
+            f" {row.keep_until}",
+        )
+        + (concat("\t", both("QUÁ HẠN", "OVER")) if row.keep_until < today else "")
         for row in rows
     ]
     lines += [
-        f"{row.ref}\t{row.unit}\t{row.subject}\tđã xóa theo mục / erased by entry {row.position or '?'}"
+        concat(
+            f"{row.ref}\t{row.unit}\t{row.subject}\t",
+            both("đã xóa theo mục", "erased by entry"),
+            f" {row.position or '?'}",
+        )
         for row in erased
     ]
     show({"kept": stored_rows, "erased": erased_rows}, lines, as_json=as_json)
@@ -329,9 +362,11 @@ def disclose(
     except ValidationError as error:
         raise misformed(error) from None
     if out.exists():
-        raise DisclosureError(str(out), "đã có, không ghi đè / exists and is not overwritten")
+        raise DisclosureError(
+            str(out), both("đã có, không ghi đè", "exists and is not overwritten")
+        )
     write_private_file(out, disclosure.signed(key, settings.need("kid")) + "\n")
-    typer.echo(f"{out}: {len(rows)}")
+    echo(f"{out}: {len(rows)}")
 
 
 @app.command(context_settings=_ALLOW_LEADING_HYPHEN)
@@ -406,11 +441,13 @@ def erase(
             redis_url_file,
             lambda client: VaultLogClient(client, Names()).erase_refused_event_payload(said),
         )
-        status = "đã xóa / erased" if existed else "đã xóa từ trước / erased before"
-        typer.echo(f"mục / entry {position}: {status}")
+        status = both("đã xóa", "erased") if existed else both("đã xóa từ trước", "erased before")
+        echo(concat(both("mục", "entry"), f" {position}: ", status))
         return
     if ref is None or said is not None or vault is None or basis is None or ground not in GROUNDS:
-        raise typer.BadParameter("REF --basis --vault [--ground], hoặc / or --said HASH")
+        raise typer.BadParameter(
+            concat("REF --basis --vault [--ground], ", both("hoặc", "or"), " --said HASH")
+        )
     settings = identity(
         key_file=key_file, kid=kid, source=source, origin=origin, url=url, outbox=outbox
     )
@@ -418,7 +455,15 @@ def erase(
     with _open_vault(vault) as store:
         item = _erase_and_publish(store, ref, settings, ground=ground, basis=basis, wait=wait)
     entry_position = (item.answer or {}).get("position")
-    typer.echo(f"{ref}: đã xóa / erased; mục / entry {entry_position or '?'}: {item.state}")
+    echo(
+        concat(
+            f"{ref}: ",
+            both("đã xóa", "erased"),
+            "; ",
+            both("mục", "entry"),
+            f" {entry_position or '?'}: {item.state}",
+        )
+    )
     if item.state is not State.RECORDED:
         raise typer.Exit(Exit.UNAVAILABLE if item.state in _PENDING_STATES else Exit.REFUSED)
 

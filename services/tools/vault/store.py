@@ -33,6 +33,7 @@ from sqlalchemy import (
 from sqlalchemy.exc import ArgumentError, SQLAlchemyError
 
 from services.reporting.database_url import POSTGRES_TIMEOUTS, parse_database_url
+from thidua._language import both, concat
 from thidua.client.personal_data import DisclosedRow
 from thidua.errors import RejectError, RetryError
 
@@ -71,7 +72,11 @@ class VaultUnavailableError(RetryError):
     remedy = "Xem THIDUA_VAULT_URL. / See THIDUA_VAULT_URL; nothing was changed."
 
     def __init__(self, reason: str) -> None:
-        super().__init__(f"kho dữ liệu cá nhân không trả lời / the vault does not answer: {reason}")
+        super().__init__(
+            concat(
+                both("kho dữ liệu cá nhân không trả lời", "the vault does not answer"), ": ", reason
+            )
+        )
 
 
 class NotInVaultError(RejectError):
@@ -81,20 +86,29 @@ class NotInVaultError(RejectError):
 
     def __init__(self, ref: str) -> None:
         super().__init__(
-            f"{ref}: kho không có, hoặc đã xóa / no such row in the vault, or it was erased"
+            concat(
+                f"{ref}: ",
+                both("kho không có, hoặc đã xóa", "no such row in the vault, or it was erased"),
+            )
         )
 
 
 class DuplicateReferenceError(RejectError):
     """The error raised if a ``ref`` is already used for different content, or belonged to an erased row."""
 
-    remedy = (
-        "Đơn vị lập cam kết mới với ref mới. / The unit must make a new commitment with a new ref."
+    remedy = both(
+        "Đơn vị lập cam kết mới với ref mới.", "The unit must make a new commitment with a new ref."
     )
 
     def __init__(self, ref: str) -> None:
         super().__init__(
-            f"{ref}: đã dùng cho nội dung khác, hoặc đã xóa / already used for other content, or erased"
+            concat(
+                f"{ref}: ",
+                both(
+                    "đã dùng cho nội dung khác, hoặc đã xóa",
+                    "already used for other content, or erased",
+                ),
+            )
         )
 
 
@@ -102,17 +116,23 @@ class VaultInUseError(RejectError):
     """The error raised on an attempt to restore a backup into a vault that is not empty."""
 
     def __init__(self) -> None:
-        super().__init__("kho không trống / the vault is not empty; nothing was changed")
+        super().__init__(both("kho không trống", "the vault is not empty; nothing was changed"))
 
 
 class RetentionNotOverError(RejectError):
     """The error raised on an attempt to erase a row on the ground that it has expired, when it has not expired yet."""
 
-    remedy = "Xóa vì lý do khác thì ghi đúng lý do. / To erase it for another reason, give that reason as the ground."
+    remedy = both(
+        "Xóa vì lý do khác thì ghi đúng lý do.",
+        "To erase it for another reason, give that reason as the ground.",
+    )
 
     def __init__(self, ref: str, until: str) -> None:
         super().__init__(
-            f"{ref}: còn thời hạn lưu đến hết ngày {until} / kept until the end of {until}"
+            concat(
+                f"{ref}: ",
+                both(f"còn thời hạn lưu đến hết ngày {until}", f"kept until the end of {until}"),
+            )
         )
 
 

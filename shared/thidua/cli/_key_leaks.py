@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Annotated, Final
 import typer
 from pydantic import TypeAdapter
 
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._help import command_help
 from thidua.cli.answers import (
     AsJson,
@@ -40,10 +40,12 @@ if TYPE_CHECKING:
     from thidua.client.door_client import DoorClient
 
 _NOTES: Final = {
-    "recorded": "Sổ đã ghi nhận việc lộ khóa này. / The log already has this leak.",
+    "recorded": both("Sổ đã ghi nhận việc lộ khóa này.", "The log already has this leak."),
     "needs-judge-version": (
-        "Khóa đã hết hiệu lực; để đánh dấu những gì khóa đã ký, hãy chạy thidua log judge-version trước. / "
-        "The key has already ended; to mark what it signed, first run thidua log judge-version."
+        both(
+            "Khóa đã hết hiệu lực; để đánh dấu những gì khóa đã ký, hãy chạy thidua log judge-version trước.",
+            "The key has already ended; to mark what it signed, first run thidua log judge-version.",
+        )
     ),
 }
 
@@ -121,8 +123,13 @@ def leaked(
         leak = _fetch_leak(client.door, leaked_kid, since.date())
         if unknown := chosen - {credential.id for credential in leak.credentials}:
             raise typer.BadParameter(
-                f"{min(unknown)}: không có trong danh sách, hãy chạy lại mà không có --revoke để xem / "
-                "is not in the list; run without --revoke to see it",
+                concat(
+                    f"{min(unknown)}: ",
+                    both(
+                        "không có trong danh sách, hãy chạy lại mà không có --revoke để xem",
+                        "is not in the list; run without --revoke to see it",
+                    ),
+                ),
                 param_hint="--revoke",
             )
         events = leak.revocations(chosen) if yes else []
@@ -144,12 +151,15 @@ def leaked(
     )
     if not lines:
         note(
-            "Không có gì sinh ra từ khóa này từ ngày đó. / Nothing came from this key since that day."
+            both(
+                "Không có gì sinh ra từ khóa này từ ngày đó.",
+                "Nothing came from this key since that day.",
+            )
         )
     if leak.report in _NOTES:
         note(_NOTES[leak.report])
     if not yes:
-        note("Chưa gửi gì; thêm --yes để ký. / Nothing was sent; add --yes to sign.")
+        note(both("Chưa gửi gì; thêm --yes để ký.", "Nothing was sent; add --yes to sign."))
     elif leak.report == "needs-judge-version":
         raise typer.Exit(Exit.REFUSED)
     raise typer.Exit(outcome_of(items))
@@ -161,7 +171,11 @@ def _fetch_leak(door: DoorClient, kid: str, since: date) -> KeyLeak:
     )
     if reply.status == HTTPStatus.NOT_FOUND:
         raise typer.BadParameter(
-            f"{kid}: không có khóa này, xem / no such key, see {door.url}/v1/keys"
+            concat(
+                f"{kid}: ",
+                both("không có khóa này, xem", "no such key, see"),
+                f" {door.url}/v1/keys",
+            )
         )
     if reply.status != HTTPStatus.OK:
         raise DoorBusyError(
@@ -171,5 +185,11 @@ def _fetch_leak(door: DoorClient, kid: str, since: date) -> KeyLeak:
 
 
 def _describe(credential: Credential) -> str:
-    state = "thu hồi được / revocable" if credential.is_revocable else "đã hết hiệu lực / ended"
-    return f"{credential.kind}\t{credential.id}\t{credential.holder}\t{credential.created}\t{state}"
+    state = (
+        both("thu hồi được", "revocable")
+        if credential.is_revocable
+        else both("đã hết hiệu lực", "ended")
+    )
+    return concat(
+        f"{credential.kind}\t{credential.id}\t{credential.holder}\t{credential.created}\t", state
+    )

@@ -14,9 +14,9 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import typer
 
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._help import use_one_language
-from thidua.cli._terminal import language_from_flag
+from thidua.cli._terminal import echo, language_from_flag
 from thidua.cli.summaries import summary
 from thidua.errors import ThiduaError
 from thidua.operating_system import write_every_letter
@@ -80,10 +80,10 @@ def _print_versions(requested: bool) -> None:
         return
     from thidua.deciding.judge_versions import CHANGES  # noqa: PLC0415 - slow to import
 
-    typer.echo(f"thidua {version('thidua')}")
+    echo(f"thidua {version('thidua')}")
     with suppress(PackageNotFoundError):
-        typer.echo(f"thidua-services {version('thidua-services')}")
-    typer.echo(f"phiên bản xét / judge versions: {', '.join(map(str, CHANGES))}")
+        echo(f"thidua-services {version('thidua-services')}")
+    echo(concat(both("phiên bản xét", "judge versions"), f": {', '.join(map(str, CHANGES))}"))
     raise typer.Exit
 
 

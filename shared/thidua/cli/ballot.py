@@ -8,9 +8,10 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli import ballot_checks, ballot_export
 from thidua.cli._help import command_help
+from thidua.cli._terminal import localised
 from thidua.cli.answers import (
     AsJson,
     KeyFile,
@@ -69,7 +70,10 @@ app.command("export")(ballot_export.export)
 class NotOpenError(RejectError):
     """The ballot is not in a phase that allows this action."""
 
-    remedy = "Nếu sổ vừa thay đổi, lấy bản kho lưu mới hơn. / If the log has just changed, read a newer copy."
+    remedy = both(
+        "Nếu sổ vừa thay đổi, lấy bản kho lưu mới hơn.",
+        "If the log has just changed, read a newer copy.",
+    )
 
     def __init__(self, vi: str, en: str) -> None:
         super().__init__(f"{vi} / {en}")
@@ -236,13 +240,17 @@ def cast(
             chosen = choices_of(secret_ballot.draft, election, marks)
             passphrase = ask_passphrase(settings, desk.folder, passphrase_file, new=False)
             tracker = desk.prepare(election, chosen, passphrase, secrets.randbelow)
-            note(f"Mã tra cứu / tracker\t{tracker}")
+            note(concat(both("Mã tra cứu", "tracker"), f"\t{tracker}"))
             if prepare or not (yes or _confirm_cast()):
                 show(
                     {"tracker": tracker, "cast": False},
                     [
-                        f"Đã lập, chưa gửi / prepared, not cast\t{tracker}",
-                        "Gửi: thidua ballot cast … MÃ; kiểm tra: thidua ballot challenge … MÃ / cast it, or challenge it",
+                        concat(both("Đã lập, chưa gửi", "prepared, not cast"), f"\t{tracker}"),
+                        both(
+                            "Gửi: thidua ballot cast … MÃ; kiểm tra: thidua ballot challenge … MÃ",
+                            "cast it, or challenge it",
+                            en_alone="To cast it: thidua ballot cast … TRACKER; to challenge it: thidua ballot challenge … TRACKER",
+                        ),
                     ],
                     as_json=as_json,
                 )
@@ -254,7 +262,7 @@ def cast(
         item = publish(settings.client(wait=wait), cycle, event, name)
     finish(
         item,
-        [f"Mã tra cứu / tracker\t{tracker}"],
+        [concat(both("Mã tra cứu", "tracker"), f"\t{tracker}")],
         as_json=as_json,
         tracker=tracker,
         sequence=sequence,
@@ -270,14 +278,16 @@ def _prompt_marks(secret_ballot: ElectionEvents, election: Election) -> dict[str
     draft = secret_ballot.draft
     if draft.form == "each":
         names = [question.text for question in election.questions]
-        prompt = "đồng ý (d), không (k), không ý kiến (Enter) / yes (d), no (k), none"
+        prompt = both("đồng ý (d), không (k), không ý kiến (Enter)", "yes (d), no (k), none")
     else:
         names = list(election.questions[0].answers)
-        prompt = "chọn (d), không chọn (Enter) / mark (d), or not"
+        prompt = both("chọn (d), không chọn (Enter)", "mark (d), or not")
     mark_by_key = {"d": "yes", "đ": "yes", "k": "no", "": "none"}
     marks = {}
     for nominee, name in zip(draft.nominees, names, strict=True):
-        answer = typer.prompt(f"{name}: {prompt}", default="", show_default=False, err=True)
+        answer = typer.prompt(
+            f"{name}: {localised(prompt)}", default="", show_default=False, err=True
+        )
         if answer.strip().lower() not in mark_by_key:
             raise MarksError("d | k | Enter")
         marks[nominee] = mark_by_key[answer.strip().lower()]
@@ -286,8 +296,10 @@ def _prompt_marks(secret_ballot: ElectionEvents, election: Election) -> dict[str
 
 def _confirm_cast() -> bool:
     """Ask the voter whether to cast the encrypted vote whose hash (tracker) was just shown."""
-    prompt = "Gửi phiếu này? (không: có thể mở ra kiểm tra) / cast it? (no: it can be challenged)"
-    return typer.confirm(prompt, default=False, err=True)
+    prompt = both(
+        "Gửi phiếu này? (không: có thể mở ra kiểm tra)", "cast it? (no: it can be challenged)"
+    )
+    return typer.confirm(localised(prompt), default=False, err=True)
 
 
 def _next_vote_sequence_number(

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._help import command_help
 from thidua.cli.answers import (
     AsJson,
@@ -71,20 +71,27 @@ class OthersVoteError(RejectError):
 
     def __init__(self, unit: str) -> None:
         super().__init__(
-            f"phiếu của {unit}: chỉ đơn vị đó xác nhận / this is the vote of {unit}; only that unit can confirm it"
+            both(
+                f"phiếu của {unit}: chỉ đơn vị đó xác nhận",
+                f"this is the vote of {unit}; only that unit can confirm it",
+            )
         )
 
 
 class ReceiptAheadError(RetryError):
     """The receipt refers to a position past the end of the local copy of the archive."""
 
-    remedy = (
-        "Lấy bản kho lưu mới hơn rồi kiểm lại. / Get a newer copy of the archive, and check again."
+    remedy = both(
+        "Lấy bản kho lưu mới hơn rồi kiểm lại.", "Get a newer copy of the archive, and check again."
     )
 
     def __init__(self, receipt: ReceiptClaims, size: int) -> None:
         super().__init__(
-            f"biên nhận ở vị trí {receipt.position}, bản kho lưu mới đến {size} / the copy ends before the receipt"
+            both(
+                f"biên nhận ở vị trí {receipt.position}, bản kho lưu mới đến {size}",
+                "the copy ends before the receipt",
+                en_alone=f"the copy ends at {size}, before the receipt at {receipt.position}",
+            )
         )
 
 
@@ -130,7 +137,7 @@ def challenge(
         key_store=key_store,
     ).settings()
     if to.exists():
-        raise SecretFileError(to, "đã có, không ghi đè / exists and is not overwritten")
+        raise SecretFileError(to, both("đã có, không ghi đè", "exists and is not overwritten"))
     secret_ballot = read_log(settings, cycle).ballots.named(ballot)
     with at_desk(settings, secret_ballot) as desk:
         target_tracker = tracker or desk.record.tracker
@@ -149,7 +156,12 @@ def challenge(
     write_new(to, f"{json.dumps(document, ensure_ascii=False)}\n".encode())
     show(
         {"tracker": target_tracker, "file": str(to)},
-        [f"Đã mở, không gửi nữa / opened, never to be cast\t{target_tracker}\t{to}"],
+        [
+            concat(
+                both("Đã mở, không gửi nữa", "opened, never to be cast"),
+                f"\t{target_tracker}\t{to}",
+            )
+        ],
         as_json=as_json,
     )
 
@@ -236,7 +248,7 @@ def check(
     if stored_vote is None:
         show(
             {"tracker": tracker, "in_box": False},
-            [f"KHÔNG có trong hòm phiếu / not in the box\t{tracker}"],
+            [concat(both("KHÔNG có trong hòm phiếu", "not in the box"), f"\t{tracker}")],
             as_json=as_json,
         )
         raise typer.Exit(Exit.NOT_FOUND)
@@ -247,7 +259,11 @@ def check(
         raise BallotFaultError("ballot", Shape.BALLOT_OF(stored_vote.unit), Shape.ANOTHER_VALUE)
     last = [vote for vote in secret_ballot.votes if vote.unit == stored_vote.unit][-1]
     counts = last.tracker == tracker and secret_ballot.void is None
-    state = "được tính / counts" if counts else "đã thay bằng phiếu sau / replaced by a later one"
+    state = (
+        both("được tính", "counts")
+        if counts
+        else both("đã thay bằng phiếu sau", "replaced by a later one")
+    )
     document = {
         "tracker": tracker,
         "in_box": True,
@@ -257,8 +273,14 @@ def check(
         "size": log.held.size,
     }
     lines = [
-        f"Có trong hòm phiếu / in the box\t{tracker}",
-        f"{stored_vote.unit}\tlần / vote {stored_vote.sequence}\t{state}\t{stored_vote.hash}",
+        concat(both("Có trong hòm phiếu", "in the box"), f"\t{tracker}"),
+        concat(
+            f"{stored_vote.unit}\t",
+            both("lần", "vote"),
+            f" {stored_vote.sequence}\t",
+            state,
+            f"\t{stored_vote.hash}",
+        ),
     ]
     if not confirm:
         show({**document, "event": stored_vote.hash}, lines, as_json=as_json)
@@ -311,8 +333,13 @@ def _check_challenge(
     show(
         {"tracker": tracker, "holds": True, "choices": marks},
         [
-            f"Phiếu thử chứa đúng các lựa chọn sau / the ballot holds exactly these choices\t{tracker}",
-            *(f"{nominee}\t{WORDS[mark]}" for nominee, mark in marks.items()),
+            concat(
+                both(
+                    "Phiếu thử chứa đúng các lựa chọn sau", "the ballot holds exactly these choices"
+                ),
+                f"\t{tracker}",
+            ),
+            *(concat(f"{nominee}\t", WORDS[mark]) for nominee, mark in marks.items()),
         ],
         as_json=as_json,
     )

@@ -8,11 +8,12 @@ from typing import Annotated
 
 import typer
 
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.audit.secret_ballots import archives_in
 from thidua.audit.verified_archive import hold
 from thidua.audit.verifying import policy_in
 from thidua.cli._help import command_help
+from thidua.cli._terminal import echo
 from thidua.errors import RejectError
 from thidua.log.entry import read_entry
 from thidua.tlog.writing import write_whole
@@ -21,12 +22,21 @@ from thidua.tlog.writing import write_whole
 class NoElectionError(RejectError):
     """The archive contains no opened secret ballot with this name."""
 
-    remedy = "Ghi đủ năm thi đua và mã phiếu / give cycle and ballot: BVHTTDL/BGPB/2020/phieu-1"
+    remedy = concat(
+        both("Ghi đủ năm thi đua và mã phiếu", "give cycle and ballot"),
+        ": BVHTTDL/BGPB/2020/phieu-1",
+    )
 
     def __init__(self, election: str, known: list[str]) -> None:
         available = ", ".join(known) or "–"
         super().__init__(
-            f"{election}: không có phiếu kín đã mở / no opened secret ballot with this name; có / available: {available}"
+            concat(
+                f"{election}: ",
+                both("không có phiếu kín đã mở", "no opened secret ballot with this name"),
+                "; ",
+                both("có", "available"),
+                f": {available}",
+            )
         )
 
 
@@ -96,4 +106,4 @@ def export(
     path = out or Path(f"{name}.bel")
     write_whole(path, exported.bel)
     digest = sha256(exported.bel).hexdigest()
-    typer.echo(f"{path}: {len(exported.bel)} byte / bytes, sha256 {digest}")
+    echo(f"{path}: {len(exported.bel)} byte / bytes, sha256 {digest}")

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import typer
 
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._terminal import ask_secret
 from thidua.cli.answers import (
     Exit,
@@ -124,7 +124,12 @@ class PassphraseFileError(RejectError):
 
     def __init__(self, path: Path, fault: str) -> None:
         super().__init__(
-            f"{path}: không đọc được câu mật khẩu / cannot read the passphrase: {fault}"
+            concat(
+                f"{path}: ",
+                both("không đọc được câu mật khẩu", "cannot read the passphrase"),
+                ": ",
+                fault,
+            )
         )
 
 
@@ -132,15 +137,18 @@ class SecretFileError(RejectError):
     """A file of choices or a challenge file cannot be read. The message never quotes its content."""
 
     def __init__(self, path: Path, fault: str) -> None:
-        super().__init__(f"{path}: không đọc được / cannot be read: {fault}")
+        super().__init__(concat(f"{path}: ", both("không đọc được", "cannot be read"), ": ", fault))
 
 
 _COMPARISON_SIGNS: Final = {"at-least": "≥", "more-than": ">"}
 _BASE_LABELS: Final = {
-    "members": "tổng số thành viên, vắng mặt tính như không đồng ý / of all members: not voting counts like a no",
-    "present": "số có mặt / of those present",
-    "ballots": "số phiếu / of the votes",
-    "valid": "số phiếu hợp lệ / of the valid votes",
+    "members": both(
+        "tổng số thành viên, vắng mặt tính như không đồng ý",
+        "of all members: not voting counts like a no",
+    ),
+    "present": both("số có mặt", "of those present"),
+    "ballots": both("số phiếu", "of the votes"),
+    "valid": both("số phiếu hợp lệ", "of the valid votes"),
 }
 
 
@@ -188,8 +196,10 @@ class Read:
         """Print a warning if the log's signatures were verified but its decisions to accept or refuse events were not."""
         if not self.judged:
             note(
-                "Chữ ký đã kiểm; quy tắc chưa xét lại (cần cài thidua-services). / "
-                "Signatures were checked; the rules were not judged again (needs thidua-services)."
+                both(
+                    "Chữ ký đã kiểm; quy tắc chưa xét lại (cần cài thidua-services).",
+                    "Signatures were checked; the rules were not judged again (needs thidua-services).",
+                )
             )
 
 
@@ -232,7 +242,7 @@ def ask_passphrase(settings: Identity, desk: Path, file: Path | None, *, new: bo
     except OSError as error:
         raise PassphraseFileError(file, error.strerror or str(error)) from None
     except (UnicodeDecodeError, IndexError):
-        raise PassphraseFileError(file, "cần một dòng chữ / a line of text") from None
+        raise PassphraseFileError(file, both("cần một dòng chữ", "a line of text")) from None
 
 
 @contextmanager
@@ -277,7 +287,10 @@ def finish(item: Item, lines: Iterable[str] = (), *, as_json: bool, **more: Any)
     code = outcome_of([item])
     if code is Exit.UNAVAILABLE:
         note(
-            "Đã giữ trong hộp gửi; gửi tiếp: thidua outbox flush / kept; send later with outbox flush"
+            both(
+                "Đã giữ trong hộp gửi; gửi tiếp: thidua outbox flush",
+                "kept; send later with outbox flush",
+            )
         )
     raise typer.Exit(code)
 
@@ -287,17 +300,29 @@ def election_words(told: ElectionEvents, election: Election) -> list[str]:
     draft, rule = told.draft, election.rule
     needed = f"{_COMPARISON_SIGNS[rule.threshold.op]} {rule.threshold.num}/{rule.threshold.den}"
     lines = [
-        f"Cuộc bỏ phiếu / ballot\t{told.subject} · {draft.ballot} · {draft.about}",
+        concat(
+            both("Cuộc bỏ phiếu", "ballot"), f"\t{told.subject} · {draft.ballot} · {draft.about}"
+        ),
         *(
-            f"Hỏi / asks\t{question.text}: {' | '.join(question.answers)} ({question.least}–{question.most})"
+            concat(
+                both("Hỏi", "asks"),
+                f"\t{question.text}: {' | '.join(question.answers)} ({question.least}–{question.most})",
+            )
             for question in election.questions
         ),
-        f"Quy tắc / rule\t{needed} {_BASE_LABELS[rule.base]}",
-        f"Cần ít nhất / at least\t{rule.quorum.num}/{rule.quorum.den}; {draft.min_ballots} phiếu / votes",
+        concat(both("Quy tắc", "rule"), f"\t{needed} ", _BASE_LABELS[rule.base]),
+        concat(
+            both("Cần ít nhất", "at least"),
+            f"\t{rule.quorum.num}/{rule.quorum.den}; {draft.min_ballots} ",
+            both("phiếu", "votes"),
+        ),
     ]
     for number, group in enumerate(draft.trustees, 1):
         holders = ", ".join(f"{holder.source} ({holder.office})" for holder in group.holders)
         lines.append(
-            f"Giữ khóa, nhóm / trustees, group {number}\t{group.threshold}/{len(group.holders)}: {holders}"
+            concat(
+                both("Giữ khóa, nhóm", "trustees, group"),
+                f" {number}\t{group.threshold}/{len(group.holders)}: {holders}",
+            )
         )
-    return [*lines, f"Mã băm / fingerprint\t{election.fingerprint}"]
+    return [*lines, concat(both("Mã băm", "fingerprint"), f"\t{election.fingerprint}")]

@@ -8,8 +8,9 @@ from typing import Annotated
 
 import typer
 
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._help import command_help
+from thidua.cli._terminal import echo
 from thidua.cli.answers import Exit, KeyFile, Kid, Origin, Url, identity, note
 from thidua.client.evidence import EvidenceFileError
 from thidua.client.uploads import EvidenceClient, NotTakenError
@@ -86,7 +87,7 @@ def put(
     for path in files:
 
         def progress(uploaded: int, size: int, name: str = path.name) -> None:
-            typer.echo(f"{name}: {uploaded}/{size} byte", err=True)
+            echo(f"{name}: {uploaded}/{size} byte", err=True)
 
         try:
             result = client.put(path, unit=unit, subject=subject, wait=wait, on_progress=progress)
@@ -132,7 +133,7 @@ def get(
 ) -> None:
     """Download a file that belongs to your cluster."""
     if to.exists():
-        raise EvidenceFileError(to, "đã có, không ghi đè / exists and is not overwritten")
+        raise EvidenceFileError(to, both("đã có, không ghi đè", "exists and is not overwritten"))
     _create_client(key_file=key_file, kid=kid, origin=origin, url=url).fetch(sha256, to)
     typer.echo(json.dumps({"hash": sha256, "file": str(to)}, ensure_ascii=False))
 
@@ -148,7 +149,7 @@ def delete(
 ) -> None:
     """Delete an own file that no event cites yet."""
     if not FILE_HASH.fullmatch(sha256):
-        msg = "cần mã băm gồm 64 chữ số hệ 16 / expected 64 hexadecimal digits"
+        msg = both("cần mã băm gồm 64 chữ số hệ 16", "expected 64 hexadecimal digits")
         raise typer.BadParameter(msg)
     _create_client(key_file=key_file, kid=kid, origin=origin, url=url).delete(sha256)
     typer.echo(json.dumps({"hash": sha256, "deleted": True}))
@@ -163,6 +164,14 @@ def _create_client(
         settings.url, settings.need("origin"), settings.need("kid"), key, proof=settings.proof()
     )
     client.on_wait = lambda reason: note(
-        f"{settings.url}: {reason}; thử lại trong {client.patience:.0f} giây / retrying for {client.patience:.0f} seconds"
+        concat(
+            f"{settings.url}: ",
+            reason,
+            "; ",
+            both(
+                f"thử lại trong {client.patience:.0f} giây",
+                f"retrying for {client.patience:.0f} seconds",
+            ),
+        )
     )
     return client

@@ -11,8 +11,9 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._help import command_help
+from thidua.cli._terminal import echo, localised
 from thidua.cli.answers import Exit, KeyFile, Kid, Origin, OutboxFolder, Source, Url, identity
 from thidua.errors import RejectError
 from thidua.excel.evidence import beside
@@ -92,7 +93,7 @@ RulesFrom = RuleFiles
 class FileError(RejectError):
     """A file cannot be read or written."""
 
-    remedy = "Kiểm tra đường dẫn và quyền đọc, ghi. / Check the path and its permissions."
+    remedy = both("Kiểm tra đường dẫn và quyền đọc, ghi.", "Check the path and its permissions.")
 
     def __init__(self, path: Path, error: OSError) -> None:
         super().__init__(f"{path}: {error.strerror or error}")
@@ -119,7 +120,7 @@ def _write_file(path: Path, content: bytes) -> None:
         path.write_bytes(content)
     except OSError as error:
         raise FileError(path, error) from None
-    typer.echo(f"→ {path}", err=True)
+    echo(f"→ {path}", err=True)
 
 
 def _gather_rules(
@@ -184,9 +185,11 @@ def check_workbook(
         if book is not None:
             _write_file(marked, book)
         else:
-            typer.echo(
-                f"Không ghi {marked}: chỉ tệp .xlsx đọc được mới thêm được cột “Lỗi”. "
-                "/ Not written: the column “Lỗi” can only be added to a readable .xlsx.",
+            echo(
+                both(
+                    f"Không ghi {marked}: chỉ tệp .xlsx đọc được mới thêm được cột “Lỗi”.",
+                    "Not written: the column “Lỗi” can only be added to a readable .xlsx.",
+                ),
                 err=True,
             )
     if events is not None and not report.faults:
@@ -256,19 +259,19 @@ def import_workbook(
         _print_report(report, as_json=as_json)
         raise typer.Exit(Exit.REFUSED if report.faults else 0)
     if dry_run:
-        typer.echo(f"{len(events)} sự kiện / events", err=True)
+        echo(concat(f"{len(events)} ", both("sự kiện", "events")), err=True)
         return
 
     def print_result(number: int, sent: Sent) -> None:
         if not as_json:
             rows = _format_rows(report, first - 1 + number)
-            typer.echo(f"{first + number}\t{rows}\t{sent.outcome}\t{sent.position}\t{sent.hash}")
+            echo(f"{first + number}\t{rows}\t{sent.outcome}\t{sent.position}\t{sent.hash}")
 
     if report is not None and not as_json:
         _print_parsed_rows(report)
         if sys.stdin.isatty() and sys.stdout.isatty() and sys.stderr.isatty():
             # A signed event is public permanently, so the user reviews it first.
-            typer.confirm("Ký và nộp? / Sign and send?", abort=True, err=True)
+            typer.confirm(localised(both("Ký và nộp?", "Sign and send?")), abort=True, err=True)
     client = settings.client()
     with closing(client.door):
         results = send_all(events[first - 1 :], OutboxSending(client), print_result)
@@ -341,17 +344,22 @@ def _print_report(report: Report, *, as_json: bool) -> None:
         typer.echo(json.dumps(report.document(), ensure_ascii=False, indent=1))
         return
     for fault in report.faults:
-        typer.echo(fault.text())
+        echo(fault.text())
     if report.faults:
-        typer.echo(
-            f"{len(report.faults)} lỗi; chưa có gì được nộp. / {len(report.faults)} errors; nothing was sent.",
+        echo(
+            both(
+                f"{len(report.faults)} lỗi; chưa có gì được nộp.",
+                f"{len(report.faults)} errors; nothing was sent.",
+            ),
             err=True,
         )
     else:
         _print_parsed_rows(report)
-        typer.echo(
-            f"Đạt: {len(report.drafts)} sự kiện, {report.skipped} dòng chưa điền được bỏ qua. "
-            f"/ Good: {len(report.drafts)} events, {report.skipped} rows not filled in.",
+        echo(
+            both(
+                f"Đạt: {len(report.drafts)} sự kiện, {report.skipped} dòng chưa điền được bỏ qua.",
+                f"Good: {len(report.drafts)} events, {report.skipped} rows not filled in.",
+            ),
             err=True,
         )
 
@@ -361,10 +369,14 @@ def _print_parsed_rows(report: Report) -> None:
     for draft in report.drafts:
         for row, cells in zip(draft.rows, draft.said, strict=True):
             summary = "; ".join(f"{heading}: {value}" for heading, value in cells)
-            typer.echo(f"{draft.sheet}, dòng {row}: {summary}", err=True)
+            echo(f"{draft.sheet}, dòng {row}: {summary}", err=True)
     for ignored in report.unread:
-        typer.echo(
-            f"Không đọc {ignored}: không có trong mẫu. / Not read: not part of the template.",
+        echo(
+            both(
+                f"Không đọc {ignored}: không có trong mẫu.",
+                "Not read: not part of the template.",
+                en_alone=f"Not read, because it is not part of the template: {ignored}.",
+            ),
             err=True,
         )
 
@@ -379,19 +391,25 @@ def _print_summary_and_exit(results: list[Sent], total: int, first: int, *, as_j
         ]
         summary = {"schema_version": 1, "recorded": recorded, "asked": total, "results": documents}
         typer.echo(json.dumps(summary, ensure_ascii=False, indent=1))
-    typer.echo(f"Đã ghi nhận {recorded}/{total}. / Recorded {recorded} of {total}.", err=True)
+    echo(both(f"Đã ghi nhận {recorded}/{total}.", f"Recorded {recorded} of {total}."), err=True)
     if last is None or last.outcome == "recorded":
         return
     fix = last.document.get("fix_vi", "Hãy chạy lại khi nối được máy chủ.")
     detail = last.document.get("detail_vi", "Máy chủ không trả lời.")
-    typer.echo(
-        f"Dừng ở sự kiện {first + recorded}: {detail} {fix} "
-        f"Sửa rồi nộp tiếp với --from-event {first + recorded}. / Stopped; correct it and resume with --from-event.",
+    echo(
+        both(
+            f"Dừng ở sự kiện {first + recorded}: {detail} {fix} Sửa rồi nộp tiếp với --from-event {first + recorded}.",
+            "Stopped; correct it and resume with --from-event.",
+            en_alone=f"Stopped: {last.document.get('detail_en', '')} {last.document.get('fix_en', '')} Correct it and resume with --from-event {first + recorded}.",
+        ),
         err=True,
     )
     if last.outcome in {"queued", "signed"}:
-        typer.echo(
-            "Sự kiện này nằm trong hộp gửi; chạy lại lệnh khi có mạng. / It is kept in the outbox: run it again.",
+        echo(
+            both(
+                "Sự kiện này nằm trong hộp gửi; chạy lại lệnh khi có mạng.",
+                "It is kept in the outbox: run it again.",
+            ),
             err=True,
         )
         sys.exit(Exit.UNAVAILABLE)

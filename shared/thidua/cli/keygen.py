@@ -94,8 +94,10 @@ def keygen(
     is_for_door = owner == service_source(DOOR)
     if is_for_door and alg not in (None, Algorithm.EDDSA):
         note(
-            "Các chương trình mẫu chỉ kiểm được biên nhận của khóa EdDSA. / "
-            "The sample programs can check only the receipts of an EdDSA key."
+            both(
+                "Các chương trình mẫu chỉ kiểm được biên nhận của khóa EdDSA.",
+                "The sample programs can check only the receipts of an EdDSA key.",
+            )
         )
     key = SigningKey.generate(alg or (Algorithm.EDDSA if is_for_door else Algorithm.ES256))
     request_fields = {}

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._help import command_help
 from thidua.cli._join import join
 from thidua.cli._key_leaks import leaked
@@ -63,10 +63,10 @@ def write_new(path: Path, content: bytes) -> None:
     try:
         descriptor = open_private(path, new=True)
     except FileExistsError:
-        note(f"{path} đã có, không ghi đè / {path} exists and is not overwritten")
+        note(both(f"{path} đã có, không ghi đè", f"{path} exists and is not overwritten"))
         raise typer.Exit(Exit.USAGE) from None
     except OSError as error:
-        note(f"không ghi được {path} / cannot write {path}: {error.strerror}")
+        note(concat(both(f"không ghi được {path}", f"cannot write {path}"), f": {error.strerror}"))
         raise typer.Exit(Exit.USAGE) from None
     with os.fdopen(descriptor, "wb") as file:
         file.write(content)
@@ -153,7 +153,10 @@ def rotate(
             if flushed.unsent:
                 _note_delivery(client.door, client._held)
                 note(
-                    "Hãy gửi hết hộp gửi bằng khóa cũ trước / send the unsent events with the old key first"
+                    both(
+                        "Hãy gửi hết hộp gửi bằng khóa cũ trước",
+                        "send the unsent events with the old key first",
+                    )
                 )
                 raise typer.Exit(Exit.UNAVAILABLE)
             new_key = read_key(new_key_file, typed_passphrase)
@@ -194,7 +197,12 @@ def _switch_settings_to_new_key(settings: Identity, new_key_file: Path, new_kid:
     files = {settings.files.get(name) for name in changed}
     [path, *more] = files
     if path is None or more:
-        note(f"Từ nay dùng / from now on use: --key-file {new_key_file} --kid {new_kid}")
+        note(
+            concat(
+                both("Từ nay dùng", "from now on use"),
+                f": --key-file {new_key_file} --kid {new_kid}",
+            )
+        )
         return
     change_settings(path, changed)
     note(f"{path}: key_file, kid → {new_kid}")

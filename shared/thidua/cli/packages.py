@@ -8,7 +8,7 @@ from typing import Annotated
 
 import typer
 
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._help import command_help
 from thidua.cli.answers import (
     AsJson,
@@ -74,11 +74,20 @@ def make(
             file, settings.outbox(), settings.publisher(), now=WallClock().now()
         )
     except OSError as error:
-        note(f"không ghi được {file} / cannot write: {error.strerror}")
+        note(
+            concat(
+                both(f"không ghi được {file}", "cannot write", en_alone=f"cannot write {file}"),
+                f": {error.strerror}",
+            )
+        )
         raise typer.Exit(Exit.USAGE) from None
     show(
         {"file": str(file), **manifest.model_dump()},
-        [f"{file}\t{len(manifest.events)} sự kiện / events\t{manifest.kid}"],
+        [
+            concat(
+                f"{file}\t{len(manifest.events)} ", both("sự kiện", "events"), f"\t{manifest.kid}"
+            )
+        ],
         as_json=as_json,
     )
 
@@ -125,12 +134,14 @@ def import_(
     try:
         package = read_package(file, key)
     except FileNotFoundError:
-        note(f"không có tệp {file} / no such file")
+        note(both(f"không có tệp {file}", "no such file", en_alone=f"no such file: {file}"))
         raise typer.Exit(Exit.NOT_FOUND) from None
     if key is None:
         note(
-            "Chưa kiểm niêm phong (--publisher-key); cổng kiểm chữ ký từng sự kiện. / "
-            "The seal was not checked; the door checks each event's signature."
+            both(
+                "Chưa kiểm niêm phong (--publisher-key); cổng kiểm chữ ký từng sự kiện.",
+                "The seal was not checked; the door checks each event's signature.",
+            )
         )
     manifest = package.manifest
     header = {"origin": manifest.origin, "source": manifest.source, "kid": manifest.kid}

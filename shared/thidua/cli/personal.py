@@ -17,7 +17,7 @@ from typing import Annotated, Any
 import typer
 from pydantic import ValidationError
 
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._help import command_help
 from thidua.cli.answers import KeyFile, Kid, LostLettersError, Origin, Source, identity
 from thidua.cli.keys import write_new
@@ -51,10 +51,13 @@ def _group() -> None:
 class NoValueError(RejectError):
     """Standard input does not contain a usable value."""
 
-    remedy = "Đưa giá trị vào đầu vào chuẩn, một dòng UTF-8. / Give the value on standard input, one line in UTF-8."
+    remedy = both(
+        "Đưa giá trị vào đầu vào chuẩn, một dòng UTF-8.",
+        "Give the value on standard input, one line in UTF-8.",
+    )
 
     def __init__(self, fault: str) -> None:
-        super().__init__(f"đầu vào chuẩn / standard input: {fault}")
+        super().__init__(concat(both("đầu vào chuẩn", "standard input"), ": ", fault))
 
 
 def _read_value() -> str:
@@ -64,9 +67,9 @@ def _read_value() -> str:
         raw = as_utf8(sys.stdin.buffer.readline())
         value = unicodedata.normalize("NFC", raw.decode().strip())
     except UnicodeDecodeError:
-        raise NoValueError("không phải UTF-8 / it is not UTF-8") from None
+        raise NoValueError(both("không phải UTF-8", "it is not UTF-8")) from None
     if not value:
-        raise NoValueError("trống / is empty")
+        raise NoValueError(both("trống", "is empty"))
     if "?" in value or has_lost_letters(value):
         raise LostLettersError
     return value

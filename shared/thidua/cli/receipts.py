@@ -11,9 +11,10 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from thidua._language import both
+from thidua._language import both, concat
 from thidua._os_errors import os_reason
 from thidua.cli._help import command_help
+from thidua.cli._terminal import echo
 from thidua.cli.answers import (
     AsJson,
     Exit,
@@ -47,9 +48,9 @@ _ALLOW_LEADING_HYPHEN = {"ignore_unknown_options": True}
 """Parser settings that accept a hash starting with a hyphen (one in 64 do) as an argument."""
 _INCLUSION_CHECKS = ("V01", "V02", "V03", "V06", "V18")
 """The checks that tie a receipt to a signed entry, and that entry to the log's signed checkpoint."""
-_ONLY_SIGNATURE = (
-    "Chỉ kiểm chữ ký, chưa đối chiếu với sổ; muốn đối chiếu, thêm --archive và --policy. / "
-    "Only the signature was checked, not inclusion in the log; add --archive and --policy for that."
+_ONLY_SIGNATURE = both(
+    "Chỉ kiểm chữ ký, chưa đối chiếu với sổ; muốn đối chiếu, thêm --archive và --policy.",
+    "Only the signature was checked, not inclusion in the log; add --archive and --policy for that.",
 )
 
 app = typer.Typer(
@@ -165,7 +166,7 @@ def check(
     valid, and 4 if it is not. A receipt that could not be checked never exits 0.
     """
     if (archive is None) != (policy is None):
-        note("--archive và --policy phải đi cùng nhau / --archive and --policy go together")
+        note(both("--archive và --policy phải đi cùng nhau", "--archive and --policy go together"))
         raise typer.Exit(Exit.USAGE)
     settings = identity(origin=origin, url=url, door_key=door_key)
     if archive is not None and policy is not None:
@@ -176,7 +177,9 @@ def check(
     signed = [(claims.origin, jws) for claims, jws in kept.receipts]
     signed += [(claims.origin, jws) for claims, jws in kept.arrivals]
     if not signed:
-        raise ReceiptFileError(Path(receipt), "không có biên nhận nào / it contains no receipt")
+        raise ReceiptFileError(
+            Path(receipt), both("không có biên nhận nào", "it contains no receipt")
+        )
     for log_name, jws in signed:
         jws.verify(key)
         if expected_origin not in (None, log_name):
@@ -189,7 +192,7 @@ def check(
     show(
         {"valid": True, "checked": "signature", **document},
         [
-            "Chữ ký hợp lệ / the signature is valid",
+            both("Chữ ký hợp lệ", "the signature is valid"),
             *(f"{name}\t{value}" for name, value in document.items()),
             _ONLY_SIGNATURE,
         ],
@@ -237,13 +240,15 @@ def countersign_receipt(
     event, publisher = kept.events.get(event_hash), settings.publisher()
     if not times or event is None or event.kid != publisher.kid:
         note(
-            f"hộp gửi không giữ biên nhận cho sự kiện này của khóa {publisher.kid} / "
-            "the outbox has no receipt for such an event of this key"
+            both(
+                f"hộp gửi không giữ biên nhận cho sự kiện này của khóa {publisher.kid}",
+                "the outbox has no receipt for such an event of this key",
+            )
         )
         raise typer.Exit(Exit.NOT_FOUND)
     rx = min(times)
-    note(f"Xác nhận sự kiện đến lúc / confirming that the event arrived at {rx}")
-    typer.echo(countersign(publisher.origin, event_hash, rx, publisher.key, publisher.kid))
+    note(concat(both("Xác nhận sự kiện đến lúc", "confirming that the event arrived at"), f" {rx}"))
+    echo(countersign(publisher.origin, event_hash, rx, publisher.key, publisher.kid))
 
 
 def _load_door_key(spki: str) -> VerifyingKey:
@@ -260,12 +265,23 @@ def _load_receipts(receipt: str, settings: Identity) -> KeptReceipts:
     if path.exists():
         return read_receipt_files([path])
     if not _HASH.fullmatch(receipt):
-        note(f"không có tệp {path} / no such file, and not an event hash")
+        note(
+            both(
+                f"không có tệp {path}",
+                "no such file, and not an event hash",
+                en_alone=f"{path}: no such file, and not an event hash",
+            )
+        )
         raise typer.Exit(Exit.NOT_FOUND)
     with closing(settings.door()) as door:
         fetched = parse_receipt(door.signed_receipt(receipt))
     if fetched.receipt.hash != receipt:
-        note(f"biên nhận của sự kiện khác / the receipt of another event: {fetched.receipt.hash}")
+        note(
+            concat(
+                both("biên nhận của sự kiện khác", "the receipt of another event"),
+                f": {fetched.receipt.hash}",
+            )
+        )
         raise typer.Exit(Exit.UNPROVEN)
     return KeptReceipts([fetched])
 
@@ -295,16 +311,24 @@ def _check_inclusion(kept: KeptReceipts, archive: Path, policy: Path, *, as_json
     if verdict is Verdict.HOLDS and not is_included:
         verdict = Verdict.NOT_CHECKED
     if is_included:
-        conclusion = f"Đã kiểm chữ ký và đối chiếu với sổ, khớp / signature and inclusion checked, matching: {result.count}"
+        conclusion = concat(
+            both(
+                "Đã kiểm chữ ký và đối chiếu với sổ, khớp",
+                "signature and inclusion checked, matching",
+            ),
+            f": {result.count}",
+        )
     elif result.verdict is Verdict.FAILS:
-        conclusion = "SAI: sổ trái với biên nhận. / The log contradicts the receipts."
+        conclusion = both("SAI: sổ trái với biên nhận.", "The log contradicts the receipts.")
     elif verified.fails:
-        conclusion = (
-            "SAI: kho lưu không đúng; chạy thidua verify. / The archive fails; run thidua verify."
+        conclusion = both(
+            "SAI: kho lưu không đúng; chạy thidua verify.", "The archive fails; run thidua verify."
         )
     else:
         reason = f"{unproven[0].check}: {unproven[0].en}"
-        conclusion = f"CHƯA đối chiếu được với sổ / inclusion could not be checked: {reason}"
+        conclusion = concat(
+            both("CHƯA đối chiếu được với sổ", "inclusion could not be checked"), ": ", reason
+        )
     show(
         {
             "valid": is_included,

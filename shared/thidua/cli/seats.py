@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli import custody
 from thidua.cli.custody import Read, Where, read_log
 from thidua.custody.trustee import TrusteeDesk
@@ -37,12 +37,22 @@ Office = Annotated[
 class NotATrusteeError(RejectError):
     """The election draft names no trustee for this publisher, or more than one."""
 
-    remedy = "Nếu giữ nhiều phần khóa, nêu --office. / If one publisher holds several key shares, pass --office."
+    remedy = both(
+        "Nếu giữ nhiều phần khóa, nêu --office.",
+        "If one publisher holds several key shares, pass --office.",
+    )
 
     def __init__(self, source: str, offices: list[str]) -> None:
         matching = ", ".join(offices) or "–"
         super().__init__(
-            f"{source}: không phải một người giữ khóa của cuộc này / does not identify exactly one trustee of this ballot: {matching}"
+            concat(
+                f"{source}: ",
+                both(
+                    "không phải một người giữ khóa của cuộc này",
+                    "does not identify exactly one trustee of this ballot",
+                ),
+                f": {matching}",
+            )
         )
 
 

@@ -8,8 +8,9 @@ from typing import Annotated
 
 import typer
 
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._help import command_help
+from thidua.cli._terminal import echo, localised
 from thidua.cli.answers import (
     AsJson,
     Exit,
@@ -54,8 +55,8 @@ PAUSE = 3.0
 MIN_FINGERPRINT_LENGTH = 16
 """The minimum number of fingerprint characters to compare by telephone (96 bits)."""
 SHORTEST_PRINT = MIN_FINGERPRINT_LENGTH  # the name in 0.2.0
-STATEMENT = (
-    "Đã hủy phần khóa và mọi bản sao của nó. / The share and every copy of it are destroyed."
+STATEMENT = both(
+    "Đã hủy phần khóa và mọi bản sao của nó.", "The share and every copy of it are destroyed."
 )
 
 app = typer.Typer(
@@ -67,11 +68,17 @@ app = typer.Typer(
 class StillNeededError(RejectError):
     """The key share cannot be destroyed yet, because a ballot that uses it still has to be counted or voided."""
 
-    remedy = "Chỉ hủy sau khi có kết quả hoặc cuộc bỏ phiếu đã hủy. / Destroy it after the result, or once the ballot is void."
+    remedy = both(
+        "Chỉ hủy sau khi có kết quả hoặc cuộc bỏ phiếu đã hủy.",
+        "Destroy it after the result, or once the ballot is void.",
+    )
 
     def __init__(self, ballots: list[str]) -> None:
         super().__init__(
-            f"còn cần phần khóa cho / the share is still needed for: {', '.join(ballots)}"
+            concat(
+                both("còn cần phần khóa cho", "the share is still needed for"),
+                f": {', '.join(ballots)}",
+            )
         )
 
 
@@ -133,7 +140,10 @@ def init(
             step = next_step(seat.keys, seat.place, seat.desk, passphrase, secrets.randbelow)
             seat.note()
             if step.says is None and not step.waits:
-                message = "Đã xong phần khóa. Tiếp theo: thidua trustee confirm / The key share is ready; next: confirm."
+                message = both(
+                    "Đã xong phần khóa. Tiếp theo: thidua trustee confirm",
+                    "The key share is ready; next: confirm.",
+                )
                 show({"owner": seat.place.owner, "done": True}, [message], as_json=as_json)
                 return
             if step.says is not None:
@@ -146,7 +156,10 @@ def init(
                 show(
                     {"owner": seat.place.owner, "done": False, "waits_for": list(step.waits)},
                     [
-                        f"Chờ người giữ khóa số / waiting for trustees: {_format_trustee_numbers(step.waits)}"
+                        concat(
+                            both("Chờ người giữ khóa số", "waiting for trustees"),
+                            f": {_format_trustee_numbers(step.waits)}",
+                        )
                     ],
                     as_json=as_json,
                 )
@@ -196,16 +209,21 @@ def confirm(
         seat.note()
         if not as_json:
             for line in election_words(seat.told, election):
-                typer.echo(line)
+                echo(line)
         heard = fingerprint or typer.prompt(
-            "Mã băm nghe được từ người giữ khóa khác / the fingerprint another trustee reads out",
+            localised(
+                both(
+                    "Mã băm nghe được từ người giữ khóa khác",
+                    "the fingerprint another trustee reads out",
+                )
+            ),
             err=True,
         )
         heard = "".join(heard.split())
         if len(heard) < MIN_FINGERPRINT_LENGTH or not election.fingerprint.startswith(heard):
             raise OtherElectionError(heard, election.fingerprint)
         seat.desk.confirm(election)
-        message = f"Đã xác nhận / confirmed: {election.fingerprint}"
+        message = concat(both("Đã xác nhận", "confirmed"), f": {election.fingerprint}")
         show(
             {"owner": seat.place.owner, "fingerprint": election.fingerprint},
             [message],
@@ -294,7 +312,10 @@ def decrypt(
     options = Where(key_file, kid, source, origin, url, outbox, archive, policy, custody, key_store)
     with seated(options, cycle, ballot, office) as seat:
         if seat.told.result is not None:
-            message = "Kết quả đã mở, không cần thêm phần nào. / The result is decrypted; no share is needed."
+            message = both(
+                "Kết quả đã mở, không cần thêm phần nào.",
+                "The result is decrypted; no share is needed.",
+            )
             show({"owner": seat.place.owner, "needed": False}, [message], as_json=as_json)
             return
         counted = recount(seat.told, seat.keys)
@@ -310,8 +331,12 @@ def decrypt(
         item = publish(client, seat.told.subject, event, seat.event_name("decrypt"))
         digest = hex_hash(counted.tally.sized_text)
         lines = [
-            f"Đã đếm lại {counted.tally.counted} phiếu / ballots counted again",
-            f"Tổng đã mã hóa / encrypted sum\t{digest}",
+            both(
+                f"Đã đếm lại {counted.tally.counted} phiếu",
+                "ballots counted again",
+                en_alone=f"{counted.tally.counted} ballots counted again",
+            ),
+            concat(both("Tổng đã mã hóa", "encrypted sum"), f"\t{digest}"),
         ]
         finish(
             item, lines, as_json=as_json, owner=owner, counted=counted.tally.counted, tally=digest
@@ -359,7 +384,7 @@ def destroy(
     """
     options = Where(key_file, kid, source, origin, url, outbox, archive, policy, custody, key_store)
     if confirm != ballot:
-        note(f"Xác nhận bằng / confirm with: --confirm {ballot}")
+        note(concat(both("Xác nhận bằng", "confirm with"), f": --confirm {ballot}"))
         raise typer.Exit(Exit.USAGE)
     with seated(options, cycle, ballot, office) as seat:
         needed = seat.read.ballots.open_with(seat.keys)

@@ -10,8 +10,9 @@ from typing import Annotated
 
 import typer
 
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._help import command_help
+from thidua.cli._terminal import echo
 from thidua.client.identity import KeyFileError, SettingValueError, read_key
 from thidua.errors import ThiduaError
 from thidua.signing.keys import Algorithm
@@ -50,7 +51,7 @@ Name = Annotated[
 @command_help("In khóa công khai để ghi vào chính sách.")
 def vkey(key_file: KeyFile, name: Name) -> None:
     """Print the public key to put in policy files."""
-    typer.echo(_load_signer(key_file, name).public.vkey)
+    echo(_load_signer(key_file, name).public.vkey)
 
 
 @app.command("run")
@@ -93,12 +94,14 @@ def run(
     home.mkdir(parents=True, exist_ok=True)
     keys = [_parse_log_key(line) for line in log]
     if any(key.kind != LOG for key in keys):
-        raise typer.BadParameter("--log: cần khóa của sổ / a log's key is needed")
+        raise typer.BadParameter(
+            concat("--log: ", both("cần khóa của sổ", "a log's key is needed"))
+        )
     witness = Witness(_load_signer(key_file, name), {key.name: key for key in keys}, home)
     for key in keys:
         witness.seen(key.name)
     server = witness_server(witness, host, port)
-    typer.echo(f"{witness.signer.public.vkey} http://{host}:{server.server_address[1]}")
+    echo(f"{witness.signer.public.vkey} http://{host}:{server.server_address[1]}")
     try:
         server.serve_forever()
     except KeyboardInterrupt:
@@ -127,7 +130,7 @@ def witness_server(witness: Witness, host: str, port: int) -> ThreadingHTTPServe
                         HTTPStatus.INTERNAL_SERVER_ERROR,
                         "the witness cannot use its stored state\n",
                     )
-                    typer.echo(f"{error}", err=True)
+                    echo(error, err=True)
                 else:
                     self._respond(*answer)
 
@@ -149,12 +152,15 @@ def _parse_log_key(line: str) -> NoteKey:
     try:
         return NoteKey.parse(line)
     except ArchiveFaultError:
-        expected = "khóa của sổ như trên giấy / the log's vkey, as on paper"
+        expected = both("khóa của sổ như trên giấy", "the log's vkey, as on paper")
         raise SettingValueError("log", expected, line) from None
 
 
 def _load_signer(key_file: Path, name: str) -> NoteSigner:
     key = read_key(key_file)
     if key.verifying_key.alg is not Algorithm.EDDSA:
-        raise KeyFileError(key_file, f"cần / needed Ed25519, --alg EdDSA; {key.verifying_key.alg}")
+        raise KeyFileError(
+            key_file,
+            concat(both("cần", "needed"), f" Ed25519, --alg EdDSA; {key.verifying_key.alg}"),
+        )
     return NoteSigner(name, key, COSIGNATURE)

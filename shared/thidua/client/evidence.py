@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Annotated, Final, TypeVar
 
 from pydantic import Field, StringConstraints, ValidationError
 
+from thidua._language import both, concat
 from thidua.contracts.base import Code as UnitCode
 from thidua.contracts.base import Name, Sha256, Value
 from thidua.errors import MalformedError, RejectError
@@ -86,10 +87,10 @@ _ERROR_CODES: Final = {
 class EvidenceFileError(RejectError):
     """A file cannot be submitted or saved as evidence."""
 
-    remedy = "Kiểm tra đường dẫn và tệp. / Check the path and the file."
+    remedy = both("Kiểm tra đường dẫn và tệp.", "Check the path and the file.")
 
     def __init__(self, path: Path, fault: str) -> None:
-        super().__init__(f"{path}: {fault}")
+        super().__init__(concat(f"{path}: ", fault))
 
 
 def say(
@@ -171,7 +172,9 @@ def upload_of(path: Path, *, aud: str, unit: str, subject: str, exp: int) -> Upl
     """
     name = unicodedata.normalize("NFC", path.name)
     if name_error := name_fault(name):
-        raise EvidenceFileError(path, f"tên tệp chưa được / expected {name_error}")
+        raise EvidenceFileError(
+            path, concat(both("tên tệp chưa được", "expected"), " ", name_error)
+        )
     try:
         size, sha256 = path.stat().st_size, sha256_of(path)
         return UploadStatement(

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Final
 
 from pydantic import ValidationError
 
+from thidua._language import both, concat
 from thidua.contracts import taken_by
 from thidua.contracts.units import KeyRegisteredV2
 from thidua.errors import MalformedError, RejectError, SignatureError
@@ -32,13 +33,26 @@ _CODE_GROUP_SIZE: Final = 4
 class KeyRequestError(RejectError):
     """The text is not a key registration request, or the request is not valid for this log."""
 
-    remedy = (
-        f"Chép lại cả dòng bắt đầu bằng {MARK} trên phiếu khóa, hoặc dùng tệp do thidua keygen --owner in ra. / "
-        f"Copy the whole line that begins with {MARK} from the key's slip, or use the output of thidua keygen --owner."
+    remedy = both(
+        f"Chép lại cả dòng bắt đầu bằng {MARK} trên phiếu khóa, hoặc dùng tệp do thidua keygen --owner in ra.",
+        f"Copy the whole line that begins with {MARK} from the key's slip, or use the output of thidua keygen --owner.",
     )
 
     def __init__(self, expected: str, given: str) -> None:
-        super().__init__(f"dòng đăng ký khóa: cần / expected {expected}; có / given {given}")
+        super().__init__(
+            concat(
+                both(
+                    "dòng đăng ký khóa: cần",
+                    "expected",
+                    en_alone="the key's registration line: expected",
+                ),
+                " ",
+                expected,
+                "; ",
+                both("có", "given"),
+                f" {given}",
+            )
+        )
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,7 +91,9 @@ class KeyRequest:
         try:
             check_possession(key.proof, VerifyingKey.from_spki(key.spki, key.alg), origin, key.kid)
         except (MalformedError, SignatureError) as error:
-            raise KeyRequestError("khóa tự ký / signed by the key itself", error.given) from None
+            raise KeyRequestError(
+                both("khóa tự ký", "signed by the key itself"), error.given
+            ) from None
         return request
 
     @property

@@ -20,6 +20,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final, Literal
 
 from pydantic import BaseModel, ConfigDict, Field, StringConstraints, ValidationError
 
+from thidua._language import both, concat, join
 from thidua.client.outbox import State
 from thidua.clock import format_instant
 from thidua.contracts import service_of
@@ -89,19 +90,29 @@ class Manifest(BaseModel):
 class EmptyPackageError(RejectError):
     """The outbox has no unsent events to package."""
 
-    remedy = "Không có gì phải gói; chưa ghi tệp nào. / There is nothing to package; no file was written."
+    remedy = both(
+        "Không có gì phải gói; chưa ghi tệp nào.",
+        "There is nothing to package; no file was written.",
+    )
 
     def __init__(self) -> None:
-        super().__init__("hộp gửi không có sự kiện nào chưa gửi / nothing is unsent")
+        super().__init__(both("hộp gửi không có sự kiện nào chưa gửi", "nothing is unsent"))
 
 
 class PackageFaultsError(RejectError):
     """A package is invalid; ``faults`` lists every error found."""
 
-    remedy = "Chưa gửi gì; hãy xin đơn vị gói lại (thidua package make). / Nothing was sent; ask the unit to create the package again."
+    remedy = both(
+        "Chưa gửi gì; hãy xin đơn vị gói lại (thidua package make).",
+        "Nothing was sent; ask the unit to create the package again.",
+    )
 
     def __init__(self, path: Path, faults: list[str]) -> None:
-        super().__init__("\n".join([f"{path}: gói không dùng được / not usable:", *faults]))
+        super().__init__(
+            join(
+                "\n", [concat(f"{path}: ", both("gói không dùng được", "not usable"), ":"), *faults]
+            )
+        )
         self.faults = faults
 
 
@@ -203,7 +214,7 @@ def read_package(path: Path, key: VerifyingKey | None = None) -> Package:
         raise
     except _ZIP_ERRORS as error:
         raise PackageFaultsError(
-            path, [f"không phải tệp zip đọc được / no readable zip: {error}"]
+            path, [concat(both("không phải tệp zip đọc được", "no readable zip"), ": ", error)]
         ) from None
 
 
@@ -226,12 +237,14 @@ class _PackageReader:
         self._check_signature(seal, text, manifest, key)
         listed = [event.file for event in manifest.events]
         self.faults += [
-            f"{_quote_name(name)}: tệp lạ / does not belong here"
+            concat(f"{_quote_name(name)}: ", both("tệp lạ", "does not belong here"))
             for name in infos
             if name not in {*listed, _MANIFEST, _SIGNATURE_FILE}
         ]
         if len(set(listed)) != len(listed):
-            self.faults.append(f"{_MANIFEST}: một tệp ghi hai lần / lists a file twice")
+            self.faults.append(
+                concat(f"{_MANIFEST}: ", both("một tệp ghi hai lần", "lists a file twice"))
+            )
         tokens = [self._read_event(infos, event, manifest) for event in manifest.events]
         self._raise_if_errors()
         return Package(manifest, tuple(tokens), key.spki if key is not None else None)
@@ -240,7 +253,9 @@ class _PackageReader:
         infos: dict[str, zipfile.ZipInfo] = {}
         entries = self.archive.infolist()
         if len(entries) > MOST_EVENTS + 2:
-            self.faults.append(f"{len(entries)} tệp / files; ≤ {MOST_EVENTS + 2}")
+            self.faults.append(
+                concat(f"{len(entries)} ", both("tệp", "files"), f"; ≤ {MOST_EVENTS + 2}")
+            )
             return infos
         for info in entries:
             # zipfile truncates a name at a NUL byte and converts backslashes, so check the original name.
@@ -254,28 +269,37 @@ class _PackageReader:
                 or "\\" in name
             ):
                 self.faults.append(
-                    f"{_quote_name(name)}: đường dẫn ra ngoài gói / its path points outside the package"
+                    concat(
+                        f"{_quote_name(name)}: ",
+                        both("đường dẫn ra ngoài gói", "its path points outside the package"),
+                    )
                 )
             elif stat.S_ISLNK(info.external_attr >> 16):
-                self.faults.append(f"{_quote_name(name)}: liên kết / a link")
+                self.faults.append(concat(f"{_quote_name(name)}: ", both("liên kết", "a link")))
             elif name in infos:
-                self.faults.append(f"{_quote_name(name)}: có hai lần / appears twice")
+                self.faults.append(
+                    concat(f"{_quote_name(name)}: ", both("có hai lần", "appears twice"))
+                )
             elif info.flag_bits & 1:
-                self.faults.append(f"{_quote_name(name)}: có mật khẩu / is encrypted")
+                self.faults.append(
+                    concat(f"{_quote_name(name)}: ", both("có mật khẩu", "is encrypted"))
+                )
             infos[name] = info
         return infos
 
     def _read_file(self, infos: dict[str, zipfile.ZipInfo], name: str, limit: int) -> bytes:
         info = infos.get(name)
         if info is None:
-            self.faults.append(f"{name}: thiếu / is missing")
+            self.faults.append(concat(f"{name}: ", both("thiếu", "is missing")))
             return b""
         limit = min(limit, self.left)
         # Do not trust the size declared in the zip header.
         with self.archive.open(info) as file:
             content = file.read(limit + 1)
         if len(content) > limit:
-            self.faults.append(f"{name}: quá lớn / is too large (> {limit} bytes)")
+            self.faults.append(
+                concat(f"{name}: ", both("quá lớn", "is too large"), f" (> {limit} bytes)")
+            )
             return b""
         self.left -= len(content)
         return content
@@ -300,12 +324,20 @@ class _PackageReader:
                 jws.verify(key)
         except (MalformedError, SignatureError) as error:
             self.faults.append(
-                f"{_SIGNATURE_FILE}: chữ ký không hợp lệ / the signature is invalid: {error}"
+                concat(
+                    f"{_SIGNATURE_FILE}: ",
+                    both("chữ ký không hợp lệ", "the signature is invalid"),
+                    ": ",
+                    error,
+                )
             )
             return
         if jws.kid != manifest.kid or jws.payload != _signature_payload(text):
             self.faults.append(
-                f"{_SIGNATURE_FILE}: niêm phong tệp kê khác / signs a different manifest"
+                concat(
+                    f"{_SIGNATURE_FILE}: ",
+                    both("niêm phong tệp kê khác", "signs a different manifest"),
+                )
             )
 
     def _read_event(
@@ -315,13 +347,17 @@ class _PackageReader:
         if not token:
             return ""
         if sha256(token).hexdigest() != event.sha256:
-            self.faults.append(f"{event.file}: mã băm không khớp / its hash differs")
+            self.faults.append(
+                concat(f"{event.file}: ", both("mã băm không khớp", "its hash differs"))
+            )
             return ""
         try:
             jws = parse_jws(token)
             envelope = Envelope.model_validate_json(jws.payload)
         except (MalformedError, ValidationError):
-            self.faults.append(f"{event.file}: không phải sự kiện đã ký / no signed event")
+            self.faults.append(
+                concat(f"{event.file}: ", both("không phải sự kiện đã ký", "no signed event"))
+            )
             return ""
         actual = (jws.kid, jws.hash, envelope.aud, envelope.source, envelope.id, envelope.type)
         expected = (
@@ -333,9 +369,15 @@ class _PackageReader:
             event.type,
         )
         if actual != expected:
-            self.faults.append(f"{event.file}: khác tệp kê / does not match the manifest")
+            self.faults.append(
+                concat(f"{event.file}: ", both("khác tệp kê", "does not match the manifest"))
+            )
         if service_of(envelope.type) is None:
-            self.faults.append(f"{event.file}: không có loại này / no such type: {event.type}")
+            self.faults.append(
+                concat(
+                    f"{event.file}: ", both("không có loại này", "no such type"), f": {event.type}"
+                )
+            )
         return token.decode("ascii")
 
     def _raise_if_errors(self) -> None:

@@ -17,6 +17,7 @@ from typing import Annotated, Final, Literal
 
 from pydantic import AfterValidator, Field, StringConstraints, ValidationError
 
+from thidua._language import both, concat
 from thidua.contracts.base import (
     Code,
     Commitment,
@@ -152,7 +153,11 @@ class DisclosureError(RejectError):
 
     def __init__(self, path: str, fault: str) -> None:
         super().__init__(
-            f"tệp không phải bản cung cấp dữ liệu cá nhân / invalid disclosure at {path or '/'}: {fault}"
+            concat(
+                both("tệp không phải bản cung cấp dữ liệu cá nhân", "invalid disclosure"),
+                f" at {path or '/'}: ",
+                fault,
+            )
         )
         self.path = path
         self.fault = fault

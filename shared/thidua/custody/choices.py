@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final, Literal, TypeAlias
 
+from thidua._language import both, concat
 from thidua.errors import RejectError
 from thidua.voting.canonical import parse, string
 
@@ -16,9 +17,9 @@ if TYPE_CHECKING:
 
 Mark: TypeAlias = Literal["yes", "no", "none"]
 WORDS: Final[dict[Mark, str]] = {
-    "yes": "đồng ý / yes",
-    "no": "không đồng ý / no",
-    "none": "không có ý kiến / none",
+    "yes": both("đồng ý", "yes"),
+    "no": both("không đồng ý", "no"),
+    "none": both("không có ý kiến", "none"),
 }
 _ANSWERS_PER_NOMINEE: Final = 2
 """The number of answers per nominee (agree and disagree) in the ballot form ``each``."""
@@ -27,11 +28,15 @@ _ANSWERS_PER_NOMINEE: Final = 2
 class MarksError(RejectError):
     """The voter's marks do not form a valid vote; the message does not reveal them."""
 
-    remedy = "Chưa lập phiếu nào; hãy chọn lại. / No ballot was made; choose again."
+    remedy = both("Chưa lập phiếu nào; hãy chọn lại.", "No ballot was made; choose again.")
 
     def __init__(self, expected: str) -> None:
         super().__init__(
-            f"lựa chọn không hợp lệ: cần / the choice is not valid: expected {expected}"
+            concat(
+                both("lựa chọn không hợp lệ: cần", "the choice is not valid: expected"),
+                " ",
+                expected,
+            )
         )
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final, NamedTuple, TypeVar
 
+from thidua._language import both, concat
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.deciding.log_index import service_source
@@ -36,11 +37,21 @@ class Vote(NamedTuple):
 class NoSecretBallotError(RejectError):
     """The log that was read has no secret ballot of that name in the cycle."""
 
-    remedy = "Kiểm tra tên, hoặc lấy bản kho lưu mới hơn. / Check the name, or get a newer copy of the archive."
+    remedy = both(
+        "Kiểm tra tên, hoặc lấy bản kho lưu mới hơn.",
+        "Check the name, or get a newer copy of the archive.",
+    )
 
     def __init__(self, subject: str, ballot: str) -> None:
         super().__init__(
-            f"{subject}: không có cuộc bỏ phiếu kín {ballot} / there is no secret ballot with this name"
+            concat(
+                f"{subject}: ",
+                both(
+                    f"không có cuộc bỏ phiếu kín {ballot}",
+                    "there is no secret ballot with this name",
+                    en_alone=f"there is no secret ballot {ballot}",
+                ),
+            )
         )
 
 

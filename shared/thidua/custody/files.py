@@ -7,6 +7,7 @@ import tempfile
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from thidua._language import both, concat
 from thidua.errors import RejectError, RetryError
 from thidua.operating_system import sync_folder
 
@@ -21,16 +22,25 @@ class PrivateFileError(RetryError):
     """A private file cannot be written or read, for example because of a full disk, missing permission or an I/O error."""
 
     def __init__(self, path: Path, reason: str) -> None:
-        super().__init__(f"{path}: không ghi hoặc đọc được / cannot be written or read: {reason}")
+        super().__init__(
+            concat(
+                f"{path}: ",
+                both("không ghi hoặc đọc được", "cannot be written or read"),
+                ": ",
+                reason,
+            )
+        )
 
 
 class FileMissingError(RejectError):
     """A file that was written earlier no longer exists."""
 
-    remedy = "Khôi phục cả thư mục từ bản sao lưu. / Restore the whole folder from its backup."
+    remedy = both(
+        "Khôi phục cả thư mục từ bản sao lưu.", "Restore the whole folder from its backup."
+    )
 
     def __init__(self, path: Path) -> None:
-        super().__init__(f"{path}: không còn tệp này / the file is gone")
+        super().__init__(concat(f"{path}: ", both("không còn tệp này", "the file is gone")))
         self.path = path
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final
 
+from thidua._language import both
 from thidua.contracts import secret_ballots as s
 from thidua.errors import StopError
 from thidua.voting.canonical import hex_hash
@@ -30,14 +31,17 @@ _PUBLIC_TEXT_NAMES: Final = ("certificate", "coefexps")
 class OtherKeysError(StopError):
     """The log has a message in this trustee's name that this machine did not create; the signing key may be compromised."""
 
-    remedy = (
-        "Khóa ký có thể đã lộ, hoặc khóa được tạo ở máy khác. Báo chủ trì; hủy cuộc bầu và làm lại. / "
-        "The signing key may be compromised, or the keys were generated on another machine. Have the ballot voided."
+    remedy = both(
+        "Khóa ký có thể đã lộ, hoặc khóa được tạo ở máy khác. Báo chủ trì; hủy cuộc bầu và làm lại.",
+        "The signing key may be compromised, or the keys were generated on another machine. Have the ballot voided.",
     )
 
     def __init__(self, owner: int, what: str) -> None:
         super().__init__(
-            f"người giữ khóa {owner}: sổ ghi {what} khác với máy này / the log has a different {what} from this trustee"
+            both(
+                f"người giữ khóa {owner}: sổ ghi {what} khác với máy này",
+                f"the log has a different {what} from this trustee",
+            )
         )
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Final
 
+from thidua._language import both, concat
 from thidua.errors import RejectError
 
 if TYPE_CHECKING:
@@ -22,28 +23,35 @@ _MIN_SECURE_PRIORITY: Final = 1
 class NoKeyStoreError(RejectError):
     """The system key store is missing, locked or insecure."""
 
-    remedy = (
-        "Cài thidua[keystore] và mở khóa kho khóa (đăng nhập màn hình); trên máy chủ không có kho khóa, dùng "
-        "--passphrase-file. / Install thidua[keystore] and unlock the store (log in at the screen); on a machine "
-        "without one use --passphrase-file."
+    remedy = both(
+        "Cài thidua[keystore] và mở khóa kho khóa (đăng nhập màn hình); trên máy chủ không có kho khóa, dùng --passphrase-file.",
+        "Install thidua[keystore] and unlock the store (log in at the screen); on a machine without one use --passphrase-file.",
     )
 
     def __init__(self, reason: str) -> None:
         super().__init__(
-            f"không dùng được kho khóa của máy / the machine's key store cannot be used: {reason}"
+            concat(
+                both("không dùng được kho khóa của máy", "the machine's key store cannot be used"),
+                ": ",
+                reason,
+            )
         )
 
 
 class NotInKeyStoreError(RejectError):
     """The system key store has no passphrase for the secrets in this folder."""
 
-    remedy = (
-        "Đã tạo bằng câu mật khẩu, hoặc ở máy hay tài khoản khác: dùng --key-store none, hoặc bản giấy. / "
-        "It was made with a passphrase, or on another machine or account: use --key-store none, or the paper copy."
+    remedy = both(
+        "Đã tạo bằng câu mật khẩu, hoặc ở máy hay tài khoản khác: dùng --key-store none, hoặc bản giấy.",
+        "It was made with a passphrase, or on another machine or account: use --key-store none, or the paper copy.",
     )
 
     def __init__(self, name: str) -> None:
-        super().__init__(f"{name}: không có trong kho khóa / is not in the machine's key store")
+        super().__init__(
+            concat(
+                f"{name}: ", both("không có trong kho khóa", "is not in the machine's key store")
+            )
+        )
 
 
 def passphrase_in_store(name: str, draw: Callable[[int], bytes], *, new: bool) -> str:
@@ -63,7 +71,9 @@ def passphrase_in_store(name: str, draw: Callable[[int], bytes], *, new: bool) -
         generated = draw(_PASSPHRASE_BYTES).hex()
         store.set_password(SERVICE, name, generated)
         if store.get_password(SERVICE, name) != generated:
-            raise NoKeyStoreError("nó không giữ những gì được giao / it does not save its entries")
+            raise NoKeyStoreError(
+                both("nó không giữ những gì được giao", "it does not save its entries")
+            )
         return generated
 
 
@@ -89,8 +99,12 @@ def _secure_backend() -> KeyringBackend:
     try:
         import keyring  # noqa: PLC0415 - part of thidua[keystore]
     except ImportError:
-        raise NoKeyStoreError("chưa cài / not installed: thidua[keystore]") from None
+        raise NoKeyStoreError(
+            concat(both("chưa cài", "not installed"), ": thidua[keystore]")
+        ) from None
     store = keyring.get_keyring()
     if store.priority < _MIN_SECURE_PRIORITY:
-        raise NoKeyStoreError(f"máy không có kho khóa an toàn / no secure key store: {store.name}")
+        raise NoKeyStoreError(
+            concat(both("máy không có kho khóa an toàn", "no secure key store"), f": {store.name}")
+        )
     return store

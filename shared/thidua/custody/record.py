@@ -9,6 +9,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from thidua._language import both, concat
 from thidua.errors import RejectError, StopError
 
 if TYPE_CHECKING:
@@ -126,46 +127,70 @@ class Record:
 class NewerRecordError(StopError):
     """The journal has an unknown entry, written by a newer version of the program."""
 
-    remedy = "Dùng bản thidua mới hơn, chính bản đã ghi nhật ký này. / Use the newer version of thidua that wrote the journal."
+    remedy = both(
+        "Dùng bản thidua mới hơn, chính bản đã ghi nhật ký này.",
+        "Use the newer version of thidua that wrote the journal.",
+    )
 
     def __init__(self, op: str) -> None:
-        super().__init__(f"nhật ký có dòng lạ / the journal has an unknown line: {op[:40]}")
+        super().__init__(
+            concat(both("nhật ký có dòng lạ", "the journal has an unknown line"), f": {op[:40]}")
+        )
 
 
 class ShareDestroyedError(RejectError):
     """The trustee's key share was destroyed and can no longer decrypt anything."""
 
-    remedy = "Những người giữ khóa còn lại của nhóm mở kết quả. / The other trustees of the group can still decrypt the tally."
+    remedy = both(
+        "Những người giữ khóa còn lại của nhóm mở kết quả.",
+        "The other trustees of the group can still decrypt the tally.",
+    )
 
     def __init__(self, uuid: str) -> None:
         super().__init__(
-            f"{uuid}: phần khóa đã hủy, không dùng lại được / the share was destroyed and is gone"
+            concat(
+                f"{uuid}: ",
+                both(
+                    "phần khóa đã hủy, không dùng lại được", "the share was destroyed and is gone"
+                ),
+            )
         )
 
 
 class NotConfirmedError(RejectError):
     """The trustee did not confirm the election on this machine before voting started."""
 
-    remedy = "Đối chiếu mã băm với các người giữ khóa khác rồi chạy: thidua trustee confirm / Compare the fingerprint with the other trustees, then confirm it."
+    remedy = both(
+        "Đối chiếu mã băm với các người giữ khóa khác rồi chạy: thidua trustee confirm",
+        "Compare the fingerprint with the other trustees, then confirm it.",
+    )
 
     def __init__(self, uuid: str) -> None:
         super().__init__(
-            f"{uuid}: chưa xác nhận cuộc bầu này / this election was never confirmed here"
+            concat(
+                f"{uuid}: ",
+                both("chưa xác nhận cuộc bầu này", "this election was never confirmed here"),
+            )
         )
 
 
 class OtherElectionError(StopError):
     """The election in the log differs from the one that was confirmed."""
 
-    remedy = (
-        "KHÔNG giải mã. Gọi điện cho các người giữ khóa khác và so mã băm. / "
-        "Nothing was decrypted. Compare the fingerprint with the other trustees by telephone."
+    remedy = both(
+        "KHÔNG giải mã. Gọi điện cho các người giữ khóa khác và so mã băm.",
+        "Nothing was decrypted. Compare the fingerprint with the other trustees by telephone.",
     )
 
     def __init__(self, confirmed: str, given: str) -> None:
         super().__init__(
-            f"mã băm cuộc bầu khác với mã băm đã xác nhận / the fingerprint differs from the confirmed one: "
-            f"{confirmed} → {given}"
+            concat(
+                both(
+                    "mã băm cuộc bầu khác với mã băm đã xác nhận",
+                    "the fingerprint differs from the confirmed one",
+                ),
+                f": {confirmed} → {given}",
+            )
         )
         self.confirmed = confirmed
         self.given = given
@@ -174,15 +199,20 @@ class OtherElectionError(StopError):
 class SecondTallyError(RejectError):
     """A different tally of this election was already decrypted, and a second one would reveal individual votes."""
 
-    remedy = (
-        "Hai tổng khác nhau của một cuộc bầu làm lộ phiếu. Báo ngay cho các người giữ khóa khác. / "
-        "Decrypting two tallies of one election reveals individual votes. Notify the other trustees immediately."
+    remedy = both(
+        "Hai tổng khác nhau của một cuộc bầu làm lộ phiếu. Báo ngay cho các người giữ khóa khác.",
+        "Decrypting two tallies of one election reveals individual votes. Notify the other trustees immediately.",
     )
 
     def __init__(self, uuid: str, first: str, second: str) -> None:
         super().__init__(
-            f"{uuid}: đã giải mã tổng phiếu {first[:16]}…, từ chối tổng khác {second[:16]}… / "
-            "one tally was decrypted before; a second one is refused"
+            concat(
+                f"{uuid}: ",
+                both(
+                    f"đã giải mã tổng phiếu {first[:16]}…, từ chối tổng khác {second[:16]}…",
+                    "one tally was decrypted before; a second one is refused",
+                ),
+            )
         )
         self.first = first
         self.second = second
@@ -191,13 +221,15 @@ class SecondTallyError(RejectError):
 class OtherHistoryError(StopError):
     """The log is not a continuation of the log that this trustee verified earlier."""
 
-    remedy = (
-        "Bản cũ hơn thì lấy bản mới. Nếu không, giữ cả hai: hai mã xác nhận này cùng nhau là bằng chứng. / "
-        "If this copy is older, get a newer one. Otherwise keep both: their signed checkpoints prove the conflict."
+    remedy = both(
+        "Bản cũ hơn thì lấy bản mới. Nếu không, giữ cả hai: hai mã xác nhận này cùng nhau là bằng chứng.",
+        "If this copy is older, get a newer one. Otherwise keep both: their signed checkpoints prove the conflict.",
     )
 
     def __init__(self, seen: Seen, size: int) -> None:
         super().__init__(
-            f"sổ {size} mục không nối tiếp sổ {seen.size} mục đã thấy / "
-            f"a log of {size} entries does not continue the one of {seen.size} seen before"
+            both(
+                f"sổ {size} mục không nối tiếp sổ {seen.size} mục đã thấy",
+                f"a log of {size} entries does not continue the one of {seen.size} seen before",
+            )
         )

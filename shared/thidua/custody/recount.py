@@ -11,6 +11,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from thidua._language import both, concat
 from thidua.errors import RejectError, RetryError
 from thidua.refusals.fact_phrases import Shape
 from thidua.voting.archive import roll_text
@@ -40,19 +41,25 @@ if TYPE_CHECKING:
 class NotYetError(RetryError):
     """The election has not yet reached the required stage in the log that was read."""
 
-    remedy = "Chưa có gì thay đổi; chạy lại sau, với bản kho lưu mới hơn. / Nothing was done; run it again later."
+    remedy = both(
+        "Chưa có gì thay đổi; chạy lại sau, với bản kho lưu mới hơn.",
+        "Nothing was done; run it again later.",
+    )
 
     def __init__(self, vi: str, en: str) -> None:
-        super().__init__(f"chưa đến lúc: {vi} / not yet: {en}")
+        super().__init__(both(f"chưa đến lúc: {vi}", f"not yet: {en}"))
 
 
 class VoidedError(RejectError):
     """The election was voided, so its votes stay encrypted."""
 
-    remedy = "Phiếu giữ nguyên niêm; bỏ phiếu lại bằng khóa mới. / The votes stay encrypted; hold the ballot again with new keys."
+    remedy = both(
+        "Phiếu giữ nguyên niêm; bỏ phiếu lại bằng khóa mới.",
+        "The votes stay encrypted; hold the ballot again with new keys.",
+    )
 
     def __init__(self, reason: str) -> None:
-        super().__init__(f"cuộc bỏ phiếu đã hủy / the ballot is void: {reason}")
+        super().__init__(concat(both("cuộc bỏ phiếu đã hủy", "the ballot is void"), ": ", reason))
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,6 +12,7 @@ from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
 from cryptography.hazmat.primitives.kdf.argon2 import Argon2id
 from cryptography.hazmat.primitives.kdf.scrypt import Scrypt
 
+from thidua._language import both, concat
 from thidua.errors import MalformedError, RejectError
 from thidua.signing.base64url import decode_base64url, encode_base64url
 from thidua.signing.strict_json import parse_payload
@@ -42,35 +43,51 @@ _FILE_FIELDS: Final = (
 class WrongPassphraseError(RejectError):
     """The passphrase is wrong or the encrypted file was modified; the two cases cannot be distinguished."""
 
-    remedy = (
-        "Gõ lại câu mật khẩu; không ai lấy lại được nó. Nếu đã mất, dùng bản giấy trong phong bì niêm. / "
-        "Type it again; nobody can recover it. If it is lost, use the sealed paper copy."
+    remedy = both(
+        "Gõ lại câu mật khẩu; không ai lấy lại được nó. Nếu đã mất, dùng bản giấy trong phong bì niêm.",
+        "Type it again; nobody can recover it. If it is lost, use the sealed paper copy.",
     )
 
     def __init__(self, what: str) -> None:
         super().__init__(
-            f"{what}: sai câu mật khẩu, hoặc tệp đã bị sửa / wrong passphrase, or the file was changed"
+            concat(
+                what,
+                ": ",
+                both(
+                    "sai câu mật khẩu, hoặc tệp đã bị sửa",
+                    "wrong passphrase, or the file was changed",
+                ),
+            )
         )
 
 
 class ShortPassphraseError(RejectError):
     """A new passphrase is too short to protect a secret for years."""
 
-    remedy = "Nên dùng bốn từ trở lên, không phải tên hay ngày sinh. / Use at least four words, and avoid names and birthdays."
+    remedy = both(
+        "Nên dùng bốn từ trở lên, không phải tên hay ngày sinh.",
+        "Use at least four words, and avoid names and birthdays.",
+    )
 
     def __init__(self) -> None:
         super().__init__(
-            f"câu mật khẩu phải có ít nhất {SHORTEST} ký tự / a passphrase must have at least {SHORTEST} characters"
+            both(
+                f"câu mật khẩu phải có ít nhất {SHORTEST} ký tự",
+                f"a passphrase must have at least {SHORTEST} characters",
+            )
         )
 
 
 class SealedFormError(RejectError):
     """The data is not an encrypted secret of the expected kind."""
 
-    remedy = "Tệp này không do lệnh thidua tạo ra, hoặc đã hỏng. / The file is damaged or was not created by thidua."
+    remedy = both(
+        "Tệp này không do lệnh thidua tạo ra, hoặc đã hỏng.",
+        "The file is damaged or was not created by thidua.",
+    )
 
     def __init__(self, path: str, expected: str) -> None:
-        super().__init__(f"{path}: cần / expected {expected}")
+        super().__init__(concat(f"{path}: ", both("cần", "expected"), " ", expected))
         self.path = path
 
 
@@ -165,7 +182,7 @@ def unseal(raw: bytes, passphrase: str, what: str) -> bytes:
         raise WrongPassphraseError(what) from None
     except UnsupportedAlgorithm:
         raise SealedFormError(
-            "kdf", "máy có Argon2id (OpenSSL từ 3.2) / a machine with Argon2id"
+            "kdf", both("máy có Argon2id (OpenSSL từ 3.2)", "a machine with Argon2id")
         ) from None
 
 

@@ -12,6 +12,7 @@ import json
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, Final
 
+from thidua._language import both, concat
 from thidua.custody.files import FileMissingError
 from thidua.custody.record import OtherElectionError, OtherHistoryError, Record, Seen
 from thidua.custody.sealing import STRONG, Cost
@@ -39,20 +40,28 @@ SHARE: Final = "share.sealed"
 class NoTrusteeError(RejectError):
     """No trustee key has been generated in this folder."""
 
-    remedy = "Chạy trước: thidua trustee init / Generate the key first with thidua trustee init."
+    remedy = both(
+        "Chạy trước: thidua trustee init", "Generate the key first with thidua trustee init."
+    )
 
     def __init__(self, folder: Path) -> None:
-        super().__init__(f"{folder}: chưa có khóa nào / no key was made here")
+        super().__init__(concat(f"{folder}: ", both("chưa có khóa nào", "no key was made here")))
 
 
 class TrusteeTakenError(RejectError):
     """The folder already holds the keys of another election or trustee position."""
 
-    remedy = "Mỗi cuộc bầu một khóa mới, một thư mục riêng. / Generate new keys in a separate folder for each election."
+    remedy = both(
+        "Mỗi cuộc bầu một khóa mới, một thư mục riêng.",
+        "Generate new keys in a separate folder for each election.",
+    )
 
     def __init__(self, folder: Path, uuid: str) -> None:
         super().__init__(
-            f"{folder}: đã dùng cho {uuid} / already holds the keys of another election or seat"
+            concat(
+                f"{folder}: ",
+                both(f"đã dùng cho {uuid}", "already holds the keys of another election or seat"),
+            )
         )
 
 

@@ -12,6 +12,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, Final, Literal, TypeAlias
 
+from thidua._language import both, concat
 from thidua.custody.files import FileMissingError
 from thidua.custody.record import NewerRecordError, OtherElectionError
 from thidua.custody.sealing import STRONG, Cost
@@ -39,54 +40,79 @@ Fate: TypeAlias = Literal["open", "opened", "cast"]
 class NoCredentialError(RejectError):
     """No voting credential has been generated in this folder."""
 
-    remedy = "Chạy trước, khi chưa mở bỏ phiếu: thidua ballot credential / Run thidua ballot credential before the ballot opens."
+    remedy = both(
+        "Chạy trước, khi chưa mở bỏ phiếu: thidua ballot credential",
+        "Run thidua ballot credential before the ballot opens.",
+    )
 
     def __init__(self, folder: Path) -> None:
-        super().__init__(f"{folder}: chưa có mã bỏ phiếu / no credential was made here")
+        super().__init__(
+            concat(f"{folder}: ", both("chưa có mã bỏ phiếu", "no credential was made here"))
+        )
 
 
 class NothingPreparedError(RejectError):
     """There is no prepared vote to cast or challenge."""
 
-    remedy = "Lập phiếu: thidua ballot cast --prepare / Prepare a ballot first with thidua ballot cast --prepare."
+    remedy = both(
+        "Lập phiếu: thidua ballot cast --prepare",
+        "Prepare a ballot first with thidua ballot cast --prepare.",
+    )
 
     def __init__(self) -> None:
-        super().__init__("không có phiếu nào chờ quyết định / there is no prepared ballot")
+        super().__init__(both("không có phiếu nào chờ quyết định", "there is no prepared ballot"))
 
 
 class BallotOpenedError(RejectError):
     """The prepared vote cannot be cast, because its randomness was revealed and would let others read it."""
 
-    remedy = "Lập phiếu mới: thidua ballot cast / Prepare a new ballot."
+    remedy = both("Lập phiếu mới: thidua ballot cast", "Prepare a new ballot.")
 
     def __init__(self, tracker: str) -> None:
         super().__init__(
-            f"{tracker}: phiếu này đã mở để kiểm tra, không bao giờ được gửi / this ballot was opened for checking and cannot be cast"
+            concat(
+                f"{tracker}: ",
+                both(
+                    "phiếu này đã mở để kiểm tra, không bao giờ được gửi",
+                    "this ballot was opened for checking and cannot be cast",
+                ),
+            )
         )
 
 
 class BallotCastError(RejectError):
     """The vote was already cast or is being sent, so its randomness cannot be revealed."""
 
-    remedy = "Muốn kiểm tra máy, lập một phiếu khác. / To test the client, prepare another ballot."
+    remedy = both(
+        "Muốn kiểm tra máy, lập một phiếu khác.", "To test the client, prepare another ballot."
+    )
 
     def __init__(self, tracker: str) -> None:
         super().__init__(
-            f"{tracker}: phiếu này đã gửi, không mở ra được / this ballot was cast and cannot be opened"
+            concat(
+                f"{tracker}: ",
+                both(
+                    "phiếu này đã gửi, không mở ra được",
+                    "this ballot was cast and cannot be opened",
+                ),
+            )
         )
 
 
 class OtherCredentialError(RejectError):
     """This folder's credential is not on the voter roll, so votes prepared here would be refused."""
 
-    remedy = (
-        "Mã được tạo ở máy khác, đăng ký sau khi mở, hoặc có người dùng khóa ký của đơn vị. / "
-        "It was made on another machine or registered too late, or somebody else uses the unit's signing key."
+    remedy = both(
+        "Mã được tạo ở máy khác, đăng ký sau khi mở, hoặc có người dùng khóa ký của đơn vị.",
+        "It was made on another machine or registered too late, or somebody else uses the unit's signing key.",
     )
 
     def __init__(self) -> None:
         super().__init__(
-            "danh sách cử tri không có mã bỏ phiếu của máy này / this machine's credential is not on the voter roll"
+            both(
+                "danh sách cử tri không có mã bỏ phiếu của máy này",
+                "this machine's credential is not on the voter roll",
+            )
         )
 
 

@@ -11,6 +11,7 @@ import json
 import uuid
 from typing import TYPE_CHECKING, Final, Protocol
 
+from thidua._language import both, concat
 from thidua.clock import format_ms
 from thidua.deciding.log_index import service_source
 from thidua.errors import StopError
@@ -43,8 +44,13 @@ class OwnIdUsedError(StopError):
 
     def __init__(self, kind: str, subject: str, cause: str) -> None:
         super().__init__(
-            f"{subject}: {kind} đã được ghi từ cùng nguyên nhân {cause}; bộ quy tắc xét có lỗi / "
-            "was already recorded for the same cause; this is a bug in the judge"
+            concat(
+                f"{subject}: {kind} ",
+                both(
+                    f"đã được ghi từ cùng nguyên nhân {cause}; bộ quy tắc xét có lỗi",
+                    "was already recorded for the same cause; this is a bug in the judge",
+                ),
+            )
         )
 
 

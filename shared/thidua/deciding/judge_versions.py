@@ -10,518 +10,511 @@ version in force at its position.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import TYPE_CHECKING, Final
 
-from thidua._language import both
+from thidua._language import Bilingual, both
 from thidua.errors import StopError
 
 if TYPE_CHECKING:
     from thidua.deciding.registry import Registry
 
 
-class Change(NamedTuple):
-    """A description, in Vietnamese and English, of one change between two consecutive versions of the decision rules."""
-
-    vi: str
-    en: str
-
-
-CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
+CHANGES: Final[Mapping[int, tuple[Bilingual, ...]]] = {
     1: (),
     2: (
-        Change(
+        Bilingual(
             "Lịch nghỉ nêu cả ngày làm bù vào cuối tuần.",
             "A calendar also names the weekend days that are worked instead.",
         ),
-        Change(
+        Bilingual(
             "Rút báo cáo gửi lần sau thì báo cáo gửi trước đó lại có hiệu lực.",
             "When a later report is withdrawn, the report that it replaced becomes current again.",
         ),
-        Change(
+        Bilingual(
             "Điều kiện xét của mỗi danh hiệu được ghi thành một sự kiện riêng, nên cụm lớn nhất cũng xét được.",
             "Eligibility is determined in one event for each title, so that the largest clusters can be judged.",
         ),
-        Change(
+        Bilingual(
             "Đơn vị bằng phiếu và đồng hạng tranh vị trí cuối thì chưa được chọn, chờ hội nghị quyết định; "
             "phiên bản 1 chọn đơn vị có mã đứng trước.",
             "Units of equal votes and rank for the last places wait for the conference; "
             "version 1 takes the first by code.",
         ),
-        Change(
+        Bilingual(
             "Cụm trưởng vắng thì Cụm phó chủ trì tiếp hội nghị đang họp; Cụm trưởng trở lại thì chủ trì lại.",
             "When the chair is absent the deputy takes over a conference in progress; the chair takes it back on return.",
         ),
-        Change(
+        Bilingual(
             "Khi đơn vị giữ vai trò Cụm trưởng, Cụm phó đã sáp nhập hoặc rời cụm, đơn vị tiếp nhận hoặc đơn vị được cơ "
             "quan chủ trì giao sẽ điều hành tiếp.",
             "Once the units of chair and deputy have merged or left, their successor or a unit named by the authority takes over.",
         ),
-        Change(
+        Bilingual(
             "Đơn vị tiếp nhận gửi hồ sơ và nhận kết quả của đơn vị đã sáp nhập.",
             "The successor of a merged unit submits its dossier and is notified of the result.",
         ),
-        Change(
+        Bilingual(
             "Đơn vị đã rời cụm vẫn gửi được hồ sơ cho danh hiệu mà cụm đã đề nghị.",
             "A unit that has left the cluster still sends the dossier for the title it was proposed for.",
         ),
-        Change(
+        Bilingual(
             "Vòng bỏ phiếu tiếp theo không tính đơn vị không còn được bầu hoặc không còn được xét.",
             "A further round of voting excludes units that can no longer be chosen.",
         ),
-        Change(
+        Bilingual(
             "Đơn vị bằng phiếu và đồng hạng có cùng thứ tự trong danh sách đề nghị.",
             "Units of equal votes and rank share their place in the order of the proposals.",
         ),
-        Change(
+        Bilingual(
             "Đơn vị đã ký giao ước được xét danh hiệu dù đơn vị khác chưa ký; đến ngày cuối, giao ước được gửi với các chữ ký đã có.",
             "A unit that signed the pledge is eligible even if others have not; on the last day it can be sent with the signatures so far.",
         ),
-        Change(
+        Bilingual(
             "Đơn vị không gửi bảng tự chấm điểm đến hết đợt kiểm tra chéo thì không được xếp hạng, và các đơn vị khác không phải chờ.",
             "A unit that sent no score sheet by the end of the cross-check is not ranked and does not delay the others.",
         ),
-        Change(
+        Bilingual(
             "Người thay chủ trì không hủy cuộc bỏ phiếu do đơn vị khác mở khi đã đủ số phiếu.",
             "An officer who takes over may not void a ballot that another unit opened once the votes are in.",
         ),
-        Change(
+        Bilingual(
             "Thời hạn tính theo ngày làm việc chưa hết khi chưa công bố lịch nghỉ của năm đó.",
             "A limit in working days does not expire until the holidays of its year are published.",
         ),
-        Change(
+        Bilingual(
             "Số liệu báo cáo và chỉ tiêu giao ước có đến 15 chữ số.",
             "Figures of reports and targets have up to 15 digits.",
         ),
-        Change(
+        Bilingual(
             "Quy chế không ghi được hai Cụm trưởng hoặc hai Cụm phó.",
             "A rulebook cannot provide for a second chair or deputy.",
         ),
-        Change(
+        Bilingual(
             "Ngày ghi trong sự kiện phải thuộc năm thi đua hoặc năm liền trước; kết quả chỉ tiêu không thay kết quả mới hơn.",
             "Dates in a cycle's events cannot be earlier than the previous year; a target result cannot replace a newer one.",
         ),
-        Change(
+        Bilingual(
             "Sau khi xếp hạng vẫn sửa được quy định của năm ở những phần mà bảng xếp hạng không dựa vào.",
             "After the ranking, the parts of the year's regulation that it does not depend on may still be amended.",
         ),
-        Change(
+        Bilingual(
             "Khi bằng điểm, báo cáo gửi cùng ngày được coi là như nhau, không xét giờ phút.",
             "In a tie of points, reports submitted on the same day are equal, regardless of the time.",
         ),
-        Change(
+        Bilingual(
             "Sau khi đồng hồ máy chủ chạy sai nhiều ngày, cơ quan lập sổ báo giờ đúng và sự kiện lại được tính đúng giờ đến.",
             "After the server's clock was days ahead, the authority that initialised the log publishes the correct time, "
             "and arrival times follow it again.",
         ),
-        Change(
+        Bilingual(
             "Thông báo từ chối vì không đúng vai trò nêu đơn vị đang giữ vai trò đó.",
             "A refusal for a missing role names the unit that has that role.",
         ),
-        Change(
+        Bilingual(
             "Cơ quan chủ trì cũng lưu được tài liệu của mình trong kho, ví dụ quyết định.",
             "The authority keeps files of its own, such as its decisions, in the evidence store.",
         ),
-        Change(
+        Bilingual(
             "Cơ quan chủ trì quy định thành phần hồ sơ của mỗi năm.",
             "The authority specifies the documents required in each year's dossiers.",
         ),
-        Change(
+        Bilingual(
             "Đơn vị đã có khóa tự đăng ký khóa cho từng người của mình, để ký hoặc chỉ để soạn.",
             "A key owner can register further keys for its staff, for signing or only for preparing drafts.",
         ),
-        Change(
+        Bilingual(
             "Đơn vị hoặc cơ quan chủ trì ghi tiêu đề văn bản của đơn vị.",
             "A unit's letterhead can be set by the unit or the authority.",
         ),
-        Change(
+        Bilingual(
             "Bản đã ký của đăng ký, báo cáo, bảng điểm, kiểm tra chéo và xếp hạng được gắn với sự kiện của văn bản.",
             "Signed copies of registrations, reports, scores, cross-checks and rankings can be attached to their events.",
         ),
-        Change(
+        Bilingual(
             "Kho tài liệu nêu chữ ký số trong tệp còn nguyên vẹn hay không.",
             "The evidence store reports whether the digital signatures in a file are intact.",
         ),
-        Change(
+        Bilingual(
             "Sổ ghi điển hình tiên tiến, việc học tập điển hình và kết quả kiểm tra phong trào thi đua.",
             "Good examples, their adoption by other units, and inspections of the movement are recorded.",
         ),
-        Change(
+        Bilingual(
             "Đơn vị được xếp loại cuối năm theo điểm hoặc theo quyết định có nêu lý do, khi cụm có quy định các mức.",
             "If a cluster defines performance classes, units are classified at year end by points or by a reasoned decision.",
         ),
-        Change(
+        Bilingual(
             "Đơn vị đề nghị khen thưởng đột xuất, theo chuyên đề; cơ quan chủ trì quyết định ngay, không qua bỏ phiếu.",
             "Units propose ad hoc and thematic commendations, which the authority decides without a ballot.",
         ),
-        Change(
+        Bilingual(
             "Tiêu chí mang số như trong bảng điểm của cụm (1, 2.1a, C.100); bảng điểm có đến 16 nhóm và 50.000 điểm.",
             "Criteria can use free-form numbering, such as 1 or C.100; a table has up to 16 groups and 50,000 points.",
         ),
-        Change(
+        Bilingual(
             "Danh hiệu mà cụm, khối không bỏ phiếu thì hội nghị thống nhất đề nghị.",
             "Titles that a cluster gives by consent are proposed without a ballot.",
         ),
-        Change(
+        Bilingual(
             "Cơ quan chủ trì quy định cách tổ chức của từng cụm, khối: tên gọi, số cấp phó, cách chọn lãnh đạo, tháng bắt đầu năm.",
             "The authority sets a cluster's organisation: its terminology, number of deputies, choice of officers and first month.",
         ),
-        Change(
+        Bilingual(
             "Quy chế có thêm cách phân định khi bằng điểm, bằng phiếu, như điểm thưởng, thời gian chưa làm Cụm trưởng, bốc thăm.",
             "A rulebook has more tie-break rules, such as bonus points, the longest time since being chair, and drawing lots.",
         ),
-        Change(
+        Bilingual(
             "Đơn vị và danh hiệu được ghi loại bằng lời của từng nơi; danh hiệu nêu cơ quan quyết định tặng.",
             "The kind of a unit or title can be free text, and a title can name the authority that confers it.",
         ),
-        Change(
+        Bilingual(
             "Họ tên người ký giao ước và người được nêu trong điển hình tiên tiến cũng được ghi là đã xóa.",
             "The names of pledge signers and of people in good examples can also be recorded as erased.",
         ),
-        Change(
+        Bilingual(
             "Giao ước có thể ký cho nhiều năm; mỗi năm báo cáo kết quả riêng.",
             "A pledge may be signed for several years, with results of its own in each.",
         ),
-        Change(
+        Bilingual(
             "Hội nghị biểu quyết giơ tay, do thư ký ghi, về những nội dung mà quy chế cho phép.",
             "A show of hands is recorded at a conference, on the questions for which the rulebook allows it.",
         ),
-        Change(
+        Bilingual(
             "Phiếu gửi công khai cho cuộc bỏ phiếu kín không được lưu vào sổ, kể cả khi trùng mã sự kiện.",
             "A plaintext vote in a secret ballot is never stored in the log, even if its event id was already used.",
         ),
     ),
     3: (
-        Change(
+        Bilingual(
             "Sự kiện nhập sai được đính chính hoặc rút lại bằng một sự kiện mới có nêu lý do; bản gốc vẫn được lưu.",
             "A mistaken event is corrected or withdrawn by a new event that gives the reason; the original is kept.",
         ),
-        Change(
+        Bilingual(
             "Sau khi chốt chấm điểm, cụm chỉ sửa được điểm khi cơ quan chủ trì mở lại việc chấm điểm; chốt lại thì có bảng xếp hạng mới.",
             "Once scoring is closed, the cluster changes points only after the authority reopens it; closing again gives a new ranking.",
         ),
-        Change(
+        Bilingual(
             "Chữ ký số trong tệp đã lưu được kiểm tra lại, kể cả ở năm đã kết thúc; các trang hiện kết quả mới nhất.",
             "The digital signatures in stored files can be checked again, also in a closed year; pages show the latest result.",
         ),
-        Change(
+        Bilingual(
             "Cơ quan chủ trì mở lại được năm thi đua đã kết thúc.",
             "The authority can reopen a closed year.",
         ),
-        Change(
+        Bilingual(
             "Điểm thưởng, điểm trừ ghi lại cùng mã thì thay cho lần trước; đơn vị được kiến nghị về các điểm này và gửi kèm tệp.",
             "Bonus or minus points published again under the same name replace the earlier ones; units can protest them, with files.",
         ),
-        Change(
+        Bilingual(
             "Sau khi có bảng tự chấm điểm vẫn sửa được quy định bỏ phiếu, bổ sung mức xếp loại theo điểm và đính chính bảng điểm.",
             "After the first score sheet, voting rules can still change, classes by points can be added and the scoring table can be corrected.",
         ),
-        Change(
+        Bilingual(
             "Quy chế có thể yêu cầu duyệt lần hai đối với điểm thưởng mà Cụm trưởng, Cụm phó ghi cho đơn vị mình.",
             "A rulebook can require a second approval for a bonus that an officer gives its own unit.",
         ),
-        Change(
+        Bilingual(
             "Bảng điểm có phần, hướng dẫn chấm, mã như I.5.đ, điểm theo tỷ lệ hoàn thành và tiêu chí không áp dụng cho một số đơn vị.",
             "A scoring table can have sections, guidance, codes such as I.5.đ, proportional points and criteria that do not apply to a unit.",
         ),
-        Change(
+        Bilingual(
             "Cơ quan chủ trì thẩm định điểm và trừ điểm; nếu đã xếp hạng thì có ngay bảng xếp hạng mới.",
             "The authority can review points and deduct them; after the ranking, this gives its next version at once.",
         ),
-        Change(
+        Bilingual(
             "Chỉ cơ quan chủ trì hủy được kết quả bỏ phiếu, phân định hoặc thống nhất; đề nghị và kết quả bầu theo đó hết hiệu lực.",
             "Only the authority annuls a counted ballot, a decided tie or a consent; its proposals or elected officers lapse.",
         ),
-        Change(
+        Bilingual(
             "Khi các phiếu công khai đã đủ số, người chủ trì không tự hủy được cuộc bỏ phiếu, kể cả cuộc do mình mở.",
             "Once the open votes are in, the presiding unit cannot void a ballot, even one that it opened.",
         ),
-        Change(
+        Bilingual(
             "Được bỏ phiếu tiếp cho số lượng còn trống của một danh hiệu; đơn vị đã được bỏ phiếu chỉ được đưa ra lại khi có căn cứ mới.",
             "A title's free places can be voted on again; a unit that was already voted on stands again only on new facts.",
         ),
-        Change(
+        Bilingual(
             "Đơn vị không được cơ quan chủ trì chấp thuận một danh hiệu thì được xét danh hiệu khác.",
             "A unit whose proposal the authority refused may stand for another title.",
         ),
-        Change(
+        Bilingual(
             "Chỉ tiêu giao sau cùng áp dụng chung cho bỏ phiếu, thống nhất đề nghị, khen thưởng hằng năm và đột xuất.",
             "The latest quota binds ballots, consent, awards and commendations together.",
         ),
-        Change(
+        Bilingual(
             "Đơn vị đang bị tạm dừng xét thì chưa được khen thưởng, kể cả khi đã được đề nghị.",
             "A suspended unit receives no award or commendation, even if it was already proposed.",
         ),
-        Change(
+        Bilingual(
             "Số tháng hoạt động được tính đến hết năm thi đua của cụm, ví dụ hết năm học.",
             "A unit's months of operation are counted to the end of the cluster's own year, such as a school year.",
         ),
-        Change(
+        Bilingual(
             "Hội nghị phải đủ số đơn vị tham gia mới phân định hoặc bốc thăm; không đơn vị nào một mình phân định cho chính mình.",
             "A conference needs a quorum to decide a tie or draw lots, and no officer decides its own unit's tie alone.",
         ),
-        Change(
+        Bilingual(
             "Khi bỏ phiếu lại, đơn vị không có phiếu tán thành nào thì không được chọn.",
             "In a re-vote, a nominee without any vote in favour does not pass.",
         ),
-        Change(
+        Bilingual(
             "Quyết định khen thưởng đột xuất được ghi đúng ngày ký, kể cả khi đề nghị được nhập sau ngày đó.",
             "A commendation bears its true decision date, even if its proposal was entered later.",
         ),
-        Change(
+        Bilingual(
             "Thành viên của năm thi đua được xác định theo năm đó, kể cả khi cụm họp trước hoặc sau năm.",
             "A year's members are those of that year, even when the cluster meets before or after it.",
         ),
-        Change(
+        Bilingual(
             "Quy định thi đua nêu việc nộp muộn bị từ chối hay được ghi nhận, và có thể áp dụng riêng cho một nhóm cụm.",
             "A regulation states whether late submissions are refused or recorded, and can apply to a group of clusters.",
         ),
-        Change(
+        Bilingual(
             "Cơ quan chủ trì gia hạn được từng thời hạn cho riêng một cụm.",
             "The authority can extend a deadline for one cluster.",
         ),
-        Change(
+        Bilingual(
             "Quy định, cách tổ chức của cụm đã xếp hạng được sửa sau khi mở lại việc chấm điểm; thời hạn theo được năm học.",
             "The rules and organisation of a ranked cluster can be amended once scoring is reopened; deadlines follow school years.",
         ),
-        Change(
+        Bilingual(
             "Giao ước đã mở ký nhưng chưa gửi được thay bằng bản mới, và các đơn vị ký lại.",
             "A pledge that is open for signing but not sent can be replaced by a new version, which members sign again.",
         ),
-        Change(
+        Bilingual(
             "Đơn vị mới vào cụm ký được giao ước đang thực hiện; giao ước nhiều năm không ai ký thì không chuyển tiếp.",
             "A new member can sign a running pledge; a multi-year pledge that nobody signed does not continue.",
         ),
-        Change(
+        Bilingual(
             "Quá hạn gửi giao ước, đơn vị đã ký vẫn báo cáo được kết quả chỉ tiêu.",
             "After the deadline for sending the pledge, its signatories can report results even if it was not sent.",
         ),
-        Change(
+        Bilingual(
             "Cơ quan chủ trì gỡ được tệp hoặc ẩn phần chữ của một mục, có nêu lý do. Đơn vị xóa được tệp chưa nộp.",
             "The authority can take down a file or withhold an entry's free text, with a reason. A unit can delete a file that it has not cited.",
         ),
-        Change(
+        Bilingual(
             "Đơn vị tạo khóa bằng giấy mời: dùng một lần, trong bảy ngày, thu hồi được.",
             "A unit can register its key by invitation, which is single-use, lasts seven days and can be revoked.",
         ),
-        Change(
+        Bilingual(
             "Cơ quan chủ trì cấp và thu hồi mã xem cho kiểm toán hoặc phần mềm, dùng khi sổ chỉ dành cho thành viên.",
             "The authority issues and revokes read tokens, with which auditors and programs read a members-only installation.",
         ),
-        Change(
+        Bilingual(
             "Kết quả biểu quyết giơ tay hoặc bỏ phiếu giấy được ghi một lần, trong hoặc sau hội nghị, cùng ý kiến thảo luận và kết luận.",
             "A show of hands or a paper count is recorded in one step, during or after the conference, with the discussion and conclusions.",
         ),
-        Change(
+        Bilingual(
             "Cơ quan chủ trì nhập được khen thưởng các năm trước của đơn vị; việc này không đổi kết quả nào.",
             "The authority can import the awards that a unit received in earlier years; they change no result.",
         ),
-        Change(
+        Bilingual(
             "Đơn vị tham gia được cụm của cơ quan khác bằng mã và khóa sẵn có, khi đơn vị hoặc cơ quan quản lý đồng ý.",
             "A unit can join another authority's cluster with its own code and keys, if the unit or its own authority consents.",
         ),
-        Change(
+        Bilingual(
             "Cơ quan chủ trì giao được cho một đơn vị, hoặc tự mình, nhập thay các đơn vị từ văn bản giấy, theo ngày nhận văn bản.",
             "The authority can let a unit, or itself, record other units' papers on their behalf, with the date of receipt.",
         ),
-        Change(
+        Bilingual(
             "Đơn vị xác nhận hoặc kiến nghị được nội dung nhập thay; chưa trả lời kiến nghị thì chưa chốt chấm điểm được.",
             "A unit can confirm or dispute what was recorded for it; scoring cannot be closed until a dispute is answered.",
         ),
     ),
     4: (
-        Change(
+        Bilingual(
             "Điểm theo ngày nộp, theo mức và theo tỷ lệ được tính khi xếp hạng, từ ngày nộp, thời hạn và số liệu đang có hiệu lực. "
             "Muốn đổi điểm thì đính chính số liệu; không ai ghi đè được.",
             "Points for punctuality, bands and targets are computed at ranking from the dates, deadlines and figures in force. "
             "People correct the figure and cannot type over the points.",
         ),
-        Change(
+        Bilingual(
             "Khi việc chấm điểm đang mở, báo cáo, bảng tự chấm, bảng điểm và các quyết định về điểm được đính chính mà không phải "
             "rút các bước sau; bản đính chính giữ thứ tự của bản gốc.",
             "While scoring is open, reports, self-scores, the table and decisions on points are corrected without withdrawing "
             "later steps; a correction keeps the original's place.",
         ),
-        Change(
+        Bilingual(
             "Chốt điểm lại mà bảng xếp hạng không đổi thì không phải thông qua, bình xét lại.",
             "If closing again gives the same ranking, its approval and the votes on it stay current.",
         ),
-        Change(
+        Bilingual(
             "Quy định thi đua có thể cho phép ghi điểm cụm thống nhất, không cần tự chấm và chấm chéo, và cho cơ quan ngoài cụm chấm điểm.",
             "A regulation can allow agreed scores without self-scores or a cross-check, and scorers from outside the cluster.",
         ),
-        Change(
+        Bilingual(
             "Đơn vị đề nghị được điểm thưởng. Bảng điểm có nội dung thưởng cố định và mục có điểm tối đa thấp hơn tổng các dòng.",
             "A unit can claim bonus points. A table can have fixed bonus items, and headings capped below the sum of their rows.",
         ),
-        Change(
+        Bilingual(
             "Đơn vị được xếp hạng không phụ thuộc vào ngày chốt điểm; thành viên không được xếp hạng luôn được nêu kèm lý do.",
             "Who is ranked does not depend on the day of the closing; a member that is not ranked is listed with the reason.",
         ),
-        Change(
+        Bilingual(
             "Khi số liệu thay đổi làm kết quả khác đi, bảng xếp hạng đã công bố được đánh dấu cần xem lại; vẫn sửa được danh sách thành viên.",
             "A published ranking is marked as outdated when the facts give a different one; its members can still be corrected.",
         ),
-        Change(
+        Bilingual(
             "Ngày khai khi nhập từ văn bản giấy không được trước ngày của bước mà nó dựa vào.",
             "A stated date cannot precede the date of a step that it depends on.",
         ),
-        Change(
+        Bilingual(
             "Kiến nghị về nội dung nhập thay được chấp nhận thì nội dung đó bị rút; nếu cần, việc chấm điểm được mở lại.",
             "Upholding the dispute of a record withdraws the record, and reopens scoring if necessary.",
         ),
-        Change(
+        Bilingual(
             "Cơ quan chủ trì đính chính được mọi nội dung nhập thay, kể cả ngày nhận; việc của lãnh đạo cụm đã bị rút thì nhập thay lại được.",
             "The authority can correct every record, including its date; an officer's withdrawn act can be recorded anew.",
         ),
-        Change(
+        Bilingual(
             "Tệp bắt buộc của nội dung nhập thay phải là tệp đã lưu trong kho.",
             "The file that a record requires must be a stored file.",
         ),
-        Change(
+        Bilingual(
             "Đơn vị và cơ quan chủ trì không dùng trùng mã.",
             "A unit and an authority cannot have the same code.",
         ),
-        Change(
+        Bilingual(
             "Khen thưởng cá nhân, tập thể nhỏ không tính vào chỉ tiêu của các đơn vị.",
             "The commendation of a person or a team takes no place in the units' quota.",
         ),
-        Change(
+        Bilingual(
             "Hội nghị nhập sau không tính việc tạm dừng xét bắt đầu sau ngày họp.",
             "A conference that is recorded afterwards disregards suspensions that began after it met.",
         ),
-        Change(
+        Bilingual(
             "Quyết định của cấp trên được ghi theo số, ngày và tệp, không cần hồ sơ và số phiếu của Hội đồng.",
             "A superior's decision can be recorded from its number, date and file, without the dossier and the council's counts.",
         ),
-        Change(
+        Bilingual(
             "Giao ước có thể không có chỉ tiêu bằng số; giao ước nhiều năm soạn lại được khi năm sau chưa mở; rút được phong trào phê duyệt nhầm.",
             "A pledge needs no numeric target; a multi-year pledge can be redrafted while the next year is not open; a movement's approval can be withdrawn.",
         ),
-        Change(
+        Bilingual(
             "Cơ quan chủ trì ghi được cơ quan giữ sổ bằng khóa của mình. Nếu cơ quan đó là thành viên, nội dung nhập thay "
             "về chính nó phải có tệp văn bản gốc.",
             "The authority can name the office that keeps the records with its key. If that office is a member, a record "
             "about it needs the file of its source document.",
         ),
-        Change(
+        Bilingual(
             "Cơ quan chủ trì lưu được tệp cho năm chưa mở hoặc đã đóng của cụm mình.",
             "The authority can store a file for a year of its cluster that is not open.",
         ),
-        Change(
+        Bilingual(
             "Cơ quan ghi được quy định và quyết định khen thưởng hằng năm cho cá nhân, tập thể của mình; sổ chỉ ghi số lượng.",
             "An office can record its rules and its yearly decision on titles for its staff and divisions; the log gets only counts.",
         ),
     ),
     5: (
-        Change(
+        Bilingual(
             "Ghi được Cụm trưởng, Cụm phó của một năm cả khi đơn vị đó đã rời cụm sau ngày được cử.",
             "A year's chair or deputy can be entered even if the unit has left the cluster since it was named.",
         ),
-        Change(
+        Bilingual(
             "Sau mỗi thay đổi, cuộc bỏ phiếu, đề nghị và quyết định khen thưởng được tính lại, kể cả ở năm đã đóng. Kết quả khác đi "
             "thì được đánh dấu cần xem lại; nếu không, số phiếu cần đạt và số lượng được chọn theo quy chế đã sửa.",
             "Votes, proposals and awards are recomputed after every change, also in closed years. A result that would differ is "
             "marked as outdated; otherwise its votes needed and places follow the corrected rules.",
         ),
-        Change(
+        Bilingual(
             "Điều kiện xét ghi ngày đăng ký, ngày ký giao ước đã đính chính. Chốt lại điểm không tạo bản xếp hạng mới nếu các "
             "số liệu không đổi.",
             "Eligibility findings quote a corrected date of registration or signature. Closing scoring again always keeps "
             "a ranking whose figures are the same.",
         ),
-        Change(
+        Bilingual(
             "Không bỏ được việc ghi điểm thống nhất khi còn cụm đang dùng các điểm đó.",
             "A regulation cannot end agreed scores while a cluster has some in force.",
         ),
-        Change(
+        Bilingual(
             "Đính chính được đơn vị chủ trì và ngày của hội nghị đã nhập thay; các việc của ngày đó chuyển theo.",
             "The presiding unit and the date of a recorded conference can be corrected; that day's acts move along.",
         ),
-        Change(
+        Bilingual(
             "Đính chính được số và bản chụp của biên bản kiểm phiếu mà không phải hủy kết quả.",
             "The number and the scan of a counting record can be corrected without annulling the vote.",
         ),
-        Change(
+        Bilingual(
             "Đính chính được riêng ngày của điểm thưởng, điểm trừ đã nhập thay.",
             "The date alone of recorded bonus or minus points can be corrected.",
         ),
-        Change(
+        Bilingual(
             "Cơ quan ra được nhiều quyết định khen thưởng cá nhân, tập thể trong một năm; mỗi quyết định được đính chính, rút lại riêng.",
             "An office can issue several decisions on staff titles for a year, and correct or withdraw each alone.",
         ),
-        Change(
+        Bilingual(
             "Không thu hồi được khóa của dịch vụ xét sự kiện, vì khóa đó không thay được.",
             "The key of a deciding service cannot be revoked, because it cannot be replaced.",
         ),
     ),
     6: (
-        Change(
+        Bilingual(
             "Các mức xếp loại do bên khác nhập thay được đính chính riêng ngày thông qua.",
             "A correction can change only the date of classes that were recorded on an officer's behalf.",
         ),
-        Change(
+        Bilingual(
             "Bảng điểm có các mục điểm thưởng, điểm trừ với mức tối đa riêng.",
             "A scoring table can have bonus and minus items with their own ceilings.",
         ),
-        Change(
+        Bilingual(
             "Khen thưởng cá nhân, tập thể và khen thưởng nhập từ hồ sơ ghi rõ được là của năm học hay năm dương lịch.",
             "Staff titles and imported awards can state whether their year is a school year or a calendar year.",
         ),
-        Change(
+        Bilingual(
             "Tiêu chuẩn khen thưởng cá nhân, tập thể nêu được mức kỷ luật, ví dụ từ cảnh cáo trở lên.",
             "The conditions of staff titles can state the severity of a sanction, such as a warning or above.",
         ),
-        Change(
+        Bilingual(
             "Lỗi đánh máy không làm đổi kết quả nào được sửa mà không phải thông qua lại bảng xếp hạng hay hủy cuộc bỏ phiếu.",
             "A typing error that changes no outcome is corrected without approving the ranking again or annulling a vote.",
         ),
     ),
     7: (
-        Change(
+        Bilingual(
             "Khi mọi đơn vị dự họp đã biểu quyết, đơn vị chủ trì được kết thúc trước giờ, sau ý kiến cuối cùng 30 giây.",
             "Once everybody present has answered a roll call, the presiding unit can close it, 30 seconds after the last vote.",
         ),
-        Change(
+        Bilingual(
             "Khóa đã thay hoặc đã thu hồi vẫn báo được là bị lộ.",
             "A key that was already rotated or revoked can be reported as leaked.",
         ),
-        Change(
+        Bilingual(
             "Bàn giao được vai trò thư ký: nội dung nhập thay mang tên đơn vị giữ khóa đã ký, kể cả khi hai thư ký cùng làm việc.",
             "The secretary's role can be passed on: a record is credited to the office whose key signed it, also while two secretaries overlap.",
         ),
-        Change(
+        Bilingual(
             "Giao ước có thể có chỉ tiêu chỉ xét đạt hoặc không đạt; chỉ tiêu này không nhận số liệu khác.",
             "A pledge can have pass/fail targets, which take no other figure.",
         ),
-        Change(
+        Bilingual(
             "Khi năm thi đua còn mở, đơn vị tự sửa được số phiếu mình đã ký mà gõ nhầm, nếu kết quả không đổi, kể cả theo số liệu hiện tại.",
             "While the year is open, an office can retype a count that it signed, if the outcome stays the same, also under the present facts.",
         ),
-        Change(
+        Bilingual(
             "Lấy tên của đơn vị hoặc danh hiệu khác trong năm không được coi là lỗi đánh máy.",
             "Taking the name of another unit or title of the year is never a typing error.",
         ),
-        Change(
+        Bilingual(
             "Ngày được đính chính không được muộn hơn ngày của bước tiếp theo.",
             "A corrected date cannot pass a later step that depends on it.",
         ),
     ),
     8: (
-        Change(
+        Bilingual(
             "Đơn vị đã dự họp trong lúc biểu quyết được biểu quyết và thay đổi biểu quyết đến khi kết thúc, và được tính là có mặt. "
             "Biểu quyết của chính đơn vị thay cho ý kiến do đơn vị khác ghi.",
             "A unit that attended at any time during a roll call can vote and change its vote until it closes, and counts as present. "
             "Its own vote replaces a hand or written opinion that another entered.",
         ),
-        Change(
+        Bilingual(
             "Không kết thúc biểu quyết trước giờ trong 30 giây sau khi thay đổi điểm danh hoặc đơn vị chủ trì.",
             "A roll call does not close early within 30 seconds of a change to who attends or presides.",
         ),
-        Change(
+        Bilingual(
             "Nội dung nhập thay cho đơn vị của chính thư ký vẫn cần tệp văn bản gốc, kể cả khi khóa hoặc cơ quan giữ sổ đã được đổi sang đơn vị khác trong năm.",
             "A record about a secretary's own unit still needs a stored file if her key or the recording office was given to another unit during the year.",
         ),
-        Change(
+        Bilingual(
             "Ngày nghi lộ khóa không được ở tương lai. Tên đơn vị không được xuống dòng hoặc có ký tự điều khiển.",
             "A key's leak cannot be dated in the future. A unit's name cannot contain a line break or control character.",
         ),
@@ -576,3 +569,7 @@ def may_decide(root: Registry, service: str, version: int, before: int) -> bool:
     if service in root.binding:
         return version == active
     return before <= version <= active
+
+
+# Former names, which released programs import.
+Change = Bilingual

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from thidua._language import both, concat
 from thidua.contracts import event_of
 from thidua.errors import RejectError
 from thidua.excel.checking import check
@@ -19,7 +20,9 @@ if TYPE_CHECKING:
 class NotExpressibleError(RejectError):
     """The error raised if events cannot be written to a spreadsheet form without losing content."""
 
-    remedy = "Dùng tệp sự kiện JSON thay cho Excel. / Use the events as JSON instead of Excel."
+    remedy = both(
+        "Dùng tệp sự kiện JSON thay cho Excel.", "Use the events as JSON instead of Excel."
+    )
 
     def __init__(self, why: str) -> None:
         super().__init__(f"Không ghi được vào biểu mẫu mà không mất nội dung: {why}")
@@ -49,5 +52,5 @@ def exported(rules: Rules, events: Iterable[RawEvent], unit: str | None = None) 
     if report.faults:
         raise NotExpressibleError(report.faults[0].text())
     if [draft.data for draft in report.drafts] != current:
-        raise NotExpressibleError(f"{len(current)} sự kiện / events")
+        raise NotExpressibleError(concat(f"{len(current)} ", both("sự kiện", "events")))
     return raw

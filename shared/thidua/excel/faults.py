@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Any, Final
 
+from thidua._language import both
 from thidua.errors import RejectError, StopError
 
 FAULTS_SHEET: Final = "Danh sách lỗi"
@@ -487,7 +488,7 @@ class WorkbookError(RejectError):
 
     def _advice(self) -> str:
         """Return the suggested fix in Vietnamese and English."""
-        return f"{self.fault.fix_vi} / {self.fault.fix_en}"
+        return both(self.fault.fix_vi, self.fault.fix_en)
 
 
 class ExcelMissingError(StopError):
@@ -496,4 +497,6 @@ class ExcelMissingError(StopError):
     remedy = "pip install XlsxWriter python-calamine openpyxl xlrd"
 
     def __init__(self, module: str) -> None:
-        super().__init__(f"Chưa cài phần Excel (thiếu {module}) / {module} is not installed")
+        super().__init__(
+            both(f"Chưa cài phần Excel (thiếu {module})", f"{module} is not installed")
+        )

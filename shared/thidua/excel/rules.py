@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, Final, Literal, cast
 
 from pydantic import ValidationError
 
-from thidua._language import message_of
+from thidua._language import both, concat, fill, message_of
 from thidua.contracts import CONTRACTS, upcast, wire_names
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
@@ -40,25 +40,29 @@ MAX_EVENTS_FILE: Final = 64_000_000
 class EventsFileError(RejectError):
     """The error raised if an events file cannot be read; the message gives the line number."""
 
-    remedy = (
-        'Cần JSON {"type", "subject", "data"}, JWS, hoặc mỗi dòng một sự kiện (JSONL). '
-        "/ JSON with type, subject and data, a JWS, log entries, or one of these per line."
+    remedy = both(
+        'Cần JSON {"type", "subject", "data"}, JWS, hoặc mỗi dòng một sự kiện (JSONL).',
+        "JSON with type, subject and data, a JWS, log entries, or one of these per line.",
     )
 
     def __init__(self, path: object, line: int, fault: str) -> None:
-        super().__init__(f"{path}, dòng {line} / line {line}: {quoted(fault)}")
+        super().__init__(
+            concat(f"{path}, ", both(f"dòng {line}", f"line {line}"), f": {quoted(fault)}")
+        )
 
 
 class RulesMissingError(RejectError):
     """The error raised if the given events do not include the rules of the requested cycle."""
 
-    remedy = (
-        "Đưa vào tệp có rulebook-adopted, regulation-issued, pledge-drafted, unit-registered của năm. "
-        "/ Give the year's rulebook, regulation, pledge and units."
+    remedy = both(
+        "Đưa vào tệp có rulebook-adopted, regulation-issued, pledge-drafted, unit-registered của năm.",
+        "Give the year's rulebook, regulation, pledge and units.",
     )
 
     def __init__(self, what: str) -> None:
-        super().__init__(f"Trong tệp sự kiện chưa có {what} / the events contain no {what}")
+        super().__init__(
+            fill(both("Trong tệp sự kiện chưa có {0}", "the events contain no {0}"), what)
+        )
 
 
 class Named(Value):
@@ -190,7 +194,7 @@ def _event_from_json(value: object, number: int, name: object) -> RawEvent | Non
     if isinstance(value, str):
         return _event_from_jws(value, number, name)
     if not isinstance(value, dict):
-        raise EventsFileError(name, number, "cần một đối tượng / an object is expected")
+        raise EventsFileError(name, number, both("cần một đối tượng", "an object is expected"))
     if "jws" in value or "said" in value:
         recorded = isinstance(value.get("jws"), str) and "refused" not in value
         return _event_from_jws(value["jws"], number, name) if recorded else None
@@ -288,11 +292,11 @@ def rules_of(
     ``RulesMissingError`` if a document that the form needs is absent.
     """
     if kind == "tu-cham" and rulebook is None:
-        raise RulesMissingError("quy chế và bảng điểm / rulebook-adopted")
+        raise RulesMissingError(both("quy chế và bảng điểm", "rulebook-adopted"))
     if kind == "dang-ky" and regulation is None:
-        raise RulesMissingError("danh mục danh hiệu / regulation-issued")
+        raise RulesMissingError(both("danh mục danh hiệu", "regulation-issued"))
     if kind == "ket-qua" and pledge is None:
-        raise RulesMissingError("giao ước / pledge-drafted")
+        raise RulesMissingError(both("giao ước", "pledge-drafted"))
     # Programs written for earlier releases pass an earlier version of the event.
     table = cast("u.RulebookAdoptedV5", upcast(rulebook)).scoring if rulebook else None
     titles = regulation.titles if regulation else ()

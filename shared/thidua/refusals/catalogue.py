@@ -13,8 +13,9 @@ from enum import StrEnum
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any, Final
 
+from thidua._language import Bilingual
 from thidua.refusals.dates import in_document_form
-from thidua.refusals.fact_words import Translation, translate_fact
+from thidua.refusals.fact_words import translate_fact
 from thidua.refusals.form_words import faults_in
 from thidua.words._years import CALENDAR
 from thidua.words.terms import CLUSTER
@@ -297,14 +298,14 @@ def _translate_refusal_detail(
     called: Callable[[str], str],
     terms: Terms,
     figure: Callable[[str], str] = str,
-) -> Translation:
+) -> Bilingual:
     """
     Render one detail (fact) of a refusal in Vietnamese and English.
 
     *name* is the name of the fact. If it is empty, the value is a proper name and is left untranslated.
     """
     if fact is None:
-        return Translation(_MISSING, _MISSING)
+        return Bilingual(_MISSING, _MISSING)
     if isinstance(fact, (list, tuple, set, frozenset)):
         parts = [_translate_refusal_detail(name, part, called, terms, figure) for part in fact]
         if isinstance(fact, (set, frozenset)):
@@ -312,11 +313,11 @@ def _translate_refusal_detail(
         if name and not parts:
             return _translate_refusal_detail(name, "", called, terms)
         vi, en = (", ".join(text) for text in ([p.vi for p in parts], [p.en for p in parts]))
-        return Translation(_sanitise_detail_text(vi), _sanitise_detail_text(en))
+        return Bilingual(_sanitise_detail_text(vi), _sanitise_detail_text(en))
     text = _sanitise_detail_text(str(fact))
     words = translate_fact(name, text, called, terms, figure) if name else None
     plain = _sanitise_detail_text(called(text)) if isinstance(fact, str) else text
-    return words or Translation(plain, plain)
+    return words or Bilingual(plain, plain)
 
 
 def _sanitise_detail_text(text: str) -> str:

@@ -16,9 +16,9 @@ import re
 from collections import defaultdict
 from dataclasses import dataclass
 from functools import cache
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import TYPE_CHECKING, Final
 
-from thidua._language import both
+from thidua._language import Bilingual, both
 from thidua.refusals.fact_phrases import GAP, PHRASES
 from thidua.refusals.fact_steps import BY_FACT, STEPS, Phrase
 from thidua.words.events import EVENT_NAMES, event_name
@@ -30,20 +30,13 @@ if TYPE_CHECKING:
     from thidua.words.terms import Terms
 
 
-class Translation(NamedTuple):
-    """One detail (fact) of a refusal, rendered in Vietnamese and in English."""
-
-    vi: str
-    en: str
-
-
 def translate_fact(
     fact: str,
     text: str,
     called: Callable[[str], str] = str,
     terms: Terms = CLUSTER,
     figure: Callable[[str], str] = str,
-) -> Translation | None:
+) -> Bilingual | None:
     """
     Translate the *text* of the refusal's detail named *fact*; return ``None`` if it is not a known phrase.
 
@@ -68,14 +61,14 @@ def expectation(expected: str, given: str) -> str:
 
 
 def _expectation(expected: str, given: str) -> str:
-    want = translate_fact("expected", expected) or Translation(expected, expected)
-    have = translate_fact("given", given) or Translation(given, given)
+    want = translate_fact("expected", expected) or Bilingual(expected, expected)
+    have = translate_fact("given", given) or Bilingual(given, given)
     return both(f"cần {want.vi}, nhận được {have.vi}", f"expected {want.en}, given {have.en}")
 
 
-def _translate_exact(fact: str, text: str, terms: Terms) -> Translation | None:
+def _translate_exact(fact: str, text: str, terms: Terms) -> Bilingual | None:
     translation = _exact_phrases().get((fact, text)) or _exact_phrases().get(("", text))
-    return translation and Translation(terms.say(translation.vi), translation.en)
+    return translation and Bilingual(terms.say(translation.vi), translation.en)
 
 
 _PLACEHOLDER_PATTERNS: Final = {
@@ -128,7 +121,7 @@ class _PhraseTemplate:
         called: Callable[[str], str],
         terms: Terms,
         figure: Callable[[str], str],
-    ) -> Translation | None:
+    ) -> Bilingual | None:
         match = self.shape.fullmatch(text)
         if match is None:
             return None
@@ -145,7 +138,7 @@ class _PhraseTemplate:
                     return None
                 vi[gap], en[gap] = inner
             elif gap in _WORD_OR_NAME_PLACEHOLDERS:
-                vi[gap], en[gap] = _translate_exact(gap, value, terms) or Translation(
+                vi[gap], en[gap] = _translate_exact(gap, value, terms) or Bilingual(
                     called(value), called(value)
                 )
             elif (
@@ -159,7 +152,7 @@ class _PhraseTemplate:
                 vi[gap] = en[gap] = figure(value)
             else:
                 vi[gap] = en[gap] = value if gap in _VERBATIM_PLACEHOLDERS else called(value)
-        return Translation(terms.say(self.vi).format_map(vi), self.en.format_map(en))
+        return Bilingual(terms.say(self.vi).format_map(vi), self.en.format_map(en))
 
 
 def _compile_template(text: str) -> re.Pattern[str]:
@@ -195,7 +188,7 @@ def _templates_by_first_word() -> dict[str, tuple[_PhraseTemplate, ...]]:
 
 
 @cache
-def _exact_phrases() -> dict[tuple[str, str], Translation]:
+def _exact_phrases() -> dict[tuple[str, str], Bilingual]:
     """
     Return a lookup table of the translatable phrases that have no placeholders.
 
@@ -203,20 +196,21 @@ def _exact_phrases() -> dict[tuple[str, str], Translation]:
     The name is empty for a phrase that may appear in any detail.
     """
     events = {
-        ("", name.split(".")[2]): Translation(name_vi, event_name(name, "en"))
+        ("", name.split(".")[2]): Bilingual(name_vi, event_name(name, "en"))
         for name, name_vi in EVENT_NAMES.items()
     }
     phrases = {
-        ("", text): Translation(vi, en[0] if en else text)
+        ("", text): Bilingual(vi, en[0] if en else text)
         for text, vi, *en in (*PHRASES, *STEPS)
         if not GAP.search(text)
     }
     fact_specific = {
-        (fact, text): Translation(vi, en[0] if en else text) for fact, text, vi, *en in BY_FACT
+        (fact, text): Bilingual(vi, en[0] if en else text) for fact, text, vi, *en in BY_FACT
     }
     return events | phrases | fact_specific
 
 
 # Former names, which released programs import.
 said = translate_fact
-Said = Translation
+Said = Bilingual
+Translation = Bilingual

@@ -2,20 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import TYPE_CHECKING, Final
+
+from thidua._language import Bilingual
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
 
-class Faults(NamedTuple):
-    """A description of schema validation errors in Vietnamese and in English."""
-
-    vi: str
-    en: str
-
-
-def faults_in(facts: Mapping[str, object], shown: Callable[[object], str]) -> Faults:
+def faults_in(facts: Mapping[str, object], shown: Callable[[object], str]) -> Bilingual:
     """
     Describe in Vietnamese and English the schema validation errors of a refused event.
 
@@ -29,22 +24,22 @@ def faults_in(facts: Mapping[str, object], shown: Callable[[object], str]) -> Fa
         or len(paths) != len(kinds)
     ):
         path, kind = shown(facts.get("path")), shown(kinds)
-        return Faults(f"“{path}” cần {kind}", f"“{path}” should be {kind}")
+        return Bilingual(f"“{path}” cần {kind}", f"“{path}” should be {kind}")
     words = [
         (shown(path), *_describe_error(shown(kind)))
         for path, kind in zip(paths, kinds, strict=True)
     ]
-    return Faults(
+    return Bilingual(
         "; ".join(f"“{path}” {vi}" for path, vi, _ in words),
         "; ".join(f"“{path}” {en}" for path, _, en in words),
     )
 
 
-def _describe_error(kind: str) -> Faults:
+def _describe_error(kind: str) -> Bilingual:
     for ending, vi, en in _ERROR_MESSAGES:
         if kind.endswith(ending):
-            return Faults(vi, en)
-    return Faults(f"không hợp lệ ({kind})", f"is not valid ({kind})")
+            return Bilingual(vi, en)
+    return Bilingual(f"không hợp lệ ({kind})", f"is not valid ({kind})")
 
 
 _ERROR_MESSAGES: Final = (
@@ -107,3 +102,7 @@ _ERROR_MESSAGES: Final = (
     ("registry", "cần dạng như BVHTTDL", "should look like BVHTTDL"),
 )
 """Error messages keyed by the suffix of pydantic's error type, or by the scope that the event's subject should have."""
+
+
+# Former names, which released programs import.
+Faults = Bilingual

@@ -10,7 +10,7 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING, Final, Generic, TypeVar
 
 from thidua._former_attributes import former_attributes
-from thidua._language import message_of
+from thidua._language import both, message_of
 from thidua.contracts.envelope import Envelope, FormError
 from thidua.contracts.units import ClockCorrected
 from thidua.deciding.log_index import Link, ServiceState, id_key
@@ -39,8 +39,8 @@ SPARE: Final = 8
 class NotRecalledError(RetryError):
     """The error raised when old log entries are needed, but the archive is unreachable or Redis is behind."""
 
-    remedy = (
-        "Sự kiện đó chờ đến khi đọc được kho lưu. / The event waits until the archive can be read."
+    remedy = both(
+        "Sự kiện đó chờ đến khi đọc được kho lưu.", "The event waits until the archive can be read."
     )
 
 

@@ -16,6 +16,7 @@ from functools import cache
 from importlib.resources import files
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+from thidua._language import Bilingual
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.notes import read_note
 
@@ -125,19 +126,12 @@ def read_prints(note: bytes | str, key: NoteKey) -> PublishedPrints:
     return PublishedPrints(origin, int(position), prints, versions)
 
 
-class Words(NamedTuple):
-    """The reason why a published and a recomputed read-model hash cannot be compared, in Vietnamese and English."""
-
-    vi: str
-    en: str
-
-
 class Compared(NamedTuple):
     """The result of comparing published and recomputed read-model hashes: the models that match, differ or cannot be compared."""
 
     equal: tuple[str, ...]
     differing: tuple[str, ...]
-    unlike: Mapping[str, Words]
+    unlike: Mapping[str, Bilingual]
 
 
 def compare(
@@ -153,18 +147,18 @@ def compare(
     """
     equal: list[str] = []
     differing: list[str] = []
-    unlike: dict[str, Words] = {}
+    unlike: dict[str, Bilingual] = {}
     release = published.release
     names = published.prints.keys() if release else {*published.prints, *rebuilt}
     for name in sorted(names):
         published_version, local_version = published.versions.get(name), versions.get(name)
         if name not in published.prints:
-            unlike[name] = Words("chỉ phiên bản này có", "in this release only")
+            unlike[name] = Bilingual("chỉ phiên bản này có", "in this release only")
         elif name in rebuilt and (published_version is None or published_version == local_version):
             if published.prints[name] == rebuilt[name]:
                 equal.append(name)
             elif published_version is None:
-                unlike[name] = Words(
+                unlike[name] = Bilingual(
                     f"khác, nhưng bản công bố không nêu phiên bản, ở đây là bản {local_version}",
                     f"differs, but was published without its version; here it is {local_version}",
                 )
@@ -179,18 +173,22 @@ def compare(
 
 def _reason_model_is_not_comparable(
     release: str | None, published_version: str | None, local_version: str | None
-) -> Words:
+) -> Bilingual:
     """Return the reason why a published read model cannot be compared with the one that this software release builds."""
     if local_version is None:
         if release is None:
-            return Words("chỉ bản công bố có", "published only")
-        return Words(f"không còn từ sau bản {release}", f"gone since release {release}")
+            return Bilingual("chỉ bản công bố có", "published only")
+        return Bilingual(f"không còn từ sau bản {release}", f"gone since release {release}")
     if release is None:
-        return Words(
+        return Bilingual(
             f"công bố theo bản {published_version}, ở đây là bản {local_version}",
             f"published as version {published_version}, here it is {local_version}",
         )
-    return Words(
+    return Bilingual(
         f"cột hoặc ý nghĩa đã đổi từ sau bản {release}",
         f"columns or meaning changed since release {release}",
     )
+
+
+# Former names, which released programs import.
+Words = Bilingual

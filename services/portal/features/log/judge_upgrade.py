@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from services.portal.core.history_cache import ReadModelProvider
     from services.portal.core.ledger.ledger import Ledger, LiveLedger
     from services.portal.core.rendering.renderer import Renderer
-    from thidua.deciding.judge_versions import Change
+    from thidua._language import Bilingual
 
 _PATH: Final = "phien-ban"
 
@@ -34,7 +34,7 @@ def _pending_version_activations(ledger: Ledger) -> list[JudgeActivatedV2]:
     ]
 
 
-def pending_rule_changes(ledger: Ledger) -> list[Change]:
+def pending_rule_changes(ledger: Ledger) -> list[Bilingual]:
     """Return the changes in each version of the decision rules that some service has not activated yet, newest first."""
     versions = {activation.version for activation in _pending_version_activations(ledger)}
     return [change for version in sorted(versions, reverse=True) for change in CHANGES[version]]
