@@ -41,10 +41,10 @@ class Attendee(hand_over.Clerk):
         self.step = page.locator("#step")
         self.stage = page.locator("#stage")
 
-    def sees(self, text):
+    def sees(self, text, place=".floor"):
         """Let the screen update itself now, and wait until it has *text*."""
         self.page.clock.fast_forward(3000)
-        expect(self.page.locator(".floor")).to_contain_text(text, use_inner_text=True)
+        expect(self.page.locator(place)).to_contain_text(text, use_inner_text=True)
 
     def signs(self, button):
         expect(self.page.locator(".floor .main")).to_have_count(1)
@@ -155,7 +155,7 @@ def tie_with_a_changed_vote_and_a_departure(chair, mistaken, leaving, clock):
     # With one place to fill, the second tick replaces this one.
     leaving.press(leaving.page.locator('[name="marks/BB"][value=yes]'))
     leaving.votes_for("CC")
-    leaving.go("Về hội nghị")
+    leaving.sees("có thể kết thúc sau", "#receipt")
 
     with chair.page.expect_popup() as opened:
         chair.page.get_by_role("link", name="Mở bản để chiếu").click()
@@ -167,6 +167,8 @@ def tie_with_a_changed_vote_and_a_departure(chair, mistaken, leaving, clock):
     projector.page.close()
     chair.sees("Đã bỏ phiếu 5/5")
     publish(chair, clock)
+    leaving.sees("Biểu quyết đã kết thúc", "#receipt")
+    leaving.go("Về hội nghị")
     chair.marks("Đã đến", "DD")
     chair.spent()
 

@@ -8,7 +8,10 @@ from services.portal.core.documents.blocks import Column, Paragraph, Table
 from services.portal.core.documents.body import end_with_full_stop
 from services.portal.core.documents.meetings import describe_attendance_change
 from services.portal.core.rendering.conclusion import describe_ballot_outcome
-from services.portal.features.voting.counting_minutes import format_percentage
+from services.portal.features.voting.counting_minutes import (
+    format_percentage,
+    remark_on_blank_votes,
+)
 from services.reporting.projections.conference.attendance import changes_during_ballot
 from services.reporting.projections.voting.ballot_queries import ballot_details
 
@@ -43,7 +46,7 @@ def describe_ballot(data: DocumentData, ballot: Ballot) -> list[Block]:
     if ballot.valid is None:
         text = no_result.text if ballot.state == "void" else "Chưa có kết quả."
         return [Paragraph(text, f"{name}:")]
-    procedure = [_describe_voting_method(data, ballot), _describe_vote_counts(ballot)]
+    procedure = [_describe_voting_method(data, ballot), _describe_vote_counts(data, ballot)]
     procedure += [
         f"Trong thời gian bỏ phiếu, {describe_attendance_change(data, change, 'vào')}."
         for change in changes_during_ballot(data.read, data.cycle, ballot.ballot)
@@ -83,10 +86,12 @@ def _describe_voting_method(data: DocumentData, ballot: Ballot) -> str:
     return f"Hội nghị biểu quyết công khai{by_hand}."
 
 
-def _describe_vote_counts(ballot: Ballot) -> str:
+def _describe_vote_counts(data: DocumentData, ballot: Ballot) -> str:
     written = f", trong đó {ballot.written} ý kiến bằng văn bản" if ballot.written else ""
     if ballot.mode == "roll-call":
-        return f"Có {ballot.returned} đơn vị biểu quyết{written}."
+        return (
+            f"Có {ballot.returned} đơn vị biểu quyết{written}{remark_on_blank_votes(data, ballot)}."
+        )
     return (
         f"Số phiếu phát ra: {ballot.issued}; thu về: {ballot.returned}{written}; "
         f"hợp lệ: {ballot.valid}; không hợp lệ: {sum(ballot.invalid.values())}."

@@ -333,6 +333,7 @@ class _FormPages(DeskPages):
             desk_request.read,
             desk_request.ledger,
             code=desk_request.code,
+            is_vote=name.partition(".")[0] in VOTES,
             closed_form="" if typed else f"{desk_request.code}/{name}",
             lines=[*described, *typed.get(LEFTOVERS_FIELD, ())],
             typed={DRAFT_FIELD: (name,), **typed},

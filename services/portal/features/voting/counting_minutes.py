@@ -37,6 +37,7 @@ from thidua.clock import LOCAL, parse_instant
 
 if TYPE_CHECKING:
     from services.portal.core.documents.ballot_archives import BallotArchiveCache
+    from services.portal.core.documents.document_data import DocumentData
     from services.reporting.snapshot import ReadSnapshot
 
 
@@ -246,3 +247,11 @@ def _unit_names_on_counting_date(
         codes |= {member["unit"] for member in each.board} | {each.presiding or cycle}
     codes -= {cycle}
     return {code: unit_names.full_name(code, day) for code in sorted(codes)}
+
+
+def remark_on_blank_votes(data: DocumentData, ballot: Ballot) -> str:
+    """Return the clause that explains why a roll call's marks are fewer than its voters, if they are."""
+    details = ballot_details(data.read, data.cycle, ballot.ballot)
+    counted = (vote["marks"] for vote in (details.votes if details else ()) if vote["counted"])
+    blank = sum(set(marks.values()) <= {"none"} for marks in counted)
+    return f"; {blank} đơn vị không chọn đơn vị nào" if blank else ""

@@ -29,7 +29,11 @@ from services.portal.core.documents.names import join_names
 from services.portal.core.documents.openings import cluster_document_opening
 from services.portal.core.documents.signatures import person_with_signature, signature_block
 from services.portal.core.rendering.conclusion import describe_ballot_outcome
-from services.portal.features.voting.counting_minutes import ballot_time, build_counting_minutes
+from services.portal.features.voting.counting_minutes import (
+    ballot_time,
+    build_counting_minutes,
+    remark_on_blank_votes,
+)
 from services.reporting.projections.voting.ballots import ballots
 from thidua.clock import parse_instant
 
@@ -320,7 +324,7 @@ class _MinutesBodyBuilder:
             written = f", trong đó bằng văn bản: {ballot.written}" if ballot.written else ""
             return (
                 f"Số đơn vị được biểu quyết: {ballot.issued}{self._remark_on_departed_units()}",
-                f"Số đơn vị đã biểu quyết: {ballot.returned}{written}",
+                f"Số đơn vị đã biểu quyết: {ballot.returned}{written}{remark_on_blank_votes(self.data, ballot)}",
             )
         lines = []
         if slips:
@@ -351,7 +355,11 @@ class _MinutesBodyBuilder:
         attended = {*minutes.conference.present, *minutes.conference.remote} & {*self.ballot.roll}
         if left - answered and (self.ballot.issued or 0) < len(attended | answered):
             return " (không kể đơn vị đã rời hội nghị khi chưa biểu quyết)"
-        return ""
+        return (
+            " (không kể đơn vị vắng mặt)"
+            if (self.ballot.issued or 0) < len(self.ballot.roll)
+            else ""
+        )
 
     def _nominee_table(self, lines: list[NomineeLine]) -> Table:
         ballot, formatter = self.ballot, self.formatter

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from datetime import timedelta
 from typing import TYPE_CHECKING, Any, Final, Literal
 
 from services.reporting.columns import (
@@ -314,6 +315,8 @@ class Conference:
     recorded_afterwards: bool = False
 
 
+_OPENING_TIME = timedelta(hours=1)
+"""The conference's screen convenes a conference together with its opening, just after the time at which it starts."""
 _LIST_FIELDS = frozenset({"agenda", "present", "remote", "absent", "board", "divergences"})
 
 
@@ -335,7 +338,9 @@ def list_conferences(read: ReadSnapshot, cycle: str) -> list[Conference]:
 
 
 def _was_entered_after_conference(row: Row) -> bool:
-    if (row["starts"] or "") < (row["convened"] or ""):
+    if row["convened"] and parse_instant(row["starts"]) + _OPENING_TIME < parse_instant(
+        row["convened"]
+    ):
         return True
     # An opening that was recorded on the chair's behalf has only a date, which is stored as its first moment.
     opened = parse_instant(row["opened"]) if row["opened"] else None

@@ -71,7 +71,22 @@ async def test_a_voter_is_told_what_counts_until_when_and_that_a_late_change_doe
         assert "Cần 3 trong 5 phiếu (tính trên tổng số thành viên)" in await part(chair, "stage")
         late = text_of((await voter.client.post(change, data={"marks/EE": "yes"})).text)
     assert "không được ghi vào sổ và không được tính" in late
+    assert "phiếu đã ký trước đó, nếu có, giữ nguyên" in late
     assert "Đơn vị EE: có" in late
+
+
+async def test_the_minutes_of_a_live_conference_have_its_blank_votes_and_its_end(authority, chair):
+    voter = authority.unit("CC")
+    ballot = await open_first_vote(chair)
+    send(voter, b.VoteCast, ballot=ballot, marks={"DD": "none"})
+    await take(chair, hands("BB", ["AA", "BB", "DD", "EE"]))
+    with half_a_minute_later():
+        await take(chair)
+        send(chair, b.ConferenceClosed, conference="hoi-nghi-1")
+        await part(chair, "stage")
+        page = await chair.client.get(f"/nam/{CYCLE}/van-ban/bien-ban-hoi-nghi/hoi-nghi-1")
+    assert "Có 5 đơn vị biểu quyết; 1 đơn vị không chọn đơn vị nào." in text_of(page.text)
+    assert re.search(r"Hội nghị kết thúc vào \d\d giờ", text_of(page.text))
 
 
 async def test_one_button_changes_one_units_attendance_and_only_once(authority, chair):

@@ -112,7 +112,8 @@ async def test_a_counting_record_agrees_with_the_votes_that_counted(repeat, tmp_
         written = {one["unit"] for one in minutes["written"] if one["counted"]}
         assert written == {*hall.ballot.written_opinions}
         assert f"Số đơn vị được biểu quyết: {len(hall.attended | written)}" in record
-        assert "không kể" not in record
+        assert "không kể đơn vị đã rời" not in record
+        assert ("không kể đơn vị vắng mặt" in record) == (hall.attended | written != {*UNITS})
         assert f"Số đơn vị đã biểu quyết: {len(hall.answers)}" in record
         seen["changed"] += bool(changes)
     assert seen["changed"]

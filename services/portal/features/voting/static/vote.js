@@ -5,10 +5,14 @@ import { dropDraft } from "./drafts.js";
 import "./form.js";
 import { signAtOnce } from "./short_signing.js";
 
-const TRIES = 20;
+const EVERY_MS = 3000;
 const RETRY_MS = 250;
 const [form, button, status] = ["form", "sign", "told"].map((id) => document.getElementById(id));
 const { draft } = form.dataset;
+/** The log position of the vote that this page signed. */
+let signedAt = 0;
+let tag = "";
+let wakeUp = null;
 
 async function plan(fields) {
   // The ordinary submission shows whatever went wrong here.
@@ -18,23 +22,40 @@ async function plan(fields) {
   return review && [{ ...JSON.parse(review.dataset.event), id: crypto.randomUUID() }];
 }
 
-/** Show the vote as the conference's screen has it, once that has reached the log `position`. */
-async function showVote(position) {
+/**
+ * Keep the page's copy of the voter's part of the conference's screen up to date.
+ *
+ * A vote can close long before its time, so neither the form nor the receipt may keep showing that time.
+ */
+async function followVote() {
+  wakeUp = () => {};
   const place = document.getElementById("signed-vote");
-  for (let tries = 0; tries < TRIES; tries += 1) {
-    const text = await fetch(place.dataset.screen, { cache: "no-store" }).then((response) => response.text(), () => "");
+  const own = `.own-vote[data-ballot="${place.dataset.ballot}"]`;
+  for (;;) {
+    const response = await fetch(place.dataset.screen, { cache: "no-store", headers: { "if-none-match": tag } }).catch(() => null);
+    const text = response?.ok ? await response.text().catch(() => "") : "";
     const screen = new DOMParser().parseFromString(text, "text/html").getElementById("live");
-    if (Number(screen?.dataset.position) >= position) {
-      place.replaceChildren(...screen.querySelectorAll(`.own-vote[data-ballot="${place.dataset.ballot}"]`));
-      return;
+    if (screen && Number(screen.dataset.position) >= signedAt) {
+      tag = response.headers.get("etag");
+      if (signedAt) place.replaceChildren(...screen.querySelectorAll(own));
+      else document.getElementById("vote-time").replaceChildren(...screen.querySelectorAll(`${own} .help`));
     }
-    await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+    // Until it has the signed vote, the receipt asks more often.
+    const isBehind = screen && Number(screen.dataset.position) < signedAt;
+    await new Promise((resolve) => {
+      wakeUp = resolve;
+      setTimeout(resolve, isBehind ? RETRY_MS : EVERY_MS);
+    });
   }
 }
 
 function finish(position) {
   dropDraft(draft);
-  showVote(position);
+  signedAt = position;
+  tag = "";
+  // A first vote has no part on the screen until now.
+  if (wakeUp) wakeUp();
+  else followVote();
   for (const node of document.querySelectorAll("#form, #handing, #wrong, main .next")) node.hidden = true;
 }
 
@@ -64,3 +85,5 @@ form.addEventListener("submit", async (event) => {
   await signAtOnce({ status, draft, plan: () => plan(fields), review, finish });
   lock(false);
 });
+
+if (document.getElementById("vote-time")) followVote();
