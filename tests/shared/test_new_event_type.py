@@ -67,7 +67,7 @@ def lacks_of(kind):
         if not any(kind.word() in change.en for change in CHANGES[NEWEST]):
             yield "shared/thidua/deciding/judge_versions.py: a change whose English names the type"
         if f"`{kind.word()}`" not in (ROOT / "docs/rules.md").read_text("utf-8"):
-            yield "docs/rules.md: a sentence that names the type"
+            yield "docs/rules.md: a sentence with the short name in backticks"
 
 
 def fault_in_playing(kind):
@@ -83,7 +83,8 @@ def fault_in_playing(kind):
 
 def test_no_event_type_lacks_anything():
     kinds = {*declared_types(), *(contract.data for contract in CONTRACTS.values())}
-    assert sorted(f"{kind.__name__}: {lack}" for kind in kinds for lack in lacks_of(kind)) == []
+    lacks = sorted(f"{kind.__name__}: {lack}" for kind in kinds for lack in lacks_of(kind))
+    assert not lacks, "\n".join(lacks)
 
 
 @pytest.mark.parametrize("service", SERVICES)
