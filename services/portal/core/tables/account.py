@@ -48,10 +48,17 @@ CHECKED: Final = Word("Số tổng, đã đối chiếu", "A total, which was ch
 TITLE: Final = Word("Tiêu đề, lời văn ngoài bảng", "Title or text outside the table")
 SIGNATURE: Final = Word("Phần ký, ghi chú", "Signature block or remark")
 REMARK: Final = Word("Ghi chú, sổ không lưu", "A remark that is not kept")
-UNREAD_HEADINGS: Final = Word("Đề mục chưa hiểu", "Headings that are not understood")
-_CHANGES_NOTHING: Final = Word(
-    "Tôi đã xem: các nội dung này không làm thay đổi kết quả",
-    "I have checked that they change nothing",
+_HEADINGS: Final = Word("Tiêu đề, đề mục chưa hiểu", "Titles and headings that are not understood")
+_ROWS_STILL_COUNT: Final = Word(
+    "các dòng bên dưới vẫn được nhập. Nếu có dòng không được tính, chẳng hạn vì mới chỉ là đề nghị, hãy bỏ qua từng dòng đó.",
+    "the rows below them are still imported. Leave out each row that should not count, such as a mere proposal.",
+)
+_NOT_READ: Final = Word(
+    "sổ không đọc các nội dung sau. Nếu chúng làm thay đổi kết quả, hãy sửa hoặc bỏ qua các dòng đó.",
+    "these texts are not read. If they change the result, correct those rows or leave them out.",
+)
+_SEEN: Final = Word(
+    "Tôi đã xem, không cần sửa gì thêm", "I have checked, and nothing more needs correcting"
 )
 _MAX_QUOTED: Final = 8
 _SENTENCE_END: Final = re.compile(r"(?:[;,]|(?<!\.)(?<!v\.v)\.)$")
@@ -135,8 +142,8 @@ class Account:
         """The cells of each control, by its key."""
         self.unread_sheets: list[Grid] = []
         """The sheets whose names are not understood."""
-        self._unread: dict[Word, list[Cell]] = {}
-        """The filled cells that are not read, by the column or the kind of text that they belong to."""
+        self._unread: dict[tuple[Word, Word], list[Cell]] = {}
+        """The filled cells that are not read, by their column or kind of text and the advice about them."""
         self._with_hidden_cells = {
             number for number, grid in enumerate(grids) if any(_hidden_labels(grid))
         }
@@ -175,11 +182,15 @@ class Account:
         """Mark cells as dropped by the user, even if they were read, so that the summary names them."""
         self.marks.update((cell.position, BY_USER) for cell in cells)
 
-    def leave_unread(self, subject: Word, cells: Iterable[Cell]) -> None:
+    def leave_unread(self, subject: Word, cells: Iterable[Cell], advice: Word = _NOT_READ) -> None:
         """Make the user confirm that *cells* change nothing, once for all with the same *subject*."""
-        self._unread.setdefault(subject, []).extend(
+        self._unread.setdefault((subject, advice), []).extend(
             cell for cell in cells if not is_none_mark(cell.text)
         )
+
+    def leave_headings_unread(self, cells: Iterable[Cell]) -> None:
+        """Make the user confirm that the rows below these titles or headings count."""
+        self.leave_unread(_HEADINGS, cells, _ROWS_STILL_COUNT)
 
     def show(self, cell: Cell, reading: Word | str) -> None:
         """Show under a cell what it was read as, unless its text says just that."""
@@ -423,24 +434,23 @@ class Account:
             if not (control.guess or control.is_structural)
             for cell in self._asked[control.key].values()
         }
-        for subject, found in self._unread.items():
+        for (subject, advice), found in self._unread.items():
             texts = {(cell.position, cell.text): cell for cell in found}
             places = sorted(texts.keys() - decided)
             # The key holds the texts, so the confirmation lapses when one changes.
             key = UNREAD_KEYS + digest(subject.en, places)
             for place in places:
                 problem = texts[place].problem(
-                    f"{subject.vi}: sổ không đọc các nội dung sau. Nếu chúng làm thay đổi kết quả, hãy sửa hoặc bỏ qua các dòng đó.",
-                    f"{subject.en}: these texts are not read. If they change the result, correct those rows or leave them out.",
+                    f"{subject.vi}: {advice.vi}", f"{subject.en}: {advice.en}"
                 )
-                self.ask(problem, {YES: _CHANGES_NOTHING}, key, "")
+                self.ask(problem, {YES: _SEEN}, key, "")
         sheets = (grid for grid in self.unread_sheets if table_key(grid) not in self._asked)
         if names := ", ".join(dict.fromkeys(f"“{grid.name}”" for grid in sheets)):
             problem = Problem(
                 f"Chưa hiểu tên trang tính {names}. Nếu tên đó làm thay đổi kết quả, hãy sửa các dòng hoặc bỏ qua bảng.",
                 f"These sheets' names are not understood: {names}. If they change the result, correct the rows or leave the table out.",
             )
-            self.ask(problem, {YES: _CHANGES_NOTHING}, UNREAD_KEYS + digest(names), "")
+            self.ask(problem, {YES: _SEEN}, UNREAD_KEYS + digest(names), "")
 
     def _with_others(self, doubt: Control) -> Control:
         return doubt._replace(others=tuple(self._asked[doubt.key].values())[1:])

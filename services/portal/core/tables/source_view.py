@@ -150,7 +150,8 @@ class SourceView:
         """Return a cell's address, with its table if several are read, and whom or what its row is about."""
         tables = self._account.tables
         address = cell.address(english, cell.grid if len(tables) == 1 else None)
-        name = name_in(tables[cell.grid.number], cell.row)
+        # A letterhead is in none of the tables.
+        name = name_in(tables[cell.grid.number], cell.row) if cell.grid.number in tables else ""
         return f"{address} ({quoted(name)})" if name and name not in cell.text else address
 
     def _slot(self, key: str, chosen: str, *place: object) -> Slot:

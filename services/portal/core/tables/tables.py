@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass, field
 from functools import cached_property
+from itertools import takewhile
 from typing import TYPE_CHECKING, Final
 
 from services.portal.core.tables.account import BY_USER, JOIN_LABEL, SIGNATURE, TITLE
@@ -28,7 +29,7 @@ from services.portal.core.tables.headers import (
     likeness,
     mostly,
 )
-from services.portal.core.tables.numbering import ROW_NUMBER, split_number
+from services.portal.core.tables.numbering import ROW_NUMBER, number_style, split_number
 from services.portal.core.tables.prose import STOCK_PHRASE, is_total
 from services.portal.core.tables.values import (
     parse_date,
@@ -65,6 +66,10 @@ _HEADINGS: Final = Word("Tên cột", "Column heading")
 _ROW_NUMBER: Final = Word("Số thứ tự", "Row number")
 _NONE: Final = Word("Coi như ô trống", "Read as blank")
 _COMMENTS: Final = Word("Chú thích gắn vào ô", "Comments on cells")
+_NOT_COMPARED: Final = Word(
+    "sổ không đối chiếu các số sau. Hãy so với phần tóm tắt, xem danh sách có thiếu hay thừa dòng nào không.",
+    "these figures are not checked. Compare them with the summary, in case a row is missing or extra.",
+)
 _NEW_PART: Final = re.compile(r"(?:[IVX]+|[A-Ea-e])\b[.)]?(?: |$)|(?i:(?:cụm|khối) (?!trưởng|phó))")
 _ENDS_TABLE: Final = re.compile(
     r"\W*(?:ghi chú|lưu ý|chú thích)$|điều \d+\. |trên đây là ", re.IGNORECASE
@@ -109,6 +114,17 @@ class Row:
         table = self.table
         column = next((each for each, key in table.meanings.items() if key == NUMBER.key), None)
         return "" if column is None else table.grid.cell_text(self.index, column)
+
+    @property
+    def heading_style(self) -> str | None:
+        """The style of its numbering if it has the shape of a heading: a capital numeral, or one text that is nobody's name."""
+        first, *others = self.filled
+        number = first.text if others and ROW_NUMBER.fullmatch(first.text) else ""
+        cell, *rest = others if number else self.filled
+        is_name = cell.column == self.table.name_column and cell.text.istitle()
+        if not number.isupper() and (rest or is_name):
+            return None
+        return ".".join(map(number_style, split_number(cell.text, number).parts))
 
     def use_as_heading(self, cells: Sequence[Cell] | None = None) -> None:
         """Mark the row as the heading of the rows below it, and its *cells* as used, by default all."""
@@ -168,6 +184,12 @@ class Row:
     def ignore(self, reason: Word) -> None:
         """Mark the cells that nothing has used."""
         self.table.account.ignore(reason, self.filled)
+
+    def leave_total_unread(self) -> None:
+        """Make the user compare a list's total row, because only they know what it counts."""
+        text = " ".join(cell.text for cell in self.filled)
+        cell = self.filled[0]._replace(text=text)
+        self.table.account.leave_unread(ROW_ROLES[TOTAL], [cell], _NOT_COMPARED)
 
 
 @dataclass(eq=False)
@@ -437,6 +459,25 @@ class Table:
             account.leave_unread(self.column_name(column), unread)
         comments = (Cell(text, grid, row, column) for row, column, text in grid.comments)
         account.leave_unread(_COMMENTS, (cell for cell in comments if cell.row in rows))
+        if self.grants and IGNORE in self.roles.values():
+            account.leave_headings_unread(self._left_out_headings())
+
+    def _left_out_headings(self) -> Iterator[Cell]:
+        """Yield the texts of each heading that the user left out without the rows below it."""
+        rows = [Row(self, index) for index in range(self.header.end, len(self.grid.rows))]
+        styles = {row.index: row.heading_style for row in rows if row.filled}
+        counted = {index for index in styles if self.role_of(index) == ITEM}
+        for row in rows:
+            style = styles.get(row.index)
+            if style is None or self.roles.get(row.index) != IGNORE:
+                continue
+            below = [index for index in styles if index > row.index]
+            # Directly above a heading of its own style, it may stand over all that follows.
+            own = list(takewhile(lambda index: styles[index] != style, below)) or below  # noqa: B023 - used at once
+            if not counted.isdisjoint(own):
+                yield from (
+                    cell for cell in row.filled if cell.text != row.number or not row.filled[1:]
+                )
 
     def _may_be_unread(self, column: int) -> bool:
         key = self.meanings.get(column, "")

@@ -13,6 +13,7 @@ from services.portal.core.tables.tables import TABLE_CHOICES, is_sheet
 from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
 from thidua.words._years import CALENDAR, YearKind
+from thidua.words.codes import Word
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -30,6 +31,9 @@ _PART_OF_YEAR: Final = re.compile(
 _FILLERS: Final = frozenset({"cum", "khoi", "thi", "dua", "so", "cac", "va", "tinh"})
 PLANNED: Final = re.compile(r"\b(?:đề nghị|đăng ký|dự kiến|dự thảo)\b", re.IGNORECASE)
 """The words with which a title says that its table holds no results yet."""
+_NO_RESULTS: Final = Word(
+    "bảng này có thể không phải kết quả của cả năm", "this table may not hold the year's results"
+)
 
 
 def years_in(text: str) -> list[int]:
@@ -37,8 +41,10 @@ def years_in(text: str) -> list[int]:
     return [period.kind.start(period.first) for period in periods_in(text)]
 
 
-def doubt_qualified_tables(tables: Sequence[Table], status: re.Pattern[str] | None = None) -> None:
-    """Make the user decide about each table whose title or name limits it to a part of the year, or has a word of another *status*."""
+def doubt_qualified_tables(
+    tables: Sequence[Table], status: re.Pattern[str] | None = None, risk: Word = _NO_RESULTS
+) -> None:
+    """Make the user decide about each table whose title or name limits it to a part of the year, or has a word of another *status*, with its *risk*."""
     limits = {
         table: found
         for table in tables
@@ -50,7 +56,7 @@ def doubt_qualified_tables(tables: Sequence[Table], status: re.Pattern[str] | No
         # Of the tables under one title, the first that is not left out stands for all.
         title = (table.grid.file, found.string)
         if title not in asked or is_sheet(table):
-            _ask_about_limit(table, found)
+            _ask_about_limit(table, found, risk if found.re is status else _NO_RESULTS)
         asked.add(title)
 
 
@@ -71,12 +77,12 @@ def doubt_planned_parts(tables: Sequence[Table]) -> None:
             _ask_about_limit(table, word)
 
 
-def _ask_about_limit(table: Table, found: re.Match[str]) -> None:
+def _ask_about_limit(table: Table, found: re.Match[str], risk: Word = _NO_RESULTS) -> None:
     word = found[0].lower()
     title = quoted(found.string)
     problem = Problem(
-        f"“{title}” ghi “{word}”, nên bảng này có thể không phải kết quả của cả năm.",
-        f"“{title}” says “{word}”, so this table may not hold the year's results.",
+        f"“{title}” ghi “{word}”, nên {risk.vi}.",
+        f"“{title}” says “{word}”, so {risk.en}.",
     )
     table.account.ask(problem, TABLE_CHOICES, table_key(table.grid), "")
 

@@ -128,6 +128,7 @@ class Reading:
         year_kind: YearKind = CALENDAR,
     ) -> None:
         self._account, self._year, self._year_kind = account, year, year_kind
+        self._saved_year = saved_year
         years = YearReader(tables, year_kind)
         self.remarks: list[Remark] = []
         self._times: list[SourceCell] = []
@@ -358,9 +359,19 @@ class Reading:
             fact.record.on_hold |= is_ticked(self._account, fact.cell, columns.HOLD.label, "")
 
     def _is_of_this_year(self, fact: SourceCell) -> bool:
-        if fact.likely_year != self._year:
-            self._account.marks[fact.cell.position] = _OTHER_YEAR
-        return fact.likely_year == self._year
+        if fact.likely_year == self._year:
+            return True
+        self._account.marks[fact.cell.position] = _OTHER_YEAR
+        # A saved workbook keeps the entries of its own year, which have had their effect.
+        if fact.likely_year != self._saved_year:
+            year = self._year_kind.span(self._year)
+            advice = Word(
+                f"các ô sau không có tác dụng, vì không thuộc năm đang xét ({year}). Nếu chúng là của năm {year}, hãy chọn lại năm ở đầu cột.",
+                f"these cells have no effect, because they are not of the year being decided ({year}). If they should be, change the year at the top of the column.",
+            )
+            subject = fact.row.table.column_name(fact.cell.column)
+            self._account.leave_unread(subject, [fact.cell], advice)
+        return False
 
     def _read_entry(self, fact: SourceCell) -> None:
         short = self._titles.title_of_entry(fact) if self._is_of_this_year(fact) else ""

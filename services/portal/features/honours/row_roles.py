@@ -7,7 +7,7 @@ from collections import Counter
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.portal.core.tables.account import BY_USER, SIGNATURE, UNREAD_HEADINGS
+from services.portal.core.tables.account import BY_USER, SIGNATURE
 from services.portal.core.tables.answers import HEADING, IGNORE, ITEM, TOTAL
 from services.portal.core.tables.captions import read_caption
 from services.portal.core.tables.heading_fields import field_options, heading_key
@@ -120,6 +120,8 @@ def _line(row: Row, *, is_own: bool) -> _Line | None:
         not is_given and (is_empty or (_TOTAL.match(words) and not row.has_next_number))
     ):
         row.ignore(_EMPTY)
+        if texts:
+            row.leave_total_unread()
         return None
     parts = split_number("", number or (words if len(texts) == 1 else "")).parts
     first = parts[0][0] if parts else ""
@@ -181,7 +183,7 @@ def _section(line: _Line, titles: TitleNames) -> Section:
     row.use_as_heading()
     # A count or a class beside a heading is not read.
     account.marks.update((other.position, BY_USER) for other in line.texts[1:])
-    account.leave_unread(UNREAD_HEADINGS, line.texts[1:])
+    account.leave_headings_unread(line.texts[1:])
     name = read_caption(cell.text).name
     key = heading_key(row)
     options = _GROUPS | field_options(row.table)
@@ -194,7 +196,7 @@ def _section(line: _Line, titles: TitleNames) -> Section:
         )
         is_understood = filled or is_division(name) or not row.table.unknown_words(name)
         if not (is_understood or key in account.answers):
-            account.leave_unread(UNREAD_HEADINGS, [cell])
+            account.leave_headings_unread([cell])
         is_collective = (
             filled and titles.find("division", name) and not titles.find("individual", name)
         )

@@ -6,7 +6,7 @@ import re
 from itertools import dropwhile
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.portal.core.tables.account import BY_USER, REMARK, UNREAD_HEADINGS
+from services.portal.core.tables.account import BY_USER, REMARK
 from services.portal.core.tables.answers import (
     HEADING,
     IGNORE,
@@ -23,7 +23,13 @@ from services.portal.core.tables.headers import NUMBER, ColumnSpec, ignored_colu
 from services.portal.core.tables.heading_fields import fill_from_headings, offer_heading_fields
 from services.portal.core.tables.numbering import split_number
 from services.portal.core.tables.parts import carried_over
-from services.portal.core.tables.prose import CHANGE, NOTE_MARK
+from services.portal.core.tables.prose import (
+    CHANGE,
+    NOTE_MARK,
+    TITLE_LINE,
+    is_label,
+    is_letterhead_or_signature,
+)
 from services.portal.core.tables.tables import LEAVE_OUT, Row, counts_for_each
 from services.portal.core.tables.ticks import TICK_OR_BOX, is_ticked
 from services.portal.core.tables.titles import PLANNED, doubt_other_year, doubt_qualified_tables
@@ -123,6 +129,9 @@ _RECEIVED: Final = {
     "yes": Word("Khen thưởng đã nhận", "An award that was received"),
     "no": Word("Không phải khen thưởng đã nhận", "No award that was received"),
 }
+_NOT_YET: Final = Word(
+    "các khen thưởng trong bảng có thể chưa được tặng", "these awards may not have been given yet"
+)
 _NONE: Final = re.compile(r"không(?: có| đạt| xét| được khen.*)?|chưa có|0|[-–—/]*", re.IGNORECASE)
 AWARD: Final = re.compile(
     r"(?:Cờ|Bằng khen|Giấy khen|Huân chương|Huy chương|Kỷ niệm chương|Tập thể|Danh hiệu|Anh hùng|Giải thưởng|Đơn vị (?:quyết|tiên|văn)"
@@ -187,7 +196,7 @@ def read_awards(account: Account, registry: Registry) -> list[ListedAward]:
     awards: list[ListedAward] = []
     directory = units.UnitDirectory(registry)
     tables = find_tables(account, FIELDS, _settle_columns, harmless=_HARMLESS)
-    doubt_qualified_tables(tables, PLANNED)
+    doubt_qualified_tables(tables, PLANNED, _NOT_YET)
     empty: list[Table] = []
     open_headings: dict[Table, tuple[str, Cell | None]] = {}
     fill_from_headings(tables, _field_of_label)
@@ -199,6 +208,7 @@ def read_awards(account: Account, registry: Registry) -> list[ListedAward]:
         own = list(
             _awards_in_rows(account, _dated_rows(table, open_headings), owner, registry, directory)
         )
+        account.leave_headings_unread(_unread_titles(table))
         account.contents[table.grid.number] = _describe(own)
         offer_heading_fields(table, Word("Năm hoặc danh hiệu", "A year or an award"))
         awards += own
@@ -214,6 +224,19 @@ def read_awards(account: Account, registry: Registry) -> list[ListedAward]:
     for table in empty:
         table.doubt_empty_result()
     return awards
+
+
+def _unread_titles(table: Table) -> Iterator[Cell]:
+    """Yield the titles with unknown words, which may say that the awards were not received."""
+    for cell in table.titles:
+        if cell in table.letterhead and is_letterhead_or_signature(cell.grid.rows[cell.row]):
+            continue
+        is_used = table.account.marks.get(cell.position, BY_USER) is None
+        # Proposals and remarks have their own questions.
+        is_asked = PLANNED.search(cell.text) or not is_label(cell.text, ())
+        words = table.unknown_words(TITLE_LINE.sub("", cell.text), TITLE.headings)
+        if words and not (is_used or is_asked):
+            yield cell
 
 
 def _field_of_label(table: Table, label: Caption) -> str:
@@ -267,6 +290,7 @@ def _dated_rows(
     for row in table.rows():
         if row.is_total:
             row.ignore(Word("Dòng tổng", "Total row"))
+            row.leave_total_unread()
         elif heading := _heading_in(row):
             row.use_as_heading()
             year = _year_in(heading.text) or year
@@ -275,7 +299,7 @@ def _dated_rows(
             unread = [cell for cell in row.filled if cell != row.cell(NUMBER)]
             if heading is section or not table.unknown_words(heading.text):
                 unread = [cell for cell in unread if cell.position != heading.position]
-            table.account.leave_unread(UNREAD_HEADINGS, unread)
+            table.account.leave_headings_unread(unread)
         else:
             year = row.take(YEAR).single_line_text or year
             yield row, year, section

@@ -116,6 +116,10 @@ _OWN_CODE: Final = re.compile(r"(?![IVX]+\b)[^\W\d]{2,}[ .-]?\d")
 """A code such as TC1, as opposed to a number of an outline."""
 _ZERO: Final = Decimal(0)
 _ROWS: Final = "cac-dong"
+CORRECT_A_PART: Final = Word(
+    "Nếu số sai là điểm của một tiêu chí, hãy bấm vào ô của tiêu chí đó để sửa, thay vì sửa ô này.",
+    "If the wrong figure is a criterion's, press its cell and correct that instead.",
+)
 
 
 class ParsedCriteria(NamedTuple):
@@ -688,6 +692,6 @@ def _take_rows(points: Decimal) -> Word:
 
 def _wrong_sum(cell: Cell, stated: Decimal, actual: Decimal) -> Problem:
     return cell.problem(
-        f"Ghi {format_number(stated)} điểm, nhưng các tiêu chí cộng lại được {format_number(actual)}.",
-        f"It says {stated.normalize():f} points, but the criteria add up to {actual.normalize():f}.",
+        f"Ghi {format_number(stated)} điểm, nhưng các tiêu chí cộng lại được {format_number(actual)}. {CORRECT_A_PART.vi}",
+        f"It says {stated.normalize():f} points, but the criteria add up to {actual.normalize():f}. {CORRECT_A_PART.en}",
     )

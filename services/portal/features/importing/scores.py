@@ -18,6 +18,7 @@ from services.portal.core.tables.captions import read_caption
 from services.portal.core.tables.cells import CellError, format_number
 from services.portal.core.tables.tables import LEAVE_OUT
 from services.portal.core.tables.values import parse_periods, unknown_words
+from services.portal.features.importing.criteria import CORRECT_A_PART
 from services.portal.features.importing.outline import GUIDANCE, HARMLESS
 from services.portal.features.importing.rounding import Rounding
 from services.portal.features.importing.score_layouts import (
@@ -245,7 +246,10 @@ class Scores:
             dict.fromkeys(one.describe(english, first.place) for one in problems)
             for english in (False, True)
         )
-        message = first._replace(vi=f"{name}: {' '.join(vi)}", en=f"{name}: {' '.join(en)}")
+        message = first._replace(
+            vi=f"{name}: {' '.join(vi)} {CORRECT_A_PART.vi}",
+            en=f"{name}: {' '.join(en)} {CORRECT_A_PART.en}",
+        )
         results = "; ".join(
             format_number(self.totals[unit, side]) for side in SIDES if (unit, side) in self.totals
         )

@@ -683,7 +683,7 @@ Sở Xây dựng | 10 | 31 | 41 | 40 | 81 | 2"""
     assert found["cum-cham/XD/I.1"] == 10
     wrong = rows.replace("Mục đầu", "Tổng hợp báo cáo").replace("| 50", "| 51")
     [question] = asked(read_scores, xlsx(rows_of(wrong)), scoring_table())
-    assert question.endswith("cộng lại được 50.")
+    assert "cộng lại được 50. Nếu số sai là điểm của một tiêu chí" in question
 
 
 @pytest.mark.parametrize(

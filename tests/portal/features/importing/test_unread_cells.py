@@ -6,10 +6,11 @@ import random
 
 import pytest
 
+from services.portal.features.honours.reading import Reading, find_staff_tables
 from services.portal.features.honours.workbook import write_workbook
 from tests.portal.features.honours import generated
 from tests.portal.features.honours.example import edited, to_xlsx
-from tests.portal.features.importing.test_no_word_is_dropped import FILES, staff, units
+from tests.portal.features.importing.test_no_word_is_dropped import FILES, RULES, staff, units
 from tests.portal.support.imports import (
     account_of,
     choices,
@@ -165,3 +166,85 @@ def test_items_with_text_beside_them_are_one_choice(answer, expected):
     review = review_of(read_criteria, source, {choice.key: answer})
     found = [(item.points, item.maximum) for item in review.result.adjustment_items]
     assert (found, review.doubts) == ([*expected, (None, 9)], {})
+
+
+@pytest.mark.parametrize("answers", [{}, {"dong/0/0": "-"}])
+@pytest.mark.parametrize(
+    "title",
+    [
+        "DANH SÁCH TẬP THỂ KHỐI GIỚI THIỆU ĐỂ BỘ XEM XÉT",
+        "DANH SÁCH TRÌNH BỘ KHEN THƯỞNG",
+        "DANH SÁCH KHEN THƯỞNG CHỜ PHÊ DUYỆT",
+        "KẾT QUẢ BÌNH XÉT, SUY TÔN CỦA KHỐI",
+    ],
+)
+def test_a_title_over_awards_that_is_not_understood_needs_a_choice(title, answers):
+    source = f"{title}\n{AWARDS.format('Danh hiệu', '')}"
+    [choice] = choices(review_of(read_awards, source, answers))
+    assert list(choice.unread) == [title]
+    assert "các dòng bên dưới vẫn được nhập" in choice.problem.vi
+    assert review_of(read_awards, source, answers | {choice.key: "co"}).is_complete
+
+
+def test_a_title_that_only_names_a_list_of_awards_needs_no_choice():
+    source = f"DANH SÁCH KHEN THƯỞNG NĂM 2024\n{AWARDS.format('Danh hiệu', '')}"
+    assert not review_of(read_awards, source).doubts
+
+
+def test_a_title_that_proposes_awards_says_that_they_may_not_have_been_given():
+    source = f"DANH SÁCH ĐỀ NGHỊ KHEN THƯỞNG\n{AWARDS.format('Danh hiệu', '')}"
+    [choice] = choices(review_of(read_awards, source))
+    assert "có thể chưa được tặng" in choice.problem.vi
+    assert review_of(read_awards, source, {choice.key: "co"}).is_complete
+
+
+@pytest.mark.parametrize("number", ["I|", ""])
+@pytest.mark.parametrize(
+    ("read", "source"),
+    [
+        (read_awards, AWARDS.format("Danh hiệu", "{}") + "\nII|Năm 2023\n1|Xã B|2023|Cờ thi đua"),
+        (
+            staff,
+            "STT|Họ và tên|Xếp loại 2026\n{}\n1|Lê Văn An|HTTNV\nII|Phòng Dược\n1|Hồ Thị Bé|HTTNV",
+        ),
+    ],
+)
+def test_leaving_out_a_heading_does_not_settle_the_rows_under_it(read, source, number):
+    source = source.format(f"{number}Hồ sơ còn ở trên Bộ")
+    answers = {"dong/0/1": "-", "dong/0/3": "de-muc"}
+    [choice] = choices(review_of(read, source, answers))
+    assert list(choice.unread) == ["Hồ sơ còn ở trên Bộ"]
+    if number:
+        assert not review_of(read, source, answers | {"dong/0/2": "-"}).doubts
+
+
+def test_a_person_who_is_left_out_is_no_heading():
+    assert not review_of(staff, STAFF.format("", "", ""), {"dong/0/1": "-"}).doubts
+
+
+@pytest.mark.parametrize(
+    ("read", "source"),
+    [(staff, STAFF.format("", "", "")), (read_awards, AWARDS.format("Danh hiệu", ""))],
+)
+@pytest.mark.parametrize("total", ["|Tổng cộng|5", "Tổng số: 5 người"])
+def test_a_total_row_of_a_list_needs_a_choice(read, source, total):
+    [choice] = choices(review_of(read, f"{source}\n{total}"))
+    assert choice.problem.place.text == total.replace("|", " ").strip()
+
+
+@pytest.mark.parametrize(
+    ("held", "saved", "expected"),
+    [
+        (2027, None, ["x"]),
+        (2027, 2026, ["x"]),
+        (2025, None, ["x"]),
+        (2025, 2025, []),
+        (2026, None, []),
+    ],
+)
+def test_a_hold_of_another_year_needs_a_choice_unless_the_workbook_was_saved_for_it(
+    held, saved, expected
+):
+    account = account_of(pasted(rows_of(STAFF.format(f"Tạm dừng xét {held}", "", "x"))))
+    Reading(account, find_staff_tables(account, RULES), RULES, 2026, saved_year=saved)
+    assert unread_texts(account) == expected

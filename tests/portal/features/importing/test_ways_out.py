@@ -57,6 +57,7 @@ async def test_a_stopped_page_leads_to_an_empty_sheet_that_imports_without_a_que
     response = await office.client.get(address, follow_redirects=True)
     assert response.status_code == HTTPStatus.OK
     assert not box or f'id="{box}"' in response.text
+    assert not box or "kèm dòng tên cột" in stopped.get_element_by_id("cach-khac").text_content()
 
     def fill(book):
         first = next(each for each in book if not each.title.startswith("Hướng dẫn"))
