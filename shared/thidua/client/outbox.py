@@ -60,8 +60,8 @@ class IdUsedError(RejectError):
     """The outbox already contains a different event with this id."""
 
     remedy = both(
-        "Đặt mã (id) mới cho nội dung mới rồi gửi lại. Muốn sửa sự kiện đã vào sổ thì thêm cả `correction` (docs/corrections.md).",
-        "Give the new content a new id and send it again. To correct a recorded event, also add `correction` (docs/corrections.md).",
+        'Đặt mã (id) mới cho nội dung mới rồi gửi lại. Muốn sửa sự kiện đã vào sổ thì thêm cả "correction": "lý do" cạnh "type".',
+        'Give the new content a new id and send it again. To correct a recorded event, also add "correction": "the reason" beside "type".',
     )
 
     def __init__(self, event_id: str) -> None:
