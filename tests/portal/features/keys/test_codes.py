@@ -154,6 +154,7 @@ def test_a_secretary_has_one_code_for_her_offices_until_one_of_its_keys_is_revok
         page.once("dialog", lambda dialog: dialog.accept())
         page.locator("#revoke [type=submit]").click()
         expect(page.locator("#outcome")).to_contain_text("Đã thu hồi")
+        expect(page.locator("#revocable label")).to_have_count(1)
         expect(page.locator("#revocable label")).to_contain_text("LCA/van-thu")
         sign_at_desk(page, site.url(""), "LCA")
 
