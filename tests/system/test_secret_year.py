@@ -279,7 +279,7 @@ def test_an_auditor_finds_a_vote_with_a_read_token_and_others_are_told_what_they
     mistyped = secret_year.auditor("thidua-read-mistyped")
     for person, command, advice in (
         (secret_year.user("anonymous"), check, "THIDUA_READ_TOKEN_FILE"),
-        (mistyped, check, "valid key or read token"),
+        (mistyped, check, "valid read token"),
         (mistyped, ("evidence", "status", "0" * 64), "READ_TOKEN_INVALID"),
     ):
         result = person.run(*command)

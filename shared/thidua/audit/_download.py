@@ -74,8 +74,8 @@ class _AccessDeniedError(ArchiveAwayError):
     """The archive is for members only, and the credentials are missing or no longer valid."""
 
     remedy = both(
-        "Sổ chỉ dành cho thành viên: cần mã xem (--read-token-file) hoặc khóa còn hiệu lực.",
-        "The log is for members only: use a valid read token (--read-token-file) or key.",
+        "Sổ chỉ dành cho thành viên: cần mã xem (--read-token-file, THIDUA_READ_TOKEN_FILE) hoặc khóa còn hiệu lực.",
+        "The log is for members only: use a valid read token (--read-token-file, THIDUA_READ_TOKEN_FILE) or key.",
     )
 
 
