@@ -142,7 +142,8 @@ def join(
         "url": parsed.site,
     }
     _write_settings(values)
-    _note_next_step(kid, key_file, has_sample=sample is not None)
+    if not as_json:
+        _note_next_step(kid, key_file, has_sample=sample is not None)
     lines = [json.dumps(sample, ensure_ascii=False)] if sample else []
     show({**values, "sample": sample}, lines, as_json=as_json)
 
