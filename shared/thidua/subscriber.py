@@ -139,7 +139,9 @@ class _Delivery:
         await self._handle(filler.catch_up())
         while True:
             try:
-                event = await asyncio.wait_for(self.arrived.get(), _IDLE_SECONDS)
+                # On Python 3.11, wait_for drops a cancellation that comes together with an event.
+                async with asyncio.timeout(_IDLE_SECONDS):
+                    event = await self.arrived.get()
             except TimeoutError:
                 await self._handle(filler.catch_up())
             else:
