@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import time
 from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass, replace
 from shutil import copy
@@ -43,6 +44,7 @@ if TYPE_CHECKING:
     from services.tools.scenarios.format import Scenario
     from thidua.deciding.genesis import Founding
 
+_FINGERPRINT_SECONDS = 60
 JUDGES: Final = (UNITS, BALLOTS, PLEDGES)
 PAGE: Final = 1000
 
@@ -118,13 +120,22 @@ class Sandbox:
         and replaying the log gives the same decisions.
         """
         outcome = self._get_json("/v1/outcome", cycle=cycle or self.scenario.first_cycle)
-        served = self._get_json("/v1/fingerprints")["fingerprints"]
         entries = self.entries()
+        served = self._served_fingerprints(len(entries))
         rejudged = self.replay_decisions(entries)
         outcome["fingerprints_equal"] = fingerprints_of_log(entries) == served
         outcome["verified"] = rejudged.signatures == len(entries) - rejudged.said
         outcome["sandbox"] = self.founding.is_sandbox
         return outcome
+
+    def _served_fingerprints(self, position: int) -> dict[str, str]:
+        """Return the site's fingerprints at *position*. A busy machine repeats those of an earlier one for a while."""
+        deadline = time.monotonic() + _FINGERPRINT_SECONDS
+        while True:
+            served = self._get_json("/v1/fingerprints")
+            if served["position"] >= position or time.monotonic() > deadline:
+                return dict(served["fingerprints"])
+            time.sleep(0.1)
 
     def _get_json(self, path: str, **params: str) -> dict[str, Any]:
         """Return a JSON response of the reporting API; raise ``ReportingRequestError`` if the request fails."""
