@@ -41,6 +41,7 @@ from thidua.client.uploads import EvidenceClient
 from thidua.service.embedded_redis import free_port
 from thidua.signing import Algorithm, SigningKey
 from thidua.testing.waiting import wait_until
+from thidua.tlog import prints
 from thidua.tlog._key_fingerprint import key_fingerprint
 
 pytestmark = pytest.mark.system
@@ -154,6 +155,13 @@ def receipt_check(user):
     return Call([user.recorded_event(), "--door-key", door_key])
 
 
+def verify(user):
+    # The site publishes its first fingerprints once the log is idle; without them, there is no verdict.
+    notes = user.site.folder / "archive" / "public" / prints.FOLDER
+    wait_until(lambda: any(notes.glob("[0-9]*")), "published fingerprints")
+    return Call([user.url, *user.trust(), "--jobs", "1"])
+
+
 def authority_keys(user):
     request = user.key_request(f"/authorities/{AUTHORITY}")
     return Call([request, "--compared", *user.root_key()], 1)
@@ -179,7 +187,7 @@ READING = {
     "receipt check": receipt_check,
     "archive copy": lambda user: Call([user.url, "copy", *user.trust()]),
     "archive policy": lambda user: Call([user.url, *user.trust()]),
-    "verify": lambda user: Call([user.url, *user.trust(), "--jobs", "1"]),
+    "verify": verify,
     "log judge-version": lambda user: Call(["--yes", *user.root_key()]),
 }
 ONE_REQUEST = {

@@ -104,6 +104,10 @@ class Served:
     def child(self, name):
         return psutil.Process(int((self.data / "run" / f"{name}.pid").read_text()))
 
+    def services(self):
+        """Return the supervised processes. Other children, such as a backup, end by themselves."""
+        return [self.child(path.stem) for path in (self.data / "run").glob("*.pid")]
+
     def kill_supervisor(self):
         self.process.kill()
         self.process.wait()

@@ -97,7 +97,7 @@ def test_redis_syncs_every_write_and_is_closed_to_other_users(running):
         pytest.raises(redis.AuthenticationError),
     ):
         stranger.dbsize()
-    assert not any(connection["password"] in str(child.cmdline()) for child in running.children())
+    assert not any(connection["password"] in str(child.cmdline()) for child in running.services())
     assert stat.S_IMODE(running.data.stat().st_mode) == 0o700
 
 
@@ -115,10 +115,11 @@ def test_a_service_inherits_no_key_but_its_own(running):
 
 
 def test_a_second_instance_is_refused_and_the_first_is_left_alone(running):
-    children = running.children()
+    services = running.services()
     second = thidua("serve", "--data", running.data, "--port", "0")
     assert (second.returncode, "already in use" in second.stderr) == (7, True)
-    assert all(map(is_alive, children))
+    assert running.child("door") in services
+    assert all(map(is_alive, services))
     assert json.loads(running.admin("parked", "list", "--json").stdout)["parked"] == []
 
 
