@@ -35,6 +35,7 @@ class Picture(NamedTuple):
 
 
 _YEAR: Final = f"{DESK}/LCH/nam/{CYCLE}"
+_HALL: Final = f"{DESK}/LCH/hoi-nghi/{CYCLE}"
 _TASK: Final = f"{DESK}/LCA/nam/{CYCLE}/bao-cao?viec=nop-yearly"
 PICTURES_BEFORE: Final = {
     ("LCA", "report-submitted", "2020-10"): {
@@ -42,19 +43,24 @@ PICTURES_BEFORE: Final = {
         "phone-en": Picture("LCA", f"/en{_TASK}", 360, 740, "The plan for 2020 was met"),
     },
     ("SLA", "report-submitted", "2020-11"): {
-        "chair": Picture("LCH", f"{DESK}/LCH", 1280, 950),
-        "chair-en": Picture("LCH", f"/en{DESK}/LCH", 1200, 830),
+        "chair": Picture("LCH", f"{DESK}/LCH", 1280, 1030),
+        "chair-en": Picture("LCH", f"/en{DESK}/LCH", 1200, 1030),
     },
     ("LCH", "scoring-closed", "2020-11"): {
         "scores": Picture("LCH", f"{_YEAR}/diem", 1366, 760),
         "scores-en": Picture("LCH", f"/en{_YEAR}/diem", 1366, 760),
+    },
+    ("LSN", "vote-cast", "2020-11"): {
+        "hall": Picture("LCH", _HALL, 1280, 765),
+        "hall-en": Picture("LCH", f"/en{_HALL}", 1280, 765),
+        "hall-phone": Picture("LCA", f"{DESK}/LCA/hoi-nghi/{CYCLE}", 360, 660),
     },
     (AUTHORITY, "dossier-appraised", "2021-01"): {
         "rules": Picture("LCH", f"{_YEAR}/quy-che", 1100, 760),
         "conference": Picture("LCH", f"{_YEAR}/hoi-nghi", 1100, 760),
         "documents": Picture("LCH", f"{_YEAR}/van-ban", 1100, 760),
         "documents-en": Picture("LCH", f"/en{_YEAR}/van-ban", 1100, 660),
-        "ministry": Picture(AUTHORITY, f"{DESK}/{AUTHORITY}", 1200, 720),
+        "ministry": Picture(AUTHORITY, f"{DESK}/{AUTHORITY}", 1200, 940),
         "ranking": Picture("LCH", f"/nam/{CYCLE}/xep-hang", 1200, 715),
     },
     (AUTHORITY, "officer-recognised", "2021-03"): {
@@ -78,7 +84,7 @@ def show(desk: PlayedDesk, page: Page, picture: Picture) -> None:
     page.evaluate("localStorage.clear()")
     page.goto(desk.url(picture.path), wait_until="networkidle")
     if picture.summary:
-        page.get_by_role("textbox").fill(picture.summary)
+        page.locator("[name$=tom-tat]").fill(picture.summary)
         page.get_by_role("checkbox").check()
         page.locator("#sign:enabled").wait_for()
         page.evaluate("document.activeElement.blur(); scrollTo(0, 0)")
