@@ -40,6 +40,7 @@ MADE_WHEN_RUN = re.compile(
     r"|^(secrets/)?(alerts|webhooks)\.toml$|^acknowledged-findings\.json$"
 )
 SETTING = re.compile(r"\bTHIDUA_[A-Z_]*[A-Z]\b")
+MAX_WORDS_IN_A_CELL = 40
 
 
 class Block(NamedTuple):
@@ -169,6 +170,14 @@ def test_every_path_that_is_named_exists(page: Path) -> None:
             continue
         near = [folder / named for folder in (page.parent, ROOT, page.parent / "domain")]
         assert any(path.exists() for path in near), named
+
+
+@EACH_PAGE
+def test_a_table_cell_is_short_enough_to_read_at_a_glance(page: Path) -> None:
+    rows = re.findall(r"^ *\|.*", FENCE.sub("", text(page)), re.MULTILINE)
+    cells = [cell for row in rows for cell in re.split(r"(?<!\\)\|", row)]
+    too_long = [cell for cell in cells if len(cell.split()) > MAX_WORDS_IN_A_CELL]
+    assert too_long == [], "Move the explanation into a paragraph below the table."
 
 
 @EACH_PAGE
