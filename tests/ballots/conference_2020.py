@@ -7,17 +7,21 @@ Every step is judged and must be recorded; only other services' events are added
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from datetime import date
 from typing import Final, TypeVar
 
-from services.ballots.domain import Cycle
+from services.ballots.domain import JUDGE, Cycle
 from tests.ballots import year_2020 as year
-from tests.ballots.year_2020 import CHAIR, UNITS, accept
+from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.base import Share
+from thidua.contracts.organisation import Organisation
 from thidua.contracts.rulebook import Question, VotingRules
 from thidua.deciding import Judgement
+from thidua.deciding.offers import Offer, offers
 from thidua.testing.story import Story, local, told_once
 
 HALF: Final = Share(num=1, den=2, op="more-than")
@@ -261,3 +265,66 @@ def answer(
 ) -> Judgement:
     """Return the judge's decision on *data*, published by the chair unless *source* is given."""
     return story.when(at, source, data, subject)
+
+
+def equal_in_rank(story: Story[Cycle], *units: str) -> None:
+    """A later version of the ranking, in which *units* share the rank of the first of them."""
+    ranking = year.ranking(2)
+    shared = min(row.rank for row in ranking.rows if row.unit in units)
+    rows = tuple(
+        row.model_copy(update={"rank": shared}) if row.unit in units else row
+        for row in ranking.rows
+    )
+    story.given("2020-11-21 08:31", "/services/units", ranking.model_copy(update={"rows": rows}))
+    story.due(at="2020-11-21 08:31")
+    accept(story, "2020-11-21 08:32", b.ScoresAccepted(conference=CONFERENCE, ranking=2), CHAIR)
+
+
+def judged_by(story: Story[Cycle], version: int) -> Story[Cycle]:
+    """The same story, which goes on under judge *version*."""
+    other = Story(replace(JUDGE, version=version), authority=story.authority, cycle=story.cycle)
+    for event in story.events:
+        other.given(event.rx, event.source, event.data, event.subject)
+    return other
+
+
+def organised(story: Story[Cycle], **settings: object) -> Story[Cycle]:
+    """Return *story* after the authority has organised the cluster with *settings* from 2020 on."""
+    organisation = Organisation.model_validate(settings)
+    data = u.ClusterOrganised(cluster="BGPB", year=2020, basis="QĐ 3", organisation=organisation)
+    story.given(story.events[-1].rx, MINISTRY, data)
+    return story
+
+
+def offered(
+    story: Story[Cycle], kind: type[EventData], source: str = CHAIR, subject: str = year.CYCLE
+) -> list[Offer]:
+    """Return the actions of one type that *source* can take at the time of the last event."""
+    available = offers(story.judge, story.fold.view(), subject, source, story.events[-1].rx)
+    return [offer for offer in available if isinstance(offer.data, kind)]
+
+
+def agreement(*units: str, **changed: object) -> b.TitleAgreed:
+    """Build the conference's agreement, without a ballot, to propose *units* for the flag."""
+    defaults = {"conference": CONFERENCE, "ballot": "thong-nhat", "title": "co-bo", "units": units}
+    return b.TitleAgreed.model_validate({**defaults, **changed})
+
+
+def befall(story: Story[Cycle], unit: str, fate: str) -> None:
+    """Record that *unit* is ``suspended``, or has ``left``, ``merged`` or been ``dissolved`` by the conference's day."""
+    at, day = story.events[-1].rx, date(2020, 11, 21)
+    events = {
+        "suspended": u.UnitSuspended(unit=unit, reason="Đang thanh tra", basis="QĐ 4"),
+        "left": u.MembershipEnded(
+            cluster="BGPB", unit=unit, last_day=date(2020, 11, 20), basis="QĐ 4"
+        ),
+        "merged": u.UnitMerged(units=(unit,), into="LCA", on=day, basis="QĐ 4"),
+        "dissolved": u.UnitDissolved(unit=unit, on=day, basis="QĐ 4"),
+    }
+    story.given(at, MINISTRY, events[fate])
+    story.due()
+
+
+def set_quota(story: Story[Cycle], quota: int) -> None:
+    """Have the authority set the quota of the flag."""
+    accept(story, story.events[-1].rx, b.QuotaSet(title="co-bo", quota=quota, basis="CV 12"))

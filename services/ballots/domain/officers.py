@@ -26,6 +26,7 @@ from thidua.contracts import ballots as b
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding._rule_versions import (
     FORMER_MEMBER_ENTERED_AS_OFFICER_SINCE,
+    RESTORED_OFFICER_HOLDS_ONE_OFFICE_SINCE,
     VACATED_OFFICE_REFILLED_SINCE,
 )
 from thidua.deciding.corrections import unknown_item_refusal
@@ -180,7 +181,7 @@ def check_officer_event_changeable(
     Check the correction or withdrawal of an event that appoints, recognises or rejects an officer.
 
     The original event must still be in force. A rejection cannot be withdrawn once the office has been filled
-    again.
+    again or, from version 8 of the decision rules, while the unit holds the other office.
     """
     steps = [officer for office, officer in context.frame.appointments if office == item.office]
     step = (item.unit, _OFFICER_STATUS[type(item)])
@@ -193,6 +194,8 @@ def check_officer_event_changeable(
             return dependent_event_refusal(b.BallotOpened)
         if "carried-over" in later:
             return dependent_event_refusal(b.OfficerCarriedOver)
+        if context.version >= RESTORED_OFFICER_HOLDS_ONE_OFFICE_SINCE:
+            return _check_not_in_other_office(item.office, item.unit, context)
     return None
 
 

@@ -518,6 +518,10 @@ CHANGES: Final[Mapping[int, tuple[Bilingual, ...]]] = {
             "Ngày nghi lộ khóa không được ở tương lai. Tên đơn vị không được xuống dòng hoặc có ký tự điều khiển.",
             "A key's leak cannot be dated in the future. A unit's name cannot contain a line break or control character.",
         ),
+        Bilingual(
+            "Không rút lại việc không công nhận khi đơn vị đó đang giữ chức danh còn lại, để một đơn vị không giữ cả hai chức danh.",
+            "A refusal to recognise an officer cannot be withdrawn while that unit holds the other office, so that no unit holds both.",
+        ),
     ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""

@@ -180,8 +180,8 @@ class RecognitionRefused(EventData):
                 correctable=True,
                 withdrawn_by=AUTHORITY,
                 until=Bilingual(
-                    "Đính chính bất cứ lúc nào; rút lại khi chưa có đơn vị thay thế.",
-                    "Correct it at any time; withdraw it while the office has not been filled again.",
+                    "Đính chính bất cứ lúc nào; rút lại khi chưa có đơn vị thay thế và đơn vị đó không giữ chức danh còn lại.",
+                    "Correct it at any time; withdraw it while the office has not been filled again and the unit does not hold the other office.",
                 ),
                 effect=Bilingual(
                     "Rút lại thì đơn vị lại chờ được công nhận.",
