@@ -13,8 +13,11 @@ from tests.units.scenarios import assert_refused, joined, log_opened
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
+from thidua.contracts import upcast
+from thidua.contracts.remedies import identifying_fields
 from thidua.deciding import Recorded
-from thidua.testing.story import Story, told_once
+from thidua.deciding.offers import Offer, offers
+from thidua.testing.story import Story, local, told_once
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -189,3 +192,18 @@ def at_version(story: Story[Cycle], version: int) -> Story[Cycle]:
     other.given(at, MINISTRY, log_opened())
     other.given(at, MINISTRY, u.JudgeActivatedV2(service="pledges", version=version, at_once=True))
     return other
+
+
+def withdrawal(data: EventData) -> p.PledgeEventWithdrawn:
+    """Build the withdrawal of the recorded event *data*."""
+    return p.PledgeEventWithdrawn(
+        event=data.word(), item=identifying_fields(upcast(data)), reason="Nhập nhầm"
+    )
+
+
+def offered(
+    story: Story[Cycle], at: str, source: str, kind: type[EventData], subject: str = year.CYCLE
+) -> list[Offer]:
+    """Return the actions of one type that *source* can take."""
+    available = offers(JUDGE, story.fold.view(), subject, source, local(at))
+    return [offer for offer in available if isinstance(offer.data, kind)]

@@ -8,7 +8,7 @@ from typing import Final
 import pytest
 
 from services.pledges.domain import JUDGE, Cycle
-from tests.pledges.scenarios import CHAIR, accept, assert_refused, opened_year
+from tests.pledges.scenarios import CHAIR, accept, assert_refused, offered, opened_year, withdrawal
 from thidua.contracts import pledges as p
 from thidua.contracts.base import Deadline
 from thidua.deciding.offers import Offer, offers
@@ -115,3 +115,37 @@ def test_the_team_owes_its_result_and_the_visited_unit_what_was_recommended_unti
     mended = recorded()
     accept(mended, "2020-09-10 09:00", "/units/CBG", MENDED)
     assert owed(mended, "/units/CBG", "2020-09-11 09:00") == []
+
+
+def test_no_result_is_recorded_for_an_inspection_that_was_not_planned() -> None:
+    unplanned = opened_year().when("2020-08-13 09:00", "/units/SLA", FOUND)
+    assert_refused(unplanned, Code.REFERENCE_UNKNOWN, given="kiem-tra-1")
+
+
+def test_two_shortcomings_do_not_share_a_code() -> None:
+    story, at = planned(), "2020-08-13 09:00"
+    another = LACK.model_copy(update={"found": "Thiếu biên bản."})
+    twice = FOUND.model_copy(update={"shortcomings": (LACK, another)})
+    assert_refused(story.when(at, "/units/SLA", twice), Code.OVERLAP)
+    renamed = another.model_copy(update={"shortcoming": "han-che-2"})
+    accept(story, at, "/units/SLA", FOUND.model_copy(update={"shortcomings": (LACK, renamed)}))
+
+
+@pytest.mark.parametrize("given", [opened_year, planned])
+def test_nothing_is_mended_before_an_inspection_has_a_result(given) -> None:
+    early = given().when("2020-09-10 09:00", "/units/CBG", MENDED)
+    assert_refused(early, Code.REFERENCE_UNKNOWN, given="han-che-1")
+
+
+def test_a_result_or_a_fix_is_withdrawn_only_in_the_name_of_the_unit_that_reported_it() -> None:
+    story, at = recorded(), "2020-09-10 09:00"
+    result = withdrawal(FOUND.model_copy(update={"unit": "LCH"}))
+    assert_refused(story.when(at, CHAIR, result), Code.ITEM_UNKNOWN)
+    accept(story, at, "/units/CBG", MENDED)
+    fix = withdrawal(MENDED.model_copy(update={"unit": "LSN"}))
+    assert_refused(story.when(at, "/units/LSN", fix), Code.ITEM_UNKNOWN)
+
+
+def test_the_form_for_a_recorded_result_is_prefilled_with_it() -> None:
+    (offer,) = offered(recorded(), "2020-08-14 09:00", "/units/SLA", p.InspectionRecorded)
+    assert offer.data == FOUND

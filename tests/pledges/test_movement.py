@@ -5,8 +5,9 @@ from __future__ import annotations
 from typing import Final
 
 from services.pledges.domain import JUDGE, Cycle
-from tests.pledges.scenarios import CHAIR, accept, assert_refused, opened_year
+from tests.pledges.scenarios import CHAIR, accept, assert_refused, opened_year, withdrawal
 from thidua.contracts import pledges as p
+from thidua.contracts import units as u
 from thidua.deciding.offers import offers
 from thidua.refusals import Code
 from thidua.testing.story import Story, local
@@ -75,3 +76,25 @@ def test_a_unit_is_offered_a_new_example_its_own_to_mend_and_those_of_others_to_
         ("example-followed", "lca-1"),
     ]
     assert ("example-adopted", "lca-1") in offered("/units/HGI")
+
+
+def test_only_the_unit_that_reported_an_example_corrects_it() -> None:
+    taken = HOMESTAY.model_copy(update={"unit": "HGI"})
+    assert_refused(reported().when(DAY, "/units/HGI", taken, correction="Sai"), Code.ITEM_UNKNOWN)
+
+
+def test_a_withdrawn_example_takes_its_own_follow_up_with_it_and_leaves_the_others() -> None:
+    story, second = reported(), {"example": "lca-2"}
+    accept(story, DAY, "/units/LCA", HOMESTAY.model_copy(update=second))
+    accept(story, DAY, "/units/HGI", LEARNED.model_copy(update=second))
+    for note in (NOTED, NOTED.model_copy(update=second)):
+        accept(story, DAY, CHAIR, note)
+    accept(story, DAY, "/units/LCA", withdrawal(HOMESTAY))
+    assert story.state.followed == {("lca-2", "recommended")}
+
+
+def test_an_adoption_is_not_withdrawn_once_scoring_is_closed() -> None:
+    story = reported()
+    accept(story, DAY, "/units/HGI", LEARNED)
+    story.given(DAY, CHAIR, u.ScoringClosed())
+    assert_refused(story.when(DAY, "/units/HGI", withdrawal(LEARNED)), Code.STATE_FORBIDS)

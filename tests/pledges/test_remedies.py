@@ -33,13 +33,13 @@ from tests.pledges.scenarios import (
     result,
     revision,
     signed,
+    withdrawal,
 )
 from tests.units import year_2020 as year
 from tests.units.scenarios import joined
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts import upcast
-from thidua.contracts.remedies import identifying_fields
 from thidua.deciding import Recorded
 from thidua.refusals import Code
 from thidua.refusals.catalogue import CATALOGUE
@@ -87,12 +87,6 @@ STEPS = (
         p.ShortcomingMended(unit="SLA", inspection="dot-1", shortcoming="so-sach", done="Xong"),
     ),
 )
-
-
-def withdrawal(data):
-    return p.PledgeEventWithdrawn(
-        event=data.word(), item=identifying_fields(upcast(data)), reason="Nhập nhầm"
-    )
 
 
 def signatories(story):
@@ -221,6 +215,7 @@ def test_a_pledge_that_everybody_declined_does_not_continue_from_version_3() -> 
     for unit in UNITS:
         accept(story, SIGNING, f"/units/{unit}", declined(unit))
     assert isinstance(open_next_year(at_version(story, 2))[0], p.PledgeContinued)
+    assert open_next_year(at_version(story, 3)) == []
     assert open_next_year(story) == []
 
 
@@ -243,3 +238,50 @@ def test_only_a_movement_that_was_approved_is_corrected():
     refusal = opened_year().when(AT, MINISTRY, movement(2021), correction="Sai")
 
     assert_refused(refusal, Code.ITEM_UNKNOWN)
+
+
+def test_an_approved_movement_is_corrected():
+    story = opened_year()
+    accept(story, AT, MINISTRY, movement())
+    assert story.when(AT, MINISTRY, movement(), correction="Sai") == Recorded()
+
+
+def test_a_draft_is_not_corrected():
+    assert_refused(opened().when(AT, CHAIR, draft(), correction="Sai"), Code.REMEDY_UNAVAILABLE)
+
+
+def test_the_approval_of_a_movement_is_not_an_event_that_a_year_can_withdraw():
+    story = opened_year()
+    accept(story, AT, MINISTRY, movement())
+    assert_refused(story.when(AT, MINISTRY, withdrawal(movement())), Code.REMEDY_UNAVAILABLE)
+
+
+def test_a_correction_of_the_sending_names_the_version_that_was_sent():
+    story = concluded()
+    accept(story, SIGNING, CHAIR, p.PledgeSent(version=1))
+    other = story.when(AT, CHAIR, p.PledgeSent(version=2), correction="Sai")
+    assert_refused(other, Code.PLEDGE_TEXT_DIFFERS)
+
+
+def test_a_sending_is_withdrawn_only_in_the_year_in_which_it_took_place():
+    story, unsent = multi_year(), withdrawal(p.PledgeSent(version=1))
+    answer(story, UNITS)
+    assert_refused(story.when(AT, CHAIR, unsent), Code.ITEM_UNKNOWN)
+    open_next_year(story)
+    assert_refused(story.when("2021-01-06 08:00", CHAIR, unsent, NEXT), Code.ITEM_UNKNOWN)
+
+
+def test_version_3_is_the_first_to_replace_a_pledge_sign_it_late_or_apply_it_unsent():
+    story = at_version(opened(), 3)
+    accept(story.branch(), SIGNING, CHAIR, draft(2))
+    answer(story, UNITS[1:])
+    accept(story, AT, "/units/SLA", result("SLA"))
+    answer(story, UNITS[:1], AT)
+    accept(story, AT, "/units/SLA", withdrawal(signed("SLA")))
+    answer(story, ["SLA"], AT)
+
+
+def test_a_pledge_of_one_year_is_replaced_although_the_next_year_is_open():
+    story = concluded()
+    open_next_year(story)
+    accept(story, "2021-01-06 08:00", CHAIR, draft(2))

@@ -11,7 +11,9 @@ from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.scenarios import accept, assert_refused
 from thidua.contracts import units as u
+from thidua.contracts.base import EvidenceV2
 from thidua.contracts.organisation import Organisation, Period
+from thidua.deciding import Recorded
 from thidua.deciding.offers import offers
 from thidua.refusals import Code
 from thidua.testing.story import local
@@ -60,3 +62,23 @@ def test_a_period_of_a_school_year_lies_in_the_calendar_year_of_its_month(
 ) -> None:
     period = FIRST.model_copy(update={"last_month": month})
     assert Organisation(first_month=9).due(period, 2024).date == due
+
+
+def test_a_periods_report_is_no_task_before_the_year_begins() -> None:
+    story, at = by_quarters(), local("2019-12-31 23:59")
+    found = offers(story.judge, story.fold.view(), year.CYCLE, "/units/LCA", at)
+    (offer,) = (one for one in found if isinstance(one.data, u.PeriodReported))
+    assert not offer.is_required
+
+
+def test_a_file_stands_once_in_a_periods_report() -> None:
+    file = EvidenceV2(sha256="ab" * 32, bytes=1024, name="quy-1.pdf")
+    twice = u.PeriodReported(unit="LCA", period="quy-1", evidence=(file, file))
+    assert_refused(by_quarters().when(AT, "/units/LCA", twice), Code.OVERLAP, given=file.sha256)
+
+
+def test_only_a_periods_report_that_was_submitted_is_corrected() -> None:
+    story, report = by_quarters(), u.PeriodReported(unit="LCA", period="quy-1")
+    assert_refused(story.when(AT, "/units/LCA", report, correction="Sai"), Code.ITEM_UNKNOWN)
+    accept(story, AT, "/units/LCA", report)
+    assert story.when(AT, "/units/LCA", report, correction="Sai") == Recorded()

@@ -18,10 +18,10 @@ from tests.ballots.conference_2020 import (
     ballot,
     call,
     cast,
+    judged_by,
     outcome,
     ready,
 )
-from tests.ballots.voting.test_ties import judged_by
 from tests.ballots.year_2020 import CHAIR, MINISTRY, SHA256, UNITS, accept, refusal
 from tests.units.year_2020 import DEPUTY
 from thidua.contracts import EventData

@@ -183,7 +183,7 @@ def test_after_a_failed_ballot_only_other_units_stand_until_the_facts_change():
         "STATE_FORBIDS",
         "recorded",
     )
-    assert opens(ties.judged_by(story, 2), "LSN") == "ALREADY_DONE"
+    assert opens(conf.judged_by(story, 2), "LSN") == "ALREADY_DONE"
     rank_again(story)
     publish(story, b.ScoresAccepted(conference=CONFERENCE, ranking=2), CHAIR)
     assert opens(story, "LCA") == "recorded"
@@ -199,7 +199,7 @@ def test_a_refused_proposal_frees_its_place_and_its_unit():
     publish(story, REFUSED)
     assert (opens(story, "LSN"), opens(story, "LCA")) == ("recorded", "ALREADY_DONE")
     assert [
-        opens(ties.judged_by(story, version), "LCA", about="bang-khen-bo") for version in (2, 3)
+        opens(conf.judged_by(story, version), "LCA", about="bang-khen-bo") for version in (2, 3)
     ] == ["EXCLUSIVE_TITLE", "recorded"]
 
 

@@ -10,11 +10,10 @@ from services.ballots.queries import commendation_titles
 from services.reporting.projections.voting.ballot_queries import list_ballots
 from tests.ballots import conference_2020 as conf
 from tests.ballots import year_2020 as year
-from tests.ballots.conference_2020 import CONFERENCE, book, question
+from tests.ballots.conference_2020 import CONFERENCE, book, judged_by, question
 from tests.ballots.remedies.stories import CYCLE, LATER, MORNING, answer, publish, read_models, vote
 from tests.ballots.test_commendations import DECIDED, RESCUE
 from tests.ballots.voting import test_ties as ties
-from tests.ballots.voting.test_ties import judged_by
 from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
@@ -160,7 +159,7 @@ def test_the_chair_never_decides_its_own_tie_alone_even_if_one_unit_is_a_quorum(
             question("co-bo", form="agree", places=1, rounds=1), quorum=Share(num=1, den=7)
         ).model_copy(update={"ties": ties.TIES})
     )
-    ties.equal_in_rank(story, "LCH", "LSN")
+    conf.equal_in_rank(story, "LCH", "LSN")
     vote(story, "co-bo", {"LCH": 7, "LSN": 7})
     publish(story, conf.attendance(("LCH",)), CHAIR)
     assert answer(publish(story, ties.decision("LCH"), CHAIR)) == "NO_QUORUM"

@@ -191,3 +191,13 @@ def test_keys_serve_a_second_ballot_without_being_made_again() -> None:
     votes = dict.fromkeys(UNITS, ("LCA",))
     after.all_vote(votes).closed("2020-11-21 09:32").counted()
     assert outcome(after.story, "phieu-2").passed == ("LCA",)
+
+
+def test_a_secret_ballot_with_a_quorum_is_voided_only_by_its_opener_and_until_its_result() -> None:
+    held, void = all_voted(), b.BallotVoided(ballot=NAME, reason="Mất khóa")
+    taken_over = b.ConferenceTakenOver(conference=conf.CONFERENCE, chair_absent="Đi công tác")
+    other = held.story.branch()
+    accept(other, VOTED, taken_over, "/units/LCA")
+    assert refusal(other, VOTED, void, "/units/LCA").code is Code.STATE_FORBIDS
+    accept(held.story.branch(), VOTED, void, CHAIR)
+    assert refusal(held.closed().counted().story, AFTER, void, CHAIR).code is Code.BALLOT_CLOSED

@@ -8,7 +8,12 @@ import pytest
 
 from services.ballots.domain import JUDGE
 from tests.ballots import conference_2020 as conf
-from tests.ballots.conference_2020 import CALL_ENDS, attendance, cast, question
+from tests.ballots.conference_2020 import (
+    CALL_ENDS,
+    attendance,
+    cast,
+    question,
+)
 from tests.ballots.voting.test_hands import AT, FIVE, SLA, WHY, calling, hands
 from tests.ballots.voting.unruly_hall import BALLOT, NOMINEE, WAIT, UnrulyHall
 from tests.ballots.year_2020 import CHAIR, CYCLE, UNITS, accept, refusal
@@ -161,3 +166,23 @@ def test_no_sequence_of_the_officers_events_takes_a_right_from_a_unit(repeat, ba
     assert all(seen[case] for case in ("closed early", "vote after leaving", "entry replaced")), (
         seen
     )
+
+
+@pytest.mark.parametrize(
+    ("changed_at", "reason"),
+    [("10:59:29", "all-voted"), ("10:59:30", "deadline"), ("10:59:31", "deadline")],
+)
+def test_the_wait_after_a_change_never_outlasts_the_closing_time(changed_at, reason):
+    story = five_of_seven_voted(FIRST_COUNTS)
+    accept(story, f"2020-11-21 {changed_at}", attendance(FIVE), CHAIR)
+    story.due(at=CALL_ENDS)
+    assert [closed.reason for closed in story.told(b.BallotClosed)] == [reason]
+
+
+@pytest.mark.parametrize(("at", "closes"), [("09:30:29", False), ("09:30:30", True)])
+def test_the_own_opinion_of_a_unit_that_left_closes_a_roll_call_once_the_wait_is_over(at, closes):
+    story = calling(FIRST_COUNTS)
+    conf.all_cast(story, AT, "co-bo", dict.fromkeys(FIVE[:4], ("LSN",)))
+    accept(story, AT, attendance(FIVE[:4]), CHAIR)
+    judgement = story.when(f"2020-11-21 {at}", SLA, conf.opinion("co-bo", "SLA", "LSN"))
+    assert bool(judgement.follows) is closes

@@ -3,10 +3,16 @@
 import pytest
 
 from tests.ballots import conference_2020 as conf
-from tests.ballots.conference_2020 import CALL_ENDS, call, cast
+from tests.ballots.conference_2020 import (
+    CALL_ENDS,
+    call,
+    cast,
+    offered,
+)
 from tests.ballots.voting.test_hands import AT, FIVE, NOMINEES, SLA, WHY, allowed, calling, hands
 from tests.ballots.year_2020 import CHAIR, accept, refusal
 from thidua.contracts import ballots as b
+from thidua.contracts.base import Share
 from thidua.refusals import Code
 
 CLOSE = b.RollCallClosed(ballot="co-bo")
@@ -92,3 +98,16 @@ def test_no_other_ballot_is_closed_early(opening, code):
     accept(story, AT, b.RankingApproved(conference=conf.CONFERENCE, ranking=1), CHAIR)
     accept(story, AT, opening, CHAIR)
     assert refusal(story, LATER, CLOSE, CHAIR).code is code
+
+
+def test_the_closing_is_offered_once_it_is_allowed():
+    story = answered()
+    assert offered(story, b.RollCallClosed) == []
+    story.given(LATER, SLA, b.NominationSubmitted(about="co-bo", nominee="LCA"))
+    assert [offer.data for offer in offered(story, b.RollCallClosed)] == [CLOSE]
+
+
+def test_a_roll_call_without_a_vote_is_not_closed_even_if_it_needs_no_quorum():
+    story = calling(quorum=Share(num=0, den=1))
+    accept(story, AT, conf.attendance(()), CHAIR)
+    assert refusal(story, LATER, CLOSE, CHAIR).code is Code.NO_QUORUM

@@ -9,7 +9,18 @@ import pytest
 from services.ballots.domain import Cycle
 from services.ballots.queries import YearEndState
 from tests.ballots import conference_2020 as conf
-from tests.ballots.conference_2020 import all_cast, ballot, book, call, cast, outcome, ready
+from tests.ballots.conference_2020 import (
+    all_cast,
+    ballot,
+    befall,
+    book,
+    call,
+    cast,
+    organised,
+    outcome,
+    ready,
+)
+from tests.ballots.remedies.stories import vote, withdraw
 from tests.ballots.year_2020 import (
     CHAIR,
     CYCLE,
@@ -250,3 +261,41 @@ def test_the_agenda_offers_no_unit_of_the_counting_board_for_an_office() -> None
     )
     barred = {one.unit: one.obstacle.code for one in item.next_vote.candidates if one.obstacle}
     assert barred == {member.unit: Code.BOARD_INVALID for member in conf.BOARD}
+
+
+@pytest.mark.parametrize("places", [None, 2])
+def test_an_office_with_one_seat_has_one_place(places) -> None:
+    story = ready(rulebook=book(conf.question("chair", places=places)))
+    accept(story, AT, call("chair", "LCA", "LSN"), CHAIR)
+    assert story.state.ballots["chair"].places == 1
+
+
+def test_a_sitting_deputy_does_not_stand_for_the_second_seat() -> None:
+    story = organised(ready(), deputies=2)
+    refused = refusal(story, AT, call("deputy", "LCA", for_year=2020), CHAIR)
+    assert refused.code is Code.ALREADY_DONE
+
+
+def test_an_office_is_elected_for_two_years_at_once_and_each_election_is_annulled_alone() -> None:
+    story = organised(ready(), deputies=2)
+    this_year = call("deputy", "HGI", for_year=2020, ballot="bo-sung")
+    for opening in (this_year, call("deputy", "LSN")):
+        accept(story, AT, opening, CHAIR)
+    assert code_of(withdraw(story, this_year)) is None
+
+
+@pytest.mark.parametrize(("about", "code"), [("chair", Code.STATE_FORBIDS), ("co-bo", None)])
+def test_a_later_ballot_on_the_same_question_blocks_only_the_annulment_of_an_election(
+    about, code
+) -> None:
+    story = ready()
+    failed = vote(story, about, {"LCA": 0})
+    accept(story, AT, call(about, "LSN", ballot="lan-hai"), CHAIR)
+    assert code_of(withdraw(story, failed)) is code
+
+
+def test_a_unit_that_left_drops_out_of_an_elections_next_round() -> None:
+    story = ready()
+    vote(story, "chair", {"LSN": 3, "HGI": 3})
+    befall(story, "HGI", "left")
+    accept(story, AT, call("chair", "LSN", ballot="vong-2", previous="chair"), CHAIR)

@@ -6,11 +6,19 @@ import pytest
 
 from services.ballots.domain import Cycle
 from tests.ballots import conference_2020 as conf
-from tests.ballots.conference_2020 import CALL_ENDS, call, cast, question
+from tests.ballots.conference_2020 import (
+    CALL_ENDS,
+    call,
+    cast,
+    judged_by,
+    question,
+)
+from tests.ballots.remedies.stories import publish
 from tests.ballots.year_2020 import CHAIR, CYCLE, UNITS, accept, refusal
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Question
+from thidua.deciding import Recorded
 from thidua.deciding.offers import offers
 from thidua.refusals import Code
 from thidua.testing.story import Story, local
@@ -154,3 +162,15 @@ def test_who_takes_the_conference_over_is_offered_the_record_as_it_stands() -> N
     [again] = offered(story, deputy)
     assert (again.voters, again.yes["LSN"]) == (FIVE[:4], FIVE[:3])
     assert offered(story) == []
+
+
+def test_no_hand_is_recorded_over_a_written_opinion() -> None:
+    story = calling(present=FIVE)
+    accept(story, AT, conf.opinion("co-bo", "HGI", "LCA"), "/units/HGI")
+    assert refusal(story, AT, hands(("HGI",)), CHAIR).code is Code.ALREADY_COUNTED
+
+
+def test_before_version_8_a_recorded_hand_keeps_a_roll_call_open_after_the_last_vote() -> None:
+    story = judged_by(calling(question("co-bo", repeat="first"), present=FIVE), 7)
+    accept(story, AT, hands(FIVE[:4]), CHAIR)
+    assert publish(story, cast("co-bo", "LSN"), SLA) == Recorded()

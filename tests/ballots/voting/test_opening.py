@@ -7,7 +7,22 @@ from datetime import date
 import pytest
 
 from tests.ballots import conference_2020 as conf
-from tests.ballots.conference_2020 import CONFERENCE, ballot, book, call, cast, question, ready
+from tests.ballots.conference_2020 import (
+    CONFERENCE,
+    agreement,
+    ballot,
+    befall,
+    book,
+    call,
+    cast,
+    judged_by,
+    organised,
+    question,
+    ready,
+    set_quota,
+)
+from tests.ballots.remedies.stories import publish, vote
+from tests.ballots.secret_ballots.phieu_kin import NAME, draft
 from tests.ballots.year_2020 import (
     CHAIR,
     MINISTRY,
@@ -16,6 +31,7 @@ from tests.ballots.year_2020 import (
     accept,
     code_of,
     join,
+    prepared,
     ranking,
     refusal,
     regulation,
@@ -25,6 +41,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.base import Share
 from thidua.refusals import Code
+from thidua.refusals.fact_steps import Phrase
 from thidua.testing.story import local
 
 AT = "2020-11-21 09:00"
@@ -301,3 +318,136 @@ def test_a_ballot_that_was_never_opened_is_neither_voided_nor_extended() -> None
     longer = b.BallotExtended(ballot="co-bo", closes=local("2020-11-21 12:00"), reason="Mất điện")
     for data in (void, longer):
         assert refusal(story, AT, data, CHAIR).code is Code.BALLOT_NOT_OPEN
+
+
+VOID = b.BallotVoided(ballot="co-bo", reason="Gọi nhầm danh sách")
+TWO_PASS = {"LCA": 7, "LCH": 6, "LSN": 4, "SLA": 4}
+
+
+def second_round(*nominees: str, **changed: object) -> b.BallotOpened:
+    return call("co-bo", *nominees, **{"ballot": "vong-2", "previous": "co-bo", **changed})
+
+
+def test_a_title_is_not_voted_on_if_the_rulebook_has_no_question_about_it() -> None:
+    story = ready(rulebook=book(questions=(question("co-bo"),)))
+    refused = refusal(story, AT, ballot("bang-khen-bo"), CHAIR)
+    assert (refused.code, refused.facts["what"]) == (Code.REFERENCE_UNKNOWN, Phrase.QUESTION)
+
+
+@pytest.mark.parametrize(("given", "expected"), [(prepared, 0), (conf.ranked, 1)])
+def test_no_title_is_voted_on_before_a_ranking_is_approved(given, expected) -> None:
+    refused = refusal(given(), AT, call("co-bo", conference=None), CHAIR)
+    assert refused.facts == {"given": 0, "expected": expected}
+
+
+def test_the_refusal_of_a_year_or_a_closing_time_quotes_it() -> None:
+    story, earlier = ready(), local("2020-11-21 10:00")
+    assert refusal(story, AT, call("co-bo", for_year=2019), CHAIR).facts["given"] == "2019"
+    accept(story, AT, call("co-bo"), CHAIR)
+    shorter = b.BallotExtended(ballot="co-bo", closes=earlier, reason="Mất điện")
+    assert refusal(story, AT, shorter, CHAIR).facts["given"] == earlier.isoformat()
+
+
+@pytest.mark.parametrize(("version", "code"), [(2, None), (3, Code.QUOTA_EXCEEDED)])
+def test_from_version_3_no_ballot_is_opened_without_a_free_place(version, code) -> None:
+    story = judged_by(ready(), version)
+    set_quota(story, 0)
+    assert code_of(publish(story, call("co-bo"), CHAIR)) is code
+
+
+@pytest.mark.parametrize(("version", "code"), [(2, Code.ALREADY_DONE), (3, None)])
+def test_from_version_3_a_place_that_stayed_free_after_two_rounds_is_voted_on(
+    version, code
+) -> None:
+    story = judged_by(ready(), version)
+    conf.voted_on_paper(story, AT, ballot("co-bo", *TWO_PASS), TWO_PASS)
+    vote(story, "co-bo", {"LSN": 0, "SLA": 0}, "vong-2", previous="co-bo")
+    assert conf.outcome(story, "vong-2").places == 1
+    assert code_of(publish(story, call("co-bo", "HGI", ballot="lan-hai"), CHAIR)) is code
+
+
+@pytest.mark.parametrize(
+    ("version", "fate", "nominees", "code"),
+    [
+        (1, "dissolved", ("LSN",), Code.NOT_A_NOMINEE),
+        (2, "dissolved", ("LSN",), None),
+        (3, "dissolved", ("LSN",), None),
+        (2, "suspended", ("LSN",), None),
+        (1, "merged", ("LSN", "SLA"), Code.UNIT_MERGED),
+    ],
+)
+def test_from_version_2_a_nominee_that_can_no_longer_win_drops_out_of_the_next_round(
+    version, fate, nominees, code
+) -> None:
+    story = judged_by(ready(), version)
+    conf.voted_on_paper(story, AT, ballot("co-bo", *TWO_PASS), TWO_PASS)
+    befall(story, "SLA", fate)
+    assert code_of(publish(story, second_round(*nominees), CHAIR)) is code
+
+
+def test_in_version_2_a_nominee_that_merged_stays_in_the_next_round() -> None:
+    story = judged_by(ready(), 2)
+    conf.voted_on_paper(story, AT, ballot("co-bo", *TWO_PASS), TWO_PASS)
+    merged = u.UnitMerged(units=("SLA",), into="LCA", on=date(2020, 11, 22), basis="NQ 202")
+    story.given(AT, MINISTRY, merged)
+    story.due()
+    accept(story, "2020-11-22 08:00", second_round("LSN", "SLA", mode="paper"), CHAIR)
+
+
+def test_a_voided_further_round_is_still_owed_and_keeps_its_place_and_nominees() -> None:
+    story = organised(ready(), by_consent=("co-bo",))
+    conf.voted_on_paper(story, AT, ballot("co-bo", *TWO_PASS), TWO_PASS)
+    accept(story, AT, second_round("LSN", "SLA"), CHAIR)
+    accept(story, AT, VOID.model_copy(update={"ballot": "vong-2"}), CHAIR)
+    assert refusal(story, AT, agreement("HGI"), CHAIR).code is Code.QUOTA_EXCEEDED
+    assert refusal(story, AT, call("bang-khen-bo", "SLA"), CHAIR).code is Code.EXCLUSIVE_TITLE
+
+
+def test_a_further_round_without_nominees_and_another_titles_ballot_hold_no_place() -> None:
+    story = organised(ready(), by_consent=("co-bo",))
+    conf.voted_on_paper(story, AT, ballot("co-bo", *TWO_PASS), TWO_PASS)
+    for unit in ("LSN", "SLA"):
+        befall(story, unit, "suspended")
+    accept(story, AT, call("bang-khen-bo", "DBN"), CHAIR)
+    accept(story, AT, agreement("HGI"), CHAIR)
+
+
+@pytest.mark.parametrize(
+    ("version", "by", "has_left", "needed"),
+    [
+        (1, CHAIR, False, None),
+        (2, CHAIR, False, Phrase.QUORUM_NOT_REACHED),
+        (2, DEPUTY, False, None),
+        (2, CHAIR, True, None),
+        (3, CHAIR, False, Phrase.UNDONE_BY_THE_AUTHORITY("ballot-opened")),
+    ],
+)
+def test_each_version_lets_fewer_officers_void_the_deputys_ballot_once_it_has_a_quorum(
+    version, by, has_left, needed
+) -> None:
+    story = judged_by(conf.ranked(), version)
+    accept(story, AT, call("chair", "LSN", conference=None), DEPUTY)
+    conf.all_cast(story, AT, "chair", dict.fromkeys(UNITS[:5], ("LSN",)))
+    if has_left:
+        befall(story, "LCA", "left")
+    judgement = publish(story, VOID.model_copy(update={"ballot": "chair"}), by)
+    assert (judgement.facts["needed"] if code_of(judgement) else None) == needed
+
+
+def test_a_drafted_secret_ballot_takes_no_open_vote_and_is_voided_once_by_who_presides() -> None:
+    story, void = ready(), VOID.model_copy(update={"ballot": NAME})
+    accept(story, AT, draft(), CHAIR)
+    hands = b.HandsRecorded(ballot=NAME, voters=("LCH",))
+    for data in (cast(NAME, "LCA"), conf.opinion(NAME, "CBG", "LCA"), hands):
+        assert refusal(story, AT, data, CHAIR).code is Code.VOTE_IN_PLAIN
+    assert refusal(story, AT, void, DEPUTY).code is Code.ROLE_REQUIRED
+    accept(story, AT, void, CHAIR)
+    assert refusal(story, AT, void, CHAIR).code is Code.BALLOT_CLOSED
+
+
+def test_only_an_extension_that_was_recorded_is_corrected() -> None:
+    story = ready()
+    longer = b.BallotExtended(ballot="co-bo", closes=local("2020-11-21 12:00"), reason="Mất điện")
+    assert code_of(publish(story, longer, CHAIR, "Sai")) is Code.ITEM_UNKNOWN
+    accept(story, AT, call("co-bo"), CHAIR)
+    assert code_of(publish(story, longer, CHAIR, "Sai")) is Code.ITEM_UNKNOWN

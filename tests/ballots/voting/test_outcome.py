@@ -15,14 +15,15 @@ from tests.ballots.conference_2020 import (
     ballot,
     book,
     call,
+    judged_by,
     outcome,
     proposed,
     question,
     ready,
     voted_on_paper,
 )
-from tests.ballots.voting.test_ties import judged_by
-from tests.ballots.year_2020 import CHAIR, UNITS, accept, refusal
+from tests.ballots.remedies.stories import vote
+from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept, refusal, regulation
 from thidua.contracts import ballots as b
 from thidua.contracts.base import Share
 from thidua.contracts.rulebook import Question
@@ -299,3 +300,27 @@ def test_a_further_round_waits_for_a_conference_that_is_open() -> None:
     story = voted(Y7)
     accept(story, LATER, b.ConferenceClosed(conference=CONFERENCE), CHAIR)
     assert refusal(story, LAST, again("LSN", "SLA"), CHAIR).code is Code.STATE_FORBIDS
+
+
+def test_a_winner_passes_over_no_better_unit_that_goes_into_the_next_round() -> None:
+    story = ready()
+    vote(story, "co-bo", {"CBG": 7, "LCA": 4})
+    assert [one.against_ranking for one in conf.recorded_data(story, b.ProposalRecorded)] == [False]
+
+
+def test_a_better_unit_that_loses_is_passed_over_even_if_another_ballot_proposed_it() -> None:
+    story, rules = ready(), regulation()
+    titles = tuple(title.model_copy(update={"excludes": ()}) for title in rules.titles)
+    story.given(AT, MINISTRY, rules.model_copy(update={"titles": titles}))
+    vote(story, "co-bo", {"LCA": 7})
+    vote(story, "bang-khen-bo", {"CBG": 7, "LCA": 0})
+    assert conf.recorded_data(story, b.ProposalRecorded)[-1].against_ranking
+
+
+def test_a_unit_that_took_a_slip_and_left_counts_as_present() -> None:
+    story = ready(rulebook=book(question("co-bo", base="present")))
+    accept(story, AT, ballot("co-bo", "LCA"), CHAIR)
+    conf.boxed(story, AT, "co-bo")
+    accept(story, AT, conf.attendance(UNITS[:5]), CHAIR)
+    conf.counted(story, AT, conf.count("co-bo", {"LCA": 4}))
+    assert outcome(story, "co-bo").base == 7

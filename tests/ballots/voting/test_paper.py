@@ -12,22 +12,26 @@ from tests.ballots.conference_2020 import (
     agreed,
     attendance,
     ballot,
+    befall,
     book,
     boxed,
     count,
     counted,
+    offered,
     opinion,
     question,
     ready,
     signature,
     slips,
 )
-from tests.ballots.year_2020 import CHAIR, UNITS, accept, refusal
+from tests.ballots.remedies.stories import withdraw
+from tests.ballots.year_2020 import CHAIR, UNITS, accept, code_of, refusal
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Question
+from thidua.deciding import Recorded
 from thidua.refusals import Code
-from thidua.testing.story import Story
+from thidua.testing.story import Story, local
 
 OPENED = "2020-11-21 09:00"
 AT = "2020-11-21 09:30"
@@ -388,3 +392,116 @@ def test_a_slip_that_does_not_come_back_still_took_part() -> None:
     counted(story, AT, count("co-bo", six, returned=6, valid=6))
     tally, decided = conf.tally(story, "co-bo"), conf.outcome(story, "co-bo")
     assert (tally.issued, tally.returned, decided.participants) == (7, 6, 7)
+
+
+def tasks(story: Story[Cycle], source: str) -> dict[tuple[str, int | None], bool]:
+    """Return whether each step of counting that *source* can take is required, by type and count number."""
+    kinds = b.SlipsIssued | b.BoxSealed | b.BoxOpened | b.CountRecorded | b.CountSigned
+    return {
+        (offer.data.word(), getattr(offer.data, "count", None)): offer.is_required
+        for offer in offered(story, kinds, source)
+    }
+
+
+def dispute(member: str) -> b.CountDisputed:
+    return b.CountDisputed(ballot="co-bo", count=1, member=member, reason="Đếm sót")
+
+
+def test_the_board_is_led_from_the_slips_to_a_count_by_each_member() -> None:
+    assert tasks(on_paper(), HEAD) == {("slips-issued", None): True}
+    story = to_count()
+    assert tasks(story, FIRST) == {("count-recorded", 1): True}
+    accept(story, AT, count("co-bo", YES), FIRST)
+    assert tasks(story, FIRST) == {("count-recorded", 2): False}
+    assert tasks(story, SECOND) == {("count-recorded", 2): True}
+    accept(story, AT, count("co-bo", {**YES, "SLA": 0}, 2, "uy-vien-2"), SECOND)
+    assert tasks(story, HEAD) == {("count-recorded", 3): True}
+
+
+def test_each_member_owes_one_signature_on_the_first_of_two_equal_counts() -> None:
+    story = twice_counted()
+    owed = {("count-recorded", 3): False, ("count-signed", 1): True, ("count-signed", 2): False}
+    assert tasks(story, HEAD) == owed
+    accept(story, AT, signature("co-bo", "truong-ban", 2), HEAD)
+    assert tasks(story, HEAD) == {("count-recorded", 3): False, ("count-signed", 1): False}
+
+
+def test_the_board_of_another_conference_issues_no_slips() -> None:
+    story = on_paper()
+    convened = b.ConferenceConvened(conference="khac", starts=local(AT), place="Hà Giang")
+    other = (b.BoardMember(member="truong-ban", unit="HGI", head=True),)
+    for data in (convened, b.CountingBoardElected(conference="khac", members=other)):
+        story.given(AT, CHAIR, data)
+    assert refusal(story, AT, slips("co-bo"), "/units/HGI").code is Code.ROLE_REQUIRED
+
+
+def test_an_attending_unit_without_a_vote_gets_no_slip() -> None:
+    story = ready(rulebook=book(suspended_vote=False))
+    befall(story, "HGI", "suspended")
+    accept(story, OPENED, ballot("co-bo", *FOUR), CHAIR)
+    refused = refusal(story, AT, slips("co-bo"), HEAD)
+    assert (refused.code, refused.facts) == (Code.NOT_ON_ROLL, {"unit": "HGI"})
+
+
+def test_a_paper_ballot_has_no_deadline_even_if_it_names_a_closing_time() -> None:
+    story = ready()
+    accept(story, OPENED, ballot("co-bo", closes=local(AT)), CHAIR)
+    assert story.due(at=LATER) == []
+
+
+def test_the_refusal_to_sign_a_single_count_names_no_second_one() -> None:
+    story = to_count()
+    accept(story, AT, count("co-bo", YES), FIRST)
+    refused = refusal(story, AT, signature("co-bo", "uy-vien-1"), FIRST)
+    assert refused.facts == {"first": 1, "second": ""}
+
+
+@pytest.mark.parametrize("step", [signature("co-bo", "uy-vien-1"), dispute("uy-vien-1")])
+def test_a_signature_or_dispute_is_withdrawn_by_its_member_while_its_count_stands(step) -> None:
+    story = twice_counted()
+    assert code_of(withdraw(story, step, FIRST)) is Code.ITEM_UNKNOWN
+    accept(story, AT, step, FIRST)
+    assert code_of(withdraw(story, step, SECOND)) is Code.ROLE_REQUIRED
+    assert withdraw(story, count("co-bo", YES), FIRST) == Recorded()
+    assert code_of(withdraw(story, step, FIRST)) is Code.ITEM_UNKNOWN
+
+
+def test_the_box_stays_opened_after_its_only_count_is_withdrawn() -> None:
+    story = to_count()
+    accept(story, AT, count("co-bo", YES), FIRST)
+    assert withdraw(story, count("co-bo", YES), FIRST) == Recorded()
+    assert code_of(withdraw(story, OPENED_BOX, HEAD)) is Code.STATE_FORBIDS
+
+
+def test_no_step_of_a_finished_ballot_is_added_or_withdrawn() -> None:
+    story, first = to_count(), count("co-bo", YES)
+    counted(story, AT, first)
+    assert refusal(story, AT, SEALED, HEAD).facts["closed"] == local(AT).isoformat()
+    assert withdraw(story, first, FIRST).facts["state"] == "ballot-opened"
+    renamed = (member.model_copy(update={"member": f"moi-{member.member}"}) for member in BOARD)
+    accept(story, AT, conf.elected_board(*renamed), CHAIR)
+    assert code_of(withdraw(story, first, FIRST)) is Code.ROLE_REQUIRED
+
+
+def test_a_counted_ballot_is_voided_only_if_its_board_has_lost_a_member() -> None:
+    story, void = twice_counted(), b.BallotVoided(ballot="co-bo", reason="Thiếu trưởng ban")
+    assert refusal(story, AT, void, CHAIR).code is Code.STATE_FORBIDS
+    befall(story, "DBN", "dissolved")
+    accept(story, AT, void, CHAIR)
+    refused = withdraw(story, count("co-bo", YES), FIRST)
+    assert refused.facts == {"ballot": "co-bo", "closed": local(AT).isoformat()}
+
+
+def test_a_written_opinion_is_final_once_the_box_is_opened() -> None:
+    story, written = on_paper(present=FIVE), opinion("co-bo", "CBG", "LCA")
+    accept(story, AT, written, "/units/CBG")
+    boxed(story, AT, "co-bo", *FIVE)
+    assert withdraw(story, written, "/units/CBG").facts["state"] == "box-opened"
+
+
+def test_written_opinions_alone_never_close_a_paper_ballot() -> None:
+    story = on_paper(question("co-bo", repeat="first"))
+    accept(story, AT, attendance(()), CHAIR)
+    for unit in UNITS:
+        accept(story, LATER, opinion("co-bo", unit, "LCA"), f"/units/{unit}")
+    assert story.state.ballots["co-bo"].state == "open"

@@ -10,10 +10,12 @@ from services.tools.auditing.balloting import explain_ballot
 from services.tools.auditing.chain import Explanation
 from services.tools.auditing.facts import CycleEvents, RecordedEvent
 from tests.ballots import conference_2020 as conf
+from tests.ballots.conference_2020 import (
+    equal_in_rank,
+)
 from tests.ballots.remedies.stories import answer, publish, read_models, withdraw
 from tests.ballots.secret_ballots.phieu_kin import NAME, drafted
 from tests.ballots.voting.test_hands import allowed
-from tests.ballots.voting.test_ties import equal_in_rank
 from tests.ballots.year_2020 import CHAIR, CYCLE, UNITS, accept, refusal
 from thidua.contracts import ballots as b
 from thidua.refusals import Code
@@ -177,3 +179,7 @@ def test_a_correction_changes_no_count(corrected, source, code):
     accept(story, AT, counted(), CHAIR)
 
     assert answer(publish(story, corrected, source, "Gõ nhầm số")) == code
+
+
+def test_the_file_of_a_counting_record_is_enough_without_its_number():
+    accept(conf.ready(), AT, counted(record=None, document="a" * 64), CHAIR)

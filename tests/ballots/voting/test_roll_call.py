@@ -14,10 +14,13 @@ from tests.ballots.conference_2020 import (
     book,
     call,
     cast,
+    judged_by,
+    offered,
     opinion,
     question,
     ready,
 )
+from tests.ballots.remedies.stories import publish, withdraw
 from tests.ballots.year_2020 import (
     CHAIR,
     CYCLE,
@@ -31,6 +34,7 @@ from tests.ballots.year_2020 import (
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Question
+from thidua.deciding import Recorded
 from thidua.refusals import Code
 from thidua.testing.story import Story, local
 
@@ -313,3 +317,76 @@ def test_a_vote_replaces_the_units_opinion_and_who_voted_gives_none() -> None:
     accept(story, AT, cast("co-bo", "LCA"), SLA)
     accept(story, LATER, attendance(unit for unit in UNITS if unit != "SLA"), CHAIR)
     assert refusal(story, LATER, opinion("co-bo", "SLA", "LCA"), CHAIR).code is Code.ALREADY_COUNTED
+
+
+FIRST_COUNTS = question("co-bo", repeat="first")
+
+
+def in_writing(*about: Question) -> Story[Cycle]:
+    """A roll call on the flags is open outside a conference."""
+    story = conf.ranked(book(*about) if about else None)
+    accept(story, OPENED, b.RankingApproved(ranking=1), CHAIR)
+    accept(story, OPENED, call("co-bo", "LCA", "LCH", conference=None), CHAIR)
+    return story
+
+
+def test_a_vote_in_writing_comes_from_the_roll_names_a_nominee_and_precedes_its_correction() -> (
+    None
+):
+    story = in_writing()
+    join(story, "TQG")
+    assert refusal(story, AT, cast("co-bo", "LCA"), "/units/TQG").code is Code.NOT_ON_ROLL
+    assert refusal(story, AT, cast("co-bo", "CBG"), SLA).code is Code.NOT_A_NOMINEE
+    assert refusal(story, AT, corrected("LCA"), SLA).code is Code.STATE_FORBIDS
+    accept(story, AT, opinion("co-bo", "SLA", "LCA"), SLA)
+    assert refusal(story, AT, cast("co-bo", "LCA"), SLA).code is Code.ALREADY_COUNTED
+
+
+@pytest.mark.parametrize(
+    ("repeat", "code", "reasons"),
+    [("first", Code.ALREADY_COUNTED, ["all-voted"]), ("last", None, [])],
+)
+@pytest.mark.parametrize("last", [cast("co-bo", "LCA"), opinion("co-bo", "CBG", "LCA")])
+def test_a_ballot_in_writing_takes_one_vote_each_and_closes_early_only_if_the_first_counts(
+    last, repeat, code, reasons
+) -> None:
+    story = in_writing(question("co-bo", repeat=repeat))
+    all_cast(story, AT, "co-bo", dict.fromkeys(UNITS[:6], ("LCA",)))
+    assert code_of(publish(story, cast("co-bo", "LCH"), SLA)) is code
+    accept(story, AT, last, "/units/CBG")
+    assert closed(story) == reasons
+
+
+def test_before_version_8_the_last_vote_closes_a_roll_call_at_once_and_a_correction_never() -> None:
+    story = judged_by(calling(FIRST_COUNTS), 7)
+    all_cast(story, AT, "co-bo", dict.fromkeys(FIVE, ("LCA",)))
+    accept(story, AT, attendance(FIVE), CHAIR)
+    accept(story, AT, corrected("LCH"), SLA)
+    assert closed(story) == []
+    accept(story, AT, attendance(UNITS[:6]), CHAIR)
+    accept(story, AT, cast("co-bo", "LCA"), "/units/DBN")
+    assert closed(story) == ["all-voted"]
+
+
+def test_a_late_written_opinion_changes_nothing_and_may_be_withdrawn() -> None:
+    story, late = calling(FIRST_COUNTS, present=FIVE), opinion("co-bo", "CBG", "LCA")
+    assert code_of(withdraw(story, opinion("khac", "CBG"), "/units/CBG")) is Code.ITEM_UNKNOWN
+    all_cast(story, AT, "co-bo", dict.fromkeys(FIVE, ("LCA",)))
+    assert offered(story, b.WrittenOpinionReceived, "/units/CBG") == []
+    assert publish(story, late, "/units/CBG") == Recorded()
+    assert story.state.ballots["co-bo"].written_opinions == {}
+    assert withdraw(story, late, "/units/CBG") == Recorded()
+
+
+def test_a_vote_is_a_task_until_it_is_cast() -> None:
+    story = calling()
+    accept(story, AT, cast("co-bo", "LCA"), SLA)
+    required = [offered(story, b.VoteCast, source)[0].is_required for source in (SLA, CHAIR)]
+    assert required == [False, True]
+
+
+def test_only_the_form_for_another_units_written_opinion_asks_whose_it_is() -> None:
+    story = calling(present=UNITS[:6])
+    (own,) = offered(story, b.WrittenOpinionReceived, "/units/CBG")
+    (relayed,) = offered(story, b.WrittenOpinionReceived)
+    assert ("member" in own.asked, "member" in relayed.asked) == (False, True)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
+from datetime import date
 from typing import Final
 
 import pytest
@@ -10,39 +10,34 @@ import pytest
 from services.ballots.domain import JUDGE, Cycle
 from services.ballots.domain.conference.meeting import find_proposals_that_skip_ranking_order
 from tests.ballots import conference_2020 as conf
-from tests.ballots import year_2020 as year
 from tests.ballots.conference_2020 import (
     CONFERENCE,
+    agreement,
+    befall,
     book,
     call,
+    equal_in_rank,
+    judged_by,
+    offered,
+    organised,
     outcome,
     proposed,
     question,
     recorded_data,
+    set_quota,
 )
-from tests.ballots.remedies.stories import withdrawal
-from tests.ballots.year_2020 import CHAIR, UNITS, accept, refusal
+from tests.ballots.remedies.stories import publish, reopen_scoring, vote, withdraw, withdrawal
+from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept, code_of, refusal
 from tests.units.year_2020 import DEPUTY
 from thidua.contracts import ballots as b
+from thidua.contracts import units as u
+from thidua.contracts.base import Share
 from thidua.contracts.rulebook import TieRule, TieRuleV2
 from thidua.refusals import Code
 from thidua.testing.story import Story, local
 
 TIES: Final = (TieRule(by="base"), TieRule(by="conference"))
 AT: Final = "2020-11-21 10:00"
-
-
-def equal_in_rank(story: Story[Cycle], *units: str) -> None:
-    """A later version of the ranking, in which *units* share the rank of the first of them."""
-    ranking = year.ranking(2)
-    shared = min(row.rank for row in ranking.rows if row.unit in units)
-    rows = tuple(
-        row.model_copy(update={"rank": shared}) if row.unit in units else row
-        for row in ranking.rows
-    )
-    story.given("2020-11-21 08:31", "/services/units", ranking.model_copy(update={"rows": rows}))
-    story.due(at="2020-11-21 08:31")
-    accept(story, "2020-11-21 08:32", b.ScoresAccepted(conference=CONFERENCE, ranking=2), CHAIR)
 
 
 def voted(
@@ -64,14 +59,6 @@ def voted(
     conf.all_cast(story, "2020-11-21 09:00", about, dict.fromkeys(UNITS, names))
     story.due(at="2020-11-21 09:30")
     return story
-
-
-def judged_by(story: Story[Cycle], version: int) -> Story[Cycle]:
-    """The same story, which goes on under judge *version*."""
-    other = Story(replace(JUDGE, version=version), authority=story.authority, cycle=story.cycle)
-    for event in story.events:
-        other.given(event.rx, event.source, event.data, event.subject)
-    return other
 
 
 def decision(*chosen: str, **changed: object) -> b.TieDecided:
@@ -229,3 +216,134 @@ def test_a_former_chair_that_presided_decides_nothing_without_a_conference() -> 
     for data in (decision("SLA", conference=None), by_post):
         assert refusal(story, AT, data, CHAIR).code is Code.ROLE_REQUIRED
         accept(story, AT, data, DEPUTY)
+
+
+def tied_election() -> Story[Cycle]:
+    return voted("chair", "HGI", "LSN", ranked_equal=("HGI", "LSN"))
+
+
+def test_version_2_is_the_first_to_leave_a_tie_open() -> None:
+    assert voted(version=2).state.ballots["co-bo"].tied_nominees == ("HGI", "SLA")
+
+
+@pytest.mark.parametrize(("version", "orders"), [(1, [1, 2]), (2, [1, 1])])
+def test_version_2_is_the_first_to_give_equal_winners_one_place(version, orders) -> None:
+    story = judged_by(conf.ready(), version)
+    equal_in_rank(story, "HGI", "SLA")
+    vote(story, "co-bo", {"HGI": 7, "SLA": 7})
+    assert [one.order for one in recorded_data(story, b.ProposalRecorded)] == orders
+
+
+@pytest.mark.parametrize(("about", "nominee"), [("co-bo", "CBG"), ("deputy", "LCA")])
+def test_a_tie_is_decided_after_a_ballot_on_free_places_or_on_another_office(
+    about, nominee
+) -> None:
+    if about == "deputy":
+        story, decided = tied_election(), decision("HGI", ballot="chair")
+        accept(story, AT, call(about, nominee), CHAIR)
+    else:
+        story, decided = voted(version=3), decision("HGI")
+        story.given(AT, CHAIR, call(about, nominee, ballot="lan-hai"))
+    accept(story, AT, decided, CHAIR)
+
+
+@pytest.mark.parametrize(("present", "code"), [(4, Code.NO_QUORUM), (5, None)])
+def test_exactly_the_quorum_decides_a_tie(present, code) -> None:
+    story = voted()
+    accept(story, AT, conf.attendance(UNITS[:present]), CHAIR)
+    assert code_of(publish(story, decision("HGI"), CHAIR)) is code
+
+
+def test_where_one_unit_is_a_quorum_the_chair_alone_decides_a_tie_between_others() -> None:
+    asked = question("co-bo", form="agree", places=1, rounds=1)
+    rules = book(asked, quorum=Share(num=1, den=7)).model_copy(update={"ties": TIES})
+    story = conf.ready(rulebook=rules)
+    equal_in_rank(story, "HGI", "SLA")
+    vote(story, "co-bo", {"HGI": 7, "SLA": 7})
+    accept(story, AT, conf.attendance(["LCH"]), CHAIR)
+    accept(story, AT, decision("HGI"), CHAIR)
+
+
+@pytest.mark.parametrize(
+    ("version", "fate", "code"),
+    [(2, "dissolved", Code.NOT_MEMBER), (3, "suspended", Code.NOT_ELIGIBLE)],
+)
+def test_a_tied_unit_that_is_dissolved_or_suspended_wins_no_title(version, fate, code) -> None:
+    story = voted(version=version)
+    befall(story, "HGI", fate)
+    assert code_of(publish(story, decision("HGI"), CHAIR)) is code
+
+
+def test_in_version_2_a_tied_unit_that_merged_still_wins_a_title() -> None:
+    story = voted(version=2)
+    merged = u.UnitMerged(units=("HGI",), into="LCA", on=date(2020, 11, 22), basis="NQ 202")
+    story.given(AT, MINISTRY, merged)
+    story.due()
+    accept(story, "2020-11-22 08:00", decision("HGI"), CHAIR)
+
+
+def test_a_tie_gives_an_office_to_one_unit_that_has_not_merged() -> None:
+    story = tied_election()
+    both = decision("HGI", "LSN", ballot="chair")
+    assert refusal(story, AT, both, CHAIR).code is Code.TOO_MANY_CHOICES
+    befall(story, "HGI", "merged")
+    assert refusal(story, AT, decision("HGI", ballot="chair"), CHAIR).code is Code.UNIT_MERGED
+
+
+@pytest.mark.parametrize(
+    ("elected", "code"),
+    [
+        (b.ChairElected(unit="LCA", for_year=2021, ballot="khac", votes=7), Code.ALREADY_DONE),
+        (b.DeputyElected(unit="HGI", for_year=2021, ballot="khac", votes=7), Code.OVERLAP),
+    ],
+)
+def test_a_tie_fills_no_office_that_is_taken_and_gives_no_unit_both(elected, code) -> None:
+    story = tied_election()
+    story.given(AT, "/services/ballots", elected)
+    assert refusal(story, AT, decision("HGI", ballot="chair"), CHAIR).code is code
+
+
+@pytest.mark.parametrize(("version", "code"), [(2, None), (3, Code.STATE_FORBIDS)])
+def test_from_version_3_no_tie_is_decided_while_scoring_is_reopened(version, code) -> None:
+    story = voted(version=version)
+    reopen_scoring(story)
+    assert code_of(publish(story, decision("HGI"), CHAIR)) is code
+
+
+def test_a_tie_decision_stays_within_the_quota() -> None:
+    story = voted()
+    set_quota(story, 0)
+    assert refusal(story, AT, decision("HGI"), CHAIR).code is Code.QUOTA_EXCEEDED
+
+
+def test_a_tied_unit_that_was_proposed_meanwhile_is_not_proposed_again() -> None:
+    story = organised(voted(), by_consent=("co-bo",))
+    set_quota(story, 4)
+    accept(story, AT, agreement("HGI"), CHAIR)
+    assert refusal(story, AT, decision("HGI"), CHAIR).code is Code.ALREADY_DONE
+
+
+@pytest.mark.parametrize(
+    ("ties", "suspended", "code"),
+    [(TIES, (), Code.QUOTA_EXCEEDED), (TIES[:1], (), None), (TIES, ("HGI", "SLA"), None)],
+)
+def test_a_tie_holds_its_place_only_while_it_can_be_decided(ties, suspended, code) -> None:
+    story = organised(voted(ties=ties), by_consent=("co-bo",))
+    set_quota(story, 1)
+    for unit in suspended:
+        befall(story, unit, "suspended")
+    assert code_of(publish(story, agreement("LCA"), CHAIR)) is code
+
+
+def test_a_tie_decision_passes_over_no_clear_winner_and_its_annulment_leaves_them() -> None:
+    rules = book(question("co-bo", form="agree", places=2, rounds=1))
+    story = conf.ready(rulebook=rules.model_copy(update={"ties": TIES}))
+    equal_in_rank(story, "HGI", "SLA")
+    vote(story, "co-bo", {"LCA": 7, "HGI": 6, "SLA": 6})
+    for unknown in (decision("HGI"), decision("HGI", ballot="khac")):
+        assert code_of(withdraw(story, unknown)) is Code.ITEM_UNKNOWN
+    (offer,) = offered(story, b.TieDecided)
+    accept(story, AT, offer.data, CHAIR)
+    assert [one.against_ranking for one in recorded_data(story, b.ProposalRecorded)] == [False] * 2
+    assert code_of(withdraw(story, offer.data)) is None
+    assert story.state.proposed_unit_titles == {("LCA", "co-bo")}

@@ -10,6 +10,7 @@ import pytest
 
 from services.pledges.domain import Cycle
 from tests.pledges.scenarios import (
+    BORDER,
     CHAIR,
     MINISTRY,
     NEXT,
@@ -20,15 +21,19 @@ from tests.pledges.scenarios import (
     assert_refused,
     at_version,
     carried,
+    draft,
     left,
+    offered,
     opened_year,
     result,
     signed,
+    target,
 )
 from tests.units import year_2020 as year
 from tests.units.scenarios import joined
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
+from thidua.contracts import upcast
 from thidua.refusals import Code
 from thidua.testing.story import Story
 
@@ -139,3 +144,42 @@ def test_a_pledge_needs_no_numeric_target():
     accept(story, AT, CHAIR, p.PledgeDraftedV3(version=1, theme="Đoàn kết", text="Cam kết"))
     answer(story, UNITS)
     assert story.state.concluded
+
+
+def test_a_pledge_that_never_came_into_force_does_not_continue() -> None:
+    story = opened_year()
+    accept(story, AT, CHAIR, drafted(2022))
+    answer(story, UNITS[1:])
+    assert goes_on(story, NEXT, NEW_YEAR) == []
+
+
+def test_a_pledge_does_not_continue_in_a_year_without_members() -> None:
+    story = agreed()
+    for unit in UNITS:
+        left(story, unit, date(2020, 12, 31))
+    assert goes_on(story, NEXT, NEW_YEAR) == []
+
+
+@pytest.mark.parametrize(("version", "then"), [(3, []), (4, [p.PledgeDiscontinued])])
+def test_a_continued_pledge_follows_a_new_draft_of_its_first_year_from_version_4(version, then):
+    story = agreed()
+    goes_on(story, NEXT, NEW_YEAR)
+    unopened = u.CycleEventWithdrawn(event="cycle-opened", reason="Mở nhầm")
+    story.given(NEW_YEAR, MINISTRY, unopened, NEXT)
+    story = at_version(story, 4)
+    accept(story, NEW_YEAR, CHAIR, drafted(2022).model_copy(update={"version": 2}))
+    assert goes_on(at_version(story, version), NEXT, NEW_YEAR) == then
+
+
+def test_a_draft_is_prefilled_with_the_current_one_or_last_years_without_its_term() -> None:
+    story = opened_year()
+    shared = draft(1, target(BORDER, "LCA", "LSN"))
+    accept(story, AT, CHAIR, upcast(shared).model_copy(update={"until": 2022}))
+    left(story, "LSN", date(2020, 12, 31))
+    goes_on(story, NEXT, NEW_YEAR)
+
+    (current,) = offered(story, AT, CHAIR, p.PledgeDrafted)
+    (following,) = offered(story, NEW_YEAR, CHAIR, p.PledgeDrafted, NEXT)
+
+    assert (current.data.until, current.data.targets[0].of) == (2022, ("LCA", "LSN"))
+    assert (following.data.until, following.data.targets[0].of) == (None, ("LCA",))

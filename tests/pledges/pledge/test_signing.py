@@ -22,6 +22,7 @@ from tests.pledges.scenarios import (
     draft,
     left,
     merged,
+    offered,
     opened,
     opened_year,
     registry,
@@ -34,6 +35,7 @@ from thidua.clock import start_of_local_day
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
+from thidua.contracts.base import Deadline
 from thidua.refusals import Code
 
 AT = "2020-03-20 08:30"
@@ -339,3 +341,95 @@ def test_a_unit_that_returns_may_still_sign() -> None:
     assert story.judge.next_deadline(story.fold.view(), year.CYCLE) is None
     accept(story, "2020-03-24 08:00", f"/units/{UNITS[-1]}", signed(UNITS[-1]))
     assert len(conclusions(story)) == 1
+
+
+def test_a_unit_is_no_member_of_the_pledge_from_the_day_on_which_it_ends() -> None:
+    story, own_target = opened_year(), draft(1, target("rieng", "HGI"))
+    merged(story, "HGI", date(2021, 1, 10))
+    accept(story.branch(), "2021-01-09 23:59", CHAIR, own_target)
+    assert_refused(story.when("2021-01-10 00:00", CHAIR, own_target), Code.NOT_MEMBER, unit="HGI")
+
+
+def test_a_pledge_concludes_on_the_day_after_the_last_awaited_unit_leaves() -> None:
+    story = opened()
+    answer(story, UNITS[:-1])
+    left(story, UNITS[-1], date(2020, 6, 30))
+    midnight = start_of_local_day(date(2020, 7, 1))
+    assert story.judge.next_deadline(story.fold.view(), year.CYCLE) == midnight
+    story.given(AT, MINISTRY, u.CycleClosed())
+    assert story.judge.next_deadline(story.fold.view(), year.CYCLE) is None
+    assert story.due(at=midnight) == []
+
+
+def test_a_pledge_that_nobody_answered_has_no_time_of_conclusion() -> None:
+    story = opened()
+    for code in UNITS:
+        left(story, code, date(2020, 3, 20))
+    assert story.judge.next_deadline(story.fold.view(), year.CYCLE) is None
+
+
+@pytest.mark.parametrize("depart", [left, merged])
+def test_a_departure_before_the_awaited_unit_joined_sets_no_time_of_conclusion(depart) -> None:
+    story = opened_year()
+    depart(story, "HGI", date(2020, 1, 31))
+    story.given(AT, MINISTRY, year.unit("YBI", "Yên Bái"))
+    story.given(AT, MINISTRY, joined("YBI", date(2020, 3, 1)))
+    accept(story, AT, CHAIR, draft())
+    answer(story, [code for code in UNITS if code != "HGI"])
+    assert story.judge.next_deadline(story.fold.view(), year.CYCLE) is None
+
+
+def test_a_draft_that_is_entered_from_paper_is_opened_with_the_members_of_its_date() -> None:
+    story = opened_year()
+    left(story, "HGI", date(2020, 6, 30))
+    paper = {"onbehalfof": "LCH", "document": "CV 1", "stated": date(2020, 3, 20)}
+    story.given("2020-11-02 08:00", MINISTRY, draft(), **paper)
+    (opening,) = story.due()
+    assert opening.members == UNITS
+
+
+@pytest.mark.parametrize(
+    ("version", "gone", "chairs"),
+    [(1, ["LCH"], ["LCH"]), (2, ["LCH"], ["LCA"]), (2, ["LCH", "LCA"], []), (1, UNITS, [])],
+)
+def test_from_version_2_the_deputy_opens_the_pledge_of_a_chair_that_has_left(
+    version, gone, chairs
+) -> None:
+    story = at_version(opened_year(), version)
+    accept(story, AT, CHAIR, draft())
+    for code in gone:
+        left(story, code, date(2020, 3, 20))
+    assert [opening.chair for opening in story.due(at="2020-03-21 08:00")] == chairs
+
+
+def test_the_elected_chair_opens_the_pledge_even_while_the_outgoing_one_acts() -> None:
+    story, at = opened_year(), "2020-11-21 10:30"
+    story.given(at, MINISTRY, year.regulation(2021, acting="outgoing"))
+    story.given(at, MINISTRY, u.CycleOpened(), NEXT)
+    elected = b.ChairElected(unit="LSN", for_year=2021, ballot="bau", votes=7)
+    story.given(at, "/services/ballots", elected)
+    accept(story, at, CHAIR, draft(), NEXT)
+    assert [opening.chair for opening in story.due(NEXT)] == ["LSN"]
+
+
+def test_in_version_2_a_wrong_version_is_refused_before_the_roll_is_checked() -> None:
+    story = at_version(opened(), 2)
+    answer(story, ["SLA"])
+    story.given(AT, MINISTRY, year.unit("TQU", "Tuyên Quang"))
+    story.given(AT, MINISTRY, joined("TQU", date(2020, 3, 20)))
+    for unit in ("TQU", "LSN"):
+        assert_refused(story.when(AT, f"/units/{unit}", signed(unit, 2)), Code.PLEDGE_TEXT_DIFFERS)
+
+
+def test_a_movement_is_not_approved_before_the_previous_year() -> None:
+    story, at = registry(), "2020-01-10 09:00"
+    assert_refused(story.when(at, MINISTRY, movement(2020, date(2018, 12, 31))), Code.DATE_INVALID)
+    accept(story, at, MINISTRY, movement(2020, date(2019, 1, 1)))
+
+
+def test_the_first_draft_is_a_task_of_the_chair_alone_until_the_deadline() -> None:
+    (task,) = offered(opened_year(), AT, CHAIR, p.PledgeDrafted)
+    assert (task.is_required, task.due) == (True, Deadline(date=date(2020, 3, 30), kind="before"))
+    (of_deputy,) = offered(opened_year(), AT, year.DEPUTY, p.PledgeDrafted)
+    (further,) = offered(opened(), AT, CHAIR, p.PledgeDrafted)
+    assert (of_deputy.is_required, further.is_required) == (False, False)

@@ -16,10 +16,12 @@ from tests.pledges.scenarios import (
     accept,
     answer,
     assert_refused,
+    at_version,
     concluded,
     declined,
     draft,
     merged,
+    offered,
     opened,
     opened_year,
     result,
@@ -31,6 +33,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts._pass_fail import PASS_FAIL
 from thidua.contracts.base import Deadline
 from thidua.contracts.rulebook import Deadlines
+from thidua.deciding import Recorded
 from thidua.refusals import Code
 from thidua.testing.story import Story
 
@@ -206,3 +209,43 @@ def test_a_pass_fail_target_takes_only_a_verdict_and_no_revision() -> None:
     assert_refused(story.when(at, CHAIR, revision(name="an-toan")), Code.STATE_FORBIDS)
     for verdict in ("0", "1"):
         accept(story, at, "/units/LCA", result("LCA", "an-toan", verdict))
+
+
+@pytest.mark.parametrize(("version", "is_checked"), [(6, False), (7, True)])
+def test_a_pass_fail_target_is_a_number_like_any_other_before_version_7(version, is_checked):
+    story, at = at_version(opened_year(), version), "2020-11-02 09:00"
+    target = p.Target.model_validate({"target": "an-toan", "name_vi": "An toàn", **PASS_FAIL})
+    accept(story, "2020-03-20 08:30", CHAIR, draft(1, target))
+    answer(story, UNITS)
+    for source, data in (
+        ("/units/LCA", result("LCA", "an-toan", "2")),
+        (CHAIR, revision(name="an-toan")),
+    ):
+        assert (story.when(at, source, data) != Recorded()) is is_checked
+
+
+def test_version_2_is_the_first_to_refuse_a_result_of_an_earlier_year() -> None:
+    old = result("SLA", as_of=date(2019, 12, 31))
+    judgement = at_version(concluded(), 2).when("2020-11-02 09:00", "/units/SLA", old)
+    assert_refused(judgement, Code.DATE_INVALID)
+
+
+def test_from_version_2_a_pledge_with_a_signature_is_sent_on_the_last_day_and_is_in_force() -> None:
+    story, last_day = at_version(opened(), 2), "2020-03-29 08:00"
+    assert_refused(story.when(last_day, CHAIR, SENT), Code.STATE_FORBIDS)
+    answer(story, ["SLA"], last_day)
+    assert_refused(at_version(story, 1).when(last_day, CHAIR, SENT), Code.STATE_FORBIDS)
+    accept(story, last_day, CHAIR, SENT)
+    accept(story, last_day, "/units/SLA", result("SLA", as_of=date(2020, 3, 1)))
+
+
+def test_the_deadline_puts_no_pledge_in_force_that_was_never_opened() -> None:
+    judgement = opened_year().when("2020-11-02 08:00", "/units/SLA", result("SLA"))
+    assert_refused(judgement, Code.STATE_FORBIDS, needed="pledge-concluded")
+
+
+def test_a_revision_is_prefilled_with_the_signatories_that_are_still_members() -> None:
+    story = concluded()
+    merged(story, "HGI", date(2020, 4, 1))
+    revisions = offered(story, "2020-04-20 15:00", CHAIR, p.TargetRevised)
+    assert [set(offer.data.noticed) for offer in revisions] == [set(UNITS) - {"HGI"}] * 2

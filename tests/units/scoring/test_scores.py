@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import date
 from decimal import Decimal
 
 import pytest
@@ -9,9 +10,14 @@ import pytest
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.scenarios import accept, assert_refused
+from thidua.contracts import recording as r
 from thidua.contracts import units as u
-from thidua.contracts.base import EvidenceV2
+from thidua.contracts.base import Deadline, EvidenceV2
+from thidua.contracts.rulebook import Deadlines
+from thidua.deciding import Recorded
+from thidua.deciding.offers import offers
 from thidua.refusals import Code
+from thidua.testing.story import local
 
 SHA = "ab" * 32
 AT = "2020-11-02 10:00"
@@ -297,3 +303,121 @@ def test_a_units_bonus_points_add_up_to_at_most_10000() -> None:
 
     assert_refused(judgement, Code.CRITERION_OUT_OF_RANGE, max="0.5", given="1.0")
     accept(story, AT, year.CHAIR, year.adjustment("LCA", "tru-1", "minus", "1"))
+
+
+AFTER_CHECK = "2020-11-11 08:00"
+WITH_HALF_YEAR = year.regulation().deadlines.model_copy(
+    update={"half_year_report": Deadline(date=date(2020, 10, 15), kind="before")}
+)
+
+
+def redated(story, kind, day, *, is_closed=False):
+    """Enter Lào Cai's report of 10 October from paper, and return the judgement on correcting its date to *day*."""
+    accept(
+        story,
+        AFTER_CHECK,
+        year.MINISTRY,
+        r.RecordingGranted(recorder=year.AUTHORITY, units=("LCA",)),
+    )
+    paper, data = {"onbehalfof": "LCA", "document": "CV 1"}, report(kind=kind)
+    story.given(AFTER_CHECK, year.MINISTRY, data, stated=date(2020, 10, 10), **paper)
+    if is_closed:
+        story.given(AFTER_CHECK, year.CHAIR, u.ScoringClosed())
+    return story.when(AFTER_CHECK, year.MINISTRY, data, correction="Sai", stated=day, **paper)
+
+
+@pytest.mark.parametrize(
+    ("kind", "day"),
+    [
+        ("yearly", date(2020, 10, 11)),
+        ("yearly", date(2020, 11, 2)),
+        ("half-year", date(2020, 10, 11)),
+    ],
+)
+def test_once_scoring_is_closed_a_recorded_report_is_corrected_only_with_its_date(kind, day):
+    assert redated(scenarios.checked(), kind, date(2020, 10, 10), is_closed=True) == Recorded()
+    moved = redated(scenarios.checked(), kind, day, is_closed=True)
+    assert_refused(moved, Code.STATE_FORBIDS, state="scoring closed")
+
+
+@pytest.mark.parametrize(
+    ("kind", "day", "deadlines", "is_recorded"),
+    [
+        ("yearly", date(2020, 10, 30), WITH_HALF_YEAR, True),
+        ("yearly", date(2020, 10, 31), WITH_HALF_YEAR, False),
+        ("half-year", date(2020, 10, 31), WITH_HALF_YEAR, True),
+        ("yearly", date(2020, 10, 31), Deadlines(), True),
+    ],
+)
+def test_under_judge_3_a_cross_checked_report_gets_another_date_only_if_its_points_stay(
+    kind, day, deadlines, is_recorded
+):
+    story = scenarios.under(3, scenarios.checked())
+    story.given(AFTER_CHECK, year.MINISTRY, year.regulation(deadlines=deadlines))
+    assert (redated(story, kind, day) == Recorded()) is is_recorded
+
+
+def test_a_recorded_report_gets_another_date_before_there_is_a_rulebook():
+    assert redated(scenarios.opened(), "yearly", date(2020, 11, 2)) == Recorded()
+
+
+def test_a_report_is_withdrawn_by_its_own_unit():
+    assert_refused(scenarios.reported().when(AT, "/units/SLA", withdrawn()), Code.ROLE_REQUIRED)
+
+
+def test_judge_4_is_the_first_to_take_a_report_after_the_cross_check():
+    accept(scenarios.under(4, scenarios.checked()), AFTER_CHECK, "/units/LCA", report())
+
+
+@pytest.mark.parametrize(
+    ("version", "given", "state"),
+    [
+        (2, scenarios.checked, "LCA cross-checked"),
+        (3, scenarios.checked, "scoring closed"),
+        (2, scenarios.scored, "scoring closed"),
+    ],
+)
+def test_a_report_after_the_closing_is_refused_for_the_closing_first_from_judge_3(
+    version, given, state
+):
+    story = scenarios.under(version, given())
+    story.given(AFTER_CHECK, year.CHAIR, u.ScoringClosed())
+    assert_refused(story.when(AFTER_CHECK, "/units/LCA", report()), Code.STATE_FORBIDS, state=state)
+
+
+def test_a_withdrawn_report_is_not_restored_once_scoring_is_closed():
+    story = scenarios.reported()
+    accept(story, AT, "/units/LCA", withdrawn())
+    story.given(AT, year.CHAIR, u.ScoringClosed())
+    restoring = u.CycleEventWithdrawn(
+        event="report-withdrawn", item={"unit": "LCA", "kind": "yearly"}, reason="Rút nhầm"
+    )
+    assert_refused(
+        story.when(AT, "/units/LCA", restoring), Code.STATE_FORBIDS, state="scoring closed"
+    )
+
+
+@pytest.mark.parametrize(
+    ("given", "at", "deadlines", "kinds"),
+    [
+        (scenarios.opened, AT, Deadlines(), {"yearly"}),
+        (scenarios.opened, AT, WITH_HALF_YEAR, {"yearly", "half-year"}),
+        (scenarios.reported, AT, WITH_HALF_YEAR, {"half-year"}),
+        (scenarios.opened, "2019-12-31 23:59", WITH_HALF_YEAR, set()),
+    ],
+)
+def test_in_its_year_a_missing_report_is_a_task_if_it_is_the_yearly_one_or_has_a_deadline(
+    given, at, deadlines, kinds
+):
+    story = given()
+    story.given(at, year.MINISTRY, year.regulation(deadlines=deadlines))
+    available = offers(story.judge, story.fold.view(), year.CYCLE, "/units/LCA", local(at))
+    reports = [offer for offer in available if isinstance(offer.data, u.ReportSubmitted)]
+    assert len(reports) == 2
+    assert {offer.data.kind for offer in reports if offer.is_required} == kinds
+
+
+def test_a_logged_withdrawal_of_a_report_that_is_not_in_force_leaves_none():
+    story = scenarios.opened()
+    story.given(AT, "/services/units", withdrawn())
+    assert story.state.report_arrival_time("LCA", "yearly", story.judge.version) is None
