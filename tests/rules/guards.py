@@ -1,212 +1,171 @@
 """
-Disable the judges' refusal guards one at a time, and list those whose absence no test notices.
+Switch on the judges' mutants one at a time, and list those that no test notices.
 
-A guard is a condition that leads to a refusal, or a call of a function that returns a refusal or ``None``. The modules
-are changed as they are imported, never on disk. One run of the tests notes in which of them each guard refuses; only
-those are repeated without the guard, in a forked process.
+One run of the tests notes in which of them each mutant would give another value than the original. Only those are
+repeated with the mutant, cheapest first, in a forked process. The heavier tests run only if the domain tests leave a
+survivor. A year that tests cache counts for the first test that builds it.
+
+Give a survivor a test. If it cannot change what the judge does, give the reason in ``harmless_mutants.toml``.
 """
 
 from __future__ import annotations
 
 import argparse
-import ast
-import builtins
 import json
 import os
 import re
+import signal
 import subprocess
 import sys
 import tempfile
+import time
+import tomllib
 import traceback
-from collections import defaultdict
-from importlib.abc import MetaPathFinder
-from importlib.machinery import PathFinder, SourceFileLoader
 from pathlib import Path
 from random import Random
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import TYPE_CHECKING, Any, Final
 
 import pytest
+
+from tests.rules.mutants import FOLDERS, ROOT, Importer, Mutant, find_mutants
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-ROOT: Final = Path(__file__).parents[2]
-FOLDERS: Final = (
-    *(f"services/{name}/domain" for name in ("units", "pledges", "ballots")),
-    "shared/thidua/deciding",
-)
+    from pydantic import BaseModel
+
 TESTS: Final = ("tests/units", "tests/pledges", "tests/ballots", "tests/rules")
+HEAVIER: Final = {
+    "secret ballot": ("tests/ballots/secret_ballots/",),
+    "heavy": (
+        "tests/ballots/clients/",
+        "tests/ballots/kills/",
+        "tests/ballots/page/",
+        "tests/rules/",
+    ),
+}
+"""The groups of tests that follow the domain tests, each only if a mutant is still unexplained."""
 EVERYDAY: Final = "not (system or postgres or redis or ballots or foreign or page or desk or long)"
-
-
-class Guard(NamedTuple):
-    path: str
-    first: int
-    last: int
-    text: str
-
-    def __str__(self) -> str:
-        return f"{self.path}:{self.first} {self.text[:110]}"
-
-
-class Switches(ast.NodeTransformer):
-    """Wraps each guard of a module in a call of ``switch(number, value)``, which returns ``None`` for a disabled guard."""
-
-    def __init__(self, path: str, results: dict[str, set[str]], guards: list[Guard]) -> None:
-        self.path, self.results, self.guards = path, results, guards
-        self.returns = ""
-
-    def visit_FunctionDef(self, node: ast.FunctionDef) -> ast.AST:
-        outer, self.returns = self.returns, ast.unparse(node.returns) if node.returns else ""
-        last = node.body[-1]
-        self.generic_visit(node)
-        # The guards above such a return accept, so the refusal is what remains.
-        if self._returns_refusal(last) and self.returns in {"Refused | None", "Judgement"}:
-            last.value = self._switched(last.value, last)
-            if self.returns == "Judgement":
-                last.value = ast.BoolOp(
-                    ast.Or(), [last.value, ast.parse("_accepted()", mode="eval").body]
-                )
-        self.returns = outer
-        return node
-
-    def visit_If(self, node: ast.If) -> ast.AST:
-        self.generic_visit(node)
-        if self._returns_refusal(node.body[-1]):
-            node.test = self._switched(node.test, node.body[-1])
-        return node
-
-    def visit_IfExp(self, node: ast.IfExp) -> ast.AST:
-        self.generic_visit(node)
-        if self._is_call(node.orelse, "Refused") and not self._is_call(node.body, "Refused"):
-            negated = ast.copy_location(ast.UnaryOp(ast.Not(), node.test), node.test)
-            node.test, node.body, node.orelse = negated, node.orelse, node.body
-        if self._is_call(node.body, "Refused") and not self._is_call(node.orelse, "Refused"):
-            node.test = self._switched(node.test, node)
-        return node
-
-    def visit_Call(self, node: ast.Call) -> ast.AST:
-        self.generic_visit(node)
-        return self._switched(node, node) if self._is_call(node, "Refused | None") else node
-
-    def _returns_refusal(self, node: ast.stmt) -> bool:
-        return (
-            isinstance(node, ast.Return)
-            and self._is_call(node.value, "Refused")
-            and self.returns != "Refused"
-        )
-
-    def _is_call(self, node: ast.expr | None, result: str) -> bool:
-        return (
-            isinstance(node, ast.Call)
-            and ast.unparse(node.func).rpartition(".")[2] in self.results[result]
-        )
-
-    def _switched(self, node: ast.expr, end: ast.stmt | ast.expr) -> ast.expr:
-        first = min(node.lineno, end.lineno)
-        self.guards.append(
-            Guard(
-                self.path, first, end.end_lineno, re.sub(r"_switch\(\d+, ", "(", ast.unparse(node))
-            )
-        )
-        call = ast.Call(
-            ast.Name("_switch", ast.Load()), [ast.Constant(len(self.guards) - 1), node], []
-        )
-        return ast.copy_location(call, node)
-
-
-def switchable_modules() -> tuple[dict[str, ast.Module], list[Guard]]:
-    """Return the judges' modules with switchable guards, by absolute path, and the guards by number."""
-    paths = sorted(path for folder in FOLDERS for path in (ROOT / folder).rglob("*.py"))
-    trees = {path: ast.parse(path.read_text(encoding="utf-8")) for path in paths}
-    results = defaultdict(set, Refused={"Refused"})
-    for node in (node for tree in trees.values() for node in ast.walk(tree)):
-        if isinstance(node, ast.FunctionDef) and node.returns:
-            results[ast.unparse(node.returns)].add(node.name)
-    guards: list[Guard] = []
-    for path, tree in trees.items():
-        Switches(path.relative_to(ROOT).as_posix(), results, guards).visit(tree)
-    return {str(path): ast.fix_missing_locations(tree) for path, tree in trees.items()}, guards
-
-
-def changed_lines(since: str) -> Iterator[tuple[str, int]]:
-    """Yield the path and number of each line of the judges that was added or changed after the commit *since*."""
-    command = ["git", "diff", "--unified=0", "--no-color", since, "--", *FOLDERS]
-    path = ""
-    for line in subprocess.check_output(command, cwd=ROOT, encoding="utf-8").splitlines():
-        if line.startswith("+++ b/"):
-            path = line.removeprefix("+++ b/")
-        elif hunk := re.match(r"@@ \S+ \+(\d+)(?:,(\d+))? @@", line):
-            first = int(hunk[1])
-            yield from ((path, number) for number in range(first, first + int(hunk[2] or 1)))
-
-
-class Importer(MetaPathFinder):
-    def __init__(self, modules: dict[str, ast.Module]) -> None:
-        self.modules = modules
-
-    def find_spec(self, name, path, target=None):
-        spec = PathFinder.find_spec(name, path)
-        tree = self.modules.get(str(Path(spec.origin).resolve())) if spec and spec.origin else None
-        if tree is None:
-            return None
-
-        class Loader(SourceFileLoader):
-            def get_code(self, fullname):
-                return compile(tree, spec.origin, "exec")
-
-        spec.loader = Loader(name, spec.origin)
-        return spec
+REASONS: Final = Path(__file__).with_name("harmless_mutants.toml")
 
 
 class Trial:
-    """A pytest plugin that runs the collected tests once with every guard, and then without each chosen one."""
+    """A pytest plugin that runs the collected tests on the original code, and then with each mutant."""
 
-    def __init__(self, guards: list[Guard], chosen: dict[str, list[int]]) -> None:
-        self.guards, self.chosen = guards, chosen
-        self.disabled: int | None = None
-        self.refusing: set[int] = set()
+    def __init__(self, mutants: list[Mutant], explained: set[tuple[str, str, str]]) -> None:
+        self.mutants, self.explained = mutants, explained
+        self.active: int | None = None
+        self.is_comparing = False
+        self.differing: set[int] = set()
         self.problems = 0
 
-    def switch(self, number: int, value: Any) -> Any:
-        if value:
-            self.refusing.add(number)
-        return None if number == self.disabled else value
+    def compare(self, number: int, value: Any, replacement: Callable[[], Any]) -> Any:
+        """Return the original's *value*, and note whether the mutant would have had another."""
+        if not self.is_comparing or number in self.differing:
+            return value
+        # The rules are pure, so the replacement can run too. What it calls is not part of the test.
+        self.is_comparing = False
+        try:
+            other = replacement()
+            is_condition = self.mutants[number].is_condition
+            differs = bool(other) != bool(value) if is_condition else other != value
+        except Exception:  # noqa: BLE001 - a mutant can raise anything
+            differs = True
+        finally:
+            self.is_comparing = True
+        if differs:
+            self.differing.add(number)
+        return value
+
+    def pytest_collection(self) -> None:
+        from hypothesis import Phase, settings  # noqa: PLC0415 - pytest must import its plugins first
+
+        # Any failing example will do, and the search for the smallest takes long.
+        settings.register_profile("mutants", settings(), phases=[Phase.explicit, Phase.generate])
+        settings.load_profile("mutants")
 
     def pytest_runtestloop(self, session: pytest.Session) -> bool:
-        if session.testsfailed:
+        if session.testsfailed or not session.items:
             pytest.exit("the tests cannot be collected", 2)
-        refusing = _forked(lambda: [*self._run(session, session.items)])
-        passing = {}
-        for item, numbers in zip(session.items, refusing, strict=True):
-            if numbers is None:
-                self.problems += 1
-                print(f"{item.nodeid} fails with every guard in place, and is left out")
-            else:
-                passing[item] = set(numbers)
-        # A test in which few guards refuse is probably quick, and about one of them.
-        ordered = sorted(passing, key=lambda item: len(passing[item]))
-        for title, numbers in self.chosen.items():
-            survivors = 0
-            for self.disabled in numbers:
-                tests = [item for item in ordered if self.disabled in passing[item]]
-                if not tests or _forked(lambda tests=tests: None not in self._run(session, tests)):
-                    survivors += 1
-                    print(f"{self.guards[self.disabled]} (refuses in {len(tests)} tests)")
-            print(f"{survivors} of {len(numbers)} {title} guards survive\n")
-            self.problems += survivors
+        _build_validators(sys.modules["thidua.contracts.base"].Value)
+        groups = {title: [] for title in ("domain", *HEAVIER)}
+        for item in session.items:
+            titles = (title for title, paths in HEAVIER.items() if item.nodeid.startswith(paths))
+            groups[next(titles, "domain")].append(item)
+        alive, harmless = [*range(len(self.mutants))], set()
+        for title, items in groups.items():
+            if alive and items:
+                alive = self._survivors(title, items, alive)
+                harmless |= {self.mutants[number].key for number in alive} & self.explained
+                alive = [number for number in alive if self.mutants[number].key not in harmless]
+        for path, function, change in sorted(self.explained - harmless):
+            self.problems += 1
+            print(f"{REASONS.name} has a stale reason: {path} {function}: {change}")
+        killed = len(self.mutants) - len(harmless) - len(alive)
+        print(
+            f"{len(self.mutants)} mutants: {killed} killed, {len(harmless)} harmless, "
+            f"{len(alive)} unexplained"
+        )
+        self.problems += len(alive)
         return True
 
-    def _run(self, session: pytest.Session, items: list[pytest.Item]) -> Iterator[list[int] | None]:
-        """Run each test, and yield the guards that refused in it, or ``None`` if it failed."""
+    def _survivors(self, title: str, items: list[pytest.Item], numbers: list[int]) -> list[int]:
+        """Return those of the mutants *numbers* that none of *items* notices, and print the unexplained ones."""
+        print(f"Trying {len(numbers)} mutants with {len(items)} {title} tests")
+        seconds, differing = {}, {}
+        for item, result in zip(items, _forked(lambda: [*self._survey(items)]), strict=True):
+            if result is None:
+                self.problems += 1
+                print(f"{item.nodeid} fails without a mutant, and is left out")
+            else:
+                seconds[item], differing[item] = result[0], set(result[1])
+        ordered = sorted(seconds, key=seconds.get)
+        alive = []
+        for number in numbers:
+            tests = {item: seconds[item] for item in ordered if number in differing[item]}
+            if not tests or _forked(lambda n=number, tests=tests: self._survives(n, tests)):
+                alive.append(number)
+                if self.mutants[number].key not in self.explained:
+                    print(f"{self.mutants[number]} (differs in {len(tests)} tests)", flush=True)
+        return alive
+
+    def _survey(self, items: list[pytest.Item]) -> Iterator[tuple[float, list[int]] | None]:
+        """Run each test, and yield its CPU seconds and the mutants that differ in it, or ``None`` if it fails."""
+        self.is_comparing = True
         for item, following in zip(items, [*items[1:], None], strict=True):
-            self.refusing.clear()
-            failed = session.testsfailed
-            item.config.hook.pytest_runtest_protocol(item=item, nextitem=following)
-            if session.testsfailed > failed:
-                # The caller may stop here, and fixtures may have started servers.
-                session._setupstate.teardown_exact(None)
-            yield None if session.testsfailed > failed else [*self.refusing]
+            self.differing.clear()
+            start = time.process_time()
+            passed = _passes(item, following)
+            yield (time.process_time() - start, [*self.differing]) if passed else None
+
+    def _survives(self, number: int, seconds: dict[pytest.Item, float]) -> bool:
+        """Return whether all tests pass with the mutant *number*, given the CPU seconds that each took without it."""
+        self.active = number
+        signal.signal(signal.SIGPROF, lambda *_: pytest.fail("the mutant hangs"))
+        for item, following in zip(seconds, [*[*seconds][1:], None], strict=True):
+            # The test may now have to build a year that it found in a cache. The timer repeats, as Hypothesis does.
+            limit = 20 + 5 * seconds[item]
+            signal.setitimer(signal.ITIMER_PROF, limit, limit)
+            if not _passes(item, following):
+                return False
+        return True
+
+
+def _build_validators(model: type[BaseModel]) -> None:
+    """Build the validators of *model* and its subclasses, which each forked process would otherwise build again."""
+    model.model_rebuild(raise_errors=False)
+    for subclass in model.__subclasses__():
+        _build_validators(subclass)
+
+
+def _passes(item: pytest.Item, following: pytest.Item | None) -> bool:
+    failed = item.session.testsfailed
+    item.config.hook.pytest_runtest_protocol(item=item, nextitem=following)
+    if item.session.testsfailed == failed:
+        return True
+    # The caller may stop here, and fixtures may have started servers.
+    item.session._setupstate.teardown_exact(None)
+    return False
 
 
 def _forked(work: Callable[[], Any]) -> Any:
@@ -226,33 +185,72 @@ def _forked(work: Callable[[], Any]) -> Any:
         os._exit(0)
 
 
-def _accepted() -> object:
-    return sys.modules["thidua.deciding.judge"].Recorded()
+def changed_lines(since: str) -> Iterator[tuple[str, int]]:
+    """Yield the path and number of each line of the judges that was added or changed after the commit *since*."""
+    command = ["git", "diff", "--unified=0", "--no-color", since, "--", *FOLDERS]
+    path = ""
+    for line in subprocess.check_output(command, cwd=ROOT, encoding="utf-8").splitlines():
+        if line.startswith("+++ b/"):
+            path = line.removeprefix("+++ b/")
+        elif hunk := re.match(r"@@ \S+ \+(\d+)(?:,(\d+))? @@", line):
+            first = int(hunk[1])
+            yield from ((path, number) for number in range(first, first + int(hunk[2] or 1)))
+
+
+def chosen_guards(mutants: list[Mutant], since: str, count: int, seed: int) -> list[Mutant]:
+    """Return the guards that changed after the commit *since*, and *count* of the others."""
+    lines = set(changed_lines(since))
+    guards = [mutant for mutant in mutants if mutant.is_guard]
+    changed = [guard for guard in guards if any((guard.path, n) in lines for n in guard.lines)]
+    others = [guard for guard in guards if guard not in changed]
+    return changed + Random(seed).sample(others, min(count, len(others)))
+
+
+def explained_mutants() -> set[tuple[str, str, str]]:
+    """Return the keys of the mutants that have a reason to survive."""
+    return {
+        (path, function, change)
+        for path, functions in tomllib.loads(REASONS.read_text(encoding="utf-8")).items()
+        for function, reasons in functions.items()
+        for change, reason in reasons.items()
+        if reason
+    }
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description="List the refusal guards that no test needs.")
+    parser = argparse.ArgumentParser(description="List the mistakes in rules that no test notices.")
     parser.add_argument(
-        "--since", default="HEAD", help="try every guard that changed after this commit"
+        "--mutate",
+        action="append",
+        metavar="PATH",
+        help="try every guard, comparison and condition in this file or folder; can be repeated",
+    )
+    parser.add_argument(
+        "--since", default="HEAD", help="otherwise, try every guard that changed after this commit"
     )
     parser.add_argument("--random", type=int, default=50, help="the number of other guards to try")
     parser.add_argument("--seed", type=int, default=0)
     parser.add_argument("tests", nargs="*", default=TESTS)
     options = parser.parse_args()
-    modules, guards = switchable_modules()
-    lines = set(changed_lines(options.since))
-    changed = [
-        n
-        for n, guard in enumerate(guards)
-        if any((guard.path, line) in lines for line in range(guard.first, guard.last + 1))
-    ]
-    others = sorted(set(range(len(guards))).difference(changed))
-    drawn = sorted(Random(options.seed).sample(others, min(options.random, len(others))))
-    trial = Trial(guards, {"changed": changed, "other": drawn})
-    builtins._switch, builtins._accepted = trial.switch, _accepted
-    sys.meta_path.insert(0, Importer(modules))
-    status = pytest.main(["-qq", "--capture=no", "-m", EVERYDAY, *options.tests], [trial])
-    return int(status) or bool(trial.problems)
+    trees, mutants = find_mutants()
+    if options.mutate:
+        paths = set()
+        for given in options.mutate:
+            inside = {
+                path for path in trees if (ROOT / path).is_relative_to(Path(given).absolute())
+            }
+            if not inside:
+                parser.error(f"{given} has no rules; name a path in {', '.join(FOLDERS)}")
+            paths |= inside
+        chosen = [mutant for mutant in mutants if mutant.path in paths]
+    else:
+        chosen = chosen_guards(mutants, options.since, options.random, options.seed)
+    # A reason whose mutant no longer exists is stale in every run.
+    untried = {mutant.key for mutant in mutants} - {mutant.key for mutant in chosen}
+    trial = Trial(chosen, explained_mutants() - untried)
+    sys.meta_path.insert(0, Importer(trees, chosen, trial))
+    arguments = ["-qq", "--capture=no", "--tb=no", "-m", EVERYDAY, *options.tests]
+    return int(pytest.main(arguments, [trial])) or bool(trial.problems)
 
 
 if __name__ == "__main__":
