@@ -11,13 +11,14 @@ from math import ceil
 from typing import TYPE_CHECKING, Any
 
 from services.tools.auditing.balloting import explain_ballot
-from services.tools.auditing.chain import Explanation, add_triggering_event, format_votes
+from services.tools.auditing.chain import Explanation, add_triggering_event
 from services.tools.auditing.not_awarded import explain_no_award
 from services.tools.auditing.scoring import explain_ranking
 from services.tools.auditing.ties import find_tie_decision
 from thidua._language import Bilingual
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
+from thidua.words._plurals import format_count
 from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
@@ -178,7 +179,7 @@ def _explain_council_vote(
     chain.add_figure(
         council_vote,
         f"{votes} phiếu, cần {needed} của {council.members}; có mặt {council_vote.data.present}",
-        f"{format_votes(votes)}, needed {needed} of {council.members}; present {council_vote.data.present}",
+        f"{format_count(votes, 'vote')}, needed {needed} of {council.members}; present {council_vote.data.present}",
     )
     if not quorate:
         chain.add_finding(council_vote, "Hội đồng không đủ túc số", "the council had no quorum")

@@ -214,11 +214,6 @@ def format_points_text(value: Decimal, *, english: bool = False) -> str:
     return plain if english else plain.replace(".", ",")
 
 
-def format_votes(number: int) -> str:
-    """Format a number of votes in English."""
-    return f"{number} vote" if number == 1 else f"{number} votes"
-
-
 def _format_value(value: object, *, english: bool) -> str:
     if isinstance(value, Decimal):
         # Not rounded, so that two figures that differ never look the same.

@@ -13,6 +13,7 @@ from thidua.deciding.log_index import ServiceState
 from thidua.errors import RejectError
 from thidua.log.entry import read_entry
 from thidua.text import display_date, display_moment
+from thidua.words._plurals import format_count
 from thidua.words.events import event_name
 from thidua.words.terms import CLUSTER
 
@@ -145,8 +146,8 @@ def _format_deadline(offer: Offer, at: datetime) -> str:
         "  ",
         both(
             f"QUÁ HẠN {late} ngày, hạn {shown}",
-            f"{late} days overdue",
-            en_alone=f"{late} days overdue, due {shown}",
+            f"{format_count(late, 'day')} overdue",
+            en_alone=f"{format_count(late, 'day')} overdue, due {shown}",
         ),
     )
 

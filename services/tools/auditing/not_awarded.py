@@ -5,12 +5,13 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.tools.auditing.balloting import explain_ballot
-from services.tools.auditing.chain import Explanation, format_votes
+from services.tools.auditing.chain import Explanation
 from services.tools.auditing.names import name_the_titles, name_the_units
 from services.tools.auditing.scoring import explain_standings
 from thidua._language import Bilingual
 from thidua.contracts import ballots as b
 from thidua.contracts.units import RankingConsolidatedV3
+from thidua.words._plurals import format_count
 from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
@@ -83,7 +84,7 @@ def _vote_shortfall_reason(
     if unit not in data.reached:
         return Bilingual(
             f"được {votes} phiếu tán thành, cần từ {data.needed} phiếu",
-            f"{format_votes(votes)} in favour, {data.needed} needed",
+            f"{format_count(votes, 'vote')} in favour, {data.needed} needed",
         )
     if data.next in ("revote", "second-round"):
         return Bilingual("phải biểu quyết lại", "a further round is ordered")

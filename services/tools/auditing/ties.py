@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.tools.auditing.chain import Explanation, format_votes
+from services.tools.auditing.chain import Explanation
 from services.tools.auditing.scoring import explain_standings
 from thidua._language import Bilingual
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
+from thidua.words._plurals import format_count
 from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
@@ -89,7 +90,7 @@ def _note_tie(
     steps = [
         (
             f"{data.ballot}: {among} cùng {votes} phiếu",
-            f"{data.ballot}: {among} each have {format_votes(votes)}",
+            f"{data.ballot}: {among} each have {format_count(votes, 'vote')}",
         )
     ]
     is_open = facts.last_of_type(b.TieLeftOpen, lambda event: event.ballot == data.ballot)

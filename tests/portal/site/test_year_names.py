@@ -23,7 +23,7 @@ from tests.audit.played import sealed
 from tests.clock import real_now
 from tests.notifications.conftest import Service
 from tests.portal.features.documents.test_every_paper import FILE, papers_of, texts
-from tests.portal.features.documents.test_office_documents import RULES, VOTED, publish
+from tests.portal.features.documents.test_office_documents import RULES, VOTED, document, publish
 from tests.portal.features.honours.example import Clerk, to_xlsx
 from tests.portal.features.importing.test_import import Form, events_of
 from tests.portal.features.workspace.office import (
@@ -378,3 +378,32 @@ def test_a_years_name_gives_back_its_number(kind):
     assert [kind.number(kind.name(year)) for year in (1999, 2000, 2026)] == [1999, 2000, 2026]
     assert kind.number("2024-2026") is None
     assert kind.number("2025" if kind.is_split else "2025-26") is None
+
+
+async def test_years_of_different_kinds_name_each_other_by_their_own_kind(tmp_path):
+    office = new_cluster(tmp_path)
+    await office.sign(RANKED | RULES | {"to-chuc/leadership": "vote"})
+    await office.sign(VOTED | {"phieu/chair/0/co/BB": "4"})
+    await office.sign({"to-trinh/bien-ban": FILE})
+
+    await office.sign({"to-chuc/loai-nam": "school", "quy-che/ngay": "5/9/2026"}, NEXT)
+
+    assert "← Năm 2025 " in text_of(await office.tab("quy-che", cycle=NEXT))
+    conference = text_of(await office.tab("hoi-nghi"))
+    assert "Năm học 2026–2027 →" in conference
+    assert "Bầu Trưởng khối 2026–2027" in conference
+    assert "Trưởng khối năm học 2026–2027" in await page_text(office, f"/nam/{CYCLE}/van-ban")
+    assert "Trưởng khối năm học 2026–2027" in await document(office, "bien-ban-hoi-nghi/hoi-nghi-1")
+    assert not await office.api("outdated")
+
+
+async def test_the_review_warns_of_deadlines_that_precede_the_school_year(tmp_path):
+    office = new_cluster(tmp_path)
+    await office.sign(SET_UP | {"han/registration": day("24/3")})
+    school, warning = {"to-chuc/loai-nam": "school"}, "lại trước ngày đó"
+
+    for cycle, year in ((CYCLE, 2025), (NEXT, 2026)):
+        review = text_of((await office.post("", school, cycle)).text)
+        assert re.search(rf"01/09/{year}, [^.]*{warning}: [^;.]*\(24/03/{year}\)\.", review)
+        moved = school | {"han/registration": f"24/9/{year}"}
+        assert warning not in (await office.post("", moved, cycle)).raise_for_status().text

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from services.portal.core.documents.blocks import SHORT_BLANK, Letterhead, place_and_date
 from services.portal.core.documents.names import slug
 from services.portal.core.documents.signers import parent_by_name, symbol_by_name
+from services.reporting.projections.recording.offices import find_authority_office
 from services.reporting.projections.registry.letterheads import letterhead
 from thidua.deciding._same_name import is_same_name
 
@@ -66,7 +67,7 @@ def issuing_place(data: DocumentData, issuer: str | None) -> str:
     if issuer == data.cluster_name:
         known = letterhead(data.read, data.officers.chair).place or data.office.place
         return known or place_of(data, data.cluster, issuer)
-    known = None if issuer else data.office.place
+    known = None if issuer else find_authority_office(data.read, data.authority).place
     return known or place_of(data, body_key(data, issuer), issuer or data.authority_name)
 
 

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Protocol
 
+from thidua.words._plurals import format_count, noun_for
+
 if TYPE_CHECKING:
     from collections.abc import Callable
 
@@ -72,7 +74,7 @@ def describe_vote_threshold(ballot: Ballot, formatter: Wording) -> str:
         )
     return formatter.t(
         f"Tỷ lệ cần đạt: {share} {base} ({ballot.needed}/{ballot.base} phiếu); {places}: {ballot.places}",
-        f"Threshold: {ballot.share} of {ballot.base} ({base}), that is {ballot.needed} votes; places: {ballot.places}",
+        f"Threshold: {ballot.share} of {ballot.base} ({base}), that is {format_count(ballot.needed or 0, 'vote')}; places: {ballot.places}",
     )
 
 
@@ -80,9 +82,10 @@ def _describe_winners(
     ballot: Ballot, formatter: Wording, name_of: Callable[[str], str], title: str
 ) -> str:
     if ballot.passed:
-        votes = formatter.t("phiếu", "votes")
+        received = {code: ballot.votes[code] for code in ballot.passed}
         listed = "; ".join(
-            f"{name_of(code)} ({ballot.votes[code]} {votes})" for code in ballot.passed
+            f"{name_of(code)} ({votes} {formatter.t('phiếu', noun_for(votes, 'vote'))})"
+            for code, votes in received.items()
         )
         if title:
             won = f"{'trúng cử' if ballot.about in {'chair', 'deputy'} else 'được đề nghị tặng'} {title}"

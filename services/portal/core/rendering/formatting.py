@@ -45,6 +45,7 @@ from thidua.contracts._pass_fail import PASSED, is_pass_fail_limit
 from thidua.contracts._subject import parse_subject
 from thidua.refusals import CATALOGUE, Code
 from thidua.text import display_date, display_number
+from thidua.words._plurals import noun_for
 from thidua.words._years import YearKind, joint_name, joint_span
 from thidua.words.codes import WORDS
 from thidua.words.events import event_name
@@ -114,6 +115,10 @@ class Formatter:
         """Return the text in the page's language."""
         return english if self.english else self.terms.say(vietnamese)
 
+    def noun(self, count: int, vietnamese: str, english: str) -> str:
+        """Return the noun that follows *count*, given its English singular."""
+        return self.t(vietnamese, noun_for(count, english))
+
     def for_cycle(self, subject: str) -> Formatter:
         """Return a formatter for the same language that uses the terminology of another cycle's cluster."""
         if subject not in self._by_subject:
@@ -134,9 +139,11 @@ class Formatter:
 
     def _year_kinds(self, year: int) -> set[YearKind]:
         """Return the kinds of *year* that the page is about. One without a cluster may be about both."""
-        if self._read is None or self._scope:
+        scope = self._scope or self._record_subject or ""
+        # The terms hold for the page's own year, whose kind a draft may have changed.
+        if self._read is None or scope.split("/")[2:] == [str(year)]:
             return {self.terms.year_kind}
-        return year_kinds_under(self._read, self._record_subject or "", year)
+        return year_kinds_under(self._read, scope, year)
 
     def year_kind(self, cycle: str) -> YearKind:
         """Return the kind of year of any cycle."""

@@ -11,6 +11,7 @@ from services.portal.core.tables.numbering import ROW_NUMBER
 from services.portal.core.tables.prose import is_letterhead_or_signature
 from thidua.excel.faults import quoted
 from thidua.excel.scanning import column_letters
+from thidua.words._plurals import format_count
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -54,7 +55,7 @@ def summarise(account: Account) -> Iterator[TableSummary]:
         yield TableSummary(
             grid,
             " · ".join(cell.single_line_text for cell in titles[:_MAX_TITLES][::-1]),
-            account.contents.get(grid.number) or Word(f"{items} dòng", f"{items} rows"),
+            account.contents.get(grid.number) or Word(f"{items} dòng", format_count(items, "row")),
             [_row(grid, row) for row, role in roles.items() if role == HEADING],
             [
                 *(

@@ -188,7 +188,13 @@ class Planner:
             cell.key: cell.display(cell.text) for cell in self.year.changed_cells
         } | self._planned_texts
         cells = (cell for cell in self.year.cells.values() if cell.is_assumed)
-        return [(cell, texts[cell.key]) for cell in cells if texts.get(cell.key)]
+        # A suggested value that no item carries is not signed.
+        signed = self._stated_keys() | self._planned_texts.keys()
+        return [
+            (cell, texts[cell.key])
+            for cell in cells
+            if texts.get(cell.key) and (cell.key in signed or not cell.needs_event)
+        ]
 
     @property
     def resumable_draft(self) -> Draft:

@@ -242,7 +242,7 @@ def _earlier_awards(data: DocumentData) -> tuple[Block, ...]:
     cluster = parse_subject(data.cycle).cluster_path
     rows = [
         (
-            data.formatter.terms.span(year),
+            data.formatter.span(year),
             data.formatter.for_cycle(f"{cluster}/{year}").title_or_office_name(item.award),
             data.formatter.format_decision(item.decision, item.decided_on).striptags(),
         )

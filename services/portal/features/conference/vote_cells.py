@@ -9,6 +9,7 @@ from services.portal.core.workspace.editor import AUTHORITY
 from services.portal.core.workspace.facts import Fact, Fault
 from thidua.contracts import ballots as b
 from thidua.deciding._rule_versions import OWN_COUNT_RETYPED_SINCE
+from thidua.words._plurals import format_count
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -30,7 +31,8 @@ def question_title(year: YearEditor, about: str) -> str:
     }
     if about not in get_args(b.Office):
         return titles.get(about, about)
-    following = year.formatter.terms.span(year.frame.year + 1)
+    number = year.frame.year + 1
+    following = year.registry.terms(year.frame.cluster, number).span(number)
     return f"{year.t('Bầu', 'Election of the')} {year.formatter.inline_label('office', about)} {following}"
 
 
@@ -207,7 +209,10 @@ class Count:
         )
         if issued.value > most:
             yield Fault(
-                issued, Word(f"Chỉ có {most} đơn vị dự họp.", f"Only {most} units attended.")
+                issued,
+                Word(
+                    f"Chỉ có {most} đơn vị dự họp.", f"Only {format_count(most, 'unit')} attended."
+                ),
             )
         if returned and (returned.value or 0) > (most := issued.value):
             yield Fault(

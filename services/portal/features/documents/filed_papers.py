@@ -115,8 +115,16 @@ def _mark(paper: FiledPaper, since: int, changes: tuple[TextChange, ...]) -> Out
     return OutdatedResult(paper.kind, paper.name, None, "text", paper.position, since, changes)
 
 
+class _OwnYearKind(Formatter):
+    """Names every year as its own, so that choosing the next year's kind outdates no filed paper."""
+
+    def year(self, year: int) -> str:
+        return self.terms.year(year)
+
+
 def _statements(data: DocumentData, paper: FiledPaper) -> Statements:
-    data = replace(data, about=paper.name or YEAR)
+    formatter = _OwnYearKind("vi", data.read, data.cycle)
+    data = replace(data, about=paper.name or YEAR, formatter=formatter)
     return read_statements(data, _BUILDERS[paper.kind](data))
 
 

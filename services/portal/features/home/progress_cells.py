@@ -8,6 +8,7 @@ from services.portal.core.desk.request_context import ROOT
 from services.portal.core.rendering.elements import hidden, link, tag
 from services.portal.core.rendering.formatting import NOTHING
 from services.portal.core.rendering.fragments import element, join
+from thidua.words._plurals import format_count, noun_for
 
 if TYPE_CHECKING:
     from services.portal.core.rendering.formatting import Formatter
@@ -55,7 +56,7 @@ class ProgressCells:
         if not cell.step.endswith("report"):
             return f"✓ {self._s.format_date(cell.rx)}"
         files = self._view.file_counts.get(cell.position or 0)
-        count = f" ({files} {self._t('tệp', 'file' if files == 1 else 'files')})" if files else ""
+        count = f" ({files} {self._t('tệp', noun_for(files, 'file'))})" if files else ""
         return f"✓ {self._t('Mở', 'Open')}{count}"
 
     def outstanding_tag(self, cell: Cell) -> str:
@@ -67,7 +68,7 @@ class ProgressCells:
             return NOTHING
         if cell.state == "missed" and cell.until:
             days = view.days_overdue(cell.until)
-            english = f"{days} {'day' if days == 1 else 'days'} overdue"
+            english = f"{format_count(days, 'day')} overdue"
             return tag(t(f"Quá hạn {days} ngày", english), "error")
         if not cell.due:
             return NOTHING

@@ -43,8 +43,9 @@ from services.portal.features.honours.workbook import write_workbook
 from services.portal.features.honours.year_decisions import YearDecisions, certified_titles
 from services.portal.features.rulebook.honour_rules import honour_rules_for
 from services.reporting.projections.log.corrections import item_events, recorded_item_key
-from services.reporting.projections.recording.offices import find_office
+from services.reporting.projections.recording.offices import find_authority_office, find_office
 from services.reporting.projections.registry.letterheads import Letterhead, letterhead
+from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.registry.year_kinds import staff_year
 from thidua._honours.eligibility import Verdict
 from thidua._honours.evaluation import count_awards, evaluate, paid_titles, title_reward
@@ -219,7 +220,7 @@ class Sitting:
     @cached_property
     def offices(self) -> dict[str, str]:
         """The names of the offices for which the user may decide, her own first."""
-        registry, name = self.registry, self.request.formatter.full_name
+        registry, name = self.registry, get_name_lookup(self.request.read).full_name
         if self.request.code != registry.authority:
             return {self.request.code: registry.units[self.request.code].names[-1].name_vi}
         units = {
@@ -311,12 +312,14 @@ class Sitting:
     def letterhead(self) -> Letterhead:
         read, registry = self.request.read, self.registry
         own, keeper = letterhead(read, self.office), find_office(read, registry.authority)
-        parent = self.request.formatter.full_name(registry.authority)
+        parent = get_name_lookup(read).full_name(registry.authority)
         if own.place is None and self.office in {
             registry.authority,
             *units_of_office(registry, [self.office]),
         }:
             is_authority = self.offices[self.office] == parent
+            if is_authority:
+                keeper = find_authority_office(read, registry.authority)
             own = Letterhead(
                 keeper.parent, keeper.place, keeper.authority_symbol if is_authority else None
             )

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 from services.portal.core.tables.values import parse_periods, parse_year
 from services.portal.features.honours import columns
 from services.portal.features.honours.spellings import CLASS_NAMES, UNKNOWN
+from thidua.words._plurals import format_count
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -35,12 +36,12 @@ def describe_contents(layout: Layout, records: Sequence[Record]) -> Word:
     if persons or not records:
         vi.append(f"{len(persons)} người" + f" thuộc {divisions} phòng, ban" * bool(divisions))
         en.append(
-            _counted(len(persons), "person")
-            + f" in {_counted(divisions, 'division')}" * bool(divisions)
+            format_count(len(persons), "person")
+            + f" in {format_count(divisions, 'division')}" * bool(divisions)
         )
     if others := len(records) - len(persons):
         vi.append(f"{others} tập thể")
-        en.append(_counted(others, "division"))
+        en.append(format_count(others, "division"))
     for key, fact in _FACTS.items():
         own = [c for c in layout.columns if c.key == key and c.number in layout.table.texts]
         if own:
@@ -80,10 +81,6 @@ def describe_grants(records: Iterable[Record], year: int, kind: YearKind) -> Ite
         f"{title} {count}/{total}" for title, count in sorted(holders.items()) if title[0] != "("
     ):
         yield Word(f"Số người đã được tặng: {listed}.", f"Persons who hold a title: {listed}.")
-
-
-def _counted(count: int, noun: str) -> str:
-    return f"{count} {noun}" + "s" * (count != 1)
 
 
 def _years(layout: Layout, column: Column) -> set[int]:

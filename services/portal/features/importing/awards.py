@@ -38,6 +38,7 @@ from services.portal.features.importing import units
 from thidua.excel._layout import normalise_words
 from thidua.excel.cells import CellFaultError, day_of
 from thidua.excel.faults import quoted
+from thidua.words._plurals import format_count
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -342,7 +343,8 @@ def _describe(awards: Sequence[ListedAward]) -> Word:
     count, listed = len({award.unit for award in awards}), ", ".join(years)
     return Word(
         f"{len(awards)} khen thưởng của {count} đơn vị" + f", năm {listed}" * bool(years),
-        f"{len(awards)} awards of {count} units" + f", for {listed}" * bool(years),
+        f"{format_count(len(awards), 'award')} of {format_count(count, 'unit')}"
+        + f", for {listed}" * bool(years),
     )
 
 

@@ -46,6 +46,7 @@ from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
 from thidua.excel.rules import Named
 from thidua.excel.wording import comparable, comparable_unit
+from thidua.words._plurals import format_count
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -379,7 +380,8 @@ def read_units(
         clusters = len({unit.cluster for unit in own} - {""})
         account.contents[table.grid.number] = Word(
             f"{len(own)} đơn vị" + f" thuộc {clusters} cụm" * bool(clusters),
-            f"{len(own)} units" + f" in {clusters} clusters" * bool(clusters),
+            format_count(len(own), "unit")
+            + f" in {format_count(clusters, 'cluster')}" * bool(clusters),
         )
     return ParsedUnits(reader.units, reader.clusters)
 
@@ -823,7 +825,9 @@ def _ask_about_count(account: Account, cell: Cell, stated: str, found: int) -> N
         f"Tệp ghi {stated} đơn vị, nhưng đọc được {found}.",
         f"The file says {stated} units, but {found} were found.",
     )
-    account.confirm(problem, f"Nhập {found} đơn vị", f"Import {found} units", is_safe=False)
+    account.confirm(
+        problem, f"Nhập {found} đơn vị", f"Import {format_count(found, 'unit')}", is_safe=False
+    )
 
 
 def _first_words(row: Row) -> Cell:

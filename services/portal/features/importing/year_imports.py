@@ -44,6 +44,7 @@ from thidua.contracts.rulebook import ScoringTableV5
 from thidua.deciding._points import is_measured
 from thidua.excel.rules import Named
 from thidua.excel.wording import comparable
+from thidua.words._plurals import format_count
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -335,7 +336,8 @@ def _describe_scores(account: Account, scores: Scores) -> None:
             f"điểm {SIDES[side].vi} của {len(own)} đơn vị" for side, own in sides.items()
         )
         en = "; ".join(
-            f"{SIDES[side].en.lower()}s of {len(own)} units" for side, own in sides.items()
+            f"{SIDES[side].en.lower()}s of {format_count(len(own), 'unit')}"
+            for side, own in sides.items()
         )
         account.contents[number] = Word(
             f"{vi}; {found}/{len(lines)} tiêu chí", f"{en}; {found} of {len(lines)} criteria"

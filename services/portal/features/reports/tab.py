@@ -22,6 +22,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts._pass_fail import FAILED, PASSED, is_pass_fail
 from thidua.contracts.rulebook import Deadlines
+from thidua.words._plurals import format_count
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -189,7 +190,7 @@ def _report_table(
     for unit, report in reports.items():
         day = report.day
         if deadline and day.value and (late := deadline.days_late(day.value)):
-            day = replace(day, note=t(f"muộn {late} ngày", f"{late} days late"))
+            day = replace(day, note=t(f"muộn {late} ngày", f"{format_count(late, 'day')} late"))
         cells = [day, report.file, report.summary]
         rows.append(Row(year.formatter.name(unit), cells, hint=year.departure_note(unit)))
     headings = [

@@ -8,10 +8,11 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from services.reporting.columns import code_column, define_table, position_column, text_column
 from services.reporting.projection import Projection
+from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.registry.units import unit_names
 from thidua.contracts import units as u
 from thidua.deciding._key_offices import KEY_OFFICE_EVENTS, key_office_changes
-from thidua.deciding._same_name import is_same_name
+from thidua.deciding._same_name import is_same_name, name_identity
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
@@ -111,6 +112,27 @@ def find_office(read: ReadSnapshot, authority: str, position: int | None = None)
     named = read.rows(recording_offices, authority=authority)
     earlier = [row for row in named if position is None or row["position"] < position] or named[:1]
     return Office(*(earlier[-1][name] for name in Office._fields)) if earlier else Office()
+
+
+def find_authority_office(read: ReadSnapshot, authority: str) -> Office:
+    """
+    Return the recording office as far as its letterhead holds for the authority's own papers.
+
+    A unit's parent body and place do not, unless the authority is named after that place.
+    """
+    office = find_office(read, authority)
+    own, place = (
+        " ".join(name_identity(name))
+        for name in (get_name_lookup(read).full_name(authority), office.place or "")
+    )
+    if office.name_vi is None or f" {place} " in f" {own} ":
+        return office
+    is_unit = read.rows(recording_offices, authority=authority)[-1]["unit"] or any(
+        is_same_name(office.name_vi, name)
+        for names in read.values(unit_names, "name_vi", "short_vi")
+        for name in names
+    )
+    return office._replace(parent=None, place=None) if is_unit else office
 
 
 def credited_office(read: ReadSnapshot, authority: str, kid: str, position: int) -> str | None:

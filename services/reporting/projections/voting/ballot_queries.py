@@ -11,6 +11,7 @@ from services.reporting.projections.conference.conference_records import (
     read_vote_records,
 )
 from services.reporting.projections.registry.organisations import read_cluster_terminology
+from services.reporting.projections.registry.year_kinds import cluster_year_kind
 from services.reporting.projections.rulebook.rules import find_rulebook, title_names
 from services.reporting.projections.secret_ballots.secret_ballots import elections
 from services.reporting.projections.secret_ballots.secret_queries import (
@@ -22,6 +23,7 @@ from services.reporting.projections.secret_ballots.secret_queries import (
 )
 from services.reporting.projections.voting.ballots import ballots, counts, nominations, votes
 from services.reporting.projections.voting.ties import Tie, read_ties_by_ballot
+from thidua.contracts._subject import parse_subject
 from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
@@ -48,7 +50,9 @@ def ballot_names(read: ReadSnapshot, cycle: str, *, english: bool = False) -> di
             else str(titles.get(row["about"], row["about"]))
         )
         if row.get("for_year"):
-            year = terms.span(row["for_year"]) if english else f"năm {terms.year(row['for_year'])}"
+            number, subject = row["for_year"], parse_subject(cycle)
+            kind = cluster_year_kind(read, subject.authority, subject.cluster, number)
+            year = kind.span(number) if english else f"năm {kind.name(number)}"
             name = f"{name} {year}"
         repeats = sum(other == name or other.startswith(f"{name}, ") for other in names.values())
         round_label = "ballot" if english else "lần"

@@ -13,6 +13,7 @@ from datetime import date
 import pytest
 
 from services.portal.core.documents.signers import issuing_body
+from tests.portal.features.honours.example import Clerk, to_xlsx
 from tests.portal.features.workspace.office import (
     CYCLE,
     LAST_YEAR,
@@ -51,6 +52,7 @@ VOTED = {
     "thong-nhat/co-luan-luu/AA": "yes",
 }
 PLEDGED = {f"ky-giao-uoc/{unit}": day("12/3") for unit in ("AA", "BB", "CC", "DD")}
+STAFF = {"Cán bộ": [["Họ và tên", f"Xếp loại {LAST_YEAR}"], ["Zxq Thị A", "HTXSNV"]]}
 
 
 def publish(office, *events, **attributes):
@@ -282,3 +284,44 @@ async def test_a_unit_has_one_table_of_results_and_the_ranking_shows_last_years(
 )
 def test_a_decision_is_headed_by_the_body_of_its_signer(decider, own, body):
     assert issuing_body(decider, own) == body
+
+
+@pytest.mark.parametrize(
+    ("keeper", "is_shared"),
+    [
+        ({}, False),
+        ({"name_vi": "Tổ thư ký", "unit": "AA"}, False),
+        ({"name_vi": "Văn phòng Bộ"}, True),
+    ],
+)
+async def test_the_authoritys_papers_do_not_take_a_units_place(tmp_path, keeper, is_shared):
+    office = new_cluster(tmp_path)
+    await office.sign(SET_UP)
+    publish(office, OFFICE.model_copy(update=keeper))
+
+    assert ("Hải Vân, ngày" in await document(office, "cong-nhan/ca-nam")) == is_shared
+    clerk = await Clerk(office).open(to_xlsx(STAFF), {"qd/unit": AUTHORITY})
+    assert ("Hải Vân" in clerk.page) == is_shared
+
+
+async def test_staff_papers_get_vietnamese_names_on_an_english_page(tmp_path):
+    office = new_cluster(tmp_path)
+    named = u.AuthorityEstablished(authority=AUTHORITY, name_vi=PROVINCE, name_en="The Committee")
+    publish(office, named, correction="Đổi tên")
+
+    for signer in (office, office.unit("CC")):
+        clerk = Clerk(signer)
+        clerk._url = f"/en{clerk._url}"
+        await clerk.open(to_xlsx(STAFF))
+        filled = re.findall(r'(?:value|placeholder)="([^"]*)"', clerk.page)
+        assert (PROVINCE in filled, "The Committee" in filled) == (True, False)
+
+
+async def test_one_day_is_singular_in_english(tmp_path):
+    office = new_cluster(tmp_path)
+    late = {"bao-cao/yearly/AA/ngay": day("16/11"), "bao-cao/yearly/BB/ngay": day("17/11")}
+    await office.sign(SET_UP | late)
+
+    page = await office.client.get(f"/en/ban-lam-viec/{AUTHORITY}/nam/{CYCLE}/bao-cao")
+
+    assert re.findall(r"\d+ days? late", page.text) == ["1 day late", "2 days late"]

@@ -5,7 +5,7 @@ from lxml import html
 
 from services.portal.features.rulebook.default_rules import default_regulation
 from services.portal.features.rulebook.further_rules import OF_REGULATION, OF_RULEBOOK
-from tests.portal.features.workspace.office import day, new_cluster
+from tests.portal.features.workspace.office import CYCLE, LAST_YEAR, SET_UP, day, new_cluster
 from tests.portal.features.workspace.test_year_end import DECIDED, MET, YEAR, votes
 from thidua.law import in_force as law
 
@@ -15,8 +15,8 @@ def office(tmp_path):
     return new_cluster(tmp_path)
 
 
-async def assumed(office, draft):
-    page = html.fromstring((await office.post("", draft)).text)
+async def assumed(office, draft, cycle=CYCLE):
+    page = html.fromstring((await office.post("", draft, cycle)).text)
     return {
         item.find("a").get("href").partition("#")[2]: item.find("strong").text
         for item in page.xpath("//*[@id='assumed']//li")
@@ -90,3 +90,19 @@ async def test_a_ranked_year_that_was_entered_without_its_reports_shows_nobody_a
 
     await office.sign({"bao-cao/yearly/AA/ngay": day("1/11")})
     assert await missed() == {"BB", "CC", "DD"}
+
+
+@pytest.mark.parametrize(("chair", "is_signed"), [("", False), ("BB", True)])
+async def test_a_suggested_value_is_listed_only_if_it_is_signed(office, chair, is_signed):
+    current, following = (f"{CYCLE[:-4]}{LAST_YEAR + n}" for n in (1, 2))
+    dates = {key: day("15/1", LAST_YEAR + 1) for key in ("quy-che/ngay", "han/yearly_report")}
+    await office.sign(SET_UP | dates | {"to-chuc/leadership": "vote"}, current)
+    # The election is still to come, so the next year needs neither a chair nor a rulebook.
+    draft = {"lanh-dao/0": chair}
+
+    shown = await assumed(office, draft, following)
+    await office.sign(draft, following)
+
+    assert "han/yearly_report" in shown
+    assert ("quy-che/ngay" in shown) == is_signed
+    assert ("quy-che/ngay" in await office.values("quy-che", cycle=following)) == is_signed
