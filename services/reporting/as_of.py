@@ -6,6 +6,7 @@ import sys
 from typing import TYPE_CHECKING
 
 from services.reporting.database import open_engine, write_transaction
+from services.reporting.empty_tables import copy_empty_tables
 from services.reporting.projections import ALL
 from services.reporting.projector import Projector
 from services.reporting.rebuild import BATCH_SIZE
@@ -55,6 +56,7 @@ def replay_excerpt(
     engine, excerpt = open_engine("sqlite://"), list(entries)
     try:
         projector = Projector(engine, most_parked=sys.maxsize, is_excerpt=True)
+        copy_empty_tables(engine, projector.plan.version)
         projector.start()
         for stop in stops:
             projector.apply([entry for entry in excerpt if entry[0] <= stop])
@@ -74,6 +76,7 @@ def _project_until_position(
     engine: Engine, pages: PageReader, position: int, projections: Iterable[Projection]
 ) -> None:
     projector = Projector(engine, projections)
+    copy_empty_tables(engine, projector.plan.version)
     projector.start()
     while projector.position < position:
         page = pages(projector.position, min(BATCH_SIZE, position - projector.position))
