@@ -14,8 +14,10 @@ export PYTHONDONTWRITEBYTECODE :=
 # The test suites, as expressions over the pytest markers in pyproject.toml.
 BROWSER := (page or desk)
 SYSTEM := (system or postgres or redis or ballots or foreign)
-EVERYDAY := not $(SYSTEM) and not $(BROWSER) and not long
-SLOW := $(shell grep ^tests tests/slow.txt)
+IN_PROCESS := not $(SYSTEM) and not $(BROWSER) and not long
+# make test needs only Python. The system and browser suites insist on these programs.
+MISSING := $(foreach program,node openssl,$(if $(shell command -v $(program)),,$(program)))
+EVERYDAY := (everyday or $(IN_PROCESS)) $(foreach program,$(MISSING),and not everyday(needs='$(program)'))
 SEEDS ?= $(shell od -An -N3 -tu4 /dev/urandom)
 LONG_RUNS := THIDUA_RULES=300 THIDUA_SWEEP=each THIDUA_MUTATIONS=300 THIDUA_ACTIVATIONS=all THIDUA_CROSSINGS=all THIDUA_TEST_INPUTS=200000 THIDUA_TEST_DOOR_EXAMPLES=150 THIDUA_TEST_DOOR_LOGS=3
 LONG_TESTS := tests/released/test_data.py tests/rules tests/publishers tests/audit/foreign tests/ballots/kills tests/portal/journeys \
@@ -38,7 +40,7 @@ help:
 	@echo "make down           stop the stack"
 	@echo
 	@echo "make test           the everyday tests (ARGS goes to pytest: ARGS='tests/units -k ranking')"
-	@echo "make test-all       make test, then the slow tests in tests/slow.txt (with ARGS, whatever it selects of both)"
+	@echo "make test-all       make test, then the slow tests, which build a year, a site or a server (with ARGS, whatever it selects of both)"
 	@echo "make test-system    crashes, backups, PostgreSQL, other Redis versions and independent verifiers"
 	@echo "make test-browser   the desk, the voting page and the offline verifier in Chromium"
 	@echo "make test-search    the property tests with new random examples (SEEDS='1 2 3' chooses them)"
@@ -84,10 +86,11 @@ run: server
 
 # The order of a set of strings is fixed too, so that a run can be repeated exactly.
 test: server
-	@PYTHONHASHSEED=0 $(BIN)/python -m pytest -q $(WORKERS) -m "$(EVERYDAY)" $(addprefix --ignore=,$(SLOW)) $(ARGS)
+	@$(foreach program,$(MISSING),echo "$(program) is not installed, so the verifiers that need it are not tested" >&2;)
+	@PYTHONHASHSEED=0 $(BIN)/python -m pytest -q $(WORKERS) --everyday -m "$(EVERYDAY)" $(ARGS)
 
 test-all: server $(if $(ARGS),,test)
-	@$(BIN)/python -m pytest -q $(WORKERS) -m "$(EVERYDAY)" $(or $(ARGS),$(SLOW))
+	@$(BIN)/python -m pytest -q $(WORKERS) -m "$(IN_PROCESS)$(if $(ARGS),, and slow and not everyday)" $(ARGS)
 
 # Every seed runs, even after a failure. To repeat a failure, pass the seed that is printed before it.
 test-search: servers
@@ -125,7 +128,7 @@ test-deploy: engine servers
 
 coverage: server
 	@rm -f .coverage .coverage.*
-	@$(BIN)/coverage run -m pytest -q -m "$(EVERYDAY)" $(ARGS)
+	@$(BIN)/coverage run -m pytest -q -m "$(IN_PROCESS)" $(ARGS)
 	@$(BIN)/coverage combine --quiet
 	@$(BIN)/coverage report --skip-covered --skip-empty
 

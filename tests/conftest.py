@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from services.tools.servers.installer import InstallError, ensure_server
-from tests.route_cache import analyse_each_route_once
+from tests.library_caches import install_caches
 from tests.seeds import configure_hypothesis
 from tests.trust_store import load_authorities_on_demand
 from thidua.deciding import Judgement, RefusalFacts, Refused
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
     from services.tools.scenarios.sandbox import Sandbox
 
-pytest_plugins = ["thidua.testing.fixtures", "tests.buckets", "tests.fixed_date"]
+pytest_plugins = ["thidua.testing.fixtures", "tests.buckets", "tests.fixed_date", "tests.tiers"]
 
 configure_hypothesis()
 # A developer's shell may choose a language, as the manual advises.
@@ -61,7 +61,7 @@ class AtOnce:
 def pytest_configure(config: pytest.Config) -> None:
     collect_seldom()
     load_authorities_on_demand()
-    analyse_each_route_once()
+    install_caches()
     reporter = config.pluginmanager.get_plugin("terminalreporter")
     if reporter is not None:
         config.pluginmanager.register(AtOnce(reporter))

@@ -11,10 +11,10 @@ from services.portal.core.documents.provenance import Provenance
 from services.portal.features.documents.files import render_files
 from services.reporting.database import open_engine
 from services.reporting.projections.year.cycles import all_cycles
-from services.reporting.projector import Projector
 from services.reporting.snapshot import read_snapshot
 from services.tools.scenarios.demo import SEED
-from tests.audit.played import played
+from tests.empty_read_models import start_projector
+from tests.played import played
 from tests.reporting.secret_ballot import counted, entries
 
 
@@ -24,8 +24,7 @@ def write(log: list[tuple[int, bytes]], into: Path) -> int:
     number = 0
     with TemporaryDirectory() as folder:
         engine = open_engine(f"sqlite:///{folder}/read.sqlite3")
-        projector = Projector(engine)
-        projector.start()
+        projector = start_projector(engine)
         projector.apply(log)
         sealed = BallotArchiveCache(lambda: len(log), lambda after, until: iter(log[after:until]))
         with read_snapshot(engine) as read:

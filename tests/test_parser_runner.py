@@ -8,6 +8,8 @@ import pytest
 
 from services.parser_runner import MEBIBYTE, ParserFailedError, ParserLimitError, ParserRunner
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def runner():

@@ -22,7 +22,6 @@ from services.archive.store import Archive
 from services.ballots.page.routes import BallotsSettings
 from services.portal.app import create_web
 from services.reporting.database import open_engine
-from services.reporting.projector import Projector
 from services.reporting.settings import ArchiveReaderSettings
 from services.routing import process_for_path
 from tests.clock import unix_time
@@ -36,6 +35,7 @@ from tests.door.stack import (
     running_app,
     running_stack,
 )
+from tests.empty_read_models import start_projector
 from thidua.audit.authentic import Authenticity
 from thidua.client._access import is_challenge, read_token_digest
 from thidua.client.evidence import DownloadStatement, RequestStatement, UploadStatement, say
@@ -108,8 +108,7 @@ async def seal_and_project(stack, folder, database_url):
     archive.start()
     archive.seal(entries)
     engine = open_engine(database_url)
-    projector = Projector(engine)
-    projector.start()
+    projector = start_projector(engine)
     projector.apply(entries)
     engine.dispose()
 

@@ -94,6 +94,7 @@ def test_a_restore_is_public_only_if_the_backup_says_so_of_every_entry(
     assert (decision.mode, bool(decision.reason)) == (mode, has_notice)
 
 
+@pytest.mark.everyday("thidua log")
 def test_the_command_opens_a_log_unless_a_setting_would_close_it_again(tmp_path):
     home = unpacked("installation", tmp_path, "0.3.0") / "keys" / "founding"
 

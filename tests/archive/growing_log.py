@@ -5,7 +5,7 @@ from contextlib import contextmanager
 from services.archive.event_source import EventSource
 from services.archive.store import SealedLog
 from services.reporting.database import open_engine
-from services.reporting.projector import Projector
+from tests.empty_read_models import start_projector
 from tests.reporting.archives import archive_in
 from tests.reporting.entries import MINISTRY, Entries, unit
 from tests.reporting.year import founding, spring
@@ -21,8 +21,7 @@ class GrowingLog:
         self.archive = archive_in(folder / "archive")
         self.engine = open_engine(f"sqlite:///{folder}/read.sqlite3")
         self.source = EventSource(SealedLog(folder / "archive"), self.engine)
-        self._projector = Projector(self.engine)
-        self._projector.start()
+        self._projector = start_projector(self.engine)
         self.commit()
 
     @property

@@ -15,7 +15,7 @@ from services.archive.store import Archive
 from services.reporting import projector as following
 from services.reporting.database import open_engine
 from services.reporting.fingerprint import compute_fingerprints
-from services.reporting.projector import Projector
+from tests.empty_read_models import start_projector
 from tests.reporting.archives import ORIGIN, AcceptAllAuthenticity, archive_in, signer
 from thidua.log.names import Names
 from thidua.log.redis_log import RedisLog
@@ -45,8 +45,7 @@ async def test_what_is_written_to_the_log_is_projected_and_sealed_and_a_wiped_lo
     redis_url: str, tmp_path: Path, told: Engine, year: Entries
 ) -> None:
     engine = open_engine(f"sqlite:///{tmp_path}/live.sqlite3")
-    projector = Projector(engine)
-    projector.start()
+    projector = start_projector(engine)
     client, names = new_client(redis_url), Names()
     await wait_for_redis(client)
     log = RedisLog(client, names)

@@ -6,8 +6,9 @@ from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Any
 
 from services.tools.operations.init import plan_new_log
+from services.tools.scenarios.rehearsal import PureDoor
 from tests.audit.copies import Copy
-from tests.audit.played import PureDoor, sealed
+from tests.audit.sealed import sealed
 from thidua.client.door_client import Publisher
 from thidua.clock import to_ms
 

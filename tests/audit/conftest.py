@@ -9,8 +9,9 @@ from services.archive.store import PUBLIC
 from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key
 from services.tools.scenarios.format import read_scenario
 from tests.audit.copies import Copy
-from tests.audit.played import played, sealed
+from tests.audit.sealed import sealed
 from tests.conftest import SEED
+from tests.played import played
 from thidua.signing import Algorithm, SigningKey
 from thidua.testing.waiting import wait_until
 from thidua.tlog.notes import NoteSigner

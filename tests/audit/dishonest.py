@@ -13,8 +13,8 @@ from services.archive.store import Archive
 from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import ScenarioPlayer
+from services.tools.scenarios.rehearsal import PureDoor
 from services.tools.scenarios.sandbox import JUDGES, plan_sandbox_log
-from tests.audit.played import PureDoor
 from tests.conftest import SEED
 from thidua.audit._review import PublisherEvidence
 from thidua.audit.authentic import Authenticity

@@ -25,6 +25,8 @@ from thidua.voting.verifying import verify_archive
 if TYPE_CHECKING:
     from pathlib import Path
 
+pytestmark = pytest.mark.slow
+
 ORIGIN = "sandbox/test/p0"
 CYCLE = "BVHTTDL/BGPB/2020"
 
@@ -77,6 +79,7 @@ def test_every_copy_exports_the_same_bytes_as_the_log_itself(
     assert again.bel == found.bel
 
 
+@pytest.mark.everyday("thidua ballot")
 def test_a_ballot_that_is_not_there_is_named_with_those_that_are(
     copies: tuple[Path, Path, Path],
 ) -> None:

@@ -40,7 +40,7 @@ from tests.audit.attacks import (
     two_registrations,
 )
 from tests.audit.dishonest import CYCLE, ORIGIN, HonestYear, Operator, at, payload
-from tests.audit.played import sealed
+from tests.audit.sealed import sealed
 from thidua.audit._caveats import MAX_LISTED, Caveat, CaveatList, Severity
 from thidua.audit.checks import Verdict
 from thidua.audit.verifying import Task, verify

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from services.tools.scenarios.sandbox import JUDGES
-from tests.audit.played import played
 from tests.conftest import SEED
+from tests.played import played
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import NotFollowingError, Rejudging
 from thidua.log.entry import read_entry

@@ -12,8 +12,9 @@ from services.tools.auditing.explaining import RESULTS, NoSuchResultError, expla
 from services.tools.auditing.facts import collect_cycle_events
 from services.tools.auditing.output import format_explanation
 from tests.audit.copies import Copy
-from tests.audit.played import played, sealed
+from tests.audit.sealed import sealed
 from tests.conftest import THREE
+from tests.played import played
 from thidua._language import Language
 from thidua.audit.verified_archive import hold
 from thidua.contracts import ballots as b

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 import pytest
 
 from services.portal.core.documents.ballot_archives import BallotArchiveCache
@@ -12,10 +10,9 @@ from services.tools.auditing.explaining import explain
 from services.tools.auditing.minutes import format_minutes, generate_minutes
 from services.tools.auditing.replaying import replay_read_models
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.player import ScenarioPlayer
-from services.tools.scenarios.sandbox import plan_sandbox_log
-from tests.audit.played import PureDoor, sealed
+from tests.audit.sealed import sealed
 from tests.conftest import SEED
+from tests.played import played, with_lines
 from thidua.audit.verified_archive import hold
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
@@ -25,11 +22,7 @@ YEAR = read_scenario(SEED)
 
 
 def archive_of(folder, lines):
-    scenario = replace(YEAR, lines=tuple(lines), numbers=tuple(range(len(lines))))
-    founding = plan_sandbox_log(scenario, folder)
-    door = PureDoor(founding)
-    ScenarioPlayer(scenario, door, founding.root, founding.root_kid).play()
-    public, policy, _ = sealed(founding, list(enumerate(door.raw, 1)), folder, folder)
+    public, policy, _ = sealed(*played(with_lines(YEAR, lines), folder), folder, folder)
     return hold(public, policy)
 
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from services.tools.auditing.balloting import explain_ballot
 from services.tools.auditing.chain import Explanation
 from services.tools.auditing.facts import collect_cycle_events
@@ -10,6 +12,8 @@ from tests.ballots.year_2020 import UNITS
 from tests.reporting.entries import CYCLE
 from tests.reporting.secret_ballot import counted, entries
 from thidua.contracts import ballots as b
+
+pytestmark = pytest.mark.slow
 
 
 def explained(held: Held) -> tuple[Explanation, bool]:

@@ -16,9 +16,6 @@ from services.tools.auditing.explaining import explain
 from services.tools.auditing.facts import collect_cycle_events
 from services.tools.auditing.output import format_explanation
 from services.tools.auditing.scoring import explain_ranking
-from services.tools.scenarios.player import ScenarioPlayer
-from services.tools.scenarios.sandbox import plan_sandbox_log
-from tests.audit.played import PureDoor
 from tests.audit.test_explain_corrections import (
     CYCLE,
     YEAR,
@@ -27,6 +24,7 @@ from tests.audit.test_explain_corrections import (
     first,
     until,
 )
+from tests.played import played, with_lines
 from thidua._language import Language
 from thidua.contracts import ballots as b
 from thidua.contracts import scoring as s
@@ -65,11 +63,7 @@ def ranked_by(step, folder):
         else line
         for line in (*until(u.ScoringClosed), first(u.ScoringClosed))
     ]
-    scenario = replace(YEAR, lines=tuple(lines), numbers=tuple(range(len(lines))))
-    founding = plan_sandbox_log(scenario, folder)
-    door = PureDoor(founding)
-    ScenarioPlayer(scenario, door, founding.root, founding.root_kid).play()
-    return collect_cycle_events(enumerate(door.raw, 1), CYCLE)
+    return collect_cycle_events(played(with_lines(YEAR, lines), folder)[1], CYCLE)
 
 
 @pytest.mark.parametrize("step", get_args(TieStepV2))

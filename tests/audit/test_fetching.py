@@ -25,6 +25,8 @@ from thidua.tlog.writing import TileWriter, write_whole
 if TYPE_CHECKING:
     from pathlib import Path
 
+pytestmark = pytest.mark.slow
+
 URL = "http://archive.test/archive"
 
 

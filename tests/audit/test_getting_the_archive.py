@@ -31,6 +31,8 @@ from thidua.tlog.kept_notes import KeptNotes
 from thidua.tlog.policy import read_policy, write_policy
 from thidua.tlog.tiles import CHECKPOINT, KEPT, bundle_path
 
+pytestmark = pytest.mark.slow
+
 RELEASED = Path(__file__).parents[1] / "released"
 
 
@@ -91,6 +93,7 @@ def test_the_keys_of_the_archive_are_never_trusted_alone(sealed_year, tmp_path):
     assert not (tmp_path / "copy").exists()
 
 
+@pytest.mark.everyday("thidua archive")
 def test_a_copy_is_completed_later_and_is_kept_if_the_site_rewrites_history(copy, tmp_path):
     target, options = tmp_path / "copy", ("--fingerprint", key_fingerprint(copy.policy))
     with site(copy.folder) as url:

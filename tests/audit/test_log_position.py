@@ -13,6 +13,8 @@ from thidua.audit.log_position import MomentError, position_before, read_moment
 from thidua.clock import format_instant, to_ms
 from thidua.log.entry import read_entry
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize(
     ("told", "meant"),

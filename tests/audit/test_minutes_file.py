@@ -11,11 +11,11 @@ import httpx
 import pytest
 
 from services.reporting.database import open_engine
-from services.reporting.projector import Projector
 from services.tools.auditing.minutes import DocumentNotWrittenError, write_document
 from tests.audit.copies import Copy
 from tests.audit.test_replay import run
 from tests.ballots.secret_ballots.phieu_kin import NAME
+from tests.empty_read_models import start_projector
 from tests.portal.support.sites import site_on
 from tests.portal.support.word_files import read_word
 from tests.reporting.archives import archive_in
@@ -32,8 +32,7 @@ BALLOT = (CYCLE, "phieu-1")
 async def published(copy: Copy, folder: Path, query: str = "", ballot: str = "phieu-1") -> bytes:
     """What the site over the same archive gives."""
     engine = open_engine(f"sqlite:///{folder}/read.sqlite3")
-    projector = Projector(engine)
-    projector.start()
+    projector = start_projector(engine)
     projector.apply(list(enumerate(copy.entries(), 1)))
     transport = httpx.ASGITransport(site_on(engine, copy.folder.parent))
     path = f"/nam/{CYCLE}/bo-phieu/{ballot}/bien-ban.docx{query}"

@@ -10,8 +10,9 @@ import pytest
 from services.door.recent_events import RecentEventCache
 from services.reporting.temporary_rebuilds import temporary_rebuild
 from services.tools.scenarios.sandbox import JUDGES
-from tests.audit.played import played, sealed
+from tests.audit.sealed import sealed
 from tests.door.stack import THREE
+from tests.played import played
 from tests.reporting.secret_ballot import counted, entries
 from thidua.audit.secret_ballots import archives_in
 from thidua.audit.verifying import Task, verify

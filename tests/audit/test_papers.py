@@ -15,8 +15,8 @@ import pytest
 
 from services.portal.features.documents.catalogue import DOCUMENT_KINDS
 from services.reporting.database import open_engine
-from services.reporting.projector import Projector
 from tests.audit.test_replay import run
+from tests.empty_read_models import start_projector
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
 from tests.portal.support.word_files import read_word
@@ -50,8 +50,7 @@ def papers(sealed_year: Copy, tmp_path_factory: pytest.TempPathFactory) -> dict[
 def site(sealed_year: Copy, tmp_path_factory: pytest.TempPathFactory) -> httpx.AsyncClient:
     """The pages over the same archive."""
     folder = tmp_path_factory.mktemp("site")
-    projector = Projector(engine := open_engine(f"sqlite:///{folder}/read.sqlite3"))
-    projector.start()
+    projector = start_projector(engine := open_engine(f"sqlite:///{folder}/read.sqlite3"))
     projector.apply(list(enumerate(sealed_year.entries(), 1)))
     transport = httpx.ASGITransport(site_on(engine, sealed_year.folder.parent))
     return httpx.AsyncClient(transport=transport, base_url="http://site")

@@ -6,11 +6,12 @@ import httpx
 import pytest
 
 from services.reporting.database import open_engine
-from services.reporting.projector import Projector
 from services.tools.auditing.explaining import explain
 from tests.audit.copies import Copy
 from tests.audit.foreign.test_second_verifier import second
-from tests.audit.played import played, sealed
+from tests.audit.sealed import sealed
+from tests.empty_read_models import start_projector
+from tests.played import played
 from tests.portal.support.sites import site_on
 from tests.rules.recorded_year import CYCLE, recorded_year
 from thidua.audit.verified_archive import hold
@@ -65,8 +66,7 @@ def test_explain_names_the_recorder_and_the_source_document(archive):
 
 async def test_pages_and_the_api_name_the_recorder_and_use_the_stated_dates(log, archive, tmp_path):
     engine = open_engine(f"sqlite:///{tmp_path}/read.sqlite3")
-    projector = Projector(engine)
-    projector.start()
+    projector = start_projector(engine)
     projector.apply(log[1])
     transport = httpx.ASGITransport(site_on(engine, archive.folder.parent))
     async with httpx.AsyncClient(transport=transport, base_url="http://site") as client:

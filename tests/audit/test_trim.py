@@ -22,13 +22,13 @@ from services.archive.store import Archive, SealedLog
 from services.archive.trimming import FOLLOWERS, NotTrimmedError
 from services.door.door import Door
 from services.reporting.database import open_engine
-from services.reporting.projector import Projector
 from services.reporting.trimmed_entries import project_trimmed_entries
 from services.tools.operations.init import RECORD
 from services.tools.operations.log_commands import app
 from services.tools.operations.redis_connection import open_full_log_reader
 from services.units.domain import JUDGE
 from tests.audit.signed_log import ORIGIN, SignedLog, signed_log
+from tests.empty_read_models import start_projector
 from thidua.audit.authentic import Authenticity
 from thidua.deciding.batch import Signer
 from thidua.errors import LogTrimmedError
@@ -447,8 +447,7 @@ def test_who_cannot_read_the_trimmed_part_does_not_start_half_blind(
 def test_read_models_are_built_from_the_archive_where_the_log_is_trimmed(place: Place) -> None:
     trimmed(place)
     engine = open_engine(f"sqlite:///{place.folder / 'reporting.sqlite3'}")
-    projector = Projector(engine)
-    projector.start()
+    projector = start_projector(engine)
 
     async def act(client: Any) -> None:
         log = RedisLog(client, Names())
@@ -465,8 +464,7 @@ def test_read_models_are_built_from_the_archive_where_the_log_is_trimmed(place: 
 
 def test_read_models_that_followed_what_was_lost_keep_the_gate_shut(place: Place) -> None:
     engine = open_engine(f"sqlite:///{place.folder / 'reporting.sqlite3'}")
-    projector = Projector(engine)
-    projector.start()
+    projector = start_projector(engine)
     numbered = list(enumerate(place.log.entries, 1))
     projector.apply(numbered[:300])
     projector.apply([(301, place.log.entries[600])])

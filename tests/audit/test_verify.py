@@ -228,6 +228,7 @@ def policy_file(sealed_year: Copy, tmp_path: Path) -> Path:
     return path
 
 
+@pytest.mark.everyday("thidua verify")
 def test_the_command_says_in_words_what_was_checked_and_exits_0_4_or_9(
     copy: Copy, policy_file: Path
 ) -> None:

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.ballots.domain import JUDGE
 from services.tools.scenarios.player import ScenarioPlayer
+from services.tools.scenarios.rehearsal import PureDoor
 from services.tools.scenarios.sandbox import plan_sandbox_log
-from tests.audit.played import PureDoor
 from tests.tools.scenarios.many_units import year_of
 from thidua.contracts.ballots import VoteCast
 from thidua.deciding.batch import BatchDecider, InboxItem, Signer, read_item

@@ -14,8 +14,8 @@ from services.reporting.projector import Projector
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import ScenarioPlayer
+from services.tools.scenarios.rehearsal import PureDoor
 from services.tools.scenarios.sandbox import plan_sandbox_log
-from tests.audit.played import PureDoor
 from tests.conftest import SEED
 from tests.reporting.archives import archive_in
 from thidua.contracts.envelope import read_envelope

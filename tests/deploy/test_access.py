@@ -316,6 +316,7 @@ def test_a_file_that_cannot_be_read_or_written_is_named(operator: Operator) -> N
     assert isinstance(unread.exception, UrlFileUnreadableError)
 
 
+@pytest.mark.everyday("thidua access")
 def test_the_program_says_in_two_lines_that_redis_lets_the_operator_not_in(
     operator: Operator, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:

@@ -31,6 +31,7 @@ def reporting_that_says(document: Any) -> Iterator[str]:
         yield url
 
 
+@pytest.mark.everyday("thidua parked")
 def test_what_is_parked_is_listed_with_its_reason_and_asks_for_a_person() -> None:
     entry = {"position": 7, "reason": "KeyError: 'unit'"}
     with reporting_that_says({"data": [entry]}) as url:

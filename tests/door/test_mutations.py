@@ -40,6 +40,8 @@ from thidua.signing.base64url import encode_base64url
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+pytestmark = pytest.mark.slow
+
 ORIGIN: Final = "so.example.vn/p0"
 SIGNING: Final = SigningKey.generate(Algorithm.EDDSA)
 KEY: Final = Key("SOA/1", "/units/SOA", "EdDSA", SIGNING.verifying_key.spki)

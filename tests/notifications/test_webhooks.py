@@ -114,6 +114,7 @@ async def test_nothing_is_sent_while_its_delivery_cannot_be_noted(
     assert positions(receiver) == [position]
 
 
+@pytest.mark.everyday("thidua notifications")
 async def test_the_operator_resumes_an_endpoint_that_was_gone_and_replays_events(
     log, service, receiver, start_worker
 ):

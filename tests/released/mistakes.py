@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from services.tools.scenarios.player import ScenarioPlayer
-from tests.audit.played import PureDoor
+from services.tools.scenarios.rehearsal import PureDoor
 from thidua.clock import to_ms
 from thidua.contracts.registry import service_of
 from thidua.deciding.batch import InboxItem, read_item

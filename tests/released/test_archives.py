@@ -22,6 +22,8 @@ from thidua.tlog.tiles import CHECKPOINT
 if TYPE_CHECKING:
     from pathlib import Path
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize(
     ("name", "archive"), [("seed-year", "archive"), ("data", "archive/archive")]

@@ -11,7 +11,7 @@ from lxml import html
 from services.portal.core.workspace.draft import parse_draft
 from services.tools.operations.init import plan_new_log
 from services.tools.scenarios.sandbox import JUDGES
-from tests.audit.played import PureDoor
+from tests.played import ResumedDoor
 from tests.portal.features.honours.example import Clerk, edited, publish, words_of
 from tests.portal.features.honours.test_several_decisions import DECIDED, serials
 from tests.portal.features.workspace.office import Office, text_of
@@ -31,17 +31,6 @@ from thidua.tlog._key_fingerprint import read_claimed_policy
 
 # New events must arrive after the recorded ones, which may be later than the fixed date.
 pytestmark = pytest.mark.real_clock
-
-
-class ResumedDoor(PureDoor):
-    """A door that starts from recorded entries instead of a new log's first ones."""
-
-    def __init__(self, founding, recorded):
-        self._recorded = recorded
-        super().__init__(founding)
-
-    def _append(self, raws):
-        super()._append(raws if self.raw else self._recorded)
 
 
 class ResumedDesk(OpenDesk):

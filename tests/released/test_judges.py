@@ -9,7 +9,7 @@ import pytest
 
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import JUDGES
-from tests.audit.played import played
+from tests.played import played
 from tests.released.opened import JUDGE_VERSIONS, releases_with, unpacked
 from thidua.audit.rejudging import NotFollowingError, Rejudging
 from thidua.deciding import Recorded, Refused

@@ -16,6 +16,8 @@ from thidua.client.feed import FeedEvent, FeedFilter, of_type
 from thidua.contracts import CONTRACTS
 from thidua.deciding.state import wanted
 
+pytestmark = pytest.mark.slow
+
 FIELDS = {
     name: {field for field in shape["takes"] if field.isidentifier()}
     for release in RELEASED

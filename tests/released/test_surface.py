@@ -13,6 +13,8 @@ from tests.released.surface import surface
 from thidua.cli.keygen import keygen
 from thidua.cli.outline import outline
 
+pytestmark = pytest.mark.slow
+
 PARTS = ("commands", "events", "exits", "library", "routes", "settings")
 REMOVED_FOR_SECURITY = dict.fromkeys(("0.1.0", "0.2.0"), ["routes › ballots › /asyncapi/try: gone"])  # noqa: RUF024 - never changed
 """FastStream's "try it" route published messages to Redis without authentication."""

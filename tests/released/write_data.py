@@ -33,7 +33,7 @@ from services.tools.scenarios.secret_ballots import with_secret_ballots
 from services.tools.vault.commands import app as vault_commands
 from services.tools.vault.store import Vault
 from tests.audit.persons import REFS, row
-from tests.audit.played import sealed
+from tests.audit.sealed import sealed
 from tests.conftest import SEED
 from tests.door.evidence.files import pdf
 from tests.released.drafts import request_draft

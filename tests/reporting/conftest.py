@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from services.reporting.database import open_engine
-from services.reporting.projector import Projector
+from tests.empty_read_models import start_projector
 from tests.reporting.year import year_2020
 
 if TYPE_CHECKING:
@@ -70,6 +70,5 @@ def told(engine: Engine, year: Entries, followed: Path) -> Engine:
 
 def follow(engine: Engine, year: Entries) -> None:
     """Project all entries of *year* into the database."""
-    projector = Projector(engine)
-    projector.start()
+    projector = start_projector(engine)
     projector.apply(year.raw)

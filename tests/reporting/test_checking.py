@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+import pytest
 from sqlalchemy import update
 
 from services.archive.fingerprint_publishing import current_fingerprints_if_at_position
@@ -23,11 +24,12 @@ from thidua.log import Entry, read_entry
 from thidua.signing import parse_jws
 
 if TYPE_CHECKING:
-    import pytest
     from sqlalchemy import Engine
 
     from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import BufferedRows
+
+pytestmark = pytest.mark.slow
 
 
 def opened(entry: Entry) -> Opened | None:

@@ -47,6 +47,8 @@ if TYPE_CHECKING:
 
     from sqlalchemy import Engine
 
+pytestmark = pytest.mark.slow
+
 YEAR = year_2020().raw
 
 

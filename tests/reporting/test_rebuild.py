@@ -28,6 +28,8 @@ if TYPE_CHECKING:
 
     from tests.reporting.entries import Entries
 
+pytestmark = pytest.mark.slow
+
 
 def pages_of(entries: list[tuple[int, bytes]]) -> Callable[[int, int], Sequence[tuple[int, bytes]]]:
     return lambda after, most: entries[after : after + min(most, 37)]

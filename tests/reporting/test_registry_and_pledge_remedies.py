@@ -27,6 +27,8 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts._pass_fail import PASS_FAIL
 
+pytestmark = pytest.mark.slow
+
 AT = "2020-11-02 08:00"
 STATE = [
     projection

@@ -10,8 +10,9 @@ import pytest
 from services.tools.scenarios.demo import SEED
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import ScenarioPlayer
+from services.tools.scenarios.rehearsal import PureDoor
 from services.tools.scenarios.sandbox import JUDGES, plan_sandbox_log
-from tests.audit.played import PureDoor, played
+from tests.played import played
 from tests.rules.recorded_year import AUTHORITY, CYCLE, ENTERED, recorded_year
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p

@@ -20,6 +20,8 @@ from thidua.cli._help import SECTIONS, description_of, parameter_descriptions
 from thidua.cli.app import OWN, _build_command_tree, _build_help_only_app, app
 from thidua.deciding.judge_versions import NEWEST
 
+pytestmark = pytest.mark.slow
+
 ROOT = Path(__file__).parents[2]
 PLACES = OWN | {point.name: point.value for point in entry_points(group="thidua.commands")}
 

@@ -306,8 +306,3 @@ def test_make_help_names_every_target() -> None:
     for target in phony.split()[1:]:
         assert re.search(rf'@echo ".*make {target}\b', makefile), target
         assert re.search(rf"^{target}:", makefile, re.MULTILINE), target
-
-
-def test_every_path_that_is_listed_as_slow_exists() -> None:
-    lines = (ROOT / "tests" / "slow.txt").read_text(encoding="utf-8").splitlines()
-    assert [line for line in lines if line[0] != "#" and not (ROOT / line).exists()] == []

@@ -12,8 +12,8 @@ import pytest
 
 from services.tools.scenarios.format import Line, Scenario, read_scenario
 from services.tools.scenarios.player import ScenarioPlayer
+from services.tools.scenarios.rehearsal import PureDoor
 from services.tools.scenarios.sandbox import JUDGES, plan_sandbox_log
-from tests.audit.played import PureDoor
 from tests.conftest import SEED
 from thidua.audit.rejudging import Rejudging
 from thidua.contracts import CONTRACTS, SERVICES

@@ -8,12 +8,12 @@ import pytest
 
 from services.reporting.database import open_engine
 from services.reporting.outcome import read_cycle_outcome
-from services.reporting.projector import Projector
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.results import describe_outcome
 from services.tools.scenarios.sandbox import JUDGES
-from tests.audit.played import played
 from tests.conftest import SEED
+from tests.empty_read_models import start_projector
+from tests.played import played
 from thidua._language import Language
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import NotFollowingError, Rejudging
@@ -29,14 +29,13 @@ Log = tuple["Founding", list[tuple[int, bytes]]]
 
 @pytest.fixture(scope="module")
 def log(tmp_path_factory: pytest.TempPathFactory) -> Log:
-    return played(SEED, tmp_path_factory.getbasetemp())
+    return played(SEED, tmp_path_factory.mktemp("keys"))
 
 
 @pytest.fixture(scope="module")
 def outcome(log: Log, tmp_path_factory: pytest.TempPathFactory) -> dict[str, Any]:
     engine = open_engine(f"sqlite:///{tmp_path_factory.mktemp('outcome')}/read.sqlite3")
-    projector = Projector(engine)
-    projector.start()
+    projector = start_projector(engine)
     projector.apply(log[1])
     found = read_cycle_outcome(engine, read_scenario(SEED).first_cycle)
     engine.dispose()

@@ -31,6 +31,8 @@ if TYPE_CHECKING:
     from thidua.contracts import Event, EventData
     from thidua.deciding import Judge
 
+pytestmark = pytest.mark.slow
+
 
 @dataclass(frozen=True, slots=True)
 class Told:

@@ -58,6 +58,7 @@ def by_openssl(entry: Path, proof: Path, vkey: str) -> int:
     return subprocess.run(asked, capture_output=True, check=False, timeout=SECONDS).returncode
 
 
+@pytest.mark.everyday("verify-entry.sh", needs="openssl")
 def test_openssl_and_coreutils_prove_one_entry(sealed_year: Copy, tmp_path: Path) -> None:
     vkey, size = sealed_year.policy.log.vkey, sealed_year.size
     files = {at: proven(sealed_year, at, tmp_path) for at in (1, 2, size - 1, size)}

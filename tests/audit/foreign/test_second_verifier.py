@@ -41,6 +41,7 @@ def second(copy: Copy, policy: Path, *options: str) -> tuple[int, dict[str, Any]
     return told.returncode, json.loads(told.stdout)
 
 
+@pytest.mark.everyday("verify.mjs", needs="node")
 def test_the_second_verifier_says_the_same_of_the_sealed_year(
     sealed_year: Copy, tmp_path: Path
 ) -> None:

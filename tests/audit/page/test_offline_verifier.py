@@ -14,12 +14,14 @@ from playwright.sync_api import expect
 
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import ScenarioPlayer
+from services.tools.scenarios.rehearsal import PureDoor
 from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.audit.copies import Copy
-from tests.audit.played import PureDoor, played, sealed
+from tests.audit.sealed import sealed
 from tests.audit.signed_log import signed_log
 from tests.audit.zipped import repacked_zip, served_zip
 from tests.conftest import SEED
+from tests.played import played
 from tests.rules.recorded_year import recorded_year
 from thidua.client.receipts import DOOR_KID, ReceiptClaims, hash_in, sign_receipt
 from thidua.clock import format_ms
@@ -102,6 +104,7 @@ def backdated(tmp_path_factory):
     return Copy(folder, signer, policy), founding.services["door"], player._publishers["DBN"]
 
 
+@pytest.mark.everyday("kiem-tra-so.html", needs="node")
 def test_the_committed_page_is_built_from_the_sources(tmp_path):
     assert node(VERIFIERS / "build.mjs", tmp_path).stderr == ""
     for name in ("kiem-tra-so.html", "SHA256SUMS"):

@@ -19,8 +19,8 @@ from services.archive.store import Archive
 from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import ScenarioPlayer
+from services.tools.scenarios.rehearsal import PureDoor
 from services.tools.scenarios.sandbox import plan_sandbox_log
-from tests.audit.played import PureDoor
 from tests.conftest import THREE
 from tests.loopback import listening
 from thidua.audit.authentic import Authenticity

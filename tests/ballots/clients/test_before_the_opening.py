@@ -58,6 +58,7 @@ def test_a_new_passphrase_is_asked_for_twice_and_never_shown(drafted: VotingEnvi
     assert len(recorded_data(drafted, s.CredentialRegistered)) == 1
 
 
+@pytest.mark.everyday("thidua trustee")
 def test_a_short_passphrase_is_refused_before_anything_is_made(drafted: VotingEnvironment) -> None:
     person = drafted.people["SOA"]
     (person.folder / "passphrase").write_text("ngắn\n")

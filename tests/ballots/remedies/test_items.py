@@ -36,6 +36,8 @@ from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.refusals import Code
 from thidua.testing.story import local
 
+pytestmark = pytest.mark.slow
+
 LCA, HEAD, COUNTER = "/units/LCA", OF_BOARD["truong-ban"], OF_BOARD["uy-vien-1"]
 DAY, DECISION_DAY = date(2020, 12, 4), date(2021, 2, 5)
 PRESENT = tuple(unit for unit in UNITS if unit != "HGI")

@@ -19,6 +19,8 @@ if TYPE_CHECKING:
 
     from thidua.contracts import Event, EventData
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(scope="module")
 def counted() -> Held:

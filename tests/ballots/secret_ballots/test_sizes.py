@@ -22,6 +22,8 @@ from thidua.voting.election import draft_election
 from thidua.voting.rule import Rule
 from thidua.voting.setup import choices_of, fitting, questions_of
 
+pytestmark = pytest.mark.slow
+
 CODES = tuple(f"TINH-{at:03}" for at in range(40))
 HALF = Share(num=1, den=2)
 AGREE = Question(about="bang-khen-bo", form="agree", threshold=HALF, base="valid")

@@ -39,7 +39,7 @@ if TYPE_CHECKING:
 
     from tests.door.stack import DoorStack
 
-pytestmark = pytest.mark.real_clock
+pytestmark = [pytest.mark.real_clock, pytest.mark.slow]
 
 ONE = signed("Giám đốc")
 SEALED = stamped(stamped(plain(), "head", certify=True), "seal")

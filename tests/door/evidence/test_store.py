@@ -28,6 +28,8 @@ from thidua.service._bucket import BucketAddress
 from thidua.service._commit_point import CommitPoint
 from thidua.service.embedded_redis import free_port
 
+pytestmark = pytest.mark.slow
+
 FILE = pdf(3_000_000)
 SHA = hashlib.sha256(FILE).hexdigest()
 USE = FileUsageRecord(

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from services.reporting.database import create_bookkeeping_tables, open_engine
-from services.reporting.projector import Projector
+from tests.empty_read_models import start_projector
 from tests.portal.support.sites import site_on
 from tests.reporting.archives import signer
 from tests.reporting.entries import CYCLE, MINISTRY, NEXT, Entries
@@ -104,6 +104,7 @@ def mismatch(value: Any, schema: dict[str, Any], known: dict[str, Any], at: str 
     return next((f for one in inside if (f := mismatch(*one[:2], known, one[2]))), None)
 
 
+@pytest.mark.everyday("classes", "evidence", "nominations", "officers")
 async def test_every_answer_is_as_the_openapi_document_says(
     client: httpx.AsyncClient, subtests: pytest.Subtests
 ) -> None:
@@ -209,6 +210,7 @@ async def test_a_ranking_that_is_not_there_yet_is_null_and_an_unknown_version_is
     assert (await client.get(f"{YEAR}/ranking?version=9")).status_code == 404
 
 
+@pytest.mark.everyday("pledge")
 async def test_the_pledge_gives_signatures_targets_and_results(client: httpx.AsyncClient) -> None:
     pledge = await data(client, f"{YEAR}/pledge")
     assert [one["unit"] for one in pledge["signatures"] if one["answer"] == "signed"] == list(UNITS)
@@ -236,6 +238,7 @@ async def test_officers_are_told_through_the_years(client: httpx.AsyncClient) ->
     ]
 
 
+@pytest.mark.everyday("awards")
 async def test_awards_lead_from_proposal_to_decision_with_the_money(
     client: httpx.AsyncClient,
 ) -> None:
@@ -261,6 +264,7 @@ async def test_a_dossier_tells_its_way_and_its_limits(client: httpx.AsyncClient)
     ]
 
 
+@pytest.mark.everyday("log")
 async def test_the_timeline_is_read_part_by_part_and_misses_nothing(
     client: httpx.AsyncClient,
 ) -> None:
@@ -355,8 +359,7 @@ async def test_an_empty_year_answers_with_empty_lists(
     founding(log)
     log.publish_event(MINISTRY, u.CycleOpened(), at="2020-01-10 08:00")
     engine = open_engine(f"sqlite:///{tmp_path}/young.sqlite3")
-    projector = Projector(engine)
-    projector.start()
+    projector = start_projector(engine)
     projector.apply(log.raw)
     async with visit(site_on(engine, sandbox=False)) as client:
         for under in ("ballots", "dossiers", "eligibility", "conferences", "milestones"):

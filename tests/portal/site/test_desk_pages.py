@@ -11,7 +11,7 @@ import httpx
 import pytest
 
 from tests.portal.support.html import Page
-from tests.portal.support.stopped import Stopped, stopped_before
+from tests.portal.support.open_desk import OpenDesk, stopped_before
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator
@@ -30,13 +30,13 @@ def sla_scores(line: Line) -> bool:
 
 
 @pytest.fixture(scope="module")
-def morning(tmp_path_factory: pytest.TempPathFactory) -> Stopped:
+def morning(tmp_path_factory: pytest.TempPathFactory) -> OpenDesk:
     """The morning on which Sơn La is about to sign the pledge."""
     return stopped_before(tmp_path_factory.mktemp("morning"), sla_signs)
 
 
 @pytest.fixture
-async def visitor(morning: Stopped) -> AsyncIterator[httpx.AsyncClient]:
+async def visitor(morning: OpenDesk) -> AsyncIterator[httpx.AsyncClient]:
     async with morning.visitor() as client:
         yield client
 

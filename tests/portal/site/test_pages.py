@@ -18,7 +18,7 @@ from services.archive.check_results import INDICATOR_CHECKS
 from services.portal.core.rendering.formatting import Formatter
 from services.reporting.progress import STEPS
 from services.reporting.projections.year.cycles import MILESTONES
-from services.reporting.projector import Projector
+from tests.empty_read_models import start_projector
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
 from tests.reporting.entries import CYCLE, MINISTRY, Entries
@@ -365,8 +365,7 @@ async def test_a_reason_that_looks_like_a_day_breaks_no_page(
     reasons = ("2020-99-99", "2020-99-99T99:99:99.000Z", "<script>alert(1)</script>")
     for reason in reasons:
         log.publish_event(MINISTRY, u.UnitSuspended(unit="LCA", reason=reason, basis=reason))
-    projector = Projector(engine)
-    projector.start()
+    projector = start_projector(engine)
     projector.apply(log.raw)
     async with visit(site_on(engine)) as client:
         page = await client.get(f"/su-kien?subject={CYCLE}")
@@ -394,8 +393,7 @@ async def test_a_units_page_says_which_files_the_store_holds_and_who_else_uses_t
     for code in ("LCA", "HGI"):
         stored = EvidenceV2(sha256=held, bytes=10, name="aaaaaaaa.pdf")
         log.publish_event("/services/door", u.EvidenceStored(unit=code, evidence=stored))
-    projector = Projector(engine)
-    projector.start()
+    projector = start_projector(engine)
     projector.apply(log.raw)
     async with visit(site_on(engine)) as client:
         page = await page_at(client, f"{YEAR}/don-vi/LCA")

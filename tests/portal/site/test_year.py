@@ -27,6 +27,8 @@ if TYPE_CHECKING:
     from services.portal.core.ledger.ledger import Ledger
     from services.tools.scenarios.format import Line
 
+pytestmark = pytest.mark.slow
+
 AT: Final = from_ms(0)
 FREE: Final = frozenset({"protest", "adjustment", "conference", "ballot", "example", "inspection"})
 """Names of new things, which the desk chooses."""

@@ -19,7 +19,7 @@ from services.portal.features.honours.documents import DOCUMENTS
 from services.reporting.database import open_engine
 from services.reporting.projections.log.timeline import timeline
 from services.tools.auditing.explaining import explain
-from tests.audit.played import sealed
+from tests.audit.sealed import sealed
 from tests.clock import real_now
 from tests.notifications.conftest import Service
 from tests.portal.features.documents.test_every_paper import FILE, papers_of, texts

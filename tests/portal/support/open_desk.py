@@ -5,27 +5,29 @@ from __future__ import annotations
 import json
 from dataclasses import replace
 from datetime import datetime
+from functools import cache
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, Final
 
+import httpx
 from fastapi import FastAPI
 
 from services.access.guard import AccessConfiguration
 from services.archive.store import Archive, SealedLog
 from services.door.responses import logged_event_response
 from services.portal.core.ledger.dry_run import run_event
-from services.portal.core.ledger.ledger import LiveLedger
+from services.portal.core.ledger.ledger import Ledger, LiveLedger
 from services.portal.core.rendering.branding import Branding
 from services.portal.site import add_site
 from services.reporting.database import open_engine
 from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key, plan_new_log
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import ScenarioPlayer
-from services.tools.scenarios.sandbox import plan_sandbox_log
-from tests.audit.played import PureDoor
+from services.tools.scenarios.rehearsal import PureDoor
 from tests.clock import real_now
 from tests.conftest import SEED
 from tests.empty_read_models import start_projector
+from tests.played import play, with_lines
 from tests.portal.support.sitting import open_key
 from tests.shared.browser.door import PROBLEM, Answer, Served, body_of, respond
 from thidua.audit.authentic import Authenticity
@@ -81,35 +83,38 @@ class OpenDesk(Served):
         if until is None:
             self.founding, self.door = _initialised_log(folder, judge_version)
         else:
-            self._begin(folder, until, year or read_scenario(SEED))
+            self._begin(folder, until, year or _seed_year())
         self._open(folder)
 
     def _begin(self, folder: Path, until: Callable[[Line], bool], scenario: Scenario) -> None:
         """Initialise a sandbox and play its scenario up to the first line that matches *until*."""
-        self.founding = plan_sandbox_log(scenario, folder)
-        self.door = PureDoor(self.founding)
-        door: Any = self.door
-        self._player = ScenarioPlayer(scenario, door, self.founding.root, self.founding.root_kid)
-        self._player.keys = folder / "keys"
-        self._waiting = scenario.lines
-        self._play_until(until)
+        at = next(place for place, line in enumerate(scenario.lines) if until(line))
+        self.founding, self._player = play(with_lines(scenario, scenario.lines[:at]), folder)
+        self.door, self._waiting = self._player.door, scenario.lines[at:]
 
-    def _play_until(self, wanted: Callable[[Line], bool]) -> Line:
-        assert self._player is not None, "only a sandbox has a year to play"
-        lines = self._waiting
-        at = next(place for place, line in enumerate(lines) if wanted(line))
-        self._waiting = lines[at:]
-        self._player.scenario = replace(
-            self._player.scenario, lines=lines[:at], numbers=tuple(range(at))
-        )
-        self._player.play()
-        return lines[at]
+    @property
+    def next_line(self) -> Line:
+        """The first line of the scenario that has not been played."""
+        return self._waiting[0]
+
+    @property
+    def ledger(self) -> Ledger:
+        """The log's state as the desk reads it."""
+        return self._ledger.latest_snapshot()
+
+    def visitor(self, url: str = "http://site") -> httpx.AsyncClient:
+        """Return an HTTP client that calls the site directly, with *url* as its base URL."""
+        return httpx.AsyncClient(transport=httpx.ASGITransport(self._site), base_url=url)
 
     def play_on(self, wanted: Callable[[Line], bool]) -> Line:
         """Play the scenario up to the next line that matches *wanted*, and return that line without playing it."""
-        line = self._play_until(wanted)
+        assert self._player is not None, "only a sandbox has a year to play"
+        at = next(place for place, line in enumerate(self._waiting) if wanted(line))
+        self._player.scenario = with_lines(self._player.scenario, self._waiting[:at])
+        self._waiting = self._waiting[at:]
+        self._player.play()
         self._archive_and_project()
-        return line
+        return self.next_line
 
     def _open(self, folder: Path) -> None:
         """Seal the log so far and set up the read models and the site."""
@@ -124,8 +129,8 @@ class OpenDesk(Served):
         )
         self._archive = Archive(folder / "archive", signer, lambda: Authenticity(origin))
         self._archive.start()
-        engine = open_engine(f"sqlite:///{folder}/read.sqlite3")
-        self._projector = start_projector(engine)
+        self.engine = open_engine(f"sqlite:///{folder}/read.sqlite3")
+        self._projector = start_projector(self.engine)
         self._projected_count = 0
         self._archive_and_project()
         self._site = FastAPI(docs_url=None, redoc_url=None)
@@ -134,7 +139,7 @@ class OpenDesk(Served):
         access = AccessConfiguration(self.members_only, origin)
         add_site(
             self._site,
-            engine,
+            self.engine,
             archive,
             sandbox=self.is_sandbox,
             voting_page=page,
@@ -244,6 +249,26 @@ class OpenDesk(Served):
         for position, raw in fresh:
             entry = read_entry(position, raw)
             self._receipts[hash_in(entry)] = logged_event_response(hash_in(entry), entry, CLUSTER)
+
+
+_STOPPED: Final[dict[int, OpenDesk]] = {}
+
+
+def stopped_before(home: Path, is_wanted: Callable[[Line], bool]) -> OpenDesk:
+    """Return the seed year before the first line that matches *is_wanted*. Tests share it, so they must only read."""
+    at = next(place for place, line in enumerate(seed_lines()) if is_wanted(line))
+    if at not in _STOPPED:
+        _STOPPED[at] = OpenDesk(home, is_wanted)
+    return _STOPPED[at]
+
+
+def seed_lines() -> tuple[Line, ...]:
+    return _seed_year().lines
+
+
+@cache
+def _seed_year() -> Scenario:
+    return read_scenario(SEED)
 
 
 def _initialised_log(folder: Path, judge_version: int) -> tuple[Founding, PureDoor]:

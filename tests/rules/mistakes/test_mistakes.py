@@ -30,6 +30,8 @@ if TYPE_CHECKING:
 
     from thidua.contracts import Event, EventData
 
+pytestmark = pytest.mark.slow
+
 RUNS_PER_YEAR: Final = int(os.environ.get("THIDUA_RULES", "6"))
 """The number of random mistakes that are repaired in each shipped year; ``make test-long`` repairs more."""
 

@@ -15,6 +15,8 @@ from tests.rules.reference import model
 from tests.rules.reference.years import generated, play, shortened
 from tests.seeds import seeds
 
+pytestmark = pytest.mark.slow
+
 FAULTS_OF_VERSION_3 = {
     "an extended deadline keeps the penalty": (("new deadline",), "wrong", "section 4"),
     "a backdated closing drops a member": (

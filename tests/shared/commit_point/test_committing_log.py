@@ -28,6 +28,8 @@ from thidua.service.loop import DecisionLoop, inbox_item
 from thidua.signing import parse_jws
 from thidua.testing.servers import own_redis
 
+pytestmark = pytest.mark.slow
+
 NAMES = Names()
 
 

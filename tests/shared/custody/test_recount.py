@@ -29,6 +29,8 @@ from thidua.voting.election import read_election
 from thidua.voting.faults import BallotFaultError
 from thidua.voting.tally import add_up, last_of_each, open_tally, read_partial_decryption
 
+pytestmark = pytest.mark.slow
+
 
 def fault(told: ElectionEvents) -> str:
     with pytest.raises(BallotFaultError) as caught:

@@ -44,6 +44,8 @@ from thidua.voting.canonical import hex_hash
 from thidua.voting.faults import BallotFaultError
 from thidua.voting.tally import add_up, last_of_each, read_partial_decryption
 
+pytestmark = pytest.mark.slow
+
 HELD = opened()
 BALLOTS = [HELD.cast(voter, choice) for voter, choice in enumerate([(1, 0), (1, 1), (0, 0)])]
 TALLIES = [add_up(HELD.election, last_of_each(BALLOTS[:count])) for count in (3, 2, 1)]

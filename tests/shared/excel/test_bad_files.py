@@ -21,6 +21,8 @@ from thidua.excel.checking import check
 from thidua.excel.exporting import exported
 from thidua.excel.marking import marked
 
+pytestmark = pytest.mark.slow
+
 SHEET = "xl/worksheets/sheet1.xml"
 GOOD = score_sheet()
 EXPORTED = exported(rules_2020("tu-cham"), EVENTS, unit="LCA")

@@ -39,6 +39,7 @@ def run(*words: str) -> Result:
     return CliRunner().invoke(app, ["excel", *words])
 
 
+@pytest.mark.everyday("thidua excel")
 def test_a_template_an_export_and_a_check_go_through_files(tmp_path: Path) -> None:
     made, events = tmp_path / "mau.xlsx", tmp_path / "su-kien.json"
     assert run("template", "tu-cham", str(made), *FROM, "--unit", "LCA").exit_code == 0

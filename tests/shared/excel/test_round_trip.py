@@ -21,6 +21,8 @@ from thidua.excel.exporting import NotExpressibleError, exported
 from thidua.excel.forms import FORMS
 from thidua.excel.rules import KINDS, Kind, RawEvent
 
+pytestmark = pytest.mark.slow
+
 WORDS = [
     "Đẩy",
     "mạnh",

@@ -7,6 +7,8 @@ import pytest
 from tests.shared.excel.variants import SAVED, outcome, variants_of, written
 from thidua.excel.rules import KINDS, Kind
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize("program", SAVED)
 @pytest.mark.parametrize("kind", KINDS)

@@ -19,6 +19,8 @@ from thidua.signing import Algorithm, SigningKey, check_possession, parse_jws
 if TYPE_CHECKING:
     from tests.shared.publishing.desk import CommandResult, Desk
 
+pytestmark = pytest.mark.slow
+
 DOOR_KEY = SigningKey.generate(Algorithm.EDDSA)
 
 
@@ -92,6 +94,7 @@ def test_a_file_that_holds_no_event_is_named_in_one_message(
         assert "Traceback" not in told.err
 
 
+@pytest.mark.everyday("thidua event", "thidua outbox")
 def test_send_prints_what_became_of_it_and_the_outbox_is_empty(desk: Desk) -> None:
     told = desk.run("event", "send", desk.event(), "--json")
     assert told.code == 0
@@ -307,6 +310,7 @@ def test_a_key_under_a_passphrase_signs_once_that_is_given_and_never_by_a_flag(d
     assert desk.run("event", "send", desk.event()).code == 0
 
 
+@pytest.mark.everyday("thidua key")
 def test_a_further_key_is_registered_by_its_line_once_its_code_was_compared(desk: Desk) -> None:
     key = SigningKey.generate(Algorithm.ES256)
     told = {"owner": "/units/SOA", "kid": "SOA/van-thu", "use": "prepare"}
@@ -387,6 +391,7 @@ def signed_receipt(desk: Desk) -> tuple[str, str]:
     return event_hash, DOOR_KEY.verifying_key.spki
 
 
+@pytest.mark.everyday("thidua receipt")
 def test_a_receipt_is_checked_from_the_door_and_from_a_file(desk: Desk) -> None:
     event_hash, spki = signed_receipt(desk)
     told = desk.run("receipt", "check", event_hash, "--door-key", spki, "--json")
@@ -432,6 +437,7 @@ def test_a_receipt_is_shown_and_an_unknown_one_is_not_found(desk: Desk) -> None:
     assert desk.run("receipt", "show", "-" + "A" * 42).code == 5, "no option, but a hash"
 
 
+@pytest.mark.everyday("thidua package")
 def test_a_package_is_made_looked_at_and_imported(desk: Desk) -> None:
     desk.door.wrong = {"b"}
     desk.run("event", "send", desk.events("a", "b"), "--url", AWAY)

@@ -41,6 +41,8 @@ from thidua.journal import Journal, JournalDamagedError, JournalUnwritableError,
 from thidua.refusals import Code
 from thidua.signing import Algorithm, SigningKey, parse_jws
 
+pytestmark = pytest.mark.slow
+
 FAULTS = st.sampled_from([None, None, None, "away", "lost", "twice", "busy", "later"])
 SERVICES = st.sampled_from(sorted(TYPES))
 ON_DISK = settings(max_examples=30)

@@ -31,6 +31,8 @@ if TYPE_CHECKING:
 
     from thidua.client.publisher_client import PublisherClient
 
+pytestmark = pytest.mark.slow
+
 ORDER = ("units", "ballots", "units", "pledges")
 Files = dict[str, bytes]
 

@@ -39,6 +39,7 @@ def commit(tmp_path: Path) -> Callable[..., Result]:
     return run
 
 
+@pytest.mark.everyday("thidua personal")
 def test_the_screen_shows_the_commitment_and_the_file_opens_it(
     commit: Callable[..., Result], tmp_path: Path
 ) -> None:

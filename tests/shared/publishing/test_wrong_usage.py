@@ -71,6 +71,7 @@ def test_a_key_of_the_door_that_is_none_is_said_in_vietnamese_too(desk: Desk) ->
     assert not told.err.splitlines()[0].isascii()
 
 
+@pytest.mark.everyday("thidua witness")
 def test_a_witness_is_given_an_ed25519_key_and_a_logs_key_or_is_told_so(desk: Desk) -> None:
     desk.run("keygen", "es256.pem", "--kid", "SOA/w", "--origin", ORIGIN, "--alg", "ES256")
     desk.run("keygen", "ed25519.pem", "--kid", "SOA/w", "--origin", ORIGIN, "--alg", "EdDSA")

@@ -21,6 +21,8 @@ from thidua.voting.faults import BallotFaultError
 from thidua.voting.proofs import prove_knowledge
 from thidua.voting.questions import Question, approve, at_most, chair_and_deputy, on_each
 
+pytestmark = pytest.mark.slow
+
 FULL = found(1, on_each(["Bằng khen cho X?"]))
 SHORT = found(1, [approve("Danh hiệu?", ["A"])])
 

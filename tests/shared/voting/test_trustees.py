@@ -14,6 +14,8 @@ from thidua.voting.questions import approve
 from thidua.voting.tally import open_tally, read_partial_decryption, read_result, result_text
 from thidua.voting.trustees import read_trustees
 
+pytestmark = pytest.mark.slow
+
 _, TRUSTEES = appoint((1, (2, 2)), chance())
 
 

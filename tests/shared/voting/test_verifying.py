@@ -19,6 +19,8 @@ from thidua.voting.rule import Rule, read_rule
 from thidua.voting.tally import add_up
 from thidua.voting.verifying import verify_archive
 
+pytestmark = pytest.mark.slow
+
 APPROVE = (approve("Danh hiệu?", ["A", "B"]),)
 CHOICES = ((1, 0), (1, 1), (0, 0))
 

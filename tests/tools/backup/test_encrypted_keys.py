@@ -18,6 +18,8 @@ from services.tools.caretaker.backup_commands import app
 from services.tools.caretaker.backup_state import COPIES_FILE
 from thidua.testing.waiting import wait_until
 
+pytestmark = pytest.mark.slow
+
 PASSPHRASE = "ruộng bậc thang mùa nước đổ ải"
 KEY = b"the private key"
 COPY = ("copy-keys", "usb", "--encrypt")

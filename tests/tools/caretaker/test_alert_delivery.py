@@ -169,6 +169,7 @@ async def test_without_recipients_problems_and_unsafe_replicas_are_logged_once(c
     assert not watch.status().alerts_reach_somebody
 
 
+@pytest.mark.everyday("thidua alerts")
 @pytest.mark.usefixtures("all_channels")
 def test_the_test_command_tries_every_channel_and_fails_if_one_does(site, mails, hooks):
     assert CliRunner().invoke(app, ["test"]).exit_code == 0

@@ -299,6 +299,7 @@ def test_the_vaults_backups_must_be_separate_from_the_logs(machine):
         machine.start(vault_backup_dir=machine.folder / "vault")
 
 
+@pytest.mark.everyday("thidua backups")
 def test_confirmed_keys_count_until_a_key_changes(machine):
     keys = machine.root / "keys"
     assert machine.command("copy-keys", machine.folder / "keys").exit_code == 1

@@ -19,6 +19,8 @@ from thidua.service._optional_settings import create_without_invalid_features
 from thidua.service.embedded_redis import LOOPBACK
 from thidua.testing.waiting import wait_until
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def alerts(tmp_path, monkeypatch):

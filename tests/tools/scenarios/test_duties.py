@@ -19,6 +19,8 @@ from thidua.testing.story import local
 if TYPE_CHECKING:
     from datetime import datetime
 
+pytestmark = pytest.mark.slow
+
 NEXT: Final = {"participation-registered": "2021-03-25"}
 """A duty of the year after, from the day on which that cycle is open."""
 OWED: Final = (

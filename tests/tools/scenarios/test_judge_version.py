@@ -10,6 +10,8 @@ from services.tools.scenarios.rehearsal import with_judge_version
 from services.tools.scenarios.sandbox import plan_sandbox_log
 from thidua.deciding.judge_versions import NEWEST
 
+pytestmark = pytest.mark.slow
+
 SETUP, *LINES = map(json.loads, SEED.with_name("cum-so.jsonl").read_text("utf-8").splitlines())
 CLOSING = next(n for n, line in enumerate(LINES) if "scoring-closed" in line["type"])
 SCORE = {

@@ -10,7 +10,7 @@ import pytest
 
 from services.tools.scenarios.demo import SEED
 from services.tools.scenarios.sandbox import JUDGES
-from tests.audit.played import played
+from tests.played import played
 from thidua.contracts import CONTRACTS
 from thidua.deciding.evolve import HANDLED_EVENT_TYPES, evolve_frame, evolve_registry
 from thidua.deciding.log_index import ServiceState, recorded_event
@@ -29,7 +29,7 @@ OTHER = Path(__file__).parent / "three-2023.jsonl"
 def test_parsing_only_the_listed_types_gives_the_same_state_as_parsing_all(
     judge: Judge[Any], scenario: Path, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
-    _, log = played(scenario, tmp_path_factory.getbasetemp())
+    _, log = played(scenario, tmp_path_factory.mktemp("keys"))
     short, whole = ServiceState(judge), ServiceState(replace(judge, parsed_event_types=ALL))
     passed_by = 0
     for position, raw in log:
@@ -58,7 +58,7 @@ def test_parsing_only_the_listed_types_gives_the_same_state_as_parsing_all(
 def test_an_event_of_an_unlisted_type_changes_no_state(
     judge: Judge[Any], tmp_path_factory: pytest.TempPathFactory
 ) -> None:
-    _, log = played(SEED, tmp_path_factory.getbasetemp())
+    _, log = played(SEED, tmp_path_factory.mktemp("keys"))
     events = [
         recorded_event(entry) for entry in (read_entry(*one) for one in log) if entry.is_recorded
     ]

@@ -41,6 +41,8 @@ if TYPE_CHECKING:
     from services.tools.scenarios.format import Line
     from thidua.deciding.genesis import Founding
 
+pytestmark = pytest.mark.slow
+
 OTHER: Final = Path(__file__).parent / "three-2023.jsonl"
 FIRST: Final = "BVHTTDL/BGPB/2020"
 BASIS: Final = "NQ 202/2025/QH15"

@@ -30,8 +30,9 @@ from services.tools.auditing.facts import collect_cycle_events
 from services.tools.auditing.pledging import explain_pledge
 from services.tools.scenarios.demo import resolve_scenario_path
 from services.tools.scenarios.format import read_scenario
-from tests.audit.played import played, sealed
+from tests.audit.sealed import sealed
 from tests.empty_read_models import start_projector
+from tests.played import played
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
 from thidua.contracts import ballots as b
@@ -69,7 +70,7 @@ def each_kind(request: pytest.FixtureRequest) -> str:
 
 @pytest.fixture(name="log", scope="module")
 def played_log(kind: str, tmp_path_factory: pytest.TempPathFactory) -> list[tuple[int, bytes]]:
-    return played(shipped_file(kind), tmp_path_factory.getbasetemp())[1]
+    return played(shipped_file(kind), tmp_path_factory.mktemp("keys"))[1]
 
 
 @pytest.fixture(name="events", scope="module")

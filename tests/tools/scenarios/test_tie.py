@@ -9,10 +9,11 @@ import httpx
 import pytest
 
 from services.reporting.database import open_engine
-from services.reporting.projector import Projector
 from services.tools.auditing.explaining import explain
 from services.tools.auditing.output import format_explanation
-from tests.audit.played import played, sealed
+from tests.audit.sealed import sealed
+from tests.empty_read_models import start_projector
+from tests.played import played
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
 from thidua._language import Language
@@ -31,7 +32,7 @@ BALLOT = f"/nam/{CYCLE}/bo-phieu/co-2"
 
 @pytest.fixture(scope="module")
 def log(tmp_path_factory: pytest.TempPathFactory) -> list[tuple[int, bytes]]:
-    return played(SCENARIO, tmp_path_factory.getbasetemp())[1]
+    return played(SCENARIO, tmp_path_factory.mktemp("keys"))[1]
 
 
 @pytest.fixture(scope="module")
@@ -50,7 +51,7 @@ def decided_at(events: dict[int, Event]) -> int:
 
 @pytest.fixture(scope="module")
 def held(log: list[tuple[int, bytes]], tmp_path_factory: pytest.TempPathFactory) -> HeldFolder:
-    keys = tmp_path_factory.getbasetemp()
+    keys = tmp_path_factory.mktemp("keys")
     folder, policy, _ = sealed(played(SCENARIO, keys)[0], log, keys, tmp_path_factory.mktemp("tie"))
     return hold(folder, policy)
 
@@ -58,8 +59,7 @@ def held(log: list[tuple[int, bytes]], tmp_path_factory: pytest.TempPathFactory)
 async def shown(log: list[tuple[int, bytes]], folder: Path, *paths: str) -> list[str]:
     """The text of pages over *log*."""
     engine = open_engine(f"sqlite:///{folder}/read.sqlite3")
-    projector = Projector(engine)
-    projector.start()
+    projector = start_projector(engine)
     projector.apply(log)
     transport: Any = httpx.ASGITransport(site_on(engine))
     async with httpx.AsyncClient(transport=transport, base_url="http://site") as client:

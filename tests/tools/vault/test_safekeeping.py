@@ -58,6 +58,7 @@ def kept(tmp_path: Path, redis_url: str) -> Kept:
     return Kept(tmp_path, redis_url)
 
 
+@pytest.mark.everyday("thidua vault")
 def test_rows_and_erasures_come_back_into_an_empty_vault_as_they_were(kept: Kept) -> None:
     first = kept.vault("first")
     first.erase(REFS["LCA"], ground="request", basis=BASIS, today=date(2026, 2, 10))

@@ -23,6 +23,8 @@ from services.portal.core.documents.word import to_word
 from services.portal.core.documents.word_template import blank_document
 from tests.portal.support.word_files import WordFile, read_word
 
+pytestmark = pytest.mark.slow
+
 MADE = datetime(2020, 11, 21, 2, 0, tzinfo=UTC)
 
 

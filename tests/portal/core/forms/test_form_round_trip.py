@@ -22,6 +22,8 @@ from thidua.contracts._declared import ABOUT
 from thidua.contracts.base import Role
 from thidua.deciding.offers import Offer
 
+pytestmark = pytest.mark.slow
+
 KINDS = [
     contract.data
     for contract in CONTRACTS.values()

@@ -6,15 +6,16 @@ from services.archive.store import SealedLog
 from services.portal.core.ledger import earlier_years, ledger
 from services.portal.core.ledger.ledger import LiveLedger
 from services.reporting.database import create_bookkeeping_tables
-from services.reporting.projector import Projector
-from tests.portal.support.stopped import seed_year
+from tests.conftest import SEED
+from tests.empty_read_models import start_projector
+from tests.played import played
 from tests.reporting.archives import archive_in
 from thidua.deciding.log_index import recorded_event
 
 
 @pytest.fixture(scope="module")
-def log():
-    return seed_year()[1]
+def log(tmp_path_factory):
+    return played(SEED, tmp_path_factory.mktemp("seed"))[1]
 
 
 @pytest.fixture(scope="module")
@@ -30,8 +31,7 @@ def sealed(folder, entries):
 
 
 def project(engine, entries):
-    projector = Projector(engine)
-    projector.start()
+    projector = start_projector(engine)
     projector.apply(entries)
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date
 from typing import TYPE_CHECKING
 
-from services.reporting.projector import Projector
+from tests.empty_read_models import start_projector
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
 from tests.reporting.entries import CYCLE, MINISTRY, Entries
@@ -38,8 +38,7 @@ async def test_the_offices_of_a_block_have_its_names(
         office="chair", unit="LCA", elected_on=date(2019, 12, 1), basis="Biên bản của cụm"
     )
     log.publish_event(MINISTRY, carried)
-    projector = Projector(engine)
-    projector.start()
+    projector = start_projector(engine)
     projector.apply(log.raw)
     async with visit(site_on(engine)) as client:
         year = Page.read((await client.get(f"/nam/{CYCLE}")).text)

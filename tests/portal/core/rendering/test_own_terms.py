@@ -8,9 +8,9 @@ import httpx
 import pytest
 
 from services.reporting.database import open_engine
-from services.reporting.projector import Projector
 from services.tools.scenarios.demo import resolve_scenario_path
-from tests.audit.played import played
+from tests.empty_read_models import start_projector
+from tests.played import played
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
 from tests.reporting.archives import archive_in
@@ -29,8 +29,7 @@ def visitor(folder, lines):
     archive = archive_in(folder / "sealed")
     archive.seal(log)
     archive.stop()
-    projector = Projector(open_engine(f"sqlite:///{folder}/read.sqlite3"))
-    projector.start()
+    projector = start_projector(open_engine(f"sqlite:///{folder}/read.sqlite3"))
     projector.apply(log)
     site = site_on(projector.engine, folder / "sealed")
     return httpx.AsyncClient(transport=httpx.ASGITransport(site), base_url="http://site")

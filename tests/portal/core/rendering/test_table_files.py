@@ -19,7 +19,7 @@ from services.portal.core.rendering.elements import Elements
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.core.rendering.page_tables import Column, PageTable
 from services.reporting.columns import DESCRIPTION_KEY, METADATA
-from services.reporting.projector import Projector
+from tests.empty_read_models import start_projector
 from tests.portal.support.sites import site_on
 from tests.reporting.entries import CYCLE, MINISTRY, Entries
 from tests.reporting.year import founding
@@ -195,8 +195,7 @@ async def test_text_that_looks_like_a_formula_stays_text(
         office="chair", unit="LCA", elected_on=date(2019, 12, 1), basis=formula
     )
     log.publish_event(MINISTRY, carried)
-    projector = Projector(engine)
-    projector.start()
+    projector = start_projector(engine)
     projector.apply(log.raw)
     async with visit(site_on(engine)) as client:
         path = "/cum/BVHTTDL/BGPB"
@@ -237,6 +236,7 @@ async def test_a_host_that_is_none_is_not_repeated(host: str, client: httpx.Asyn
     assert "<script" not in page.text
 
 
+@pytest.mark.everyday("open_data")
 async def test_every_table_is_open_data_and_its_columns_are_explained(
     client: httpx.AsyncClient,
 ) -> None:

@@ -9,8 +9,8 @@ from icalendar import Calendar
 from services.portal.features.agenda.calendar_file import CalendarEntry, write_calendar
 from tests.archive.growing_log import SECRET, growing_log
 from tests.portal.features.home.test_homes import CYCLE, cbg_registers, chair_closes
+from tests.portal.support.open_desk import stopped_before
 from tests.portal.support.sites import site_on
-from tests.portal.support.stopped import stopped_before
 from tests.reporting.entries import MINISTRY, unit
 from thidua.clock import LOCAL
 from thidua.contracts import ballots as b
@@ -96,6 +96,7 @@ async def test_a_conference_is_moved_masked_and_removed_with_its_event(tmp_path)
             assert "Hội nghị" not in await calendar(client, "HGI")
 
 
+@pytest.mark.everyday("agenda")
 async def test_a_shortcoming_stays_in_the_calendar_once_it_is_mended(tmp_path):
     async def deadlines(client):
         events = await calendar(client, "HGI")

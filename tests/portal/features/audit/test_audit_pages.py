@@ -158,6 +158,7 @@ def test_past_checks_are_kept_up_to_a_number_the_last_first(tmp_path: Path) -> N
     assert [one.position for one in kept] == list(range(29, 9, -1))
 
 
+@pytest.mark.everyday("audit")
 @pytest.mark.parametrize("whole", [False, True], ids=["its hash", "the receipt"])
 async def test_a_receipt_is_found_where_it_stands(whole: bool, client: httpx.AsyncClient) -> None:
     raw = year_2020().raw[63][1]

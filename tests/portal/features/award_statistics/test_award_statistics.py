@@ -60,6 +60,7 @@ async def sheet(reader, number, query):
     return [tuple(cell.value for cell in row) for row in rows]
 
 
+@pytest.mark.everyday("award_statistics")
 async def test_each_award_in_force_counts_once(reader):
     assert await sheet(reader, 1, "nam=2020") == [
         ("=1+1 <b>", UNIT, 1, 0, None, None),

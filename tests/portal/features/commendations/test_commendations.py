@@ -5,6 +5,8 @@ from __future__ import annotations
 from datetime import date
 from typing import TYPE_CHECKING
 
+import pytest
+
 from tests.ballots.test_commendations import DECIDED, RESCUE, TURNED_DOWN
 from tests.portal.features.officers.test_who_acts import told
 from tests.units.year_2020 import MINISTRY
@@ -19,6 +21,7 @@ if TYPE_CHECKING:
 ANEW = {"commendation": "kt-lca-2", "name_vi": "Thư viện <b>tỉnh</b>"}
 
 
+@pytest.mark.everyday("commendations")
 async def test_a_commendation_stands_with_its_deed_its_decision_and_the_days_it_took(
     tmp_path: Path, visit: Callable[[FastAPI], httpx.AsyncClient]
 ) -> None:

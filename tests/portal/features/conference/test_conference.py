@@ -9,7 +9,7 @@ import pytest
 
 from services.portal.features.conference.conference import members_without_keys
 from tests.portal.support.html import Page
-from tests.portal.support.stopped import stopped_before
+from tests.portal.support.open_desk import stopped_before
 from thidua.contracts.units import KeyRevoked
 from thidua.deciding.offers import hypothetical_event
 
@@ -100,6 +100,7 @@ async def test_whoever_asks_again_is_answered_only_when_something_has_happened(
         assert (await voting.get(f"/SLA/{CONFERENCE}", headers=again)).status_code == 304
 
 
+@pytest.mark.everyday("conference")
 async def test_two_counts_stand_beside_each_other_and_the_board_is_led_to_sign(
     visiting: Coming,
 ) -> None:

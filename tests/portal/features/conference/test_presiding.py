@@ -9,8 +9,7 @@ import httpx
 import pytest
 
 from tests.portal.features.conference.test_conference import CONFERENCE, chair_opens, first, stage
-from tests.portal.support.sites import site_on
-from tests.portal.support.stopped import stopped_before
+from tests.portal.support.open_desk import stopped_before
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -41,8 +40,7 @@ def next_report(line: Line) -> bool:
 def visiting(tmp_path_factory: pytest.TempPathFactory) -> Coming:
     def come(before: Callable[[Line], bool]) -> httpx.AsyncClient:
         year = stopped_before(tmp_path_factory.getbasetemp() / before.__name__, before)
-        transport = httpx.ASGITransport(site_on(year.engine, year.folder))
-        return httpx.AsyncClient(transport=transport, base_url="http://site/ban-lam-viec")
+        return year.visitor("http://site/ban-lam-viec")
 
     return come
 

@@ -162,6 +162,7 @@ def test_the_list_is_paged_without_gaps(scoring):
     ]
 
 
+@pytest.mark.everyday("corrections")
 def test_a_member_is_offered_no_remedy_for_the_chairs_entry(scoring):
     desk, chair = scoring
     assert Clerk(desk, "SLA").actions(chair.latest(u.PointsAdjusted)["position"]) == {}

@@ -19,11 +19,11 @@ from services.portal.features.documents.catalogue import (
     build_document,
 )
 from services.reporting.database import open_engine
-from services.reporting.projector import Projector
 from services.reporting.snapshot import read_snapshot
 from services.tools.scenarios.demo import resolve_scenario_path
 from services.tools.scenarios.format import read_scenario
-from tests.audit.played import played
+from tests.empty_read_models import start_projector
+from tests.played import played
 from tests.portal.features.documents.test_office_documents import RULES, VOTED, publish
 from tests.portal.features.workspace.office import (
     CYCLE,
@@ -222,9 +222,8 @@ def test_the_kinds_that_the_tables_cannot_enter_are_complete_in_the_shipped_year
     kinds = {"dinh-chinh-bien-ban"}
     for name in ("border-2020", "khoi-xa"):
         path = resolve_scenario_path(Path(name))
-        log = played(path, tmp_path_factory.getbasetemp())[1]
-        projector = Projector(engine := open_engine(f"sqlite:///{tmp_path}/{name}.sqlite3"))
-        projector.start()
+        log = played(path, tmp_path_factory.mktemp("keys"))[1]
+        projector = start_projector(engine := open_engine(f"sqlite:///{tmp_path}/{name}.sqlite3"))
         projector.apply(log)
         with read_snapshot(engine) as read:
             papers = filled_papers(read, log, read_scenario(path).first_cycle)

@@ -6,6 +6,8 @@ from datetime import date
 from decimal import Decimal
 from typing import TYPE_CHECKING
 
+import pytest
+
 from tests.ballots.test_commendations import DECIDED, RESCUE
 from tests.pledges.test_inspections import FOUND, MENDED, PLAN
 from tests.pledges.test_movement import HOMESTAY
@@ -106,6 +108,7 @@ async def test_a_half_year_report_has_no_result_of_the_autumn(tmp_path: Path, vi
     assert ["87,5 nghìn lượt" in one for one in reports] == [False, True, True]
 
 
+@pytest.mark.everyday("documents")
 async def test_criteria_stand_in_the_order_of_the_scoring_table_and_not_of_the_alphabet(
     tmp_path: Path, visit: Visit
 ) -> None:

@@ -15,8 +15,8 @@ from services.portal.core.documents.word import to_word
 from services.portal.features.documents.catalogue import DOCUMENT_KINDS, build_document
 from services.reporting.as_of import read_models_as_of
 from services.reporting.snapshot import read_snapshot
-from tests.audit.played import played
 from tests.ballots.test_commendations import DECIDED, RESCUE
+from tests.played import played
 from tests.portal.support.word_files import read_word
 from tests.reporting import year
 from tests.reporting.entries import CYCLE, MINISTRY, Entries, unit
@@ -31,6 +31,8 @@ if TYPE_CHECKING:
 
     from services.reporting.snapshot import ReadSnapshot
     from tests.portal.support.word_files import WordFile
+
+pytestmark = pytest.mark.slow
 
 PREVIOUS = "BVHTTDL/BGPB/2019"
 LIST = "1. Mở lớp\n2. Dựng nhà văn hóa"

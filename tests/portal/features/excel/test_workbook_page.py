@@ -17,7 +17,7 @@ import pytest
 from services.tools.scenarios.demo import SEED
 from services.tools.scenarios.format import read_scenario
 from tests.portal.site.test_desk_pages import form_of, sla_scores, to_be_signed
-from tests.portal.support.stopped import Stopped, stopped_before, stopped_in
+from tests.portal.support.open_desk import OpenDesk, stopped_before
 from tests.shared.excel.workbooks import FIRST, column_of, edited, score_sheet
 from thidua.excel.book import open_book
 from thidua.excel.cells import text_of
@@ -31,13 +31,13 @@ SCORES = "score-sheet-submitted"
 
 
 @pytest.fixture(scope="module")
-def scoring(tmp_path_factory: pytest.TempPathFactory) -> Stopped:
+def scoring(tmp_path_factory: pytest.TempPathFactory) -> OpenDesk:
     """The day on which Sơn La is about to score itself."""
     return stopped_before(tmp_path_factory.mktemp("scoring"), sla_scores)
 
 
 @pytest.fixture
-async def visitor(scoring: Stopped) -> AsyncIterator[httpx.AsyncClient]:
+async def visitor(scoring: OpenDesk) -> AsyncIterator[httpx.AsyncClient]:
     async with scoring.visitor() as client:
         yield client
 
@@ -94,7 +94,7 @@ async def test_a_units_own_template_comes_back_filled_and_is_ready_to_be_signed(
 async def test_a_workbook_completes_a_task_under_older_rules(tmp_path) -> None:
     year = read_scenario(SEED)
     year = replace(year, setup=year.setup.model_copy(update={"judge_version": 2}))
-    async with stopped_in(tmp_path, sla_scores, year).visitor() as visitor:
+    async with OpenDesk(tmp_path, sla_scores, year).visitor() as visitor:
         address = await form_of(visitor, SCORES)
         template = await visitor.get(f"{address}/mau.xlsx")
         answer = await dropped(visitor, address, filled(template.raise_for_status().content))
@@ -148,6 +148,7 @@ async def test_files_that_a_workbook_names_are_chosen_in_the_form(
     assert "Tệp cần chọn" not in whole
 
 
+@pytest.mark.everyday("excel")
 async def test_a_workbook_of_another_unit_or_year_is_refused(visitor: httpx.AsyncClient) -> None:
     address = await form_of(visitor, SCORES)
     assert "UNIT_UNKNOWN" in (await dropped(visitor, address, score_sheet(unit="LCA"))).text

@@ -64,6 +64,7 @@ async def test_a_page_ends_at_its_size_limit(get, monkeypatch):
     assert (positions(page), page["more"]) == ([1], True)
 
 
+@pytest.mark.everyday("feed")
 async def test_a_type_matches_in_any_version_and_filters_combine(get):
     names = ("unit-registered", "thidua.units.unit-registered", "thidua.units.unit-registered.v2")
     for name in names:

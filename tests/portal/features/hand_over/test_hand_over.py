@@ -190,6 +190,7 @@ async def test_a_year_that_no_log_can_have_is_not_found(tmp_path):
         assert response.status_code == 404
 
 
+@pytest.mark.everyday("hand_over")
 async def test_the_hand_over_asks_for_the_new_years_legal_basis(tmp_path):
     authority = await after_conference(tmp_path, office="Văn phòng Bộ")
     page = (await authority.client.get(f"/ban-lam-viec/{PAGE}")).text

@@ -45,6 +45,7 @@ async def test_each_tab_of_a_year_links_to_the_section_of_its_name(client, suffi
     assert f"/tro-giup/nam-thi-dua#{anchor}" in page.links
 
 
+@pytest.mark.everyday("help")
 async def test_search_finds_a_section_by_its_heading_without_tone_marks(client):
     found = Page.read((await client.get("/tim", params={"q": "giao uoc"})).text)
     nothing = Page.read((await client.get("/tim", params={"q": "giao uoc zzz"})).text)

@@ -105,6 +105,7 @@ async def test_the_progress_page_folds_its_history(client):
     assert [text_of(heading) for heading in history.iter("h2")] == ["Các mốc của cụm", "Mới nhất"]
 
 
+@pytest.mark.everyday("home")
 async def test_the_home_page_filters_and_pages_the_clusters(tmp_path, visit, monkeypatch):
     log = year_2020()
     formed = u.ClusterFormed.model_validate_json(

@@ -20,10 +20,8 @@ from tests.bench.province import province_scenario
 from tests.clock import this_year
 from tests.conftest import SEED
 from tests.portal.journeys.played_desk import PlayedDesk
-from tests.portal.support import open_desk
 from tests.portal.support.html import Page
-from tests.portal.support.open_desk import AUTHORITY, OpenDesk
-from tests.portal.support.stopped import seed_year, stopped_before
+from tests.portal.support.open_desk import AUTHORITY, OpenDesk, seed_lines, stopped_before
 from thidua.clock import LOCAL
 from thidua.contracts import units as u
 from thidua.deciding.judge_versions import CHANGES
@@ -139,18 +137,18 @@ async def test_the_chair_opens_a_report_from_its_cell_and_previews_the_ranking(t
 async def test_a_unit_reaches_the_correction_of_its_score_and_the_units_that_it_checks(
     tmp_path_factory,
 ):
-    checks = [line for line in seed_year()[0] if ".cross-check-recorded." in line.type]
+    checks = [line for line in seed_lines() if ".cross-check-recorded." in line.type]
 
     def checking(line):
         return line == checks[1]
 
     year = stopped_before(tmp_path_factory.mktemp("seed"), checking)
-    home = await seed_screen(tmp_path_factory, checking, f"{DESK}/{year.line.publisher}")
+    home = await seed_screen(tmp_path_factory, checking, f"{DESK}/{year.next_line.publisher}")
     assert f"/nam/{CYCLE}/diem?viec=tu-cham" in home.links("Sửa Tự chấm điểm")[0]
     position = home.links("Xem Tự chấm điểm")[0].rpartition("/")[2]
-    address = f"{DESK}/{year.line.publisher}/sua-sai?muc={position}"
+    address = f"{DESK}/{year.next_line.publisher}/sua-sai?muc={position}"
     choices = await seed_screen(tmp_path_factory, checking, address)
-    assert f"/diem?don-vi={year.line.publisher}#tu-cham/" in choices.links("Sửa trong bảng")[0]
+    assert f"/diem?don-vi={year.next_line.publisher}#tu-cham/" in choices.links("Sửa trong bảng")[0]
     [correction] = choices.links("Đính chính")
     assert "bản số" not in (await seed_screen(tmp_path_factory, checking, correction)).text
     forms = home.links("Chấm chéo")
@@ -331,14 +329,10 @@ def test_a_new_installation_is_led_from_units_to_members_without_a_guessed_clust
         ).row("Cụm MOT")
 
 
-def test_an_authority_on_an_older_judge_version_is_shown_the_changes_and_activates_them(
-    tmp_path, monkeypatch
-):
-    plan = open_desk.plan_sandbox_log
-    monkeypatch.setattr(
-        open_desk, "plan_sandbox_log", lambda *given: replace(plan(*given), judges=1)
-    )
-    with PlayedDesk(tmp_path, read_scenario(SEED), before("cycle-opened")) as desk:
+def test_an_authority_on_an_older_judge_version_is_shown_the_changes_and_activates_them(tmp_path):
+    year = read_scenario(SEED)
+    year = replace(year, setup=year.setup.model_copy(update={"judge_version": 1}))
+    with PlayedDesk(tmp_path, year, before("cycle-opened")) as desk:
         home = screen(desk, f"{DESK}/{AUTHORITY}")
         assert next(changes for changes in reversed(CHANGES.values()) if changes)[0].vi in home.text
         [page] = home.links("Xem cả")

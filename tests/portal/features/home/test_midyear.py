@@ -2,20 +2,18 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import datetime, timedelta
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Final
 
 import httpx
 import pytest
 
 from services.reporting.database import open_engine
-from services.reporting.projector import Projector
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.player import ScenarioPlayer
-from services.tools.scenarios.sandbox import plan_sandbox_log
-from tests.audit.played import PureDoor
 from tests.conftest import SEED
+from tests.empty_read_models import start_projector
+from tests.played import played, with_lines
 from tests.portal.support.sites import site_on
 from tests.reporting.archives import archive_in
 
@@ -57,17 +55,12 @@ class Beginning:
             line.model_copy(update={"time": JULY + timedelta(minutes=at)})
             for at, line in enumerate(told)
         )
-        part = replace(year, lines=lines, numbers=tuple(range(len(lines))))
-        founding = plan_sandbox_log(part, self.folder)
-        door: Any = PureDoor(founding)
-        ScenarioPlayer(part, door, founding.root, founding.root_kid).play()
-        raw = list(enumerate(door.raw, 1))
+        _, raw = played(with_lines(year, lines), self.folder)
         archive = archive_in(self.folder / "sealed")
         archive.seal(raw)
         archive.stop()
         engine = open_engine(f"sqlite:///{self.folder}/read.sqlite3")
-        projector = Projector(engine)
-        projector.start()
+        projector = start_projector(engine)
         projector.apply(raw)
         transport = httpx.ASGITransport(site_on(engine, self.folder / "sealed"))
         return httpx.AsyncClient(transport=transport, base_url="http://site")

@@ -17,6 +17,8 @@ from tests.portal.support.table_files import pasted, rows_of
 from tests.seeds import seeds
 from thidua.words.codes import Word
 
+pytestmark = pytest.mark.slow
+
 MAX_PRESSES = 12
 
 

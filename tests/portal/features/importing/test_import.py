@@ -130,6 +130,7 @@ def test_the_user_can_choose_other_columns_and_sees_the_result_first(clerk):
     ]
 
 
+@pytest.mark.everyday("importing")
 def test_an_imported_award_is_shown_and_can_be_withdrawn_and_imported_again(clerk):
     table = xlsx(
         rows_of(

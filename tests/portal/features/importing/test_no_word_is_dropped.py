@@ -25,7 +25,7 @@ from tests.portal.support.table_files import pasted, rows_of
 from tests.seeds import seeds
 from thidua.excel._layout import normalise_words
 
-pytestmark = pytest.mark.search
+pytestmark = [pytest.mark.search, pytest.mark.slow]
 WORDS = ("zorg", "dự kiến", "không", "năm trước", "cũ", "tạm tính", "rưỡi", "quý")
 FORMS = ("{text} {word}", "{word} {text}", "{text} ({word})", "{first} {word} {rest}")
 DENIALS = {"không HTNV", "không Đạt", "không Được công nhận", "không Hoàn thành"}

@@ -19,7 +19,7 @@ from tests.portal.support.imports import (
 from tests.portal.support.table_files import FORMATS
 from tests.seeds import seeds
 
-pytestmark = pytest.mark.search
+pytestmark = [pytest.mark.search, pytest.mark.slow]
 TOPICS = (
     *("Ban hành kế hoạch", "Cải cách hành chính", "Tổng hợp báo cáo", "Cộng tác viên cơ sở"),
     *(

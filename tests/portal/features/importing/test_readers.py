@@ -25,6 +25,8 @@ from tests.portal.support.imports import (
 from tests.portal.support.table_files import FORMATS, LETTERHEAD, docx, html, pasted, rows_of, xlsx
 from thidua.excel.faults import SheetCode, WorkbookError
 
+pytestmark = pytest.mark.slow
+
 every_format = pytest.mark.parametrize("save", FORMATS.values(), ids=FORMATS)
 
 

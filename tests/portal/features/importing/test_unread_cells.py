@@ -22,6 +22,8 @@ from tests.portal.support.imports import (
 from tests.portal.support.table_files import pasted, rows_of
 from tests.seeds import seeds
 
+pytestmark = pytest.mark.slow
+
 HEADINGS = ("Ghi chú", "Ý kiến lãnh đạo", "Kết luận của Hội đồng", "Đề nghị", "Zorg", "")
 WORDS = ("không", "xét", "đang", "chờ", "zorg", "đã", "rút", "hồ sơ", "lần", "sau")
 STAFF = "STT|Họ và tên|Xếp loại 2026|{}\n1|Lê Văn An|HTTNV|{}\n2|Hồ Thị Bé|HTTNV|{}"

@@ -26,7 +26,7 @@ from tests.portal.features.workspace.office import (
     text_of,
 )
 from tests.portal.support.html import Page
-from tests.portal.support.stopped import stopped_in
+from tests.portal.support.open_desk import OpenDesk
 from tests.portal.support.table_files import docx, rows_of, xlsx
 from tests.shared.excel.workbooks import edited, score_sheet, sheet_of
 
@@ -168,7 +168,7 @@ def before_scores(line):
 async def test_a_log_under_older_rules_says_that_its_year_is_read_only(tmp_path):
     seed = read_scenario(SEED)
     older = replace(seed, setup=seed.setup.model_copy(update={"judge_version": 3}))
-    async with stopped_in(tmp_path, before_scores, older).visitor() as client:
+    async with OpenDesk(tmp_path, before_scores, older).visitor() as client:
         text, changes = await upload(
             client, "/en/ban-lam-viec/LCA/nhap/diem/BVHTTDL/BGPB/2020", score_sheet()
         )

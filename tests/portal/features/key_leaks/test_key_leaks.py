@@ -61,6 +61,7 @@ async def submit(office, **fields):
     return html.fromstring((await office.client.post(PAGE, data=ASKED | fields)).text)
 
 
+@pytest.mark.everyday("key_leaks")
 async def test_the_page_lists_every_descendant_and_revokes_only_the_ticked(office):
     page = await submit(office)
     assert page.xpath("//input[@name='thu-hoi']/@value") == DESCENDANTS

@@ -10,6 +10,7 @@ from thidua.clock import local_day, parse_instant
 from thidua.contracts import units as u
 
 
+@pytest.mark.everyday("keys")
 @pytest.mark.parametrize(("days", "is_marked"), [(0, True), (1, False), (None, False)])
 async def test_only_the_keys_entries_since_that_day_are_marked(tmp_path, days, is_marked):
     office = new_cluster(tmp_path)

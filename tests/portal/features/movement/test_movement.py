@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+import pytest
+
 from tests.pledges.test_inspections import FOUND, MENDED, PLAN
 from tests.pledges.test_movement import HOMESTAY, LEARNED, NOTED
 from tests.portal.features.officers.test_who_acts import told
@@ -17,6 +19,7 @@ if TYPE_CHECKING:
     from fastapi import FastAPI
 
 
+@pytest.mark.everyday("movement")
 async def test_an_example_stands_with_who_followed_it_and_who_took_it_over(
     tmp_path: Path, visit: Callable[[FastAPI], httpx.AsyncClient]
 ) -> None:
@@ -70,6 +73,7 @@ async def test_a_units_yearly_report_names_what_spread_and_what_was_mended(
     assert "nhân rộng điển hình tiên tiến" not in other
 
 
+@pytest.mark.everyday("inspections")
 async def test_an_inspection_stands_with_what_was_found_and_what_was_mended(
     tmp_path: Path, visit: Callable[[FastAPI], httpx.AsyncClient]
 ) -> None:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from services.reporting.database import open_engine
-from services.reporting.projector import Projector
+from tests.empty_read_models import start_projector
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
 from tests.reporting.entries import CYCLE, MINISTRY, Entries, unit
@@ -51,8 +51,7 @@ async def told(
     for source, data in events:
         log.publish_event(source, data, at="2020-11-21 08:00")
     engine = open_engine(f"sqlite:///{folder}/read.sqlite3")
-    projector = Projector(engine)
-    projector.start()
+    projector = start_projector(engine)
     projector.apply(log.raw)
     async with visit(site_on(engine)) as reader:
         pages = [

@@ -10,6 +10,7 @@ from datetime import date
 from http import HTTPStatus
 
 import httpx
+import pytest
 
 from services.tools.scenarios.format import read_scenario
 from tests.portal.journeys.played_desk import PlayedDesk
@@ -81,6 +82,7 @@ class Clerk:
         return events
 
 
+@pytest.mark.everyday("recording")
 async def test_a_unit_disputes_one_record_and_confirms_the_others_at_once(tmp_path):
     desk = empty_year(tmp_path)
     clerk, unit = Clerk(desk, AUTHORITY), Clerk(desk, "SLA")

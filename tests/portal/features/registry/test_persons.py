@@ -8,10 +8,10 @@ import pytest
 
 from services.reporting.database import open_engine
 from services.reporting.fingerprint import compute_fingerprints
-from services.reporting.projector import Projector
 from services.reporting.rebuild import rebuild
 from services.tools.vault.store import Vault
 from tests.audit.persons import NAMES, REFS, Persons, commitment, row
+from tests.empty_read_models import start_projector
 from tests.portal.support.sites import site_on
 
 if TYPE_CHECKING:
@@ -21,6 +21,8 @@ if TYPE_CHECKING:
     import httpx
     from fastapi import FastAPI
     from sqlalchemy import Engine
+
+pytestmark = pytest.mark.slow
 
 
 @pytest.fixture
@@ -36,11 +38,11 @@ def persons(tmp_path: Path) -> Persons:
 
 
 def follow(engine: Engine, persons: Persons) -> None:
-    projector = Projector(engine)
-    projector.start()
+    projector = start_projector(engine)
     projector.apply(persons.log.raw)
 
 
+@pytest.mark.everyday("registry")
 async def test_the_page_of_a_unit_shows_the_role_and_by_which_entry_the_name_was_erased(
     engine: Engine, persons: Persons, visit: Callable[[FastAPI], httpx.AsyncClient]
 ) -> None:

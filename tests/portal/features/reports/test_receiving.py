@@ -84,6 +84,7 @@ def test_a_position_without_a_submission_leads_to_the_entry_page(client):
     assert client.get(f"{DESK}/ban-nop/99999").headers["location"] == "/su-kien/99999"
 
 
+@pytest.mark.everyday("reports")
 def test_the_archive_has_every_report_under_the_name_of_its_unit(client):
     page = client.get(f"/en{DESK}/bao-cao/{CYCLE}")
     archive = client.get(re.search(r'data-archive="([^"]+)"', page.text)[1])

@@ -1,11 +1,14 @@
 """The chair that an imported list names is only a suggestion."""
 
+import pytest
+
 from tests.portal.features.hand_over.elected import NEXT, after_conference
 from tests.portal.features.workspace.office import SET_UP, new_cluster
 
 IMPORTED = {"goi-y/lanh-dao/0": "DD"}
 
 
+@pytest.mark.everyday("rulebook")
 async def test_an_imported_chair_fills_a_free_seat(tmp_path):
     office = new_cluster(tmp_path)
     events, _ = await office.plan(

@@ -5,15 +5,15 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
+import pytest
+
 from tests.portal.features.conference.test_conference import chair_opens
 from tests.portal.features.home.test_homes import chair_answers
 from tests.portal.support.html import Page
-from tests.portal.support.stopped import stopped_before
+from tests.portal.support.open_desk import stopped_before
 
 if TYPE_CHECKING:
     from collections.abc import Callable
-
-    import pytest
 
     from services.tools.scenarios.format import Line
 
@@ -55,6 +55,7 @@ async def test_changed_points_stand_before_those_that_were_kept(
     assert page.count("/score-protested.") == len([one for one in rows(page) if "Kiến nghị" in one])
 
 
+@pytest.mark.everyday("scoring")
 async def test_a_protest_claims_what_the_unit_gave_itself(
     tmp_path_factory: pytest.TempPathFactory,
 ) -> None:

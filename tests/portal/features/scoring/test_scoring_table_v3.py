@@ -8,7 +8,7 @@ import httpx
 import pytest
 
 from services.reporting.database import open_engine
-from services.reporting.projector import Projector
+from tests.empty_read_models import start_projector
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
 from tests.reporting.archives import archive_in
@@ -40,8 +40,7 @@ def visitor_of(story, home, log=None):
     archive.seal(log.raw)
     archive.stop()
     engine = open_engine(f"sqlite:///{home}/read.sqlite3")
-    projector = Projector(engine)
-    projector.start()
+    projector = start_projector(engine)
     projector.apply(log.raw)
     transport = httpx.ASGITransport(site_on(engine, home / "sealed"))
     return httpx.AsyncClient(transport=transport, base_url="http://site")

@@ -11,7 +11,7 @@ import openpyxl
 import pytest
 
 from services.portal.features.search.search_pages import PAGE_SIZE
-from services.reporting.projector import Projector
+from tests.empty_read_models import start_projector
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
 from tests.reporting.entries import CYCLE, MINISTRY, Entries
@@ -26,6 +26,7 @@ if TYPE_CHECKING:
     from sqlalchemy import Engine
 
 
+@pytest.mark.everyday("search")
 @pytest.mark.parametrize("typed", ["lao cai", "Lào Cai", "LÀO  CAI", "cai lao", "so vhttdl lao"])
 async def test_a_unit_is_found_with_and_without_tone_marks(
     typed: str, client: httpx.AsyncClient
@@ -117,8 +118,7 @@ async def test_a_long_text_is_folded_to_two_lines_and_whole_in_the_file(
     log.publish_event(
         "/units/LCA", u.ReportSubmitted(unit="LCA", kind="yearly", summary=told.strip())
     )
-    projector = Projector(engine)
-    projector.start()
+    projector = start_projector(engine)
     projector.apply(log.raw)
     async with visit(site_on(engine)) as client:
         page = await client.get(f"/nam/{CYCLE}/don-vi/LCA")

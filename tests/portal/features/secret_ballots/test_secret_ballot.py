@@ -6,6 +6,7 @@ from html import escape
 from typing import Any
 
 import httpx
+import pytest
 
 from tests.ballots.secret_ballots.phieu_kin import NAME
 from tests.ballots.year_2020 import UNITS
@@ -26,6 +27,7 @@ async def data(reader: httpx.AsyncClient, path: str) -> Any:
     return answer.json()["data"]
 
 
+@pytest.mark.everyday("secret_ballots")
 async def test_a_client_learns_the_whole_set_up_and_recomputes_it(
     secret_reader: httpx.AsyncClient,
 ) -> None:

@@ -10,8 +10,7 @@ import pytest
 
 from tests.portal.site.test_desk_pages import to_be_signed
 from tests.portal.support.html import Page
-from tests.portal.support.sites import site_on
-from tests.portal.support.stopped import stopped_before
+from tests.portal.support.open_desk import stopped_before
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator
@@ -31,8 +30,7 @@ def the_eve(line: Line) -> bool:
 @pytest.fixture
 async def visitor(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[httpx.AsyncClient]:
     eve = stopped_before(tmp_path_factory.getbasetemp() / "eve", the_eve)
-    transport = httpx.ASGITransport(site_on(eve.engine, eve.folder))
-    async with httpx.AsyncClient(transport=transport, base_url="http://site") as client:
+    async with eve.visitor() as client:
         yield client
 
 

@@ -150,6 +150,7 @@ def report(unit, summary):
     return u.ReportSubmitted(unit=unit, kind="yearly", summary=summary)
 
 
+@pytest.mark.everyday("takedowns")
 async def test_a_withholding_covers_one_units_text_changes_no_row_and_can_be_withdrawn(
     tmp_path, visit
 ):

@@ -3,14 +3,14 @@
 import pytest
 
 from tests.portal.support.html import Page
-from tests.portal.support.stopped import stopped_before
+from tests.portal.support.open_desk import stopped_before
 
 
 async def shown(tmp_path, event):
     """The page of the seed year's first such task, just before it is done."""
     year = stopped_before(tmp_path, lambda line: f".{event}." in line.type and not line.expect)
     async with year.visitor() as client:
-        desk = Page.read((await client.get(f"/ban-lam-viec/{year.line.publisher}")).text)
+        desk = Page.read((await client.get(f"/ban-lam-viec/{year.next_line.publisher}")).text)
         link = next(one for one in desk.links if f"/{event}." in one)
         return Page.read((await client.get(link)).raise_for_status().text).text
 

@@ -3,15 +3,14 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+
+import pytest
 
 from tests.portal.features.scoring.test_points import desk_of, shown
 from tests.portal.site.test_desk_pages import sla_scores
 
-if TYPE_CHECKING:
-    import pytest
 
-
+@pytest.mark.everyday("task_forms")
 async def test_a_report_that_stands_is_submitted_again(
     tmp_path_factory: pytest.TempPathFactory,
 ) -> None:

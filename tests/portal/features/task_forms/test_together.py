@@ -12,8 +12,7 @@ import pytest
 
 from services.portal.core.desk.tasks import available_tasks
 from tests.portal.support.html import Page
-from tests.portal.support.open_desk import AUTHORITY
-from tests.portal.support.stopped import Stopped, stopped_before
+from tests.portal.support.open_desk import AUTHORITY, OpenDesk, stopped_before
 from thidua.contracts import ballots as b
 from thidua.contracts._declared import BY_WORD
 
@@ -31,13 +30,13 @@ def decides(line: Line) -> bool:
 
 
 @pytest.fixture(scope="module")
-def council_over(tmp_path_factory: pytest.TempPathFactory) -> Stopped:
+def council_over(tmp_path_factory: pytest.TempPathFactory) -> OpenDesk:
     """The council has voted, and nothing is decided yet."""
     return stopped_before(tmp_path_factory.mktemp("council"), decides)
 
 
 @pytest.fixture
-async def visitor(council_over: Stopped) -> AsyncIterator[httpx.AsyncClient]:
+async def visitor(council_over: OpenDesk) -> AsyncIterator[httpx.AsyncClient]:
     async with council_over.visitor() as client:
         yield client
 

@@ -151,6 +151,7 @@ async def test_an_own_vote_replaces_a_written_opinion_on_the_page_and_in_the_rec
     assert "Hà Giang (không tính, vì đơn vị đã biểu quyết tại hội nghị)" in record
 
 
+@pytest.mark.everyday("voting")
 async def test_minutes_say_who_came_late_left_or_came_back(tmp_path):
     story = decided(SIX)
     accept(story, "2020-11-21 10:05", attendance((*FIVE, SEVENTH)), CHAIR)

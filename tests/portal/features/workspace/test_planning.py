@@ -276,6 +276,7 @@ async def test_an_imported_table_that_is_damaged_is_an_error_at_its_cell(office,
     assert "Bảng chấm điểm" in await office.obstacles(SET_UP | {"quy-che/bang-diem": data})
 
 
+@pytest.mark.everyday("workspace")
 async def test_a_document_that_is_no_draft_is_refused(office):
     response = await office.client.post(
         f"/ban-lam-viec/{AUTHORITY}/nam/{CYCLE}", data={"nhap": "[1"}

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from datetime import date
 
+import pytest
+
 from tests.pledges.scenarios import CHAIR, concluded
 from tests.portal.support.html import Page
 from tests.portal.support.sites import followed, site_on
@@ -13,6 +15,7 @@ from tests.units.rulebook.test_cycle_regulation import extension, regulation
 from thidua.contracts import pledges as p
 
 
+@pytest.mark.everyday("year")
 async def test_a_pledge_sent_after_its_extended_deadline_is_shown_as_late(tmp_path, visit) -> None:
     log = log_of(
         concluded(),

@@ -8,7 +8,7 @@ from random import Random
 import pytest
 
 from services.tools.auditing.explaining import explain
-from tests.audit.played import sealed
+from tests.audit.sealed import sealed
 from tests.clock import real_now
 from tests.portal.features.workspace import office as offices
 from tests.portal.features.workspace.correcting.cluster import event

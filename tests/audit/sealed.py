@@ -1,18 +1,13 @@
-"""In-process playback of a scenario through the pure judges, which builds a signed log in a second or two."""
+"""The archive of a played log, sealed in this process."""
 
 from __future__ import annotations
 
-from functools import cache
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Final
 
 from services.archive.fingerprint_publishing import publish_fingerprints
 from services.archive.store import Archive
 from services.reporting.temporary_rebuilds import fingerprints_at_position
 from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key
-from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.player import ScenarioPlayer
-from services.tools.scenarios.rehearsal import PureDoor
-from services.tools.scenarios.sandbox import plan_sandbox_log
 from thidua.audit.authentic import Authenticity
 from thidua.signing import Algorithm
 from thidua.tlog.notes import NoteSigner
@@ -26,16 +21,6 @@ if TYPE_CHECKING:
 
 AT_ONCE: Final = 50
 """The number of entries sealed per batch; small enough to produce earlier checkpoints too."""
-
-
-@cache
-def played(scenario: Path, folder: Path) -> tuple[Founding, list[tuple[int, bytes]]]:
-    """Play a scenario and return its genesis data and log entries. Keys are created under *folder*."""
-    parsed = read_scenario(scenario)
-    founding = plan_sandbox_log(parsed, folder)
-    door: Any = PureDoor(founding)
-    ScenarioPlayer(parsed, door, founding.root, founding.root_kid).play()
-    return founding, list(enumerate(door.raw, 1))
 
 
 def sealed(
