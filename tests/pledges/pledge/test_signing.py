@@ -361,6 +361,27 @@ def test_a_pledge_concludes_on_the_day_after_the_last_awaited_unit_leaves() -> N
     assert story.due(at=midnight) == []
 
 
+def test_an_earlier_gap_in_the_awaited_units_membership_sets_no_time_of_conclusion() -> None:
+    story, unit = opened_year(), UNITS[-1]
+    left(story, unit, date(2020, 1, 31))
+    story.given(AT, MINISTRY, joined(unit, date(2020, 3, 1)))
+    accept(story, AT, CHAIR, draft())
+    answer(story, UNITS[:-1])
+    assert story.judge.next_deadline(story.fold.view(), year.CYCLE) is None
+
+    left(story, unit, date(2020, 6, 30))
+    midnight = start_of_local_day(date(2020, 7, 1))
+    assert story.judge.next_deadline(story.fold.view(), year.CYCLE) == midnight
+
+
+def test_a_departure_that_is_recorded_late_still_sets_the_time_of_conclusion() -> None:
+    story = opened()
+    answer(story, UNITS[:-1])
+    left(story, UNITS[-1], date(2020, 1, 31))
+    midnight = start_of_local_day(date(2020, 2, 1))
+    assert story.judge.next_deadline(story.fold.view(), year.CYCLE) == midnight
+
+
 def test_a_pledge_that_nobody_answered_has_no_time_of_conclusion() -> None:
     story = opened()
     for code in UNITS:

@@ -74,10 +74,14 @@ def next_timer_deadline(view: View[Cycle], subject: str) -> datetime | None:
     last_days = {m.last_day for m in registry.memberships if m.unit in waiting and m.last_day}
     ends = {day + timedelta(days=1) for day in last_days}
     ends |= {unit.ended for unit in registry.units.values() if unit.code in waiting and unit.ended}
+    # A unit that had left and returned by the latest answer is awaited again.
     days_without_waiting = (
         day
         for day in sorted(ends)
-        if not units_yet_to_sign_or_decline(cycle, registry, day, view.version)
+        if not any(
+            units_yet_to_sign_or_decline(cycle, registry, on, view.version)
+            for on in (day, max(day, cycle.last_answered))
+        )
     )
     first = next(days_without_waiting, None)
     return None if first is None else start_of_local_day(first)

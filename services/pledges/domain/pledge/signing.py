@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
 from decimal import Decimal
 from typing import TYPE_CHECKING, Final
@@ -72,6 +72,8 @@ class State(SharedState):
     concluded: bool = False
     sent: bool = False
     replaced: bool = False
+    last_answered: date = field(default=date.min, compare=False)
+    """The day on which the latest answer arrived, even if it was withdrawn. Only the timer reads it."""
 
     @property
     def is_pledge_in_force(self) -> bool:
@@ -266,11 +268,14 @@ def _evolve(cycle: Cycle, event: Event) -> Cycle:
             )
         case p.PledgeContinued(signed=signed):
             # A continued pledge was already submitted to the authority in its first year.
-            return replace(cycle, opened=data, opened_by=event.hash, signed=signed, sent=True)
+            cycle = replace(cycle, opened=data, opened_by=event.hash, sent=True)
+            return replace(cycle, signed=signed, last_answered=local_day(event.rx))
         case p.PledgeSigned(unit=unit):
-            return replace(cycle, signed=(*cycle.signed, unit))
+            return replace(cycle, signed=(*cycle.signed, unit), last_answered=local_day(event.rx))
         case p.PledgeDeclined(unit=unit):
-            return replace(cycle, declined=(*cycle.declined, unit))
+            return replace(
+                cycle, declined=(*cycle.declined, unit), last_answered=local_day(event.rx)
+            )
         case p.PledgeConcluded():
             return replace(cycle, concluded=True)
         case p.PledgeSent():
