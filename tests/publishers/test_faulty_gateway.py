@@ -18,6 +18,7 @@ from typing import NamedTuple
 
 import pytest
 
+from services.archive.store import PUBLIC
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import RECORD
 from services.tools.runtime.proxy import serve_proxy
@@ -157,7 +158,7 @@ def receipt_check(user):
 
 def verify(user):
     # The site publishes its first fingerprints once the log is idle; without them, there is no verdict.
-    notes = user.site.folder / "archive" / "public" / prints.FOLDER
+    notes = user.site.folder / "archive" / PUBLIC / prints.FOLDER
     wait_until(lambda: any(notes.glob("[0-9]*")), "published fingerprints")
     return Call([user.url, *user.trust(), "--jobs", "1"])
 
