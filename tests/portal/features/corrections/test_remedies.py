@@ -12,10 +12,8 @@ import pytest
 from lxml import html
 
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.conftest import SEED
 from tests.portal.journeys.played_desk import PlayedDesk
-from tests.portal.support import open_desk
 from tests.portal.support.html import Page
 from thidua.clock import parse_instant
 from thidua.contracts import service_of
@@ -136,11 +134,10 @@ def test_a_correction_keeps_the_key_needs_a_reason_and_is_linked_both_ways(scori
         assert Page.read(chair.get(path)).faults == []
 
 
-def test_an_earlier_judge_version_names_what_the_authority_must_do(tmp_path, monkeypatch):
-    monkeypatch.setattr(
-        open_desk, "plan_sandbox_log", lambda *args: replace(plan_sandbox_log(*args), judges=2)
-    )
-    with desk_before(tmp_path, u.ScoringClosed) as desk:
+def test_an_earlier_judge_version_names_what_the_authority_must_do(tmp_path):
+    year = read_scenario(SEED)
+    year = replace(year, setup=year.setup.model_copy(update={"judge_version": 2}))
+    with PlayedDesk(tmp_path, year, lambda line: line.type == u.ScoringClosed.TYPE) as desk:
         page = Clerk(desk, "LCH").get("/ban-lam-viec/LCH/sua-sai")
     assert "kích hoạt phiên bản 3" in page
     assert "/rut-lai." not in page
