@@ -103,7 +103,7 @@ async def test_a_refusal_names_the_unit_that_it_is_about(visitor: httpx.AsyncCli
 
 @pytest.mark.parametrize("source", [f"/authorities/{AUTHORITY}", "/units/LCA", "/units/HGI"])
 def test_asking_for_one_event_type_loses_none_of_its_tasks(council_over, source):
-    asked = council_over.ledger, source, council_over.line.arrival_time
+    asked = council_over.ledger, source, council_over.next_line.arrival_time
     every = available_tasks(*asked)
     assert every
     for event in BY_WORD:
