@@ -5,8 +5,8 @@ import subprocess
 
 import pytest
 
+from tests.command_tree import commands
 from tests.conftest import ROOT
-from tests.docs.test_pages import commands
 from tests.played import played
 from tests.portal.features.workspace.office import new_cluster, text_of
 from tests.tiers import names_a_world

@@ -8,25 +8,19 @@ import re
 import subprocess
 from functools import cache
 from importlib import import_module
-from importlib.metadata import entry_points
 from pathlib import Path
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 import pytest
-import typer
-from typer.main import get_command
 
 from services.archive.settings import ReportingSettings
 from services.door.app import DoorSettings
 from services.portal.features.help.guide_files import FOLDER as GUIDE
+from tests.command_tree import commands, options
 from thidua.audit.checks import CHECKS
-from thidua.cli.app import app
 from thidua.client.identity import NAMES
 from thidua.service.app import ServiceSettings
 from thidua.service.settings import Settings
-
-if TYPE_CHECKING:
-    from click import Command
 
 ROOT = Path(__file__).parents[2]
 LINK = re.compile(r"\[[^\]]*\]\(([^)\s]+)\)")
@@ -93,39 +87,6 @@ def shell_lines(page: Path) -> list[str]:
 def targets() -> frozenset[str]:
     makefile = (ROOT / "Makefile").read_text(encoding="utf-8")
     return frozenset(re.findall(r"^([a-z][a-z-]*):", makefile, re.MULTILINE))
-
-
-def loaded(command: object, name: str) -> Command:
-    if isinstance(command, typer.Typer):
-        return get_command(command)
-    alone = typer.Typer(add_completion=False)
-    alone.command(name)(command)
-    return get_command(alone)
-
-
-@cache
-def commands() -> dict[str, Command]:
-    """Every command by the words that call it, the application's own among them."""
-    found: dict[str, Command] = {}
-
-    def walk(words: str, command: Command) -> None:
-        inner = getattr(command, "commands", None)
-        if not inner:
-            found[words] = command
-        for name, one in (inner or {}).items():
-            walk(f"{words} {name}", one)
-
-    walk("thidua", get_command(app))
-    for point in entry_points(group="thidua.commands"):
-        walk(f"thidua {point.name}", loaded(point.load(), point.name))
-    walk("python -m services", get_command(import_module("services.__main__").app))
-    return found
-
-
-def options(command: Command) -> set[str]:
-    return {"--help", "--language"} | {
-        name for one in command.params for name in (*one.opts, *one.secondary_opts)
-    }
 
 
 def called(line: str) -> list[tuple[str, list[str]]]:

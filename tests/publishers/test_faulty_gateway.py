@@ -23,7 +23,7 @@ from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import RECORD
 from services.tools.runtime.proxy import serve_proxy
 from tests.clock import LAST_YEAR
-from tests.docs.test_pages import commands, options
+from tests.command_tree import commands, options
 from tests.door.evidence.files import PDF
 from tests.publishers.gateway import (
     FAULTS,

@@ -2,31 +2,19 @@
 
 from __future__ import annotations
 
-import html
-import json
 import re
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 import httpx
 import pytest
 
+from tests.portal.support.forms import DESK, form_of, to_be_signed
 from tests.portal.support.html import Page
+from tests.portal.support.moments import sla_scores, sla_signs
 from tests.portal.support.open_desk import OpenDesk, stopped_before
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator
-
-    from services.tools.scenarios.format import Line
-
-DESK = "/ban-lam-viec/SLA"
-
-
-def sla_signs(line: Line) -> bool:
-    return line.publisher == "SLA" and line.type.endswith("pledge-signed.v1")
-
-
-def sla_scores(line: Line) -> bool:
-    return line.publisher == "SLA" and line.type.endswith("score-sheet-submitted.v1")
 
 
 @pytest.fixture(scope="module")
@@ -39,21 +27,6 @@ def morning(tmp_path_factory: pytest.TempPathFactory) -> OpenDesk:
 async def visitor(morning: OpenDesk) -> AsyncIterator[httpx.AsyncClient]:
     async with morning.visitor() as client:
         yield client
-
-
-async def form_of(visitor: httpx.AsyncClient, event: str) -> str:
-    """The address of the form for an event that is open now."""
-    page = (await visitor.get(DESK)).text
-    found = re.search(rf'href="({DESK}/{event}\.[0-9a-f]+)"', page)
-    assert found, page
-    return found[1]
-
-
-def to_be_signed(page: str) -> Any:
-    """The event that the page would have signed."""
-    found = re.search(r'data-event="([^"]*)"', page)
-    assert found, page
-    return json.loads(html.unescape(found[1]))
 
 
 async def test_a_unit_sees_its_own_duties_and_only_what_the_judges_would_take(

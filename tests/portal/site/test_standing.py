@@ -9,9 +9,9 @@ import pytest
 
 from services.reporting.projections.year.board import read_progress_board
 from services.reporting.snapshot import read_snapshot
-from tests.portal.features.officers.test_who_acts import DAY, told
 from tests.portal.support.html import Page
 from tests.portal.support.sites import followed, site_on
+from tests.portal.support.story_sites import DAY, told
 from tests.reporting.entries import CYCLE, MINISTRY, Entries, unit
 from tests.reporting.year import (
     FLAG,

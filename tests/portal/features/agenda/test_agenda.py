@@ -8,10 +8,10 @@ from icalendar import Calendar
 
 from services.portal.features.agenda.calendar_file import CalendarEntry, write_calendar
 from tests.archive.growing_log import SECRET, growing_log
-from tests.portal.features.home.test_homes import CYCLE, cbg_registers, chair_closes
+from tests.portal.support.moments import cbg_registers, chair_closes
 from tests.portal.support.open_desk import stopped_before
 from tests.portal.support.sites import site_on
-from tests.reporting.entries import MINISTRY, unit
+from tests.reporting.entries import CYCLE, MINISTRY, unit
 from thidua.clock import LOCAL
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p

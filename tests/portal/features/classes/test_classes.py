@@ -5,7 +5,7 @@ from __future__ import annotations
 from decimal import Decimal
 from typing import TYPE_CHECKING, Final
 
-from tests.portal.features.officers.test_who_acts import told
+from tests.portal.support.story_sites import told
 from tests.reporting.year import autumn, spring
 from tests.units import year_2020 as year
 from thidua.contracts import classes as c

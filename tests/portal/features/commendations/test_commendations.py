@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from tests.ballots.test_commendations import DECIDED, RESCUE, TURNED_DOWN
-from tests.portal.features.officers.test_who_acts import told
+from tests.portal.support.story_sites import told
 from tests.units.year_2020 import MINISTRY
 
 if TYPE_CHECKING:

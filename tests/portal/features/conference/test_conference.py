@@ -9,6 +9,7 @@ import pytest
 
 from services.portal.features.conference.conference import members_without_keys
 from tests.portal.support.html import Page
+from tests.portal.support.moments import chair_opens
 from tests.portal.support.open_desk import stopped_before
 from thidua.contracts.units import KeyRevoked
 from thidua.deciding.offers import hypothetical_event
@@ -31,10 +32,6 @@ def sla_votes(line: Line) -> bool:
 
 def board_signs(line: Line) -> bool:
     return line.type.endswith("count-signed.v1")
-
-
-def chair_opens(line: Line) -> bool:
-    return line.type.endswith("conference-opened.v1")
 
 
 @pytest.fixture(scope="module")

@@ -11,8 +11,8 @@ import pytest
 from tests.ballots.test_commendations import DECIDED, RESCUE
 from tests.pledges.test_inspections import FOUND, MENDED, PLAN
 from tests.pledges.test_movement import HOMESTAY
-from tests.portal.features.officers.test_who_acts import DAY, told
 from tests.portal.support.sites import followed, site_on
+from tests.portal.support.story_sites import DAY, told
 from tests.reporting.entries import CYCLE, MINISTRY, Entries, unit
 from tests.reporting.year import autumn, conference, founding, rulebook, spring
 from thidua.contracts import ballots as b

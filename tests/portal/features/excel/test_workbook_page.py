@@ -16,7 +16,8 @@ import pytest
 
 from services.tools.scenarios.demo import SEED
 from services.tools.scenarios.format import read_scenario
-from tests.portal.site.test_desk_pages import form_of, sla_scores, to_be_signed
+from tests.portal.support.forms import form_of, to_be_signed
+from tests.portal.support.moments import sla_scores
 from tests.portal.support.open_desk import OpenDesk, stopped_before
 from tests.shared.excel.workbooks import FIRST, column_of, edited, score_sheet
 from thidua.excel.book import open_book

@@ -21,6 +21,7 @@ from tests.clock import this_year
 from tests.conftest import SEED
 from tests.portal.journeys.played_desk import PlayedDesk
 from tests.portal.support.html import Page
+from tests.portal.support.moments import cbg_registers, chair_answers, chair_closes
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk, seed_lines, stopped_before
 from thidua.clock import LOCAL
 from thidua.contracts import units as u
@@ -52,18 +53,6 @@ class Screen:
 
 def before(event):
     return lambda line: f".{event}." in line.type and not line.expect
-
-
-def cbg_registers(line):
-    return line.publisher == "CBG" and line.type.endswith("participation-registered.v1")
-
-
-def chair_answers(line):
-    return line.type.endswith("protest-resolved.v1")
-
-
-def chair_closes(line):
-    return line.type.endswith("scoring-closed.v1")
 
 
 async def seed_screen(factory, is_next, path):

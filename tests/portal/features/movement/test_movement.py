@@ -8,7 +8,7 @@ import pytest
 
 from tests.pledges.test_inspections import FOUND, MENDED, PLAN
 from tests.pledges.test_movement import HOMESTAY, LEARNED, NOTED
-from tests.portal.features.officers.test_who_acts import told
+from tests.portal.support.story_sites import told
 from tests.units import year_2020 as year
 
 if TYPE_CHECKING:

@@ -7,9 +7,8 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.portal.features.conference.test_conference import chair_opens
-from tests.portal.features.home.test_homes import chair_answers
 from tests.portal.support.html import Page
+from tests.portal.support.moments import chair_answers, chair_opens
 from tests.portal.support.open_desk import stopped_before
 
 if TYPE_CHECKING:

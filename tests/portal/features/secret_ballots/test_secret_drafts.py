@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 import httpx
 import pytest
 
-from tests.portal.site.test_desk_pages import to_be_signed
+from tests.portal.support.forms import to_be_signed
 from tests.portal.support.html import Page
 from tests.portal.support.open_desk import stopped_before
 

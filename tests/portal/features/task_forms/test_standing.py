@@ -7,7 +7,7 @@ import re
 import pytest
 
 from tests.portal.features.scoring.test_points import desk_of, shown
-from tests.portal.site.test_desk_pages import sla_scores
+from tests.portal.support.moments import sla_scores
 
 
 @pytest.mark.everyday("task_forms")
