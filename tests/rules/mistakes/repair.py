@@ -153,6 +153,9 @@ class Repair:
         self._extend_report_deadline(index)
         if self._force(index, step):
             self.in_force[index] = step
+        if isinstance(step.data, b.AwardDecidedV2 | b.AwardRefused):
+            # An earlier notice cannot have told the unit of this decision.
+            self._lapse(index, b.ResultNotified)
 
     def _replace(self, index: int) -> None:
         """Put the right value in the place of a wrong one that has the same key."""

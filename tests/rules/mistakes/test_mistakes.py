@@ -127,6 +127,15 @@ def test_a_mistake_in_every_correctable_type_is_repaired_at_all_three_points(
         _repair_and_check(run)
 
 
+def test_a_decision_that_is_entered_after_the_notice_needs_a_new_notice() -> None:
+    year = year_named("khoi-thuoc-so")
+    decisions = [n for n, step in enumerate(year.steps) if isinstance(step.data, b.AwardDecidedV2)]
+    for index in decisions:
+        run = Repair(year, Mistake(index, "omission", None))
+        run.continue_to(POINTS[-1])
+        _repair_and_check(run)
+
+
 def test_only_correctable_types_that_no_year_contains_are_wholly_excluded() -> None:
     played = {type(step.data) for name in (*SHIPPED, *EXTENDED) for step in year_named(name).steps}
     assert {key[0] for key in EXCLUDED if len(key) == 1} == set(CORRECTABLE) - played
