@@ -399,6 +399,10 @@ def test_a_departure_before_the_awaited_unit_joined_sets_no_time_of_conclusion(d
     answer(story, [code for code in UNITS if code != "HGI"])
     assert story.judge.next_deadline(story.fold.view(), year.CYCLE) is None
 
+    left(story, "YBI", date(2020, 3, 10))
+    midnight = start_of_local_day(date(2020, 3, 11))
+    assert story.judge.next_deadline(story.fold.view(), year.CYCLE) == midnight
+
 
 def test_a_draft_that_is_entered_from_paper_is_opened_with_the_members_of_its_date() -> None:
     story = opened_year()
