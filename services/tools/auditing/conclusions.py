@@ -8,6 +8,7 @@ from services.tools.auditing.names import title_names
 from services.tools.auditing.ties import find_tie_decision
 from thidua._language import Bilingual
 from thidua.contracts import ballots as b
+from thidua.words._plurals import format_count
 from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
@@ -74,7 +75,7 @@ def _describe_open_places(
     left = outcome.places - filled
     if left <= 0 or outcome.next == "done":
         return None
-    places = "1 place" if left == 1 else f"{left} places"
+    places = format_count(left, "place")
     if revote := facts.last_of_type(b.RevoteOrdered, lambda data: data.ballot == outcome.ballot):
         among = _name_units(facts, revote.data.among)
         return Bilingual(

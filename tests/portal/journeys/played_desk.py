@@ -12,6 +12,7 @@ from playwright.sync_api import expect
 
 from services.ballots.page.routes import build_voting_page_routes
 from services.portal.core.desk.request_context import ROOT
+from tests.played import with_lines
 from tests.portal.journeys.person import wait_for_outcome
 from tests.portal.support.open_desk import OpenDesk
 from tests.portal.support.sitting import open_key
@@ -94,9 +95,7 @@ class PlayedDesk(OpenDesk):
         assert self._player is not None
         for signer in self.publishers.values():
             signer.heads |= {name: self.door.head(signer.kid, name) for name in SERVICES}
-        self._player.scenario = replace(
-            self._player.scenario, lines=tuple(lines), numbers=tuple(range(len(lines)))
-        )
+        self._player.scenario = with_lines(self._player.scenario, lines)
         self._player.play()
         self._archive_and_project()
 
