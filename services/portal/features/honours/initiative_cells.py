@@ -42,6 +42,8 @@ _NEXT_ITEM: Final = re.compile(
     r"(?:, | và | \+ )(?=\d{1,2} |cấp |sáng kiến|SK|đề tài)", re.IGNORECASE
 )
 _GRADE: Final = re.compile(r"\b(?:xếp )?loại [ABC]\b|^[ABC](?=$| \(?cấp )", re.IGNORECASE)
+_STARTS_WITH_GRADE: Final = re.compile(r"[ABC] ")
+"""What follows a grade is a remark, as in "C tạm tính", and not the rest of a name."""
 _NOT_YET: Final = (
     "khong dat, chua dat, khong duoc cong nhan, chua duoc cong nhan, da nop, moi nop, chua cham, chua nghiem thu, "
     "dang cho, cho xet, cho cong nhan, cho nghiem thu, dang thuc hien, dang de nghi, da dang ky"
@@ -109,7 +111,7 @@ def _parse_named(text: str, *, is_name: bool) -> _Stated:
         name, after = text[:start], _parse(text[end:])
         own = _parse(name)
         is_long = len(own.unknown.split()) >= _MIN_NAME_WORDS and own.unknown[0].isalnum()
-        if not (is_name or (is_long and not name[0].islower())):
+        if not is_name and (not is_long or name[0].islower() or _STARTS_WITH_GRADE.match(name)):
             continue
         # Without a level of its own, the initiative may be meant to have that in its name.
         if (own.reach and not after.reach) or (own.number and not is_name):

@@ -28,7 +28,7 @@ from thidua.excel._layout import normalise_words
 pytestmark = [pytest.mark.search, pytest.mark.slow]
 WORDS = ("zorg", "dự kiến", "không", "năm trước", "cũ", "tạm tính", "rưỡi", "quý")
 FORMS = ("{text} {word}", "{word} {text}", "{text} ({word})", "{first} {word} {rest}")
-DENIALS = {"không HTNV", "không Đạt", "không Được công nhận", "không Hoàn thành"}
+DENIALS = {"không HTNV", "không Đạt", "không Được công nhận", "không Hoàn thành", "không KL 2024"}
 """The texts that the added word turns into another known value."""
 NOT_KEPT = ("hồ sơ", "điện tử", "Tổng", "chính trị")
 """Parts of the names of initiatives, totals and sections, which change no value."""
@@ -219,3 +219,12 @@ def test_an_added_word_is_kept_or_asked_about(read, source):
                 if not is_accounted_for(read, rows, (row, column), word, expected):
                     dropped.append(rows[row][column])
     assert not dropped, "; ".join(sorted(set(dropped)))
+
+
+@pytest.mark.parametrize(
+    "text", ["C năm trước (cấp TP)", "A tạm tính (cấp tỉnh)", "B của năm trước"]
+)
+def test_a_remark_after_a_grade_is_not_taken_for_an_initiatives_name(text):
+    account = account_of(pasted(rows_of(f"Họ tên|Xếp loại 2026|Sáng kiến\nLê Thị Bé|Tốt|{text}")))
+    staff(account)
+    assert questions(account) == ["Ô C2: Sáng kiến, cấp công nhận"]
