@@ -248,6 +248,19 @@ def test_the_command_says_in_words_what_was_checked_and_exits_0_4_or_9(
     assert "KHÔNG ĐÚNG" in told.output
 
 
+@pytest.mark.parametrize("option", ["--honours", "--file", "--receipts", "--disclosure"])
+def test_a_missing_file_to_compare_is_named_and_the_archive_is_not_blamed(
+    option, copy, policy_file, tmp_path
+):
+    missing = str(tmp_path / "missing")
+    result = RUN.invoke(
+        app, ["verify", str(copy.folder), "--policy", str(policy_file), option, missing]
+    )
+    assert result.exit_code == 9
+    assert missing in result.output
+    assert "copy of the archive" not in result.output
+
+
 def test_a_policy_from_inside_the_folder_is_not_trusted(copy: Copy) -> None:
     inside = copy.folder / "policy"
     inside.write_text(write_policy(copy.policy), encoding="utf-8")

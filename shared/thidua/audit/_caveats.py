@@ -123,9 +123,9 @@ def short_type(wire_type: str) -> str:
     return printable(parts[2] if parts[2:] else wire_type)
 
 
-def printable(text: str) -> str:
+def printable(text: str, limit: int = 80) -> str:
     """Return text from a log entry that no signature covers, made safe to print on a terminal."""
-    return "".join(letter if letter.isprintable() else "?" for letter in text[:80])
+    return "".join(letter if letter.isprintable() else "?" for letter in text[:limit])
 
 
 def format_time(ms: int) -> str:

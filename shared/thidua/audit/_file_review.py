@@ -10,7 +10,7 @@ from thidua._language import both
 from thidua._os_errors import os_reason
 from thidua.audit._caveats import Caveat, Severity, printable
 from thidua.signing import payload_of
-from thidua.tlog.faults import ArchiveUnreadableError
+from thidua.tlog.faults import _GivenFileUnreadableError
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping
@@ -29,13 +29,15 @@ def hash_files(paths: Iterable[Path]) -> dict[Path, str]:
     for given in paths:
         files = sorted(p for p in given.rglob("*") if p.is_file()) if given.is_dir() else [given]
         if not files:
-            raise ArchiveUnreadableError(str(given), both("thư mục trống", "the folder is empty"))
+            raise _GivenFileUnreadableError(
+                str(given), both("thư mục trống", "the folder is empty")
+            )
         for path in files:
             try:
                 with path.open("rb") as file:
                     hashes[path] = hashlib.file_digest(file, "sha256").hexdigest()
             except OSError as error:
-                raise ArchiveUnreadableError(str(path), os_reason(error)) from None
+                raise _GivenFileUnreadableError(str(path), os_reason(error)) from None
     return hashes
 
 

@@ -21,7 +21,7 @@ from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding.log_index import recorded_event
 from thidua.errors import ThiduaError
 from thidua.signing import payload_of
-from thidua.tlog.faults import ArchiveUnreadableError
+from thidua.tlog.faults import _GivenFileUnreadableError
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -32,6 +32,8 @@ if TYPE_CHECKING:
     from thidua.audit.findings import Findings
 
 _TYPES: Final = wire_names(u.HonourRulesSetV2, u.HonoursDecidedV2, u.RegistryEventWithdrawn)
+_LONGEST_FINDING: Final = 500
+"""A finding quotes cells of the workbook, which can have any length."""
 _Finding = tuple[Severity, str, str]
 
 
@@ -41,21 +43,21 @@ def read_workbook(path: Path) -> list[FrozenSheet]:
         from thidua.excel.book import open_book  # noqa: PLC0415 - an optional dependency
         from thidua.excel.faults import WorkbookError  # noqa: PLC0415 - an optional dependency
     except ImportError:
-        raise ArchiveUnreadableError(str(path), "pip install 'thidua[excel]'") from None
+        raise _GivenFileUnreadableError(str(path), "pip install 'thidua[excel]'") from None
     try:
         book = open_book(path.read_bytes())
     except OSError as error:
-        raise ArchiveUnreadableError(str(path), os_reason(error)) from None
+        raise _GivenFileUnreadableError(str(path), os_reason(error)) from None
     except WorkbookError as error:
         problem = both(error.fault.title_vi, error.fault.title_en)
-        raise ArchiveUnreadableError(str(path), problem) from None
+        raise _GivenFileUnreadableError(str(path), problem) from None
     sheets = (
         read_frozen(sheet.name, ([str(cell) for cell in row] for row in sheet.cells))
         for sheet in book.sheets
     )
     if frozen := [sheet for sheet in sheets if sheet is not None]:
         return frozen
-    raise ArchiveUnreadableError(
+    raise _GivenFileUnreadableError(
         str(path), both("không có trang đã chốt", "it has no frozen sheet")
     )
 
@@ -141,10 +143,9 @@ def check_workbooks(
                 }
                 found += _compare_with_others(own, others)
         caveat = partial(Caveat, "staff-titles", "V19", position)
-        for severity, vi, en in found:
-            findings.add_caveat(
-                caveat(printable(f"{sheet.name}: {vi}"), printable(en), (), severity)
-            )
+        for severity, *texts in found:
+            vi, en = (printable(f"{sheet.name}: {text}", _LONGEST_FINDING) for text in texts)
+            findings.add_caveat(caveat(vi, en, (), severity))
 
 
 def audit_sheet(

@@ -45,6 +45,15 @@ class ArchiveUnreadableError(StopError):
         self.fault = fault
 
 
+class _GivenFileUnreadableError(ArchiveUnreadableError):
+    """A file that the auditor wants to compare with the archive is unreadable. The archive itself may be whole."""
+
+    remedy = both(
+        "Hãy kiểm tra đường dẫn và tệp cần đối chiếu, rồi chạy lại lệnh.",
+        "Check the path and the file to compare, and run the command again.",
+    )
+
+
 class _FileNotServedError(RetryError):
     """A request for an archive file got no answer, or one that is not the file."""
 

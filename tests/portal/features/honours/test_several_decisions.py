@@ -93,7 +93,7 @@ async def test_a_correction_changes_one_decision_and_reuses_no_certificates_numb
     corrected, [event] = await clerk.sign()
     assert (bool(event["correction"]), event["data"]["reward"]) == (True, 15_950_000)
     assert await serials(clerk) == {"A": 1, "B": 2, "C": 3, "G": 4, "H": 7}
-    assert audit(corrected) == ("HOLDS", ["its decision was corrected since"])
+    assert audit(corrected) == ("HOLDS", [f"Chốt {YEAR} (2): its decision was corrected since"])
     assert await serials(await clerk.show(2)) == {"M": 6}
     assert UNCHANGED in (await clerk.post("ky")).text
 
@@ -231,9 +231,9 @@ async def test_the_audit_finds_a_title_and_a_payment_that_two_decisions_have(cle
     verdict, findings = audit(both)
     assert verdict == "FAILS"
     assert {
-        "row 1: CSTĐCS is also in decision 215/QĐ-SVH",
-        "row 1 is paid more than its highest title",
-        "the quota of CSTĐCS ignores the other decisions' places",
+        f"Chốt {YEAR}: row 1: CSTĐCS is also in decision 215/QĐ-SVH",
+        f"Chốt {YEAR}: row 1 is paid more than its highest title",
+        f"Chốt {YEAR} (2): the quota of CSTĐCS ignores the other decisions' places",
     } <= set(findings)
 
 
@@ -244,7 +244,7 @@ async def test_the_audit_says_which_other_decision_it_could_not_compare(clerk, a
     alone = edited(both, lambda book: book.remove(book[f"Chốt {YEAR}"]))
     assert audit(alone) == (
         "NOT_CHECKED",
-        ["not compared with decision 215/QĐ-SVH: its sheet is missing"],
+        [f"Chốt {YEAR} lần 2: not compared with decision 215/QĐ-SVH: its sheet is missing"],
     )
 
 

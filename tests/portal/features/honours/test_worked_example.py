@@ -195,7 +195,7 @@ async def test_a_cleared_person_is_added_by_a_correction(clerk, audit):
     assert "✓ 70% thành viên đạt LĐTT (4/5" in clerk.reasons("Phòng B", "TTLĐTT")
     second, [event] = await clerk.sign()
     assert (event["data"]["reward"], bool(event["correction"])) == (18_480_000, True)
-    assert audit(second) == ("HOLDS", ["its decision was corrected since"])
+    assert audit(second) == ("HOLDS", [f"Chốt {YEAR} (2): its decision was corrected since"])
     # S10 precedes S08's certificate in the list, but gets the next free running number.
     for each in (clerk, await Clerk(clerk.office).open(second)):
         serials = re.findall(r"Số sổ vàng: (\d+)", words_of(await each.download("in")))
@@ -231,9 +231,9 @@ async def test_an_erased_person_leaves_the_others_verifiable(clerk, audit):
     assert audit(erased) == (
         "NOT_CHECKED",
         [
-            "row 9 was erased; it and its share of the totals are not checked",
-            "the quota of CSTĐCS is not checked",
-            "Phòng B is not checked: a member is missing",
+            f"Chốt {YEAR}: row 9 was erased; it and its share of the totals are not checked",
+            f"Chốt {YEAR}: the quota of CSTĐCS is not checked",
+            f"Chốt {YEAR}: Phòng B is not checked: a member is missing",
         ],
     )
     await clerk.open(erased)
@@ -259,7 +259,7 @@ async def test_the_audit_finds_counts_that_the_rows_do_not_give(clerk, audit):
     frozen, [event] = await (await clerk.open(workbook(), DETAILS)).sign()
     event["data"]["counts"][0]["granted"] += 1
     clerk.office.send([event | {"id": None, "correction": "Sửa số lượng"}])
-    assert audit(frozen) == ("FAILS", ["the counts differ from the log's"])
+    assert audit(frozen) == ("FAILS", [f"Chốt {YEAR}: the counts differ from the log's"])
 
 
 async def test_an_exception_needs_a_reason_which_only_the_workbook_keeps(clerk, audit):
@@ -269,7 +269,7 @@ async def test_an_exception_needs_a_reason_which_only_the_workbook_keeps(clerk, 
     await clerk.answer({clerk.key("S05", "reason/LĐTT"): "Biệt  phái\tsáu tháng"})
     frozen, events = await clerk.sign()
     assert "phái" not in json.dumps(events, ensure_ascii=False)
-    assert audit(frozen) == ("HOLDS", ["row 5: LĐTT is an exception with a reason"])
+    assert audit(frozen) == ("HOLDS", [f"Chốt {YEAR}: row 5: LĐTT is an exception with a reason"])
     assert 'data-events="[]"' in (await (await clerk.open(frozen)).post("ky")).text
 
 
@@ -332,7 +332,8 @@ async def test_the_authority_records_for_a_unit_with_the_template(authority, aud
 
 async def test_a_sheet_that_was_never_signed_fails_and_is_replaced(clerk, audit):
     unsigned = await (await clerk.open(workbook(), DETAILS)).download("chot")
-    assert audit(unsigned)[0] == "FAILS"
+    reason = "matches no decision: a hash was changed, a row was removed, or it was never signed"
+    assert audit(unsigned) == ("FAILS", [f"Chốt {YEAR}: {reason}"])
     await clerk.open(unsigned)
     await clerk.answer({clerk.key("S08", "attested/GK"): "no"})
     assert audit((await clerk.sign())[0]) == ("HOLDS", [])
