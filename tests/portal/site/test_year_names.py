@@ -397,6 +397,22 @@ async def test_years_of_different_kinds_name_each_other_by_their_own_kind(tmp_pa
     assert not await office.api("outdated")
 
 
+@pytest.mark.parametrize(
+    ("first", "later", "name"),
+    [("calendar", "school", "2024"), ("school", "calendar", "2024–2025")],
+)
+async def test_an_earlier_year_is_of_the_kind_of_the_year_that_follows_it(
+    tmp_path, first, later, name
+):
+    office, earlier = new_cluster(tmp_path), f"{AUTHORITY}/K1/2024"
+    await office.sign(SET_UP | {"to-chuc/loai-nam": first, "quy-che/ngay": day("15/9")})
+    await office.sign({"to-chuc/loai-nam": later, "quy-che/ngay": "5/9/2026"}, NEXT)
+
+    assert f'value="{first}" selected' in await office.tab("quy-che", cycle=earlier)
+    with office.desk._site.state.read_models.open_snapshot() as read:
+        assert Formatter("vi", read).year_span(earlier) == name
+
+
 async def test_the_review_warns_of_deadlines_that_precede_the_school_year(tmp_path):
     office = new_cluster(tmp_path)
     await office.sign(SET_UP | {"han/registration": day("24/3")})

@@ -13,6 +13,7 @@ from services.portal.core.workspace.facts import Fact, Fault
 from services.portal.features.rulebook.default_rules import default_regulation, likely_template
 from services.reporting.projections.registry.organisations import organisations
 from thidua.contracts import units as u
+from thidua.contracts.base import next_year
 from thidua.contracts.organisation import UNSAID, Leadership
 from thidua.contracts.rulebook import TitleV2
 from thidua.deciding._steps import ABOUT_THE_YEAR
@@ -55,11 +56,9 @@ class OrganisationCells:
         is_earlier = is_organised and year.registry.organised(frame.cluster, frame.year) is UNSAID
         if is_earlier and basis.is_starting and not has_begun:
             # A year that is entered after a later one is of the same kind.
-            first = min(key for key in year.registry.organisations if key[0] == frame.cluster)
             self._is_new = True
-            start = year.registry.organisations[first].model_dump(
-                include={*_YEAR_SETTINGS["school"]}
-            )
+            following = year.registry.organised(frame.cluster, _next_known_year(year))
+            start = following.model_dump(include={*_YEAR_SETTINGS["school"]})
         self._start = self._in_force | start
         self.year_kind = self._year_kind_cell(year)
         self._number, self._first_reported = frame.year, _first_reported(year)
@@ -196,6 +195,15 @@ class OrganisationCells:
         )
         cells = [*template, *self._settings.values(), *self._consent.values()]
         return [fields(year.t("Cách tổ chức", "Organisation"), *cells)._replace(download="to-chuc")]
+
+
+def _next_known_year(year: YearEditor) -> int:
+    """Return the next opened or organised year, for a year that precedes the cluster's first organisation."""
+    frame = year.frame
+    first = min(since for cluster, since in year.registry.organisations if cluster == frame.cluster)
+    between = range(frame.year + 1, first)
+    opened = (one for one in between if year.ledger.frame(next_year(year.cycle, one)).opened)
+    return next(opened, first)
 
 
 def _first_reported(year: YearEditor) -> date:

@@ -31,9 +31,13 @@ class YearReading(NamedTuple):
 
 
 def cluster_year_kind(read: ReadSnapshot, authority: str, cluster: str, year: int) -> YearKind:
-    """Return a cluster's kind of *year*. An earlier year that is yet to be entered is like the first organised one."""
+    """Return a cluster's kind of *year*. An earlier year that is yet to be entered is like the next opened or organised one."""
     organised = find_cluster_organisation(read, cluster, year, authority)
-    if organised is None and (authority, cluster, year) not in read.memoise(_opened_cycles):
+    if organised is None and all(
+        find_cluster_organisation(read, cluster, opened, authority)
+        for opened in read.memoise(_opened_years).get((authority, cluster), ())
+        if opened >= year
+    ):
         organised = find_first_organisation(read, cluster, authority)
     return organised.terms.year_kind if organised else CALENDAR
 
@@ -120,9 +124,13 @@ def _stated_staff_kinds(read: ReadSnapshot) -> dict[str, list[tuple[int, YearKin
     return found
 
 
-def _opened_cycles(read: ReadSnapshot) -> set[tuple[str, str, int]]:
+def _opened_years(read: ReadSnapshot) -> dict[tuple[str, str], list[int]]:
+    found: dict[tuple[str, str], list[int]] = {}
     rows = read.values(cycles, "authority", "cluster", "year", "opened")
-    return {(authority, cluster, year) for authority, cluster, year, opened in rows if opened}
+    for authority, cluster, year, opened in rows:
+        if opened:
+            found.setdefault((authority, cluster), []).append(year)
+    return found
 
 
 def _clusters_by_authority(read: ReadSnapshot) -> dict[str, list[tuple[str, str]]]:
