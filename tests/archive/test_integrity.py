@@ -24,7 +24,7 @@ from services.reporting.database import (
 from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.projections.registry.units import authorities
 from services.tools.operations.health import assess_health
-from tests.deploy.test_health import HOST, WELL
+from tests.deploy.healthy_system import HOST, WELL
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from thidua.contracts.units import LogRestored
 

@@ -9,33 +9,9 @@ from services.portal.features.documents.catalogue import DOCUMENT_KINDS, build_d
 from services.tools.auditing.explaining import explain
 from services.tools.auditing.minutes import format_minutes, generate_minutes
 from services.tools.auditing.replaying import replay_read_models
-from services.tools.scenarios.format import read_scenario
-from tests.audit.sealed import sealed
-from tests.conftest import SEED
-from tests.played import played, with_lines
-from thidua.audit.verified_archive import hold
+from tests.audit.changed_years import CYCLE, archive_of, changed, first, until
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-
-CYCLE = "BVHTTDL/BGPB/2020"
-YEAR = read_scenario(SEED)
-
-
-def archive_of(folder, lines):
-    public, policy, _ = sealed(*played(with_lines(YEAR, lines), folder), folder, folder)
-    return hold(public, policy)
-
-
-def first(kind):
-    return next(line for line in YEAR.lines if line.type == kind.TYPE)
-
-
-def until(kind):
-    return YEAR.lines[: YEAR.lines.index(first(kind))]
-
-
-def changed(line, **fields):
-    return line.model_copy(update=fields)
 
 
 def withdrawal(kind, after, event, reason, **item):

@@ -16,7 +16,7 @@ from services.tools.auditing.explaining import explain
 from services.tools.auditing.facts import collect_cycle_events
 from services.tools.auditing.output import format_explanation
 from services.tools.auditing.scoring import explain_ranking
-from tests.audit.test_explain_corrections import (
+from tests.audit.changed_years import (
     CYCLE,
     YEAR,
     archive_of,

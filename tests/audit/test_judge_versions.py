@@ -12,7 +12,7 @@ from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.rehearsal import PureDoor
 from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.audit.sealed import sealed
-from tests.system.test_judge_activation import SCENARIO, activated_at
+from tests.system.activation import SCENARIO, activated_at
 from thidua.cli.app import app
 from thidua.tlog.policy import write_policy
 

@@ -12,8 +12,8 @@ import pytest
 
 from services.reporting.database import open_engine
 from services.tools.auditing.minutes import DocumentNotWrittenError, write_document
+from tests.audit.commands import run
 from tests.audit.copies import Copy
-from tests.audit.test_replay import run
 from tests.ballots.secret_ballots.phieu_kin import NAME
 from tests.empty_read_models import start_projector
 from tests.portal.support.sites import site_on

@@ -15,7 +15,7 @@ import pytest
 
 from services.portal.features.documents.catalogue import DOCUMENT_KINDS
 from services.reporting.database import open_engine
-from tests.audit.test_replay import run
+from tests.audit.commands import run
 from tests.empty_read_models import start_projector
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on

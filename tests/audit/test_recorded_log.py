@@ -8,7 +8,7 @@ import pytest
 from services.reporting.database import open_engine
 from services.tools.auditing.explaining import explain
 from tests.audit.copies import Copy
-from tests.audit.foreign.test_second_verifier import second
+from tests.audit.foreign.second_verifier import second
 from tests.audit.sealed import sealed
 from tests.empty_read_models import start_projector
 from tests.played import played

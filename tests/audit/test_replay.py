@@ -12,19 +12,17 @@ from typing import TYPE_CHECKING, Any
 
 import openpyxl
 import pytest
-import typer
-from typer.testing import CliRunner
 
 from services.reporting.columns import METADATA
 from services.reporting.fingerprint import projection_versions
 from services.reporting.projections import ALL
 from services.reporting.snapshot import ReadSnapshot
 from services.reporting.spreadsheets import csv_cell
-from services.tools.auditing import commands
 from services.tools.auditing.exporting import DICTIONARY, EVENTS, SUMS
 from services.tools.auditing.facts import collect_cycle_events
 from services.tools.auditing.minutes import format_minutes, generate_minutes
 from services.tools.operations.init import plan_new_log, write_genesis_entries
+from tests.audit.commands import APP, RUN, run
 from tests.audit.copies import Copy
 from thidua.audit.verified_archive import hold
 from thidua.clock import from_ms
@@ -33,7 +31,7 @@ from thidua.log.entry import read_entry
 from thidua.signing import Algorithm, SigningKey
 from thidua.tlog import prints
 from thidua.tlog.notes import NoteSigner
-from thidua.tlog.policy import Policy, write_policy
+from thidua.tlog.policy import Policy
 from thidua.tlog.tiles import CHECKPOINT, bundle_path
 from thidua.words.codes import in_both
 
@@ -41,24 +39,6 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from click.testing import Result
-
-RUN = CliRunner()
-APP = typer.Typer()
-for name, command in (
-    ("replay", commands.replay),
-    ("diff", commands.diff),
-    ("explain", commands.explain_result),
-    ("export", commands.export_folder),
-    ("minutes", commands.minutes),
-    ("paper", commands.paper),
-):
-    APP.command(name)(command)
-
-
-def run(copy: Copy, paper: Path, name: str, *arguments: str) -> Result:
-    policy = paper / "policy.txt"
-    policy.write_text(write_policy(copy.policy))
-    return RUN.invoke(APP, [name, str(copy.folder), *arguments, "--policy", str(policy)])
 
 
 def told(result: Result) -> dict[str, Any]:

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 import pytest
 
 from services.ballots.domain import JUDGE, Cycle
+from tests.ballots.commendation_events import DAY, DECIDED, RESCUE, TURNED_DOWN
 from tests.ballots.year_2020 import (
     MINISTRY,
     accept,
@@ -27,29 +28,7 @@ from thidua.testing.story import Story, local
 if TYPE_CHECKING:
     from thidua.contracts import EventData
 
-DAY: Final = "2020-08-17 09:00"
 LATER: Final = "2020-08-19 09:00"
-RESCUE: Final = c.CommendationProposed(
-    unit="LCA",
-    commendation="kt-lca-1",
-    kind="sudden",
-    award="bang-khen-bo",
-    who="division",
-    name_vi="Đội cứu hộ Sa Pa",
-    reason="Đưa 43 du khách ra khỏi vùng lũ trong đêm 14/8/2020",
-)
-DECIDED: Final = c.CommendationDecided(
-    unit="LCA",
-    commendation="kt-lca-1",
-    name_vi="Đội cứu hộ Sa Pa",
-    award="bang-khen-bo",
-    decision="QĐ 2311/QĐ-BVHTTDL",
-    decided_on=date(2020, 8, 19),
-    reward=2_980_000,
-)
-TURNED_DOWN: Final = c.CommendationRefused(
-    unit="LCA", commendation="kt-lca-1", reason="Đã được Chủ tịch UBND tỉnh khen thưởng"
-)
 
 
 def proposed(data: c.CommendationProposed = RESCUE) -> Story[Cycle]:

@@ -15,7 +15,7 @@ from tests.ballots.remedies.stories import (
     reopen_scoring,
     withdraw,
 )
-from tests.ballots.voting.test_recorded_votes import AT, FLAGS, counted, without_board
+from tests.ballots.voting.recorded_counts import AT, FLAGS, counted, without_board
 from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept
 from tests.units import scenarios as units_scenarios
 from tests.units import year_2020 as units_year

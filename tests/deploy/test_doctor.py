@@ -19,7 +19,7 @@ from services.tools.operations.doctor import (
     write_bundle,
 )
 from services.tools.operations.health import PROCESSES
-from tests.deploy.test_health import WELL
+from tests.deploy.healthy_system import WELL
 from thidua.service.embedded_redis import free_port
 from thidua.signing import Algorithm, SigningKey
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.docs.test_pages import ROOT, blocks, text
+from tests.docs.markdown_pages import ROOT, blocks, text
 
 EXAMPLES = [
     block.text.removeprefix("# ").split("\n", 1)

@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from tests.docs.test_pages import ROOT, spans
+from tests.docs.markdown_pages import ROOT, spans
 
 PAGE = ROOT / "docs" / "library.md"
 NAMED = [

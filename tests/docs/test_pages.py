@@ -9,7 +9,6 @@ import subprocess
 from functools import cache
 from importlib import import_module
 from pathlib import Path
-from typing import NamedTuple
 
 import pytest
 
@@ -17,15 +16,13 @@ from services.archive.settings import ReportingSettings
 from services.door.app import DoorSettings
 from services.portal.features.help.guide_files import FOLDER as GUIDE
 from tests.command_tree import commands, options
+from tests.docs.markdown_pages import FENCE, ROOT, blocks, spans, text
 from thidua.audit.checks import CHECKS
 from thidua.client.identity import NAMES
 from thidua.service.app import ServiceSettings
 from thidua.service.settings import Settings
 
-ROOT = Path(__file__).parents[2]
 LINK = re.compile(r"\[[^\]]*\]\(([^)\s]+)\)")
-SPAN = re.compile(r"`([^`\n]+)`")
-FENCE = re.compile(r"^```(\w*)\n(.*?)^```", re.MULTILINE | re.DOTALL)
 PATH = re.compile(
     r"(?:[\w.-]+/)*[\w.-]+\.(?:py|md|lua|html|css|toml|jsonl|json|yaml|cjs)|(?:[\w.-]+/){2,}"
 )
@@ -35,11 +32,6 @@ MADE_WHEN_RUN = re.compile(
 )
 SETTING = re.compile(r"\bTHIDUA_[A-Z_]*[A-Z]\b")
 MAX_WORDS_IN_A_CELL = 40
-
-
-class Block(NamedTuple):
-    language: str
-    text: str
 
 
 def listed(*patterns: str) -> list[Path]:
@@ -57,19 +49,6 @@ PAGES = listed("*.md")
 EACH_PAGE = pytest.mark.parametrize(
     "page", PAGES, ids=[path.relative_to(ROOT).as_posix() for path in PAGES]
 )
-
-
-@cache
-def text(page: Path) -> str:
-    return page.read_text(encoding="utf-8")
-
-
-def blocks(page: Path) -> list[Block]:
-    return [Block(*found) for found in FENCE.findall(text(page))]
-
-
-def spans(page: Path) -> list[str]:
-    return SPAN.findall(FENCE.sub("", text(page)))
 
 
 def shell_lines(page: Path) -> list[str]:

@@ -3,43 +3,17 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import Final
 
 import pytest
 
 from services.pledges.domain import JUDGE, Cycle
+from tests.pledges.inspection_events import FOUND, LACK, MENDED, PLAN
 from tests.pledges.scenarios import CHAIR, accept, assert_refused, offered, opened_year, withdrawal
 from thidua.contracts import pledges as p
 from thidua.contracts.base import Deadline
 from thidua.deciding.offers import Offer, offers
 from thidua.refusals import Code
 from thidua.testing.story import Story, local
-
-PLAN: Final = p.InspectionPlanned(
-    inspection="kiem-tra-1",
-    inspected=("CBG",),
-    lead="LCH",
-    members=("LCH", "SLA"),
-    starts=date(2020, 8, 11),
-    place="Cao Bằng",
-)
-LACK: Final = p.Shortcoming(
-    shortcoming="han-che-1",
-    of="CBG",
-    found="Hồ sơ chưa xếp theo tiêu chí.",
-    recommended="Xếp lại.",
-    until=date(2020, 9, 15),
-)
-FOUND: Final = p.InspectionRecorded(
-    unit="SLA",
-    inspection="kiem-tra-1",
-    held_on=date(2020, 8, 12),
-    result="Đúng giao ước.",
-    shortcomings=(LACK,),
-)
-MENDED: Final = p.ShortcomingMended(
-    unit="CBG", inspection="kiem-tra-1", shortcoming="han-che-1", done="Đã xếp lại."
-)
 
 
 def planned() -> Story[Cycle]:

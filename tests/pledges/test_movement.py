@@ -2,31 +2,14 @@
 
 from __future__ import annotations
 
-from typing import Final
-
 from services.pledges.domain import JUDGE, Cycle
+from tests.pledges.movement_events import DAY, HOMESTAY, LEARNED, NOTED
 from tests.pledges.scenarios import CHAIR, accept, assert_refused, opened_year, withdrawal
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.deciding.offers import offers
 from thidua.refusals import Code
 from thidua.testing.story import Story, local
-
-DAY: Final = "2020-05-12 09:00"
-HOMESTAY: Final = p.ExampleReported(
-    unit="LCA",
-    example="lca-1",
-    name_vi="Làng du lịch cộng đồng Tả Van",
-    field="Du lịch",
-    place="Sa Pa",
-    who="Tổ hợp tác homestay",
-    done="Các hộ cùng giữ một bảng giá.",
-    result="Mọi hộ đều có thu nhập.",
-)
-LEARNED: Final = p.ExampleAdopted(unit="HGI", example="lca-1", done="Áp dụng cho Lô Lô Chải.")
-NOTED: Final = p.ExampleFollowed(
-    example="lca-1", stage="recommended", note="Mời các đơn vị đến xem."
-)
 
 
 def reported() -> Story[Cycle]:

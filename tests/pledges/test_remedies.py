@@ -12,7 +12,7 @@ from services.ballots.domain.nominations.eligibility import (
     apply_event_to_eligibility,
 )
 from services.pledges.domain.pledge.targets import cycle_with_targets
-from tests.pledges.pledge.test_signing import movement
+from tests.pledges.movement_events import movement
 from tests.pledges.scenarios import (
     CHAIR,
     MINISTRY,

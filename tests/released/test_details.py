@@ -3,7 +3,7 @@
 import pytest
 
 from services.tools.auditing.papers import read_details
-from tests.audit.test_replay import APP
+from tests.audit.commands import APP
 from tests.portal.support.word_files import read_word
 from tests.released.opened import releases_with, unpacked
 from tests.released.write_data import run

@@ -10,7 +10,7 @@ import pytest
 
 from services.reporting.database import open_engine
 from services.reporting.fingerprint import projection_versions
-from tests.portal.site.test_pages import EVERY, crawled
+from tests.portal.site.crawler import EVERY, crawled
 from tests.portal.support.sites import site_on
 from tests.released.opened import unpacked
 from tests.released.test_data import covers

@@ -10,11 +10,10 @@ from services.reporting.projections.scoring.score_queries import list_reports, r
 from services.reporting.snapshot import read_snapshot
 from tests.reporting.conftest import follow
 from tests.reporting.entries import CYCLE, MINISTRY
-from tests.reporting.test_registry_and_pledge_remedies import contents, log_of
+from tests.reporting.story_models import contents, log_of
 from tests.units import scenarios
 from tests.units import year_2020 as year
-from tests.units.scenarios import answer, protest
-from tests.units.test_cycle_remedies import (
+from tests.units.remedy_events import (
     AGAINST,
     CLASSES,
     CORRECTED,
@@ -23,6 +22,7 @@ from tests.units.test_cycle_remedies import (
     WHY,
     withdrawal,
 )
+from tests.units.scenarios import answer, protest
 from thidua.contracts import classes as c
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u

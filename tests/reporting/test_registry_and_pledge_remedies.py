@@ -7,8 +7,6 @@ from decimal import Decimal
 
 import pytest
 
-from services.reporting.fingerprint import fingerprints_of_snapshot
-from services.reporting.projections import ALL
 from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.registry.changed_names import changed_names
 from services.reporting.projections.rulebook.rules import cycle_regulation
@@ -18,41 +16,17 @@ from tests.ballots import year_2020 as decided
 from tests.pledges import scenarios as pledges
 from tests.pledges import test_remedies as pledge_remedies
 from tests.reporting.conftest import follow
-from tests.reporting.entries import CYCLE, MINISTRY, NEXT, Entries
+from tests.reporting.entries import CYCLE, MINISTRY, NEXT
+from tests.reporting.story_models import AT, contents, log_of
 from tests.units import year_2020 as year
 from tests.units.registry import test_registry_remedies as registry_remedies
-from tests.units.rulebook.test_cycle_regulation import extension, regulation
+from tests.units.rulebook.regulations import extension, regulation
 from tests.units.scenarios import joined
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts._pass_fail import PASS_FAIL
 
 pytestmark = pytest.mark.slow
-
-AT = "2020-11-02 08:00"
-STATE = [
-    projection
-    for projection in ALL
-    if projection.withdrawal_handlers
-    and projection.name not in {"timeline", "corrections", "name_versions"}
-]
-
-
-def log_of(story, *more):
-    """Return the entries of *story* followed by *more*: source, data and optionally the reason of a correction."""
-    log = Entries(judge=3)
-    for event in story.events:
-        log.publish_event(event.source, event.data, event.subject)
-    for source, data, *reason in more:
-        log.publish_event(source, data, at=AT, correction=reason[0] if reason else None)
-    return log
-
-
-def contents(engine, log):
-    """Return the fingerprints of the read models of *log*, without positions and hashes."""
-    follow(engine, log)
-    with read_snapshot(engine) as read:
-        return fingerprints_of_snapshot(read, projections=STATE, bound_to_log=False)
 
 
 def test_withdrawn_registry_events_leave_no_trace(new_engine) -> None:

@@ -10,16 +10,16 @@ from typing import TYPE_CHECKING, Any, Final
 
 import pytest
 
+from tests.ballots import commendation_events as commended
 from tests.ballots import conference_2020 as conf
-from tests.ballots import test_commendations as commended
 from tests.ballots import year_2020 as decided
 from tests.ballots.test_dossiers import returned_before_new_year
-from tests.ballots.voting import test_hands as hands
+from tests.ballots.voting import show_of_hands as hands
 from tests.ballots.voting import test_ties as ties
+from tests.pledges import movement_events as examples
 from tests.pledges import scenarios as pledges
-from tests.pledges import test_movement as examples
 from tests.pledges.pledge import test_over_years as over_years
-from tests.shared import test_loop as loop
+from tests.shared import counting_service as loop
 from tests.units import scenarios as scores
 from tests.units import test_classes as classes
 from tests.units import year_2020 as year
@@ -296,7 +296,7 @@ def named_officers(version: int) -> str:
 
 
 def good_example(version: int) -> str:
-    return says(examples.opened_year(), version, examples.DAY, "/units/LCA", examples.HOMESTAY)
+    return says(pledges.opened_year(), version, examples.DAY, "/units/LCA", examples.HOMESTAY)
 
 
 def classes_of_units(version: int) -> str:
@@ -304,7 +304,7 @@ def classes_of_units(version: int) -> str:
 
 
 def commendation(version: int) -> str:
-    return says(commended.initial_story(), version, commended.DAY, "/units/LCA", commended.RESCUE)
+    return says(decided.initial_story(), version, commended.DAY, "/units/LCA", commended.RESCUE)
 
 
 def erased_signer(version: int) -> str:

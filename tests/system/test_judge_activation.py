@@ -10,15 +10,15 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.tools.scenarios.format import Line, Scenario, read_scenario
+from services.tools.scenarios.format import Scenario
 from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.rehearsal import PureDoor
 from services.tools.scenarios.sandbox import JUDGES, plan_sandbox_log
-from tests.conftest import SEED
+from tests.system.activation import SCENARIO, activated_at
 from thidua.audit.rejudging import Rejudging
-from thidua.contracts import CONTRACTS, SERVICES
+from thidua.contracts import SERVICES
 from thidua.contracts.ballots import EligibilityDetermined
-from thidua.contracts.units import CalendarPublishedV2, JudgeActivatedV2
+from thidua.contracts.units import CalendarPublishedV2
 from thidua.deciding import Judge, Judgement, Refused, View
 from thidua.deciding.log_index import recorded_event, service_source
 from thidua.log.entry import read_entry
@@ -31,10 +31,6 @@ if TYPE_CHECKING:
     from thidua.deciding.genesis import Founding
     from thidua.log.entry import Entry
 
-YEAR = read_scenario(SEED)
-FIRST = tuple(line for line in YEAR.lines if CONTRACTS[line.type].data.SINCE == 1)
-SCENARIO = replace(YEAR, lines=FIRST, numbers=tuple(range(len(FIRST))))
-"""The seed year, as far as version 1 takes it."""
 PLACES = range(len(SCENARIO.lines) + 1)
 ASKED = os.environ.get("THIDUA_ACTIVATIONS", "4")
 """How many places are tried; ``make test-long`` tries every one."""
@@ -54,27 +50,6 @@ def saying_more(judge: Judge[Any]) -> Judge[Any]:
 
 
 CHANGED = tuple(saying_more(judge) for judge in JUDGES)
-
-
-def activated_at(place: int) -> Scenario:
-    """The seed year, in which the authority activates version 2 for every service before the line at *place*."""
-    lines = SCENARIO.lines
-    arrival = lines[min(place, len(lines) - 1)].arrival_time
-    told = [
-        Line(
-            publisher="BVHTTDL",
-            time=arrival,
-            type=JudgeActivatedV2.TYPE,
-            subject="BVHTTDL",
-            data={"service": service, "version": 2, "at_once": True},
-        )
-        for service in SERVICES
-    ]
-    return Scenario(
-        SCENARIO.setup,
-        (*lines[:place], *told, *lines[place:]),
-        tuple(range(1, len(lines) + len(told) + 1)),
-    )
 
 
 def played(scenario: Scenario, founding: Founding) -> list[Entry]:

@@ -11,37 +11,25 @@ import pytest
 from services.tools.scenarios.sandbox import JUDGES
 from tests.units import scenarios
 from tests.units import year_2020 as year
+from tests.units.remedy_events import (
+    AGAINST,
+    CLASSES,
+    CORRECTED,
+    DEPUTY,
+    MINUS,
+    UPHELD,
+    WHY,
+    withdrawal,
+)
 from tests.units.scenarios import accept, answer, assert_refused, protest, ranking, totals
-from thidua.contracts import classes as c
-from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts import upcast
-from thidua.contracts.remedies import identifying_fields
 from thidua.deciding import Recorded
 from thidua.refusals import Code
 from thidua.testing.story import Story
 
 AT = "2020-11-23 09:00"
-DEPUTY = "/units/LCA"
-WHY = "Nhập nhầm số liệu"
 REOPEN_FIRST = "scoring reopened by the authority"
-MINUS = year.adjustment("SLA", "tre-han", "minus", "20")
-CORRECTED = u.ScoreCorrected(
-    unit="SLA", criterion="I.4", points=Decimal(3), reason=WHY, reference="BB 02"
-)
-CLASSES = c.ClassesAdopted(basis="QC 1", classes=(c.UnitClass(name_vi="Tốt", least=Decimal(90)),))
-AGAINST = s.AdjustmentProtested(
-    unit="SLA", protest="kn-1", adjustment="tre-han", claimed=Decimal(0), reason=WHY
-)
-UPHELD = u.ProtestResolvedV2(
-    unit="SLA", protest="kn-1", outcome="upheld", points=Decimal(0), reason=WHY
-)
-
-
-def withdrawal(data):
-    return u.CycleEventWithdrawn(
-        event=data.word(), item=identifying_fields(upcast(data)), reason=WHY
-    )
 
 
 def correct(story, source, data):

@@ -5,7 +5,7 @@ from datetime import timedelta
 import pytest
 
 from tests.audit.clock_ahead import ORIGIN, SALARY, START, ClockAhead
-from tests.audit.foreign.test_second_verifier import second
+from tests.audit.foreign.second_verifier import second
 from thidua.client.door_client import Publisher
 from thidua.clock import to_ms
 from thidua.contracts import units as u

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from tests.audit.copies import Copy
-from tests.audit.foreign.test_second_verifier import second
+from tests.audit.foreign.second_verifier import second
 from tests.audit.signed_log import BEGINS, ORIGIN, SignedLog, signed_log
 from thidua.audit.disclosed import bring, hold
 from thidua.audit.findings import Findings

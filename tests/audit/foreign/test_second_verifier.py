@@ -5,40 +5,22 @@ from __future__ import annotations
 import json
 import os
 import random
-import shutil
-import subprocess
 from datetime import timedelta
 from pathlib import Path
-from typing import Any
 
 import pytest
 
 from tests.audit.clock_ahead import START, put_right
 from tests.audit.copies import Copy
+from tests.audit.foreign.second_verifier import second
 from tests.audit.manipulations import FAILS, MANIPULATIONS, NOT_CHECKED, Manipulation
-from thidua.tlog.policy import write_policy
 from thidua.tlog.tiles import CHECKPOINT, KEPT, bundle_path, tile_path, write_bundle
 
 pytestmark = pytest.mark.foreign
 
-PROGRAM = Path(__file__).parents[3] / "shared" / "verifiers" / "verify.mjs"
 SEED = 20_261_125
 MUTATIONS = int(os.environ.get("THIDUA_MUTATIONS", "24"))
 """``make test-long`` asks for more."""
-
-
-def second(copy: Copy, policy: Path, *options: str) -> tuple[int, dict[str, Any]]:
-    node = shutil.which("node")
-    assert node, "Node.js is not here: apt-get install nodejs"
-    policy.write_text(write_policy(copy.policy), encoding="utf-8")
-    told = subprocess.run(
-        [node, str(PROGRAM), str(copy.folder), str(policy), "--json", *options],
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    assert told.stderr == ""
-    return told.returncode, json.loads(told.stdout)
 
 
 @pytest.mark.everyday("verify.mjs", needs="node")

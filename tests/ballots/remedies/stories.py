@@ -18,6 +18,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.remedies import identifying_fields
 from thidua.deciding import Recorded
+from thidua.deciding.offers import offers
 
 CYCLE = year.CYCLE
 MORNING = "2020-11-21 09:00"
@@ -92,3 +93,11 @@ def read_models(story):
         )
         read.papers = FiledPapers(archive)
         yield read
+
+
+SUSPENDED = u.UnitSuspended(unit="LCA", reason="Đang thanh tra", basis="CV 1")
+
+
+def offered(story, source, kind):
+    available = offers(story.judge, story.fold.view(), CYCLE, source, story.events[-1].rx)
+    return [offer.data for offer in available if isinstance(offer.data, kind)]

@@ -15,6 +15,7 @@ from services.reporting.projections.officers.officers import read_officers
 from services.reporting.projections.voting.ballot_queries import ballot_details, list_nominations
 from tests.ballots import conference_2020 as conf
 from tests.ballots import year_2020 as year
+from tests.ballots.commendation_events import DECIDED, RESCUE, TURNED_DOWN
 from tests.ballots.conference_2020 import CONFERENCE, OF_BOARD
 from tests.ballots.remedies.stories import (
     CYCLE,
@@ -26,7 +27,6 @@ from tests.ballots.remedies.stories import (
     read_models,
     withdraw,
 )
-from tests.ballots.test_commendations import DECIDED, RESCUE, TURNED_DOWN
 from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c

@@ -10,9 +10,19 @@ from services.ballots.queries import commendation_titles
 from services.reporting.projections.voting.ballot_queries import list_ballots
 from tests.ballots import conference_2020 as conf
 from tests.ballots import year_2020 as year
+from tests.ballots.commendation_events import DECIDED, RESCUE
 from tests.ballots.conference_2020 import CONFERENCE, book, judged_by, question
-from tests.ballots.remedies.stories import CYCLE, LATER, MORNING, answer, publish, read_models, vote
-from tests.ballots.test_commendations import DECIDED, RESCUE
+from tests.ballots.remedies.stories import (
+    CYCLE,
+    LATER,
+    MORNING,
+    SUSPENDED,
+    answer,
+    offered,
+    publish,
+    read_models,
+    vote,
+)
 from tests.ballots.voting import test_ties as ties
 from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept
 from thidua.contracts import ballots as b
@@ -22,10 +32,7 @@ from thidua.contracts.organisation import Organisation
 from thidua.contracts.registry import upcast
 from thidua.contracts.rulebook import Share, TieRule, TieRuleV2
 from thidua.deciding._opaque_state import OpaqueState
-from thidua.deciding.offers import offers
 from thidua.testing.story import local
-
-SUSPENDED = u.UnitSuspended(unit="LCA", reason="Đang thanh tra", basis="CV 1")
 
 
 def answers(story, at, data, source=MINISTRY):
@@ -47,11 +54,6 @@ def with_title(story, code, **changed):
     )
     story.given(story.events[-1].rx, MINISTRY, regulation.model_copy(update={"titles": titles}))
     return story
-
-
-def offered(story, source, kind):
-    available = offers(story.judge, story.fold.view(), CYCLE, source, story.events[-1].rx)
-    return [offer.data for offer in available if isinstance(offer.data, kind)]
 
 
 @pytest.mark.parametrize(

@@ -6,11 +6,10 @@ from datetime import date
 
 from services.reporting.projections.awards.award_queries import read_awards
 from tests.ballots import year_2020 as year
+from tests.ballots.commendation_events import DECIDED, RESCUE
 from tests.ballots.conference_2020 import judged_by
-from tests.ballots.remedies.stories import CYCLE, LATER, answer, read_models
-from tests.ballots.remedies.test_version_3 import SUSPENDED, offered
-from tests.ballots.test_commendations import DECIDED, RESCUE
-from tests.ballots.voting.test_recorded_votes import counted, without_board
+from tests.ballots.remedies.stories import CYCLE, LATER, SUSPENDED, answer, offered, read_models
+from tests.ballots.voting.recorded_counts import counted, without_board
 from tests.ballots.year_2020 import CHAIR, MINISTRY, accept
 from thidua.contracts import ballots as b
 from thidua.contracts import recording as r

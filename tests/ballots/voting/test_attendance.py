@@ -14,7 +14,7 @@ from tests.ballots.conference_2020 import (
     cast,
     question,
 )
-from tests.ballots.voting.test_hands import AT, FIVE, SLA, WHY, calling, hands
+from tests.ballots.voting.show_of_hands import AT, FIVE, SLA, WHY, calling, hands
 from tests.ballots.voting.unruly_hall import BALLOT, NOMINEE, WAIT, UnrulyHall
 from tests.ballots.year_2020 import CHAIR, CYCLE, UNITS, accept, refusal
 from tests.seeds import seeds

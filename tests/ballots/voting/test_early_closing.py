@@ -9,7 +9,7 @@ from tests.ballots.conference_2020 import (
     cast,
     offered,
 )
-from tests.ballots.voting.test_hands import AT, FIVE, NOMINEES, SLA, WHY, allowed, calling, hands
+from tests.ballots.voting.show_of_hands import AT, FIVE, NOMINEES, SLA, WHY, allowed, calling, hands
 from tests.ballots.year_2020 import CHAIR, accept, refusal
 from thidua.contracts import ballots as b
 from thidua.contracts.base import Share

@@ -14,39 +14,13 @@ from tests.ballots.conference_2020 import (
     question,
 )
 from tests.ballots.remedies.stories import publish
+from tests.ballots.voting.show_of_hands import AT, FIVE, NOMINEES, SLA, WHY, allowed, calling, hands
 from tests.ballots.year_2020 import CHAIR, CYCLE, UNITS, accept, refusal
 from thidua.contracts import ballots as b
-from thidua.contracts import units as u
-from thidua.contracts.rulebook import Question
 from thidua.deciding import Recorded
 from thidua.deciding.offers import offers
 from thidua.refusals import Code
 from thidua.testing.story import Story, local
-
-AT = "2020-11-21 09:30"
-SLA = "/units/SLA"
-FIVE = ("CBG", "DBN", "LCA", "LCH", "SLA")
-NOMINEES = ("LCA", "LCH", "LSN", "SLA")
-WHY = "Ghi nhầm"
-
-
-def allowed(*about: Question, present: tuple[str, ...] = UNITS, **voting: object) -> Story[Cycle]:
-    """The conference may vote, and on the flags by hand."""
-    book = u.RulebookAdoptedV2.from_former(conf.book(*about, **voting))
-    return conf.ready(present, book.model_copy(update={"by_hands": ("co-bo",)}))
-
-
-def calling(*about: Question, present: tuple[str, ...] = UNITS, **voting: object) -> Story[Cycle]:
-    """A roll call on the flags is open."""
-    story = allowed(*about, present=present, **voting)
-    accept(story, AT, call("co-bo", *NOMINEES), CHAIR)
-    return story
-
-
-def hands(voters: tuple[str, ...] = FIVE, **changed: object) -> b.HandsRecorded:
-    """All *voters* are for Lạng Sơn; with parts *changed*."""
-    usual = {"ballot": "co-bo", "voters": voters, "yes": {"LSN": voters}}
-    return b.HandsRecorded.model_validate({**usual, **changed})
 
 
 def offered(story: Story[Cycle], source: str = CHAIR) -> list[b.HandsRecorded]:

@@ -15,30 +15,12 @@ from tests.ballots.conference_2020 import (
 )
 from tests.ballots.remedies.stories import answer, publish, read_models, withdraw
 from tests.ballots.secret_ballots.phieu_kin import NAME, drafted
-from tests.ballots.voting.test_hands import allowed
+from tests.ballots.voting.recorded_counts import AT, FLAGS, counted, without_board
+from tests.ballots.voting.show_of_hands import allowed
 from tests.ballots.year_2020 import CHAIR, CYCLE, UNITS, accept, refusal
 from thidua.contracts import ballots as b
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-AT = "2020-11-21 09:30"
-FLAGS = {"LSN": 7, "LCA": 6, "LCH": 5, "SLA": 3}
-
-
-def counted(yes=None, about="co-bo", voters=7, **changed):
-    marks = {
-        unit: b.Answers(yes=votes, none=max(0, changed.get("valid", voters) - votes))
-        for unit, votes in (yes or FLAGS).items()
-    }
-    fields = {"ballot": about, "conference": conf.CONFERENCE, "about": about, "marks": marks}
-    figures = dict.fromkeys(("issued", "returned", "valid"), voters)
-    return b.VoteRecorded(**{"method": "paper", "record": "BB 01", **fields, **figures, **changed})
-
-
-def without_board(present=UNITS, rulebook=None):
-    story = conf.attended(present, rulebook)
-    accept(story, AT, b.ScoresAccepted(conference=conf.CONFERENCE, ranking=1), CHAIR)
-    return story
 
 
 def test_a_recorded_count_has_the_outcome_of_the_same_ballot_held_step_by_step():

@@ -6,6 +6,7 @@ from datetime import date
 
 import pytest
 
+from tests.pledges.movement_events import movement
 from tests.pledges.scenarios import (
     CHAIR,
     MINISTRY,
@@ -42,16 +43,6 @@ AT = "2020-03-20 08:30"
 
 
 # --- the movement -------------------------------------------------------------------------------
-
-
-def movement(year_of: int = 2020, decided_on: date = date(2020, 1, 10)) -> p.MovementApproved:
-    return p.MovementApproved(
-        year=year_of,
-        theme="Phong trào thi đua yêu nước",
-        contents=("Xây dựng môi trường văn hóa lành mạnh",),
-        basis="QĐ 34/QĐ-BVHTTDL",
-        decided_on=decided_on,
-    )
 
 
 def launched() -> p.MovementLaunched:

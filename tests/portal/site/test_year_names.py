@@ -22,10 +22,10 @@ from services.tools.auditing.explaining import explain
 from tests.audit.sealed import sealed
 from tests.clock import real_now
 from tests.notifications.conftest import Service
-from tests.portal.features.documents.test_every_paper import FILE, papers_of, texts
-from tests.portal.features.documents.test_office_documents import RULES, VOTED, document, publish
+from tests.portal.features.documents.filled_papers import FILE, papers_of, texts
+from tests.portal.features.documents.office_year import RULES, VOTED, document, publish
 from tests.portal.features.honours.example import Clerk, to_xlsx
-from tests.portal.features.importing.test_import import Form, events_of
+from tests.portal.features.importing.review_page import Form, events_of
 from tests.portal.features.workspace.office import (
     CYCLE,
     RANKED,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import date
 
-from tests.ballots.test_commendations import DECIDED, RESCUE
+from tests.ballots.commendation_events import DECIDED, RESCUE
 from tests.reporting import year
 from tests.reporting.entries import MINISTRY, NEXT, Entries, unit
 from tests.reporting.year import FLAG, PRAISE

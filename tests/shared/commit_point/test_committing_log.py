@@ -12,7 +12,7 @@ import pytest
 from redis.asyncio import Redis
 
 from tests.seeds import seeds
-from tests.shared.test_loop import NOON, ORIGIN, UNITS, YEAR, a_desk, a_judging
+from tests.shared.counting_service import NOON, ORIGIN, UNITS, YEAR, a_desk, a_judging
 from thidua.audit.authentic import Authenticity
 from thidua.client.receipts import hash_in
 from thidua.deciding.batch import InboxItem

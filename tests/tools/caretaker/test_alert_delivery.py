@@ -12,7 +12,7 @@ from services.tools.caretaker.alert_commands import app
 from services.tools.caretaker.alert_settings import AlertSettings
 from services.tools.caretaker.health_watch import HealthWatch
 from tests.clock import real_now
-from tests.deploy.test_health import BACKED_UP
+from tests.deploy.healthy_system import BACKED_UP
 from tests.loopback import listening
 from tests.notifications.receivers import ROOTS, SECRET, SENDER, mail_server, webhook_receiver
 from thidua.clock import parse_instant

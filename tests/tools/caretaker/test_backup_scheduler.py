@@ -31,18 +31,10 @@ from services.tools.vault.backup import read_vault_backup
 from services.tools.vault.store import Vault
 from tests.audit.persons import row
 from tests.tools.backup.small_backups import write_small_backup
+from tests.tools.caretaker.scripted_task import TASK
 from thidua.clock import LOCAL, format_instant
 from thidua.errors import SettingsError
 
-TASK = """
-echo "$1" >> "$ROOT/runs"
-[ -e "$ROOT/hang" ] && { touch "$TMPDIR/partial"; exec sleep 600; }
-[ -e "$ROOT/fail-$1" ] && { echo "the reason" >&2; exit "$(cat "$ROOT/fail-$1")"; }
-[ "$1" = bucket ] || mkdir "$TMPDIR/../$2"
-[ "$1" != backup ] || printf \
-  '{"folder":"%s","made":"","position":1,"sealed":1,"sha256":"","proof":"whole","proved":""}' \
-  "$2" > "$TMPDIR/../last-backup.json"
-"""
 BUCKET = "http://key:secret@127.0.0.1:1/bucket"
 NOT_COPIED = {"backup-not-copied", "keys-not-copied"}
 

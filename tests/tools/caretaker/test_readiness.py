@@ -13,7 +13,7 @@ from services.tools.caretaker import app, backup_scheduler
 from services.tools.caretaker.backup_scheduler import BackupScheduler
 from services.tools.operations.health import CARETAKER, assess_health
 from services.tools.operations.status import HealthPoller
-from tests.tools.caretaker.test_backup_scheduler import TASK
+from tests.tools.caretaker.scripted_task import TASK
 from thidua.service import _background
 from thidua.service._optional_settings import create_without_invalid_features
 from thidua.service.embedded_redis import LOOPBACK

@@ -5,9 +5,10 @@ from __future__ import annotations
 from datetime import date
 
 from tests.units import year_2020 as year
+from tests.units.rulebook.regulations import extension, regulation
 from tests.units.scenarios import accept, assert_refused, closed, joined, opened
 from tests.units.year_2020 import MINISTRY
-from thidua.contracts import Role, upcast
+from thidua.contracts import Role
 from thidua.contracts import units as u
 from thidua.contracts.base import Deadline
 from thidua.contracts.organisation import Organisation
@@ -27,14 +28,6 @@ JANUARY = date(2021, 1, 8)
 SCHOOL_YEAR = u.ClusterOrganised(
     cluster=year.CLUSTER, year=2020, basis="QĐ 1", organisation=Organisation(first_month=9)
 )
-
-
-def regulation(**changed):
-    return upcast(year.regulation()).model_copy(update=changed)
-
-
-def extension(last_day, deadline="registration"):
-    return u.DeadlineExtended(deadline=deadline, last_day=last_day, reason="Mưa lũ")
 
 
 def changed_at_new_year():

@@ -10,6 +10,7 @@ from services.units.domain import JUDGE
 from services.units.queries import standings
 from tests.units import scenarios
 from tests.units import year_2020 as year
+from tests.units.remedy_events import withdrawal
 from tests.units.scenarios import accept, assert_refused, ranking
 from tests.units.scoring.years import (
     AT,
@@ -30,7 +31,6 @@ from tests.units.scoring.years import (
     ruled,
     sheet,
 )
-from tests.units.test_cycle_remedies import withdrawal
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import BonusItem

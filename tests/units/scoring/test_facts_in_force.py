@@ -11,6 +11,7 @@ from services.reporting.projections.scoring.score_queries import read_unit_score
 from services.units.domain.scoring.ranking import MAX_MEMBERS
 from tests.units import scenarios
 from tests.units import year_2020 as year
+from tests.units.remedy_events import AGAINST, MINUS, UPHELD, withdrawal
 from tests.units.scenarios import accept, assert_refused
 from tests.units.scoring.years import (
     AT,
@@ -32,7 +33,6 @@ from tests.units.scoring.years import (
     ruled,
     sheet,
 )
-from tests.units.test_cycle_remedies import AGAINST, MINUS, UPHELD, withdrawal
 from thidua.contracts import recording as r
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u

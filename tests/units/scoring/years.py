@@ -13,7 +13,7 @@ from tests.reporting.entries import Entries
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.scenarios import accept, ranking
-from tests.units.scoring.test_scoring_table_v3 import explained, totals
+from tests.units.scoring.scoring_table_v3 import explained, totals
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts import upcast

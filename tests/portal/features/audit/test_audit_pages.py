@@ -27,7 +27,7 @@ from services.portal.core.history_cache import (
     capture_as_of_parameter,
 )
 from services.reporting.projections.log.timeline import timeline
-from tests.portal.site.test_pages import ALIKE, kind_of
+from tests.portal.site.crawler import ALIKE, kind_of
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
 from tests.reporting.archives import archive_in

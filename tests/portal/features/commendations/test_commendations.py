@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.ballots.test_commendations import DECIDED, RESCUE, TURNED_DOWN
+from tests.ballots.commendation_events import DECIDED, RESCUE, TURNED_DOWN
 from tests.portal.support.story_sites import told
 from tests.units.year_2020 import MINISTRY
 

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from services.portal.features.conference.conference import members_without_keys
+from tests.portal.features.conference.stages import CONFERENCE, first, stage
 from tests.portal.support.html import Page
 from tests.portal.support.moments import chair_opens
 from tests.portal.support.open_desk import stopped_before
@@ -22,8 +23,6 @@ if TYPE_CHECKING:
     from services.tools.scenarios.format import Line
 
     Coming = Callable[[Callable[[Line], bool]], httpx.AsyncClient]
-
-CONFERENCE = "hoi-nghi/BVHTTDL/BGPB/2020"
 
 
 def sla_votes(line: Line) -> bool:
@@ -49,18 +48,6 @@ def visiting(tmp_path_factory: pytest.TempPathFactory) -> Coming:
 async def voting(visiting: Coming) -> AsyncIterator[httpx.AsyncClient]:
     async with visiting(sla_votes) as visitor:
         yield visitor
-
-
-def stage(page: str) -> str:
-    """What the projector shows large."""
-    text = page.partition('id="stage"')[2].partition("</section>")[0]
-    return " ".join(re.sub(r"<[^>]+>", " ", text).split())
-
-
-def first(page: str) -> str:
-    """What the page tells its visitor to do first."""
-    found = re.search(r'id="first"[^>]*>([^<]*)<', page)
-    return found[1] if found else ""
 
 
 async def test_all_see_who_has_voted_and_nobody_how(voting: httpx.AsyncClient) -> None:

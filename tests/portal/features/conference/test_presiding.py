@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 import httpx
 import pytest
 
-from tests.portal.features.conference.test_conference import CONFERENCE, first, stage
+from tests.portal.features.conference.stages import CONFERENCE, first, stage
 from tests.portal.support.moments import chair_opens
 from tests.portal.support.open_desk import stopped_before
 

@@ -1,7 +1,6 @@
 """With its details entered, every kind of paper of every template can be signed as it comes."""
 
 import html
-import json
 import re
 from decimal import Decimal
 from itertools import pairwise
@@ -10,13 +9,9 @@ from pathlib import Path
 import pytest
 
 from services.portal.core.documents import blocks as a
-from services.portal.core.documents.ballot_archives import BallotArchiveCache
 from services.portal.core.documents.blocks import Table
-from services.portal.core.documents.details import Details
 from services.portal.features.documents.catalogue import (
     DOCUMENT_KINDS,
-    available_documents,
-    build_document,
 )
 from services.reporting.database import open_engine
 from services.reporting.snapshot import read_snapshot
@@ -24,7 +19,14 @@ from services.tools.scenarios.demo import resolve_scenario_path
 from services.tools.scenarios.format import read_scenario
 from tests.empty_read_models import start_projector
 from tests.played import played
-from tests.portal.features.documents.test_office_documents import RULES, VOTED, publish
+from tests.portal.features.documents.filled_papers import (
+    FILE,
+    TEXTS,
+    filled_papers,
+    papers_of,
+    texts,
+)
+from tests.portal.features.documents.office_year import RULES, VOTED, publish
 from tests.portal.features.workspace.office import (
     CYCLE,
     RANKED,
@@ -53,39 +55,8 @@ SIGNERS = {
     "truong-hoc": (DEPARTMENT, {"tap-the-xuat-sac": CHAIRMAN, "giay-khen": f"Giám đốc {DEPARTMENT}"}),
 }  # fmt: skip
 """For each template, an authority and who signs the decision on each title."""
-TEXTS = {"day": day("28/12"), "amount": "1.500.000", "person": "Bà Zxq Thị A"}
 CODE = re.compile(r"\b[a-z]+(-[a-z0-9]+)+\b|\bNone\b|[{}_]|vào sổ thi đua")
 TAB = f"/ban-lam-viec/{AUTHORITY}/nam/{CYCLE}/van-ban"
-FILE = json.dumps({"sha256": "ab" * 32, "bytes": 9, "name": "abababab.pdf"})
-
-
-def texts(value):
-    """Yield every text that a block prints."""
-    if isinstance(value, str):
-        yield value
-    elif isinstance(value, tuple):
-        for item in value:
-            yield from texts(item)
-    elif hasattr(value, "__slots__"):
-        for name in (*value.__slots__, "name_lines", "reference"):
-            yield from texts(getattr(value, name, None))
-
-
-def filled_papers(read, log, cycle):
-    """Return every paper by kind and subject, with every detail that the papers ask for."""
-    boxes = BallotArchiveCache(lambda: len(log), lambda after, until: iter(log[after:until]))
-    papers = {}
-    for kind, subjects in available_documents(read, boxes, cycle):
-        for about in subjects:
-            build_document(read, boxes, kind, cycle, about, asked := Details())
-            typed = {
-                key: TEXTS.get(one.kind, "Đã ghi")
-                for key, one in asked.blanks.items()
-                if not (key.endswith("-ky-thay") or one.assumed)
-            }
-            paper = build_document(read, boxes, kind, cycle, about, Details(typed))
-            papers[kind.code, about] = paper
-    return papers
 
 
 def faults(papers):
@@ -114,11 +85,6 @@ async def office_with(folder, template, authority, draft):
     publish(office, renamed, correction="Đổi tên")
     await office.sign({"quy-che/mau": template} | draft)
     return office
-
-
-def papers_of(office):
-    with office.desk._site.state.read_models.open_snapshot() as read:
-        return filled_papers(read, list(enumerate(office.desk.door.raw, 1)), CYCLE)
 
 
 async def assert_ready_to_sign(office, authority, signers):

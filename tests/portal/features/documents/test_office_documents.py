@@ -13,6 +13,7 @@ from datetime import date
 import pytest
 
 from services.portal.core.documents.signers import issuing_body
+from tests.portal.features.documents.office_year import RULES, VOTED, document, publish
 from tests.portal.features.honours.example import Clerk, to_xlsx
 from tests.portal.features.workspace.office import (
     CYCLE,
@@ -37,34 +38,8 @@ PROVINCE = "Ủy ban nhân dân tỉnh Hải Vân"
 OFFICE = u.RecordingOfficeNamed(name_vi="Đơn vị AA", place="Hải Vân", symbol="KTĐ")
 SCAN = {"sha256": "ab" * 32, "bytes": 9, "name": "abababab.pdf"}
 FILE = {"ky/tep": json.dumps(SCAN)}
-RULES = {
-    "quy-che/mau": "khoi-so",
-    "quy-che/can-dang-ky": "",
-    "quy-che/can-giao-uoc": "",
-    "danh-hieu/co-tinh/he-so": "8",
-    "danh-hieu/co-tinh/so-luong": "1",
-}
-VOTED = {
-    "hoi-nghi/ngay": day("25/11"),
-    "hoi-nghi/dia-diem": "Hội trường Sở Tài chính",
-    "phieu/co-tinh/0/co/CC": "4",
-    "thong-nhat/bang-khen-tinh/BB": "yes",
-    "thong-nhat/co-luan-luu/AA": "yes",
-}
 PLEDGED = {f"ky-giao-uoc/{unit}": day("12/3") for unit in ("AA", "BB", "CC", "DD")}
 STAFF = {"Cán bộ": [["Họ và tên", f"Xếp loại {LAST_YEAR}"], ["Zxq Thị A", "HTXSNV"]]}
-
-
-def publish(office, *events, **attributes):
-    office.send(
-        {
-            "type": data.TYPE,
-            "subject": AUTHORITY,
-            "data": data.model_dump(mode="json", exclude_none=True),
-            **attributes,
-        }
-        for data in events
-    )
 
 
 async def enter_year(folder):
@@ -88,11 +63,6 @@ async def enter_year(folder):
 @pytest.fixture(scope="module")
 def office(tmp_path_factory):
     return asyncio.run(enter_year(tmp_path_factory.mktemp("office")))
-
-
-async def document(office, name):
-    response = await office.client.get(f"/nam/{CYCLE}/van-ban/{name}.docx", follow_redirects=True)
-    return read_word(response.raise_for_status().content).text
 
 
 async def test_the_authoritys_own_decision_names_its_province_and_the_amount(office):

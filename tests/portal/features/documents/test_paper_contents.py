@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.ballots.test_commendations import DECIDED, RESCUE
-from tests.pledges.test_inspections import FOUND, MENDED, PLAN
-from tests.pledges.test_movement import HOMESTAY
+from tests.ballots.commendation_events import DECIDED, RESCUE
+from tests.pledges.inspection_events import FOUND, MENDED, PLAN
+from tests.pledges.movement_events import HOMESTAY
 from tests.portal.support.sites import followed, site_on
 from tests.portal.support.story_sites import DAY, told
 from tests.reporting.entries import CYCLE, MINISTRY, Entries, unit

@@ -15,7 +15,7 @@ from services.portal.core.documents.word import to_word
 from services.portal.features.documents.catalogue import DOCUMENT_KINDS, build_document
 from services.reporting.as_of import read_models_as_of
 from services.reporting.snapshot import read_snapshot
-from tests.ballots.test_commendations import DECIDED, RESCUE
+from tests.ballots.commendation_events import DECIDED, RESCUE
 from tests.played import played
 from tests.portal.support.word_files import read_word
 from tests.reporting import year

@@ -15,7 +15,7 @@ from tests.portal.features.workspace.office import (
     scores,
     text_of,
 )
-from tests.portal.features.workspace.test_year_end import DECIDED, FILE, YEAR
+from tests.portal.features.workspace.year_end import DECIDED, FILE, YEAR
 
 OPTIONAL = {"quy-che/can-dang-ky": "", "quy-che/can-giao-uoc": ""}
 REQUIRED = dict.fromkeys(OPTIONAL, "yes")

@@ -223,3 +223,12 @@ class Clerk:
     @property
     def total(self):
         return sum(row.get("đồng", 0) for row in self.table.values())
+
+
+DECIDED, UNCHANGED = "Đã có ở quyết định khác", 'data-events="[]"'
+
+
+async def serials(clerk):
+    """Return the certificates' numbers by the recipient's last initial."""
+    found = re.findall(r"Zxq Thị (\w).*?Số sổ vàng: (\d+)", words_of(await clerk.download("in")))
+    return {name: int(serial) for name, serial in found}

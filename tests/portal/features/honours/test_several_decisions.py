@@ -7,14 +7,17 @@ import re
 import pytest
 
 from tests.portal.features.honours.example import (
+    DECIDED,
     DETAILS,
     NAMES,
     SALARY,
+    UNCHANGED,
     YEAR,
     Clerk,
     edited,
     publish,
     rules,
+    serials,
     to_xlsx,
     words_of,
     workbook,
@@ -23,18 +26,11 @@ from tests.portal.features.workspace.office import cluster_events, new_cluster, 
 from thidua.contracts import taken_by
 from thidua.contracts import units as u
 
-DECIDED, UNCHANGED = "Đã có ở quyết định khác", 'data-events="[]"'
 SECOND = {"qd/number/2": "230/QĐ-SVH", "qd/day/2": f"28/12/{YEAR}"}
 
 
 def covering(part, **titles):
     return {f"pham-vi/{YEAR}/{part}/{short}": answer for short, answer in titles.items()}
-
-
-async def serials(clerk):
-    """Return the certificates' numbers by the recipient's last initial."""
-    found = re.findall(r"Zxq Thị (\w).*?Số sổ vàng: (\d+)", words_of(await clerk.download("in")))
-    return {name: int(serial) for name, serial in found}
 
 
 async def clear_s10(clerk):

@@ -28,7 +28,7 @@ from tests.portal.features.honours.example import (
     words_of,
     workbook,
 )
-from tests.portal.features.importing.test_import import Form
+from tests.portal.features.importing.review_page import Form
 from tests.portal.features.workspace.office import text_of
 from thidua.contracts import units as u
 

@@ -11,7 +11,7 @@ from services.portal.core.tables import finding, tables
 from services.portal.core.tables.account import Account
 from services.portal.core.tables.headers import Header
 from services.portal.core.tables.source_view import SourceView
-from tests.portal.features.importing.test_no_word_is_dropped import FILES
+from tests.portal.features.importing.known_files import FILES
 from tests.portal.support.imports import reviewed
 from tests.portal.support.table_files import pasted, rows_of
 from tests.seeds import seeds

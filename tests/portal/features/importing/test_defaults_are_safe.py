@@ -11,7 +11,7 @@ from services.portal.core.tables.answers import IGNORE, YES
 from services.portal.core.tables.source_view import SourceView
 from services.portal.core.tables.summary import summarise
 from services.portal.features.honours.table_contents import describe_grants
-from tests.portal.features.importing.test_no_word_is_dropped import (
+from tests.portal.features.importing.known_files import (
     FILES,
     listed_awards,
     staff,

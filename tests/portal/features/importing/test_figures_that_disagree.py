@@ -6,7 +6,7 @@ import random
 
 import pytest
 
-from tests.portal.features.importing.test_no_word_is_dropped import CRITERIA, scores, units
+from tests.portal.features.importing.known_files import CRITERIA, scores, units
 from tests.portal.support.imports import choices, read_criteria, read_scores, reviewed
 from tests.portal.support.table_files import pasted, rows_of
 from tests.seeds import seeds

@@ -2,17 +2,16 @@
 
 from __future__ import annotations
 
-import html
 import json
 import re
 from datetime import date
-from html.parser import HTMLParser
 
 import httpx
 import pytest
 from playwright.sync_api import expect
 
 from tests.clock import LAST_YEAR
+from tests.portal.features.importing.review_page import Form, events_of
 from tests.portal.support import table_files
 from tests.portal.support.html import Page
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
@@ -24,36 +23,6 @@ from thidua.contracts import units as u
 DESK = f"/ban-lam-viec/{AUTHORITY}"
 YEAR = LAST_YEAR
 UNITS = "Cụm | Đơn vị\nCụm số 1 | Xã A\n^ | Xã <b>B</b>\nCụm số 2 | Xã C"
-
-
-class Form(HTMLParser):
-    """The values that a browser would submit from a page's last form."""
-
-    def __init__(self, page):
-        super().__init__()
-        self.values, self._name = {}, None
-        self.feed(page[page.rindex('<form method="post"') :].partition("</form>")[0])
-
-    def handle_starttag(self, tag, attrs):
-        given = dict(attrs)
-        self._name = given.get("name", "") if tag in {"select", "textarea"} else self._name
-        if (
-            tag == "input"
-            and "name" in given
-            and (given["type"] not in {"checkbox", "radio"} or "checked" in given)
-        ):
-            self.values.setdefault(given["name"], []).append(given["value"])
-        elif tag == "option" and (self._name not in self.values or "selected" in given):
-            self.values[self._name] = [given["value"]]
-
-    def handle_data(self, data):
-        if self.lasttag == "textarea" and self._name not in self.values:
-            self.values[self._name] = [data]
-
-
-def events_of(review):
-    assert 'id="review"' in review, re.findall(r'role="alert".*?</div>', review, re.DOTALL)
-    return json.loads(html.unescape(re.search(r'data-events="([^"]*)"', review)[1]))
 
 
 class Clerk:

@@ -10,7 +10,7 @@ from services.portal.features.honours.reading import Reading, find_staff_tables
 from services.portal.features.honours.workbook import write_workbook
 from tests.portal.features.honours import generated
 from tests.portal.features.honours.example import edited, to_xlsx
-from tests.portal.features.importing.test_no_word_is_dropped import FILES, RULES, staff, units
+from tests.portal.features.importing.known_files import FILES, RULES, staff, units
 from tests.portal.support.imports import (
     account_of,
     choices,

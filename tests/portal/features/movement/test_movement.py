@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.pledges.test_inspections import FOUND, MENDED, PLAN
-from tests.pledges.test_movement import HOMESTAY, LEARNED, NOTED
+from tests.pledges.inspection_events import FOUND, MENDED, PLAN
+from tests.pledges.movement_events import HOMESTAY, LEARNED, NOTED
 from tests.portal.support.story_sites import told
 from tests.units import year_2020 as year
 

@@ -8,7 +8,7 @@ from openpyxl import load_workbook
 
 from services.portal.core.documents.blocks import Table
 from services.portal.features.importing.class_bands import read_classes
-from tests.portal.features.documents.test_every_paper import papers_of
+from tests.portal.features.documents.filled_papers import papers_of
 from tests.portal.features.workspace.office import (
     CYCLE,
     LAST_YEAR,

@@ -3,39 +3,11 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.portal.support.html import Page
+from tests.portal.features.scoring.desk_pages import desk_of, shown
 from tests.portal.support.moments import chair_answers, chair_opens
-from tests.portal.support.open_desk import stopped_before
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from services.tools.scenarios.format import Line
-
-
-async def desk_of(
-    unit: str, factory: pytest.TempPathFactory, before: Callable[[Line], bool]
-) -> str:
-    """The desk of *unit* before a line of the seed year."""
-    return await shown(f"/ban-lam-viec/{unit}", factory, before)
-
-
-async def shown(
-    path: str,
-    factory: pytest.TempPathFactory,
-    before: Callable[[Line], bool],
-    typed: dict[str, str] | None = None,
-) -> str:
-    """A page before a line of the seed year; with *typed* what comes of a form."""
-    year = stopped_before(factory.getbasetemp() / before.__name__, before)
-    async with year.visitor() as visitor:
-        answer = await visitor.request("POST" if typed else "GET", path, data=typed)
-    assert Page.read(answer.text).faults == []
-    return answer.text
 
 
 def rows(page: str) -> list[str]:

@@ -12,12 +12,13 @@ from tests.empty_read_models import start_projector
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
 from tests.reporting.archives import archive_in
-from tests.reporting.test_registry_and_pledge_remedies import log_of
+from tests.reporting.story_models import log_of
 from tests.shared.excel.workbooks import found, with_rows
 from tests.units import scenarios
 from tests.units import year_2020 as year
+from tests.units.remedy_events import MINUS, WHY
 from tests.units.scenarios import accept
-from tests.units.scoring.test_scoring_table_v3 import (
+from tests.units.scoring.scoring_table_v3 import (
     AT,
     DEDUCTION,
     OWN_BONUS,
@@ -27,7 +28,6 @@ from tests.units.scoring.test_scoring_table_v3 import (
     rulebook,
     sheet,
 )
-from tests.units.test_cycle_remedies import MINUS, WHY
 from thidua.excel.checking import check
 from thidua.excel.rules import Named, rules_of
 

@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from tests.portal.features.scoring.test_points import desk_of, shown
+from tests.portal.features.scoring.desk_pages import desk_of, shown
 from tests.portal.support.moments import sla_scores
 
 

@@ -12,7 +12,7 @@ from services.ballots.domain import JUDGE
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import CALL_ENDS, CONFERENCE, attendance
 from tests.ballots.remedies.stories import projected
-from tests.ballots.voting.test_hands import AT, FIVE, WHY, calling
+from tests.ballots.voting.show_of_hands import AT, FIVE, WHY, calling
 from tests.ballots.voting.unruly_hall import BALLOT, NOMINEE, UnrulyHall
 from tests.ballots.year_2020 import CHAIR, CYCLE, UNITS, accept
 from tests.portal.features.conference.hall import PLEDGE

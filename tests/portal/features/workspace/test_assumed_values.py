@@ -6,7 +6,7 @@ from lxml import html
 from services.portal.features.rulebook.default_rules import default_regulation
 from services.portal.features.rulebook.further_rules import OF_REGULATION, OF_RULEBOOK
 from tests.portal.features.workspace.office import CYCLE, LAST_YEAR, SET_UP, day, new_cluster
-from tests.portal.features.workspace.test_year_end import DECIDED, MET, YEAR, votes
+from tests.portal.features.workspace.year_end import DECIDED, MET, YEAR, votes
 from thidua.law import in_force as law
 
 

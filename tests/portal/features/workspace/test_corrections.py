@@ -20,7 +20,7 @@ from tests.portal.features.workspace.office import (
     text_of,
 )
 from tests.portal.features.workspace.test_planning import THIS_YEAR
-from tests.portal.features.workspace.test_year_end import DECIDED, FILE, YEAR
+from tests.portal.features.workspace.year_end import DECIDED, FILE, YEAR
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from thidua.client.door_client import Publisher
 from thidua.law import in_force as law

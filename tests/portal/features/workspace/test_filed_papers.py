@@ -6,8 +6,7 @@ from services.portal.core.documents.statements import Statements
 from services.tools.auditing.explaining import explain
 from tests.audit.sealed import sealed
 from tests.portal.features.workspace.office import CYCLE, day, new_cluster, scores, text_of
-from tests.portal.features.workspace.test_year_end import DECIDED, FILE, YEAR, votes
-from tests.portal.features.workspace.test_year_papers import paper
+from tests.portal.features.workspace.year_end import DECIDED, FILE, YEAR, paper, votes
 from thidua.audit.verified_archive import hold
 
 NAME = {"thanh-vien/CC/ten": "Trường Hoa Sen"}

@@ -5,7 +5,7 @@ from lxml import html
 
 from tests.portal.features.workspace.correcting.cluster import event
 from tests.portal.features.workspace.office import CYCLE, day, new_cluster, scores, text_of
-from tests.portal.features.workspace.test_year_end import DECIDED, FILE, MET, YEAR, votes
+from tests.portal.features.workspace.year_end import DECIDED, FILE, MET, YEAR, votes
 from thidua.contracts import ballots as b
 
 

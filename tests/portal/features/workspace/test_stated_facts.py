@@ -12,7 +12,7 @@ from tests.portal.features.workspace.office import (
     scoring_table,
     text_of,
 )
-from tests.portal.features.workspace.test_year_end import DECIDED, YEAR
+from tests.portal.features.workspace.year_end import DECIDED, YEAR
 
 
 async def test_the_language_of_the_page_changes_no_event(tmp_path):

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import csv
-import json
 
 import pytest
 from lxml import html
@@ -19,24 +18,7 @@ from tests.portal.features.workspace.office import (
     scores,
     text_of,
 )
-
-FILE = json.dumps({"sha256": "ab" * 32, "bytes": 9, "name": "abababab.pdf"})
-YEAR = RANKED | {
-    "quy-che/can-dang-ky": "",
-    "quy-che/can-giao-uoc": "",
-    "danh-hieu/co-bo/so-luong": "1",
-    "danh-hieu/co-bo/he-so": "8",
-}
-MET = {"hoi-nghi/ngay": day("25/11"), "hoi-nghi/dia-diem": "Hội trường"}
-
-
-def votes(about, number=0, **yes):
-    return {f"phieu/{about}/{number}/co/{unit}": str(count) for unit, count in yes.items()}
-
-
-DECIDED = (
-    MET | votes("co-bo", CC=3, BB=1) | votes("bang-khen-bo", BB=4, AA=1) | votes("chair", DD=4)
-)
+from tests.portal.features.workspace.year_end import DECIDED, FILE, MET, YEAR, votes
 
 
 @pytest.fixture

@@ -13,9 +13,8 @@ from tests.portal.features.workspace.office import (
     day,
     new_cluster,
     scores,
-    text_of,
 )
-from tests.portal.features.workspace.test_year_end import DECIDED, FILE, YEAR
+from tests.portal.features.workspace.year_end import DECIDED, FILE, YEAR, paper
 from tests.portal.support.open_desk import AUTHORITY
 from thidua.contracts import units as u
 
@@ -28,10 +27,6 @@ def office(tmp_path):
 def send(office, subject, data):
     body = data.model_dump(mode="json", exclude_none=True)
     office.send([{"type": data.TYPE, "subject": subject, "data": body}])
-
-
-async def paper(office, name):
-    return text_of((await office.client.get(f"/nam/{CYCLE}/van-ban/{name}")).text)
 
 
 async def test_documents_show_a_correction_but_not_the_reopening_that_it_needed(office):

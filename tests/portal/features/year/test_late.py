@@ -10,8 +10,8 @@ from tests.pledges.scenarios import CHAIR, concluded
 from tests.portal.support.html import Page
 from tests.portal.support.sites import followed, site_on
 from tests.reporting.entries import CYCLE, MINISTRY
-from tests.reporting.test_registry_and_pledge_remedies import log_of
-from tests.units.rulebook.test_cycle_regulation import extension, regulation
+from tests.reporting.story_models import log_of
+from tests.units.rulebook.regulations import extension, regulation
 from thidua.contracts import pledges as p
 
 

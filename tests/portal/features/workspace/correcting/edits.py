@@ -1,5 +1,6 @@
 """An edit for every kind of cell of the finished year."""
 
+import os
 from typing import NamedTuple
 
 from tests.portal.features.workspace.correcting.finished_year import (
@@ -255,3 +256,6 @@ DECISIVE = [
     *cell(f"quyet-dinh/CC/{FLAG}/tien", "1000000"),
 ]
 """Edits that remove an item, overturn a result or contradict other values."""
+
+IS_ONE_BY_ONE = os.environ.get("THIDUA_SWEEP") == "each"
+ROUNDS = len(ORDINARY) if IS_ONE_BY_ONE else 12

@@ -5,7 +5,6 @@ To be quick, the sweep signs several ordinary edits at once. With ``THIDUA_SWEEP
 """
 
 import asyncio
-import os
 import re
 
 import pytest
@@ -18,9 +17,11 @@ from tests.portal.features.workspace.correcting.edits import (
     DD_ABOVE_CC,
     DECISIVE,
     EQUAL_WINNERS,
+    IS_ONE_BY_ONE,
     NEW_TARGET,
     NO_TARGET,
     ORDINARY,
+    ROUNDS,
     emptied,
 )
 from tests.portal.features.workspace.correcting.finished_year import (
@@ -34,8 +35,6 @@ from tests.portal.features.workspace.correcting.sequences import SETTINGS, descr
 from tests.portal.features.workspace.office import day, text_of
 from tests.seeds import seeds
 
-IS_ONE_BY_ONE = os.environ.get("THIDUA_SWEEP") == "each"
-ROUNDS = len(ORDINARY) if IS_ONE_BY_ONE else 12
 _NAME = re.compile(
     rf"\b({'|'.join((*UNITS, FLAG, MERIT))}|FF|ctdcp|chair|deputy|yearly|half-year|quy-1|ct-\d|sang-kien)\b"
     r"|\b(thuong|tru)-nhap-thay|(?<=hong/).*|(?<=han/).*|(?<=quy-dinh/).*|\+?\d[\d.]*"

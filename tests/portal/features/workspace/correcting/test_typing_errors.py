@@ -13,12 +13,11 @@ from tests.clock import real_now
 from tests.portal.features.workspace import office as offices
 from tests.portal.features.workspace.correcting.cluster import event
 from tests.portal.features.workspace.correcting.comparison import Trial, differences, on_a_copy
-from tests.portal.features.workspace.correcting.edits import DECISIVE, ORDINARY
+from tests.portal.features.workspace.correcting.edits import DECISIVE, ORDINARY, ROUNDS
 from tests.portal.features.workspace.correcting.finished_year import FLAG, MERIT, file
 from tests.portal.features.workspace.correcting.sequences import SETTINGS
-from tests.portal.features.workspace.correcting.test_corrected_year import ROUNDS
 from tests.portal.features.workspace.office import CYCLE, new_cluster, text_of
-from tests.portal.features.workspace.test_year_end import DECIDED, YEAR
+from tests.portal.features.workspace.year_end import DECIDED, YEAR
 from tests.seeds import seeds
 from thidua.audit.verified_archive import hold
 from thidua.contracts import ballots as b

@@ -1,0 +1,29 @@
+"""Archives of the seed year with some of its lines changed."""
+
+from __future__ import annotations
+
+from services.tools.scenarios.format import read_scenario
+from tests.audit.sealed import sealed
+from tests.conftest import SEED
+from tests.played import played, with_lines
+from thidua.audit.verified_archive import hold
+
+CYCLE = "BVHTTDL/BGPB/2020"
+YEAR = read_scenario(SEED)
+
+
+def archive_of(folder, lines):
+    public, policy, _ = sealed(*played(with_lines(YEAR, lines), folder), folder, folder)
+    return hold(public, policy)
+
+
+def first(kind):
+    return next(line for line in YEAR.lines if line.type == kind.TYPE)
+
+
+def until(kind):
+    return YEAR.lines[: YEAR.lines.index(first(kind))]
+
+
+def changed(line, **fields):
+    return line.model_copy(update=fields)

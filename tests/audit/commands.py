@@ -1,0 +1,35 @@
+"""The auditor's commands, run in this process."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import typer
+from typer.testing import CliRunner
+
+from services.tools.auditing import commands
+from tests.audit.copies import Copy
+from thidua.tlog.policy import write_policy
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from click.testing import Result
+
+RUN = CliRunner()
+APP = typer.Typer()
+for name, command in (
+    ("replay", commands.replay),
+    ("diff", commands.diff),
+    ("explain", commands.explain_result),
+    ("export", commands.export_folder),
+    ("minutes", commands.minutes),
+    ("paper", commands.paper),
+):
+    APP.command(name)(command)
+
+
+def run(copy: Copy, paper: Path, name: str, *arguments: str) -> Result:
+    policy = paper / "policy.txt"
+    policy.write_text(write_policy(copy.policy))
+    return RUN.invoke(APP, [name, str(copy.folder), *arguments, "--policy", str(policy)])

@@ -1,0 +1,11 @@
+"""A short script that takes the place of the caretaker's tasks."""
+
+TASK = """
+echo "$1" >> "$ROOT/runs"
+[ -e "$ROOT/hang" ] && { touch "$TMPDIR/partial"; exec sleep 600; }
+[ -e "$ROOT/fail-$1" ] && { echo "the reason" >&2; exit "$(cat "$ROOT/fail-$1")"; }
+[ "$1" = bucket ] || mkdir "$TMPDIR/../$2"
+[ "$1" != backup ] || printf \
+  '{"folder":"%s","made":"","position":1,"sealed":1,"sha256":"","proof":"whole","proved":""}' \
+  "$2" > "$TMPDIR/../last-backup.json"
+"""
