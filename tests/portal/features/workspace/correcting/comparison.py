@@ -29,6 +29,8 @@ _RECORDERS_OWN = ("giao-uoc/chuc-vu", f"ket-qua/{RECORDER}/")
 _IMPORTS = {"quy-che/bang-diem": ("tieu-chi/", "muc-diem/"), "giao-uoc/chi-tieu": ("chi-tieu/",)}
 _PAPERS = {"approval", "minutes", "cluster-report"}
 _CLOSED_AFTER_APPROVAL = re.compile(f"{_APPROVAL}: [^|]*bước “tổng hợp xếp hạng”")
+_RANKING = ("ranking.rows", "ranking.left_out")
+"""What a ranking prints: its rows, and the members that it does not rank."""
 _BEFORE_THE_VOTES = ("ranking.rows", "eligibility", "rulebook", "scores", "cell ")
 """What must be right even if a vote is marked."""
 _AFTER_THE_VOTES = (
@@ -278,9 +280,7 @@ class _Correction:
             if kinds & renewed and kinds <= _PAPERS:
                 if "approval" in kinds and len(drafts) == 1:
                     changed = differences(year.view(), self.original)
-                    assert any(x.startswith("ranking.rows") for x in changed), (
-                        "the ranking is the same"
-                    )
+                    assert any(x.startswith(_RANKING) for x in changed), "the ranking is the same"
                 try:
                     self.renew_papers(kinds & renewed)
                 except RefusedError as refused:
