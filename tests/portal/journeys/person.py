@@ -43,6 +43,18 @@ def _named_lines(shapes: Sequence[FieldSpec], data: Mapping[str, Any]) -> dict[s
     }
 
 
+def _is_ticked_by_default(shapes: Sequence[FieldSpec], name: str) -> bool:
+    """Return whether the field *name* is a checkbox whose tick means the same as leaving it out of the event."""
+    first, _, rest = name.partition("/")
+    if first.isdigit():
+        return _is_ticked_by_default(shapes, rest)
+    return any(
+        _is_ticked_by_default(shape.parts, rest) if rest else shape.ticked
+        for shape in shapes
+        if shape.name == first
+    )
+
+
 def wait_for_outcome(page: Page) -> None:
     """Wait until the page reports that the signed event was recorded or refused."""
     recorded = page.locator("#outcome", has_text="Đã ghi")
@@ -84,7 +96,8 @@ class Person:
             if lines.keys().isdisjoint(texts):
                 self._fill(name, texts)
         for name in page.evaluate(_ELSE, [*typed, SANDBOX_TIME]):
-            self._fill(name, ("",))
+            if not _is_ticked_by_default(shapes, name):
+                self._fill(name, ("",))
         for name, texts in typed.items():
             if lines.keys() & set(texts) and name not in lines.values():
                 values = (self._fields(lines[text]).first.input_value() for text in texts)
@@ -149,7 +162,8 @@ class Person:
             case "file":
                 self._upload(first, name, texts)
             case "radio" | "checkbox":
-                for option in fields.all():
+                # A lone checkbox shares its name with a hidden field, which sends "no".
+                for option in fields.and_(self.page.locator(f"[type={kind}]")).all():
                     if option.is_checked() is not (option.get_attribute("value") in texts):
                         option.click()
             case "select-one":

@@ -50,6 +50,7 @@ def test_the_heir_of_a_member_of_the_counting_board_hands_out_its_slips(
         merges(desk, "SLA", "LSN", datetime(2020, 11, 21, 9, 1, tzinfo=LOCAL))
         heir = Seated(desk, new_page(), "LSN")
         heir.sit_down()
+        heir.page.get_by_text("Chi tiết và việc khác").click()
         assert (
             "Sơn La (nay là Lạng Sơn) (trưởng ban)" in heir.page.locator("#noi-dung").inner_text()
         )

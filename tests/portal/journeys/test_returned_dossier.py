@@ -51,4 +51,6 @@ def test_a_dossier_is_returned_completed_and_decided_with_all_others(
         officer.types("decision", "QĐ 34/QĐ-BVHTTDL")
         officer.signs(back="Về bàn làm việc")
         assert len(desk.recorded_data(b.AwardDecided)) == 7
+        # The decision falls in 2021, so the overview opens on that year.
+        officer.click("Năm 2020: 1 cụm cần xử lý")
         assert "7 đơn vị chờ thông báo kết quả" in officer.page.locator("#noi-dung").inner_text()
