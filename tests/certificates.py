@@ -15,6 +15,8 @@ from tests.clock import real_now
 KEY: Final = ec.generate_private_key(ec.SECP256R1())
 PRIVATE: Final = KEY.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption())
 AUTHORITY: Final = x509.Name.from_rfc4514_string("CN=Example CA,C=VN")
+LIFETIME: Final = timedelta(hours=12)
+"""Some certificates are issued on import, and must outlast the slowest run."""
 
 
 def issued(subject: x509.Name) -> bytes:
@@ -27,7 +29,7 @@ def issued(subject: x509.Name) -> bytes:
         .public_key(KEY.public_key())
         .serial_number(x509.random_serial_number())
         .not_valid_before(now - timedelta(hours=1))
-        .not_valid_after(now + timedelta(hours=1))
+        .not_valid_after(now + LIFETIME)
         .add_extension(
             x509.BasicConstraints(ca=subject == AUTHORITY, path_length=None), critical=True
         )

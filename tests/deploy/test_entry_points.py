@@ -10,7 +10,7 @@ import pytest
 from cryptography import x509
 
 from services.tools.operations.entry_points import PROXY, SITE, entry_point_urls, probe_entry_point
-from tests.certificates import PRIVATE, issued
+from tests.certificates import LIFETIME, PRIVATE, issued
 from tests.loopback import listening
 from thidua.service.embedded_redis import LOOPBACK, free_port
 
@@ -63,7 +63,7 @@ def test_a_certificate_is_told_by_its_days_and_its_name(tmp_path, domain, missin
         server.server_close()
     assert way.leads
     assert way.missing_name == missing
-    assert way.days == pytest.approx(1 / 24, abs=0.01)
+    assert way.days == pytest.approx(LIFETIME.total_seconds() / 86_400, abs=0.01)
 
 
 def test_the_proxy_is_a_way_in_with_tls_alone() -> None:
