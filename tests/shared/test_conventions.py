@@ -69,6 +69,7 @@ def two_language_literals(tree):
             yield node.lineno
 
 
+@pytest.mark.slow
 def test_a_text_that_a_command_prints_keeps_its_languages_apart():
     assert [*two_language_literals(ast.parse('echo(f"đã xóa {name} / deleted")'))] == [1]
     found = [
