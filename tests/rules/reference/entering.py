@@ -148,6 +148,9 @@ class Secretariat(Office):
                 and row is not None
                 and row.points[item.name] != event_for(item, value, self.entered).fields["points"]
             )
+        # A bonus stays when its unit's registration is withdrawn, but its approval must wait for a new one.
+        if kind == "approval" and not self.is_enterable(item._replace(kind="bonus"), value):
+            return False
         needs = _NEEDS.get(kind, ())
         return not needs or any(Item(first, year, unit) in self.entered for first in needs)
 
@@ -239,10 +242,15 @@ class Secretariat(Office):
         recorder = record.signer.code
         if item in self.signed or not self.can_act(recorder, item.year) or self.rng.random() < 0.1:
             recorder = AUTHORITY
-        stated = value if item.kind == "report" else self.today
+        stated = value if item.kind == "report" else self._corrected_date(item)
         if recorder == AUTHORITY and self.product.version >= 4:
             return Signer(AUTHORITY, owner, stated)
         return self.on_behalf(recorder, owner, item.year, stated)
+
+    def _corrected_date(self, item: Item) -> date:
+        """Return the latest date for a corrected record, which must not pass a recorded step that depends on it."""
+        later = [self._stated[one] for one in self._dependents(item) if one in self._stated]
+        return min([self.today, *(day for day in later if day >= self._stated[item])])
 
     def _prepare(self, item: Item, value: Any) -> None:
         """Publish the steps that precede an item's own event."""

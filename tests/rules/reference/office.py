@@ -104,6 +104,7 @@ class Office:
         self.signed: set[Item] = set()
         self.ranked: set[int] = set()
         self.story: list[Told] = []
+        self._stated: dict[Item, date] = {}
         self._granted: set[tuple[int, str]] = set()
         self._latest = self.today
         self._closed_wrong: set[int] = set()
@@ -238,6 +239,8 @@ class Office:
     def note_record(self, item: Item, signer: Signer, event_hash: str) -> None:
         if signer.behalf:
             self.records[item] = Record(signer, event_hash)
+            # The date outlasts the record if the unit later signs a correction.
+            self._stated[item] = signer.stated
         else:
             self.signed.add(item)
             self.records.pop(item, None)
@@ -246,5 +249,6 @@ class Office:
         """Note that *item* is no longer in force."""
         self.entered.pop(item, None)
         self.records.pop(item, None)
+        self._stated.pop(item, None)
         if item.kind == "bonus":
             self.forget(item._replace(kind="approval"))

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from tests.rules.reference import model
-from tests.rules.reference.years import generated, play, shortened
+from tests.rules.reference.years import Year, generated, play, shortened
 from tests.seeds import seeds
 
 pytestmark = pytest.mark.slow
@@ -43,6 +43,21 @@ def test_a_published_result_equals_the_models_or_is_marked_and_every_mistake_can
     played = play(generated(seed))
     if played.fault:
         pytest.fail(str(shortened(played)), pytrace=False)
+
+
+def test_a_recorded_sheet_can_be_corrected_days_after_its_recorded_cross_check():
+    moves = (("close", 1214106543), ("wrong sheet", 953599383))
+    assert play(Year(108955290, 8, moves)).fault is None
+
+
+def test_a_bonus_can_be_approved_once_a_withdrawn_registration_is_entered_again():
+    moves = (
+        ("close", 1188658889),
+        ("new bonus", 3364279709),
+        ("wrong registration", 4110649275),
+        ("work", 2392613916),
+    )
+    assert play(Year(1256, 8, moves)).fault is None
 
 
 def failing_under_version_3(fault):
