@@ -523,6 +523,7 @@ CHANGES: Final[Mapping[int, tuple[Bilingual, ...]]] = {
             "A refusal to recognise an officer cannot be withdrawn while that unit holds the other office, so that no unit holds both.",
         ),
     ),
+    9: (),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""
 
