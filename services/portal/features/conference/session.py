@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime, time
+from datetime import datetime, time, timedelta
 from typing import TYPE_CHECKING, Any, Final
 
 from services.ballots import queries as ballots
@@ -21,6 +21,8 @@ if TYPE_CHECKING:
     from thidua.contracts import EventData
 
 _USUAL_START: Final = time(8)
+_SHORTEST_MEETING: Final = timedelta(hours=1)
+"""A chair who convenes a few minutes late has yet to hold the conference."""
 _NO_REASON: Final = "không nêu lý do"
 """The judge requires a reason if a deputy presides, and the minutes print it."""
 _TEXTS: Final = {
@@ -64,10 +66,20 @@ class Session:
             "hoi-nghi/dia-diem", "line", t("Địa điểm", "Place"), place, lock, recorded_item=old
         )
         self._held_on = self.day.value if self.day.value and self.day.value <= year.today else None
-        self.is_new = old is None and self._held_on is not None
+        self.is_new = old is None and self._is_over(year.request.now)
         """Whether the draft enters a conference that has taken place and is not in the log yet."""
         if self.day.value is not None:
             self._add_meeting_cells(year)
+
+    def _is_over(self, now: datetime) -> bool:
+        """Return whether the entered date and time are past. The default time is no evidence of that."""
+        if self._held_on is None:
+            return False
+        if self._held_on < self._today:
+            return True
+        if self.time.value is None:
+            return False
+        return datetime.combine(self._held_on, self.time.value, LOCAL) + _SHORTEST_MEETING <= now
 
     def _add_meeting_cells(self, year: YearEditor) -> None:
         t, state = year.t, self.state(year)

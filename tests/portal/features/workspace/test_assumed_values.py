@@ -1,12 +1,23 @@
 """A value that the user did not enter is shown as assumed before it is signed."""
 
+from datetime import datetime
+
 import pytest
+import time_machine
 from lxml import html
 
 from services.portal.features.rulebook.default_rules import default_regulation
 from services.portal.features.rulebook.further_rules import OF_REGULATION, OF_RULEBOOK
-from tests.portal.features.workspace.office import CYCLE, LAST_YEAR, SET_UP, day, new_cluster
+from tests.portal.features.workspace.office import (
+    CYCLE,
+    LAST_YEAR,
+    RANKED,
+    SET_UP,
+    day,
+    new_cluster,
+)
 from tests.portal.features.workspace.year_end import DECIDED, MET, YEAR, votes
+from thidua.clock import LOCAL
 from thidua.law import in_force as law
 
 
@@ -106,3 +117,23 @@ async def test_a_suggested_value_is_listed_only_if_it_is_signed(office, chair, i
     assert "han/yearly_report" in shown
     assert ("quy-che/ngay" in shown) == is_signed
     assert ("quy-che/ngay" in await office.values("quy-che", cycle=following)) == is_signed
+
+
+@pytest.mark.parametrize("is_on_behalf", [False, True])
+async def test_a_conference_is_assumed_to_be_held_only_once_its_time_is_past(
+    tmp_path, is_on_behalf
+):
+    with time_machine.travel(datetime(LAST_YEAR, 12, 5, 10, 25, tzinfo=LOCAL).timestamp()):
+        office = new_cluster(tmp_path)
+        await office.sign(RANKED)
+        if not is_on_behalf:
+            office = office.unit("AA")
+
+        async def planned(date, time):
+            events, _ = await office.plan(MET | {"hoi-nghi/ngay": day(date), "hoi-nghi/gio": time})
+            return [event["type"].split(".")[2] for event in events]
+
+        for coming in (("5/12", "14:00"), ("5/12", "10:15"), ("5/12", ""), ("6/12", "08:00")):
+            assert await planned(*coming) == ["conference-convened"], coming
+        for past in (("5/12", "08:00"), ("4/12", "14:00"), ("4/12", "")):
+            assert "conference-closed" in await planned(*past), past
