@@ -31,6 +31,7 @@ _DECISION: Final = FieldWords(
     "Such as QĐ 34/QĐ-BVHTTDL.",
 )
 _SHARE: Final = ("Ví dụ từ 2/3, trên 1/2, từ 90 %.", "Such as 2/3, more than 1/2, 90 %.")
+_QUORUM_SHARE: Final = FieldWords("Tỷ lệ có mặt tối thiểu", "Quorum", *_SHARE)
 
 FIELDS: Final[dict[str, FieldWords]] = {
     # Fields shared by many events.
@@ -188,9 +189,7 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "lead": FieldWords("Tổ trưởng", "Lead", known="unit"),
     "members": FieldWords("Thành viên", "Members", known="unit"),
     "checks": FieldWords("Chấm các đơn vị", "Checks", known="unit"),
-    "starts": FieldWords(
-        "Bắt đầu", "Starts", "Ví dụ 08:00 21/11/2020.", "Such as 08:00 2020-11-21."
-    ),
+    "starts": FieldWords("Bắt đầu", "Starts", "Ví dụ 21/11/2020.", "Such as 2020-11-21."),
     "ends": FieldWords("Kết thúc", "Ends"),
     "deduction": FieldWords("Tên lần trừ điểm", "Deduction"),
     "claimed": FieldWords("Điểm đề nghị", "Points claimed"),
@@ -392,7 +391,9 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "council": FieldWords("Hội đồng", "Council"),
     "council/members": FieldWords("Số thành viên", "Members"),
     "council/tie": FieldWords("Khi bằng phiếu", "In a tie", codes="council tie"),
-    "quorum": FieldWords("Tỷ lệ có mặt tối thiểu", "Quorum", *_SHARE),
+    "quorum": FieldWords("Số có mặt tối thiểu", "Quorum"),
+    "council/quorum": _QUORUM_SHARE,
+    "voting/quorum": _QUORUM_SHARE,
     "threshold": FieldWords("Tỷ lệ phải đạt", "Threshold", *_SHARE),
     "reward_step": FieldWords(
         "Làm tròn tiền thưởng đến (đồng)", "Rewards are rounded up to (đồng)"

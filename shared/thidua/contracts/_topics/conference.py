@@ -56,6 +56,11 @@ class ConferenceConvened(EventData):
                 effect=NOTHING_CHANGES,
             ),
             creates="conference",
+            labels={
+                "starts": FieldWords(
+                    "Bắt đầu", "Starts", "Ví dụ 08:00 21/11/2020.", "Such as 08:00 2020-11-21."
+                )
+            },
         )
 
 

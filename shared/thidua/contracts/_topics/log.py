@@ -140,7 +140,7 @@ class ClockAdvanced(RegistryEvent):
                     "Chuyển đến",
                     "Move it to",
                     "Ví dụ 08:10 21/11/2020. Việc gì đến hạn trước giờ này thì xảy ra, như kết quả của cuộc bỏ phiếu đã đến giờ đóng.",
-                    "Such as 08:10 2020-11-21. Everything due before that time takes place, such as the outcome of a ballot that has reached its closing time.",
+                    "Such as 08:10 2020-11-21. Everything due before that time takes place, including the outcome of a ballot that has reached its closing time.",
                 )
             },
         )
