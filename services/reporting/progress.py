@@ -15,6 +15,7 @@ from thidua.clock import local_day, parse_instant
 from thidua.contracts.base import Deadline
 from thidua.contracts.organisation import UNSAID
 from thidua.contracts.rulebook import Deadlines
+from thidua.deciding._joining import fell_due_before
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -50,7 +51,8 @@ class Cell:
     ``not-needed`` applies to a step that the year has moved past without requiring it, such as the dossier of
     a unit that was not proposed for an award. ``due`` is true if an outstanding step should be done now.
     ``empty`` marks a report without text, figures or files, which leaves the step outstanding. ``period`` is
-    the code of a cluster's own reporting period.
+    the code of a cluster's own reporting period. ``before_joining`` marks a step that fell due before the unit
+    joined, and so has no deadline for it.
     """
 
     step: str
@@ -63,6 +65,7 @@ class Cell:
     due: bool = False
     empty: bool = False
     period: str | None = None
+    before_joining: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -123,6 +126,11 @@ class Board:
     days_late: dict[str, int] = field(default_factory=dict)
     extensions: list[Extension] = field(default_factory=list)
 
+    def headings(self) -> list[Cell]:
+        """Return a cell for each step and period that has the cluster's deadline, which a new member's may lack."""
+        columns = zip(*([*row.cells, *row.periods] for row in self.rows), strict=True)
+        return [min(column, key=lambda cell: cell.before_joining) for column in columns]
+
     def count_completed(self, step: str) -> int:
         """Return the number of units that have completed *step*."""
         return sum(row.cell(step).state in {"done", "late"} for row in self.rows)
@@ -171,6 +179,10 @@ class CycleRecords:
     """The units to which each target of the pledge is limited, if any."""
     results: Collection[tuple[str, str]] = ()
     """The unit and target of each reported result."""
+    joined: Mapping[str, date] = field(default_factory=dict)
+    """The first day of each unit that joined during the year."""
+    needs_registration: bool = False
+    """Whether such a unit must register even if the deadline has passed."""
 
     @property
     def is_settled(self) -> bool:
@@ -221,7 +233,11 @@ def cycle_progress(records: CycleRecords, today: date) -> Board:
             for code, schedule in periods.items()
         ]
         cells, reports = (
-            [_waive_if_needless(records, unit, cell) for cell in each] for each in (cells, reports)
+            [
+                _waive_if_needless(records, unit, _since_joining(records, unit, cell))
+                for cell in each
+            ]
+            for each in (cells, reports)
         )
         awaited = _awaited_results(records, unit, schedules)
         rows.append(BoardRow(unit, unit in records.suspended, cells, reports, awaited))
@@ -319,6 +335,36 @@ def _build_unit_step_cell(
     if _is_step_waived(records, unit, step, schedule):
         return replace(cell, state="not-needed", due=False)
     return cell
+
+
+def _since_joining(records: CycleRecords, unit: str, cell: Cell) -> Cell:
+    """Drop a deadline that passed before *unit* joined. The step stays open only if something depends on it."""
+    joined = records.joined.get(unit)
+    # A plan or a proposal that names the unit gives rise to these two.
+    if joined is None or cell.step in {"cross-check", "dossier"}:
+        return cell
+    if not fell_due_before(_deadline_on_day(cell.until), joined):
+        return cell
+    cell = replace(cell, until=None, before_joining=True)
+    if cell.state == "late":
+        return replace(cell, state="done")
+    if cell.state not in OUTSTANDING:
+        return cell
+    if _is_needed_after_joining(records, cell.step, joined):
+        return replace(cell, state="open")
+    return replace(cell, state="not-needed", due=False)
+
+
+def _is_needed_after_joining(records: CycleRecords, step: str, joined: date) -> bool:
+    if step in records.required:
+        return True
+    if step == "registration":
+        return records.needs_registration
+    if step == "pledge":
+        # A pledge waits for every unit that was a member when it was opened.
+        opened = records.milestones.get("pledge-opened")
+        return opened is not None and joined <= _arrival_day(opened)
+    return step == "self-score"
 
 
 def _waive_if_needless(records: CycleRecords, unit: str, cell: Cell) -> Cell:

@@ -12,11 +12,14 @@ from services.units.domain.offers import available_actions_in_scope
 from services.units.domain.reports import deadlines_in_force, points_for_report_punctuality
 from services.units.domain.scoring.entrants import entrants_at_closing
 from services.units.domain.scoring.score_checks import verified_scores
-from services.units.domain.scoring.standings import rank
+from services.units.domain.scoring.standings import rank, scoring_version
+from thidua.contracts._subject import parse_subject
 from thidua.contracts.units import RankingRechecked
+from thidua.deciding._joining import joining_days
 from thidua.deciding._opaque_state import OpaqueState, unwrap
-from thidua.deciding._points import Score, computed_points, points_of, sum_for_unit
+from thidua.deciding._points import Exemption, Score, computed_points, points_of, sum_for_unit
 from thidua.deciding.offers import NOTHING, hypothetical_event
+from thidua.deciding.registry import Frame
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -42,6 +45,7 @@ __all__ = [
     "counted_scores",
     "cross_check_plan",
     "cross_check_teams_by_unit",
+    "exemptions",
     "is_ranking_outdated",
     "is_scoring_closed",
     "needs_confirmation",
@@ -51,6 +55,7 @@ __all__ = [
     "scored_members",
     "standings",
     "unit_points",
+    "years_affected",
 ]
 
 State: TypeAlias = OpaqueState["Cycle"]
@@ -102,8 +107,7 @@ def unit_points(state: State, subject: str, unit: str) -> UnitPoints:
         table, marks = cycle.frame.rulebook.scoring, cycle.sheets.get(unit, {})
         own = sum_for_unit(table, unit, {code: mark.points for code, mark in marks.items()})
         if unit in cycle.checks:
-            deadlines = deadlines_in_force(fold.view().registry(subject), cycle.frame)
-            scores = cycle.verified_scores(table, unit, deadlines, version)
+            scores = counted_scores(state, subject, unit)
             verified = sum_for_unit(table, unit, points_of(scores))
     return UnitPoints(
         own,
@@ -120,8 +124,10 @@ def counted_scores(state: State, subject: str, unit: str) -> dict[str, Score]:
     cycle = fold.cycle(subject)
     if cycle.frame.rulebook is None or unit not in cycle.checks:
         return {}
-    deadlines = deadlines_in_force(fold.view().registry(subject), cycle.frame)
-    return cycle.verified_scores(cycle.frame.rulebook.scoring, unit, deadlines, fold.version())
+    registry = fold.view().registry(subject)
+    return cycle.verified_scores(
+        cycle.frame.rulebook.scoring, unit, registry, scoring_version(fold.view(), subject)
+    )
 
 
 def prescribed_points(
@@ -132,9 +138,48 @@ def prescribed_points(
     cycle = fold.cycle(subject)
     if cycle.frame.rulebook is None:
         return None
-    deadlines = deadlines_in_force(fold.view().registry(subject), cycle.frame)
-    reporting = cycle.reporting(unit, deadlines, fold.version())
+    registry = fold.view().registry(subject)
+    reporting = cycle.reporting(unit, registry, scoring_version(fold.view(), subject))
     return computed_points(cycle.frame.rulebook.scoring, line, value, reporting)
+
+
+def exemptions(state: State, subject: str) -> list[Exemption]:
+    """Return the exemptions of new members that the cycle's next ranking would apply."""
+    view = unwrap(state).view()
+    cycle = view.cycle(subject)
+    registry = view.registry(subject)
+    rulebook = cycle.frame.rulebook
+    if rulebook is None:
+        return []
+    return [
+        exemption
+        for unit in joining_days(registry, cycle.frame)
+        for exemption in cycle.reporting(unit, registry, view.version).exemptions(rulebook, unit)
+    ]
+
+
+def years_affected(before: State, after: State, subject: str) -> list[str]:
+    """Return *subject* if it is a year, and its authority's other years whose new members or their deadlines differ."""
+    old = unwrap(before).view().registry(subject)
+    new = unwrap(after).view().registry(subject)
+    years = set()
+    if parse_subject(subject).is_cycle:
+        years.add(subject)
+    if old is new:
+        return sorted(years)
+    ruled = {*new.regulations, *(year for year, _ in new.group_regulations)}
+    # A school year is named after the calendar year in which it begins.
+    candidates = {
+        f"{new.authority}/{membership.cluster}/{year}"
+        for membership in (*old.memberships, *new.memberships)
+        for year in ruled & {membership.valid_from.year - 1, membership.valid_from.year}
+    }
+    for frame in map(Frame, candidates):
+        joined = joining_days(new, frame)
+        is_redated = joined and deadlines_in_force(old, frame) != deadlines_in_force(new, frame)
+        if is_redated or joined != joining_days(old, frame):
+            years.add(frame.subject)
+    return sorted(years)
 
 
 def published_ranking(state: State, subject: str) -> RankingConsolidatedV3 | None:
@@ -212,4 +257,5 @@ def punctuality_point_changes(
 
 
 def _build_cycle_context(state: Folded[Cycle], subject: str, at: datetime) -> CycleContext:
-    return cycle_context(hypothetical_event("", subject, at, NOTHING), state.view(), at)
+    context = cycle_context(hypothetical_event("", subject, at, NOTHING), state.view(), at)
+    return context._replace(version=scoring_version(context.view, subject))

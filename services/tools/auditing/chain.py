@@ -49,7 +49,7 @@ class Inconsistency:
     words: Bilingual
 
 
-NoteKind = Literal["tie", "version", "change"]
+NoteKind = Literal["tie", "version", "change", "exemption"]
 
 
 class Note(NamedTuple):

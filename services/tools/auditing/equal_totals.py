@@ -6,7 +6,7 @@ from decimal import Decimal
 from typing import TYPE_CHECKING, Any, Final, NamedTuple, cast
 
 from services.tools.auditing.chain import Explanation, format_points_text
-from services.tools.auditing.points import ZERO, current_reports
+from services.tools.auditing.points import ZERO, current_reports, reporting_of
 from thidua._language import Bilingual
 from thidua.clock import format_instant, to_ms
 from thidua.contracts import pledges as p
@@ -136,6 +136,10 @@ def _share_of_women(earlier: CycleEvents, unit: str) -> _Figure:
 
 
 def _report_date(earlier: CycleEvents, unit: str, judge: int) -> _Figure:
+    reporting = reporting_of(earlier, unit, judge)
+    if reporting.exempt_deadline("yearly") and (counted := reporting.counted_day("yearly")):
+        text = Bilingual(f"được miễn, tính là {counted:%d/%m/%Y}", f"exempt, counted as {counted}")
+        return _Figure(counted.toordinal(), text)
     missing = _Figure(Decimal("Infinity"), Bilingual("không có báo cáo", "no report"))
     if (current := current_reports(earlier, unit).get("yearly")) is None:
         return missing

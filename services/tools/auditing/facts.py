@@ -22,9 +22,10 @@ from thidua.contracts.units import (
     UnitRegisteredV2,
 )
 from thidua.contracts.withdrawal import Withdrawal
-from thidua.deciding.evolve import OF_FRAMES
+from thidua.deciding.evolve import OF_FRAMES, evolve_registry
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.log_index import recorded_event
+from thidua.deciding.registry import Registry
 from thidua.deciding.state import registry_of, touched
 from thidua.log.entry import read_entry
 from thidua.words.terms import Terms, by_name
@@ -97,6 +98,15 @@ class CycleEvents:
         """The events that are neither corrected nor withdrawn."""
         replaced = {original.position for original, _ in self.replacements}
         return [recorded for recorded in self.history if recorded.position not in replaced]
+
+    @cached_property
+    def registry(self) -> Registry:
+        """The authority's registry after these events."""
+        registry = Registry(registry_of(self.cycle))
+        for recorded in self.history:
+            if registry.authority in touched(recorded.event):
+                registry = evolve_registry(registry, recorded.event)
+        return registry
 
     def year_kind(self, year: int) -> YearKind:
         """Return the kind that the cluster's organisation gives to *year*."""

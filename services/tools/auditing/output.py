@@ -251,6 +251,7 @@ def _format_note(chain: Explanation, note: Note, language: Language) -> str:
     t = language.choose
     label = {
         "tie": t("BẰNG NHAU", "TIE"),
+        "exemption": t("ĐƯỢC MIỄN", "EXEMPT"),
         "version": t("CÁC BẢN", "VERSION"),
         "change": t("DIỄN BIẾN", "HISTORY"),
     }[note.kind]

@@ -11,9 +11,11 @@ from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.rulebook import Deadlines
+from thidua.deciding._joining import exempting_days
 from thidua.deciding._points import Reporting, Score, computed_points, points_of, scores_in_force
 from thidua.deciding._rule_versions import CORRECTION_KEEPS_PLACE_SINCE, POINTS_COMPUTED_SINCE
-from thidua.deciding.registry import Frame, Registry, regulation_in_force
+from thidua.deciding.registry import Frame, regulation_in_force
+from thidua.words._exemptions import describe_exemption
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -68,7 +70,7 @@ def explain_points(
     entered += _decisions(earlier, chain, unit, judge)
     entered.sort(key=lambda pair: pair[0].precedence)
     reporting = (
-        _explain_punctuality(earlier, chain, table, unit)
+        _explain_punctuality(earlier, chain, table, unit, judge)
         if judge >= POINTS_COMPUTED_SINCE
         else _NO_REPORTS
     )
@@ -166,7 +168,7 @@ def _explain_measured_points(
 
 
 def _explain_punctuality(
-    earlier: CycleEvents, chain: Explanation, table: ScoringTableV4, unit: str
+    earlier: CycleEvents, chain: Explanation, table: ScoringTableV4, unit: str, judge: int
 ) -> Reporting:
     """Add the reports and deadlines that give a unit's points for punctuality, and return their dates."""
     ladders = {
@@ -175,22 +177,19 @@ def _explain_punctuality(
     regulation = earlier.regulation() if ladders else None
     if regulation is None:
         return _NO_REPORTS
-    chain.add_event(regulation, "thời hạn báo cáo", "deadlines of reports")
-    extensions = earlier.events_in_force(u.DeadlineExtended)
-    for extension in extensions:
-        if extension.data.deadline in {"half_year_report", "yearly_report"}:
-            chain.add_event(extension, "gia hạn báo cáo", "extension of a report's deadline")
-    frame = Frame(
-        earlier.cycle, extensions={one.data.deadline: one.data.last_day for one in extensions}
-    )
-    registry = Registry(frame.authority, regulations={frame.year: regulation.data})
-    extended = regulation_in_force(registry, frame) or regulation.data
+    _add_deadlines(earlier, chain)
     reports = current_reports(earlier, unit)
-    reporting = Reporting(extended.deadlines, {kind: day for kind, (day, _) in reports.items()})
+    reporting = reporting_of(earlier, unit, judge)
     for code, ladder in ladders.items():
         points = reporting.points(ladder)
         vi, en = format_points_text(points), format_points_text(points, english=True)
-        if ladder.report in reports:
+        if reporting.exempt_deadline(ladder.report):
+            chain.add_figure(
+                regulation,
+                f"{unit} {code}: được miễn xét thời hạn → {vi}",
+                f"{unit} {code}: exempt from the deadline → {en}",
+            )
+        elif ladder.report in reports:
             day, report = reports[ladder.report]
             chain.add_event(report, f"báo cáo của {unit}", f"report of {unit}")
             chain.add_figure(
@@ -203,6 +202,43 @@ def _explain_punctuality(
                 f"{unit} {code}: no report → {en}",
             )
     return reporting
+
+
+def _add_deadlines(earlier: CycleEvents, chain: Explanation) -> None:
+    if regulation := earlier.regulation():
+        chain.add_event(regulation, "thời hạn báo cáo", "deadlines of reports")
+    for extension in earlier.events_in_force(u.DeadlineExtended):
+        if extension.data.deadline in {"half_year_report", "yearly_report"}:
+            chain.add_event(extension, "gia hạn báo cáo", "extension of a report's deadline")
+
+
+def reporting_of(earlier: CycleEvents, unit: str, judge: int) -> Reporting:
+    """Return the facts from which the punctuality of *unit* follows under *judge* version."""
+    regulation = earlier.regulation()
+    if regulation is None:
+        return _NO_REPORTS
+    extensions = earlier.events_in_force(u.DeadlineExtended)
+    frame = Frame(
+        earlier.cycle, extensions={one.data.deadline: one.data.last_day for one in extensions}
+    )
+    extended = regulation_in_force(earlier.registry, frame) or regulation.data
+    days = {kind: day for kind, (day, _) in current_reports(earlier, unit).items()}
+    joined = exempting_days(earlier.registry, frame, judge).get(unit)
+    return Reporting(extended.deadlines, days, joined)
+
+
+def explain_exemptions(
+    earlier: CycleEvents, chain: Explanation, rules: u.RulebookAdoptedV5, unit: str, judge: int
+) -> None:
+    """State each deadline from which *unit* is exempt, at the event that says when it joined."""
+    cluster = Frame(earlier.cycle).cluster
+    for exemption in reporting_of(earlier, unit, judge).exemptions(rules, unit):
+        _add_deadlines(earlier, chain)
+        for started in earlier.all_of_type(u.MembershipStarted):
+            data = started.data
+            if (data.cluster, data.unit, data.valid_from) == (cluster, unit, exemption.joined):
+                chain.add_event(started, f"ngày tham gia của {unit}", f"the day that {unit} joined")
+                chain.add_note("exemption", started, *describe_exemption(exemption, unit))
 
 
 def current_reports(earlier: CycleEvents, unit: str) -> dict[str, tuple[date, RecordedEvent[Any]]]:

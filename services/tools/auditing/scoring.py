@@ -8,7 +8,12 @@ from typing import TYPE_CHECKING, Final
 
 from services.tools.auditing.chain import Explanation, add_triggering_event, format_points_text
 from services.tools.auditing.equal_totals import Entrant, explain_equal_totals
-from services.tools.auditing.points import explain_points, format_formula, sum_adjustments
+from services.tools.auditing.points import (
+    explain_exemptions,
+    explain_points,
+    format_formula,
+    sum_adjustments,
+)
 from thidua._language import Bilingual
 from thidua.contracts import units as u
 from thidua.deciding._points import sum_for_unit, sum_points_by_group
@@ -106,6 +111,7 @@ def _check_ranking_row(
     if verified is None:
         return None
     own, points = verified
+    explain_exemptions(earlier, chain, rules, unit, ranking.judge)
     groups = sum_points_by_group(table, points)
     bonus, minus = sum_adjustments(earlier, chain, unit, ranking.judge)
     cap = rules.scoring.bonus_cap

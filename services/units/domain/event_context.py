@@ -10,6 +10,7 @@ from thidua.clock import LOCAL, local_day
 from thidua.contracts import Event, EventData, Role
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding import Refused, View, check_required_role, state_fault
+from thidua.deciding._joining import joining_days
 from thidua.deciding._rule_versions import CLOSING_DAY_IRRELEVANT_SINCE
 from thidua.deciding.offers import Offer
 from thidua.deciding.registry import (
@@ -69,6 +70,10 @@ class CycleContext(NamedTuple):
     day: date
     version: int
     view: View[Cycle]
+
+    def joining_day(self, unit: str) -> date | None:
+        """Return the day on which the duties of *unit* began, or ``None`` if it has those of the whole year."""
+        return joining_days(self.registry, self.frame).get(unit)
 
     @property
     def supports_corrections(self) -> bool:

@@ -13,7 +13,11 @@ from typing import TYPE_CHECKING, Final
 
 from services.units.domain.event_context import RegistryContext, cycle_context
 from services.units.domain.registry.remedies import clusters_with_changed_membership
-from services.units.domain.scoring.standings import depends_on_earlier_years, ranking_by_facts
+from services.units.domain.scoring.standings import (
+    depends_on_earlier_years,
+    ranking_by_facts,
+    scoring_version,
+)
 from services.units.domain.topic import SharedState, Topic
 from thidua.contracts import Event
 from thidua.contracts import ballots as b
@@ -182,7 +186,8 @@ class _ViewAfter:
 
 
 def _ranking_now(view: View[Cycle], subject: str, rx: datetime) -> u.RankingConsolidatedV3 | None:
-    return ranking_by_facts(cycle_context(hypothetical_event("", subject, rx, NOTHING), view, rx))
+    context = cycle_context(hypothetical_event("", subject, rx, NOTHING), view, rx)
+    return ranking_by_facts(context._replace(version=scoring_version(view, subject)))
 
 
 def _recheck(

@@ -22,6 +22,7 @@ from thidua.contracts import units as u
 from thidua.contracts.base import Deadline
 from thidua.contracts.rulebook import Deadlines, Ladder
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding._joining import exempting_days, owed_since
 from thidua.deciding._points import Reporting, deadline_of_report, points_for_delay
 from thidua.deciding._rule_versions import (
     REPORTS_CHANGED_AFTER_CROSS_CHECK_SINCE,
@@ -76,10 +77,14 @@ class State(SharedState):
         report = self.reports.get((unit, kind))
         return None if report is None else report.arrived
 
-    def reporting(self, unit: str, deadlines: Deadlines, version: int) -> Reporting:
+    def reporting(self, unit: str, registry: Registry, version: int) -> Reporting:
         """Return the facts from which the points of *unit* for punctuality follow."""
         times = {kind: self.report_arrival_time(unit, kind, version) for kind in _REPORT_KINDS}
-        return Reporting(deadlines, {kind: local_day(at) for kind, at in times.items() if at})
+        return Reporting(
+            deadlines_in_force(registry, self.frame),
+            {kind: local_day(at) for kind, at in times.items() if at},
+            exempting_days(registry, self.frame, version).get(unit),
+        )
 
 
 def decide_report_submitted(data: u.ReportSubmittedV3, context: CycleContext) -> Judgement:
@@ -123,11 +128,10 @@ def points_for_report_punctuality(context: CycleContext, unit: str, ladder: Ladd
     """
     Return the points that *unit* earns for submitting its report on time.
 
-    The argument *ladder* maps the number of days late to points. A unit that has not reported gets the
-    minimum.
+    The argument *ladder* maps the number of days late to points. A unit that still owes the report gets
+    the minimum.
     """
-    deadlines = deadlines_in_force(context.registry, context.frame)
-    return context.cycle.reporting(unit, deadlines, context.version).points(ladder)
+    return context.cycle.reporting(unit, context.registry, context.version).points(ladder)
 
 
 def deadlines_in_force(registry: Registry, frame: Frame) -> Deadlines:
@@ -276,7 +280,7 @@ def _available_report_actions(context: CycleContext, unit: str) -> Iterator[Offe
     for kind in _REPORT_KINDS:
         deadline = report_deadline(context.registry, context.frame, kind)
         submitted = context.cycle.report_arrival_time(unit, kind, context.version) is not None
-        yield Offer(
+        offer = Offer(
             u.ReportSubmittedV3(unit=unit, kind=kind),
             context.frame.subject,
             frozenset({"summary", "figures", "evidence"}),
@@ -285,6 +289,7 @@ def _available_report_actions(context: CycleContext, unit: str) -> Iterator[Offe
             and not submitted
             and (kind == "yearly" or deadline is not None),
         )
+        yield owed_since(context.joining_day(unit), offer)
         withdrawn = u.ReportWithdrawn(unit=unit, kind=kind, reason=TEXT)
         yield Offer(withdrawn, context.frame.subject, frozenset({"reason"}))
 
@@ -297,7 +302,7 @@ def _available_period_report_actions(context: CycleContext, unit: str) -> Iterat
     """
     organised = context.registry.organised(context.frame.cluster, context.frame.year)
     for period in organised.periods:
-        yield Offer(
+        offer = Offer(
             u.PeriodReportedV2(unit=unit, period=period.code),
             context.frame.subject,
             frozenset({"summary", "figures", "evidence"}),
@@ -305,6 +310,7 @@ def _available_period_report_actions(context: CycleContext, unit: str) -> Iterat
             is_required=has_cycle_year_started(context)
             and (unit, period.code) not in context.cycle.periods,
         )
+        yield owed_since(context.joining_day(unit), offer)
 
 
 def has_cycle_year_started(context: CycleContext) -> bool:

@@ -31,6 +31,7 @@ from thidua.deciding import (
     stale_fault,
     state_fault,
 )
+from thidua.deciding._joining import exempting_days, fell_due_before, needs_registration, owed_since
 from thidua.deciding.deadlines import missed_deadline_refusal
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
@@ -104,7 +105,8 @@ def decide_participation_registered(
     """
     Validate a member's registration for the year's competition.
 
-    A member registers only once. It must do so before the deadline, unless it was granted an exception.
+    A member registers only once. It must do so before the deadline, unless it was granted an exception
+    or, from judge version 9, joined after the deadline.
     """
     if refusal := check_publisher(context, data, data.unit) or check_membership(context, data.unit):
         return refusal
@@ -126,7 +128,9 @@ def decide_participation_registered(
         return refusal
     excepted = original is not None or (data.unit, "registration") in context.cycle.exceptions
     received = format_local_time(context.rx)
-    if not excepted and (
+    joined = exempting_days(context.registry, context.frame, context.version).get(data.unit)
+    is_exempt = fell_due_before(regulation.deadlines.registration, joined)
+    if not (excepted or is_exempt) and (
         refusal := missed_deadline_refusal(regulation, "registration", context.day, received)
     ):
         return refusal
@@ -271,13 +275,15 @@ def _available_registration_actions(context: CycleContext, unit: str) -> Iterato
     regulation = regulation_in_force(context.registry, context.frame)
     titles = () if regulation is None else regulation.titles
     aims = tuple(u.Aim(title=title.code) for title in titles[:1]) or (u.Aim(title="0"),)
-    yield Offer(
+    offer = Offer(
         u.ParticipationRegistered(unit=unit, aims=aims),
         context.frame.subject,
         frozenset({"aims", "goals", "women_percent"}),
         None if regulation is None else regulation.deadlines.registration,
         is_required=True,
     )
+    is_needed = needs_registration(regulation, context.frame.rulebook)
+    yield owed_since(context.joining_day(unit), offer, is_needed=is_needed)
 
 
 def _available_mid_year_review_actions(context: CycleContext) -> Iterator[Offer]:

@@ -6,14 +6,16 @@ from decimal import Decimal
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from thidua.contracts.rulebook import proportional_points
+from thidua.deciding._joining import fell_due_before
 from thidua.deciding._rule_versions import POINTS_COMPUTED_SINCE
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
+    from collections.abc import Iterable, Iterator, Mapping
     from datetime import date
 
     from thidua.contracts.base import Deadline
     from thidua.contracts.rulebook import Band, CriterionV3, Deadlines, Ladder, ScoringTableV4
+    from thidua.contracts.units import RulebookAdoptedV5
 
 _PRECEDENCE: Final = {
     "self": 0,
@@ -44,15 +46,65 @@ class Score(NamedTuple):
         return _PRECEDENCE[self.ground], self.place
 
 
+class Exemption(NamedTuple):
+    """
+    A report that was ``due`` before a unit ``joined``, with the ``points`` for its punctuality by criterion.
+
+    ``day_in_ties`` is the day on which it counts as sent, if the rulebook breaks ties by that.
+    """
+
+    unit: str
+    report: str
+    joined: date
+    due: date
+    points: Mapping[str, Decimal]
+    day_in_ties: date | None
+
+
 class Reporting(NamedTuple):
-    """The deadlines in force, and the day on which each kind of a unit's reports arrived, if it did."""
+    """
+    The deadlines in force, and the day on which each kind of a unit's reports arrived, if it did.
+
+    ``joined`` is the first day of a new member, if the judge version exempts it from earlier deadlines.
+    """
 
     deadlines: Deadlines
     days: Mapping[str, date]
+    joined: date | None = None
+
+    def exempt_deadline(self, kind: str) -> date | None:
+        """Return the last day for reports of *kind*, if it passed before the unit joined."""
+        deadline = deadline_of_report(self.deadlines, kind)
+        if deadline is not None and fell_due_before(deadline, self.joined):
+            return deadline.last_day
+        return None
+
+    def counted_day(self, kind: str) -> date | None:
+        """Return the day on which a report counts as sent. An exempt one is punctual, but earns no lead over others."""
+        if due := self.exempt_deadline(kind):
+            return min(due, self.days.get(kind, due))
+        return self.days.get(kind)
+
+    def exemptions(self, rulebook: RulebookAdoptedV5, unit: str) -> Iterator[Exemption]:
+        """Yield the exemptions of *unit* that can affect its rank under *rulebook*."""
+        for kind in ("half-year", "yearly"):
+            due = self.exempt_deadline(kind)
+            if due is None or self.joined is None:
+                continue
+            points = {
+                code: self.points(line.ladder)
+                for code, line in rulebook.scoring.criteria_for_unit(unit).items()
+                if line.ladder is not None and line.ladder.report == kind
+            }
+            day_in_ties = None
+            if kind == "yearly" and any(step.by == "report-date" for step in rulebook.ties):
+                day_in_ties = self.counted_day(kind)
+            if points or day_in_ties:
+                yield Exemption(unit, kind, self.joined, due, points, day_in_ties)
 
     def points(self, ladder: Ladder) -> Decimal:
-        """Return the points for punctuality. A unit that has not reported gets the minimum."""
-        if (day := self.days.get(ladder.report)) is None:
+        """Return the points for punctuality. A unit that still owes the report gets the minimum."""
+        if (day := self.counted_day(ladder.report)) is None:
             return ladder.beyond
         deadline = deadline_of_report(self.deadlines, ladder.report)
         return points_for_delay(ladder, 0 if deadline is None else deadline.days_late(day))

@@ -523,7 +523,12 @@ CHANGES: Final[Mapping[int, tuple[Bilingual, ...]]] = {
             "A refusal to recognise an officer cannot be withdrawn while that unit holds the other office, so that no unit holds both.",
         ),
     ),
-    9: (),
+    9: (
+        Bilingual(
+            "Đơn vị tham gia cụm sau hạn nộp một báo cáo được tính như nộp đúng hạn báo cáo đó; tham gia sau hạn đăng ký thì vẫn được đăng ký. Bảng xếp hạng đã công bố không thay đổi.",
+            "A unit that joined after a report was due counts as punctual with that report, and one that joined after the deadline for registering can still register. Published rankings do not change.",
+        ),
+    ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""
 

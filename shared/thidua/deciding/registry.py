@@ -227,6 +227,9 @@ class Registry:
     _members_since: dict[tuple[str, date], tuple[str, ...]] = field(
         default_factory=dict, init=False, repr=False, compare=False
     )
+    _joining_days: dict[str, Mapping[str, date]] = field(
+        default_factory=dict, init=False, repr=False, compare=False
+    )
 
     honour_rules: Mapping[tuple[str, int], u.HonourRulesSetV2] = field(default_factory=dict)
     """The rules for the titles of staff and divisions, by office and year."""

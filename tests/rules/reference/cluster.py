@@ -20,7 +20,6 @@ from tests.rules.reference.items import (
     DEPUTY,
     PLACES,
     Item,
-    facts_of,
 )
 from tests.rules.reference.office import OFFICE, Record
 from thidua.clock import start_of_local_day
@@ -129,7 +128,7 @@ class Cluster(Secretariat):
         if published is None or ("ranking", None) in published.marked:
             self.close(year)
         rows = self.product.published(year).rows
-        if self.will_upgrade and rows != model.ranking(facts_of(self.entered, year)).rows:
+        if self.will_upgrade and rows != model.ranking(self.facts(year)).rows:
             # The conference does not vote on a ranking that version 3 got wrong.
             self.upgrade()
             self.meet(year)
@@ -173,7 +172,7 @@ class Cluster(Secretariat):
 
     def _award(self, year: int, day: date) -> None:
         """Confer a title on one of the proposed units, with the model's amount."""
-        facts = facts_of(self.entered, year)
+        facts = self.facts(year)
         free = [
             (title, code)
             for title, codes in self.product.published(year).proposals.items()
@@ -187,7 +186,7 @@ class Cluster(Secretariat):
             self.entered[Item("award", year, code, title)] = data["reward"]
 
     def _vote(self, item: Item, step: Step, day: date, present: list[str]) -> None:
-        facts, voters = facts_of(self.entered, item.year), len(present)
+        facts, voters = self.facts(item.year), len(present)
         rows = model.ranking(facts).rows
         free = model.eligible(facts, rows, day).difference(
             *self.product.published(item.year).proposals.values()

@@ -23,7 +23,6 @@ from tests.rules.reference.items import (
     Titles,
     TypedOver,
     event_for,
-    facts_of,
     random_value,
     report_deadline,
 )
@@ -142,11 +141,12 @@ class Secretariat(Office):
         ):
             return False
         if kind == "corrected" and item not in self.entered:
-            row = model.ranking(facts_of(self.entered, year)).rows.get(unit)
+            row = model.ranking(self.facts(year)).rows.get(unit)
             return (
                 year in self.ranked
                 and row is not None
-                and row.points[item.name] != event_for(item, value, self.entered).fields["points"]
+                and row.points[item.name]
+                != event_for(item, value, self.entered, self.product.version).fields["points"]
             )
         # A bonus stays when its unit's registration is withdrawn, but its approval must wait for a new one.
         if kind == "approval" and not self.is_enterable(item._replace(kind="bonus"), value):
@@ -208,7 +208,7 @@ class Secretariat(Office):
             self._withdraw(item)
             if value is None:
                 return
-        event = event_for(item, value, self.entered)
+        event = event_for(item, value, self.entered, self.product.version)
         self._prepare(item, value)
         signer = signer or self._signer_for(item, event, value)
         is_correction = item in self.entered and item.kind != "deadline"
@@ -268,7 +268,7 @@ class Secretariat(Office):
             self._protests.append(item)
 
     def _withdraw(self, item: Item) -> None:
-        event = event_for(item, self.entered[item], self.entered)
+        event = event_for(item, self.entered[item], self.entered, self.product.version)
         for later in self._dependents(item):
             self._withdraw(later)
         step = withdrawal(
@@ -325,7 +325,7 @@ class Secretariat(Office):
 
     def plan(self, year: int) -> None:
         """Plan the cross-check, again if the members have changed. The chair checks everybody but itself."""
-        item, facts = Item("plan", year), facts_of(self.entered, year)
+        item, facts = Item("plan", year), self.facts(year)
         signer = self.signer(CHAIR, year, on_paper=False if item in self.signed else None)
         if signer.behalf and item in self.records:
             recorder = self.records[item].signer.code

@@ -181,8 +181,14 @@ class _Snapshot(ReadSnapshot):
         return [
             row
             for _, row in sorted(written.items())
-            if row and all(row[name] == value for name, value in equals.items())
+            if row and all(_matches(row[name], value) for name, value in equals.items())
         ]
+
+
+def _matches(stored, wanted) -> bool:
+    if isinstance(wanted, set):
+        return stored in wanted
+    return stored == wanted
 
 
 class Installation:

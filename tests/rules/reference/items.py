@@ -1,4 +1,4 @@
-"""The items that people enter in a generated year: their random values, their events and the facts that they amount to."""
+"""The items that people enter in a generated year: their random values, their events and the facts that they amount to under *judge* version."""
 
 from __future__ import annotations
 
@@ -129,7 +129,7 @@ def _amount(criterion: str, rng: Random) -> int:
     return rng.choice(choices.get(criterion, (5, 10)))
 
 
-def rules_of(values: Mapping[Item, Any], year: int) -> model.Rules:
+def rules_of(values: Mapping[Item, Any], year: int, judge: int) -> model.Rules:
     book = values[Item("rulebook", year)]
     criteria = (
         model.Criterion(TYPED, 50),
@@ -150,10 +150,11 @@ def rules_of(values: Mapping[Item, Any], year: int) -> model.Rules:
         threshold=book.threshold,
         quorum=book.quorum,
         multiple=titles.multiple,
+        exempts_newcomers=judge >= 9,
     )
 
 
-def facts_of(values: Mapping[Item, Any], year: int) -> model.Facts:
+def facts_of(values: Mapping[Item, Any], year: int, judge: int) -> model.Facts:
     """Return the facts of *year* that the items' *values* amount to."""
     by_unit: dict[str, dict[Item, Any]] = {}
     for item, value in values.items():
@@ -163,7 +164,7 @@ def facts_of(values: Mapping[Item, Any], year: int) -> model.Facts:
         _unit(code, own) for code, own in by_unit.items() if Item("joined", 0, code) in own
     )
     votes = tuple(value for item, value in by_unit[""].items() if item.kind == "vote")
-    return model.Facts(year, rules_of(values, year), units, votes, values[Item("salary")])
+    return model.Facts(year, rules_of(values, year, judge), units, votes, values[Item("salary")])
 
 
 def _unit(code: str, own: Mapping[Item, Any]) -> model.Unit:
@@ -191,7 +192,7 @@ def _unit(code: str, own: Mapping[Item, Any]) -> model.Unit:
     )
 
 
-def event_for(item: Item, value: Any, values: Mapping[Item, Any]) -> Event:  # noqa: C901, PLR0911, PLR0912 - one case for each kind
+def event_for(item: Item, value: Any, values: Mapping[Item, Any], judge: int) -> Event:  # noqa: C901, PLR0911, PLR0912 - one case for each kind
     """Return the event that gives *item* the *value*, when the other items have *values*."""
     kind, year, unit, name = item
     about, other_officer = {"unit": unit}, DEPUTY if unit == CHAIR else CHAIR
@@ -207,7 +208,7 @@ def event_for(item: Item, value: Any, values: Mapping[Item, Any]) -> Event:  # n
                 "rulebook-adopted",
                 CHAIR,
                 {"version": 1},
-                _rulebook(rules_of({item: value}, year), year),
+                _rulebook(rules_of({item: value}, year, judge), year),
             )
         case "titles":
             return Event("regulation-issued", AUTHORITY, {}, _regulation(year, value))
@@ -234,19 +235,23 @@ def event_for(item: Item, value: Any, values: Mapping[Item, Any]) -> Event:  # n
                 "score-sheet-submitted",
                 unit,
                 about,
-                {"rulebook": 1, "marks": _marks(item, value, values)},
+                {"rulebook": 1, "marks": _marks(item, value, values, judge)},
             )
         case "check":
-            findings = [{**mark, "reason": "Theo hồ sơ"} for mark in _marks(item, value, values)]
+            findings = [
+                {**mark, "reason": "Theo hồ sơ"} for mark in _marks(item, value, values, judge)
+            ]
             team = f"to-{other_officer.lower()}"
             return Event(
                 "cross-check-recorded", other_officer, about, {"team": team, "findings": findings}
             )
         case "agreed":
-            scores = [mark for mark in _marks(item, value, values) if mark["criterion"] != TIMED]
+            scores = [
+                mark for mark in _marks(item, value, values, judge) if mark["criterion"] != TIMED
+            ]
             return Event("scores-agreed", CHAIR, about, {"scores": scores})
         case "protest":
-            fields = {"outcome": "upheld", **_decided(item, value, values)}
+            fields = {"outcome": "upheld", **_decided(item, value, values, judge)}
             return Event(
                 "protest-resolved", other_officer, {**about, "protest": f"p{name}"}, fields
             )
@@ -255,14 +260,14 @@ def event_for(item: Item, value: Any, values: Mapping[Item, Any]) -> Event:  # n
                 "score-corrected",
                 other_officer,
                 {**about, "criterion": name},
-                _decided(item, value, values),
+                _decided(item, value, values, judge),
             )
         case "review":
             return Event(
                 "score-reviewed",
                 AUTHORITY,
                 {**about, "criterion": name},
-                _decided(item, value, values),
+                _decided(item, value, values, judge),
             )
         case "bonus" | "minus":
             owner = CHAIR if kind == "bonus" else other_officer
@@ -280,9 +285,9 @@ def event_for(item: Item, value: Any, values: Mapping[Item, Any]) -> Event:  # n
     return Event("points-deducted", AUTHORITY, {**about, "deduction": "d"}, {"points": value})
 
 
-def _decided(item: Item, value: Any, values: Mapping[Item, Any]) -> dict[str, Any]:
+def _decided(item: Item, value: Any, values: Mapping[Item, Any], judge: int) -> dict[str, Any]:
     if item.name == MEASURED and not isinstance(value, TypedOver):
-        mark = _marks(item, {MEASURED: value}, values)[0]
+        mark = _marks(item, {MEASURED: value}, values, judge)[0]
         return {"points": mark["points"], "value": value}
     return {"points": value.points if isinstance(value, TypedOver) else value}
 
@@ -299,14 +304,17 @@ def _leaving(unit: str, leaving: Leaving) -> Event:
 
 
 def _marks(
-    item: Item, amounts: Mapping[str, Any], values: Mapping[Item, Any]
+    item: Item, amounts: Mapping[str, Any], values: Mapping[Item, Any], judge: int
 ) -> list[dict[str, Any]]:
     """Return the marks for *amounts*, with the computed points as somebody would work them out today."""
-    rules, marks = rules_of(values, item.year), []
+    rules, marks = rules_of(values, item.year, judge), []
     for criterion in rules.criteria:
         code = criterion.code
         if criterion.ladder:
-            reported = values.get(Item("report", item.year, item.unit))
+            joined = values.get(Item("joined", 0, item.unit), date.min)
+            reported = model.report_day(
+                rules, joined, values.get(Item("report", item.year, item.unit))
+            )
             marks.append(
                 {"criterion": code, "points": model.punctuality_points(rules, criterion, reported)}
             )

@@ -51,6 +51,7 @@ class Rules:
     The regulation and the rulebook. ``places`` lists the titles, which exclude each other; ``caps`` limit sections.
 
     The ``threshold`` and the ``quorum`` are shares of all members. A title pays ``multiple`` base salaries.
+    From judge version 9, a deadline does not bind a unit that joined after it (``exempts_newcomers``).
     """
 
     criteria: tuple[Criterion, ...]
@@ -64,6 +65,7 @@ class Rules:
     threshold: Share = Share()  # noqa: RUF009 - immutable
     quorum: Share = Share()  # noqa: RUF009 - immutable
     multiple: Number = 1
+    exempts_newcomers: bool = True
 
 
 class Decision(NamedTuple):
@@ -248,6 +250,13 @@ def proportional_points(rules: Rules, criterion: Criterion, value: Number) -> Nu
     return _rounded(criterion.maximum * share, rules.step)
 
 
+def report_day(rules: Rules, joined: date, reported: date | None) -> date | None:
+    """Return the day on which a unit's report counts as sent, for points and for ties."""
+    if rules.exempts_newcomers and joined > rules.report_deadline:
+        return min(reported or date.max, rules.report_deadline)
+    return reported
+
+
 def punctuality_points(rules: Rules, criterion: Criterion, reported: date | None) -> Number:
     """Return the points on a criterion with a ladder for a report of the day *reported*."""
     if reported is None:
@@ -258,7 +267,7 @@ def punctuality_points(rules: Rules, criterion: Criterion, reported: date | None
 
 def _points(rules: Rules, unit: Unit, criterion: Criterion) -> Number:
     if criterion.ladder:
-        return punctuality_points(rules, criterion, unit.reported)
+        return punctuality_points(rules, criterion, report_day(rules, unit.joined, unit.reported))
     # The latest decision counts, but the cluster cannot alter the authority's.
     decided = [one for one in unit.decisions if one.criterion == criterion.code]
     decided.sort(key=lambda one: one.by_authority)
@@ -290,11 +299,12 @@ def _row(rules: Rules, unit: Unit) -> Row:
 
 
 def _order(rules: Rules, unit: Unit, row: Row) -> tuple[object, ...]:
+    reported = report_day(rules, unit.joined, unit.reported)
     steps = {
         "base": -row.base,
         "bonus": -row.bonus,
         "minus": row.minus,
-        "report-date": (unit.reported is None, unit.reported),
+        "report-date": (reported is None, reported),
     }
     return (-row.total, *(steps[step] for step in rules.ties))
 

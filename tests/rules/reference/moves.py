@@ -244,7 +244,7 @@ def _approve_own_bonus(c: Cluster, year: int) -> None:
         c.enter(bonus, 10)
         signer, event = (
             c.on_behalf(CHAIR, DEPUTY, year, c.today),
-            event_for(approval, True, c.entered),
+            event_for(approval, True, c.entered, c.product.version),
         )
         if isinstance(
             verdict := c.attempt(Step(signer, event.name, year, event.key | event.fields)), str
@@ -259,7 +259,7 @@ def _type_over(c: Cluster, year: int) -> None:
     points = TypedOver(c.rng.choice((0, 5, 10)))
     if item not in c.entered and c.is_enterable(item, points):
         c.reopen(year)
-        event = event_for(item, points, c.entered)
+        event = event_for(item, points, c.entered, c.product.version)
         if isinstance(
             verdict := c.attempt(
                 Step(Signer(event.owner), event.name, year, event.key | event.fields)
@@ -291,7 +291,7 @@ def _overwrite(c: Cluster, year: int) -> None:
     if own:
         item = c.rng.choice(own)
         value = c.draw(item)
-        event = event_for(item, value, c.entered)
+        event = event_for(item, value, c.entered, c.product.version)
         recorder = c.rng.choice((AUTHORITY, DEPUTY if event.owner == CHAIR else CHAIR))
         signer = c.on_behalf(
             recorder, event.owner, item.year, value if item.kind == "report" else c.today

@@ -8,6 +8,7 @@ from itertools import product
 from random import Random
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from tests.rules.reference import model
 from tests.rules.reference.checks import FaultError, check_published
 from tests.rules.reference.installation import (
     AUTHORITY,
@@ -163,10 +164,17 @@ class Office:
                 self._compared[year] = compared
                 check_published(
                     published,
-                    facts_of(self.entered, year),
+                    self.facts(year),
                     marks_excuse=marks_excuse,
                     version=self.product.version,
                 )
+
+    def facts(self, year: int) -> model.Facts:
+        """Return the entered facts of *year*. A ranking keeps the judge version that made it until scoring is reopened."""
+        judge = self.product.version
+        if self.product.is_scoring_closed(year):
+            judge = self.product.published(year).judge
+        return facts_of(self.entered, year, judge)
 
     def upgrade(self) -> None:
         """Activate the newest version in a year that began under an earlier one, whose results are checked from then on."""

@@ -17,10 +17,10 @@ from services.units.domain.state import Cycle
 from services.units.domain.year import Participation
 from tests.units import year_2020 as year
 from thidua.contracts import upcast
-from thidua.contracts.rulebook import Deadlines, TieRule, TieRuleV2
+from thidua.contracts.rulebook import TieRule, TieRuleV2
 from thidua.deciding._points import Score
 from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.registry import Frame
+from thidua.deciding.registry import Frame, Registry
 
 RX = datetime(2020, 10, 20, tzinfo=UTC)
 
@@ -71,7 +71,7 @@ def tied(
         Entrants(tuple(points or {}), (), {}),
         version=1,
         judge=judge,
-        deadlines=Deadlines(),
+        registry=Registry(cycle.frame.authority),
         led=led,
     )
     return [(row.unit, row.rank, row.tie) for row in made.rows]

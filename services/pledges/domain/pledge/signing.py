@@ -26,6 +26,7 @@ from thidua.deciding import (
     View,
     state_fault,
 )
+from thidua.deciding._joining import joining_days, owed_since
 from thidua.deciding._rule_versions import (
     CONTINUED_PLEDGE_REDRAFTED_SINCE,
     INCOMPLETE_PLEDGE_SENT_ON_LAST_DAY_SINCE,
@@ -315,7 +316,13 @@ def _check_withdrawable(item: EventData, context: Context) -> Refused | None:
 
 
 def _member_actions(context: Context, unit: str) -> Iterator[Offer]:
-    return _available_sign_or_decline_actions(context.cycle, unit, _deadline(context))
+    cycle = context.cycle
+    rulebook = cycle.frame.rulebook
+    is_awaited = cycle.opened is not None and unit in cycle.opened.members
+    is_needed = is_awaited or (rulebook is not None and rulebook.requirements.pledge)
+    joined = joining_days(context.registry, cycle.frame).get(unit)
+    for offer in _available_sign_or_decline_actions(cycle, unit, _deadline(context)):
+        yield owed_since(joined, offer, is_needed=is_needed)
 
 
 def _chair_actions(context: Context) -> Iterator[Offer]:

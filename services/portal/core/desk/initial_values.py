@@ -71,6 +71,9 @@ def _initial_event_input(ledger: Ledger, task: Task) -> FormInput:
     data = _without_placeholders(
         task.offer.data.model_dump(mode="json", exclude_none=True, exclude={*_NOMINEE_FIELDS})
     )
+    if isinstance(task.offer.data, MembershipStarted):
+        # A default of today would exempt a unit that is entered late from the deadlines that it missed.
+        del data["valid_from"]
     if {"year", "year_kind"} <= task.offer.asked:
         # Such a form lists each single number as a calendar year.
         data.setdefault("year_kind", "calendar")

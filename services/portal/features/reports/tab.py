@@ -22,6 +22,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts._pass_fail import FAILED, PASSED, is_pass_fail
 from thidua.contracts.rulebook import Deadlines
+from thidua.deciding._joining import fell_due_before, joining_days
 from thidua.words._plurals import format_count
 from thidua.words.codes import Word
 
@@ -33,6 +34,11 @@ if TYPE_CHECKING:
     from thidua.contracts.base import Deadline, Evidence
 
 _ReportData = u.ReportSubmittedV3 | u.PeriodReportedV2
+
+_NOT_OWED: Final = (
+    "Không phải nộp: hết hạn trước khi đơn vị tham gia",
+    "Not needed: it was due before the unit joined",
+)
 
 
 def _labels(year: YearEditor) -> tuple[str, str, str]:
@@ -189,7 +195,9 @@ def _report_table(
     rows = []
     for unit, report in reports.items():
         day = report.day
-        if deadline and day.value and (late := deadline.days_late(day.value)):
+        if _is_exempt(year, unit, deadline):
+            day = replace(day, note=t(*_NOT_OWED))
+        elif deadline and day.value and (late := deadline.days_late(day.value)):
             day = replace(day, note=t(f"muộn {late} ngày", f"{format_count(late, 'day')} late"))
         cells = [day, report.file, report.summary]
         rows.append(Row(year.formatter.name(unit), cells, hint=year.departure_note(unit)))
@@ -203,6 +211,10 @@ def _report_table(
     return Table(title, rows, headings, _due(year, deadline))
 
 
+def _is_exempt(year: YearEditor, unit: str, deadline: Deadline | None) -> bool:
+    return fell_due_before(deadline, joining_days(year.registry, year.frame).get(unit))
+
+
 def _due(year: YearEditor, deadline: Deadline | None) -> str:
     return f"{year.t('Hạn', 'Due')}: {format_value('day', deadline.last_day)}" if deadline else ""
 
@@ -214,6 +226,8 @@ def _report_page(year: YearEditor, title: str, deadline: Deadline | None, own: _
         Row(summary, [own.summary], hint=t("Không bắt buộc nếu đã có tệp", "Optional with a file")),
         Row(t("Nộp báo cáo này", "Submit it") if own.day.kind == "yes" else received, [own.day]),
     ]
+    if _is_exempt(year, year.request.code, deadline):
+        return Table(title, rows, note=t(*_NOT_OWED))
     return Table(title, rows, note=_due(year, deadline))
 
 

@@ -21,12 +21,14 @@ from services.portal.core.documents.signatures import (
 from services.portal.core.documents.subjects import current_and_former_members, year_subject_if
 from services.portal.core.field_names import with_fields
 from services.portal.core.rendering.formatting import NOTHING
+from services.portal.features.scoring.exemptions import exemptions_of_ranking
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.scoring.ranking import find_ranking, rankings, self_scores
 from services.reporting.projections.scoring.score_queries import has_agreed_scores, read_unit_scores
 from services.reporting.projections.scoring.scores import adjustments, assessments, sheets, teams
 from services.reporting.projections.scoring.self_scores import read_self_scores
 from thidua.contracts.rulebook import parents
+from thidua.words._exemptions import describe_exemption
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -317,10 +319,13 @@ def ranking_table(
 
 
 def ranking_notes(data: DocumentData, ranked: Ranking) -> list[Paragraph]:
-    """Explain what the self-scores leave out, and why units with equal points have different ranks."""
+    """Explain what the self-scores leave out, who is exempt from a deadline, and why units with equal points have different ranks."""
     notes, own = [], read_self_scores(data.read, data.cycle)
     if any(own[unit].bonus for unit in self_scores(data.read, ranked) if unit in own):
         notes.append(Paragraph("Điểm tự chấm chưa gồm điểm thưởng do đơn vị đề nghị."))
+    for exemption in exemptions_of_ranking(data.read, ranked):
+        sentence = describe_exemption(exemption, data.join_unit_names([exemption.unit]))
+        notes.append(Paragraph(f"{sentence.vi}."))
     for _, group in groupby(ranked.rows, key=lambda line: line.total):
         tied = list(group)
         rules = dict.fromkeys(line.tie for line in tied if line.tie not in _UNBROKEN_TIES)

@@ -13,6 +13,7 @@ from services.portal.core.workspace.cells import (
     format_value,
     number_cell,
 )
+from services.portal.features.scoring.exemptions import exemption_sentence
 from services.units import queries as units
 from thidua.contracts import units as u
 from thidua.deciding._steps import step_key
@@ -74,6 +75,9 @@ def ranking_effects(year: YearEditor) -> Iterator[Table]:
                 f" {name(line.unit)} bằng điểm đơn vị xếp trên: {rule}.",
                 f" {name(line.unit)} ties with the unit above: {rule}.",
             )
+    for exemption in units.exemptions(year.ledger.units, year.cycle):
+        if any(line.unit == exemption.unit for line in standings):
+            note += f" {exemption_sentence(year.formatter, exemption)}"
     yield (
         Table(
             t("Bảng xếp hạng sau khi ký", "The ranking after signing"),

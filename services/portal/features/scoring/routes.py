@@ -13,6 +13,7 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature, require_version
+from services.portal.features.scoring.exemptions import exemption_sentence, exemptions_of_ranking
 from services.portal.features.scoring.ranking_chart import ranking_chart
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.nominations import list_eligibility_results
@@ -79,6 +80,8 @@ def _pages(site: Site, language: str) -> APIRouter:
                 "old_ranks": {line.unit: line.rank for line in previous.rows} if previous else {},
                 "self_scores": own,
                 "chart": ranking_chart(lines, own),
+                "exemptions": exemptions_of_ranking(read, found_ranking),
+                "exemption_sentence": exemption_sentence,
                 "versions": versions,
                 "is_agreed": has_agreed_scores(read, cycle),
                 "table": rules.rules.scoring if rules else None,

@@ -39,6 +39,7 @@ from services.portal.core.forms.personal_data import find_personal_data
 from services.portal.core.forms.record_source import REPRESENTED, SOURCE_FIELDS, source_field_values
 from services.portal.features.reports.late_penalties import late_penalties
 from services.portal.features.scoring.closing_preview import last_ranking
+from services.portal.features.scoring.exemptions import exemption_warnings
 from services.portal.features.scoring.protests import (
     score_sheet_total,
 )
@@ -158,6 +159,9 @@ def render_review(
         ],
         doubts=[
             *first_year_warnings(desk_request, [event.envelope()]),
+            *exemption_warnings(
+                desk_request.formatter, desk_request.ledger, tried.ledger, event.subject
+            ),
             *signing_warnings(
                 event, typed, dict(iter_field_labels(fields)), context, desk_request.formatter, at
             ),

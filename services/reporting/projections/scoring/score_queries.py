@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 from services.reporting.projections.evidence.file_signatures import read_signature_states
 from services.reporting.projections.officers.leadership import judge_versions
 from services.reporting.projections.recording.records import find_recorders_for_unit
+from services.reporting.projections.registry.joining import read_joining_days
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
 from services.reporting.projections.scoring.score_changes import (
     format_optional_points,
@@ -32,7 +33,15 @@ from services.reporting.projections.takedowns import is_file_attached_to_an_even
 from thidua.clock import local_day, parse_instant
 from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Deadlines
-from thidua.deciding._points import Reporting, Score, is_measured, scores_in_force, sum_for_unit
+from thidua.deciding._points import (
+    Exemption,
+    Reporting,
+    Score,
+    is_measured,
+    scores_in_force,
+    sum_for_unit,
+)
+from thidua.deciding._rule_versions import DUTIES_BEGIN_WITH_MEMBERSHIP_SINCE
 
 if TYPE_CHECKING:
     from collections.abc import Container, Iterator
@@ -214,7 +223,22 @@ def _reporting(read: ReadSnapshot, cycle: str, unit: str) -> Reporting:
     regulation = cycle_regulation(read, cycle)
     sent = read.rows(reports, cycle=cycle, unit=unit, state="submitted")
     days = {row["kind"]: local_day(parse_instant(row["rx"])) for row in sent}
-    return Reporting(regulation.deadlines if regulation else Deadlines(), days)
+    joined = None
+    if _scoring_version(read, cycle) >= DUTIES_BEGIN_WITH_MEMBERSHIP_SINCE:
+        joined = read_joining_days(read, cycle).get(unit)
+    return Reporting(regulation.deadlines if regulation else Deadlines(), days, joined)
+
+
+def read_exemptions(read: ReadSnapshot, cycle: str) -> list[Exemption]:
+    """Return the reports whose deadlines do not count against new members in the scores in force."""
+    book = find_rulebook(read, cycle)
+    if book is None:
+        return []
+    return [
+        exemption
+        for unit in read_joining_days(read, cycle)
+        for exemption in _reporting(read, cycle, unit).exemptions(book.rules, unit)
+    ]
 
 
 def list_reports(read: ReadSnapshot, cycle: str, unit: str | None = None) -> list[dict[str, Any]]:

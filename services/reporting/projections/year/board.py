@@ -13,6 +13,7 @@ from services.reporting.projections.log.timeline import last_arrival_time
 from services.reporting.projections.pledge.pledge_queries import is_result_for
 from services.reporting.projections.pledge.pledges import drafts
 from services.reporting.projections.pledge.pledges import results as target_results
+from services.reporting.projections.registry.joining import read_joining_days
 from services.reporting.projections.registry.organisations import find_cluster_organisation
 from services.reporting.projections.registry.unit_queries import (
     get_name_lookup,
@@ -28,6 +29,7 @@ from services.reporting.projections.year.cycles import milestones, steps, suspen
 from thidua.clock import local_day
 from thidua.contracts.organisation import UNSAID
 from thidua.contracts.rulebook import Deadlines
+from thidua.deciding._joining import needs_registration
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
@@ -128,7 +130,8 @@ def _load_cycle_records(
     }
     reached = reached_milestones(read, cycle)
     is_closed = any(row["closed"] for row in read.rows(cycle_rows, cycle=cycle))
-    book = find_rulebook(read, cycle) if is_closed or "ranking" in reached else None
+    joined = read_joining_days(read, cycle)
+    book = find_rulebook(read, cycle) if joined or is_closed or "ranking" in reached else None
     pledge = max(read.rows(drafts, cycle=cycle), key=lambda row: row["version"], default=None)
     return CycleRecords(
         cycle,
@@ -163,6 +166,8 @@ def _load_cycle_records(
         is_closed=is_closed,
         targets={one["target"]: one["of"] for one in pledge["targets"]} if pledge else {},
         results=results,
+        joined=joined,
+        needs_registration=needs_registration(rules, book.rules if book else None),
     )
 
 

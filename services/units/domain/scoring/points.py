@@ -17,7 +17,8 @@ from thidua.deciding.frozen import omit, replace
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
     from thidua.contracts import Event
-    from thidua.contracts.rulebook import Deadlines, ScoringTableV5
+    from thidua.contracts.rulebook import ScoringTableV5
+    from thidua.deciding.registry import Registry
 
 
 Ground = Literal["protest", "adjustment", "correction", "review"]
@@ -56,10 +57,10 @@ class State(CrossCheckState, AdjustmentState, ReportState):
         return [*self.assessed_scores(unit), *later]
 
     def verified_scores(
-        self, table: ScoringTableV5, unit: str, deadlines: Deadlines, version: int
+        self, table: ScoringTableV5, unit: str, registry: Registry, version: int
     ) -> dict[str, Score]:
         """Return the score of *unit* that counts for each criterion."""
-        reporting = self.reporting(unit, deadlines, version)
+        reporting = self.reporting(unit, registry, version)
         return scores_in_force(table, unit, self.entered_scores(unit, version), reporting, version)
 
     def adjustment_points(self, unit: str, kind: str, version: int) -> dict[str, Decimal]:

@@ -15,7 +15,7 @@ from services.units.domain.event_context import (
     check_participation,
     check_scoring_open,
 )
-from services.units.domain.reports import deadlines_in_force, points_for_report_punctuality
+from services.units.domain.reports import points_for_report_punctuality
 from services.units.domain.scoring.scoring_table import check_points_range
 from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV5, proportional_points
@@ -32,8 +32,9 @@ def verified_scores(context: CycleContext, unit: str) -> dict[str, Score]:
     frame = context.frame
     if frame.rulebook is None or unit not in context.cycle.checks:
         return {}
-    deadlines = deadlines_in_force(context.registry, frame)
-    return context.cycle.verified_scores(frame.rulebook.scoring, unit, deadlines, context.version)
+    return context.cycle.verified_scores(
+        frame.rulebook.scoring, unit, context.registry, context.version
+    )
 
 
 def verified_points(context: CycleContext, unit: str) -> dict[str, Decimal]:

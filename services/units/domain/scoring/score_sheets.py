@@ -14,7 +14,6 @@ from services.units.domain.event_context import (
 )
 from services.units.domain.reports import (
     check_not_cross_checked,
-    deadlines_in_force,
     has_cycle_year_started,
     points_for_report_punctuality,
     report_deadline,
@@ -34,6 +33,7 @@ from thidua.contracts import Event, EventData
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV5
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding._joining import owed_since
 from thidua.deciding._points import points_of, scores_in_force
 from thidua.deciding._rule_versions import SHEET_CORRECTED_AFTER_CROSS_CHECK_SINCE
 from thidua.deciding.frozen import omit, replace
@@ -86,8 +86,7 @@ def _check_no_own_raise(
     is_own = (context.event.signer or context.event.source) == f"/units/{data.unit}"
     if not is_own or data.unit not in context.cycle.checking_teams:
         return None
-    deadlines = deadlines_in_force(context.registry, context.frame)
-    reporting = context.cycle.reporting(data.unit, deadlines, context.version)
+    reporting = context.cycle.reporting(data.unit, context.registry, context.version)
     before, after = (
         points_of(
             scores_in_force(
@@ -208,7 +207,7 @@ def _available_score_sheet_actions(context: CycleContext, unit: str) -> Iterator
         else _prefilled_self_score(context, unit, line)
         for line in lines
     )
-    yield Offer(
+    offer = Offer(
         u.ScoreSheetSubmittedV3(unit=unit, rulebook=rulebook.version, marks=tuple(marks)),
         context.frame.subject,
         frozenset({"marks"}),
@@ -217,6 +216,7 @@ def _available_score_sheet_actions(context: CycleContext, unit: str) -> Iterator
         and current_sheet is None
         and unit not in context.cycle.checks,
     )
+    yield owed_since(context.joining_day(unit), offer, is_needed=True)
 
 
 def _prefilled_self_score(context: CycleContext, unit: str, line: CriterionV3) -> u.MarkV3:

@@ -8,17 +8,20 @@ from decimal import Decimal
 from functools import partial
 from typing import TYPE_CHECKING, Final, cast
 
-from services.units.domain.event_context import CycleContext
-from services.units.domain.reports import deadlines_in_force
+from services.units.domain.event_context import CycleContext, cycle_context
 from services.units.domain.scoring.entrants import Entrants, entrants_by_facts
 from services.units.domain.scoring.scoring_table import ZERO
-from thidua.clock import local_day, to_ms
+from thidua.clock import to_ms
 from thidua.contracts import units as u
-from thidua.contracts.rulebook import Deadlines, TieRule, TieStepV2
+from thidua.contracts.rulebook import TieRule, TieStepV2
 from thidua.deciding import View
 from thidua.deciding._points import points_of, sum_for_unit, sum_points_by_group
-from thidua.deciding._rule_versions import REPORTS_OF_ONE_DAY_EQUAL_SINCE
-from thidua.deciding.registry import Frame
+from thidua.deciding._rule_versions import (
+    DUTIES_BEGIN_WITH_MEMBERSHIP_SINCE,
+    REPORTS_OF_ONE_DAY_EQUAL_SINCE,
+)
+from thidua.deciding.offers import NOTHING, hypothetical_event
+from thidua.deciding.registry import Frame, Registry
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
@@ -42,7 +45,7 @@ def rank(
         entrants,
         version=1 if cycle.ranking is None else cycle.ranking.version + 1,
         judge=context.version,
-        deadlines=deadlines_in_force(context.registry, cycle.frame),
+        registry=context.registry,
         led=partial(_last_year_as_chair, cycle.frame, context.view),
     )
 
@@ -53,6 +56,31 @@ def ranking_by_facts(context: CycleContext) -> u.RankingConsolidatedV3 | None:
     if rulebook is None:
         return None
     return rank(context, rulebook, entrants_by_facts(context.registry, context.cycle))
+
+
+def scoring_version(view: View[Cycle], subject: str) -> int:
+    """
+    Return the judge version under which a cycle's scores stand.
+
+    A ranking from before version 9 keeps the earlier rules until it is replaced or scoring is reopened, so
+    that the activation does not outdate it.
+    """
+    since = DUTIES_BEGIN_WITH_MEMBERSHIP_SINCE
+    cycle = view.cycle(subject)
+    ranked_at = cycle.ranked_at
+    if view.version < since or not cycle.scoring_closed or not cycle.ranking or not ranked_at:
+        return view.version
+    root = view.registry(view.registry(subject).genesis or subject)
+    activated = root.activated.get(("units", since))
+    if activated is None or activated < ranked_at:
+        return view.version
+    if activated == ranked_at:
+        # Events can share an instant. Then only the rows tell which came first.
+        event = hypothetical_event("", subject, ranked_at, NOTHING)
+        now = ranking_by_facts(cycle_context(event, view, ranked_at))
+        if now is not None and [*map(dict, now.rows)] == [*map(dict, cycle.ranking.rows)]:
+            return view.version
+    return since - 1
 
 
 def _last_year_as_chair(frame: Frame, view: View[Cycle], unit: str) -> int:
@@ -79,7 +107,7 @@ def compute_ranking(
     *,
     version: int,
     judge: int,
-    deadlines: Deadlines,
+    registry: Registry,
     led: Callable[[str], int] = lambda _unit: 0,
 ) -> u.RankingConsolidatedV3:
     """
@@ -89,7 +117,7 @@ def compute_ranking(
     which a unit was chair. It may load closed years from the log, so it is called only for equal totals.
     """
     points = {
-        unit: points_of(cycle.verified_scores(rulebook.scoring, unit, deadlines, judge))
+        unit: points_of(cycle.verified_scores(rulebook.scoring, unit, registry, judge))
         for unit in entrants.ranked
     }
     standings = {
@@ -100,7 +128,9 @@ def compute_ranking(
         unit: (
             -line.total,
             *(
-                _tie_break_key(cycle, rule, line, points[unit], judge=judge, led=led)
+                _tie_break_key(
+                    cycle, rule, line, points[unit], judge=judge, registry=registry, led=led
+                )
                 for rule in rulebook.ties
                 if totals[line.total] > 1
             ),
@@ -154,13 +184,14 @@ def _compute_unit_totals(
     )
 
 
-def _tie_break_key(  # noqa: PLR0911 - one return per step
+def _tie_break_key(
     cycle: Cycle,
     rule: TieRule,
     line: u.StandingV2,
     points: Mapping[str, Decimal],
     *,
     judge: int,
+    registry: Registry,
     led: Callable[[str], int],
 ) -> Decimal:
     """Return a unit's sort key for one tie-break rule; a lower value ranks higher."""
@@ -182,19 +213,22 @@ def _tie_break_key(  # noqa: PLR0911 - one return per step
             women = participation.women if participation is not None else None
             return Decimal(0 if women is not None and women >= WOMEN_SHARE else 1)
         case "report-date":
-            arrived = cycle.report_arrival_time(line.unit, "yearly", judge)
-            if arrived is None:
-                return Decimal("Infinity")
-            # Only the date counts. Judge version 1 ordered reports of the same day by millisecond.
-            return Decimal(
-                to_ms(arrived)
-                if judge < REPORTS_OF_ONE_DAY_EQUAL_SINCE
-                else local_day(arrived).toordinal()
-            )
+            return _report_date_key(cycle, registry, line.unit, judge)
         case "led-longest-ago":
             return Decimal(led(line.unit))
         case "conference" | "lots":
             return ZERO
+
+
+def _report_date_key(cycle: Cycle, registry: Registry, unit: str, judge: int) -> Decimal:
+    arrived = cycle.report_arrival_time(unit, "yearly", judge)
+    if arrived is not None and judge < REPORTS_OF_ONE_DAY_EQUAL_SINCE:
+        # Judge version 1 ordered reports of the same day by millisecond.
+        return Decimal(to_ms(arrived))
+    day = cycle.reporting(unit, registry, judge).counted_day("yearly")
+    if day is None:
+        return Decimal("Infinity")
+    return Decimal(day.toordinal())
 
 
 def _deciding_tie_break(ties: tuple[TieRule, ...], before: _SortKey, after: _SortKey) -> str | None:

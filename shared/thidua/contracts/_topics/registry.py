@@ -600,7 +600,15 @@ class MembershipStarted(RegistryEvent):
             remedy=correctable_by_authority(
                 "cluster", "unit", until=_MEMBERS_KEPT, effect=_LATEST_MEMBERSHIP
             ),
-            labels={"cluster": FieldWords("Cụm thi đua", "Cluster", known="cluster")},
+            labels={
+                "cluster": FieldWords("Cụm thi đua", "Cluster", known="cluster"),
+                "valid_from": FieldWords(
+                    "Áp dụng từ ngày",
+                    "In force from",
+                    "Ngày đơn vị tham gia theo quyết định, không phải ngày nhập. Đơn vị không phải nộp báo cáo đã hết hạn trước ngày này.",
+                    "The day on which the unit joined, not the day of entry. It owes no report that was due earlier.",
+                ),
+            },
         )
 
 

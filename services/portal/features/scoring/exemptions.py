@@ -1,0 +1,44 @@
+"""What rankings and reviews say about the deadlines from which new members are exempt."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from services.reporting.projections.scoring.score_queries import read_exemptions
+from services.units import queries as units
+from thidua.words._exemptions import describe_exemption
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from services.portal.core.ledger.ledger import Ledger
+    from services.portal.core.rendering.formatting import Formatter
+    from services.reporting.projections.scoring.ranking import Ranking
+    from services.reporting.snapshot import ReadSnapshot
+    from thidua.deciding._points import Exemption
+
+
+def exemptions_of_ranking(read: ReadSnapshot, ranking: Ranking | None) -> list[Exemption]:
+    """Return the exemptions in a ranking's rows, except in rows that no longer follow from the facts."""
+    if ranking is None or not ranking.newest or (ranking.outdated and not ranking.outdated_units):
+        return []
+    current = {row.unit for row in ranking.rows}.difference(ranking.outdated_units)
+    return [one for one in read_exemptions(read, ranking.cycle) if one.unit in current]
+
+
+def exemption_sentence(formatter: Formatter, exemption: Exemption) -> str:
+    return formatter.t(*describe_exemption(exemption, formatter.name(exemption.unit))) + "."
+
+
+def exemption_warnings(
+    formatter: Formatter, before: Ledger, after: Ledger, subject: str
+) -> Iterator[str]:
+    """Yield a warning for each exemption that events on *subject*, a year or a registry, grant or end."""
+    for cycle in units.years_affected(before.units, after.units, subject):
+        old = {(one.unit, one.report): one for one in units.exemptions(before.units, cycle)}
+        new = {(one.unit, one.report): one for one in units.exemptions(after.units, cycle)}
+        for key in sorted(new.keys() - old.keys()):
+            yield exemption_sentence(formatter, new[key])
+        ended = formatter.t("Sau khi ký sẽ không còn áp dụng", "This will no longer apply")
+        for key in sorted(old.keys() - new.keys()):
+            yield f"{ended}: {exemption_sentence(formatter, old[key])}"
