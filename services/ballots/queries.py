@@ -195,7 +195,9 @@ class YearEndState:
     @property
     def consensus_titles(self) -> tuple[str, ...]:
         """The award titles for which the conference agrees on the candidates without a vote."""
-        return self._context.cluster_organisation.by_consent
+        # The organisation outlasts a year's regulation, so it can name a title that was removed.
+        listed = self._context.cluster_organisation.by_consent
+        return tuple(title for title in listed if title in self._context.titles)
 
     @property
     def proposals(self) -> Mapping[str, tuple[str, ...]]:
@@ -237,10 +239,18 @@ class YearEndState:
         return [unit for unit, dossier in self._cycle.decisions.dossiers.items() if dossier.result]
 
     @property
-    def questions(self) -> tuple[Question, ...]:
-        """The rulebook's questions, and those that were voted on before it dropped them."""
+    def questions_in_force(self) -> tuple[Question, ...]:
+        """The rulebook's questions, except those about a title that the authority has removed since."""
         rulebook = self._cycle.frame.rulebook
-        listed = {one.about: one for one in rulebook.voting.questions} if rulebook else {}
+        if rulebook is None:
+            return ()
+        known = {"chair", "deputy", *self._context.titles}
+        return tuple(one for one in rulebook.voting.questions if one.about in known)
+
+    @property
+    def questions(self) -> tuple[Question, ...]:
+        """The questions in force, and those that were voted on before they were dropped."""
+        listed = {one.about: one for one in self.questions_in_force}
         held = (one for one in self._cycle.ballots.values() if one.state != "voided")
         return (
             *listed.values(),

@@ -14,7 +14,7 @@ from services.reporting.projections.nominations import EligibilityResult, list_e
 from services.reporting.projections.officers.leadership import ActingOfficers, acting_officers
 from services.reporting.projections.pledge.pledge_queries import Pledge, find_pledge
 from services.reporting.projections.registry.organisations import find_cluster_organisation
-from services.reporting.projections.rulebook.rules import find_rulebook
+from services.reporting.projections.rulebook.rules import find_rulebook, title_names
 from services.reporting.projections.scoring.ranking import ranking_versions
 from services.reporting.projections.voting.ballot_queries import (
     Ballot,
@@ -169,10 +169,13 @@ def conference_view(read: ReadSnapshot, cycle: str, members: tuple[str, ...]) ->
     full = [ballot_details(read, cycle, item.ballot) for item in list_ballots(read, cycle)]
     ballots = [item for item in full if item is not None and item.ballot.state != "void"]
     prepared = ballot_setups(read, cycle, members)
+    known = {*OFFICES, *title_names(read, cycle), *(item.ballot.about for item in ballots)}
     matters = []
     if voting is not None:
         for question in voting.questions:
             about = question.about
+            if about not in known:
+                continue
             for_year = year + 1 if about in OFFICES else None
             title_verdicts = [item for item in verdicts if item.title == about]
             by: dict[str, list[str]] = {}
@@ -216,11 +219,13 @@ def _titles_awarded_by_consensus(read: ReadSnapshot, cycle: str) -> dict[str, li
     if organised is None:
         return {}
     proposed = read_awards(read, cycle).rows
+    titles = title_names(read, cycle)
     return {
         title: [
             award.unit for award in proposed if award.award == title and award.order is not None
         ]
         for title in organised.by_consent
+        if title in titles
     }
 
 

@@ -11,6 +11,7 @@ from services.portal.core.workspace.cells import Cell, Kind, Table, fields
 from services.portal.core.workspace.editor import AUTHORITY
 from services.portal.core.workspace.facts import Fact, Fault
 from services.portal.features.rulebook.default_rules import default_regulation, likely_template
+from services.portal.features.rulebook.title_cells import is_title_removed
 from services.reporting.projections.registry.organisations import organisations
 from thidua.contracts import units as u
 from thidua.contracts.base import next_year
@@ -93,6 +94,8 @@ class OrganisationCells:
         regulation = (
             model.model_dump() if model else default_regulation(self.template.value or law.USUAL)
         )
+        codes = (title["code"] for title in regulation["titles"])
+        self._titles = {code for code in codes if not is_title_removed(year, code)}
         self._consent = {
             title["code"]: self._cell(
                 year,
@@ -103,6 +106,7 @@ class OrganisationCells:
             )
             for title in regulation["titles"]
             if not dumped_field(TitleV2, title, "state_level")
+            if title["code"] in self._titles or f"khong-bo-phieu/{title['code']}" in year.draft
         }
         row = year.request.read.first(organisations, authority=frame.authority, **self._item)
         label = f"{t('Cách tổ chức', 'Organisation')}: {t('văn bản căn cứ', 'legal basis')}"
@@ -177,6 +181,9 @@ class OrganisationCells:
         ticked = (code for code, cell in consent.items() if cell.value)
         wanted["by_consent"] = tuple(dict.fromkeys((*kept, *ticked)))
         if self._is_recorded or wanted != self._in_force:
+            # A recorded organisation may hold for later years that still have the title.
+            if not self._is_recorded:
+                wanted["by_consent"] = tuple(x for x in wanted["by_consent"] if x in self._titles)
             yield Fact(
                 [*settings.values(), self.year_kind, *consent.values(), self._basis],
                 u.ClusterOrganised,

@@ -23,6 +23,7 @@ from services.portal.features.rulebook.item_cells import ItemCells
 from services.portal.features.rulebook.set_up import KEEPS_RULEBOOK_KEY
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Question, ScoringTableV5
+from thidua.words._plurals import format_count
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -141,7 +142,9 @@ class RulebookCells:
         if table is None:
             return {}
         count, total = len(table.lines), format_value("number", table.total)
-        summary = t(f"{count} tiêu chí, {total} điểm", f"{count} criteria, {total} points")
+        summary = t(
+            f"{count} tiêu chí, {total} điểm", f"{format_count(count, 'criterion')}, {total} points"
+        )
         self._cells[-1] = year.declare(replace(cell, options={cell.text: summary}))
         return {
             "capped": (),
@@ -156,14 +159,15 @@ class RulebookCells:
         usual = default_questions(year.ledger, year.cycle)
         is_reused = old is None and self.reuse is not None and self.reuse.value
         earlier = default_questions(year.ledger, year.frame.before) if is_reused else {}
-        titles = (
-            {title.code: title.name_vi for title in year.regulation.titles}
-            if year.regulation
-            else {}
-        )
+        names = {office: year.formatter.label("office", office) for office in ("chair", "deputy")}
+        # The review still names a recorded question whose title this draft removes.
+        for regulation in (old and year.unedited.regulation, year.regulation):
+            if regulation:
+                names |= {title.code: title.name_vi for title in regulation.titles}
+        listed = {about: item for about, item in listed.items() if about in names}
         is_usual = list(listed) == [about for about in usual if about in listed]
         for about in usual if is_usual else listed | usual:
-            name = titles.get(about) or year.formatter.label("office", about)
+            name = names[about]
             own, wanted = listed.get(about), usual.get(about)
             if is_reused and wanted == earlier.get(about):
                 wanted = own

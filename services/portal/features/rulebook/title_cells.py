@@ -26,6 +26,12 @@ if TYPE_CHECKING:
 _MAX_CODE_LENGTH: Final = 44
 
 
+def is_title_removed(year: YearEditor, code: str) -> bool:
+    """Return whether the draft empties a title's name, for the parts that are planned before the regulation."""
+    change = year.draft.get(f"danh-hieu/{code}/ten")
+    return change is not None and not change.typed.strip()
+
+
 class TitleCells:
     """A row for each title, and rows for new titles. Emptying a name removes its title."""
 

@@ -80,7 +80,7 @@ class Agenda:
             is_approved,
             meeting.ranking_step,
         )
-        asked = rulebook.voting.questions if rulebook else ()
+        asked = state.questions_in_force
         titles = [
             *(self._vote(x) for x in asked if x.about not in (*OFFICES, *state.consensus_titles)),
             *map(self._consent, state.consensus_titles),
