@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 import json
+from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
+
+from pydantic import TypeAdapter, ValidationError
 
 from services.portal.core.field_names import with_fields
 from services.portal.core.forms.field_specs import FieldSpec, field_specs
@@ -18,7 +21,8 @@ from services.portal.core.forms.record_source import (
 from services.portal.core.ledger.dry_run import DryRunResult, try_event
 from thidua.client.validation import FormFault, form_faults
 from thidua.contracts import CONTRACTS
-from thidua.contracts.units import ReportSubmittedV3
+from thidua.contracts.base import Code as UnitCode
+from thidua.contracts.units import ReportSubmittedV3, UnitRegisteredV2
 from thidua.refusals import Code
 from thidua.signing import MAX_TOKEN_BYTES
 from thidua.words._years import SCHOOL
@@ -133,6 +137,10 @@ def build_event(task: Task, typed: FormInput) -> FormResult:
         if name not in task.offer.asked and name in offered.model_fields_set
     }
     merged = {**fixed, **read.data}
+    if isinstance(offered, UnitRegisteredV2) and "province" not in task.offer.asked:
+        # The schema requires a province. As in an import, the unit's own code stands for it.
+        with suppress(ValidationError):
+            merged["province"] = TypeAdapter(UnitCode).validate_python(merged.get("unit"))
     data = {name: merged[name] for name in type(offered).model_fields if name in merged}
     event = UnsignedEvent(offered.TYPE, task.offer.subject, data, read.data.get(CORRECTION.name))
     faults = [*read.faults, *_blank_row_errors(task, read)]

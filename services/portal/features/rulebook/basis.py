@@ -40,7 +40,7 @@ class Basis:
             t("Văn bản căn cứ (số, ngày)", "Legal basis (number and date)"),
             self.regulation and self.regulation.basis,
             lock,
-            suggested=None if self.regulation else self.last_year and self.last_year.basis,
+            suggested=self._suggested_document(year),
             is_required=True,
         )
         named = next(iter(year.recorded.all(b.OfficerCarriedOver)), None)
@@ -61,6 +61,16 @@ class Basis:
         )
         if self.is_starting:
             year.require(self.document, self.day)
+
+    def _suggested_document(self, year: YearEditor) -> str | None:
+        """Return the document with which the year was opened, or else last year's."""
+        if self.regulation:
+            return None
+        if opening := year.recorded.find(u.CycleOpened):
+            return opening.data.basis
+        if self.last_year:
+            return self.last_year.basis
+        return None
 
     def copy(
         self,

@@ -7,6 +7,7 @@ The figures in ``default_rules.json`` are not law. Each has a cell on the Rules 
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
@@ -19,6 +20,7 @@ if TYPE_CHECKING:
     from services.portal.core.ledger.ledger import Ledger
 
 _SUGGESTIONS: Final = (Path(__file__).parent / "default_rules.json").read_text(encoding="utf-8")
+_LOCAL_AUTHORITY: Final = re.compile(r"\b(ubnd|ban nhân dân|tỉnh|thành phố)\b")
 
 
 def likely_template(cluster_name: str, authority_name: str, member_names: Sequence[str]) -> str:
@@ -32,8 +34,15 @@ def likely_template(cluster_name: str, authority_name: str, member_names: Sequen
         if any(hint in name for hint in hints)
     )
     template = next(found, law.USUAL)
-    is_under_department = template == "khoi-so" and authority_name.lower().startswith("sở ")
-    return "khoi-thuoc-so" if is_under_department else template
+    if template not in {law.USUAL, "khoi-so"}:
+        return template
+    # Only a ministry confers the usual template's titles.
+    authority = authority_name.lower()
+    if authority.startswith("sở "):
+        return "khoi-thuoc-so"
+    if _LOCAL_AUTHORITY.search(authority):
+        return "khoi-so"
+    return template
 
 
 def default_regulation(template: str) -> dict[str, Any]:

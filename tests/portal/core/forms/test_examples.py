@@ -1,6 +1,7 @@
 """Every example that a field, a cell or an error message shows is accepted there."""
 
 import re
+from functools import partial
 from typing import get_args
 
 import pytest
@@ -12,6 +13,9 @@ from services.portal.core.forms.form_parsing import parse_form
 from services.portal.core.forms.record_source import SOURCE_FIELDS
 from services.portal.core.forms.thresholds import INVALID_SHARE, parse_proportion
 from services.portal.core.workspace.cells import EXPECTED, parse_value
+from services.portal.features.importing.registry_imports import UNITS
+from services.portal.features.importing.year_imports import SCORES, SCORING, TARGETS
+from tests.portal.support import imports
 from thidua.client._pattern_messages import _MESSAGES
 from thidua.contracts import CONTRACTS
 from thidua.contracts.base import Value
@@ -107,3 +111,18 @@ def test_a_blank_of_a_document_accepts_its_examples(read):
     assert shown
     for text in shown:
         assert read(Details({"blank": text}), "blank", "Blank")
+
+
+@pytest.mark.parametrize(
+    ("kind", "read"),
+    [
+        (UNITS, imports.read_units),
+        (SCORING, imports.read_criteria),
+        (TARGETS, imports.read_targets),
+        (SCORES, partial(imports.read_scores, members={"NV": "Sở Nội vụ", "TC": "Sở Tài chính"})),
+    ],
+)
+def test_a_paste_box_reads_its_example_without_a_question(kind, read):
+    account = imports.account_of(kind.example.encode())
+    assert read(account)
+    assert imports.questions(account) == []

@@ -110,7 +110,10 @@ async def test_a_postponed_pledge_is_signed_after_the_closing(authority):
     await take(chair)
     assert "để hội nghị ký giao ước" in await desk()
     assert "cần mở năm mới" in await shown(chair, "Pledge")
-    assert await take(authority) == {"cycle-opened": {"basis": "Quyết định số 12/QĐ-UBND"}}
+    assert "Năm trước: Quyết định số 12/QĐ-UBND" in await shown(authority)
+    assert "error" in await plan(authority)
+    basis = {"basis": "Kế hoạch số 3/KH-UBND"}
+    assert await take(authority, basis) == {"cycle-opened": basis}
     assert "để hội nghị ký giao ước" not in await desk()
     assert "cần có Cụm trưởng trước" in await shown(chair, "Pledge")
     await take(chair, item="chair")

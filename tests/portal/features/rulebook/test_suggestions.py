@@ -1,9 +1,12 @@
 """What the Rules tab suggests for a year that is being set up."""
 
+import pytest
+
 from services.portal.features.rulebook.default_rules import likely_template
 from tests.portal.features.hand_over.elected import MEETING, NEXT, after_conference
 from tests.portal.features.workspace.correcting.finished_year import votes
 from tests.portal.features.workspace.office import RANKED, new_cluster
+from thidua.contracts import units as u
 
 
 async def test_a_year_that_is_set_up_early_leaves_its_chair_to_the_election(tmp_path, time_machine):
@@ -32,3 +35,27 @@ def test_a_bloc_of_schools_starts_from_the_template_for_schools():
     assert likely_template(*names, schools) == "truong-hoc"
     assert likely_template(*names, [*schools, "Văn phòng Sở"]) == "khoi-thuoc-so"
     assert likely_template(*names, []) == "khoi-thuoc-so"
+
+
+@pytest.mark.parametrize(
+    ("authority", "template"),
+    [
+        ("Ủy ban nhân dân tỉnh Lào Cai", "khoi-so"),
+        ("UBND TP Huế", "khoi-so"),
+        ("Sở Y tế tỉnh Lào Cai", "khoi-thuoc-so"),
+        ("Bộ Tư pháp", "cum-so"),
+    ],
+)
+def test_the_suggested_titles_are_those_of_the_authoritys_level(authority, template):
+    assert likely_template("Cụm thi đua số 1", authority, ["Đơn vị A"]) == template
+
+
+async def test_the_basis_with_which_a_year_was_opened_is_not_asked_again(tmp_path):
+    authority = await after_conference(tmp_path)
+    basis = "Kế hoạch số 3/KH-UBND"
+    authority.send([{"type": u.CycleOpened.TYPE, "subject": NEXT, "data": {"basis": basis}}])
+
+    hand_over = await authority.client.get(f"/ban-lam-viec/{authority.code}/ban-giao/{NEXT}")
+
+    assert f'value="{basis}"' in hand_over.text
+    assert (await authority.values("quy-che", cycle=NEXT))["quy-che/can-cu"] == basis

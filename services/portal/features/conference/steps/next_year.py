@@ -37,15 +37,20 @@ def year_opening_step(screen: Screen) -> Step:
         "Hội nghị cần năm này được mở để ký giao ước. Lãnh đạo và quy chế của năm mới được ghi sau.",
         "The conference needs this year to be open to sign its pledge. Its officers and rules are entered later.",
     )
-    regulation = (
-        regulation_in_force(screen.year.registry, screen.next_year) or screen.year.regulation
-    )
+    notes = [note]
+    regulation = regulation_in_force(screen.year.registry, screen.next_year)
+    if regulation is None and screen.year.regulation:
+        hint = t(
+            "Ghi văn bản áp dụng cho năm mới. Năm trước",
+            "Enter the document that applies to the new year. Last year",
+        )
+        notes.append(f"{hint}: {screen.year.regulation.basis}")
     label = t("Văn bản căn cứ", "Legal basis")
     basis = screen.cell("basis", "line", label, regulation and regulation.basis)
     return Step(
         name="next year",
         title=f"{t('Mở năm', 'Open')} {screen.year.formatter.year(screen.next_year.year)}",
-        notes=[note],
+        notes=notes,
         button=t("Ký và mở năm", "Sign and open the year"),
         fields=[basis],
         facts=[screen.act(u.CycleOpened, basis, basis=basis.value)],
