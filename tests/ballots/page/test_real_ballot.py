@@ -180,7 +180,7 @@ def test_an_invitee_can_read_only_once_its_key_is_confirmed(
     inviter.locator("[name=heard]").fill(invitee.locator("#check-code").inner_text())
     inviter.get_by_role("button", name="Ký xác nhận").click()
     invitee.locator("#next").click()
-    expect(invitee.get_by_role("link", name="Đăng xuất")).to_be_visible()
+    expect(invitee.get_by_role("button", name="Đăng xuất")).to_be_visible()
     assert invitee.url.endswith("/ban-lam-viec/CBG")
 
 

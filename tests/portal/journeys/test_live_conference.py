@@ -121,7 +121,7 @@ def open_with_a_late_arrival(chair, phones):
     assert chair.spent() == (2, 2)
     phones[1].sees("hãy nhờ thư ký của Đơn vị AA")
     phones[1].look("late")
-    chair.marks("Đã đến", "DD")
+    chair.marks("Ghi có mặt", "DD")
     assert chair.spent() == (1, 1)
     expect(chair.stage).to_contain_text("Có mặt 5/5")
 
@@ -142,7 +142,7 @@ def tie_with_a_changed_vote_and_a_departure(chair, mistaken, leaving, clock):
 
     for box in ("AA: Đơn vị BB", "BB: Đơn vị BB", "EE: không giơ tay"):
         chair.press(chair.step.get_by_label(f"Đơn vị {box}"))
-    chair.marks("Đã về", "DD")
+    chair.marks("Ghi ra về", "DD")
     chair.signs("Ký ý kiến giơ tay")
     assert barriers(chair.page) == []
     leaving.sees("vẫn biểu quyết được")
@@ -169,7 +169,7 @@ def tie_with_a_changed_vote_and_a_departure(chair, mistaken, leaving, clock):
     publish(chair, clock)
     leaving.sees("Biểu quyết đã kết thúc", "#receipt")
     leaving.go("Về hội nghị")
-    chair.marks("Đã đến", "DD")
+    chair.marks("Ghi có mặt", "DD")
     chair.spent()
 
 
@@ -197,6 +197,7 @@ def open_next_year(chair, authority):
     chair.look("pledge-waits")
     if authority is chair:
         chair.go(f"mở năm {this_year()}")
+        chair.step.get_by_label("Văn bản căn cứ").fill("Kế hoạch số 3/KH-UBND")
         chair.signs("Ký và mở năm")
         chair.go("Điều hành với tư cách Đơn vị AA")
     else:
@@ -204,6 +205,7 @@ def open_next_year(chair, authority):
         authority.go("cụm cần xử lý")
         authority.look("authority-is-asked")
         authority.go("để hội nghị ký giao ước")
+        authority.step.get_by_label("Văn bản căn cứ").fill("Kế hoạch số 3/KH-UBND")
         authority.signs("Ký và mở năm")
 
 

@@ -11,7 +11,6 @@ from services.portal.core.desk.display_names import DisplayNames, task_title
 from services.portal.core.desk.task_cells import find_cell, task_path
 from services.portal.core.desk.tasks import sort_by_urgency
 from services.portal.core.signing.batches import find_batches
-from services.portal.features.conference.conference import cycle_with_open_conference
 from services.portal.features.dossiers.unit_files import unit_files
 from services.portal.features.home.idle_chores import idle_chores
 from services.portal.features.scoring.closing_preview import (
@@ -383,10 +382,8 @@ class CycleView:
 
     @cached_property
     def is_in_conference(self) -> bool:
-        """Whether a conference is under way in this year. For a chair or deputy, it counts as under way until it has minutes."""
+        """Whether a conference is under way in this year."""
         read = self.request.read
-        if self.is_officer:
-            return cycle_with_open_conference(read, self.cycle) == self.cycle
         return any(item.state != "closed" for item in list_conferences(read, self.cycle))
 
     @property

@@ -187,6 +187,7 @@ class _YearPages(DeskPages):
                 year=planned.year,
                 tables=page or planned.tables(tab),
                 outdated=outdated_results_and_papers(read, cycle),
+                may_import_criteria=not year.lock_reason(OFFICER),
                 is_unfinished=year.is_resuming and bool(planned.planner.batch.events),
             )
 

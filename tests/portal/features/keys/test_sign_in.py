@@ -49,3 +49,7 @@ def test_a_key_or_a_read_token_signs_in_and_returns_to_the_page_asked_for(tmp_pa
         official.get_by_role("button", name="Thu hồi").click()
         expect(official.locator("#outcome")).to_contain_text("Đã thu hồi")
         assert auditor.reload().status == 401
+
+        official.goto(desk.url(f"/ban-lam-viec/{AUTHORITY}"))
+        expect(official.get_by_role("button", name="Đăng xuất")).to_be_visible()
+        expect(official.get_by_role("link", name="Đăng xuất")).to_have_count(0)

@@ -62,8 +62,8 @@ export function tellKey(changed = () => {}) {
     shown.textContent = isSecureContext ? "" : insecure;
     return;
   }
-  const button = (textContent, work) => {
-    const made = element("button", { type: "button", textContent });
+  const button = (textContent, work, className = "") => {
+    const made = element("button", { type: "button", textContent, className });
     made.addEventListener("click", work);
     return made;
   };
@@ -83,7 +83,7 @@ export function tellKey(changed = () => {}) {
     lastKid = key?.kid ?? null;
     if (key !== null) signIn();
     const does = [];
-    if (key !== null) does.push(button(close, signOut));
+    if (key !== null) does.push(button(close, signOut, "sign-out"));
     if (!mine && !ask) does.push(button(unlock, askKey));
     // The focused element is about to be hidden; keep keyboard users at the same place.
     const hadFocus = [shown, opening].some((one) => one.contains(document.activeElement));
