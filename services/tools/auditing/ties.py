@@ -66,7 +66,7 @@ def ballot_conclusion(facts: CycleEvents, outcome: b.OutcomeDecided) -> Bilingua
     among, places = ", ".join(open_tie.data.among), open_tie.data.places
     return Bilingual(
         f"{words.vi}; {among} bằng phiếu và đồng hạng, còn {places} vị trí chưa phân định",
-        f"{words.en}; {among} are equal in votes and rank, {places} places are open",
+        f"{words.en}; {among} are equal in votes and rank, with {format_count(places, 'place')} open",
     )
 
 

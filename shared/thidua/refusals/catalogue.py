@@ -17,6 +17,7 @@ from thidua._language import Bilingual
 from thidua.refusals.dates import in_document_form
 from thidua.refusals.fact_words import translate_fact
 from thidua.refusals.form_words import faults_in
+from thidua.words._plurals import format_sentence
 from thidua.words._years import CALENDAR
 from thidua.words.terms import CLUSTER
 
@@ -259,9 +260,9 @@ class Refusal:
             title_vi=terms.say(self.title_vi),
             title_en=self.title_en,
             detail_vi=terms.say(self.detail_vi).format_map(vi),
-            detail_en=self.detail_en.format_map(en),
+            detail_en=format_sentence(self.detail_en, en),
             fix_vi=terms.say(self.fix_vi).format_map(vi),
-            fix_en=self.fix_en.format_map(en),
+            fix_en=format_sentence(self.fix_en, en),
         )
 
 

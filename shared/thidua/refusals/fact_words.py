@@ -21,6 +21,7 @@ from typing import TYPE_CHECKING, Final
 from thidua._language import Bilingual, both
 from thidua.refusals.fact_phrases import GAP, PHRASES
 from thidua.refusals.fact_steps import BY_FACT, STEPS, Phrase
+from thidua.words._plurals import format_sentence
 from thidua.words.events import EVENT_NAMES, event_name
 from thidua.words.terms import CLUSTER
 
@@ -152,7 +153,7 @@ class _PhraseTemplate:
                 vi[gap] = en[gap] = figure(value)
             else:
                 vi[gap] = en[gap] = value if gap in _VERBATIM_PLACEHOLDERS else called(value)
-        return Bilingual(terms.say(self.vi).format_map(vi), self.en.format_map(en))
+        return Bilingual(terms.say(self.vi).format_map(vi), format_sentence(self.en, en))
 
 
 def _compile_template(text: str) -> re.Pattern[str]:

@@ -111,7 +111,7 @@ def _describe_tie(tie: Tie, formatter: Wording, join_unit_names: Callable[[list[
     among = join_unit_names(tie.among)
     equal = formatter.t(
         f"{among} bằng phiếu và đồng hạng, còn {tie.places} vị trí",
-        f"{among} are equal in votes and rank, with {tie.places} places left",
+        f"{among} are equal in votes and rank, with {format_count(tie.places, 'place')} left",
     )
     if tie.chosen:
         chosen = join_unit_names(tie.chosen)

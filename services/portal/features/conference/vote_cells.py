@@ -216,7 +216,11 @@ class Count:
             )
         if returned and (returned.value or 0) > (most := issued.value):
             yield Fault(
-                returned, Word(f"Chỉ phát ra {most} phiếu.", f"Only {most} slips were issued.")
+                returned,
+                Word(
+                    f"Chỉ phát ra {most} phiếu.",
+                    f"The meeting issued only {format_count(most, 'slip')}.",
+                ),
             )
 
     @property
@@ -276,7 +280,10 @@ class Count:
             if marks[unit]["none"] < 0:
                 yield Fault(
                     no if no.is_changed and counted["yes"] <= valid else yes,
-                    Word(f"Chỉ có {valid} phiếu hợp lệ.", f"Only {valid} votes are valid."),
+                    Word(
+                        f"Chỉ có {valid} phiếu hợp lệ.",
+                        f"The ballot has only {format_count(valid, 'valid vote')}.",
+                    ),
                 )
         fact = self._session.act(
             self.cells,

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Final
 
 from thidua._honours.eligibility import Verdict
 from thidua._honours.records import UNDATED
+from thidua.words._plurals import format_count
 from thidua.words.codes import WORDS, Word
 
 if TYPE_CHECKING:
@@ -120,7 +121,7 @@ def describe_condition(condition: HonourConditionV2) -> Word:
             women = condition.women_years or years
             vi, en = (
                 f"công tác {years} năm (nữ: {women})",
-                f"{years} years of service (women: {women})",
+                f"{format_count(years, 'year')} of service (women: {women})",
             )
         case "undisciplined" if condition.sanction:
             least = WORDS["sanction"][condition.sanction]

@@ -24,6 +24,7 @@ from thidua._honours.records import Record
 from thidua.deciding._same_name import name_identity
 from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
+from thidua.words._plurals import format_count
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -197,7 +198,7 @@ class Roster:
             count, listed = len(self._matched), some_of(self._matched)
             problem = Problem(
                 f"Có dòng không ghi mã hay ngày sinh của {count} người ({listed}). Theo họ tên và phòng, mỗi dòng khớp đúng một người trong danh sách; có thể chọn lại ở từng dòng.",
-                f"Some rows have no code or birth date for {count} persons ({listed}). Each name fits one person in the list; the choice at each row can be changed.",
+                f"Some rows have no code or birth date for {format_count(count, 'person')} ({listed}). Each name fits one person in the list; the choice at each row can be changed.",
             )
             self._account.confirm(problem, "Đúng là những người đó", "They are those persons")
 

@@ -14,6 +14,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts._pass_fail import PASS_FAIL, means_pass
 from thidua.deciding._rule_versions import PASS_FAIL_TARGETS_SINCE
 from thidua.deciding.offers import free_name
+from thidua.words._plurals import format_count
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -108,7 +109,7 @@ class PledgeText:
         if draft is None:
             return ()
         count = len(draft.targets)
-        summary = year.t(f"{count} chỉ tiêu", f"{count} targets")
+        summary = year.t(f"{count} chỉ tiêu", format_count(count, "target"))
         self._cells[-1] = year.declare(replace(cell, options={cell.text: summary}))
         return tuple(draft.targets)
 

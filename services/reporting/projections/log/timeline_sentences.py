@@ -13,6 +13,7 @@ from thidua.contracts.ballots import BallotOpened
 from thidua.contracts.units import CycleClosed, ScoringClosed
 from thidua.refusals import CATALOGUE, Code
 from thidua.text import display_date, display_moment, display_number
+from thidua.words._plurals import format_sentence
 from thidua.words._years import joint_name
 from thidua.words.codes import WORDS
 from thidua.words.events import EVENTS, event_name
@@ -100,10 +101,10 @@ def describe_recorded_entry(
     template = en if language == "en" else terms.say(vi)
     signer, record = publisher_display_name(row["source"], names, language, day), row.get("record")
     if record is None:
-        return template.format_map({**formatted, "who": signer})
+        return format_sentence(template, {**formatted, "who": signer})
     actor = f"/units/{record.unit}" if record.unit else row["source"]
-    sentence = template.format_map(
-        {**formatted, "who": publisher_display_name(actor, names, language, day)}
+    sentence = format_sentence(
+        template, {**formatted, "who": publisher_display_name(actor, names, language, day)}
     )
     signer, stated = record.office or signer, _format_if_date(record.stated, language)
     if language == "en":

@@ -398,7 +398,7 @@ class TallyEncrypted(DerivedEventData):
         return About(
             name="cộng phiếu đã mã hóa",
             vi="{counted} phiếu kín của {ballot} được cộng khi còn mã hóa",
-            en="{counted} votes of the secret ballot {ballot} were added up, still encrypted",
+            en="{counted} votes were added up in the secret ballot {ballot}, still encrypted",
         )
 
 
