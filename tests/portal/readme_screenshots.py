@@ -43,16 +43,16 @@ PICTURES_BEFORE: Final = {
         "phone-en": Picture("LCA", f"/en{_TASK}", 360, 740, "The plan for 2020 was met"),
     },
     ("SLA", "report-submitted", "2020-11"): {
-        "chair": Picture("LCH", f"{DESK}/LCH", 1280, 1030),
-        "chair-en": Picture("LCH", f"/en{DESK}/LCH", 1200, 1030),
+        "chair": Picture("LCH", f"{DESK}/LCH", 1280, 1290),
+        "chair-en": Picture("LCH", f"/en{DESK}/LCH", 1200, 1290),
     },
     ("LCH", "scoring-closed", "2020-11"): {
         "scores": Picture("LCH", f"{_YEAR}/diem", 1366, 760),
         "scores-en": Picture("LCH", f"/en{_YEAR}/diem", 1366, 760),
     },
     ("LSN", "vote-cast", "2020-11"): {
-        "hall": Picture("LCH", _HALL, 1280, 765),
-        "hall-en": Picture("LCH", f"/en{_HALL}", 1280, 765),
+        "hall": Picture("LCH", _HALL, 1280, 820),
+        "hall-en": Picture("LCH", f"/en{_HALL}", 1280, 820),
         "hall-phone": Picture("LCA", f"{DESK}/LCA/hoi-nghi/{CYCLE}", 360, 660),
     },
     (AUTHORITY, "dossier-appraised", "2021-01"): {
