@@ -11,11 +11,11 @@ from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.rulebook import Deadlines
+from thidua.deciding._exemption_text import describe_exemption
 from thidua.deciding._joining import exempting_days
 from thidua.deciding._points import Reporting, Score, computed_points, points_of, scores_in_force
 from thidua.deciding._rule_versions import CORRECTION_KEEPS_PLACE_SINCE, POINTS_COMPUTED_SINCE
 from thidua.deciding.registry import Frame, regulation_in_force
-from thidua.words._exemptions import describe_exemption
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

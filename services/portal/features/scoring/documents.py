@@ -28,7 +28,7 @@ from services.reporting.projections.scoring.score_queries import has_agreed_scor
 from services.reporting.projections.scoring.scores import adjustments, assessments, sheets, teams
 from services.reporting.projections.scoring.self_scores import read_self_scores
 from thidua.contracts.rulebook import parents
-from thidua.words._exemptions import describe_exemption
+from thidua.deciding._exemption_text import describe_exemption
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from services.reporting.projections.scoring.score_queries import read_exemptions
 from services.units import queries as units
-from thidua.words._exemptions import describe_exemption
+from thidua.deciding._exemption_text import describe_exemption
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
