@@ -9,6 +9,7 @@ from math import inf
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.ballots import queries as ballots
+from services.portal.core.ledger.base_salary import with_new_salary_required
 from services.units import queries as units
 from thidua.clock import local_day
 from thidua.contracts import SERVICES, service_of
@@ -131,7 +132,7 @@ def available_tasks(
         if service in {None, fold.judge.service} and fold.judge.service in services
     ]
     actions = [
-        offer
+        with_new_salary_required(ledger, offer, local_day(at))
         for subject in scopes
         for fold, judge in judges
         for offer in offers(judge, fold.view(), subject, source, at)

@@ -12,6 +12,7 @@ from services.portal.core.desk.request_context import ROOT
 from services.portal.core.field_names import dumped_event_field
 from services.portal.core.forms.field_specs import field_specs
 from services.portal.core.forms.personal_data import PersonalDataMatch, find_personal_data_in_text
+from services.portal.core.signing.salary_warnings import salary_warnings
 from services.reporting.projections.registry.year_kinds import own_year_kind
 from thidua.clock import format_instant
 from thidua.contracts import CONTRACTS
@@ -87,6 +88,9 @@ def render_batch_review(
         fields=_to_json(fields),
         names=_to_json(lookup.names),
         persons=tuple(persons)[:_MAX_PERSONAL_DATA_SHOWN],
+        salary_warnings=list(
+            salary_warnings(request, plan.ledger, [event.envelope for event in plan.events])
+        ),
         **context,
     )
 

@@ -3,20 +3,33 @@
 from __future__ import annotations
 
 import sys
+from datetime import date
 from typing import TYPE_CHECKING
 
 from services.ballots.queries import reward_amount
 from services.portal.core.documents.amounts import amount_with_words
-from services.portal.core.documents.blocks import SHORT_BLANK, Annex, Column, Paragraph, Table
+from services.portal.core.documents.blocks import (
+    SHORT_BLANK,
+    Annex,
+    Column,
+    DraftingInstruction,
+    Paragraph,
+    Table,
+)
 from services.portal.core.documents.body import assemble_document, list_with_introduction
 from services.portal.core.documents.decisions import closing_articles, reward_clause
 from services.portal.core.documents.meetings import cite_minutes
 from services.portal.core.documents.openings import decision_opening
 from services.portal.core.documents.signers import signer_title_for_organisation
+from services.portal.core.ledger.base_salary import unrecorded_salary
 from services.portal.features.conference.minutes import proposing_conference
 from services.reporting.projections.rulebook.rules import salaries
+from thidua.clock import local_day
+from thidua.text import display_date
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator
+
     from services.portal.core.documents.blocks import Block, OfficialDocument
     from services.portal.core.documents.document_data import DocumentData
     from services.reporting.projections.awards.award_queries import Award
@@ -64,7 +77,9 @@ def build_award_decision(data: DocumentData) -> OfficialDocument:
     amount = "theo danh sách kèm theo"
     if len(set(rewards)) == 1:
         amount = f"là {reward_clause(rewards[0])}"
+    notices = data.unknown_issuer_notices([code])
     if due and awards[0].reward is None:
+        notices += _salary_notices(data)
         # The salary may rise between the proposal and the signature.
         amount += f", theo mức lương cơ sở {data.formatter.number(_base_salary(data))} đồng"
     total = None if None in rewards else sum(filter(None, rewards))
@@ -107,7 +122,7 @@ def build_award_decision(data: DocumentData) -> OfficialDocument:
             awards[0].decision,
             awards[0].decided_on,
         ),
-        *data.unknown_issuer_notices([code]),
+        *notices,
         Paragraph(
             f"Tặng {title} cho {recipients}, "
             f"đã có thành tích xuất sắc trong phong trào thi đua năm {data.year_label}.",
@@ -127,9 +142,29 @@ def build_award_decision(data: DocumentData) -> OfficialDocument:
     )
 
 
+def _salary_notices(data: DocumentData) -> Iterator[DraftingInstruction]:
+    """Warn of a salary that is not recorded, or that began after the proposal, whose date gives the draft's amounts."""
+    recorded = _salaries(data)
+    today = local_day(data.latest_entry_time)
+    missing = unrecorded_salary(recorded, data.document_date) or unrecorded_salary(recorded, today)
+    if missing:
+        yield DraftingInstruction(missing.warning.vi)
+    for since, amount in recorded:
+        if data.document_date < since <= today and amount != _base_salary(data):
+            yield DraftingInstruction(
+                f"Nếu quyết định ký từ ngày {display_date(since)} thì phải tính lại tiền thưởng "
+                f"theo mức lương cơ sở {data.formatter.number(amount)} đồng."
+            )
+
+
+def _salaries(data: DocumentData) -> list[tuple[date, int]]:
+    rows = data.read.rows(salaries, authority=data.authority)
+    return [(date.fromisoformat(row["valid_from"]), row["amount"]) for row in rows]
+
+
 def _base_salary(data: DocumentData) -> int | None:
-    rows, day = data.read.rows(salaries, authority=data.authority), data.document_date
-    return next((row["amount"] for row in rows[::-1] if row["valid_from"] <= day.isoformat()), None)
+    day = data.document_date
+    return next((amount for since, amount in _salaries(data)[::-1] if since <= day), None)
 
 
 def _reward_due(data: DocumentData, code: str) -> int | None:

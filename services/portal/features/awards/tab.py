@@ -7,6 +7,8 @@ from functools import partial
 from typing import TYPE_CHECKING, Final
 
 from services.ballots import queries as ballots
+from services.portal.core.rendering.fragments import separated
+from services.portal.core.signing.salary_warnings import salary_requests
 from services.portal.core.workspace.cells import (
     Cell,
     Heading,
@@ -75,6 +77,7 @@ class _Decision:
             cell(f"{key}/ngay", "day", labels[1], data and data.decided_on),
             cell(f"{key}/tep", "file", labels[2], stored_file(data.document if data else None)),
         ]
+        self.day: date | None = day.value
         due = day.value and (state.reward(title, day.value) or 0)
         # The judge accepts no correction of an award that has ended or lost its proposal or its title; that is marked instead.
         has_title = year.regulation and any(one.code == title for one in year.regulation.titles)
@@ -239,7 +242,9 @@ def _decision_table(year: YearEditor, decisions: Mapping[tuple[str, str], _Decis
         year.desk_url(f"ho-so/{year.cycle}"),
     )
     links = [link] if year.is_authority else []
-    return Table(t("Quyết định khen thưởng", "Decisions"), rows, [headings], links=links)
+    days = [decision.day or year.today for decision in decisions.values()]
+    note = separated(salary_requests(year.request, year.registry, days), " ")
+    return Table(t("Quyết định khen thưởng", "Decisions"), rows, [headings], note, links=links)
 
 
 TAB: Final = Tab("khen-thuong", _parts)

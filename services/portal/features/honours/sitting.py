@@ -30,6 +30,8 @@ from services.portal.core.documents.details import Details
 from services.portal.core.documents.letterheads import complete_number
 from services.portal.core.documents.signers import symbol_by_name
 from services.portal.core.field_names import with_fields
+from services.portal.core.ledger.base_salary import UnrecordedSalary, unrecorded_salary
+from services.portal.core.signing.salary_warnings import salary_requests
 from services.portal.core.tables.account import Account
 from services.portal.core.tables.cells import Problem
 from services.portal.features.honours.details import LABELS, DecisionDetails, plain, stored_details
@@ -359,9 +361,16 @@ class Sitting:
             texts["salary"] = display_number(self.recorded_salary)
         self.salary = self.details.whole("salary") or 0
 
+    @property
+    def unrecorded_salary(self) -> UnrecordedSalary | None:
+        return unrecorded_salary(self.registry.salaries, self._likely_day)
+
+    def salary_requests(self) -> list[str]:
+        return list(salary_requests(self.request, self.registry, [self._likely_day]))
+
     def _note_salary(self) -> None:
         statutory = law.salary(self._likely_day)
-        if statutory and self.salary != statutory.amount:
+        if statutory and self.salary != statutory.amount and not self.unrecorded_salary:
             used, amount = display_number(self.salary), display_number(statutory.amount)
             self.account.note(
                 f"Tiền thưởng đang tính theo lương cơ sở {used} đồng, nhưng theo {statutory.basis} là {amount} đồng.",

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.core.desk.form_validation import input_field_specs
 from services.portal.core.forms.form_parsing import to_form_input
+from services.portal.core.ledger.base_salary import latest_unrecorded_salary
 from services.portal.features.rulebook.honour_rules import honour_rules_for
 from thidua.clock import local_day
 from thidua.contracts import units as u
@@ -31,6 +32,7 @@ if TYPE_CHECKING:
     from services.portal.core.desk.tasks import Task
     from services.portal.core.forms.form_parsing import FormInput
     from services.portal.core.ledger.ledger import Ledger
+    from thidua.deciding.registry import Registry
     from thidua.law.in_force import DayOff
 
 _YEARLY_FIELDS: Final = frozenset({"basis", "adopted_on", "deadlines"})
@@ -89,7 +91,7 @@ def initial_rules(
                 )
             return _initial_calendar(task, year)
         case u.BaseSalarySet():
-            return _initial_salary(task, registry.salary(local_day(now)), local_day(now))
+            return _initial_salary(task, registry, local_day(now))
         case u.RegulationIssuedV4(year=year) as offered:
             known = (year, year - 1) if template is None else ()
             before = next(
@@ -167,18 +169,26 @@ def _iso_dates(days: Iterable[date]) -> list[str]:
     return [day.isoformat() for day in sorted(days)]
 
 
-def _initial_salary(task: Task, current: int | None, today: date) -> InitialRulesFormState:
-    statutory = law.salary(today)
-    if statutory is None or statutory.amount == current:
+def _initial_salary(task: Task, registry: Registry, today: date) -> InitialRulesFormState:
+    skipped = latest_unrecorded_salary(registry.salaries, today)
+    statutory = skipped or law.salary(today)
+    if statutory is None or (not skipped and statutory.amount == registry.salary(today)):
         return _build_initial_form_state(task, {"valid_from": today.isoformat()})
     data = {
         "amount": statutory.amount,
         "valid_from": statutory.since.isoformat(),
         "basis": statutory.basis,
     }
-    return _build_initial_form_state(task, data, notes={"basis": _VERIFY_FIGURES_NOTE})
+    notes = {"basis": _VERIFY_FIGURES_NOTE}
+    if skipped:
+        notes["amount"] = _KEEP_SALARY_NOTE
+    return _build_initial_form_state(task, data, notes=notes)
 
 
+_KEEP_SALARY_NOTE: Final = Word(
+    "Nếu không áp dụng mức mới, hãy ghi mức đang dùng cùng căn cứ của mức đó và giữ nguyên ngày; sổ sẽ không nhắc nữa.",
+    "To decline the new salary, enter the present one with its basis and keep the date. You will not be asked again.",
+)
 _VERIFY_FIGURES_NOTE: Final = Word(
     "Hãy đối chiếu số liệu với văn bản trước khi ký.",
     "Compare the figures with the document before you sign.",
