@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import shutil
 
 import pytest
 from lxml import html
@@ -16,6 +17,7 @@ from tests.portal.features.honours.example import DECIDED, Clerk, edited, publis
 from tests.portal.features.workspace.office import Office, text_of
 from tests.portal.support.open_desk import AUTHORITY, ORIGIN, OpenDesk
 from tests.released.opened import JUDGE_VERSIONS, releases_with, unpacked
+from tests.released.write_cursor import deliver_until
 from thidua.audit._honours import read_workbook
 from thidua.audit.checks import Verdict
 from thidua.audit.verified_archive import hold
@@ -183,3 +185,12 @@ async def test_its_workbook_with_several_decisions_opens_and_verifies(release, t
         assert "Tạm dừng xét" in hold
         await clerk.confirm()
     assert "Tạm dừng xét" not in clerk.table["S10"].values()
+
+
+@pytest.mark.parametrize("release", releases_with("cursor"))
+async def test_a_subscriber_resumes_after_the_cursor_that_it_saved(release, tmp_path):
+    recording = unpacked("cursor", tmp_path / "recording", release)
+    shutil.copytree(recording / "keys", tmp_path / "site" / "keys")
+    with ResumedDesk(recording, tmp_path / "site") as desk:
+        [event] = await deliver_until(desk, recording / "cursor", lambda _: True)
+    assert event.id == (recording / "next").read_text(encoding="utf-8")

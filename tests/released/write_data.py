@@ -39,6 +39,7 @@ from tests.door.evidence.files import pdf
 from tests.released.drafts import request_draft
 from tests.released.links import linked_addresses, table_headings
 from tests.released.mistakes import played_with_mistakes
+from tests.released.write_cursor import record_cursor
 from tests.released.write_desk import record_decisions, record_desk
 from tests.released.write_details import record_details
 from tests.released.write_installation import record_installation
@@ -355,6 +356,13 @@ def sign_in(folder: Path, target: Path) -> None:
     pack(packed, target / "sign-in.tar.xz")
 
 
+def cursor(folder: Path, target: Path) -> None:
+    """Write a subscriber's cursor file, and its log."""
+    (packed := folder / "cursor").mkdir()
+    asyncio.run(record_cursor(folder / "work", packed))
+    pack(packed, target / "cursor.tar.xz")
+
+
 def run(app: Any, *arguments: str) -> str:
     """Run a command that must succeed, and return its standard output."""
     result = CliRunner().invoke(app, arguments)
@@ -365,7 +373,7 @@ def run(app: Any, *arguments: str) -> str:
 
 WRITERS = {
     writer.__name__: writer
-    for writer in (system, custody, scenarios, secret_year, vault, keys, installation, desk, decisions, details, sign_in)
+    for writer in (system, custody, scenarios, secret_year, vault, keys, installation, desk, decisions, details, sign_in, cursor)
 }  # fmt: skip
 
 
