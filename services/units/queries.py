@@ -13,6 +13,7 @@ from services.units.domain.reports import deadlines_in_force, points_for_report_
 from services.units.domain.scoring.entrants import entrants_at_closing
 from services.units.domain.scoring.score_checks import verified_scores
 from services.units.domain.scoring.standings import rank, scoring_version
+from services.units.domain.year import is_registration_needed
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.units import RankingRechecked
 from thidua.deciding._joining import joining_days
@@ -49,10 +50,10 @@ __all__ = [
     "is_ranking_outdated",
     "is_scoring_closed",
     "needs_confirmation",
+    "needs_registration",
     "prescribed_points",
     "published_ranking",
     "punctuality_point_changes",
-    "scored_members",
     "standings",
     "unit_points",
     "years_affected",
@@ -230,9 +231,9 @@ def cross_check_teams_by_unit(state: State, subject: str) -> dict[str, str]:
     return unwrap(state).cycle(subject).checking_teams
 
 
-def scored_members(state: State, subject: str, at: datetime) -> tuple[str, ...]:
-    """Return the members that take part in the cycle's scoring at the given time."""
-    return _build_cycle_context(unwrap(state), subject, at).scored_members
+def needs_registration(state: State, subject: str, at: datetime) -> bool:
+    """Return whether a member that does not register now may lose its eligibility or its cross-check."""
+    return is_registration_needed(_build_cycle_context(unwrap(state), subject, at))
 
 
 def punctuality_point_changes(

@@ -204,7 +204,7 @@ def test_a_registration_is_withdrawn_only_after_the_score_sheet() -> None:
     accept(story, AT, "/units/SLA", withdrawal(year.sheet("SLA")))
     accept(story, AT, "/units/SLA", registration)
 
-    assert not story.state.takes_part_in_scoring("SLA")
+    assert not story.state.is_registered("SLA")
 
 
 def test_a_withdrawn_lifting_suspends_the_unit_again() -> None:

@@ -113,9 +113,17 @@ class CycleContext(NamedTuple):
         return regulation is not None and regulation.outside_scorers
 
     @property
+    def allows_agreed_scores(self) -> bool:
+        """Whether the regulation lets the cluster score its members without a cross-check."""
+        regulation = regulation_in_force(self.registry, self.frame)
+        return regulation is not None and regulation.agreed_scores
+
+    @property
     def scored_members(self) -> tuple[str, ...]:
         """The codes of the cluster members that take part in scoring."""
-        return self.cycle.scored_members(self.members)
+        return tuple(
+            unit for unit in self.members if self.cycle.takes_part_in_scoring(unit, self.version)
+        )
 
 
 def registry_context(event: Event, view: View[Cycle], rx: datetime) -> RegistryContext:
@@ -279,12 +287,10 @@ def check_membership(context: CycleContext, unit: str) -> Refused | None:
 
 
 def check_participation(context: CycleContext, unit: str) -> Refused | None:
-    """Refuse a unit that has not registered for the year, unless it was exempted from registering."""
-    return (
-        None
-        if context.cycle.takes_part_in_scoring(unit)
-        else Refused(Code.NOT_REGISTERED, {"unit": unit})
-    )
+    """Refuse a unit that lacks a registration that its scores need."""
+    if context.cycle.can_be_scored(unit, context.version):
+        return None
+    return Refused(Code.NOT_REGISTERED, {"unit": unit})
 
 
 def format_local_time(moment: datetime) -> str:

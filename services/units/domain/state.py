@@ -99,9 +99,28 @@ class Cycle(
 ):
     """The units service's state of one cluster's year."""
 
-    def takes_part_in_scoring(self, unit: str) -> bool:
-        """Return whether *unit* takes part in scoring. A unit with agreed scores does, even without a registration."""
-        return super().takes_part_in_scoring(unit) or self.has_agreed_scores(unit)
+    def can_be_scored(self, unit: str, version: int) -> bool:
+        """Return whether *unit* has registered, or needs no registration to be cross-checked."""
+        return self.is_registration_optional(version) or self.takes_part_in_scoring(unit, version)
+
+    def takes_part_in_scoring(self, unit: str, version: int) -> bool:
+        """Return whether the ranking has to include *unit*, because it registered or has scores that need no registration."""
+        if self.is_registered(unit) or self.has_agreed_scores(unit):
+            return True
+        if not self.is_registration_optional(version):
+            return False
+        # Newer rules do not outdate a ranking. Such a unit is ranked once scoring is reopened and it is checked.
+        if self.was_left_out_as_unregistered(unit):
+            return unit in self.checks and not self.scoring_closed
+        return unit in self.sheets or unit in self.checks
+
+    def was_left_out_as_unregistered(self, unit: str) -> bool:
+        """Return whether the latest ranking omits *unit* for want of a registration."""
+        ranking = self.ranking
+        if ranking is None or unit not in ranking.left_out:
+            return False
+        # Before judge version 4, a ranking gave no reasons.
+        return ranking.left_out_reasons.get(unit) in {None, "not-registered"}
 
     def after(self, event: Event) -> Cycle:
         """Return the state after applying *event*, which may belong to any service."""

@@ -31,7 +31,8 @@ from thidua.deciding import (
     stale_fault,
     state_fault,
 )
-from thidua.deciding._joining import exempting_days, fell_due_before, needs_registration, owed_since
+from thidua.deciding._joining import exempting_days, fell_due_before, owed_since
+from thidua.deciding._rule_versions import SCORED_WITHOUT_REGISTRATION_SINCE
 from thidua.deciding.deadlines import missed_deadline_refusal
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
@@ -64,13 +65,16 @@ class State(SharedState):
     participations: Mapping[str, Participation] = field(default_factory=dict)
     reviewed: bool = False
 
-    def takes_part_in_scoring(self, unit: str) -> bool:
-        """Return whether *unit* takes part in scoring: it registered or was exempted from registering."""
+    def is_registered(self, unit: str) -> bool:
+        """Return whether *unit* registered or was exempted from registering."""
         return unit in self.participations or (unit, "registration") in self.exceptions
 
-    def scored_members(self, members: tuple[str, ...]) -> tuple[str, ...]:
-        """Return the units in the argument *members* that take part in scoring."""
-        return tuple(unit for unit in members if self.takes_part_in_scoring(unit))
+    def is_registration_optional(self, version: int) -> bool:
+        """Return whether judge *version* scores every member of this year, registered or not."""
+        rulebook = self.frame.rulebook
+        if version < SCORED_WITHOUT_REGISTRATION_SINCE or rulebook is None:
+            return False
+        return not rulebook.requirements.registration
 
 
 def decide_cycle_opened(_data: u.CycleOpened, context: CycleContext) -> Judgement:
@@ -242,7 +246,7 @@ def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | Non
             return state_fault(Phrase.YEAR_IN_USE, Phrase.YEAR_UNUSED) if in_use else None
         case u.ParticipationRegistered(unit=unit) | u.ExceptionGranted(unit=unit):
             rest = _undo(context.cycle, item) or context.cycle
-            if unit not in context.cycle.sheets or rest.takes_part_in_scoring(unit):
+            if unit not in context.cycle.sheets or rest.can_be_scored(unit, context.version):
                 return None
             return check_scoring_open(context) or state_fault(
                 Phrase.SCORE_SHEETS_STAND, Phrase.SHEETS_WITHDRAWN_FIRST(unit)
@@ -271,6 +275,16 @@ def _undo(cycle: Cycle, item: EventData) -> Cycle | None:
             return None
 
 
+def is_registration_needed(context: CycleContext) -> bool:
+    """Return whether a member that does not register now may lose its eligibility or its cross-check."""
+    rulebook = context.frame.rulebook
+    if context.cycle.scoring_closed or context.cycle.is_registration_optional(context.version):
+        return False
+    if rulebook is None or rulebook.requirements.registration or context.cycle.plan is not None:
+        return True
+    return not context.allows_agreed_scores
+
+
 def _available_registration_actions(context: CycleContext, unit: str) -> Iterator[Offer]:
     regulation = regulation_in_force(context.registry, context.frame)
     titles = () if regulation is None else regulation.titles
@@ -282,7 +296,7 @@ def _available_registration_actions(context: CycleContext, unit: str) -> Iterato
         None if regulation is None else regulation.deadlines.registration,
         is_required=True,
     )
-    is_needed = needs_registration(regulation, context.frame.rulebook)
+    is_needed = is_registration_needed(context)
     yield owed_since(context.joining_day(unit), offer, is_needed=is_needed)
 
 

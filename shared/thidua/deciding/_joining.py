@@ -13,7 +13,6 @@ if TYPE_CHECKING:
     from collections.abc import Container, Mapping
     from datetime import date
 
-    from thidua.contracts.units import RegulationIssuedV4, RulebookAdoptedV5
     from thidua.deciding.offers import Offer
     from thidua.deciding.registry import Frame, Registry
 
@@ -72,15 +71,6 @@ def exempting_days(registry: Registry, frame: Frame, version: int) -> Mapping[st
 def fell_due_before(deadline: Deadline | None, joined: date | None) -> bool:
     """Return whether *deadline* had passed on the day that a unit *joined*, which is ``None`` unless it is new."""
     return deadline is not None and joined is not None and deadline.last_day < joined
-
-
-def needs_registration(
-    regulation: RegulationIssuedV4 | None, rulebook: RulebookAdoptedV5 | None
-) -> bool:
-    """Return whether a new member must register to be scored or to stand for a title."""
-    if regulation is None or rulebook is None:
-        return True
-    return rulebook.requirements.registration or not regulation.agreed_scores
 
 
 def owed_since(joined: date | None, offer: Offer, *, is_needed: bool = False) -> Offer:

@@ -528,6 +528,10 @@ CHANGES: Final[Mapping[int, tuple[Bilingual, ...]]] = {
             "Đơn vị tham gia cụm sau hạn nộp một báo cáo được tính như nộp đúng hạn báo cáo đó; tham gia sau hạn đăng ký thì vẫn được đăng ký. Bảng xếp hạng đã công bố không thay đổi.",
             "A unit that joined after a report was due counts as punctual with that report, and one that joined after the deadline for registering can still register. Published rankings do not change.",
         ),
+        Bilingual(
+            "Nếu quy chế không bắt buộc đăng ký thi đua, đơn vị chưa đăng ký vẫn tự chấm, được chấm chéo và được xếp hạng.",
+            "Where the rulebook requires no registration, a unit scores itself, is cross-checked and is ranked without one.",
+        ),
     ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""

@@ -220,6 +220,20 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         "blank": ("để trắng", "blank"),
         "unclear": ("không rõ ý kiến", "unclear"),
     },
+    "remedy if left out": {
+        "left": (
+            "Nếu ngày rời cụm ghi sai, cơ quan chủ trì đính chính ngày đó trước khi chốt điểm.",
+            "If the date of leaving is wrong, the authority corrects it before scoring closes.",
+        ),
+        "not-registered": (
+            "Để được xếp hạng, đơn vị cần đăng ký thi đua (hoặc được cơ quan chủ trì miễn đăng ký) và được chấm điểm trước khi chốt điểm.",
+            "To be ranked, the unit registers, or the authority waives that, and it is scored before scoring closes.",
+        ),
+        "not-scored": (
+            "Để được xếp hạng, trước khi chốt điểm đơn vị cần nộp bảng tự chấm và được chấm chéo, hoặc có điểm Cụm chấm ở thẻ Điểm nếu quy chế cho phép.",
+            "To be ranked, the unit needs a cross-checked sheet before scoring closes, or agreed scores on the Scores tab if the rules allow them.",
+        ),
+    },
     "left out": {
         "left": ("không còn là thành viên trước khi được chấm điểm", "left before it was scored"),
         "not-registered": ("không đăng ký thi đua", "did not register"),

@@ -24,8 +24,8 @@ if TYPE_CHECKING:
     from services.portal.core.workspace.editor import YearEditor
 
 
-def ranking_effects(year: YearEditor) -> Iterator[Table]:
-    """Yield the ranking before and after, if the draft closes scoring."""
+def ranking_effects(year: YearEditor) -> Iterator[Table | str]:
+    """Yield the ranking before and after, and a warning about each unranked member, if the draft closes scoring."""
     t, name = year.t, year.formatter.name
     ledgers = year.request.ledger, year.ledger
     before, after = (units.published_ranking(ledger.units, year.cycle) for ledger in ledgers)
@@ -39,6 +39,8 @@ def ranking_effects(year: YearEditor) -> Iterator[Table]:
         note = t("Không thay đổi.", "It stays the same.")
         yield Table(t("Bảng xếp hạng", "The ranking"), [], note=note)
         return
+    if after:
+        yield from _unranked_warnings(year, after)
     old = (
         {line.unit: f"{line.rank} ({format_value('number', line.total)})" for line in before.rows}
         if before
@@ -66,8 +68,7 @@ def ranking_effects(year: YearEditor) -> Iterator[Table]:
         t("Hạng", "Rank"),
     ]
     labels += [t("Hạng (tổng) trước khi sửa", "Rank (total) before")] if before else []
-    left_out = ", ".join(map(name, after.left_out)) if after else ""
-    note = f"{t('Không xếp hạng', 'Not ranked')}: {left_out}." if left_out else ""
+    note = ""
     for line in standings:
         if line.tie is not None:
             rule = year.formatter.inline_label("tie", line.tie)
@@ -86,6 +87,14 @@ def ranking_effects(year: YearEditor) -> Iterator[Table]:
             note,
         )
     )
+
+
+def _unranked_warnings(year: YearEditor, ranking: u.RankingConsolidatedV3) -> Iterator[str]:
+    formatter = year.formatter
+    heading = year.t("Không xếp hạng", "Not ranked")
+    for unit, reason in ranking.left_out_reasons.items():
+        remedy = formatter.label("remedy if left out", reason)
+        yield f"{heading}: {formatter.name(unit)} ({formatter.label('left out', reason)}). {remedy}"
 
 
 def class_effects(year: YearEditor) -> Iterator[Table]:

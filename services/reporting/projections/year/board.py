@@ -29,7 +29,6 @@ from services.reporting.projections.year.cycles import milestones, steps, suspen
 from thidua.clock import local_day
 from thidua.contracts.organisation import UNSAID
 from thidua.contracts.rulebook import Deadlines
-from thidua.deciding._joining import needs_registration
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
@@ -167,7 +166,7 @@ def _load_cycle_records(
         targets={one["target"]: one["of"] for one in pledge["targets"]} if pledge else {},
         results=results,
         joined=joined,
-        needs_registration=needs_registration(rules, book.rules if book else None),
+        needs_registration=book is None or book.rules.requirements.registration,
     )
 
 

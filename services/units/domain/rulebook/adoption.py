@@ -419,6 +419,8 @@ def _available_rulebook_actions(context: CycleContext) -> Iterator[Offer]:
     until = None if regulation is None else regulation.deadlines.pledge_sent
     current = context.frame.rulebook
     version = 1 if current is None else current.version + 1
+    # Its questions concern the regulation's titles, so it is not asked for before there are any.
+    is_required = current is None and regulation is not None
     new_fields = {"version": version, "adopted_on": context.day}
     input_fields = frozenset(u.RulebookAdoptedV5.model_fields) - {"version"}
     for base in (current, context.previous_year.rulebook):
@@ -429,7 +431,7 @@ def _available_rulebook_actions(context: CycleContext) -> Iterator[Offer]:
                 context.frame.subject,
                 input_fields,
                 until,
-                is_required=current is None,
+                is_required=is_required,
             )
     minimal = u.RulebookAdoptedV5.model_validate({**_MINIMAL_RULEBOOK, **new_fields})
     yield Offer(
@@ -437,7 +439,7 @@ def _available_rulebook_actions(context: CycleContext) -> Iterator[Offer]:
         context.frame.subject,
         input_fields,
         until,
-        is_required=current is None,
+        is_required=is_required,
     )
 
 

@@ -14,6 +14,7 @@ from services.units.domain.event_context import (
 )
 from services.units.domain.scoring.crosscheck import measured_examples, with_assessment
 from services.units.domain.scoring.score_checks import check_score, unscored_criterion_refusal
+from services.units.domain.scoring.score_sheets import is_time_for_sheets_over
 from services.units.domain.scoring.scoring_table import ZERO
 from services.units.domain.topic import Topic
 from thidua.contracts import Event, EventData
@@ -110,8 +111,7 @@ def _undo(cycle: Cycle, item: EventData) -> Cycle | None:
 def _available_actions(context: CycleContext) -> Iterator[Offer]:
     """Yield an action for each member without agreed scores, with a row for each criterion that people score."""
     frame = context.frame
-    regulation = regulation_in_force(context.registry, frame)
-    if frame.rulebook is None or regulation is None or not regulation.agreed_scores:
+    if frame.rulebook is None or not context.allows_agreed_scores:
         return
     if context.cycle.scoring_closed:
         return
@@ -122,10 +122,24 @@ def _available_actions(context: CycleContext) -> Iterator[Offer]:
         for line in frame.rulebook.scoring.criteria
         if line.ladder is None
     }
+    awaited = _units_awaiting_scores(context)
     for unit in context.members:
         codes = frame.rulebook.scoring.criteria_for_unit(unit)
         scores = tuple(rows[code] for code in codes if code in rows)
-        yield Offer(s.ScoresAgreed(unit=unit, scores=scores), frame.subject, frozenset({"scores"}))
+        agreed = s.ScoresAgreed(unit=unit, scores=scores)
+        yield Offer(agreed, frame.subject, frozenset({"scores"}), is_required=unit in awaited)
+
+
+def _units_awaiting_scores(context: CycleContext) -> set[str]:
+    """Return the members that the chair has to score now, in a year without a cross-check."""
+    cycle = context.cycle
+    if cycle.plan is not None or context.event.unit != context.acting:
+        return set()
+    awaited = set(cycle.sheets)
+    if is_time_for_sheets_over(context):
+        # A cluster in which nobody scores itself still has to be scored.
+        awaited.update(context.scored_members or awaited or context.members)
+    return awaited - cycle.checks.keys()
 
 
 TOPIC: Final = Topic[s.ScoresAgreed](

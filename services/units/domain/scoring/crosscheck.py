@@ -18,7 +18,7 @@ from services.units.domain.event_context import (
     publisher_roles,
 )
 from services.units.domain.reports import check_not_cross_checked, points_for_report_punctuality
-from services.units.domain.scoring.replanning import is_plan_stuck, revised_plan
+from services.units.domain.scoring.replanning import first_plan, needs_new_plan, revised_plan
 from services.units.domain.scoring.score_checks import (
     check_measured_points,
     check_not_own_unit,
@@ -96,7 +96,7 @@ def decide_cross_check_planned(data: u.CrossCheckPlanned, context: CycleContext)
     """
     Validate the plan that assigns teams to verify the units' self-assessed scores.
 
-    Each registered unit is checked by exactly one team, of which it is not a member. A later plan replaces an
+    Each unit that takes part is checked by exactly one team, of which it is not a member. A later plan replaces an
     earlier one, but a unit that was already checked must keep the same team.
     """
     if refusal := check_publisher(context, data):
@@ -314,28 +314,16 @@ def _available_cross_check_plan_actions(context: CycleContext) -> Iterator[Offer
     One is prefilled with the current plan, if there is one, and one with that plan adjusted to the current
     members. The default plan has two teams that check each other's units.
     """
-    plan, members, input_fields = (
-        context.cycle.plan,
-        context.members,
-        frozenset(u.CrossCheckPlanned.model_fields),
-    )
+    plan = context.cycle.plan
+    subject = context.frame.subject
+    input_fields = frozenset(u.CrossCheckPlanned.model_fields)
+    is_required = needs_new_plan(context)
     if plan is not None:
-        subject, is_stuck = context.frame.subject, is_plan_stuck(plan, context)
-        if not is_stuck:
+        if not is_required:
             yield Offer(plan, subject, input_fields)
-        yield Offer(revised_plan(plan, context), subject, input_fields, is_required=is_stuck)
-    half = len(members) // 2
-    first, second = members[:half], members[half:]
-    teams = tuple(
-        u.Team(team=f"doan-{number}", lead=team[0], members=team, checks=checks)
-        for number, (team, units) in enumerate(((first, second), (second, first)), 1)
-        if team
-        and (checks := tuple(unit for unit in units if context.cycle.takes_part_in_scoring(unit)))
-    )
-    if teams:
-        planned = u.CrossCheckPlanned(teams=teams, starts=context.day, ends=context.day)
-        is_required = plan is None and not any(map(context.cycle.has_agreed_scores, members))
-        yield Offer(planned, context.frame.subject, input_fields, is_required=is_required)
+        yield Offer(revised_plan(plan, context), subject, input_fields, is_required=is_required)
+    if first := first_plan(context):
+        yield Offer(first, subject, input_fields, is_required=is_required)
 
 
 def _available_cross_check_actions(context: CycleContext, unit: str) -> Iterator[Offer]:

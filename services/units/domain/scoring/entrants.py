@@ -57,8 +57,10 @@ def scored_as_members(registry: Registry, cycle: Cycle) -> frozenset[str]:
     )
 
 
-def entrants_by_facts(registry: Registry, cycle: Cycle) -> Entrants:
-    """Return whom a ranking of *cycle* includes, from judge version 4. No date of entry or of closing matters."""
+def entrants_by_facts(context: CycleContext) -> Entrants:
+    """Return whom the year's ranking includes, from judge version 4. No date of entry or of closing matters."""
+    registry = context.registry
+    cycle = context.cycle
     first, last = cycle_date_range(registry, cycle.frame)
     staying = {*members_since(registry, cycle.frame, last), *scored_as_members(registry, cycle)}
     members = members_since(registry, cycle.frame, first)
@@ -66,11 +68,20 @@ def entrants_by_facts(registry: Registry, cycle: Cycle) -> Entrants:
     for unit in members:
         if unit not in staying:
             reasons[unit] = "left"
-        elif not cycle.takes_part_in_scoring(unit):
+        elif _lacks_registration(context, unit):
             reasons[unit] = "not-registered"
         elif unit not in cycle.checks:
             reasons[unit] = "not-scored"
     return Entrants(tuple(unit for unit in members if unit not in reasons), tuple(reasons), reasons)
+
+
+def _lacks_registration(context: CycleContext, unit: str) -> bool:
+    cycle = context.cycle
+    if cycle.takes_part_in_scoring(unit, context.version):
+        return False
+    if cycle.is_registration_optional(context.version):
+        return cycle.was_left_out_as_unregistered(unit)
+    return True
 
 
 def entrants_at_closing(context: CycleContext) -> tuple[Entrants, list[str]]:
@@ -81,20 +92,21 @@ def entrants_at_closing(context: CycleContext) -> tuple[Entrants, list[str]]:
         left_out = tuple(unit for unit in context.members if unit not in ranked)
         awaited = [unit for unit in ranked or context.members if unit not in cycle.checks]
         return Entrants(ranked, left_out, {}), awaited
-    entrants = entrants_by_facts(context.registry, cycle)
+    entrants = entrants_by_facts(context)
     if not entrants.ranked:
         return entrants, [unit for unit in context.members if unit not in cycle.checks]
     # A unit that an earlier closing left out does not hold up the next one.
     absent |= set(cycle.ranking.left_out if cycle.ranking else ()) - cycle.sheets.keys()
     unscored = (unit for unit, reason in entrants.reasons.items() if reason == "not-scored")
-    return entrants, [unit for unit in unscored if unit not in absent]
+    taking_part = (unit for unit in unscored if cycle.takes_part_in_scoring(unit, context.version))
+    return entrants, [unit for unit in taking_part if unit not in absent]
 
 
 def entrants_of_next_version(context: CycleContext) -> Entrants:
     """Return whom the ranking includes that replaces the published one while scoring stays closed."""
     ranking = context.cycle.ranking
     if ranking is None or context.version >= CLOSING_DAY_IRRELEVANT_SINCE:
-        return entrants_by_facts(context.registry, context.cycle)
+        return entrants_by_facts(context)
     return Entrants(tuple(row.unit for row in ranking.rows), ranking.left_out, {})
 
 

@@ -21,6 +21,7 @@ from services.units.domain.scoring.score_checks import (
     verified_points,
     verified_scores,
 )
+from services.units.domain.scoring.score_sheets import is_time_for_sheets_over
 from services.units.domain.scoring.scoring_table import ZERO, check_points_range
 from services.units.domain.scoring.standings import rank
 from services.units.domain.topic import SharedState, Topic
@@ -285,8 +286,19 @@ def _chair_actions(context: CycleContext) -> Iterator[Offer]:
     # Scoring must close before the cluster reports, so it has the same deadline.
     report = None if regulation is None else regulation.deadlines.cluster_report
     subject = context.frame.subject
-    yield Offer(u.ScoringClosed(), subject, frozenset({"note"}), report, is_required=True)
+    is_required = context.event.unit == context.acting and not _would_cut_off_a_member(context)
+    yield Offer(u.ScoringClosed(), subject, frozenset({"note"}), report, is_required=is_required)
     yield from _available_correction_actions(context)
+
+
+def _would_cut_off_a_member(context: CycleContext) -> bool:
+    """Return whether a first closing is possible now, but would leave out a member that still has time to take part."""
+    if context.cycle.ranking is not None:
+        return False
+    entrants, awaited = entrants_at_closing(context)
+    if awaited or is_time_for_sheets_over(context):
+        return False
+    return any(entrants.reasons.get(unit) != "left" for unit in entrants.left_out)
 
 
 def _available_correction_actions(context: CycleContext) -> Iterator[Offer]:

@@ -22,7 +22,6 @@ from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV5, pr
 from thidua.deciding import Refused, state_fault
 from thidua.deciding._points import Score, find_score_band, is_measured, points_of
 from thidua.deciding._rule_versions import CORRECTION_KEEPS_PLACE_SINCE, POINTS_COMPUTED_SINCE
-from thidua.deciding.registry import regulation_in_force
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 
@@ -58,8 +57,7 @@ def check_unit_can_be_scored(context: CycleContext, unit: str) -> Refused | None
 
 def check_unit_can_score_itself(context: CycleContext, unit: str) -> Refused | None:
     """Refuse a unit's own sheet or claim like any other score. Where agreed scores need no registration, these need none either."""
-    regulation = regulation_in_force(context.registry, context.frame)
-    if regulation is not None and regulation.agreed_scores:
+    if context.allows_agreed_scores:
         return check_scoring_open(context) or check_membership(context, unit)
     return check_unit_can_be_scored(context, unit)
 

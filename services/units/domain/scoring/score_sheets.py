@@ -38,6 +38,7 @@ from thidua.deciding._points import points_of, scores_in_force
 from thidua.deciding._rule_versions import SHEET_CORRECTED_AFTER_CROSS_CHECK_SINCE
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
+from thidua.deciding.registry import cycle_date_range
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 
@@ -188,6 +189,15 @@ def _undo(cycle: Cycle, item: EventData) -> Cycle | None:
             return None
 
 
+def is_time_for_sheets_over(context: CycleContext) -> bool:
+    """Return whether the sheets' deadline has passed or, without one, the year has ended."""
+    deadline = report_deadline(context.registry, context.frame, "yearly")
+    if deadline is not None:
+        return context.day > deadline.last_day
+    _, last_day = cycle_date_range(context.registry, context.frame)
+    return context.day > last_day
+
+
 def _available_score_sheet_actions(context: CycleContext, unit: str) -> Iterator[Offer]:
     """
     Yield the action with which a unit submits its self-assessed scores.
@@ -196,6 +206,10 @@ def _available_score_sheet_actions(context: CycleContext, unit: str) -> Iterator
     """
     rulebook = context.frame.rulebook
     if rulebook is None:
+        # The refusal of this sheet tells the unit what it is waiting for.
+        example = u.MarkV3(criterion="1", points=ZERO)
+        sheet = u.ScoreSheetSubmittedV3(unit=unit, rulebook=1, marks=(example,))
+        yield Offer(sheet, context.frame.subject, is_required=has_cycle_year_started(context))
         return
     current_sheet = context.cycle.sheets.get(unit)
     lines = rulebook.scoring.criteria_for_unit(unit).values()

@@ -55,7 +55,7 @@ def ranking_by_facts(context: CycleContext) -> u.RankingConsolidatedV3 | None:
     rulebook = context.frame.rulebook
     if rulebook is None:
         return None
-    return rank(context, rulebook, entrants_by_facts(context.registry, context.cycle))
+    return rank(context, rulebook, entrants_by_facts(context))
 
 
 def scoring_version(view: View[Cycle], subject: str) -> int:
