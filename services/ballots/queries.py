@@ -56,6 +56,7 @@ __all__ = [
     "commendation_titles",
     "earliest_closing",
     "end_of_wait",
+    "has_cluster_reported",
     "has_results",
     "has_stated_typing_error",
     "has_unclosed_conference",
@@ -117,6 +118,10 @@ def commendation_titles(
 
 def has_unclosed_conference(state: State, subject: str) -> bool:
     return any(one.state != "closed" for one in unwrap(state).cycle(subject).conferences.values())
+
+
+def has_cluster_reported(state: State, subject: str) -> bool:
+    return unwrap(state).cycle(subject).reported is not None
 
 
 def has_results(state: State, subject: str) -> bool:

@@ -355,7 +355,9 @@ def member_actions(context: EventContext, unit: str) -> Iterator[Offer]:
         sent = b.DossierSubmitted(
             unit=proposed_unit, titles=tuple(proposed), documents=papers or _PLACEHOLDER_DOCUMENTS
         )
-        yield Offer(sent, subject, frozenset({"documents"}), until, is_required=True)
+        # While the conference meets, it can still propose the unit for another title.
+        is_awaited = not context.is_decided(proposed_unit) and not context.is_meeting
+        yield Offer(sent, subject, frozenset({"documents"}), until, is_required=is_awaited)
         dossier = context.decisions.dossiers.get(proposed_unit)
         if dossier is not None and dossier.returned_on is not None:
             limit = dossier_completion_deadline(dossier.returned_on, context)
@@ -364,7 +366,7 @@ def member_actions(context: EventContext, unit: str) -> Iterator[Offer]:
             completed = b.DossierCompleted(
                 unit=proposed_unit, documents=missing or papers or _PLACEHOLDER_DOCUMENTS
             )
-            yield Offer(completed, subject, frozenset({"documents"}), last, is_required=True)
+            yield Offer(completed, subject, frozenset({"documents"}), last, is_required=is_awaited)
 
 
 def authority_actions(context: EventContext) -> Iterator[Offer]:
@@ -372,7 +374,10 @@ def authority_actions(context: EventContext) -> Iterator[Offer]:
     subject, today = context.frame.subject, context.day
     for unit, dossier in context.decisions.dossiers.items():
         received = b.DossierReceived(unit=unit, postmark=dossier.sent_on, received_on=today)
-        yield Offer(received, subject, frozenset({"postmark", "received_on"}), is_required=True)
+        is_awaited = not context.is_decided(unit)
+        yield Offer(
+            received, subject, frozenset({"postmark", "received_on"}), is_required=is_awaited
+        )
         required_papers = context.required_documents(dossier.titles)
         missing = tuple(
             paper.name_vi for paper in required_papers if paper.kind not in dossier.kinds
@@ -386,7 +391,7 @@ def authority_actions(context: EventContext) -> Iterator[Offer]:
             working_day_deadline(context, "return_within", dossier.received_on),
         )
         until = working_day_deadline(context, "appraise_within", dossier.received_on)
-        is_required = dossier.result is None
+        is_required = is_awaited and dossier.result is None
         for result, reason in (("qualified", None), ("qualified", TEXT), ("not-qualified", TEXT)):
             appraised = b.DossierAppraised.model_validate(
                 {"unit": unit, "result": result, "reason": reason}

@@ -140,6 +140,22 @@ class EventContext:
         return active_members(self.registry, frame, self.day, self.version)
 
     @property
+    def is_meeting(self) -> bool:
+        """Whether a conference of the cycle is in session."""
+        return any(one.state == "open" for one in self.cycle.conferences.values())
+
+    @property
+    def undecided_proposals(self) -> set[UnitTitle]:
+        """The proposals that still await the authority's decision."""
+        return set(self.active_proposals) - self.decisions.awards.keys()
+
+    def is_decided(self, unit: str) -> bool:
+        """Return whether the authority has decided on all that was proposed for *unit*, so that its dossier no longer matters."""
+        return unit in self.decisions.decided and all(
+            proposed != unit for proposed, _ in self.undecided_proposals
+        )
+
+    @property
     def active_proposals(self) -> list[UnitTitle]:
         """
         The award proposals that count towards their title's quota.

@@ -230,7 +230,9 @@ def vote_actions(context: EventContext) -> Iterator[Offer]:
         voted = b.CouncilVoted(
             title=title, held_on=context.day, present=present, votes=dict.fromkeys(units, 0)
         )
-        waiting = {(unit, title) for unit in units} & proposed - decisions.council.keys()
+        waiting = {
+            (unit, title) for unit in units
+        } & context.undecided_proposals - decisions.council.keys()
         input_fields = frozenset({"held_on", "present", "votes", "chair_agrees"})
         yield Offer(voted, context.frame.subject, input_fields, is_required=bool(waiting))
 

@@ -136,10 +136,13 @@ def chair_actions(context: EventContext) -> Iterator[Offer]:
     approved = b.RankingApproved(
         conference=conference_presided_by_unit(context), ranking=ranking.version
     )
-    yield Offer(approved, subject, frozenset(), until, is_required=True)
+    # The conference approves the ranking, so before it has met the task is to convene it.
+    has_met = any(one.presiding for one in context.cycle.conferences.values())
+    is_due = has_met or context.cycle.approved is not None
+    yield Offer(approved, subject, frozenset(), until, is_required=is_due)
     reported = b.ClusterReportSubmitted(ranking=ranking.version, document=HASH)
-    # A new ranking need not change what the report states.
-    is_required = context.cycle.reported is None
+    # The report states the conference's proposals. A new ranking need not change what it states.
+    is_required = context.cycle.reported is None and not context.is_meeting
     yield Offer(reported, subject, frozenset({"document"}), until, is_required=is_required)
 
 

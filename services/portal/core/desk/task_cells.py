@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from urllib.parse import quote
 
+from services.ballots import queries as ballots
 from services.portal.core.field_names import dumped_event_field
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
@@ -106,10 +107,17 @@ def _has_row(ledger: Ledger, cycle: str, fields: Mapping[str, Any]) -> bool:
     )
 
 
+def _precedes_submission(ledger: Ledger, task: Task) -> bool:
+    """Return whether a unit sends its dossier before the cluster's submission, without which the cell cannot be signed."""
+    if not isinstance(task.offer.data, b.DossierSubmitted) or task.represented:
+        return False
+    return not ballots.has_cluster_reported(ledger.ballots, task.scope)
+
+
 def task_path(ledger: Ledger, task: Task) -> str:
     """Return the address, below the signer's desk, at which a task is done: its short page, its cell, or else its form."""
     cell = find_cell(ledger, task.offer)
-    if cell is None:
+    if cell is None or _precedes_submission(ledger, task):
         return task.name
     if cell.page and task.source == f"/units/{dict(task.offer.data)['unit']}":
         return f"nam/{task.scope}/{cell.tab}?{TASK_PARAMETER}={quote(cell.page)}"

@@ -60,9 +60,14 @@ def find_batches(tasks: Iterable[Task]) -> tuple[Batch, ...]:
         if task.event_name in _BATCHABLE_EVENTS:
             year = parse_subject(task.offer.subject).year
             batches.setdefault(f"{task.event_name}.{year}", []).append(task)
-    return tuple(
-        Batch(name, tuple(members)) for name, members in batches.items() if len(members) > 1
-    )
+    found = (Batch(name, _with_same_fields(members)) for name, members in batches.items())
+    return tuple(batch for batch in found if len(batch.tasks) > 1)
+
+
+def _with_same_fields(tasks: list[Task]) -> tuple[Task, ...]:
+    """Return the tasks that one form can fill in. An award without a council's vote, for example, also asks for a file."""
+    fewest = min((task.offer.asked for task in tasks), key=len)
+    return tuple(task for task in tasks if task.offer.asked == fewest)
 
 
 def find_batch(
