@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.reporting.projections.awards.awards import awards, notices, proposals
 from services.reporting.projections.commendations import commendations
@@ -11,10 +11,11 @@ from services.reporting.projections.conference.conferences import conferences
 from services.reporting.projections.dossiers import dossiers
 from services.reporting.projections.officers.officers import officer_steps
 from services.reporting.projections.recording.records import record_responses
+from services.reporting.projections.year.cycles import milestones
 from thidua.contracts.base import next_year
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Container, Iterator, Sequence
 
     from services.reporting.projections.year.cycles import Cycle
     from services.reporting.snapshot import ReadSnapshot
@@ -26,29 +27,62 @@ _WORK_BY_DOSSIER_STATE: Final = {
 }
 
 
+class Chore(NamedTuple):
+    """One piece of an authority's *work*, such as ``receive``, that concerns a unit in a cycle."""
+
+    cycle: str
+    work: str
+    unit: str
+
+
 def count_pending_authority_tasks(
-    read: ReadSnapshot, cycles: Sequence[Cycle]
+    read: ReadSnapshot, cycles: Sequence[Cycle], idle: Container[Chore] = ()
 ) -> dict[str, Counter[str]]:
     """
     Count the items that wait for the authority by cycle and kind, with a fixed number of queries.
 
     The kinds are ``receive`` and ``appraise`` (dossiers), ``decide`` (proposals), ``notify`` (units),
     ``commend`` (ad hoc proposals), ``recognise`` (elected officers), ``appoint`` (a missing chair),
-    ``next-year`` (a convened conference needs the next year for its pledge) and ``answer`` (disputes over
-    events entered on a unit's behalf). Nothing waits in a closed cycle.
+    ``next-year`` (a convened conference needs the next year for its pledge), ``answer`` (disputes over
+    events entered on a unit's behalf) and ``close`` (a year with nothing else left). Nothing waits in a closed
+    cycle, and nobody waits for the *idle* chores.
     """
     running = [cycle for cycle in cycles if not cycle.closed]
     subjects = {cycle.cycle for cycle in running}
     work: dict[str, Counter[str]] = defaultdict(Counter)
     items = (
         *_unanswered_disputes(read, subjects),
-        *_pending_award_tasks(read, subjects),
-        *_pending_officer_tasks(read, running),
+        *_pending_award_tasks(read, subjects, idle),
+        *_pending_officer_tasks(read, running, idle),
         *_years_to_open(read, cycles),
     )
     for subject, kind in items:
         work[subject][kind] += 1
+    for subject in _finished_years(read, subjects - work.keys()):
+        work[subject]["close"] = 1
     return dict(work)
+
+
+def _finished_years(read: ReadSnapshot, subjects: set[str]) -> set[str]:
+    """Return the cycles whose cluster has reported, and in which no proposal can still be decided."""
+    reports = read.values(milestones, "cycle", cycle=subjects, milestone="cluster-report")
+    reported = {cycle for (cycle,) in reports}
+    if not reported:
+        return set()
+    states = read.values(conferences, "cycle", "state", cycle=reported)
+    meeting = {cycle for cycle, state in states if state != "closed"}
+    rejected = set(
+        read.values(dossiers, "cycle", "unit", cycle=reported, appraisal="not-qualified")
+    )
+    undecided = _undecided_proposals(read, reported).keys() - rejected
+    return reported - meeting - {cycle for cycle, _ in undecided}
+
+
+def _undecided_proposals(read: ReadSnapshot, subjects: set[str]) -> Counter[tuple[str, str]]:
+    """Count the proposals without a decision, by cycle and unit."""
+    proposed = set(read.values(proposals, "cycle", "unit", "title", cycle=subjects))
+    decided = read.values(awards, "cycle", "unit", "award", cycle=subjects)
+    return Counter((cycle, unit) for cycle, unit, _ in proposed.difference(decided))
 
 
 def _years_to_open(read: ReadSnapshot, cycles: Sequence[Cycle]) -> Iterator[tuple[str, str]]:
@@ -71,37 +105,42 @@ def _unanswered_disputes(read: ReadSnapshot, subjects: set[str]) -> Iterator[tup
     return ((subject, "answer") for (subject, _), state in latest.items() if state == "disputed")
 
 
-def _pending_award_tasks(read: ReadSnapshot, subjects: set[str]) -> Iterator[tuple[str, str]]:
-    qualified = set()
+def _pending_award_tasks(
+    read: ReadSnapshot, subjects: set[str], idle: Container[Chore]
+) -> Iterator[tuple[str, str]]:
+    undecided = _undecided_proposals(read, subjects)
+    decided = set(read.values(awards, "cycle", "unit", cycle=subjects))
     for cycle, unit, state, appraisal in read.values(
         dossiers, "cycle", "unit", "state", "appraisal", cycle=subjects
     ):
-        if state in _WORK_BY_DOSSIER_STATE:
-            yield cycle, _WORK_BY_DOSSIER_STATE[state]
-        elif appraisal == "qualified":
-            qualified.add((cycle, unit))
-    decided = set(read.values(awards, "cycle", "unit", "award", cycle=subjects))
-    appraised = {cycle for cycle, _ in qualified}
-    for cycle, unit, title in read.values(proposals, "cycle", "unit", "title", cycle=appraised):
-        if (cycle, unit) in qualified and (cycle, unit, title) not in decided:
-            yield cycle, "decide"
+        if (cycle, unit) in decided and not undecided[cycle, unit]:
+            continue
+        work = _WORK_BY_DOSSIER_STATE.get(state)
+        if work and Chore(cycle, work, unit) not in idle:
+            yield cycle, work
+        elif work or appraisal == "qualified":
+            yield from [(cycle, "decide")] * undecided[cycle, unit]
     notified = read.values(notices, "cycle", "unit", cycle=subjects)
-    for cycle, _ in {award[:2] for award in decided}.difference(notified):
+    for cycle, _ in decided.difference(notified):
         yield cycle, "notify"
     for (cycle,) in read.values(commendations, "cycle", cycle=subjects, state="proposed"):
         yield cycle, "commend"
 
 
 def _pending_officer_tasks(
-    read: ReadSnapshot, cycles: Sequence[Cycle]
+    read: ReadSnapshot, cycles: Sequence[Cycle], idle: Container[Chore]
 ) -> Iterator[tuple[str, str]]:
     previous = {cycle.cycle: next_year(cycle.cycle, cycle.year - 1) for cycle in cycles}
     columns = ("position", "cycle", "office", "unit", "status")
     steps = read.values(officer_steps, *columns, cycle={*previous, *previous.values()})
     statuses = {(cycle, office, unit): status for _, cycle, office, unit, status in sorted(steps)}
     chaired = set()
-    for (subject, office, _), status in statuses.items():
-        if status == "elected" and subject in previous:
+    for (subject, office, unit), status in statuses.items():
+        if (
+            status == "elected"
+            and subject in previous
+            and Chore(subject, "recognise", unit) not in idle
+        ):
             yield subject, "recognise"
         if office == "chair" and status != "refused":
             chaired.add(subject)

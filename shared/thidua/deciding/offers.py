@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Container, Iterable, Iterator
 
     from thidua.contracts.base import Deadline
-    from thidua.deciding.judge import Judge, S, View
+    from thidua.deciding.judge import Judge, Refused, S, View
 
 TEXT: Final = "(chưa điền)"
 """Placeholder for text that the user has yet to enter."""
@@ -75,25 +75,40 @@ def offers(
     accepted: dict[tuple[object, ...], Offer] = {}
     for candidate in judge.offers(view, subject, source, rx):
         identity = _action_identity_key(candidate)
-        if identity in accepted or not _is_event_type_supported(candidate.data, view.version):
-            continue
-        data = taken_by(candidate.data, view.version)
-        event = hypothetical_event(source, candidate.subject, rx, candidate.data)._replace(
-            type=data.TYPE
-        )
-        if _replaces_record(event, view):
-            continue
-        judgement = judge.judge(event, view, rx)
-        if isinstance(judgement, Recorded) or (
-            candidate.asked and judgement.code in _PROOF_REFUSALS
+        if identity in accepted or not (
+            tried := _try_candidate(judge, view, candidate, source, rx)
         ):
-            due = (
-                candidate.due
-                if candidate.is_required or isinstance(candidate.due, datetime)
-                else None
-            )
-            accepted[identity] = replace(candidate, data=data, due=due)
+            continue
+        offer, refusal = tried
+        if refusal is None:
+            accepted[identity] = offer
     return tuple(accepted.values())
+
+
+def _try_candidate(
+    judge: Judge[S], view: View[S], candidate: Offer, source: str, rx: datetime
+) -> tuple[Offer, Refused | None] | None:
+    """
+    Return *candidate* with its refusal, or else in the form in which it can be published.
+
+    Return ``None`` if the rules in force lack its type, or if it was already entered on the unit's behalf.
+    """
+    if not _is_event_type_supported(candidate.data, view.version):
+        return None
+    data = taken_by(candidate.data, view.version)
+    event = hypothetical_event(source, candidate.subject, rx, candidate.data)._replace(
+        type=data.TYPE
+    )
+    if _replaces_record(event, view):
+        return None
+    judgement = judge.judge(event, view, rx)
+    if not isinstance(judgement, Recorded) and not (
+        candidate.asked and judgement.code in _PROOF_REFUSALS
+    ):
+        return candidate, judgement
+    if candidate.is_required or isinstance(candidate.due, datetime):
+        return replace(candidate, data=data), None
+    return replace(candidate, data=data, due=None), None
 
 
 def hypothetical_event(source: str, subject: str, rx: datetime, data: EventData) -> Event:

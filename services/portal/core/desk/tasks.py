@@ -60,6 +60,8 @@ class Task:
     """Whether the progress board expects the task now, even if it has no deadline."""
     represented: str | None = None
     """The unit on whose behalf ``source`` records the event, or the authority if it records its own decision from paper."""
+    is_first: bool = False
+    """Whether the unit's other tasks depend on this one, so that it precedes those with an earlier deadline."""
 
     @property
     def onbehalfof(self) -> str | None:
@@ -140,11 +142,14 @@ def available_tasks(
     return _actions_to_tasks(source, actions)
 
 
+def task_of_offer(source: str, offer: Offer) -> Task:
+    """Return the task in which *source* publishes an offered event."""
+    return Task(_task_name(offer), source, offer, duties.over_at(offer.due))
+
+
 def _actions_to_tasks(source: str, actions: Iterable[Offer]) -> tuple[Task, ...]:
     found = sort_by_urgency(
-        Task(_task_name(offer), source, offer, duties.over_at(offer.due))
-        for offer in actions
-        if ABOUT[offer.data.TYPE].is_task
+        task_of_offer(source, offer) for offer in actions if ABOUT[offer.data.TYPE].is_task
     )
     if len(_SCOPE_BY_NAME) > _MAX_REMEMBERED_SCOPES:
         _SCOPE_BY_NAME.clear()
@@ -155,10 +160,11 @@ def _actions_to_tasks(source: str, actions: Iterable[Offer]) -> tuple[Task, ...]
 def sort_by_urgency(unordered: Iterable[Task]) -> tuple[Task, ...]:
     """Return the tasks with the required ones first, each group starting with those that are due and ordered by deadline."""
 
-    def urgency_key(task: Task) -> tuple[bool, bool, float]:
+    def urgency_key(task: Task) -> tuple[bool, bool, bool, float]:
         return (
             not task.offer.is_required,
             not task.is_due,
+            not task.is_first,
             task.until.timestamp() if task.until else inf,
         )
 

@@ -7,11 +7,14 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 from typing import TYPE_CHECKING, Final, Literal
 
+from services.portal.core.desk.blocked_tasks import blocked_tasks
+from services.portal.core.desk.task_cells import task_path
 from services.portal.core.rendering.paging import ListPage, paginate
 from services.portal.features.home.idle_chores import idle_chores
 from services.reporting.authority_work import count_pending_authority_tasks
 from services.reporting.name_order import name_key
 from services.reporting.projections.log.timeline import subjects_after_position
+from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.registry.units import clusters
 from services.reporting.projections.year.board import reached_milestones, read_progress_boards
 from services.reporting.projections.year.cycles import Cycle, cycles
@@ -20,19 +23,23 @@ from services.reporting.unused_steps import unused_steps
 from thidua.clock import local_day
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import next_year
+from thidua.contracts.units import DeadlineExtended
 from thidua.deciding.duties import YEARS
+from thidua.deciding.registry import regulation_in_force
 from thidua.words._years import SCHOOL
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from services.portal.core.desk.request_context import DeskRequest
+    from services.portal.core.desk.tasks import Task
     from services.portal.core.rendering.formatting import Formatter
     from services.reporting.progress import Board
     from thidua.deciding.registry import Registry
 
 StateFilter = Literal["", "can-xu-ly", "qua-han", "dang-thuc-hien", "chua-mo", "da-ket-thuc"]
 _PAGE_SIZE: Final = 15
+_REFUSED_IF_LATE: Final = frozenset({"registration", "pledge-sent", "cluster-report", "dossier"})
 _OPENING_NOTICE: Final = timedelta(days=31)
 """Opening a cycle is the authority's task from this long before the cluster's year begins."""
 
@@ -67,6 +74,8 @@ class ClusterProgress:
     row: ClusterRow
     board: Board
     stage: str | None
+    extensions: Sequence[Task]
+    """The extensions without which an overdue step is refused."""
 
     @property
     def overdue_unit_count(self) -> int:
@@ -155,15 +164,8 @@ def cluster_overview(
     """
     today, read = local_day(request.now), request.read
     known = [Cycle(*row) for row in read.values(cycles, *Cycle.__slots__, authority=request.code)]
-    work = count_pending_authority_tasks(
-        read, [cycle for cycle in known if cycle.year >= today.year - YEARS]
-    )
-    idle = set(idle_chores(request).values())
-    work = {
-        cycle: Counter({kind: count for kind, count in counts.items() if kind not in idle})
-        for cycle, counts in work.items()
-        if counts.keys() - idle
-    }
+    recent = [cycle for cycle in known if cycle.year >= today.year - YEARS]
+    work = count_pending_authority_tasks(read, recent, idle_chores(request))
     waiting = Counter(cycle.year for cycle in known if cycle.cycle in work)
     year = year or _default_year(request.ledger.registry(request.code), known, today)
     rows = _cluster_rows(request, year, known, work)
@@ -257,5 +259,25 @@ def _add_progress_to_rows(
         reached = reached_milestones(request.read, row.cycle)
         stages = cycle_stages(board, reached, unused_steps(request.read, board))
         current = next((stage.code for stage in stages if stage.state == "now"), None)
-        results.append(ClusterProgress(row, board, current))
+        results.append(ClusterProgress(row, board, current, _awaited_extensions(request, board)))
     return results
+
+
+def _awaited_extensions(request: DeskRequest, board: Board) -> list[Task]:
+    ledger = request.ledger
+    regulation = regulation_in_force(ledger.registry(request.code), ledger.frame(board.cycle))
+    if regulation is None or regulation.late == "record":
+        return []
+    # One of a step's late units is enough, because a deadline is extended for all.
+    offices: set[str | None] = set()
+    for pending in board.next:
+        if pending.overdue and pending.step in _REFUSED_IF_LATE:
+            offices.update(pending.units[:1] or [acting_officers(request.read, board.cycle).chair])
+    steps = (
+        step
+        for office in sorted(filter(None, offices))
+        for blocked in blocked_tasks(ledger, board.cycle, office, request.now)
+        for step in blocked.steps
+        if isinstance(step.task.offer.data, DeadlineExtended)
+    )
+    return list({task_path(ledger, step.task): step.task for step in steps}.values())

@@ -7,12 +7,13 @@ from datetime import date
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from services.portal.core.desk.blocked_tasks import BlockedTask, blocked_tasks
 from services.portal.core.desk.display_names import DisplayNames, task_title
 from services.portal.core.desk.task_cells import find_cell, task_path
 from services.portal.core.desk.tasks import sort_by_urgency
 from services.portal.core.signing.batches import find_batches
 from services.portal.features.dossiers.unit_files import unit_files
-from services.portal.features.home.idle_chores import idle_chores
+from services.portal.features.home.idle_chores import chore_of, idle_chores
 from services.portal.features.scoring.closing_preview import (
     ScoringClosurePreview,
     preview_scoring_closure,
@@ -33,6 +34,7 @@ from services.reporting.projections.year.board import reached_milestones, read_p
 from services.reporting.projections.year.cycles import Cycle, find_cycle
 from services.reporting.stages import Stage, cycle_stages
 from services.reporting.unused_steps import is_unsent_report, unused_steps
+from services.units import queries as units
 from thidua.clock import local_day
 from thidua.contracts import CONTRACTS
 from thidua.contracts import pledges as p
@@ -43,13 +45,14 @@ from thidua.deciding.duties import YEARS, subjects_of
 from thidua.deciding.registry import cycle_date_range
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
+    from collections.abc import Container, Iterable, Sequence
 
     from services.portal.core.desk.request_context import DeskRequest
     from services.portal.core.desk.tasks import Task
     from services.portal.core.signing.batches import Batch
     from services.portal.features.dossiers.unit_files import UnitFiles
     from services.portal.features.scoring.protests import ContestableScore
+    from services.reporting.authority_work import Chore
     from services.reporting.progress import Board, BoardRow, Cell, PendingStep
     from services.reporting.projections.scoring.ranking import Ranking
     from services.reporting.rows import Row
@@ -136,7 +139,14 @@ class CycleView:
     @cached_property
     def unused_steps(self) -> frozenset[str]:
         """The steps that the cluster does not use this year."""
-        return unused_steps(self.request.read, self.progress_board)
+        unused = unused_steps(self.request.read, self.progress_board)
+        if self._needs_registration:
+            return unused - {"registration"}
+        return unused
+
+    @cached_property
+    def _needs_registration(self) -> bool:
+        return units.needs_registration(self.request.ledger.units, self.cycle, self.request.now)
 
     @cached_property
     def _idle_steps(self) -> frozenset[str]:
@@ -221,14 +231,32 @@ class CycleView:
         listed = []
         for task in available:
             step = _STEP_OF_EVENT.get(task.event_name)
-            if step in self._idle_steps or type(task.offer.data) in idle:
+            if self._is_idle(task, idle):
                 listed.append(
                     replace(task, offer=replace(task.offer, is_required=False), is_due=False)
                 )
             else:
                 is_near = task.until is not None and task.until - REMINDER_PERIOD <= now
-                listed.append(replace(task, is_due=task.is_due or is_near))
+                is_first = step == "registration" and self._needs_registration
+                listed.append(replace(task, is_due=task.is_due or is_near, is_first=is_first))
         return sort_by_urgency(listed)
+
+    @cached_property
+    def blocked_tasks(self) -> list[BlockedTask]:
+        """The user's required tasks that wait for another step. The conference's screen leads through its own."""
+        if not self.is_running:
+            return []
+        request = self.request
+        idle = idle_chores(request)
+        return [
+            blocked
+            for blocked in blocked_tasks(request.ledger, self.cycle, request.code, request.now)
+            if _tab_of(blocked.task) != "/hoi-nghi" or find_cell(request.ledger, blocked.task.offer)
+            if not any(self._is_idle(step.task, idle) for step in blocked.steps)
+        ]
+
+    def _is_idle(self, task: Task, chores: Container[Chore | None]) -> bool:
+        return _STEP_OF_EVENT.get(task.event_name) in self._idle_steps or chore_of(task) in chores
 
     @property
     def required_tasks(self) -> list[Task]:
@@ -247,11 +275,9 @@ class CycleView:
     @property
     def optional_tasks_by_tab(self) -> dict[str, list[Task]]:
         """The optional actions by the suffix of their tab, in the order of the year."""
-        tab_of = {topic: tab for tab, topics in _TOPICS_OF_TAB.items() for topic in topics}
         grouped: dict[str, list[Task]] = {tab: [] for tab in (*_TOPICS_OF_TAB, "")}
         for task in self.optional_tasks:
-            topic = type(task.offer.data).__module__.rpartition(".")[2]
-            grouped[tab_of.get(topic, "")].append(task)
+            grouped[_tab_of(task)].append(task)
         return {tab: tasks for tab, tasks in grouped.items() if tasks}
 
     @property
@@ -390,6 +416,11 @@ class CycleView:
     def unit_documents(self) -> UnitFiles | None:
         """The award application (dossier) and the signed documents of the user's unit."""
         return unit_files(self.request, self.cycle)
+
+
+def _tab_of(task: Task) -> str:
+    topic = type(task.offer.data).__module__.rpartition(".")[2]
+    return next((tab for tab, topics in _TOPICS_OF_TAB.items() if topic in topics), "")
 
 
 def most_urgent_task(views: Sequence[CycleView]) -> tuple[CycleView, Task] | None:

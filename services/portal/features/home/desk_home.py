@@ -25,7 +25,7 @@ from services.portal.features.home.cycle_view import (
     most_urgent_task,
     registries_and_cycles_of_unit,
 )
-from services.portal.features.home.idle_chores import idle_chores
+from services.portal.features.home.idle_chores import needs_holidays
 from services.portal.features.home.next_year_setup import next_year_checklist
 from services.portal.features.home.progress_cells import ProgressCells
 from services.portal.features.log.judge_upgrade import pending_rule_changes
@@ -162,7 +162,7 @@ class _HomePages(DeskPages):
             if len(clusters) <= _MAX_HAND_OVERS_AT_HOME
             else [],
             former_secretaries=former_secretaries(request, code),
-            idle=[kind.word() for kind in idle_chores(request)],
+            needs_holidays=needs_holidays(request),
             registry_tasks=_tasks_with_titles(request, registry_tasks),
             # A single cluster opens its next year in one step, on that year's Rules tab.
             checklist=next_year_checklist(request.ledger, code, registry_tasks, request.now)

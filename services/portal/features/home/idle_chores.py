@@ -1,51 +1,104 @@
-"""The chores of a superior, which a cluster's own office does not have although it is the log's authority."""
+"""The chores of a superior for which nobody waits, because a cluster's own office entered the step before them itself."""
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
+from services.reporting.authority_work import Chore
+from services.reporting.projections.dossiers import dossiers
 from services.reporting.projections.log.timeline import timeline
-from services.reporting.projections.recording.records import read_paper_records
+from services.reporting.projections.officers.officers import officer_steps
+from services.reporting.projections.recording.records import paper_records
 from services.reporting.projections.year.cycles import cycles
 from thidua.contracts import ballots as b
-from thidua.contracts import units as u
 from thidua.deciding.registry import regulation_in_force
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator
+
     from services.portal.core.desk.request_context import DeskRequest
-    from thidua.contracts import EventData
-
-_CHORES: Final[dict[type[EventData], str]] = {
-    b.DossierReceived: "receive",
-    b.OfficerRecognised: "recognise",
-}
+    from services.portal.core.desk.tasks import Task
 
 
-def idle_chores(request: DeskRequest) -> dict[type[EventData], str]:
+def idle_chores(request: DeskRequest) -> set[Chore]:
     """
-    Return the chores that the user need not be asked to do, each with its kind of work.
+    Return the chores that an authority with one cluster is not asked to do. They stay available to it.
 
-    A cluster's own office is an authority that has one cluster and enters its papers itself. A chore stays
-    available to it, and is asked for again once it has done it.
+    It need not receive a dossier that it entered itself, or recognise the officers of such a conference. Each chore
+    depends only on its own record, so whatever another office signed is always a task.
     """
-    code, read, ledger = request.code, request.read, request.ledger
-    if not request.source.startswith("/authorities/"):
-        return {}
-    registry = ledger.registry(code)
-    if len(registry.clusters) != 1:
-        return {}
-    years = [cycle for (cycle,) in read.values(cycles, "cycle", authority=code)]
-    records = (record for year in years for record in read_paper_records(read, year).values())
-    if not any(record.recorder == code != record.unit for record in records):
-        return {}
-    regulations = (regulation_in_force(registry, ledger.frame(year)) for year in years)
-    # Under this rule an elected chair cannot act until it is recognised.
-    must_recognise = any(rules and rules.acting == "outgoing" for rules in regulations)
-    idle = {
-        kind: work
-        for kind, work in _CHORES.items()
-        if not (kind is b.OfficerRecognised and must_recognise)
-        and not read.first(timeline, source=request.source, type=kind.TYPE, outcome="recorded")
-    }
-    # Holidays count only in the time limits that begin when a dossier is received.
-    return idle | ({u.CalendarPublishedV2: "holidays"} if b.DossierReceived in idle else {})
+    if not _has_one_cluster(request):
+        return set()
+    years = _running_years(request)
+    return {*_own_dossiers(request, years), *_own_elections(request, years)}
+
+
+def chore_of(task: Task) -> Chore | None:
+    """Return the chore that a task does, if it is of a kind that can be idle."""
+    match task.offer.data:
+        case b.DossierReceived(unit=unit):
+            return Chore(task.scope, "receive", unit)
+        case b.OfficerRecognised(unit=unit):
+            return Chore(task.scope, "recognise", unit)
+        case _:
+            return None
+
+
+def needs_holidays(request: DeskRequest) -> bool:
+    """Return whether to ask for the holidays, which count only in the time limits that begin when a dossier is received."""
+    if not _has_one_cluster(request):
+        return True
+    years = _running_years(request)
+    sent = request.read.values(dossiers, "unit", cycle=years)
+    return len(sent) > len(list(_own_dossiers(request, years)))
+
+
+def _has_one_cluster(request: DeskRequest) -> bool:
+    is_authority = request.source.startswith("/authorities/")
+    return is_authority and len(request.ledger.registry(request.code).clusters) == 1
+
+
+def _running_years(request: DeskRequest) -> set[str]:
+    rows = request.read.values(cycles, "cycle", "closed", authority=request.code)
+    return {cycle for cycle, closed in rows if not closed}
+
+
+def _own_dossiers(request: DeskRequest, years: set[str]) -> Iterator[Chore]:
+    rows = request.read.values(
+        dossiers, "cycle", "unit", "position", cycle=years, state="submitted"
+    )
+    own = _signed_by_user(request, {position for _, _, position in rows})
+    for cycle, unit, position in rows:
+        if position in own:
+            yield Chore(cycle, "receive", unit)
+
+
+def _own_elections(request: DeskRequest, years: set[str]) -> Iterator[Chore]:
+    read = request.read
+    registry = request.ledger.registry(request.code)
+    elected = (
+        row for year in years for row in read.rows(officer_steps, cycle=year, status="elected")
+    )
+    for row in elected:
+        frame = request.ledger.frame(row["cycle"])
+        rules = regulation_in_force(registry, frame) or regulation_in_force(
+            registry, request.ledger.frame(frame.before)
+        )
+        # Under this rule an elected chair cannot act until it is recognised.
+        if rules and rules.acting == "outgoing":
+            continue
+        openings = read.values(
+            timeline,
+            "position",
+            subject=frame.before,
+            type=b.ConferenceOpened.TYPE,
+            outcome="recorded",
+        )
+        positions = {position for (position,) in openings}
+        if positions and positions == _signed_by_user(request, positions):
+            yield Chore(row["cycle"], "recognise", row["unit"])
+
+
+def _signed_by_user(request: DeskRequest, positions: set[int]) -> set[int]:
+    rows = request.read.values(paper_records, "position", position=positions, recorder=request.code)
+    return {position for (position,) in rows}

@@ -98,15 +98,16 @@ async def test_a_link_in_a_mail_leads_to_the_cell_or_else_to_the_year(tmp_path_f
 
 async def test_the_chair_sees_that_closing_waits_for_cross_checks(tmp_path_factory):
     home = await seed_screen(tmp_path_factory, before("cross-check-recorded"), f"{DESK}/LCH")
-    assert "Các đơn vị chưa được chấm điểm chéo: Sở VHTTDL Cao Bằng," in home.text
+    waiting = home.text.partition("Chốt chấm điểm cần có trước:")[2]
+    assert "chéo: Sở VHTTDL Cao Bằng – việc của Sở VHTTDL" in waiting
 
 
 async def test_a_protest_waits_for_the_chair_and_holds_up_the_closing(tmp_path_factory):
     home = await seed_screen(tmp_path_factory, chair_answers, f"{DESK}/LCH")
     assert "/protest-resolved." in home.links("Trả lời")[0]
-    assert "Chưa khóa được" in home.text
+    assert "Chốt chấm điểm cần có trước: Trả lời" in home.text
     member = await seed_screen(tmp_path_factory, chair_answers, f"{DESK}/CBG")
-    assert "Chưa khóa được" not in member.text
+    assert "Chốt chấm điểm" not in member.text
 
 
 async def test_the_chair_opens_a_report_from_its_cell_and_previews_the_ranking(tmp_path_factory):
@@ -264,7 +265,7 @@ def test_a_unit_sees_each_of_its_clusters_and_years(two_clusters):
 
 def test_the_authoritys_home_and_forms_ask_the_judges_about_one_subject(two_clusters, monkeypatch):
     page = screen(two_clusters, f"{DESK}/{DEPARTMENT}/dieu-hanh/{DEPARTMENT}/C000/2024")
-    [form] = page.tree.xpath("//a[contains(@href, '/dossier-received.')]/@href")
+    [form] = set(page.tree.xpath("//a[contains(@href, '/dossier-received.')]/@href"))
     asked, offers = set(), task_module.offers
 
     def noting(judge, view, subject, source, at):

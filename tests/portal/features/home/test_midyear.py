@@ -94,7 +94,9 @@ async def test_who_was_cut_off_by_a_limit_in_march_is_told_so_and_the_authority_
 
     async with beginning.play(as_in_march) as visitor:
         unit = (await visitor.get("/ban-lam-viec/SLA")).text
-        assert "Đã quá hạn và hiện không nộp được</strong>: Đăng ký." in unit
+        waiting = unit.partition("Đăng ký thi đua</strong> cần có trước:")[2].partition("</ul>")[0]
+        assert "Gia hạn" in waiting
+        assert "việc của Bộ" in waiting
         assert "hạn cuối 24/03/2020" in unit
         authority = (await visitor.get(CLUSTER_PAGE)).text
         told = authority.partition("Quá hạn đăng ký, chưa đăng ký: 2020")[2].partition("</section>")
