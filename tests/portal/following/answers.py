@@ -1,0 +1,122 @@
+"""What an office types into a field that it is shown. Nothing here says which step comes next."""
+
+import json
+import random
+import re
+from dataclasses import dataclass
+from datetime import timedelta
+
+from tests.clock import real_now
+from thidua.clock import LOCAL
+from thidua.law import in_force as law
+
+FILE = json.dumps({"sha256": "ab" * 32, "bytes": 9, "name": "abababab.pdf"})
+FOUNDERS = ("AA", "BB", "CC", "DD")
+NEWCOMER = "EE"
+POINTS = {"AA": 46, "BB": 48, "CC": 50, "DD": 45, "EE": 47}
+"""What each unit gets on each of the two criteria."""
+
+
+@dataclass(frozen=True)
+class Cluster:
+    """The choices in which one run's cluster differs from another's."""
+
+    template: str
+    cross_checks: bool = False
+    requires_registration: bool = False
+    begins_on_paper: bool = False
+    has_newcomer: bool = False
+    silent: str | None = None
+    refuses_late: bool = False
+    has_pledge: bool = False
+    judge_version: int | None = None
+
+    @classmethod
+    def of_seed(cls, seed):
+        chance = random.Random(seed)
+        templates = sorted(law.templates())
+        return cls(
+            template=templates[seed % len(templates)],
+            cross_checks=chance.random() < 1 / 2,
+            requires_registration=chance.random() < 1 / 2,
+            begins_on_paper=chance.random() < 1 / 2,
+            has_newcomer=chance.random() < 1 / 2,
+            silent=chance.choice([None, FOUNDERS[-1]]),
+            refuses_late=chance.random() < 1 / 4,
+            has_pledge=chance.random() < 1 / 3,
+        )
+
+
+def _tick(is_ticked):
+    return {True: "yes", False: ""}[is_ticked]
+
+
+def _time(layout="%d/%m/%Y", **ahead):
+    return (real_now() + timedelta(**ahead)).astimezone(LOCAL).strftime(layout)
+
+
+def rules(cluster, year):
+    """Return the cluster's own choices on the Rules tab, which replace whatever is prefilled."""
+    return {
+        "quy-che/mau": cluster.template,
+        "quy-che/can-cu": f"Quyết định số 12 năm {year}",
+        "quy-che/diem-thong-nhat": _tick(not cluster.cross_checks),
+        "quy-che/can-dang-ky": _tick(cluster.requires_registration),
+        "quy-che/can-giao-uoc": _tick(cluster.has_pledge),
+        "quy-dinh/late": {True: "refuse", False: "record"}[cluster.refuses_late],
+    }
+
+
+def answer(cluster, year, name):
+    """Return the text for an empty field or cell, or ``None`` if the office has nothing to say there."""
+    if found := re.fullmatch(r"(?:tu|cum)-cham/(\w+)/\d", name):
+        return str(POINTS[found[1]])
+    if name == "han/registration" and not cluster.requires_registration:
+        return None
+    texts = {
+        r"lanh-dao/0": "AA",
+        r"lanh-dao/1": "BB",
+        r"han/registration": f"30/9/{year}",
+        r"han/yearly_report": f"15/11/{year}",
+        r"gia-han/[a-z_]+": _time(days=400),
+        r"danh-hieu/[a-z-]+/so-luong": "1",
+        r"danh-hieu/[a-z-]+/he-so": "8",
+        r"hoi-nghi/ngay": _time(hours=4),
+        r"hoi-nghi/gio": _time("%H:%M", hours=4),
+        r"hoi-nghi/dia-diem|place": "Hội trường",
+        r"giao-uoc/(chu-de|noi-dung)": "Đoàn kết, cùng thi đua",
+        r"quyet-dinh/.*/so|decision": "99/QĐ-UBND",
+        r"quyet-dinh/.*/ngay|quy-che/ngay": _time(),
+        r"(bao-cao|quyet-dinh)/.*/tep|to-trinh/tep|document|documents/0/sha256": FILE,
+        r"ket-qua/\w+/[^/]+": "5",
+        r"votes/\w+|present": "12",
+        r"(.*/)?result(/.*)?": "qualified",
+    }
+    return next((text for pattern, text in texts.items() if re.fullmatch(pattern, name)), None)
+
+
+CRITERIA = {
+    f"tieu-chi/+{row}/{column}": text
+    for row in range(2)
+    for column, text in {"ma": str(row + 1), "ten": f"Tiêu chí {row + 1}", "diem": "50"}.items()
+}
+
+
+def demanded(control):
+    """Return a text of the right kind for a control that a page insists on."""
+    name = control.get("name") or ""
+    if control.get("type") == "file":
+        return FILE
+    if name == "mode":
+        return "roll-call"
+    if control.get("type") in {"checkbox", "radio"}:
+        return control.get("value", "yes")
+    if control.tag == "select":
+        return next(filter(None, control.value_options))
+    if control.get("inputmode"):
+        return "1"
+    if re.search(r"closes", name):
+        return _time("%H:%M %d/%m/%Y", minutes=10)
+    if re.search(r"ngay|_on$|starts|ends|postmark", name):
+        return _time()
+    return "Theo văn bản số 5"

@@ -1,0 +1,25 @@
+"""A cluster finishes two years by following its desks. ``python -m tests.portal.following`` plays further seeds."""
+
+import pytest
+
+from tests.portal.following.answers import Cluster
+from tests.portal.following.two_years import TwoYears
+from tests.seeds import seeds
+
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+
+CLUSTERS = {
+    "cross-checks without registrations": Cluster("cum-so", cross_checks=True, begins_on_paper=True, has_newcomer=True, silent="DD"),
+    "dossiers after a year from paper": Cluster("khoi-xa", begins_on_paper=True),
+}  # fmt: skip
+
+
+@pytest.mark.parametrize("name", CLUSTERS)
+async def test_a_cluster_that_once_met_a_dead_end_closes_both_years(tmp_path, name):
+    await TwoYears(tmp_path, CLUSTERS[name], seed=0).play()
+
+
+@pytest.mark.search
+@pytest.mark.parametrize("seed", seeds(2)[1:])
+async def test_any_cluster_closes_both_years(tmp_path, seed):
+    await TwoYears(tmp_path, Cluster.of_seed(seed), seed).play()

@@ -1,0 +1,170 @@
+"""Two years in which the offices take turns at random, and time moves only when none of them has a task."""
+
+import json
+import random
+from datetime import UTC, datetime, timedelta
+
+import time_machine
+from lxml import html
+
+from tests.clock import LAST_YEAR, real_now
+from tests.portal.features.workspace.office import new_cluster
+from tests.portal.following import answers
+from tests.portal.following.clerk import Clerk, words
+from tests.portal.support.open_desk import AUTHORITY
+from thidua.clock import local_day, to_ms
+from thidua.contracts import units as u
+from thidua.deciding.judge_versions import NEWEST
+
+YEARS = (LAST_YEAR, LAST_YEAR + 1)
+CYCLES = [f"{AUTHORITY}/K1/{year}" for year in YEARS]
+_PAUSES = [timedelta(minutes=1), timedelta(hours=5), timedelta(days=2), *[timedelta(days=70)] * 8]
+"""How long everybody waits, each time that nobody has had a task."""
+_MOST_SIGNATURES = 400
+
+
+class TwoYears:
+    """One run. ``diary`` lists what was signed, for the message of a failure."""
+
+    def __init__(self, folder, cluster, seed):
+        self.folder = folder
+        self.cluster = cluster
+        self.chance = random.Random(seed)
+        self.diary = []
+        self.clerks = {}
+        self.signed = set()
+        self.awarded = set()
+        self.expected = {cycle: set(answers.FOUNDERS) - {cluster.silent} for cycle in CYCLES}
+
+    async def play(self):
+        start = datetime(YEARS[self.cluster.begins_on_paper], 9, 10, 1, tzinfo=UTC)
+        with time_machine.travel(start.timestamp(), tick=False) as self.clock:
+            self.authority = new_cluster(
+                self.folder, answers.FOUNDERS, self.cluster.judge_version or NEWEST
+            )
+            self._seat(self.authority)
+            for unit in answers.FOUNDERS:
+                self._seat(self.authority.unit(unit))
+            try:
+                if self.cluster.begins_on_paper:
+                    await self._enter_first_year()
+                await self._follow_desks()
+                await self._check_results()
+            except AssertionError as error:
+                error.add_note("\n".join([str(self.cluster), *self.diary[-12:]]))
+                raise
+
+    def _seat(self, office):
+        if office.code != self.cluster.silent:
+            self.clerks[office.code] = Clerk(office, self.cluster, YEARS, self.chance)
+
+    async def _enter_first_year(self):
+        """Enter a past year in its tables, up to the cluster's proposals, as Help advises."""
+        year = YEARS[0]
+        sign = self.authority.sign
+        draft = answers.rules(self.cluster, year) | answers.CRITERIA
+        draft |= {"quy-che/ngay": f"10/9/{year}", "quy-che/diem-thong-nhat": "yes"}
+        draft |= {"quy-che/can-dang-ky": "", "quy-che/can-giao-uoc": ""}
+        cells = await self._cells("quy-che", draft)
+        known = {
+            name: answers.answer(self.cluster, year, name)
+            for name in cells
+            if "gia-han" not in name
+        }
+        draft = {name: text for name, text in known.items() if text} | draft
+        for unit in self.expected[CYCLES[0]]:
+            draft |= {f"cum-cham/{unit}/{line}": str(answers.POINTS[unit]) for line in (1, 2)}
+        await sign(draft | {"diem/ngay-chot": f"20/11/{year}"})
+        draft = {"hoi-nghi/ngay": f"25/11/{year}", "hoi-nghi/dia-diem": "Hội trường"}
+        votes = [name for name in await self._cells("hoi-nghi", draft) if name.endswith("/co/CC")]
+        draft |= {name: "4" for name in votes if name == votes[0] or "/chair/" in name}
+        await sign(draft | {"to-trinh/tep": answers.FILE, "to-trinh/ngay": f"28/11/{year}"})
+
+    async def _cells(self, tab, draft):
+        return html.fromstring(await self.authority.tab(tab, draft)).xpath(
+            "//*[@data-recorded]/@name"
+        )
+
+    async def _follow_desks(self):
+        pauses = iter(_PAUSES)
+        while not all(self.authority.desk.ledger.frame(cycle).closed for cycle in CYCLES):
+            assert len(self.diary) < _MOST_SIGNATURES, "a task comes back after it was done"
+            if await self._somebody_signs():
+                pauses = iter(_PAUSES)
+                self._wait(timedelta(seconds=2))
+                continue
+            pause = next(pauses, None)
+            assert pause, await self._dead_end()
+            self._wait(pause)
+
+    def _wait(self, pause):
+        self.clock.shift(pause)
+        self.authority.desk.door._settle(to_ms(real_now()))
+        self.authority.send([])
+
+    async def _somebody_signs(self):
+        clerks = list(self.clerks.values())
+        self.chance.shuffle(clerks)
+        # A desk that was empty a moment ago mostly still is, so it is usually opened last.
+        clerks.sort(key=lambda clerk: clerk.was_idle and self.chance.random() < 7 / 8)
+        for clerk in clerks:
+            done = await clerk.do_a_task()
+            clerk.was_idle = done is None
+            if done:
+                link, events = done
+                self._check_is_new(clerk.office.code, link, events)
+                signed = [event["type"].split(".")[2] for event in events]
+                self.diary.append(f"{real_now():%F %R} {clerk.office.code}: {link.text} {signed}")
+                self._maybe_admit_newcomer(events[0]["subject"], signed)
+                return True
+        return False
+
+    def _check_is_new(self, code, link, events):
+        """Check that a task neither repeats a step, nor prepares a decision that was already made."""
+        steps = {
+            (code, event["type"], event["subject"], json.dumps(event["data"])) for event in events
+        }
+        assert steps - self.signed, f"{link} was already done"
+        self.signed |= steps
+        for event in events:
+            data = event["data"]
+            if event["type"].split(".")[2] == "award-decided":
+                self.awarded.add((event["subject"], data["unit"], data["award"]))
+            if event["type"].split(".")[2] == "council-voted":
+                voted = {(event["subject"], unit, data["title"]) for unit in data["votes"]}
+                assert voted - self.awarded, f"{link} follows the decision"
+
+    def _maybe_admit_newcomer(self, cycle, signed):
+        """Let a unit join once the second year's scoring has begun."""
+        is_time = cycle == CYCLES[1] and {"cross-check-planned", "scores-agreed"} & set(signed)
+        if not (self.cluster.has_newcomer and is_time) or answers.NEWCOMER in self.clerks:
+            return
+        unit = answers.NEWCOMER
+        since = {"unit": unit, "valid_from": str(local_day(real_now())), "basis": "QĐ 7"}
+        name = f"Đơn vị {unit}"
+        names = {"name_vi": name, "short_vi": name, "kind": "other", "province": unit}
+        self.authority.send([
+            {"type": u.UnitRegistered.TYPE, "subject": AUTHORITY, "data": since | names},
+            {"type": u.MembershipStarted.TYPE, "subject": AUTHORITY, "data": since | {"cluster": "K1"}},
+        ])  # fmt: skip
+        self._seat(self.authority.unit(unit))
+        self.expected[cycle].add(unit)
+
+    async def _dead_end(self):
+        lines = ["nobody has a task"]
+        for code, clerk in self.clerks.items():
+            desk = await clerk.desk()
+            lines += [f"{code}: {words(item)}" for item in desk.xpath("//ul[@class='blocked']/li")]
+        return "\n".join(lines)
+
+    async def _check_results(self):
+        for cycle, members in self.expected.items():
+            ranked = {line.split()[0] for line in await self.authority.ranking(cycle)}
+            assert ranked >= members, f"not ranked in {cycle}: {members - ranked}"
+            states = {
+                award["state"] for award in (await self.authority.api("awards", cycle))["rows"]
+            }
+            assert states == {"decided"}, (cycle, states)
+        for code, clerk in self.clerks.items():
+            left = [link for link in clerk.links(await clerk.desk()) if link.is_task]
+            assert not left, (code, left)
