@@ -355,8 +355,7 @@ def member_actions(context: EventContext, unit: str) -> Iterator[Offer]:
         sent = b.DossierSubmitted(
             unit=proposed_unit, titles=tuple(proposed), documents=papers or _PLACEHOLDER_DOCUMENTS
         )
-        # While the conference meets, it can still propose the unit for another title.
-        is_awaited = not context.is_decided(proposed_unit) and not context.is_meeting
+        is_awaited = not context.is_decided(proposed_unit)
         yield Offer(sent, subject, frozenset({"documents"}), until, is_required=is_awaited)
         dossier = context.decisions.dossiers.get(proposed_unit)
         if dossier is not None and dossier.returned_on is not None:

@@ -31,7 +31,7 @@ from thidua.deciding._rule_versions import (
 from thidua.deciding.corrections import unknown_item_refusal
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
-from thidua.deciding.registry import Frame, Registry, regulation_in_force
+from thidua.deciding.registry import Frame, Registry, cycle_date_range, regulation_in_force
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 
@@ -315,7 +315,8 @@ def _available_period_report_actions(context: CycleContext, unit: str) -> Iterat
 
 def has_cycle_year_started(context: CycleContext) -> bool:
     """Return whether the cycle's year has begun; a cycle may be opened in the year before."""
-    return context.day.year >= context.frame.year
+    first_day, _ = cycle_date_range(context.registry, context.frame)
+    return context.day >= first_day
 
 
 TOPIC: Final = Topic[EventData](

@@ -15,6 +15,7 @@ from tests.portal.support.open_desk import AUTHORITY
 from thidua.clock import local_day, to_ms
 from thidua.contracts import units as u
 from thidua.deciding.judge_versions import NEWEST
+from thidua.deciding.registry import cycle_date_range
 
 YEARS = (LAST_YEAR, LAST_YEAR + 1)
 CYCLES = [f"{AUTHORITY}/K1/{year}" for year in YEARS]
@@ -139,12 +140,15 @@ class TwoYears:
         is_time = cycle == CYCLES[1] and {"cross-check-planned", "scores-agreed"} & set(signed)
         if not (self.cluster.has_newcomer and is_time) or answers.NEWCOMER in self.clerks:
             return
+        ledger = self.authority.desk.ledger
+        first_day, last_day = cycle_date_range(ledger.registry(AUTHORITY), ledger.frame(cycle))
+        joined = min(max(first_day, local_day(real_now())), last_day)
         unit = answers.NEWCOMER
-        since = {"unit": unit, "valid_from": str(local_day(real_now())), "basis": "QĐ 7"}
+        since = {"unit": unit, "valid_from": str(joined), "basis": "QĐ 7"}
         name = f"Đơn vị {unit}"
         names = {"name_vi": name, "short_vi": name, "kind": "other", "province": unit}
         self.authority.send([
-            {"type": u.UnitRegistered.TYPE, "subject": AUTHORITY, "data": since | names},
+            {"type": u.UnitRegistered.TYPE, "subject": AUTHORITY, "data": since | names | {"valid_from": "2020-01-01"}},
             {"type": u.MembershipStarted.TYPE, "subject": AUTHORITY, "data": since | {"cluster": "K1"}},
         ])  # fmt: skip
         self._seat(self.authority.unit(unit))
@@ -159,7 +163,9 @@ class TwoYears:
 
     async def _check_results(self):
         for cycle, members in self.expected.items():
-            ranked = {line.split()[0] for line in await self.authority.ranking(cycle)}
+            ranking = await self.authority.api("ranking", cycle)
+            assert not ranking["outdated"], (cycle, ranking["outdated"])
+            ranked = {row["unit"] for row in ranking["rows"]}
             assert ranked >= members, f"not ranked in {cycle}: {members - ranked}"
             states = {
                 award["state"] for award in (await self.authority.api("awards", cycle))["rows"]

@@ -29,7 +29,7 @@ OWED: Final = (
     ("2020-11-01 12:00", "SLA", {"report-submitted": "2020-10-31", "score-sheet-submitted": "2020-10-31"}),
     ("2020-11-06 08:00", "HGI", {"cross-check-recorded": "2020-11-09"}),
     ("2020-11-12 09:00", "LCH", {"protest-resolved": None}),
-    ("2020-11-21 09:41", "HGI", {"vote-cast": "2020-11-21 09:48", **NEXT}),
+    ("2020-11-21 09:41", "HGI", {"vote-cast": "2020-11-21 09:48", "dossier-submitted": "2020-12-05", **NEXT}),
     ("2020-11-24 08:00", "LCH", {"cluster-report-submitted": "2020-12-05", "dossier-submitted": "2020-12-05", **NEXT}),
     ("2020-12-11 08:00", "LSN", {"dossier-completed": "2020-12-17", **NEXT}),
     ("2020-12-11 08:00", "LCA", {"rulebook-adopted": "2021-03-30", "pledge-sent": "2021-03-30", **NEXT}),

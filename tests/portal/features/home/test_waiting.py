@@ -1,6 +1,9 @@
 """Whatever somebody waits for is named on her desk, and is a visible task of the office that can do it."""
 
+from datetime import UTC, datetime, timedelta
+
 import pytest
+import time_machine
 from lxml import html
 
 from tests.clock import LAST_YEAR
@@ -117,3 +120,12 @@ async def test_a_dossier_before_the_clusters_submission_leads_to_a_form_of_its_o
         link for link in links_to_follow(await desk(office, "CC")) if "Nộp hồ sơ" in link.text
     ]
     assert "/CC/dossier-submitted." in link.address
+
+
+async def test_a_school_year_asks_for_no_sheet_before_it_begins(tmp_path):
+    with time_machine.travel(datetime(LAST_YEAR, 6, 1, tzinfo=UTC).timestamp()) as clock:
+        office = new_cluster(tmp_path)
+        await office.sign(SET_UP | {"to-chuc/loai-nam": "school"})
+        assert "Tự chấm" not in tasks(await desk(office, "CC"))
+        clock.shift(timedelta(days=100))
+        assert "Tự chấm" in tasks(await desk(office, "CC"))
