@@ -120,3 +120,9 @@ def test_the_model_follows_the_examples_of_the_manual():
     assert model.outcome(facts, rows, vote) == (3, 2, ("D", "A"), False)
     paying = replace(facts, rules=replace(rules, multiple=Fraction(3, 10)), salary=1_490_000)
     assert model.reward(paying) == 450_000
+
+
+@pytest.mark.parametrize("seed", [61, 74, 88, 141])
+def test_a_member_that_joins_after_the_reports_deadline_gets_the_models_points(seed):
+    # Only about one generated year in forty has such a member.
+    assert play(generated(seed)).fault is None

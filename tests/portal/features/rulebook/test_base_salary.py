@@ -122,3 +122,9 @@ async def test_staff_titles_warn_in_the_page_the_draft_and_the_review(authority)
     assert WARNING in (await clerk.post("ky")).text
     await clerk.sign()
     assert "Khen thưởng cá nhân, tập thể, Đơn vị AA (215/QĐ-SVH" in await record_salary(authority)
+
+
+async def test_a_review_that_was_open_while_the_salary_changed_cannot_be_signed(proposed):
+    before = (await proposed.post("/ky", award())).json()["fingerprint"]
+    await record_salary(proposed)
+    assert (await proposed.post("/ky", award())).json()["fingerprint"] != before
