@@ -84,8 +84,7 @@ def _begin(authority: Clerk, chair: Clerk) -> None:
     authority.go("Mở trang bàn giao")
     expect(authority.main.get_by_label("nhập thay các đơn vị nộp bản giấy")).to_be_checked()
     basis = authority.main.get_by_label("Văn bản căn cứ")
-    expect(basis).to_have_value("")
-    basis.fill("Kế hoạch số 2/KH-B")
+    expect(basis).to_have_value("Kế hoạch số 3/KH-UBND")
 
 
 def hand_over_by_authority(authority_page: Page, chair_page: Page) -> dict[str, tuple[int, int]]:
