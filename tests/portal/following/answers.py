@@ -112,7 +112,7 @@ def demanded(control):
     if control.get("type") in {"checkbox", "radio"}:
         return control.get("value", "yes")
     if control.tag == "select":
-        return next(filter(None, control.value_options))
+        return next(option for option in control.value_options if option not in {"", control.value})
     if control.get("inputmode"):
         return "1"
     if re.search(r"closes", name):

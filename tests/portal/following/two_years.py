@@ -7,7 +7,7 @@ from datetime import UTC, datetime, timedelta
 import time_machine
 from lxml import html
 
-from tests.clock import LAST_YEAR, real_now
+from tests.clock import LAST_YEAR
 from tests.portal.features.workspace.office import new_cluster
 from tests.portal.following import answers
 from tests.portal.following.clerk import Clerk, words
@@ -21,7 +21,7 @@ YEARS = (LAST_YEAR, LAST_YEAR + 1)
 CYCLES = [f"{AUTHORITY}/K1/{year}" for year in YEARS]
 _PAUSES = [timedelta(minutes=1), timedelta(hours=5), timedelta(days=2), *[timedelta(days=70)] * 8]
 """How long everybody waits, each time that nobody has had a task."""
-_MOST_SIGNATURES = 400
+_MOST_SIGNATURES = 250
 
 
 class TwoYears:
@@ -38,8 +38,8 @@ class TwoYears:
         self.expected = {cycle: set(answers.FOUNDERS) - {cluster.silent} for cycle in CYCLES}
 
     async def play(self):
-        start = datetime(YEARS[self.cluster.begins_on_paper], 9, 10, 1, tzinfo=UTC)
-        with time_machine.travel(start.timestamp(), tick=False) as self.clock:
+        self.now = datetime(YEARS[self.cluster.begins_on_paper], 9, 10, 1, tzinfo=UTC)
+        with time_machine.travel(self.now.timestamp(), tick=False) as self.clock:
             self.authority = new_cluster(
                 self.folder, answers.FOUNDERS, self.cluster.judge_version or NEWEST
             )
@@ -100,7 +100,8 @@ class TwoYears:
 
     def _wait(self, pause):
         self.clock.shift(pause)
-        self.authority.desk.door._settle(to_ms(real_now()))
+        self.now += pause
+        self.authority.desk.door._settle(to_ms(self.now))
         self.authority.send([])
 
     async def _somebody_signs(self):
@@ -115,7 +116,7 @@ class TwoYears:
                 link, events = done
                 self._check_is_new(clerk.office.code, link, events)
                 signed = [event["type"].split(".")[2] for event in events]
-                self.diary.append(f"{real_now():%F %R} {clerk.office.code}: {link.text} {signed}")
+                self.diary.append(f"{self.now:%F %R} {clerk.office.code}: {link.text} {signed}")
                 self._maybe_admit_newcomer(events[0]["subject"], signed)
                 return True
         return False
@@ -142,7 +143,7 @@ class TwoYears:
             return
         ledger = self.authority.desk.ledger
         first_day, last_day = cycle_date_range(ledger.registry(AUTHORITY), ledger.frame(cycle))
-        joined = min(max(first_day, local_day(real_now())), last_day)
+        joined = min(max(first_day, local_day(self.now)), last_day)
         unit = answers.NEWCOMER
         since = {"unit": unit, "valid_from": str(joined), "basis": "QĐ 7"}
         name = f"Đơn vị {unit}"

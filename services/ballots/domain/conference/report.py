@@ -136,9 +136,11 @@ def chair_actions(context: EventContext) -> Iterator[Offer]:
     approved = b.RankingApproved(
         conference=conference_presided_by_unit(context), ranking=ranking.version
     )
-    # The conference approves the ranking, so before it has met the task is to convene it.
+    # The conference approves the ranking, so the task arises once it has met, and is then its presiding unit's.
     has_met = any(one.presiding for one in context.cycle.conferences.values())
     is_due = has_met or context.cycle.approved is not None
+    if context.is_meeting and approved.conference is None:
+        is_due = False
     yield Offer(approved, subject, frozenset(), until, is_required=is_due)
     reported = b.ClusterReportSubmitted(ranking=ranking.version, document=HASH)
     # The report states the conference's proposals. A new ranking need not change what it states.

@@ -107,17 +107,25 @@ def _has_row(ledger: Ledger, cycle: str, fields: Mapping[str, Any]) -> bool:
     )
 
 
-def _precedes_submission(ledger: Ledger, task: Task) -> bool:
-    """Return whether a unit sends its dossier before the cluster's submission, without which the cell cannot be signed."""
-    if not isinstance(task.offer.data, b.DossierSubmitted) or task.represented:
+def _needs_form(ledger: Ledger, task: Task) -> bool:
+    """Return whether a unit's task depends, in its tab, on cells that may be another office's."""
+    if task.represented:
         return False
-    return not ballots.has_cluster_reported(ledger.ballots, task.scope)
+    match task.offer.data:
+        case b.DossierSubmitted():
+            # The dossier's cell copies the cluster's submission.
+            return not ballots.has_cluster_reported(ledger.ballots, task.scope)
+        case b.RankingApproved(conference=None):
+            # The cell is the approval at a conference, by the unit that presides.
+            return True
+        case _:
+            return False
 
 
 def task_path(ledger: Ledger, task: Task) -> str:
     """Return the address, below the signer's desk, at which a task is done: its short page, its cell, or else its form."""
     cell = find_cell(ledger, task.offer)
-    if cell is None or _precedes_submission(ledger, task):
+    if cell is None or _needs_form(ledger, task):
         return task.name
     if cell.page and task.source == f"/units/{dict(task.offer.data)['unit']}":
         return f"nam/{task.scope}/{cell.tab}?{TASK_PARAMETER}={quote(cell.page)}"

@@ -179,6 +179,9 @@ def cluster_overview(
     total: Counter[str] = Counter()
     for row in rows:
         total.update(row.work)
+        if not row.is_open:
+            # Officers are recognised in an open year, so the page for all at once would lack these.
+            total["recognise"] -= row.work.get("recognise", 0)
     by_year = {number: waiting[number] for number in years}
     dossiers = sum(counts["receive"] + counts["appraise"] for counts in work.values())
     return Overview(year, len(rows), by_year, total, dossiers, page)

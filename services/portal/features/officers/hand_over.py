@@ -156,13 +156,16 @@ class HandOver:
             and today > first + _ANNOUNCED_FOR
         ):
             return False
+        conferences = list_conferences(self._request.read, self.before.subject)
+        # The authority would be asked to name the chair whom the conference is about to elect.
+        if self.frame.chair is None and any(one.state == "opened" for one in conferences):
+            return False
         if (
             self.has_new_chair
             or self.departed
             or any(self.is_elected(holder.unit) for _, holder in self.officers)
         ):
             return True
-        conferences = list_conferences(self._request.read, self.before.subject)
         leadership = self.registry.organised(self.frame.cluster, self.frame.year).leadership
         has_met = self.before.closed or any(one.state == "closed" for one in conferences)
         return leadership != "vote" and has_met
