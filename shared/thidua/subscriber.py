@@ -5,18 +5,23 @@ from __future__ import annotations
 import asyncio
 import inspect
 import logging
+import threading
+from concurrent.futures import Future
 from contextlib import suppress
+from contextvars import copy_context
+from functools import partial
 from pathlib import Path
+from queue import SimpleQueue
 from typing import TYPE_CHECKING, Any, Final
 
-from faststream.redis import RedisBroker, StreamSub
+from faststream.redis import RedisBroker
 
+from thidua._event_stream import EventStream
 from thidua._language import both
 from thidua.client.client_proof import ClientProof
 from thidua.client.feed import Feed, FeedEvent, FeedRequestError, GapFiller, HistoryLostError
 from thidua.client.publisher_client import pauses
 from thidua.errors import StopError
-from thidua.log import Names
 from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
@@ -54,12 +59,14 @@ def subscribe(
     read_token: str | None = None,
     cursor_file: Path | str | None = None,
     after: str = "0",
+    stop_timeout: float = 8.0,
 ) -> None:
     """
     Make *app* call *handler*, a function or coroutine function, with each event of the subscriber *name*.
 
     An event whose handler raises is retried with back-off, and later events wait. Delivery starts after the
-    cursor in *cursor_file*, which is saved after each event, or else after the cursor *after*.
+    cursor in *cursor_file*, which is saved after each event, or else after the cursor *after*. When the app
+    stops, the current event has *stop_timeout* seconds to finish.
 
     The app stops with :class:`GroupLostError`, ``HistoryLostError`` or ``FeedRequestError`` if waiting cannot
     help.
@@ -69,33 +76,33 @@ def subscribe(
         raise TypeError(msg)
     proof = ClientProof(access=(lambda: read_token) if read_token else None)
     file = None if cursor_file is None else Path(cursor_file)
-    delivery = _Delivery(Feed(site_url, proof=proof), handler, file, after)
-    reader = app.broker.subscriber(
-        stream=StreamSub(Names().events(name), group=name, consumer="main")
-    )
+    feed = Feed(site_url, proof=proof)
+    delivery = _Delivery(feed, handler, file, after)
+    broker = app.broker
     running: list[asyncio.Task[None]] = []
     faults: list[BaseException] = []
 
-    @reader
-    async def receive(event: FeedEvent) -> None:  # type: ignore[type-arg]
-        # An event that does not fit is fetched from the feed, so a failing handler never blocks a shutdown.
-        with suppress(asyncio.QueueFull):
-            delivery.arrived.put_nowait(event)
+    async def read(stream: EventStream) -> None:
+        await stream.read_until_group_is_lost()
+        raise GroupLostError(name)
 
     @app.after_startup
     async def start() -> None:
-        running.append(asyncio.create_task(delivery.run()))
-        running[0].add_done_callback(lambda _: app.exit())
+        # Made only now, because the broker cannot start with a consumer group on a replica.
+        stream = EventStream(broker, name, delivery.receive)
+        await stream.start()
+        running.extend(map(asyncio.create_task, (delivery.run(), read(stream))))
+        for task in running:
+            task.add_done_callback(lambda _: app.exit())
 
     @app.on_shutdown
     async def stop() -> None:
+        await delivery.finish_event(stop_timeout)
         for task in running:
             if task.done() and (fault := task.exception()):
                 faults.append(fault)
-            elif not reader.running:
-                # FastStream stops for a lost group, but as if all were well.
-                faults.append(GroupLostError(name))
             task.cancel()
+        feed.close()
 
     @app.after_shutdown
     async def report() -> None:
@@ -113,7 +120,9 @@ class _Delivery:
         cursor_file: Path | None,
         after: str,
     ) -> None:
-        self.arrived: asyncio.Queue[FeedEvent[Any]] = asyncio.Queue(maxsize=1000)
+        self._arrived: asyncio.Queue[FeedEvent[Any] | None] = asyncio.Queue(maxsize=1000)
+        self._handling = asyncio.Lock()
+        self._thread = _HandlerThread()
         self._feed = feed
         self._handler = handler
         self._cursor_file = cursor_file
@@ -121,6 +130,20 @@ class _Delivery:
         if cursor_file is not None and cursor_file.exists():
             self._cursor = cursor_file.read_text(encoding="utf-8").strip()
         self._pauses = pauses(lambda: 0.0)
+
+    def receive(self, event: FeedEvent[Any] | None) -> None:
+        """Take an event from the stream, or ``None`` if the feed should be asked."""
+        # An event that does not fit is fetched from the feed, so a failing handler never blocks the stream.
+        with suppress(asyncio.QueueFull):
+            self._arrived.put_nowait(event)
+
+    async def finish_event(self, seconds: float) -> None:
+        """Wait until the current event is handled and its cursor saved, and begin no other."""
+        try:
+            async with asyncio.timeout(seconds):
+                await self._handling.acquire()
+        except TimeoutError:
+            _log.warning("The event after %s was not finished, and will come again", self._cursor)
 
     async def run(self) -> None:
         while True:
@@ -141,21 +164,52 @@ class _Delivery:
             try:
                 # On Python 3.11, wait_for drops a cancellation that comes together with an event.
                 async with asyncio.timeout(_IDLE_SECONDS):
-                    event = await self.arrived.get()
+                    event = await self._arrived.get()
             except TimeoutError:
+                event = None
+            if event is None:
                 await self._handle(filler.catch_up())
             else:
                 await self._handle(filler.receive(event))
 
     async def _handle(self, events: Iterator[FeedEvent[Any]]) -> None:
         while event := await asyncio.to_thread(next, events, None):
-            result = await asyncio.to_thread(self._handler, event)
-            if inspect.isawaitable(result):
-                await result
-            await self._save(event.cursor)
+            async with self._handling:
+                result = await self._thread.call(partial(self._handler, event))
+                if inspect.isawaitable(result):
+                    await result
+                await self._save(event.cursor)
             self._pauses = pauses(lambda: 0.0)
 
     async def _save(self, cursor: str) -> None:
         self._cursor = cursor
         if self._cursor_file is not None:
             await asyncio.to_thread(write_whole, self._cursor_file, cursor.encode())
+
+
+class _HandlerThread:
+    """
+    The one thread that calls the handler, so that a connection which belongs to a thread is reused.
+
+    It is a daemon, because with ``asyncio.to_thread`` a handler that hangs would keep the process from exiting.
+    """
+
+    def __init__(self) -> None:
+        self._calls: SimpleQueue[tuple[Callable[[], object], Future[object]]] = SimpleQueue()
+        self._thread = threading.Thread(target=self._work, daemon=True)
+
+    async def call(self, function: Callable[[], object]) -> object:
+        if not self._thread.is_alive():
+            self._thread.start()
+        outcome: Future[object] = Future()
+        outcome.set_running_or_notify_cancel()
+        self._calls.put((partial(copy_context().run, function), outcome))
+        return await asyncio.wrap_future(outcome)
+
+    def _work(self) -> None:
+        while True:
+            function, outcome = self._calls.get()
+            try:
+                outcome.set_result(function())
+            except BaseException as error:  # noqa: BLE001 - the caller raises it
+                outcome.set_exception(error)

@@ -294,3 +294,102 @@ async def test_the_iterator_waits_for_the_server_and_for_its_event(tmp_path):
             log.entries.publish_event(unit("LCH"), adjustment(code="LCA"))
             log.adjust(code="HGI")
             assert (await first).data.unit == "HGI"
+
+
+HELD = """
+import os
+from faststream import FastStream
+from faststream.redis import RedisBroker
+from thidua.subscriber import subscribe
+import asyncio, threading
+
+app = FastStream(RedisBroker(os.environ["REDIS_URL"]))
+stopping = threading.Event()
+app.on_shutdown(lambda: stopping.set())
+
+def function(event):
+    print("begun", event.cursor, flush=True)
+    stopping.wait()
+
+async def coroutine(event):
+    await asyncio.to_thread(function, event)
+
+def hanging(event):
+    function(event)
+    threading.Event().wait()
+
+subscribe(app, "thu", {handler}, site_url=os.environ["SITE_URL"], cursor_file="cursor.txt", stop_timeout={seconds})
+"""
+"""A service whose handler goes on only once the service is stopping."""
+
+
+@asynccontextmanager
+async def running_service(folder, source, redis_url, site):
+    (folder / "service.py").write_text(source)
+    with (folder / "output").open("a") as printed:
+        service = await asyncio.create_subprocess_exec(
+            *(sys.executable, "-m", "faststream", "run", "service:app"),
+            cwd=folder,
+            env=os.environ | {"REDIS_URL": redis_url, "SITE_URL": site},
+            stdout=printed,
+            stderr=printed,
+        )
+        try:
+            yield
+            service.terminate()
+            await until(lambda: service.returncode == 0, (folder / "output").read_text)
+        finally:
+            with suppress(ProcessLookupError):
+                service.kill()
+            await service.wait()
+
+
+@pytest.mark.redis
+@pytest.mark.system
+@pytest.mark.parametrize(
+    ("handler", "seconds"), [("function", 20), ("coroutine", 20), ("hanging", 0.1)]
+)
+async def test_a_stop_saves_the_cursor_of_the_current_event_unless_its_handler_hangs(
+    tmp_path, handler, seconds
+):
+    output = (tmp_path / "output").read_text
+    source = HELD.format(handler=handler, seconds=seconds)
+    with growing_log(tmp_path) as log, own_redis() as server:
+        async with serving_feed(log) as site, running_service(tmp_path, source, server.url, site):
+            await until(lambda: "begun" in output(), output)
+    last_begun = re.findall(r"begun (\S+)", output())[-1]
+    assert (tmp_path / "cursor.txt").read_text() == {"hanging": "0"}.get(handler, last_begun)
+
+
+@pytest.mark.redis
+@pytest.mark.system
+async def test_on_a_replica_the_example_backs_off_delivers_and_later_returns_to_the_stream(
+    tmp_path,
+):
+    output = (tmp_path / "output").read_text
+
+    async def delivers():
+        position = log.adjust()
+        await until(lambda: f"event {position} " in output(), output)
+
+    with (
+        growing_log(tmp_path) as log,
+        own_redis() as server,
+        redis.Redis.from_url(server.url) as admin,
+    ):
+        async with serving_feed(log) as site:
+            async with running_service(tmp_path, EXAMPLE, server.url, site):
+                await delivers()
+                admin.replicaof(LOOPBACK, free_port())
+                await delivers()
+            async with running_service(tmp_path, EXAMPLE, server.url, site):
+                await delivers()
+                await delivers()
+                assert admin.info("errorstats")["errorstat_READONLY"]["count"] < 50
+                admin.replicaof("NO", "ONE")
+                admin.xadd(STREAM, {"__data__": "not an event"})
+                await until(
+                    lambda: admin.xinfo_groups(STREAM)[0]["last-delivered-id"] != b"0-0", output
+                )
+    assert [int(n) for n in re.findall(r"^event (\d+)", output(), re.MULTILINE)] == log.accepted
+    assert output().count("Reading the feed") == 2
