@@ -14,7 +14,7 @@ from services.units import queries as units
 from thidua.clock import local_day
 from thidua.contracts import SERVICES, service_of
 from thidua.contracts._declared import ABOUT, BY_WORD
-from thidua.contracts.units import ClusterOrganised
+from thidua.contracts.units import ClusterOrganised, UnitRegisteredV2
 from thidua.deciding import duties
 from thidua.deciding.offers import offers
 
@@ -144,7 +144,11 @@ def available_tasks(
 
 def task_of_offer(source: str, offer: Offer) -> Task:
     """Return the task in which *source* publishes an offered event."""
-    return Task(_task_name(offer), source, offer, duties.over_at(offer.due))
+    name = _task_name(offer)
+    if offer.data.word() == UnitRegisteredV2.word():
+        # These fields suit only one ministry's departments, so the form keeps their defaults.
+        offer = replace(offer, asked=offer.asked - {"kind", "province"})
+    return Task(name, source, offer, duties.over_at(offer.due))
 
 
 def _actions_to_tasks(source: str, actions: Iterable[Offer]) -> tuple[Task, ...]:

@@ -168,8 +168,7 @@ def available_unit_actions(context: RegistryContext) -> Iterator[Offer]:
     fields = {"unit": free_name("DV", used_names), "kind": "other", "province": "--", **names}
     fields["province"] = fields["unit"]
     registered = u.UnitRegisteredV2.model_validate(fields)
-    # The kinds and the province suit only one ministry's departments. Others use the free text `kind_vi`.
-    yield build_action_with_editable_fields(registered, context, "kind", "province")
+    yield build_action_with_editable_fields(registered, context)
     office = (u.RecordingOfficeNamed(name_vi=TEXT), *context.registry.offices)[-1]
     if office.unit and check_unit_exists(context.registry, office.unit, today):
         office = office.model_copy(update={"unit": None})
