@@ -19,8 +19,10 @@ from thidua.deciding.registry import cycle_date_range
 
 YEARS = (LAST_YEAR, LAST_YEAR + 1)
 CYCLES = [f"{AUTHORITY}/K1/{year}" for year in YEARS]
-_PAUSES = [timedelta(minutes=1), timedelta(hours=5), timedelta(days=2), *[timedelta(days=70)] * 8]
+_PAUSES = [timedelta(minutes=1), timedelta(hours=5), timedelta(days=2)]
 """How long everybody waits, each time that nobody has had a task."""
+_LONG_PAUSE = timedelta(days=70)
+_GIVEN_UP = datetime(YEARS[-1] + 1, 9, 1, tzinfo=UTC)
 _MOST_SIGNATURES = 250
 
 
@@ -94,9 +96,8 @@ class TwoYears:
                 pauses = iter(_PAUSES)
                 self._wait(timedelta(seconds=2))
                 continue
-            pause = next(pauses, None)
-            assert pause, await self._dead_end()
-            self._wait(pause)
+            assert self.now < _GIVEN_UP, await self._dead_end()
+            self._wait(next(pauses, _LONG_PAUSE))
 
     def _wait(self, pause):
         self.clock.shift(pause)

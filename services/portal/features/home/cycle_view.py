@@ -256,6 +256,10 @@ class CycleView:
         ]
 
     def _is_idle(self, task: Task, chores: Container[Chore | None]) -> bool:
+        row = self.own_progress_row
+        if row and isinstance(task.offer.data, u.PeriodReportedV2):
+            period = task.offer.data.period
+            return any(cell.period == period and cell.state == "not-needed" for cell in row.periods)
         return _STEP_OF_EVENT.get(task.event_name) in self._idle_steps or chore_of(task) in chores
 
     @property

@@ -129,3 +129,11 @@ async def test_a_school_year_asks_for_no_sheet_before_it_begins(tmp_path):
         assert "Tự chấm" not in tasks(await desk(office, "CC"))
         clock.shift(timedelta(days=100))
         assert "Tự chấm" in tasks(await desk(office, "CC"))
+
+
+async def test_a_year_that_was_ranked_without_quarterly_reports_asks_for_none(tmp_path):
+    office = new_cluster(tmp_path)
+    await office.sign(SET_UP | {"quy-che/mau": "khoi-xa"})
+    assert "Báo cáo theo kỳ" in tasks(await desk(office, "CC"))
+    await office.sign({key: text for key, text in RANKED.items() if key not in SET_UP})
+    assert "Báo cáo theo kỳ" not in tasks(await desk(office, "CC"))
