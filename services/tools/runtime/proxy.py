@@ -105,9 +105,14 @@ def create_proxy_app(
             headers = [header for header in headers if header[0] not in proxy_headers]
             headers.append((b"x-forwarded-proto", b"https"))
         has_body = any(name in request.headers for name in ("content-length", "transfer-encoding"))
+        try:
+            url = httpx.URL(f"{address(process)}{_request_target(request)}")
+        except httpx.InvalidURL:
+            # The server has parsed the address, so only its length can be too much for the client library.
+            return PlainTextResponse("Địa chỉ quá dài.\nThe address is too long.\n", 414)
         outgoing = httpx.Request(
             request.method,
-            f"{address(process)}{_request_target(request)}",
+            url,
             headers=headers,
             content=request.stream() if has_body else None,
         )
