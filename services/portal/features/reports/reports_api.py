@@ -1,0 +1,84 @@
+"""The API route from which a unit's program reads its reports back."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any, Literal
+
+from fastapi import APIRouter
+
+from services.portal.core.api_responses import Answer
+from services.portal.core.rendering import parameters as given
+from services.portal.core.rendering.errors import LogLoadingError, require_found
+from services.portal.core.routing import CYCLE_API
+from services.reporting.projections.registry.units import units
+from services.reporting.projections.reports.period_reports import period_reports
+from services.reporting.projections.scoring.scores import reports
+
+if TYPE_CHECKING:
+    from services.portal.core.routing import Site
+    from services.reporting.rows import Row
+    from services.reporting.snapshot import ReadSnapshot
+
+
+@dataclass(frozen=True, slots=True)
+class UnitReport:
+    """A report in force. One on a cluster's own reporting period has the kind ``period``, and that period's code."""
+
+    unit: str
+    kind: Literal["half-year", "yearly", "period"]
+    period: str | None
+    summary: str | None
+    figures: dict[str, str]
+    evidence: list[dict[str, Any]]
+    rx: str
+    hash: str
+    position: int
+
+
+def reports_api(site: Site) -> APIRouter:
+    """Return the route of a unit's current reports."""
+    routes = APIRouter()
+
+    @routes.get(
+        f"{CYCLE_API}/units/{{code}}/reports",
+        summary="Báo cáo hiện hành của một đơn vị / a unit's current reports",
+        operation_id="list_unit_reports",
+    )
+    def unit_reports(cycle: given.Cycle, code: given.Code) -> Answer[list[UnitReport]]:
+        """List a unit's reports in log order, as corrected, and without those that were replaced or withdrawn."""
+        return site.query_cycle(cycle, lambda read: _list_reports(site, read, cycle, code))
+
+    return routes
+
+
+def _list_reports(site: Site, read: ReadSnapshot, cycle: str, unit: str) -> list[UnitReport]:
+    require_found(read.first(units, unit=unit), unit)
+    rows = [
+        *read.rows(reports, cycle=cycle, unit=unit, state="submitted"),
+        *read.rows(period_reports, cycle=cycle, unit=unit),
+    ]
+    return [
+        UnitReport(
+            unit=unit,
+            kind=row.get("kind", "period"),
+            period=row.get("period"),
+            summary=row["summary"],
+            figures=row["figures"] or {},
+            evidence=_evidence(site, row),
+            rx=row["rx"],
+            hash=row["hash"],
+            position=row["position"],
+        )
+        for row in sorted(rows, key=lambda row: row["position"])
+    ]
+
+
+def _evidence(site: Site, row: Row) -> list[dict[str, Any]]:
+    if "evidence" in row:
+        return row["evidence"] or []
+    # The read model of a period's reports does not keep their files.
+    event = site.live.recorded_event(row["position"])
+    if event is None:
+        raise LogLoadingError
+    return list(event.data.model_dump(mode="json").get("evidence", ()))
