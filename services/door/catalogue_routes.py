@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Any
+from typing import Annotated, Any, Final
 
 from fastapi import APIRouter, Path, Response
 
@@ -19,7 +19,14 @@ from services.door.openapi import (
     problem_responses,
 )
 from thidua.contracts import CONTRACTS
+from thidua.contracts._declared import BY_WORD
 from thidua.refusals import CATALOGUE, Code, problem
+
+_NEWEST_VERSIONS: Final = {
+    name: kind.TYPE
+    for word, kind in BY_WORD.items()
+    for name in (word, kind.TYPE.rpartition(".")[0])
+}
 
 
 def catalogue_routes() -> APIRouter:
@@ -44,7 +51,8 @@ def catalogue_routes() -> APIRouter:
     async def event_type(
         wire_type: Annotated[str, Path(examples=["thidua.units.report-submitted.v1"])],
     ) -> Response:
-        """Return the JSON schema of an event type's `data` and a complete example event."""
+        """Return the JSON schema of an event type's `data` and a complete example event. Without a version, the newest is meant."""
+        wire_type = _NEWEST_VERSIONS.get(wire_type, wire_type)
         if wire_type not in CONTRACTS:
             return json_response(404, problem(Code.NOT_FOUND, {"given": wire_type[:64]}))
         return json_response(200, describe_event_type(wire_type))

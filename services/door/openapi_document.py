@@ -7,6 +7,7 @@ from typing import Any
 from fastapi import FastAPI
 from fastapi.openapi.utils import get_openapi
 
+from services.access.openapi import declare_access_header
 from services.door.drafts import HandedOver
 from services.door.openapi import (
     Batch,
@@ -44,5 +45,6 @@ def build_openapi(app: FastAPI) -> dict[str, Any]:
             validation = operation["responses"].get("422", {}).get("content", {})
             if "HTTPValidationError" in str(validation.get("application/json", "")):
                 del operation["responses"]["422"]
+    declare_access_header(document)
     app.openapi_schema = document
     return document

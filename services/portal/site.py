@@ -13,7 +13,7 @@ from starlette.datastructures import MutableHeaders
 
 from services.access.guard import PUBLIC, AccessConfiguration, AccessControlMiddleware
 from services.archive.event_source import EventSource
-from services.portal.core.api_responses import ERROR_RESPONSES, publish_problem_schema
+from services.portal.core.api_responses import ERROR_RESPONSES, complete_openapi
 from services.portal.core.desk.held_keys import capture_held_keys
 from services.portal.core.desk.scripts import script_routes
 from services.portal.core.documents.ballot_archives import BallotArchiveCache
@@ -196,7 +196,7 @@ def _add_api(app: FastAPI, site: Site) -> None:
             include(build(site), dependencies=[Depends(capture_as_of_parameter)])
         for build in feature.live_api:
             include(build(site))
-    publish_problem_schema(app)
+    complete_openapi(app)
 
 
 def _add_pages(app: FastAPI, site: Site) -> None:

@@ -195,7 +195,14 @@ class ReadSnapshot:
 def _equality_conditions(
     generation_table: Table, equals: dict[str, object]
 ) -> list[ColumnElement[bool]]:
-    return [generation_table.c[name] == value for name, value in equals.items()]
+    conditions: list[ColumnElement[bool]] = []
+    for name, value in equals.items():
+        column = generation_table.c[name]
+        if isinstance(value, set):
+            conditions.append(column.in_(sorted(value)))
+        else:
+            conditions.append(column == value)
+    return conditions
 
 
 @lru_cache(maxsize=1024)

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Any, Final, Generic, TypeVar
 
 from pydantic import BaseModel, Field
 
+from services.access.openapi import declare_access_header
 from services.portal.core.rendering.errors import PROBLEM
 from services.reporting.projections.recording.records import Record
 from services.reporting.projections.voting.outdated import OutdatedResult
@@ -85,13 +86,14 @@ ERROR_RESPONSES: Final[dict[int | str, dict[str, Any]]] = {
 """The error responses that any endpoint may return."""
 
 
-def publish_problem_schema(app: FastAPI) -> None:
-    """Add the schema that :data:`ERROR_RESPONSES` refers to. Client generators drop responses that each repeat it."""
+def complete_openapi(app: FastAPI) -> None:
+    """Add the access header, and the schema that :data:`ERROR_RESPONSES` refers to. Client generators drop responses that each repeat it."""
     build = app.openapi
 
     def build_with_problem() -> dict[str, Any]:
         document = build()
         document["components"]["schemas"].setdefault("Problem", Problem.model_json_schema())
+        declare_access_header(document)
         return document
 
     app.openapi = build_with_problem  # type: ignore[method-assign]

@@ -41,6 +41,7 @@ RESOURCES = {
         for under, as_known in (
             ("", ""),
             ("/scores/CBG", "/scores/{code}"),
+            ("/units/CBG/reports", "/units/{code}/reports"),
             ("/evidence/CBG", "/evidence/{code}"),
             ("/ballots/phieu-3", "/ballots/{ballot}"),
             ("/ballots/phieu-1/minutes", "/ballots/{ballot}/minutes"),
@@ -281,7 +282,6 @@ async def test_the_timeline_of_a_unit_in_a_year_holds_nothing_else(
 ) -> None:
     only = await data(client, f"/v1/timeline?unit=LCA&subject={CYCLE}")
     assert {(one["unit"], one["subject"]) for one in only} == {("LCA", CYCLE)}
-    assert await data(client, "/v1/timeline?type=thidua.units.nothing.v1") == []
 
 
 async def test_refused_events_say_what_to_mend_and_never_what_they_held(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from difflib import get_close_matches
 from typing import TYPE_CHECKING, Any, Final
 
 import structlog
@@ -18,7 +19,7 @@ from thidua.refusals import Code, problem
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Collection
 
     from fastapi import FastAPI, Request
 
@@ -54,6 +55,27 @@ class NotFoundError(ThiduaError):
     def __init__(self, given: str) -> None:
         self.given = given
         super().__init__(f"there is no {given!r}")
+
+
+class InvalidParameterError(ThiduaError):
+    """The error raised for a query parameter that cannot be applied, with an example of what is *expected*."""
+
+    def __init__(self, name: str, given: object, expected: str) -> None:
+        super().__init__(name)
+        self.facts = {"path": _shortened(name), "given": _shortened(given), "expected": expected}
+
+    @classmethod
+    def suggesting(cls, name: str, given: str, known: Collection[str]) -> InvalidParameterError:
+        """Return the error for a mistyped filter, which names the closest of the *known* values."""
+        spellings = {value.lower(): value for value in known}
+        closest = get_close_matches(_shortened(given).lower(), spellings, 1, cutoff=0)
+        if not closest:
+            return cls(name, given, "–")
+        return cls(name, given, f"{name}={spellings[closest[0]]}")
+
+
+def _shortened(value: object) -> str:
+    return str(value)[:80].encode("utf-8", "replace").decode()
 
 
 class FormTooLargeError(ThiduaError):
@@ -132,6 +154,10 @@ def add_error_handlers(
     @app.exception_handler(NotFoundError)
     async def handle_not_found(request: Request, error: NotFoundError) -> Response:
         return not_found_response(request, error.given)
+
+    @app.exception_handler(InvalidParameterError)
+    async def handle_invalid_parameter(request: Request, error: InvalidParameterError) -> Response:
+        return render_error_response(request, problem(Code.PARAMETER_INVALID, error.facts))
 
     @app.exception_handler(FormTooLargeError)
     async def handle_form_too_large(request: Request, error: FormTooLargeError) -> Response:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-from difflib import get_close_matches
 from http import HTTPStatus
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
@@ -21,14 +20,14 @@ from services.archive.event_source import (
 )
 from services.archive.pending_takedowns import TakedownsPendingError
 from services.portal.core.api_responses import ERROR_RESPONSES
-from services.portal.core.rendering.errors import PROBLEM, RETRY_SECONDS
+from services.portal.core.rendering.errors import PROBLEM, RETRY_SECONDS, InvalidParameterError
+from services.portal.core.rendering.parameters import EVENT_TYPES
 from services.portal.features.feed.long_polling import (
     MAX_LIMIT,
     MAX_WAITING_REQUESTS,
     LongPollingFeedReader,
 )
 from thidua.client.feed import FeedFilter, HistoryLostError
-from thidua.contracts import CONTRACTS
 from thidua.refusals import Code, problem
 
 if TYPE_CHECKING:
@@ -38,11 +37,6 @@ if TYPE_CHECKING:
 
 MAX_WAIT_SECONDS: Final = 25
 """The longest wait, which is below the 30 seconds after which many proxies give up."""
-_TYPE_NAMES: Final = frozenset(
-    name
-    for wire_type in CONTRACTS
-    for name in (wire_type, wire_type.rpartition(".")[0], wire_type.split(".")[2])
-)
 _ASYNCAPI: Final = Path(__file__).parents[3] / "asyncapi.json"
 _REPEATABLE: Final = ("type", "cluster", "unit")
 _NO_STORE: Final = {"cache-control": "no-store"}
@@ -73,20 +67,6 @@ class FeedResponse(BaseModel):
     more: bool = Field(description="Whether the log goes on after the cursor")
 
 
-class _UnknownParameterError(Exception):
-    def __init__(self, name: str, given: object, expected: str) -> None:
-        super().__init__(name)
-        self.facts = {
-            "path": _truncate_for_error_message(name),
-            "given": _truncate_for_error_message(given),
-            "expected": expected,
-        }
-
-
-def _truncate_for_error_message(value: object) -> str:
-    return str(value)[:80].encode("utf-8", "replace").decode()
-
-
 def add_feed(app: FastAPI, source: EventSource) -> None:
     """Add the feed and its AsyncAPI document, and let the server end its long polls on shutdown."""
     app.state.long_polls = polls = LongPollingFeedReader(source)
@@ -99,7 +79,7 @@ def add_feed(app: FastAPI, source: EventSource) -> None:
         if any(_unknown_filter_values(wanted, registered)):
             registered = await asyncio.to_thread(source.registered)
             for name, given, known in _unknown_filter_values(wanted, registered):
-                raise _UnknownParameterError(name, given, _suggest(name, given, known))
+                raise InvalidParameterError.suggesting(name, given, known)
 
     @routes.get(
         "/v1/feed",
@@ -117,7 +97,7 @@ def add_feed(app: FastAPI, source: EventSource) -> None:
             wanted = FeedFilter(tuple(query.type), tuple(query.cluster), tuple(query.unit))
             await check_names(wanted)
             batch = await polls.read(query.after, wanted, query.limit, query.wait)
-        except _UnknownParameterError as error:
+        except InvalidParameterError as error:
             return _problem_response(Code.PARAMETER_INVALID, error.facts)
         except (TakedownsPendingError, CursorAheadError):
             return _problem_response(Code.BUSY, {"seconds": RETRY_SECONDS})
@@ -142,7 +122,7 @@ def _parse_query(request: Request) -> FeedQuery:
     except ValidationError as error:
         first = error.errors()[0]
         name = str(first["loc"][0])
-        raise _UnknownParameterError(name, first["input"], _describe_range(name)) from None
+        raise InvalidParameterError(name, first["input"], _describe_range(name)) from None
 
 
 def _describe_range(name: str) -> str:
@@ -151,19 +131,12 @@ def _describe_range(name: str) -> str:
     return f"{name}={ranges[name]}" if name in ranges else ", ".join(FeedQuery.model_fields)
 
 
-def _suggest(name: str, given: str, known: Collection[str]) -> str:
-    """Return a suggested ``name=value`` for a mistyped feed filter, using the known value that is closest to *given*."""
-    spellings = {value.lower(): value for value in known}
-    closest = get_close_matches(_truncate_for_error_message(given).lower(), spellings, 1, cutoff=0)
-    return f"{name}={spellings[closest[0]]}" if closest else "–"
-
-
 def _unknown_filter_values(
     wanted: FeedFilter, registered: FeedFilter
 ) -> Iterator[tuple[str, str, Collection[str]]]:
     """Yield the parameter, the value and the known values for each filter value that is not known."""
     for name, values, known in (
-        ("type", wanted.types, _TYPE_NAMES),
+        ("type", wanted.types, EVENT_TYPES),
         ("cluster", wanted.clusters, registered.clusters),
         ("unit", wanted.units, registered.units),
     ):

@@ -52,10 +52,7 @@ def _api(site: Site) -> APIRouter:
         read: ReadSnapshot, path: str, part: given.ListQuery, data: list[Any]
     ) -> Listed[Any]:
         has_more = len(data) == part.most and data[-1].position > 1
-        filters = {"subject": part.subject, "unit": part.unit, "type": part.type, "most": part.most}
-        query: dict[str, Any] = {
-            name: value for name, value in filters.items() if value is not None
-        }
+        query: dict[str, Any] = {**part.filters, "most": part.most}
         if read.is_earlier:
             query["as_of"] = read.position
         next_url = (
@@ -67,14 +64,7 @@ def _api(site: Site) -> APIRouter:
     def timeline(part: given.ListParameters) -> Listed[TimelineEntry]:
         """List descriptions of log entries, newest first, optionally filtered by subject, unit or type."""
         with site.read_models.open_snapshot() as read:
-            data = timeline_entries(
-                read,
-                subject=part.subject,
-                unit=part.unit,
-                type=part.type,
-                most=part.most,
-                before=part.before,
-            )
+            data = _list_timeline(read, part)
             return build_list_response(read, "/v1/timeline", part, data)
 
     @routes.get("/timeline/{position}", summary="Một mục của nhật ký / one entry")
@@ -92,9 +82,9 @@ def _api(site: Site) -> APIRouter:
 
     @routes.get("/refused", summary="Sự kiện bị từ chối / refused events")
     def refused(part: given.ListParameters) -> Listed[RefusedEvent]:
-        """List refused events without their content, newest first, optionally filtered by subject."""
+        """List refused events without their content, newest first, optionally filtered by subject, sending unit or type."""
         with site.read_models.open_snapshot() as read:
-            data = refused_events(read, subject=part.subject, most=part.most, before=part.before)
+            data = _list_refused(read, part)
             return build_list_response(read, "/v1/refused", part, data)
 
     @routes.get("/refused/{position}", summary="Một sự kiện bị từ chối / one refused event")
@@ -117,11 +107,13 @@ def _pages(site: Site, language: str) -> APIRouter:
 
     @routes.get("/su-kien")
     def timeline_page(part: given.ListParameters) -> HTMLResponse:
-        filters = {"subject": part.subject, "unit": part.unit, "type": part.type}
-        wanted = {name: value for name, value in filters.items() if value is not None}
         with site.read_models.open_snapshot() as read:
-            entries = timeline_entries(read, most=part.most, before=part.before, **wanted)
-            more = {**wanted, "before": entries[-1].position} if len(entries) == part.most else None
+            entries = _list_timeline(read, part)
+            more = (
+                {**part.filters, "before": entries[-1].position}
+                if len(entries) == part.most
+                else None
+            )
             terms = CLUSTER if language == "en" else read_shared_terminology(read)
             return site.renderer.render_page(
                 "timeline.html",
@@ -146,7 +138,7 @@ def _pages(site: Site, language: str) -> APIRouter:
     @routes.get("/tu-choi")
     def refused_events_page(part: given.ListParameters) -> HTMLResponse:
         with site.read_models.open_snapshot() as read:
-            entries = refused_events(read, subject=part.subject, most=part.most, before=part.before)
+            entries = _list_refused(read, part)
             more = entries[-1].position if len(entries) == part.most else None
             return site.renderer.render_page(
                 "refused.html",
@@ -154,6 +146,7 @@ def _pages(site: Site, language: str) -> APIRouter:
                 "/tu-choi",
                 read,
                 source="/v1/refused",
+                filters=part.filters,
                 entries=entries,
                 more=more,
             )
@@ -167,6 +160,28 @@ def _pages(site: Site, language: str) -> APIRouter:
             )
 
     return routes
+
+
+def _list_timeline(read: ReadSnapshot, query: given.ListQuery) -> list[TimelineEntry]:
+    return timeline_entries(
+        read,
+        subject=query.subject,
+        unit=query.unit,
+        type=query.wire_types,
+        most=query.most,
+        before=query.before,
+    )
+
+
+def _list_refused(read: ReadSnapshot, query: given.ListQuery) -> list[RefusedEvent]:
+    return refused_events(
+        read,
+        subject=query.subject,
+        unit=query.unit,
+        types=query.wire_types,
+        most=query.most,
+        before=query.before,
+    )
 
 
 def _unit_choices(read: ReadSnapshot, query: given.ListQuery) -> list[str]:

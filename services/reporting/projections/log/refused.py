@@ -94,10 +94,17 @@ class RefusedEvent:
 
 
 def refused_events(
-    read: ReadSnapshot, *, subject: str | None = None, most: int = 100, before: int | None = None
+    read: ReadSnapshot,
+    *,
+    subject: str | None = None,
+    unit: str | None = None,
+    types: set[str] | None = None,
+    most: int = 100,
+    before: int | None = None,
 ) -> list[RefusedEvent]:
-    """Return the most recent refused events, newest first, optionally only those of *subject*."""
-    filters = {} if subject is None else {"subject": subject}
+    """Return the most recent refused events, newest first, optionally only those of a *subject*, a sending *unit* or some *types*."""
+    given = {"subject": subject, "source": unit and f"/units/{unit}", "type": types}
+    filters = {name: value for name, value in given.items() if value is not None}
     rows = read.newest_rows(refusals, "position", most=most, before=before, **filters)
     terms = {
         row_subject: _terminology_for_subject(read, row_subject)

@@ -202,7 +202,7 @@ def timeline_entries(
     *,
     subject: str | None = None,
     unit: str | None = None,
-    type: str | None = None,  # noqa: A002 - the CloudEvents attribute name
+    type: str | set[str] | None = None,  # noqa: A002 - the CloudEvents attribute name
     source: str | None = None,
     most: int = 100,
     before: int | None = None,
