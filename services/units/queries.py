@@ -54,6 +54,7 @@ __all__ = [
     "prescribed_points",
     "published_ranking",
     "punctuality_point_changes",
+    "scored_units",
     "standings",
     "unit_points",
     "years_affected",
@@ -229,6 +230,12 @@ def cross_check_plan(state: State, subject: str) -> CrossCheckPlanned | None:
 def cross_check_teams_by_unit(state: State, subject: str) -> dict[str, str]:
     """Return, for each unit that has been cross-checked, the team that checked it."""
     return unwrap(state).cycle(subject).checking_teams
+
+
+def scored_units(state: State, subject: str) -> set[str]:
+    """Return the units that have scored themselves or have been scored."""
+    cycle = unwrap(state).cycle(subject)
+    return {*cycle.sheets, *cycle.checks}
 
 
 def needs_registration(state: State, subject: str, at: datetime) -> bool:

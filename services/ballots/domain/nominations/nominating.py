@@ -236,7 +236,20 @@ def _available_nomination_actions(context: EventContext, unit: str) -> Iterator[
                 first = not any(
                     (office, candidate, frame.year) in nominations for candidate in members
                 )
-                yield Offer(nominated, subject, input_fields, is_required=presides and first)
+                is_required = presides and first and _awaits_nominee(context, office, frame.year)
+                yield Offer(nominated, subject, input_fields, is_required=is_required)
+
+
+def _awaits_nominee(context: EventContext, office: str, year: int) -> bool:
+    """Return whether the attendance is taken, and no ballot on an office has named its own nominees."""
+    cycle = context.cycle
+    if not any(one.attending for one in cycle.conferences.values()):
+        return False
+    return all(
+        (one.about, one.for_year) != (office, year)
+        for one in cycle.ballots.values()
+        if one.state == "open"
+    )
 
 
 def authority_actions(context: EventContext) -> Iterator[Offer]:

@@ -21,7 +21,7 @@ from services.portal.features.scoring.closing_preview import (
 from services.portal.features.scoring.protests import contestable_scores, point_adjustments
 from services.portal.features.year.step_tasks import task_for_step, with_due_steps_required
 from services.reporting.progress import OUTSTANDING, REMINDER_PERIOD
-from services.reporting.projections.conference.conferences import list_conferences
+from services.reporting.projections.conference.conferences import Conference, list_conferences
 from services.reporting.projections.officers.leadership import ActingOfficers, acting_officers
 from services.reporting.projections.recording.records import (
     find_recorders_for_unit,
@@ -80,6 +80,8 @@ _STEP_OF_EVENT: Final = {
     u.CrossCheckPlanned.word(): "cross-check",
 }
 """The step that each of these tasks begins. None of them matters once the year is ranked."""
+_SCORED_STEPS: Final = ("half-year-report", "report", "self-score")
+"""The steps that are refused while scoring is closed, so that a reminder would be in vain."""
 
 
 class CrossCheckAssignment(NamedTuple):
@@ -151,8 +153,14 @@ class CycleView:
     @cached_property
     def _idle_steps(self) -> frozenset[str]:
         """The steps that nobody is asked to do: those that are unused or can no longer matter."""
-        is_ranked = "ranking" in self.milestones and self.reopened_ranking is None
-        return self.unused_steps.union(_STEP_OF_EVENT.values() if is_ranked else ())
+        if self.is_ranked:
+            return self.unused_steps.union(_STEP_OF_EVENT.values(), _SCORED_STEPS)
+        return self.unused_steps
+
+    @property
+    def is_ranked(self) -> bool:
+        """Whether scoring is closed."""
+        return "ranking" in self.milestones and self.reopened_ranking is None
 
     def is_unsent_report(self, cell: Cell) -> bool:
         """Return whether a cell is that of a report that never came and is no longer awaited."""
@@ -415,6 +423,15 @@ class CycleView:
         """Whether a conference is under way in this year."""
         read = self.request.read
         return any(item.state != "closed" for item in list_conferences(read, self.cycle))
+
+    @property
+    def convened_conferences(self) -> list[Conference]:
+        """The conferences that have not begun."""
+        return [
+            one
+            for one in list_conferences(self.request.read, self.cycle)
+            if one.state == "convened"
+        ]
 
     @property
     def unit_documents(self) -> UnitFiles | None:

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 from services.portal.features.officers.secretaries import has_secretary, secretary_keys
 from services.reporting.projections.conference.conferences import list_conferences
 from services.reporting.projections.keys.invitations import find_invitations
+from services.units import queries as units
 from thidua.clock import local_day
 from thidua.deciding.registry import (
     acting_chair,
@@ -144,6 +145,13 @@ class HandOver:
         ]
 
     @property
+    def _is_overtaken(self) -> bool:
+        """Whether the new chair leads a year whose scoring has begun, and nobody waits for a step of the hand-over."""
+        if self.chair is None or self.awaits_recognition or self.invitations:
+            return False
+        return bool(units.scored_units(self._request.ledger.units, self.cycle))
+
+    @property
     def is_under_way(self) -> bool:
         """Whether the desks announce the hand-over."""
         today = local_day(self._request.now)
@@ -151,7 +159,7 @@ class HandOver:
         if not self.before.opened or self.frame.closed or today > last:
             return False
         if (
-            self.before.closed
+            (self.before.closed or self._is_overtaken)
             and self.frame.rulebook is not None
             and today > first + _ANNOUNCED_FOR
         ):

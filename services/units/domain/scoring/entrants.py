@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from services.units.domain.topic import SharedState
 from thidua.deciding._rule_versions import (
     CLOSING_DAY_IRRELEVANT_SINCE,
+    SCORED_WITHOUT_REGISTRATION_SINCE,
     UNIT_WITHOUT_SHEET_LEFT_OUT_SINCE,
 )
 from thidua.deciding.frozen import replace
@@ -94,7 +95,10 @@ def entrants_at_closing(context: CycleContext) -> tuple[Entrants, list[str]]:
         return Entrants(ranked, left_out, {}), awaited
     entrants = entrants_by_facts(context)
     if not entrants.ranked:
-        return entrants, [unit for unit in context.members if unit not in cycle.checks]
+        expected = context.members
+        if context.version >= SCORED_WITHOUT_REGISTRATION_SINCE:
+            expected = context.scored_members or expected
+        return entrants, [unit for unit in expected if unit not in cycle.checks]
     # A unit that an earlier closing left out does not hold up the next one.
     absent |= set(cycle.ranking.left_out if cycle.ranking else ()) - cycle.sheets.keys()
     unscored = (unit for unit, reason in entrants.reasons.items() if reason == "not-scored")

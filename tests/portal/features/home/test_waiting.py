@@ -137,3 +137,32 @@ async def test_a_year_that_was_ranked_without_quarterly_reports_asks_for_none(tm
     assert "Báo cáo theo kỳ" in tasks(await desk(office, "CC"))
     await office.sign({key: text for key, text in RANKED.items() if key not in SET_UP})
     assert "Báo cáo theo kỳ" not in tasks(await desk(office, "CC"))
+
+
+async def test_the_closing_is_not_said_to_wait_for_a_silent_member(tmp_path):
+    office = new_cluster(tmp_path)
+    await office.sign(SET_UP | CROSS_CHECKS)
+    for unit in ("AA", "BB"):
+        await office.unit(unit).sign(scores("tu-cham", **{unit: (50, 30)}))
+    assert blocked(await desk(office, "AA")) == [
+        "Chốt chấm điểm cần có trước: Kế hoạch chấm điểm chéo – việc của Đơn vị AA"
+    ]
+
+
+async def test_nobody_is_reminded_of_a_report_that_closed_scoring_refuses(tmp_path):
+    office = new_cluster(tmp_path)
+    await office.sign(SET_UP | {"bao-cao/yearly/BB/ngay": day("1/11")})
+    assert "Nhắc Đơn vị DD" in words(await desk(office, "AA"))
+    await office.sign({key: text for key, text in RANKED.items() if key not in SET_UP})
+    assert "Nhắc Đơn vị DD" not in words(await desk(office, "AA"))
+
+
+async def test_the_hand_over_follows_the_first_task_and_ends_when_scoring_begins(tmp_path):
+    office = new_cluster(tmp_path)
+    await office.sign(YEAR | DECIDED)
+    following = CYCLE.replace(str(LAST_YEAR), str(LAST_YEAR + 1))
+    await office.sign({"quy-che/can-cu": "Quyết định số 13"}, following)
+    text = words(await desk(office, "DD"))
+    assert text.index("Việc gấp nhất") < text.index("Bàn giao")
+    await office.unit("BB").sign(scores("tu-cham", BB=(50, 30)), following)
+    assert "Bàn giao" not in words(await desk(office, "DD"))
