@@ -176,6 +176,7 @@ golden: $(STAMP)
 	@$(BIN)/python -m tests.released.frozen
 	@$(BIN)/python -m services.routing
 	@$(BIN)/python -m tests.shared.stubs
+	@$(BIN)/python -m tests.shared.exported_events
 	@$(BIN)/python -m tests.docs.service_readmes
 	@$(BIN)/python -m tests.door.event_examples
 	@$(BIN)/python -m tests.door.openapi_document

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from contextlib import suppress
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Annotated, Final, NamedTuple
 
@@ -21,6 +22,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.refusals.fact_steps import Phrase
 from thidua.signing import ParsedJws, VerifyingKey, parse_jws, parse_payload
+from thidua.signing._trial import TRIAL_TYP, with_event_header
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -85,12 +87,24 @@ It accepts exactly the same input as validating the JSON text, at half the cost 
 """
 
 
-def parse_token(token: bytes | str) -> ParsedJws:
-    """Parse a compact JWS, raising :class:`NotAdmittedError` if the token is not a signed event."""
+def parse_token(token: bytes | str, *, allow_trial: bool = False) -> ParsedJws:
+    """Parse a compact JWS, raising :class:`NotAdmittedError` if it is neither a signed event nor an allowed trial."""
+    if allow_trial:
+        with suppress(MalformedError):
+            return parse_jws(token, TRIAL_TYP)
     try:
         return parse_jws(token)
     except MalformedError as error:
         raise _malformed_error(error) from None
+
+
+def for_dry_run(event: AuthenticatedEvent) -> AuthenticatedEvent:
+    """Return an authenticated trial in the form that its service reads, and a signed event unchanged."""
+    try:
+        token = with_event_header(event.jws)
+    except MalformedError:
+        return event
+    return event._replace(jws=token, hash=parse_jws(token).hash)
 
 
 def authenticate_event(

@@ -21,6 +21,7 @@ from services.door.admission import (
     authenticate_events,
     check_sandbox_arrival,
     clock_backward_error,
+    for_dry_run,
     parse_token,
     sandbox_arrival_ms,
 )
@@ -104,14 +105,14 @@ class Door:
         return self.cached_key_directory()
 
     async def authenticate_tokens(
-        self, tokens: Sequence[bytes]
+        self, tokens: Sequence[bytes], *, allow_trial: bool = False
     ) -> list[AuthenticatedEvent | NotAdmittedError]:
         """Authenticate each signed event in *tokens*, and return the event or the reason for rejecting it."""
         results: dict[int, AuthenticatedEvent | NotAdmittedError] = {}
         parsed_tokens: dict[int, ParsedJws] = {}
         for index, token in enumerate(tokens):
             try:
-                parsed_tokens[index] = parse_token(token)
+                parsed_tokens[index] = parse_token(token, allow_trial=allow_trial)
             except NotAdmittedError as error:
                 results[index] = error
         kids = {jws.kid for jws in parsed_tokens.values()}
@@ -140,7 +141,12 @@ class Door:
         return None if denied is None else NotAdmittedError(*denied, event=event.hash)
 
     async def authenticate_with_client(
-        self, tokens: Sequence[bytes], client: ClientCredentials, arrival: str | None
+        self,
+        tokens: Sequence[bytes],
+        client: ClientCredentials,
+        arrival: str | None,
+        *,
+        allow_trial: bool = False,
     ) -> list[tuple[AuthenticatedEvent, int] | NotAdmittedError]:
         """
         Authenticate each token and apply the client's credential checks and rate limits.
@@ -148,7 +154,7 @@ class Door:
         Return, for each token, its event and arrival time or the reason for rejecting it.
         """
         results: list[tuple[AuthenticatedEvent, int] | NotAdmittedError] = []
-        for event in await self.authenticate_tokens(tokens):
+        for event in await self.authenticate_tokens(tokens, allow_trial=allow_trial):
             try:
                 results.append(
                     event
@@ -323,12 +329,13 @@ class Door:
         results: dict[int, Answer] = {}
         sent: dict[int, tuple[AuthenticatedEvent, int]] = {}
         for index, checked in enumerate(
-            await self.authenticate_with_client(tokens, client, arrival)
+            await self.authenticate_with_client(tokens, client, arrival, allow_trial=True)
         ):
             if isinstance(checked, NotAdmittedError):
                 results[index] = error_response(checked)
             else:
-                sent[index] = checked
+                event, rx_ms = checked
+                sent[index] = for_dry_run(event), rx_ms
         logged = await self.log_reader.find_logged_events([event for event, _ in sent.values()])
         new_events: list[tuple[int, AuthenticatedEvent, int]] = []
         for index, (event, rx_ms) in sent.items():

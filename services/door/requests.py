@@ -117,7 +117,8 @@ def read_client(request: Request, subject_header: str) -> ClientCredentials:
 
 def check_idempotency_key(key: str, token: bytes) -> None:
     """Raise :class:`NotAdmittedError` unless the idempotency *key* is the event's id or hash."""
-    jws = parse_token(token)
+    # The regular admission check rejects a trial that is not sent as a dry run.
+    jws = parse_token(token, allow_trial=True)
     try:
         event_id = parse_payload(jws.payload).get("id")
     except MalformedError:

@@ -2,11 +2,72 @@
 The library for sending signed events to, and auditing, the tamper-evident log of an emulation cluster.
 
 An emulation cluster (*cụm thi đua*) is a group of Vietnamese organisations that are scored and ranked each
-year.
+year. A program starts with :func:`connect`.
 """
 
 import sys
+from importlib import import_module
+from typing import TYPE_CHECKING
 
 from thidua.former_names import FormerNames
 
 sys.meta_path.append(FormerNames)
+
+__all__ = [
+    "Client",
+    "Code",
+    "Dropped",
+    "FormFaultsError",
+    "IdUsedError",
+    "ReadError",
+    "Reading",
+    "Recorded",
+    "Refused",
+    "RejectError",
+    "Rejected",
+    "Result",
+    "RetryError",
+    "StopError",
+    "ThiduaError",
+    "Trial",
+    "Waiting",
+    "connect",
+    "events",
+    "testing",
+]
+
+if TYPE_CHECKING:
+    from thidua import events, testing
+    from thidua.client._client import Client, connect
+    from thidua.client._reading import ReadError, Reading
+    from thidua.client._results import Dropped, Recorded, Refused, Rejected, Result, Waiting
+    from thidua.client._trial import Trial
+    from thidua.client.outbox import IdUsedError
+    from thidua.client.validation import FormFaultsError
+    from thidua.errors import RejectError, RetryError, StopError, ThiduaError
+    from thidua.refusals import Code
+else:
+    # Every command and service imports this package, so a name is loaded on first use. Type checkers must
+    # not see __getattr__, or they would accept a misspelt name.
+    _EXPORTS = {
+        "client._client": ("Client", "connect"),
+        "client._reading": ("ReadError", "Reading"),
+        "client._results": ("Dropped", "Recorded", "Refused", "Rejected", "Result", "Waiting"),
+        "client._trial": ("Trial",),
+        "client.outbox": ("IdUsedError",),
+        "client.validation": ("FormFaultsError",),
+        "errors": ("RejectError", "RetryError", "StopError", "ThiduaError"),
+        "refusals": ("Code",),
+    }
+
+    def __getattr__(name: str) -> object:
+        for module, names in _EXPORTS.items():
+            if name in names:
+                return getattr(import_module(f"thidua.{module}"), name)
+        if name in __all__:
+            return import_module(f"thidua.{name}")
+        message = f"module 'thidua' has no attribute {name!r}"
+        raise AttributeError(message)
+
+    def __dir__() -> list[str]:
+        return sorted({*globals(), *__all__})

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import ssl
+from collections.abc import Iterator
 from contextlib import suppress
 from ipaddress import ip_address, ip_network
-from typing import Generic, TypeVar
+from typing import Final, Generic, TypeVar
 from urllib.request import getproxies, proxy_bypass
 
 import httpx
@@ -13,6 +14,9 @@ import httpx
 from thidua._language import both, concat
 
 _Transport = TypeVar("_Transport", httpx.HTTPTransport, httpx.AsyncHTTPTransport)
+# OpenSSL's X509_V_ERR codes, for which the ssl module has no names.
+_OUTSIDE_VALIDITY: Final = (9, 10)
+_OTHER_HOST: Final = (62, 64)
 
 
 def is_local(url: str | httpx.URL) -> bool:
@@ -56,16 +60,46 @@ def _is_excepted(url: httpx.URL, entry: str) -> bool:
     return False
 
 
+class CertificateError(httpx.ConnectError):
+    """The server's certificate failed verification. The message has the remedy, because waiting does not help."""
+
+
 def failure_reason(error: BaseException) -> str:
     """Return the type of a connection error, or the cause if TLS failed. The result never quotes a URL."""
-    cause: BaseException | None = error
-    while cause is not None:
+    for cause in _causes(error):
         if isinstance(cause, ssl.SSLCertVerificationError):
             return f"TLS: {cause.verify_message}"
         if isinstance(cause, ssl.SSLError) and (reason := getattr(cause, "reason", None)):
             return f"TLS: {reason.lower().replace('_', ' ')}"
-        cause = cause.__cause__ or cause.__context__
     return type(error).__name__
+
+
+def _causes(error: BaseException | None) -> Iterator[BaseException]:
+    while error is not None:
+        yield error
+        error = error.__cause__ or error.__context__
+
+
+def _certificate_message(error: ssl.SSLCertVerificationError) -> str:
+    if error.verify_code in _OUTSIDE_VALIDITY:
+        remedy = both(
+            "Hãy kiểm tra đồng hồ máy này, hoặc đề nghị người vận hành gia hạn chứng thư.",
+            "Check this machine's clock, or ask the site's operator to renew the certificate.",
+        )
+    elif error.verify_code in _OTHER_HOST:
+        remedy = both(
+            "Hãy dùng đúng địa chỉ ghi trong chứng thư, hoặc báo người vận hành.",
+            "Use the address that the certificate names, or tell the site's operator.",
+        )
+    else:
+        remedy = both(
+            'Hãy xin người vận hành tệp chứng thư CA (PEM), rồi khai báo bằng ca_file = "…" trong thidua.toml, key join --ca-file, hoặc biến SSL_CERT_FILE.',
+            'Get the CA certificate (PEM) from the operator, and name it with ca_file = "…" in thidua.toml, key join --ca-file, or SSL_CERT_FILE.',
+        )
+    untrusted = both(
+        "chứng thư của máy chủ không được tin cậy", "the site's certificate is not trusted"
+    )
+    return concat(untrusted, f" ({error.verify_message}). ", remedy)
 
 
 class _Routes(Generic[_Transport]):
@@ -99,7 +133,13 @@ class Transport(httpx.BaseTransport):
         self._routes = _Routes(httpx.HTTPTransport, verify)
 
     def handle_request(self, request: httpx.Request) -> httpx.Response:
-        return self._routes.select(request).handle_request(request)
+        try:
+            return self._routes.select(request).handle_request(request)
+        except httpx.ConnectError as error:
+            for cause in _causes(error):
+                if isinstance(cause, ssl.SSLCertVerificationError):
+                    raise CertificateError(_certificate_message(cause), request=request) from error
+            raise
 
     def close(self) -> None:
         for transport in self._routes.opened.values():

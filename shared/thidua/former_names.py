@@ -12,7 +12,6 @@ from __future__ import annotations
 
 from importlib import import_module
 from importlib.machinery import ModuleSpec
-from importlib.util import find_spec
 from typing import TYPE_CHECKING, Final, cast
 
 if TYPE_CHECKING:
@@ -118,6 +117,8 @@ class FormerNames:
 
 
 def _current_spec(name: str) -> ModuleSpec:
+    from importlib.util import find_spec  # noqa: PLC0415 - it would slow down every import of thidua
+
     spec = find_spec(MOVED[name])
     if spec is None:
         raise ModuleNotFoundError(name=name)

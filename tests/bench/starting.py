@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+import os
 import subprocess
 import sys
 import time
@@ -14,6 +16,7 @@ import psutil
 from services.tools.runtime.processes import ALL
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import sandbox
+from tests.bench.baseline import LAST_RELEASE, MOST_GROWTH, Baseline, start_interpreter
 from tests.bench.measures import cpu_seconds
 from tests.conftest import SEED
 from thidua.cli.app import OWN
@@ -40,6 +43,42 @@ def started(report: Report, folder: Path, runs: int) -> None:
     _help(report, runs)
     _processes(report, folder, runs)
     _year(report, runs)
+    for name, ratios in entrance_ratios(folder / "entrance", 3 * runs).items():
+        report.add(f"{name}, CPU relative to {LAST_RELEASE}", "×", ratios, at_most=MOST_GROWTH)
+
+
+def entrance_ratios(folder: Path, runs: int) -> dict[str, list[float]]:
+    """Return the CPU time of a publisher's first steps relative to the last release, which takes turns with this one."""
+    baseline = Baseline(folder, LAST_RELEASE)
+    event = baseline.folder / "event.json"
+    data = {"unit": "LCA", "kind": "yearly"}
+    event.write_text(
+        json.dumps({"type": "report-submitted", "subject": "BO/CUM/2026", "data": data})
+    )
+    commands = {
+        "import thidua": [sys.executable, "-c", "import thidua"],
+        "thidua event validate": [*THIDUA, "event", "validate", str(event)],
+    }
+    ratios = {}
+    for name, command in commands.items():
+        samples = [
+            _cpu(start_interpreter, command) / _cpu(baseline.spawn, command)
+            for _ in range(runs + 1)
+        ]
+        # The first run compiles the modules.
+        ratios[name] = samples[1:]
+    return ratios
+
+
+def _cpu(spawn, command: list[str]) -> float:
+    measured = [sys.executable, "-c", MEASURED, *command]
+    environment = {**os.environ, "PYTHONDONTWRITEBYTECODE": ""}
+    process = spawn(
+        "measured", measured, env=environment, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE
+    )
+    _, printed = process.communicate()
+    assert process.returncode == 0, printed
+    return float(printed.split()[0])
 
 
 def _help(report: Report, runs: int) -> None:

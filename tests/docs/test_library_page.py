@@ -6,6 +6,7 @@ import re
 
 import pytest
 
+import thidua
 from tests.docs.markdown_pages import ROOT, spans
 
 PAGE = ROOT / "docs" / "library.md"
@@ -23,3 +24,7 @@ def test_each_name_exists_with_the_arguments_shown_in_their_order(named):
     assert "._" not in named[1]
     if shown:
         assert [name for name in inspect.signature(value).parameters if name in shown] == shown
+
+
+def test_the_page_lists_every_name_that_the_package_exports():
+    assert set(thidua.__all__) <= {named[1].split(".")[1] for named in NAMED}

@@ -10,7 +10,8 @@ import pytest
 from tests.door.stack import AUTHORITY, REAL, DoorStack, running_service, running_stack
 from tests.door.test_bad_input import ROWS, SECRET, Row, keys_with, opened
 from thidua.deciding.judge_versions import NEWEST
-from thidua.signing import parse_jws
+from thidua.signing import parse_jws, sign
+from thidua.signing._trial import TRIAL_TYP, with_event_header
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -141,3 +142,17 @@ def told_of(document: dict[str, Any]) -> dict[str, Any]:
     for words in ("detail", "detail_vi", "detail_en"):
         told.pop(words)
     return told
+
+
+async def test_a_trial_is_decided_and_no_form_of_it_can_be_recorded(year: DoorStack) -> None:
+    await year.heads_from_log()
+    event = parse_jws(year.new_unit())
+    trial = sign(event.payload, year.publishers[AUTHORITY].key, event.kid, TRIAL_TYP)
+    queued = with_event_header(trial.encode()).decode()
+    before = await year.log.tail(), await year.log.chains()
+
+    assert (await rehearse(year, trial)).json()["outcome"] == "recorded"
+
+    assert (await year.post(trial)).json()["code"] == "HEADER_INVALID"
+    assert (await year.post(queued)).json()["code"] == "SIGNATURE_INVALID"
+    assert (await year.log.tail(), await year.log.chains()) == before

@@ -2,7 +2,10 @@
 
 import io
 import json
+import os
+import re
 import sys
+from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
 
@@ -10,11 +13,13 @@ import httpx
 import pytest
 from starlette.responses import PlainTextResponse, RedirectResponse
 
+import thidua
 from services.tools.runtime.proxy import serve_proxy
 from services.tools.setup.link import InvitationLink
 from tests.publishers.whole_site import CYCLE, WholeSite, members_only_site
 from tests.system.one_unit import AUTHORITY, ORIGIN
 from thidua.cli import _join, app
+from thidua.client.identity import find_identity
 from thidua.client.key_request import KeyRequest
 from thidua.contracts.units import KeyRegisteredV2
 from thidua.service.embedded_redis import free_port
@@ -75,7 +80,7 @@ def run(site, tmp_path, monkeypatch, capsys):
 
     def run_command(*words, code=0, stdin=""):
         monkeypatch.setattr(sys, "argv", ["thidua", "--language", "en", *words])
-        monkeypatch.setattr(sys, "stdin", io.StringIO(stdin))
+        monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(stdin.encode("utf-16"))))
         with pytest.raises(SystemExit) as ended:
             app.main()
         output = capsys.readouterr()
@@ -86,7 +91,7 @@ def run(site, tmp_path, monkeypatch, capsys):
 
 
 def files():
-    return {path.name: path.read_bytes() for path in Path().iterdir()}
+    return {path.name: path.read_bytes() for path in Path().rglob("*") if path.is_file()}
 
 
 def test_the_first_event_takes_two_commands_and_one_file(site, run):
@@ -99,6 +104,15 @@ def test_the_first_event_takes_two_commands_and_one_file(site, run):
     Path("event.json").write_text(sample, encoding="utf-8")
     assert "summary" in run("event", "send", "event.json", code=3)
     Path("event.json").write_text(sample.replace('""', '"Báo cáo"'), encoding="utf-8")
+    assert "--dry-run" in output
+    untried = files()
+    assert "outbox.sqlite3" in untried
+    start = len(site.traffic)
+    assert "would be recorded" in run("event", "send", "event.json", "--dry-run")
+    assert files() == untried
+    overheard = set(re.findall(rb"eyJ[\w-]+\.[\w-]+\.[\w-]+", site.traffic[start:]))
+    replies = [httpx.post(f"{site.url}/v1/events", content=token) for token in overheard]
+    assert {reply.json()["code"] for reply in replies} == {"HEADER_INVALID"}
     assert "recorded" in run("event", "send", "event.json")
 
     before = files()
@@ -193,3 +207,25 @@ def test_an_unusable_link_changes_nothing(site, run):
     assert files() == {"thidua.toml": b'kid = "LCA/1"\n'}
     for link in (drafts, swapped, good):
         site.shows(link, "open")
+
+
+def test_running_programs_share_a_joined_folder_and_survive_a_key_rotation(site, run):
+    run("key", "join", site.invite("/units/LSN").url(site.url))
+    report = thidua.events.ReportSubmitted(unit="LSN", kind="half-year", summary="Sơ kết")
+    released = find_identity({}, os.environ, Path.cwd()).client()
+    with thidua.connect(timeout=30) as client, ThreadPoolExecutor(4) as workers:
+        results = list(workers.map(lambda n: client.publish(report, CYCLE, event_id=n), range(8)))
+        assert len({result.position for result in results}) == 8
+        assert "recorded earlier" in client.dry_run(report, CYCLE, event_id=0).reason
+        assert client.dry_run(report, f"{AUTHORITY}/BGPB/2030").state == "would-be-refused"
+        assert released.publish(report.TYPE, CYCLE, report).state == "recorded"
+
+        run("key", "rotate", "new.pem", "--new-kid", "LSN/2", "--authority", AUTHORITY)
+        assert released.publish(report.TYPE, CYCLE, report).state == "recorded"
+        released.door.close()
+        last = client.publish(report, CYCLE)
+        reading = client.read(f"/v1/cycles/{CYCLE}/units/LSN/reports")
+        assert reading.is_current
+        assert [row["position"] for row in reading.data] == [last.position]
+        with pytest.raises(thidua.ReadError, match="NOT_FOUND"):
+            client.read("/v1/units/NOBODY")

@@ -167,7 +167,7 @@ def test_the_demo_names_the_address_for_programs_and_the_folder_that_it_deletes(
         ),
         fails=True,
     )
-    assert told.startswith(f"{tmp_path / 'gone' / 'thidua.toml'} is missing.")
+    assert f"{tmp_path / 'gone' / 'thidua.toml'} is missing." in told
 
 
 def test_the_readme_shows_an_event_as_the_demo_delivers_it(demo):
@@ -213,7 +213,7 @@ def test_the_program_of_the_library_page_verifies_a_copy_and_reads_its_events(de
 def test_the_publishing_steps_work_in_the_units_folder(demo):
     steps = PAGE.read_text(encoding="utf-8").partition("## Step by step")[2].partition("\n## ")[0]
     commands = [line for line in steps.splitlines() if line.startswith(STEPS)]
-    assert len(commands) == 5
+    assert len(commands) == 6
     send = demo.after("try one event")
     _, folder, _, _, *arguments = shlex.split(send.strip("()"))
     assert shlex.join(["thidua", *arguments]) in commands
@@ -241,3 +241,19 @@ def test_one_demo_is_enough_to_practise_the_four_events(tmp_path):
                 wait_until(lambda: demo.feed("chair-elected"), "the election")
             run(command, shlex.split(demo.after("try one event"))[1])
         wait_until(lambda: [len(demo.feed(kind)) for kind in kinds] == expected, "the four events")
+
+
+@pytest.mark.long
+def test_the_manuals_program_publishes_and_reads_back(tmp_path):
+    program = re.search(r"```python\n(.*?)```", PAGE.read_text(encoding="utf-8"), re.DOTALL)[1]
+    as_son_la = "THIDUA_SOURCE=/units/SLA THIDUA_KID=SLA/1 THIDUA_KEY_FILE=../keys/SLA.pem THIDUA_OUTBOX=sla"
+    command = shlex.join(["python", "-c", program.replace("2021", "2020")])
+    with running_demo(tmp_path, "--until", "136") as demo:
+        folder = shlex.split(demo.after("try one event"))[1]
+        tried = run(f"{as_son_la} {command.replace('publish', 'dry_run')}", folder).splitlines()
+        sent = run(f"{as_son_la} {command}", folder).splitlines()
+    for trial, result in zip(tried[:3], sent[:3], strict=True):
+        assert f"would-be-{result.partition('(')[0].lower()}" in trial
+    assert sent[1].startswith("Recorded(")
+    assert "SIGNED_ALREADY" in sent[2]
+    assert sent[4] != tried[4]

@@ -11,7 +11,7 @@ from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.suggestions import Installation
 from thidua._language import both, concat
 from thidua._network import Transport
-from thidua.client._answers import NoVerdictError, has_fields, read_answer
+from thidua.client._answers import NoVerdictError, has_fields, naming_certificate, read_answer
 from thidua.client.door_client import Publisher, _unreachable
 from thidua.client.identity import read_key
 from thidua.errors import RejectError, RetryError
@@ -88,5 +88,5 @@ def _fetch_registrations(pages_url: str, spki: str) -> list[dict[str, Any]]:
             return list(read_answer(http.get(url), has_fields("keys"))["keys"])
     except NoVerdictError as error:
         raise _unreachable(pages_url, error) from None
-    except (httpx.HTTPError, KeyError):
-        raise KeyLookupError(pages_url) from None
+    except (httpx.HTTPError, KeyError) as error:
+        raise naming_certificate(KeyLookupError(pages_url), pages_url, error) from None

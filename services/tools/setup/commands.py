@@ -37,7 +37,7 @@ from thidua._network import Transport
 from thidua.cli._help import command_help
 from thidua.cli._terminal import echo, localised
 from thidua.cli.answers import note
-from thidua.client._answers import NoVerdictError, read_answer
+from thidua.client._answers import NoVerdictError, naming_certificate, read_answer
 from thidua.client.client_proof import ClientProof
 from thidua.client.door_client import DoorClient, _unreachable
 from thidua.client.identity import DEFAULT_URL
@@ -326,8 +326,8 @@ def _read_invitations(url: str, publisher: Publisher) -> list[dict[str, Any]]:
             invitations = read_answer(http.get(url), lambda document: isinstance(document, list))
     except NoVerdictError as error:
         raise _unreachable(url, error) from None
-    except httpx.HTTPError:
-        raise PagesUnavailableError(url) from None
+    except httpx.HTTPError as error:
+        raise naming_certificate(PagesUnavailableError(url), url, error) from None
     if not isinstance(invitations, list):
         raise PagesUnavailableError(url)
     return invitations

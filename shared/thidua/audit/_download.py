@@ -14,7 +14,7 @@ import httpx
 
 from thidua._language import both, concat, english
 from thidua._network import Transport
-from thidua.client._answers import NoVerdictError, foreign_answer, read_answer
+from thidua.client._answers import NoVerdictError, foreign_answer, naming_certificate, read_answer
 from thidua.client._retry_after import parse_retry_after
 from thidua.errors import RetryError
 from thidua.tlog._key_fingerprint import LOG_KEY, NoLogKeyError, claimed_policy, write_log_key
@@ -301,7 +301,8 @@ class RemoteArchive:
             with closing(self._send_with_retries(method, url)) as response:
                 yield response
         except httpx.HTTPError as error:
-            raise _NotTheFileError(url, str(error) or type(error).__name__) from None
+            failed = _NotTheFileError(url, str(error) or type(error).__name__)
+            raise naming_certificate(failed, url, error) from None
         except NoVerdictError as error:
             if error.status == HTTPStatus.NOT_FOUND:
                 raise _NotFoundError(url, error.reason, is_absent=False) from None
@@ -320,7 +321,7 @@ class RemoteArchive:
             if response.status_code not in _BUSY_STATUSES:
                 return response
             pause = next(pauses, None)
-            retry_after = parse_retry_after(response.headers.get("retry-after"))
+            retry_after = parse_retry_after(response.headers)
             if pause is None or retry_after > _MAX_RETRY_AFTER_SECONDS:
                 return response
             response.close()

@@ -169,10 +169,13 @@ def connect_to_site(
 ) -> AbstractContextManager[RemoteArchive]:
     """Open the log archive at *url*. If the URL has no path, ``/archive/`` is assumed."""
     # Imported here, so that offline verification loads no HTTP client.
+    from thidua._network import Transport  # noqa: PLC0415 - only needed for a URL
     from thidua.audit._download import connect  # noqa: PLC0415 - only needed for a URL
     from thidua.cli.answers import identity  # noqa: PLC0415 - only needed for a URL
 
     address = url.rstrip("/")
     has_path = "/" in address.partition("://")[2]
-    auth = identity(read_token_file=read_token_file).proof().auth
-    return connect(address if has_path else f"{address}/archive", auth=auth)
+    proof = identity(read_token_file=read_token_file).proof()
+    return connect(
+        address if has_path else f"{address}/archive", Transport(proof.verify), proof.auth
+    )

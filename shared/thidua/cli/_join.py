@@ -28,8 +28,10 @@ from thidua.client.identity import PROJECT_FILE, of_form, read_key
 from thidua.client.key_request import KeyRequest
 from thidua.client.outbox import Outbox, State
 from thidua.client.publisher_client import PublisherClient
+from thidua.clock import WallClock, local_day
 from thidua.contracts.units import InvitationAccepted
 from thidua.signing import Algorithm, SigningKey
+from thidua.text_files import as_utf8
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -62,7 +64,7 @@ _DRAFTS_ONLY: Final = both(
     """
     Tham gia theo giấy mời: tạo khóa và tệp cấu hình.
 
-    Lệnh ghi khóa và thidua.toml vào thư mục làm việc, không ghi đè tệp nào, rồi in một sự kiện mẫu. Nếu cơ
+    Lệnh ghi khóa, hộp gửi và thidua.toml vào thư mục làm việc, không ghi đè tệp nào, rồi in một sự kiện mẫu. Nếu cơ
     quan đã có khóa, lệnh in mã kiểm tra và chờ nơi mời xác nhận. Nếu bị gián đoạn, chạy lại để làm tiếp.
 
     Mã thoát 0: khóa đã có hiệu lực; 3: giấy mời không dùng được; 7: chưa xong.
@@ -97,19 +99,28 @@ def join(
             help=both("Số giây chờ nơi mời xác nhận.", "Seconds to wait for the confirmation."),
         ),
     ] = 900,
+    ca_file: Annotated[
+        Path | None,
+        typer.Option(
+            help=both(
+                "Tệp chứng thư CA (PEM), nếu trang dùng chứng thư tự cấp; được ghi vào thidua.toml.",
+                "The CA certificate (PEM), if the site has a private one; it is recorded in thidua.toml.",
+            )
+        ),
+    ] = None,
     as_json: AsJson = False,
 ) -> None:
     """
     Join by invitation: make a key and the settings.
 
-    Writes the key and thidua.toml to the working folder, overwrites nothing, and prints a sample event. If the
+    Writes the key, an outbox and thidua.toml to the working folder, overwrites nothing, and prints a sample event. If the
     office already has a key, it prints a check code and waits for the inviter to confirm it. After an
     interruption, run it again to resume.
 
     Exit 0: the key is valid; 3: the invitation cannot be used; 7: not finished yet.
     """
     parsed = Link.parse(link or _ask_for_link())
-    settings = identity()
+    settings = identity(ca_file=ca_file)
     proof = replace(settings.proof(), access=None)
     invitation = parsed.fetch_invitation(proof)
     of_form("origin", invitation.origin)
@@ -141,7 +152,10 @@ def join(
         "key_file": key_file.name,
         "url": parsed.site,
     }
-    _write_settings(values)
+    if "ca_file" in settings.values:
+        values["ca_file"] = settings.values["ca_file"]
+    # Named after the invitation, so that joining another log in this folder never sends it these events.
+    _write_settings(values, outbox=f"outbox-{key_file.stem}")
     if not as_json:
         _note_next_step(kid, key_file, has_sample=sample is not None)
     lines = [json.dumps(sample, ensure_ascii=False)] if sample else []
@@ -150,7 +164,7 @@ def join(
 
 def _ask_for_link() -> str:
     if not sys.stdin.isatty():
-        return sys.stdin.read()
+        return as_utf8(sys.stdin.buffer.read()).decode(errors="replace")
     question = both("Dán đường dẫn trên giấy mời", "Paste the invitation's link")
     return ask_secret(question)
 
@@ -257,11 +271,15 @@ def _fetch_sample(link: Link, proof: ClientProof, invitation: Invitation) -> dic
         data = {"cluster": "CUM1", "name_vi": "", "valid_from": "YYYY-MM-DD", "basis": ""}
         return {"id": "cluster-1", "type": "cluster-formed", "subject": code, "data": data}
     memberships = link.fetch_data(f"/v1/units/{code}", proof)["memberships"]
-    for cycle in link.fetch_data("/v1/cycles", proof):
+    this_year = local_day(WallClock().now()).year
+    cycles = link.fetch_data("/v1/cycles", proof)
+    # Next year is opened before this one ends, and has nothing to report yet.
+    cycles.sort(key=lambda cycle: (cycle["year"] > this_year, abs(cycle["year"] - this_year)))
+    for cycle in cycles:
         is_open = cycle["opened"] and not cycle["closed"]
         if is_open and any(_covers(membership, cycle) for membership in memberships):
             return {
-                "id": f"half-year-report:{cycle['cycle']}",
+                "id": f"first-report:{cycle['cycle']}",
                 "type": "report-submitted",
                 "subject": cycle["cycle"],
                 "data": {"unit": code, "kind": "half-year", "summary": ""},
@@ -282,11 +300,19 @@ def _write_if_absent(path: Path, content: bytes) -> None:
         write_new(path, content)
 
 
-def _write_settings(values: dict[str, str]) -> None:
+def _write_settings(values: dict[str, str], *, outbox: str) -> None:
     """Write the settings, unless an earlier run did, and warn of variables that take precedence over them."""
-    lines = (f"{name} = {json.dumps(value)}\n" for name, value in values.items())
+    if not Path(PROJECT_FILE).exists():
+        Outbox(Path(outbox))._create()
+        values = {**values, "outbox": outbox}
+    lines = (
+        f"{name} = {json.dumps(value, ensure_ascii=False)}\n" for name, value in values.items()
+    )
     _write_if_absent(Path(PROJECT_FILE), "".join(lines).encode())
     found = identity()
+    if "ca_file" in values and "ca_file" not in found.values:
+        addition = both(f"Hãy thêm vào {PROJECT_FILE}", f"Add to {PROJECT_FILE}")
+        note(concat(addition, f": ca_file = '{values['ca_file']}'"))
     for name, value in values.items():
         if name not in found.files and found.values.get(name, value) != value:
             overrides = both(f"được dùng thay cho {PROJECT_FILE}", f"overrides {PROJECT_FILE}")
@@ -303,8 +329,17 @@ def _note_next_step(kid: str, key_file: Path, *, has_sample: bool) -> None:
         "The unit has no open year. Once it has, run this command again with the same link for a sample event.",
     )
     advice = both(
-        "Ghi sự kiện mẫu sau vào event.json, điền các ô trống, rồi chạy: thidua event send event.json",
-        "Save this sample as event.json, fill in the empty texts, and run: thidua event send event.json",
+        "Ghi sự kiện mẫu sau vào event.json, điền các ô trống, rồi xét thử: thidua event send event.json --dry-run",
+        "Save this sample as event.json, fill in the empty texts, and try it: thidua event send event.json --dry-run",
     )
     note(joined)
-    note(advice if has_sample else no_year)
+    if not has_sample:
+        note(no_year)
+        return
+    note(advice)
+    note(
+        both(
+            "Nếu bỏ --dry-run, sự kiện được gửi thật và nằm vĩnh viễn trong sổ.",
+            "Without --dry-run the event is really sent, and stays in the log permanently.",
+        )
+    )

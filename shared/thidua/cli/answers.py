@@ -13,9 +13,8 @@ import typer
 
 from thidua._language import Message, both, concat, join
 from thidua._os_errors import os_reason
-from thidua.audit.authentic import NotAuthenticError
-from thidua.audit.rejudging import NotFollowingError
 from thidua.cli._terminal import ask_secret, echo
+from thidua.client._results import blocked_reason
 from thidua.client.client_proof import ProofFileError
 from thidua.client.door_client import NoReceiptError
 from thidua.client.identity import (
@@ -27,20 +26,17 @@ from thidua.client.identity import (
     find_identity,
 )
 from thidua.client.outbox import NotInOutboxError, State
-from thidua.custody.key_ceremony import OtherKeysError
-from thidua.custody.record import OtherElectionError, OtherHistoryError
 from thidua.errors import MalformedError, RejectError, RetryError, SignatureError, ThiduaError
 from thidua.refusals import CATALOGUE
 from thidua.refusals.fact_words import _expectation
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.policy import PolicyFileError
-from thidua.voting.faults import BallotFaultError
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
     from thidua.client.door_client import DoorClient
-    from thidua.client.outbox import Item
+    from thidua.client.outbox import Item, Outbox
 
 SCHEMA_VERSION: Final = 1
 
@@ -131,6 +127,7 @@ def identity(
     custody: Path | None = None,
     key_store: str | None = None,
     read_token_file: Path | None = None,
+    ca_file: Path | None = None,
 ) -> Identity:
     """Resolve a command's settings from flags, the environment, the project file and the user's file."""
     given: dict[str, str | None] = {
@@ -147,6 +144,8 @@ def identity(
         "custody": None if custody is None else str(custody),
         "key_store": key_store,
     }
+    if ca_file is not None:
+        given["ca_file"] = str(ca_file)
     settings = find_identity(given, os.environ, Path.cwd())  # noqa: TID251 - a command is a composition root
     return replace(settings, ask=typed_passphrase)
 
@@ -206,6 +205,12 @@ class LostLettersError(RejectError):
 
 def exit_of(error: ThiduaError) -> Exit:
     """Return the exit code for an error."""
+    from thidua.audit.authentic import NotAuthenticError  # noqa: PLC0415 - slow to import
+    from thidua.audit.rejudging import NotFollowingError  # noqa: PLC0415 - slow to import
+    from thidua.custody.key_ceremony import OtherKeysError  # noqa: PLC0415 - slow to import
+    from thidua.custody.record import OtherElectionError, OtherHistoryError  # noqa: PLC0415 - slow to import
+    from thidua.voting.faults import BallotFaultError  # noqa: PLC0415 - slow to import
+
     match error:
         case UnsetError() | SettingsFileError() | SettingValueError() | KeyFileError():
             return Exit.USAGE
@@ -253,6 +258,16 @@ def _note_delivery(door: DoorClient, held: Mapping[str, str]) -> None:
         note(_held_line(service, reason))
     if door._clock_warning is not None:
         note(door._clock_warning)
+
+
+def _note_blockers(outbox: Outbox, items: Iterable[Item]) -> None:
+    """Name each rejected event behind which some of *items* wait."""
+    last_waiting = {
+        item.service: item for item in items if item.state in (State.QUEUED, State.SIGNED)
+    }
+    for item in last_waiting.values():
+        if (blocker := outbox._blocker_of(item)) is not None:
+            note(concat(f"{item.id}: ", blocked_reason(blocker)))
 
 
 def outcome_of(items: Iterable[Item]) -> Exit:

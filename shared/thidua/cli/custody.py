@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 import typer
 
 from thidua._language import both, concat
+from thidua._network import Transport
 from thidua.cli._terminal import ask_secret
 from thidua.cli.answers import (
     Exit,
@@ -211,7 +212,10 @@ def read_log(settings: Identity, cycle: str, *, judged: bool = False) -> Read:
     accept or refuse an event.
     """
     archive, policy = settings.need("archive"), Path(settings.need("policy"))
-    verified = held_log(archive, policy, settings.custody_folder, auth=settings.proof().auth)
+    proof = settings.proof()
+    verified = held_log(
+        archive, policy, settings.custody_folder, auth=proof.auth, transport=Transport(proof.verify)
+    )
     points = entry_points(group="thidua.judges") if judged else ()
     judges: tuple[Any, ...] = tuple(point.load() for point in points)
     return Read(verified, told_of(cycle, events_in(verified, judges)), bool(judges))

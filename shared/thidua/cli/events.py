@@ -12,6 +12,7 @@ import typer
 
 from thidua._language import Message, both, concat, english
 from thidua._os_errors import os_reason
+from thidua.cli._dry_run import try_events
 from thidua.cli._follow import follow_events
 from thidua.cli._help import command_help
 from thidua.cli.answers import (
@@ -26,6 +27,7 @@ from thidua.cli.answers import (
     Url,
     Wait,
     _line_of,
+    _note_blockers,
     _note_delivery,
     document_of,
     fail,
@@ -34,6 +36,7 @@ from thidua.cli.answers import (
     outcome_of,
     show,
 )
+from thidua.client._outgoing import Outgoing
 from thidua.client._type_names import full_type
 from thidua.client.validation import FormFault, FormFaultsError, form_faults
 from thidua.contracts import service_of
@@ -128,6 +131,13 @@ def _read_valid_events(path: Path) -> list[dict[str, Any]]:
     if faults:
         raise FormFaultsError(faults)
     return events
+
+
+def _to_outgoing(event: dict[str, Any]) -> Outgoing:
+    attributes = {name: event[name] for name in _ATTRIBUTES if name in event}
+    return Outgoing.of(
+        event["type"], event["subject"], event["data"], event_id=event.get("id"), **attributes
+    )
 
 
 def _schema_errors(events: list[dict[str, Any]]) -> list[FormFault]:
@@ -244,9 +254,11 @@ def sign_event(
     """
     Xếp vào hộp gửi, ký, gửi và in kết quả.
 
-    Bạn cần một khóa đã được cơ quan chủ trì đăng ký: xem `thidua keygen --help`. Trang /tro-giup/su-kien có
+    Bạn cần một khóa đã đăng ký: xem `thidua key join --help`. Trang /tro-giup/su-kien có
     ví dụ cho mọi loại sự kiện. Có thể ghi các tùy chọn vào thidua.toml trong thư mục làm việc, như key_file =
     "lca.pem".
+
+    Sự kiện đã gửi nằm vĩnh viễn trong sổ, nên hãy thử trước bằng --dry-run.
 
     Mã thoát 0: đã ghi; 3: bị từ chối hoặc sai mẫu; 7: đã giữ trong hộp gửi, chưa gửi được.
     """,
@@ -254,8 +266,8 @@ def sign_event(
         'echo \'{"id": "report-1", "type": "report-submitted",',
         '  "subject": "BVHTTDL/BGPB/2021",',
         '  "data": {"unit": "LCA", "kind": "half-year", "summary": "…"}}\' > report.json',
-        "thidua event send report.json --key-file lca.pem --kid LCA/2026-1 \\",
-        "  --source /units/LCA --origin so.example.vn/p0 --url https://thidua.example.vn",
+        "thidua event send report.json --dry-run",
+        "thidua event send report.json",
     ],
 )
 def send_event(
@@ -268,14 +280,26 @@ def send_event(
     url: Url = None,
     outbox: OutboxFolder = None,
     wait: Wait = 10,
+    dry_run: Annotated[
+        bool,
+        typer.Option(
+            "--dry-run",
+            help=both(
+                "Chỉ hỏi máy chủ kết quả xét; không ghi vào sổ hay hộp gửi.",
+                "Only ask the server for its decision; change neither the log nor the outbox.",
+            ),
+        ),
+    ] = False,
     as_json: AsJson = False,
 ) -> None:
     """
     Queue, sign and send events, and print the results.
 
-    You need a key that the authority has registered: see `thidua keygen --help`. The site's page
+    You need a registered key: see `thidua key join --help`. The site's page
     /en/tro-giup/su-kien has an example of every event type. The options can also be kept in thidua.toml in
     the working folder, such as key_file = "lca.pem".
+
+    A sent event stays in the log permanently, so try it with --dry-run first.
 
     Exit 0: recorded; 3: refused or invalid; 7: stored in the outbox but not delivered yet.
     """
@@ -285,6 +309,8 @@ def send_event(
     )
     client = settings.client(wait=wait)
     with closing(client.door):
+        if dry_run:
+            raise typer.Exit(try_events(client, [*map(_to_outgoing, events)], as_json=as_json))
         queued = [
             client.queue(
                 event["type"],
@@ -309,6 +335,7 @@ def send_event(
         [_line_of(item) for item in items],
         as_json=as_json,
     )
+    _note_blockers(client.outbox, items)
     code = outcome_of(items)
     if Code.KEY_UNKNOWN in blocked.values():
         note(

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from thidua._language import both, concat
+from thidua._ownership import copy_owner
 from thidua.cli._help import command_help
 from thidua.cli._join import join
 from thidua.cli._key_leaks import leaked
@@ -149,6 +150,7 @@ def rotate(
         if rotation is None:
             if not new_key_file.exists():
                 write_key(new_key_file, SigningKey.generate(alg))
+                copy_owner(Path(settings.need("key_file")).expanduser(), new_key_file)
             flushed = client.flush()
             if flushed.unsent:
                 _note_delivery(client.door, client._held)

@@ -7,7 +7,7 @@ from typing import Annotated
 
 import typer
 
-from thidua._language import both
+from thidua._language import both, concat
 from thidua.cli._help import command_help
 from thidua.cli.answers import (
     AsJson,
@@ -20,6 +20,7 @@ from thidua.cli.answers import (
     Url,
     Wait,
     _line_of,
+    _note_blockers,
     _note_delivery,
     document_of,
     identity,
@@ -27,6 +28,7 @@ from thidua.cli.answers import (
     outcome_of,
     show,
 )
+from thidua.client.outbox import Outbox
 
 app = typer.Typer(
     help=both(
@@ -36,6 +38,22 @@ app = typer.Typer(
     epilog="thidua outbox list\nthidua outbox flush",
     no_args_is_help=True,
 )
+
+
+def _describe_outbox(outbox: Outbox, *, as_json: bool) -> dict[str, object]:
+    """Name the outbox and warn if there is none, because another account may have its own. Return the same as JSON fields."""
+    folder = outbox.folder.absolute()
+    exists = outbox._exists()
+    if not exists:
+        note(
+            both(
+                f"Cảnh báo: chưa có hộp gửi ở {folder}. Nếu phần mềm đã gửi sự kiện, hãy ghi thư mục hộp gửi của phần mềm vào outbox trong thidua.toml.",
+                f"Warning: there is no outbox at {folder}. If your program has published events, set outbox in thidua.toml to the folder that it uses.",
+            )
+        )
+    elif not as_json:
+        note(concat(both("Hộp gửi", "Outbox"), f": {folder}"))
+    return {"outbox": str(folder), "outbox_existed": exists}
 
 
 @app.command("list")
@@ -58,13 +76,15 @@ def list_outbox(
 ) -> None:
     """List unsent events, one per line, tab-separated."""
     box = identity(source=source, origin=origin, outbox=outbox).outbox()
+    described = _describe_outbox(box, as_json=as_json)
     items = box.items if everything else box.unsent
     show(
-        {"unsent": len(box.unsent), "events": [document_of(item) for item in items]},
+        {"unsent": len(box.unsent), "events": [document_of(item) for item in items], **described},
         [_line_of(item) for item in items],
         as_json=as_json,
     )
     if not as_json:
+        _note_blockers(box, items)
         note(f"{len(box.unsent)} " + both("chưa gửi xong", "unsent"))
 
 
@@ -90,8 +110,8 @@ def flush_outbox(
         typer.Option(
             min=0,
             help=both(
-                "Số giây tiếp tục thử lại, với khoảng chờ tăng dần.",
-                "Seconds to keep retrying, with increasing delays.",
+                "Số giây tiếp tục thử lại, hoặc chờ tiến trình khác gửi xong.",
+                "Seconds to keep retrying, or to wait for another process that is sending.",
             ),
         ),
     ] = 0.0,
@@ -116,6 +136,7 @@ def flush_outbox(
     client = identity(
         key_file=key_file, kid=kid, source=source, origin=origin, url=url, outbox=outbox
     ).client(wait=wait)
+    described = _describe_outbox(client.outbox, as_json=as_json)
     with closing(client.door):
         flushed = client.flush(patience=patience, adopt=adopt)
     items = sorted(
@@ -127,6 +148,7 @@ def flush_outbox(
             "refused": len(flushed.refused),
             "unsent": len(flushed.unsent),
             "held": flushed.held,
+            **described,
             "events": [document_of(item) for item in items],
         },
         [_line_of(item) for item in items],
@@ -141,7 +163,16 @@ def flush_outbox(
                 en_alone="Correct the rejected event, then drop the original: thidua outbox drop N",
             )
         )
-    raise typer.Exit(outcome_of(items))
+    code = outcome_of(items)
+    if adopt and flushed.held and code is Exit.GOOD:
+        note(
+            both(
+                "Chưa nối lại xong; hãy chạy lại với --adopt.",
+                "The repair is not finished; run it again with --adopt.",
+            )
+        )
+        code = Exit.UNAVAILABLE
+    raise typer.Exit(code)
 
 
 @app.command("receipts")

@@ -9,9 +9,10 @@ from __future__ import annotations
 
 from email.utils import parsedate_to_datetime
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 from thidua._language import both, concat
+from thidua._network import CertificateError
 from thidua.client._access import ACCESS_HEADER, READ_TOKEN_PREFIX
 from thidua.client._retry_after import parse_retry_after
 from thidua.clock import WallClock
@@ -23,6 +24,7 @@ if TYPE_CHECKING:
 
     import httpx
 
+_Error = TypeVar("_Error", bound=RetryError)
 _CLOCK_TOLERANCE_SECONDS: Final = 120
 _CREDENTIALS: Final = both(
     "Hãy đề nghị quản trị mạng cho phép truy cập địa chỉ này, và kiểm tra thông tin đăng nhập của proxy.",
@@ -62,7 +64,7 @@ class NoVerdictError(RetryError):
         self.reason = reason
         self.status = response.status_code
         self.needs_attention = needs_attention
-        self.seconds = parse_retry_after(response.headers.get("retry-after"))
+        self.seconds = parse_retry_after(response.headers)
 
 
 def foreign_answer(response: httpx.Response) -> NoVerdictError:
@@ -74,6 +76,16 @@ def foreign_answer(response: httpx.Response) -> NoVerdictError:
     )
     reason = concat(what, " ", advice or _TRY_AGAIN)
     return NoVerdictError(response, reason, needs_attention=advice is not None)
+
+
+def naming_certificate(error: _Error, url: str, cause: Exception) -> _Error:
+    """Return *error*, reworded if its *cause* is an untrusted certificate. Programs still catch the same class."""
+    if isinstance(cause, CertificateError):
+        error.args = (concat(f"{url}: ", cause),)
+        error.remedy = both(
+            "Khắc phục lỗi chứng thư rồi chạy lại.", "Fix the certificate problem, then try again."
+        )
+    return error
 
 
 def is_problem(document: object) -> bool:

@@ -17,8 +17,14 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from pydantic import BaseModel, ValidationError
 
 from thidua._language import both, concat
-from thidua._network import Transport
-from thidua.client._answers import NoVerdictError, has_fields, is_problem, read_answer
+from thidua._network import CertificateError, Transport
+from thidua.client._answers import (
+    NoVerdictError,
+    has_fields,
+    is_problem,
+    naming_certificate,
+    read_answer,
+)
 from thidua.contracts.base import Code, Kid, Source
 from thidua.errors import MalformedError, RejectError, RetryError
 from thidua.signing import Algorithm, SigningKey
@@ -164,7 +170,11 @@ class Link:
                 "no answer; check the network, the address, and http or https",
             )
             reason = concat(silence, f" ({error!r})")
-            raise NotJoinedYetError(concat(f"{self.site}: ", reason)) from None
+            unanswered = NotJoinedYetError(
+                concat(f"{self.site}: ", reason),
+                needs_attention=isinstance(error, CertificateError),
+            )
+            raise naming_certificate(unanswered, self.site, error) from None
         except NoVerdictError as error:
             reason = concat(f"{self.site}: ", error.reason)
             raise NotJoinedYetError(reason, needs_attention=error.needs_attention) from None

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Final
 import httpx
 
 from thidua._language import both, concat
+from thidua._os_errors import os_reason
 from thidua.client._access import ACCESS_HEADER, CLIENT_TOKEN_HEADER, is_challenge
 from thidua.errors import RejectError
 from thidua.text_files import as_utf8
@@ -115,4 +116,18 @@ def read_certificate(path: Path, key: Path | None) -> ssl.SSLContext:
     except OSError as error:
         missing = key if key is not None and path.exists() else path
         raise ProofFileError(missing, error.strerror or str(error)) from None
+    return tls
+
+
+def _trust_authority(tls: ssl.SSLContext | None, path: Path) -> ssl.SSLContext:
+    """Return a TLS context that also trusts the certificates in *path*; raise :class:`ProofFileError` on failure."""
+    tls = tls or httpx.create_ssl_context()
+    try:
+        tls.load_verify_locations(cadata=as_utf8(path.read_bytes()).decode("ascii", "ignore"))
+    except (ssl.SSLError, ValueError):
+        raise ProofFileError(
+            path, both("cần chứng thư dạng PEM", "expected a certificate in PEM")
+        ) from None
+    except OSError as error:
+        raise ProofFileError(path, os_reason(error)) from None
     return tls

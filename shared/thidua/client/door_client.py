@@ -7,14 +7,22 @@ import uuid
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from datetime import UTC, date, datetime
+from time import monotonic
 from typing import TYPE_CHECKING, Any
 
 import httpx
 
 from thidua._language import both, concat
-from thidua._network import Transport
+from thidua._network import CertificateError, Transport
 from thidua.client._access import sign_session
-from thidua.client._answers import NoVerdictError, has_fields, is_problem, read_answer, wrong_clock
+from thidua.client._answers import (
+    NoVerdictError,
+    has_fields,
+    is_problem,
+    naming_certificate,
+    read_answer,
+    wrong_clock,
+)
 from thidua.client._retry_after import parse_retry_after
 from thidua.client._type_names import closest_type
 from thidua.client.client_proof import ClientProof
@@ -69,7 +77,9 @@ class DoorUnreachableError(RetryError):
 def _unreachable(url: str, error: NoVerdictError | httpx.HTTPError) -> DoorUnreachableError:
     """Return the error for a request to the door that ended without a verdict."""
     if isinstance(error, httpx.HTTPError):
-        return DoorUnreachableError(url, str(error) or type(error).__name__)
+        unreachable = DoorUnreachableError(url, str(error) or type(error).__name__)
+        unreachable.needs_attention = isinstance(error, CertificateError)
+        return naming_certificate(unreachable, url, error)
     unreachable = DoorUnreachableError(url, error.reason)
     unreachable.args = (concat(f"{url}: ", error.reason),)
     unreachable.needs_attention, unreachable.seconds = error.needs_attention, error.seconds
@@ -235,14 +245,23 @@ class DoorClient:
 
     wants_signed_receipts = False
     _clock_warning: str | None = None
+    _deadline: float | None = None
+    """The monotonic time by which a whole series of requests must end."""
 
-    def __init__(self, url: str, *, timeout: float = 30.0, proof: ClientProof = _NO_PROOF) -> None:
+    def __init__(
+        self,
+        url: str,
+        *,
+        timeout: float = 30.0,
+        proof: ClientProof = _NO_PROOF,
+        transport: httpx.BaseTransport | None = None,
+    ) -> None:
         self.url = url.rstrip("/")
         self._http = httpx.Client(
             base_url=self.url,
             timeout=timeout,
             headers=proof.headers,
-            transport=Transport(proof.verify),
+            transport=transport or Transport(proof.verify),
             auth=proof.auth,
         )
         self._proof = proof
@@ -349,15 +368,17 @@ class DoorClient:
     def _request(
         self, method: str, path: str, is_expected: Callable[[Any], bool], **options: Any
     ) -> Reply:
+        if self._deadline is not None:
+            options["timeout"] = self._deadline - monotonic()
+            if options["timeout"] <= 0:
+                raise DoorUnreachableError(self.url, both("hết thời gian chờ", "timed out"))
         try:
             response = self._http.request(method, path, **options)
             document = read_answer(response, is_expected)
         except (httpx.HTTPError, NoVerdictError) as error:
             raise _unreachable(self.url, error) from error
         self._clock_warning = wrong_clock(response)
-        return Reply(
-            response.status_code, document, parse_retry_after(response.headers.get("retry-after"))
-        )
+        return Reply(response.status_code, document, parse_retry_after(response.headers))
 
 
 def _is_receipt(document: Any) -> bool:

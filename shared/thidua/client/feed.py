@@ -12,8 +12,15 @@ from pydantic import BaseModel, ConfigDict, ValidationError
 
 from thidua._language import Language, both, concat, in_language
 from thidua._network import Transport
-from thidua.client._answers import NoVerdictError, has_fields, is_problem, read_answer
+from thidua.client._answers import (
+    NoVerdictError,
+    has_fields,
+    is_problem,
+    naming_certificate,
+    read_answer,
+)
 from thidua.client._feed_event import FeedEvent, of_type
+from thidua.client._retry_after import parse_retry_after
 from thidua.client.client_proof import ClientProof
 from thidua.errors import RejectError, RetryError, StopError
 
@@ -36,6 +43,8 @@ _WAIT_SECONDS: Final = 25
 _TIMEOUT_SECONDS: Final = 20.0
 """The time allowed for a response, in addition to the time that the server was asked to wait."""
 _MAX_RETRY_SECONDS: Final = 30.0
+_MAX_RETRY_AFTER_SECONDS: Final = 300.0
+"""A gateway's maintenance page may ask for hours, although the site is back sooner."""
 _UNREADABLE: Final = both(
     "Không đọc được một sự kiện; hãy cài bản thư viện mới hơn.",
     "An event cannot be read; install a newer release of the library.",
@@ -58,9 +67,10 @@ class HistoryLostError(StopError):
 
 
 class FeedUnavailableError(RetryError):
-    """The feed did not answer, or is temporarily unavailable."""
+    """The feed did not answer, or is temporarily unavailable. ``seconds`` is any delay that was requested."""
 
-    def __init__(self, url: str, reason: str) -> None:
+    def __init__(self, url: str, reason: str, seconds: float = 0.0) -> None:
+        self.seconds = seconds
         super().__init__(
             concat(both("máy chủ không trả lời", "the feed does not answer"), f": {url}: ", reason)
         )
@@ -188,16 +198,19 @@ class Feed:
             response = self._http.get("/v1/feed", params=query, timeout=wait + _TIMEOUT_SECONDS)
             document = read_answer(response, has_fields(*FeedPage.model_fields))
         except httpx.HTTPError as error:
-            raise FeedUnavailableError(self.url, str(error) or type(error).__name__) from error
+            unavailable = FeedUnavailableError(self.url, str(error) or type(error).__name__)
+            raise naming_certificate(unavailable, self.url, error) from error
         except NoVerdictError as error:
             if error.needs_attention:
                 raise _NoFeedVerdictError(_as_problem(self.url, error)) from None
-            raise FeedUnavailableError(self.url, error.reason) from None
+            raise FeedUnavailableError(self.url, error.reason, error.seconds) from None
         status = response.status_code
         if status == HTTPStatus.GONE:
             raise HistoryLostError(after)
         if response.is_server_error or status == HTTPStatus.TOO_MANY_REQUESTS:
-            raise FeedUnavailableError(self.url, f"HTTP {status}")
+            raise FeedUnavailableError(
+                self.url, f"HTTP {status}", parse_retry_after(response.headers)
+            )
         if is_problem(document):
             raise FeedRequestError(document)
         try:
@@ -247,7 +260,7 @@ class Feed:
                     raise
                 if on_retry is not None:
                     on_retry(error)
-                time.sleep(delay)
+                time.sleep(max(delay, min(error.seconds, _MAX_RETRY_AFTER_SECONDS)))
                 delay = min(2 * delay or 0.5, _MAX_RETRY_SECONDS)
                 continue
             yield page

@@ -9,14 +9,15 @@ from __future__ import annotations
 
 import re
 import tomllib
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from thidua._language import both, concat
 from thidua._os_errors import os_reason
+from thidua._ownership import copy_owner
 from thidua.client._access import sign_session
-from thidua.client.client_proof import ClientProof, read_certificate, read_token
+from thidua.client.client_proof import ClientProof, _trust_authority, read_certificate, read_token
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.outbox import Outbox
 from thidua.client.publisher_client import PublisherClient
@@ -45,6 +46,7 @@ NAMES: Final = (
     "read_token_file",
     "certificate_file",
     "certificate_key_file",
+    "ca_file",
 )
 """The names of all settings. The environment variables are ``THIDUA_ORIGIN`` and so on."""
 KEY_STORES: Final = ("none", "os")
@@ -59,6 +61,7 @@ _PATH_SETTINGS: Final = frozenset(
         "read_token_file",
         "certificate_file",
         "certificate_key_file",
+        "ca_file",
     }
 )
 """Settings whose values are paths, resolved relative to the settings file."""
@@ -313,14 +316,19 @@ class Identity:
         return Publisher(*names, self.key())
 
     def proof(self) -> ClientProof:
-        """Load the configured bearer token and client certificate; raise :class:`ProofFileError` on failure."""
+        """Load the configured bearer token and certificates; raise :class:`ProofFileError` on failure."""
         token, certificate, key = (
             None if name not in self.values else Path(self.values[name]).expanduser()
             for name in ("token_file", "certificate_file", "certificate_key_file")
         )
+        tls = None
+        if certificate is not None:
+            tls = read_certificate(certificate, key)
+        if "ca_file" in self.values:
+            tls = _trust_authority(tls, Path(self.values["ca_file"]).expanduser())
         return ClientProof(
             None if token is None else read_token(token),
-            None if certificate is None else read_certificate(certificate, key),
+            tls,
             self._load_read_credentials,
         )
 
@@ -328,7 +336,32 @@ class Identity:
         """Return the credential for reading a members-only site: the configured read token, or else a session signed with the key."""
         if "read_token_file" in self.values or "key_file" not in self.values:
             return read_token(Path(self.need("read_token_file")).expanduser())
-        return sign_session(self.need("origin"), self.need("kid"), self.key())
+        current = self._after_rotation()
+        return sign_session(current.need("origin"), current.need("kid"), current.key())
+
+    def _after_rotation(self) -> Identity:
+        """Return these settings with the key that ``thidua key rotate`` has since written to their file, if any."""
+        path = self.files.get("kid")
+        if path is None or path != self.files.get("key_file"):
+            return self
+        try:
+            stored = {**self.values, **_read_settings_file(path)}
+        except SettingsFileError:
+            # The program may have given up its rights since it started, or somebody is editing the file.
+            return self
+        is_same_publisher = all(
+            stored[name] == self.values[name]
+            for name in ("origin", "source")
+            if self.files.get(name) == path
+        )
+        if stored["kid"] == self.values["kid"] or not is_same_publisher:
+            return self
+        rotated = replace(
+            self, values={**self.values, "kid": stored["kid"], "key_file": stored["key_file"]}
+        )
+        if stored["key_file"] != self.values["key_file"]:
+            object.__setattr__(rotated, "_keys", self._keys)
+        return rotated
 
     def door(self) -> DoorClient:
         """Create an HTTP client for the door; raise ``SettingValueError`` or :class:`ProofFileError` on failure."""
@@ -336,8 +369,19 @@ class Identity:
 
     def client(self, *, wait: int = 10) -> PublisherClient:
         """Create a publishing client from the configured outbox, key and server."""
+        return self._client_with(self.door, wait=wait)
+
+    def _client_with(self, open_door: Callable[[], DoorClient], *, wait: int) -> PublisherClient:
         publisher = self.publisher()
-        return PublisherClient(self.outbox(), publisher, self.door(), wait=wait)
+        client = PublisherClient(self.outbox(), publisher, open_door(), wait=wait)
+        client._find_successor = self._find_successor
+        return client
+
+    def _find_successor(self, publisher: Publisher) -> Publisher:
+        current = self._after_rotation()
+        if current is self or current.need("kid") == publisher.kid:
+            return publisher
+        return replace(current.publisher(), seen=publisher.seen)
 
 
 def read_key(path: Path, ask: Callable[[Path], str] | None = None) -> SigningKey:
@@ -447,4 +491,5 @@ def change_settings(path: Path, changed: Mapping[str, str]) -> None:
         ]
     temporary = path.with_suffix(".new")
     temporary.write_text("\n".join(lines) + "\n", encoding="utf-8")
+    copy_owner(path, temporary)
     temporary.replace(path)

@@ -18,6 +18,9 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final
 
 from thidua._language import both
+from thidua._os_errors import os_reason
+from thidua._ownership import create_for_folder_owner
+from thidua.client._outgoing import Outgoing
 from thidua.client.door_client import NoTypeError
 from thidua.client.outbox_state import IN_LOG, Item, NewerOutboxError, State, Version
 from thidua.client.outbox_store import CORRECTIONS_VERSION, JOURNAL, UNSENT_STATES, OutboxStore
@@ -25,7 +28,7 @@ from thidua.clock import format_instant, parse_rfc3339
 from thidua.contracts import service_of
 from thidua.deciding.log_index import ChainHead
 from thidua.errors import MalformedError, RejectError, SignatureError
-from thidua.journal import held
+from thidua.journal import JournalUnwritableError, held
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.signing import parse_jws
@@ -218,28 +221,11 @@ class Outbox:
         service = service_of(wire_type)
         if service is None:
             raise NoTypeError(wire_type)
-        text = json.dumps(data, ensure_ascii=False, separators=(",", ":"))
-        attributes = (json.dumps(item, ensure_ascii=False) for item in (correction, paper) if item)
-        if (size := len("".join((text, *attributes)).encode())) > MOST_DATA:
-            raise MalformedError(
-                Code.TOO_LARGE,
-                "/data",
-                given=Shape.BYTES(size),
-                expected=Shape.AT_MOST_BYTES(MOST_DATA),
-            )
+        event = Outgoing(event_id, wire_type, subject, data, correction, paper or {})
+        text = _encode_data(event)
         with self._store.changing() as connection:
-            known = connection.execute(
-                "SELECT max(n) FROM events WHERE id = ?", (event_id,)
-            ).fetchone()
-            if known != (None,):
-                item = _load_item(connection, *known)
-                if item.says(wire_type, subject, json.loads(text)) and (
-                    item.correction,
-                    item.paper,
-                ) == (correction, paper or {}):
-                    return item
-                if item.state is not State.DROPPED:
-                    raise IdUsedError(event_id)
+            if (item := _find_repeat(connection, event, text)) is not None:
+                return item
             values = (
                 event_id,
                 wire_type,
@@ -258,6 +244,26 @@ class Outbox:
                 values,
             )
             return _load_item(connection, cursor.lastrowid or 0)
+
+    def _check_queueable(self, event: Outgoing) -> Item | None:
+        """Raise what :meth:`queue` would, without storing anything. Return the item that *event* repeats, if any."""
+        with self._store.reading() as connection:
+            return _find_repeat(connection, event, _encode_data(event))
+
+    def _blocker_of(self, item: Item) -> Item | None:
+        """Return the rejected event behind which *item* waits, if any."""
+        if item.state in (State.QUEUED, State.SIGNED):
+            for rejected in self.stuck:
+                if rejected.service == item.service and rejected.n < item.n:
+                    return rejected
+        return None
+
+    def _exists(self) -> bool:
+        return self._store._exists()
+
+    def _create(self) -> None:
+        with self._store.changing():
+            pass
 
     def next_run(self, held: Collection[str], most: int, *, kid: str) -> list[Item]:
         """
@@ -426,7 +432,12 @@ class Outbox:
     @contextmanager
     def sending(self) -> Iterator[None]:
         """Hold the exclusive lock for sending; raise ``LockedError`` if another process holds it."""
-        with held(self.folder / "outbox.busy", wait=False):
+        lock = self.folder / "outbox.busy"
+        try:
+            create_for_folder_owner(lock)
+        except OSError as error:
+            raise JournalUnwritableError(lock, os_reason(error)) from None
+        with held(lock, wait=False):
             yield
 
     def _select_items(self, clauses: str, *values: object) -> list[Item]:
@@ -435,6 +446,36 @@ class Outbox:
                 _item_from_row(row)
                 for row in connection.execute(f"{_SELECT_ITEMS} {clauses}", values)
             ]
+
+
+def _encode_data(event: Outgoing) -> str:
+    """Return the event's data as JSON; raise ``MalformedError`` if the event is too large."""
+    text = json.dumps(event.data, ensure_ascii=False, separators=(",", ":"))
+    attributes = (
+        json.dumps(item, ensure_ascii=False) for item in (event.correction, event.paper) if item
+    )
+    if (size := len("".join((text, *attributes)).encode())) > MOST_DATA:
+        raise MalformedError(
+            Code.TOO_LARGE,
+            "/data",
+            given=Shape.BYTES(size),
+            expected=Shape.AT_MOST_BYTES(MOST_DATA),
+        )
+    return text
+
+
+def _find_repeat(connection: sqlite3.Connection, event: Outgoing, text: str) -> Item | None:
+    """Return the stored item with the event's ID and content; raise ``IdUsedError`` if other content has the ID."""
+    [number] = connection.execute("SELECT max(n) FROM events WHERE id = ?", (event.id,)).fetchone()
+    if number is None:
+        return None
+    item = _load_item(connection, number)
+    has_same_attributes = item.correction == event.correction and item.paper == event.paper
+    if has_same_attributes and item.says(event.type, event.subject, json.loads(text)):
+        return item
+    if item.state is not State.DROPPED:
+        raise IdUsedError(event.id)
+    return None
 
 
 def _item_from_row(row: tuple[Any, ...]) -> Item:

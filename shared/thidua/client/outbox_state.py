@@ -93,6 +93,8 @@ class Item:
     """The reason, if the event corrects an earlier one."""
     paper: dict[str, str] = field(default_factory=dict)
     """The envelope attributes ``onbehalfof``, ``document`` and ``stated``, as far as the event has them."""
+    blocked_by: str | None = field(default=None, compare=False)
+    """In the result of ``publish``: the ID of a rejected event behind which this one waits."""
 
     @property
     def is_unsent(self) -> bool:

@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Final
 
 from thidua._language import both, concat
 from thidua._os_errors import os_reason
+from thidua._ownership import create_for_folder_owner
 from thidua.client.outbox_state import Holding, NewerOutboxError
 from thidua.clock import format_instant
 from thidua.errors import StopError
@@ -119,13 +120,24 @@ class OutboxStore:
                 yield connection
         except sqlite3.OperationalError as error:
             raise JournalUnwritableError(self.path, str(error)) from None
+        except (sqlite3.ProgrammingError, sqlite3.IntegrityError, sqlite3.DataError):
+            # The caller passed a wrong value. Restoring a backup, the remedy for damage, would do harm.
+            raise
         except sqlite3.DatabaseError as error:
             raise OutboxDamagedError(self.path, str(error)) from None
         except OSError as error:
             raise JournalUnwritableError(self.path, os_reason(error)) from None
 
+    def _exists(self) -> bool:
+        # From Python 3.14 on, Path.exists() takes a folder that this account cannot read for an empty one.
+        try:
+            self.path.stat()
+        except (FileNotFoundError, NotADirectoryError):
+            return False
+        return True
+
     def _is_database_created(self) -> bool:
-        exists = self.path.exists()
+        exists = self._exists()
         if exists and not self._created:
             with closing(_connect_to_sqlite(self.path)) as connection:
                 [version] = connection.execute("PRAGMA user_version").fetchone()
@@ -141,7 +153,9 @@ class OutboxStore:
 
     def _create_database(self) -> None:
         """Create the database and import any legacy journal, waiting for a process that is still writing to it."""
-        with held(self._legacy_journal.path.with_suffix(".lock"), wait=True):
+        lock = self._legacy_journal.path.with_suffix(".lock")
+        create_for_folder_owner(lock)
+        with held(lock, wait=True):
             if self._is_database_created():
                 return
             journal_state = Holding()
@@ -151,6 +165,7 @@ class OutboxStore:
                     journal_state.take(record)
             if records and records[-1]["op"] != MOVED:
                 self._legacy_journal.append([{"op": MOVED}])
+            create_for_folder_owner(self.path)
             os.close(open_private(self.path))
             with closing(_connect_to_sqlite(self.path)) as connection:
                 connection.executescript(

@@ -9,8 +9,7 @@ services respond, events are processed in the order in which they were queued.
 from __future__ import annotations
 
 import time
-import uuid
-from contextlib import suppress
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from datetime import UTC, date, datetime
 from secrets import randbelow
@@ -18,7 +17,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from thidua._language import both, message_of
 from thidua.client._answers import is_problem
-from thidua.client._type_names import full_type
+from thidua.client._outgoing import EventId, Outgoing
 from thidua.client.door_client import (
     DoorBusyError,
     DoorClient,
@@ -26,11 +25,11 @@ from thidua.client.door_client import (
 )
 from thidua.client.outbox import State
 from thidua.client.outbox_state import IN_LOG
-from thidua.client.validation import checked_form
-from thidua.contracts import SERVICES
+from thidua.contracts import SERVICES, EventData
 from thidua.contracts.envelope import Seen
 from thidua.deciding.log_index import ChainHead
 from thidua.errors import RetryError, StopError
+from thidua.journal import LockedError
 from thidua.refusals import Code
 from thidua.signing.base64url import encode_base64url
 
@@ -44,6 +43,7 @@ if TYPE_CHECKING:
 BATCH: Final = 50
 WAIT_SECONDS: Final = 10
 _FIRST_PAUSE: Final = 0.5
+_LOCK_POLL_SECONDS: Final = 0.1
 LONGEST_PAUSE: Final = 60.0
 _CHECKPOINT_SECONDS: Final = 60.0
 """The time for which a client names the same checkpoint before it fetches the latest."""
@@ -168,6 +168,10 @@ class PublisherClient:
     """The latest checkpoint, which replaces the stored one once an event has named that."""
     _held: dict[str, str] = field(default_factory=dict, init=False, repr=False)
     """The reason for which the latest attempt left each service's events unsent."""
+    _find_successor: Callable[[Publisher], Publisher] | None = field(
+        default=None, init=False, repr=False
+    )
+    """A function that returns the signer with the current key, which another process may have rotated."""
 
     def __post_init__(self) -> None:
         # Programs may pass their own replacement for the door's client.
@@ -179,9 +183,9 @@ class PublisherClient:
         self,
         wire_type: str,
         subject: str,
-        data: dict[str, Any],
+        data: dict[str, Any] | EventData,
         *,
-        event_id: str | None = None,
+        event_id: EventId | None = None,
         check: bool = True,
         again: bool = False,
         correction: str | None = None,
@@ -191,6 +195,8 @@ class PublisherClient:
     ) -> Item:
         """
         Queue an event and try once to send it. Return the item with its receipt, or still queued.
+
+        *data* may be a model or hold models, decimals, dates and UUIDs. Accents are composed (NFC).
 
         Pass an ``event_id`` if the program may be killed: publishing the same id again is idempotent. A
         dropped event stays dropped unless *again* is true. Raises ``FormFaultsError`` with all schema errors
@@ -214,16 +220,19 @@ class PublisherClient:
         with suppress(
             RetryError
         ):  # The event stays queued: another process is sending, or the door does not answer.
-            self._send_with_retries(patience=0.0, adopt=False)
-        return self.outbox.item(item.n)
+            self._send_once()
+        item = self.outbox.item(item.n)
+        if (blocker := self.outbox._blocker_of(item)) is not None:
+            return replace(item, blocked_by=blocker.id)
+        return item
 
     def queue(
         self,
         wire_type: str,
         subject: str,
-        data: dict[str, Any],
+        data: dict[str, Any] | EventData,
         *,
-        event_id: str | None = None,
+        event_id: EventId | None = None,
         check: bool = True,
         again: bool = False,
         correction: str | None = None,
@@ -232,19 +241,26 @@ class PublisherClient:
         stated: date | str | None = None,
     ) -> Item:
         """Queue an event for the next flush. Raises the same errors as ``publish``."""
-        wire_type = full_type(wire_type, data)
-        given = {"onbehalfof": onbehalfof, "document": document, "stated": stated}
-        paper = {name: str(value) for name, value in given.items() if value is not None}
-        if check:
-            checked_form(wire_type, subject, data, correction=correction, **paper)
-        item = self.outbox.queue(
+        event = Outgoing.of(
             wire_type,
             subject,
             data,
-            event_id=event_id or str(uuid.uuid4()),
-            time=self.now(),
+            event_id=event_id,
             correction=correction,
-            paper=paper,
+            onbehalfof=onbehalfof,
+            document=document,
+            stated=stated,
+        )
+        if check:
+            event.check()
+        item = self.outbox.queue(
+            event.type,
+            event.subject,
+            event.data,
+            event_id=event.id,
+            time=self.now(),
+            correction=event.correction,
+            paper=event.paper,
         )
         if item.state is State.DROPPED and again:
             return self.outbox.reopen(item.n)
@@ -290,13 +306,31 @@ class PublisherClient:
 
         Events that the log has lost in a restore are sent again.
 
-        Raises ``LockedError`` while another process is sending. Raises ``ForkedError`` if another system has
-        used the same signing key, unless *adopt* is true; sending then continues after the key's last event
-        in the log.
+        Raises ``LockedError`` if another process is still sending after *patience* seconds. Raises
+        ``ForkedError`` if another system has used the same signing key, unless *adopt* is true; every
+        service's chain then continues after the key's last event in the log.
         """
-        self._requeue_lost_events()
-        settled, held = self._send_with_retries(patience=patience, adopt=adopt)
+        deadline = self.clock() + patience
+        with self._sending(deadline):
+            self._requeue_lost_events()
+            settled, held = self._send_until(deadline, adopt=adopt)
         return Flushed(tuple(self.outbox.item(n) for n in settled), tuple(self.outbox.unsent), held)
+
+    @contextmanager
+    def _sending(self, deadline: float) -> Iterator[None]:
+        """Hold the outbox's lock for sending, waiting for another process until *deadline*, and sign with the current key."""
+        with ExitStack() as stack:
+            while True:
+                try:
+                    stack.enter_context(self.outbox.sending())
+                    break
+                except LockedError:
+                    if self.clock() >= deadline:
+                        raise
+                self.sleep(_LOCK_POLL_SECONDS)
+            if self._find_successor is not None:
+                self.publisher = self._find_successor(self.publisher)
+            yield
 
     def _requeue_lost_events(self) -> None:
         """
@@ -306,7 +340,7 @@ class PublisherClient:
         """
         kid = self.publisher.kid
         # If the door does not answer, the next flush checks again.
-        with self.outbox.sending(), suppress(RetryError):
+        with suppress(RetryError):
             for service in sorted(set(SERVICES) - set(self.outbox.services)):
                 if known_seq := self.outbox.head(kid, service).seq:
                     log_head = self.door.head(kid, service)
@@ -316,9 +350,13 @@ class PublisherClient:
                         self._confirmed_chains.clear()
                         self.outbox.lost(kid, service, log_head)
 
-    def _send_with_retries(
-        self, *, patience: float, adopt: bool
-    ) -> tuple[list[int], dict[str, str]]:
+    def _send_once(self) -> None:
+        """Try once to send the unsent events; raise ``LockedError`` if another process is sending."""
+        now = self.clock()
+        with self._sending(now):
+            self._send_until(now, adopt=False)
+
+    def _send_until(self, deadline: float, *, adopt: bool) -> tuple[list[int], dict[str, str]]:
         """
         Send the unsent events, retrying transient failures.
 
@@ -326,28 +364,28 @@ class PublisherClient:
         the reason. The events that remain unsent are not returned, because an outbox may contain very many.
         """
         settled: list[int] = []
-        deadline = self.clock() + patience
         backoff = pauses(self.chance, self.longest_pause)
         self._unconfirmed_chains.clear()
-        with self.outbox.sending():
-            for item in self.outbox.stuck:
-                # Releases up to 0.7.0 took a gateway's JSON for the door's rejection.
-                if not is_problem(item.answer):
-                    self.outbox.reopen(item.n)
-            while True:
-                progress = self._send_round(adopt=adopt)
-                settled += progress.settled
-                self._held = progress.held
-                if progress.settled:
-                    backoff = pauses(self.chance, self.longest_pause)
-                pause = max(next(backoff), progress.after)
-                if not progress.retry or self.clock() + pause > deadline:
-                    return settled, progress.held
-                self.sleep(pause)
+        for item in self.outbox.stuck:
+            # Releases up to 0.7.0 took a gateway's JSON for the door's rejection.
+            if not is_problem(item.answer):
+                self.outbox.reopen(item.n)
+        while True:
+            progress = self._send_round(adopt=adopt)
+            settled += progress.settled
+            self._held = progress.held
+            if progress.settled:
+                backoff = pauses(self.chance, self.longest_pause)
+            pause = max(next(backoff), progress.after)
+            if not progress.retry or self.clock() + pause > deadline:
+                return settled, progress.held
+            self.sleep(pause)
 
     def _send_round(self, *, adopt: bool) -> _SendAttemptResult:
         progress = _SendAttemptResult()
         synced: set[str] = set()
+        if adopt:
+            self._adopt_every_chain(progress)
         while run := self.outbox.next_run(progress.held, self.batch, kid=self.publisher.kid):
             service = run[0].service
             try:
@@ -374,6 +412,18 @@ class PublisherClient:
         for item in self.outbox.stuck:
             progress.block_service(item.service, str((item.answer or {}).get("code")), retry=False)
         return progress
+
+    def _adopt_every_chain(self, progress: _SendAttemptResult) -> None:
+        """Continue from the log for every service, because one without unsent events would fork on its next."""
+        for service in SERVICES:
+            try:
+                self._sync_chain_with_log(progress, service, adopt=True)
+            except DoorUnreachableError as error:
+                progress.block_service(
+                    service, message_of(error), retry=not error.needs_attention, after=error.seconds
+                )
+            except DoorBusyError as error:
+                progress.block_service(service, error.code, after=error.seconds)
 
     def _sign(self, run: list[Item]) -> list[Version]:
         """Sign a batch of events, and replace the stored checkpoint once one of them names it."""

@@ -133,8 +133,8 @@ def form_faults(event: dict[str, Any]) -> list[FormFault]:
                 Code.SCHEMA_INVALID,
                 "/id",
                 _format_value(event["id"]),
-                "cần 1 đến 64 ký tự chữ, số hoặc . _ : / -",
-                "expected 1 to 64 letters, digits or . _ : / -",
+                "cần 1 đến 64 ký tự là chữ không dấu, số hoặc . _ : / -",
+                "expected 1 to 64 unaccented letters, digits or . _ : / -",
             )
         )
     for name, adapter in _ATTRIBUTES.items():

@@ -26,7 +26,12 @@ COPY: Final = "log"
 
 
 def held_log(
-    archive: str, policy: Path, copies: Path, *, auth: httpx.Auth | None = None
+    archive: str,
+    policy: Path,
+    copies: Path,
+    *,
+    auth: httpx.Auth | None = None,
+    transport: httpx.BaseTransport | None = None,
 ) -> HeldFolder:
     """
     Open the archive at a path or URL and verify it against the *policy* file.
@@ -40,7 +45,7 @@ def held_log(
     if trust_policy.root_spki is None:
         raise ArchiveFaultError(str(policy), "the root key (#root …)", "none")
     if "://" in archive:
-        return fetch(archive, folder, trust_policy, auth=auth)
+        return fetch(archive, folder, trust_policy, transport, auth=auth)
     return hold(folder, trust_policy)
 
 

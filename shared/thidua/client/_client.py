@@ -1,0 +1,255 @@
+"""The client that ``thidua.connect`` returns."""
+
+from __future__ import annotations
+
+import math
+import os
+import time
+from contextlib import closing, contextmanager
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Final, Self, TypedDict, Unpack
+
+import httpx
+
+from thidua._language import both
+from thidua._network import CertificateError
+from thidua.client._outgoing import EventId, Outgoing
+from thidua.client._reading import Reading, fetch_document
+from thidua.client._results import Recorded, Result, result_of
+from thidua.client._trial import Trial, try_event
+from thidua.client.door_client import DoorClient
+from thidua.client.feed import Feed, FeedEvent, FeedFilter, FeedUnavailableError
+from thidua.client.identity import NAMES, PROJECT_FILE, Identity, SettingValueError, find_identity
+from thidua.client.publisher_client import PublisherClient
+from thidua.contracts import EventData
+from thidua.errors import RejectError, RetryError
+from thidua.journal import LockedError
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterator
+    from datetime import date
+
+    from thidua.client.outbox import Item
+
+_POLL_SECONDS: Final = 0.05
+_RESPONSE_SECONDS: Final = 2.0
+"""The time for a response to arrive, after the server has waited for a decision."""
+
+
+class _Attributes(TypedDict, total=False):
+    event_id: EventId | None
+    correction: str | None
+    onbehalfof: str | None
+    document: str | None
+    stated: date | str | None
+
+
+class _NotJoinedError(RejectError):
+    remedy = both(
+        "Hãy đưa cho connect() thư mục đã chạy thidua key join.",
+        "Give connect() the folder in which you ran thidua key join.",
+    )
+
+
+def connect(
+    folder: str | os.PathLike[str] = ".",
+    *,
+    timeout: float = 10.0,
+    **settings: str | os.PathLike[str],
+) -> Client:
+    """
+    Return a client for the ``thidua.toml`` in *folder*. No request is made yet, so this works in an outage.
+
+    *timeout* is the number of seconds for which a call waits for a decision. *settings*, such as ``url``,
+    take precedence over the environment and the file. Raise ``RejectError`` if the settings are unusable.
+    """
+    for name in settings:
+        if name not in NAMES:
+            raise SettingValueError("connect()", ", ".join(NAMES), name)
+    given = {name: os.fspath(value) for name, value in settings.items()}
+    working = Path(folder).expanduser().absolute()
+    identity = find_identity(given, os.environ, working)  # noqa: TID251 - a program's entry point
+    path = working / PROJECT_FILE
+    if not identity.values.keys() & {"url", "key_file"} and not path.exists():
+        raise _NotJoinedError(both(f"Không có tệp {path}.", f"{path} is missing."))
+    return Client(identity, timeout=timeout)
+
+
+class Client:
+    """
+    A client that publishes through the outbox, reads the site's API and follows its feed.
+
+    Each call has its own connection, so threads and forked workers can share a client.
+    """
+
+    _transport: httpx.BaseTransport | None = None
+
+    def __init__(self, identity: Identity, *, timeout: float = 10.0) -> None:
+        self._identity = identity
+        self._url = identity.url
+        self._timeout = timeout
+        # An unreadable key should stop a program at its start. A client that only reads needs none.
+        if "key_file" in identity.values:
+            identity.publisher()
+        proof = identity.proof()
+        # Loading the trusted certificates costs more than a request does.
+        self._proof = replace(proof, tls=httpx.create_ssl_context(proof.verify))
+        self._feeds: set[Feed] = set()
+        self._written_position = 0
+        self._read_position = 0
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def close(self) -> None:
+        """Close the connections of unfinished :meth:`follow` calls. Waiting events stay in the outbox."""
+        for feed in tuple(self._feeds):
+            feed.close()
+
+    @property
+    def unit(self) -> str:
+        """The code of the office that signs, such as ``LCA``."""
+        return self._identity.need("source").rpartition("/")[2]
+
+    def publish(
+        self,
+        event: EventData,
+        subject: str,
+        *,
+        again: bool = False,
+        **attributes: Unpack[_Attributes],
+    ) -> Result:
+        """
+        Validate an event, store it in the outbox, send it and wait for the decision.
+
+        A refusal or an outage is a result. A ``RejectError`` means that nothing was queued. Repeating a call
+        with its ``event_id`` is safe, and returns the current result. The other keywords are those of
+        ``PublisherClient.publish``.
+        """
+        deadline = time.monotonic() + self._timeout
+        with self._open_sender(self._timeout) as sender:
+            item = sender.queue(_type_name(event), subject, event, again=again, **attributes)
+            delay = _deliver(sender, item, deadline)
+            return self._note_result(sender, sender.outbox.item(item.n), delay)
+
+    def dry_run(self, event: EventData, subject: str, **attributes: Unpack[_Attributes]) -> Trial:
+        """Ask what :meth:`publish` would give, and change nothing. Raise ``RetryError`` in an outage."""
+        for name in attributes.keys() - _Attributes.__optional_keys__:
+            message = f"dry_run() got an unexpected keyword argument {name!r}"
+            raise TypeError(message)
+        outgoing = Outgoing.of(_type_name(event), subject, event, **attributes)
+        with self._open_sender(self._timeout) as sender:
+            trial = try_event(sender, outgoing)
+        return replace(
+            trial, reason=str(trial.reason), not_checked=tuple(map(str, trial.not_checked))
+        )
+
+    def flush(self, *, patience: float = 0.0) -> list[Result]:
+        """Send the waiting events, retrying for *patience* seconds, and return the result of each."""
+        with self._open_sender(patience + self._timeout) as sender:
+            numbers = {item.n for item in sender.outbox.unsent}
+            delay = None
+            try:
+                flushed = sender.flush(patience=patience)
+                numbers.update(item.n for item in (*flushed.settled, *flushed.unsent))
+            except LockedError as error:
+                delay = str(error)
+            return [
+                self._note_result(sender, sender.outbox.item(n), delay) for n in sorted(numbers)
+            ]
+
+    def read(self, path: str, /, **query: str | int) -> Reading:
+        """
+        Fetch a route such as ``/v1/cycles``, once the site shows the events that this client has published.
+
+        Raise ``ReadError`` if the site refuses, and ``RetryError`` in an outage.
+        """
+        deadline = time.monotonic() + self._timeout
+        written = self._written_position
+        with closing(self._open_door(self._timeout)) as door:
+            while self._read_position < written and time.monotonic() < deadline:
+                # The wanted route may answer 404, which has no position, until the site has caught up.
+                self._read_position = fetch_document(door, "/v1/clusters", {})["position"]
+                if self._read_position < written:
+                    time.sleep(4 * _POLL_SECONDS)
+            document = fetch_document(door, path, query)
+        return Reading(document["data"], self._read_position >= written, document)
+
+    def follow(
+        self,
+        *types: type[EventData],
+        after: str = "0",
+        clusters: Collection[str] = (),
+        units: Collection[str] = (),
+        wait: bool = True,
+    ) -> Iterator[FeedEvent[Any]]:
+        """
+        Yield the recorded events after a cursor, in order; only those of *types*, if any are given.
+
+        If *wait* is true, wait for new events and through outages. Otherwise stop at the end of the feed.
+        """
+        wanted = FeedFilter([kind.word() for kind in types], clusters, units)
+        with Feed(self._url, proof=self._proof, transport=self._transport) as feed:
+            self._feeds.add(feed)
+            try:
+                yield from feed.follow(
+                    after, wanted=wanted, wait=wait, on_retry=_raise_if_untrusted
+                )
+            finally:
+                self._feeds.discard(feed)
+
+    def _open_door(self, seconds: float) -> DoorClient:
+        door = DoorClient(self._url, proof=self._proof, transport=self._transport)
+        door._deadline = time.monotonic() + seconds + _RESPONSE_SECONDS
+        return door
+
+    @contextmanager
+    def _open_sender(self, seconds: float) -> Iterator[PublisherClient]:
+        identity = self._identity._after_rotation()
+        sender = identity._client_with(
+            partial(self._open_door, seconds), wait=math.ceil(self._timeout)
+        )
+        with closing(sender.door):
+            yield sender
+
+    def _note_result(self, sender: PublisherClient, item: Item, delay: str | None) -> Result:
+        """Return an item's result, and remember its position for :meth:`read`."""
+        delay = delay or sender._held.get(item.service)
+        result = result_of(item, sender.outbox._blocker_of(item), delay)
+        if isinstance(result, Recorded):
+            self._written_position = max(self._written_position, result.position)
+        return result
+
+
+def _type_name(event: object) -> str:
+    """Return the type without its version, so that the event is sent as the oldest version that holds it."""
+    if not isinstance(event, EventData):
+        message = f"expected an event such as thidua.events.ReportSubmitted(...), given {type(event).__name__}"
+        raise TypeError(message)
+    return event.TYPE.rpartition(".")[0]
+
+
+def _deliver(sender: PublisherClient, item: Item, deadline: float) -> str | None:
+    """Send the outbox once, unless another worker sends *item* first. Return the error that prevented it, if any."""
+    while sender.outbox.item(item.n).is_unsent:
+        try:
+            sender._send_once()
+        except LockedError as error:
+            if time.monotonic() >= deadline:
+                return str(error)
+            time.sleep(_POLL_SECONDS)
+        except RetryError as error:
+            return str(error)
+        else:
+            break
+    return None
+
+
+def _raise_if_untrusted(error: FeedUnavailableError) -> None:
+    if isinstance(error.__cause__, CertificateError):
+        raise error

@@ -1,0 +1,109 @@
+"""The results of publishing an event. Each is a class of its own, so a waiting event has no position to read."""
+
+from __future__ import annotations
+
+import shlex
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any, Literal
+
+from thidua._language import both
+from thidua.client.outbox_state import State
+
+if TYPE_CHECKING:
+    from thidua.client.outbox_state import Item
+
+
+@dataclass(frozen=True, slots=True)
+class _Result:
+    event_id: str
+
+    def __bool__(self) -> bool:
+        return isinstance(self, Recorded)
+
+
+@dataclass(frozen=True, slots=True)
+class Recorded(_Result):
+    """The event is in the log and counts. This is the only result that is true in a condition."""
+
+    position: int
+    receipt: dict[str, Any] = field(repr=False)
+    state: Literal["recorded"] = field(default="recorded", repr=False)
+
+
+@dataclass(frozen=True, slots=True)
+class Refused(_Result):
+    """The rules refused the event, and the refusal is in the log. A corrected event needs a new ID."""
+
+    code: str
+    reason: str
+    receipt: dict[str, Any] = field(repr=False)
+    state: Literal["refused"] = field(default="refused", repr=False)
+
+
+@dataclass(frozen=True, slots=True)
+class Waiting(_Result):
+    """The event is safe in the outbox, but not decided. ``blocked_by`` is the ID of a rejected event that holds it back."""
+
+    reason: str
+    blocked_by: str | None = None
+    state: Literal["waiting"] = field(default="waiting", repr=False)
+
+
+@dataclass(frozen=True, slots=True)
+class Rejected(_Result):
+    """The server turned the event away without logging it. It holds back its service's later events until it is dropped."""
+
+    code: str
+    reason: str
+    state: Literal["rejected"] = field(default="rejected", repr=False)
+
+
+@dataclass(frozen=True, slots=True)
+class Dropped(_Result):
+    """Somebody removed the event with ``thidua outbox drop``."""
+
+    reason: str
+    state: Literal["dropped"] = field(default="dropped", repr=False)
+
+
+Result = Recorded | Refused | Waiting | Rejected | Dropped
+
+
+def result_of(item: Item, blocker: Item | None, delay: str | None) -> Result:
+    """Return an item's result. *blocker* is a rejected event before it, and *delay* any other reason why it waits."""
+    answer = item.answer or {}
+    match item.state:
+        case State.RECORDED:
+            return Recorded(item.id, answer["position"], answer)
+        case State.REFUSED:
+            return Refused(item.id, answer["code"], str(problem_reason(answer)), answer)
+        case State.STUCK:
+            return Rejected(item.id, str(answer.get("code")), str(problem_reason(answer)))
+        case State.DROPPED:
+            dropped = both(
+                "Sự kiện đã bị bỏ khỏi hộp gửi; muốn gửi lại, hãy thêm again=True.",
+                "The event was dropped from the outbox; pass again=True to send it.",
+            )
+            return Dropped(item.id, str(dropped))
+        case State.QUEUED | State.SIGNED:
+            if blocker is not None:
+                return Waiting(item.id, str(blocked_reason(blocker)), blocker.id)
+            return Waiting(item.id, str(delay or both("Chưa có kết quả.", "Not decided yet.")))
+
+
+def problem_reason(problem: dict[str, Any]) -> str:
+    """Return what a problem document says is wrong, and how to fix it."""
+    return both(
+        f"{problem.get('detail_vi')} {problem.get('fix_vi')}",
+        f"{problem.get('detail_en')} {problem.get('fix_en')}",
+    )
+
+
+def blocked_reason(blocker: Item) -> str:
+    """Return the message for an event that waits behind the rejected event *blocker*."""
+    code = (blocker.answer or {}).get("code")
+    command = f"thidua outbox drop {blocker.n} --confirm {shlex.quote(blocker.id)}"
+    return both(
+        f"Phải chờ vì sự kiện {blocker.id} trước đó bị trả lại ({code}). Hãy khắc phục rồi chạy: {command}",
+        f"Waits behind the rejected event {blocker.id} ({code}). Fix the cause, and run: {command}",
+    )

@@ -1,0 +1,41 @@
+"""A public name is supported for good, so none is added by accident."""
+
+import json
+
+import pytest
+
+import thidua
+from tests.released.library import _public, modules
+from tests.released.opened import RELEASES
+from tests.shared.exported_events import exported
+from thidua.contracts import CONTRACTS
+
+pytestmark = pytest.mark.slow
+
+ENTRANCE = """
+Client Code Dropped FormFaultsError IdUsedError ReadError Reading Recorded Refused RejectError Rejected Result
+RetryError StopError ThiduaError Trial Waiting connect events testing
+"""
+ADDED = {"thidua.testing.FakeClient"}
+"""The public names that no recorded release has. The model of an event type needs no line."""
+
+
+def test_the_package_exports_exactly_the_listed_names():
+    assert sorted(thidua.__all__) == ENTRANCE.split()
+    assert all(hasattr(thidua, name) for name in thidua.__all__)
+
+
+def test_every_public_name_is_released_or_listed():
+    known = ADDED | {f"thidua.events.{name}" for name in exported()}
+    for file in RELEASES.glob("*/library.json"):
+        for path, names in json.loads(file.read_bytes()).items():
+            known.update(f"{path}.{name}" for name in names)
+    models = {contract.data.__name__ for contract in CONTRACTS.values()}
+    public = {
+        f"{path}.{name}"
+        for path in modules()
+        if "._" not in path
+        for name in _public(path)
+        if name not in models
+    }
+    assert sorted(public - known) == []

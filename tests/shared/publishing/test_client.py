@@ -1,0 +1,128 @@
+"""``thidua.connect`` and the client for unit tests."""
+
+import json
+import socket
+import unicodedata
+import uuid
+from datetime import date
+from decimal import Decimal
+
+import pytest
+
+import thidua
+from services.event_examples import example_events
+from tests.shared.exported_events import exported
+from tests.shared.publishing.pretend import SUBJECT
+from thidua.client._outgoing import Outgoing
+from thidua.client.door_client import Reply
+from thidua.contracts import CONTRACTS, upcast
+from thidua.refusals import problem
+
+
+def report(**fields):
+    return thidua.events.ReportSubmitted(unit="SOA", kind="yearly", **fields)
+
+
+def test_each_exported_event_is_the_newest_version_of_its_type():
+    names = {name: getattr(thidua.events, name) for name in thidua.events.__all__}
+    assert names == exported(), "run make golden"
+
+
+def test_a_newer_model_sends_what_the_older_one_did_and_loses_nothing():
+    for wire_type, example in example_events().items():
+        older = CONTRACTS[wire_type].data
+        text = json.dumps(example["data"])
+        model = older.model_validate_json(text)
+        newest = type(upcast(model)).model_validate_json(text)
+        sent = Outgoing.of(older.word(), SUBJECT, newest, event_id=1)
+        assert sent == Outgoing.of(older.word(), SUBJECT, model, event_id=1)
+        received = upcast(CONTRACTS[sent.type].data.model_validate_json(json.dumps(sent.data)))
+        assert received.model_dump(warnings=False) == newest.model_dump(), wire_type
+
+
+def test_a_programs_own_values_are_converted():
+    client = thidua.testing.FakeClient()
+    text = unicodedata.normalize("NFD", "Báo cáo")
+    figures = {"a": Decimal("85.5000"), "b": Decimal("1E+3")}
+    event_id = uuid.UUID(int=1)
+    paper = {"onbehalfof": "SOA", "document": text, "stated": date(2026, 6, 1)}
+    assert client.publish(
+        report(summary=text, figures=figures), SUBJECT, event_id=event_id, correction=text, **paper
+    )
+    [event] = client.follow(thidua.events.ReportSubmitted)
+    assert event.data == report(summary="Báo cáo", figures=figures)
+    assert (event.id, event.correction, event.document) == (str(event_id), "Báo cáo", "Báo cáo")
+    assert event.stated == paper["stated"]
+
+
+@pytest.mark.parametrize(
+    ("event", "event_id", "message"),
+    [
+        (report(), "125/BC-SGDĐT", "unaccented letters"),
+        (report(figures={"a": Decimal("1.005")}), "new", "two decimals"),
+        (report(figures={"a": Decimal("NaN")}), "new", "two decimals"),
+        (report(figures={f"f{n:040}": Decimal(1) for n in range(1000)}), "new", "TOO_LARGE"),
+        (report(summary="Khác"), "used", "other content"),
+    ],
+)
+def test_a_trial_and_a_send_refuse_the_same_input_before_queueing(event, event_id, message):
+    client = thidua.testing.FakeClient()
+    client.publish(report(), SUBJECT, event_id="used")
+    for call in (client.dry_run, client.publish):
+        with client.outage(), pytest.raises(thidua.RejectError, match=message):
+            call(event, SUBJECT, event_id=event_id)
+    assert client.flush() == []
+
+
+def test_the_fake_client_ignores_the_real_settings(desk, monkeypatch):
+    monkeypatch.setenv("THIDUA_OUTBOX", str(desk.folder / "real"))
+    before = set(desk.folder.rglob("*"))
+    client = thidua.testing.FakeClient()
+    with client.outage():
+        assert not any(client.publish(report(), SUBJECT) for _ in range(2))
+    client.refuse_next("DEADLINE_PASSED")
+    assert client.dry_run(report(), SUBJECT).code == "DEADLINE_PASSED"
+    assert [result.state for result in client.flush()] == ["refused", "recorded"]
+    client.answer("/v1/cycles", [1])
+    assert client.read("/v1/cycles").data == [1]
+    assert set(desk.folder.rglob("*")) == before
+    assert desk.door.calls == 0
+
+
+def test_an_event_behind_a_rejected_one_names_it(desk):
+    desk.door.never = {"bad"}
+    client = thidua.connect()
+    assert client.publish(report(), SUBJECT, event_id="bad").state == "rejected"
+    assert client.publish(report(), SUBJECT, event_id="next").blocked_by == "bad"
+    assert "outbox drop 1 --confirm bad" in desk.run("event", "send", desk.event()).err
+    desk.run("outbox", "drop", "1", "--confirm", "bad")
+    assert client.publish(report(), SUBJECT, event_id="bad").state == "dropped"
+    assert client.publish(report(), SUBJECT, event_id="next").state == "recorded"
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("desk")
+def test_a_server_that_never_answers_leaves_the_event_waiting():
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        client = thidua.connect(timeout=0, url=f"http://127.0.0.1:{silent.getsockname()[1]}")
+        assert "timed out" in client.publish(report(), SUBJECT).reason
+
+
+def test_a_server_without_trials_gets_no_real_event(desk):
+    received = []
+
+    def reject(tokens):
+        received.extend(tokens)
+        return [Reply(400, problem(thidua.Code.HEADER_INVALID))]
+
+    desk.door.send_all = reject
+    done = desk.run("event", "send", desk.event(), "--dry-run")
+    assert done.code == 9
+    assert "only validated locally" in done.out
+    assert len(received) == 1
+    assert not (desk.folder / "state").exists()
+
+
+def test_a_read_stays_on_the_site():
+    with pytest.raises(thidua.RejectError, match="/v1/"):
+        thidua.testing.FakeClient().read("https://other.invalid/v1/cycles")
