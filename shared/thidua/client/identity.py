@@ -181,6 +181,16 @@ class SettingsFileError(RejectError):
         return both("Chỉ dùng", "only") + f": {', '.join(NAMES)}"
 
 
+class _SettingsDeniedError(SettingsFileError):
+    """A settings file belongs to another account."""
+
+    def _advice(self) -> str:
+        return both(
+            "Hãy chạy bằng tài khoản sở hữu thư mục này, hoặc root.",
+            "Run this as the account that owns the folder, or as root.",
+        )
+
+
 class BackslashError(SettingsFileError):
     """A settings file has a Windows path in double quotes, where TOML treats a backslash as an escape character."""
 
@@ -445,6 +455,8 @@ def _read_settings_file(path: Path) -> dict[str, str]:
         settings = tomllib.loads(text)
     except FileNotFoundError:
         return {}
+    except PermissionError as error:
+        raise _SettingsDeniedError(path, os_reason(error)) from None
     except OSError as error:
         raise SettingsFileError(path, os_reason(error)) from None
     except UnicodeDecodeError:
