@@ -116,6 +116,14 @@ def commendation_titles(
     return available_titles(context, commendation)
 
 
+def quota(state: State, subject: str, title: str, now: datetime) -> int | None:
+    """Return how many awards of *title* the cluster may receive, or ``None`` if there is no limit."""
+    context = build_event_context(
+        hypothetical_event("", subject, now, NOTHING), unwrap(state).view(), now
+    )
+    return context.quota(title)
+
+
 def has_unclosed_conference(state: State, subject: str) -> bool:
     return any(one.state != "closed" for one in unwrap(state).cycle(subject).conferences.values())
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final
 
+from services.ballots import queries as ballots
 from services.portal.core.desk.form_validation import input_field_specs
 from services.portal.core.forms.form_parsing import to_form_input
 from services.portal.core.forms.record_source import (
@@ -17,10 +18,25 @@ from services.portal.core.forms.record_source import (
     source_field_values,
 )
 from thidua.contracts._subject import parse_subject
-from thidua.contracts.ballots import SlipsIssued, VoteCast, VoteCorrected
+from thidua.contracts.ballots import (
+    CouncilVoted,
+    CountRecorded,
+    DossierAppraised,
+    QuotaSet,
+    SlipsIssued,
+    VoteCast,
+    VoteCorrected,
+)
 from thidua.contracts.commendations import CommendationDecided
+from thidua.contracts.recording import DisputeAnswered
 from thidua.contracts.scoring import BonusClaimed, ScoresAgreed
-from thidua.contracts.units import CrossCheckPlanned, MembershipEnded, MembershipStarted
+from thidua.contracts.units import (
+    CrossCheckPlanned,
+    MembershipEnded,
+    MembershipStarted,
+    PointsAdjusted,
+    ProtestResolvedV2,
+)
 from thidua.deciding.offers import HASH, TEXT
 from thidua.words.fields import PAPERS
 
@@ -42,8 +58,19 @@ _NOMINEE_FIELDS: Final = frozenset({"nominee"})
 """The nominee fields, which stay blank so that the form does not suggest a nominee."""
 _PREFILLED_EVENTS: Final = frozenset({SlipsIssued.word(), CommendationDecided.word()})
 """The required tasks whose defaults are real values: one ballot paper per attendee, or the award requested."""
-_BLANK_EVENTS: Final = frozenset({ScoresAgreed.word(), BonusClaimed.word()})
-"""The optional actions whose points are only examples, so that their forms start blank."""
+_BLANK_EVENTS: Final = frozenset(
+    kind.word()
+    for kind in (
+        BonusClaimed,
+        CouncilVoted,
+        CountRecorded,
+        DisputeAnswered,
+        DossierAppraised,
+        ProtestResolvedV2,
+        ScoresAgreed,
+    )
+)
+"""The actions whose figures or verdicts are only examples, so that their forms start blank even when optional."""
 
 
 def initial_input(ledger: Ledger, task: Task) -> FormInput:
@@ -74,6 +101,14 @@ def _initial_event_input(ledger: Ledger, task: Task) -> FormInput:
     if isinstance(task.offer.data, MembershipStarted):
         # A default of today would exempt a unit that is entered late from the deadlines that it missed.
         del data["valid_from"]
+    if isinstance(task.offer.data, QuotaSet):
+        data["quota"] = ballots.quota(
+            ledger.ballots, task.offer.subject, task.offer.data.title, ledger.clock
+        )
+    if isinstance(task.offer.data, PointsAdjusted):
+        del data["unit"]
+        if not _has_listed_points(ledger, task.offer.subject, task.offer.data.adjustment):
+            del data["points"]
     if {"year", "year_kind"} <= task.offer.asked:
         # Such a form lists each single number as a calendar year.
         data.setdefault("year_kind", "calendar")
@@ -115,6 +150,14 @@ def preselected_input(task: Task, unit: str | None, cluster: str | None) -> Form
         for name, code in chosen.items()
         if name in task.offer.asked and (code or is_membership)
     }
+
+
+def _has_listed_points(ledger: Ledger, subject: str, adjustment: str) -> bool:
+    """Return whether the scoring table says how many points a bonus or deduction is worth."""
+    rulebook = ledger.frame(subject).rulebook
+    if rulebook is None or adjustment not in rulebook.scoring.adjustments:
+        return False
+    return bool(rulebook.scoring.adjustments[adjustment].points)
 
 
 def _revises_cross_check_plan(ledger: Ledger, task: Task) -> bool:
