@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import date
 from typing import TYPE_CHECKING, Annotated, Final
 
 from fastapi import APIRouter, Query, Response
@@ -29,6 +30,7 @@ from thidua.contracts.recording import (
     RecordingEnded,
     RecordingGranted,
 )
+from thidua.deciding.registry import members_since
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -96,6 +98,7 @@ class _OnBehalfEntryHandlers(DeskPages):
                 units=request.formatter.for_cycle(cycle).sort_as_listed(
                     frame.recording.units_granted_to(code)
                 ),
+                members=members_since(request.ledger.registry(frame.authority), frame, date.min),
                 grants={
                     name: frame.recording.units_granted_to(name)
                     for name in frame.recording.recorders

@@ -142,3 +142,25 @@ async def test_a_recorder_uses_the_units_form_and_corrects_it_until_the_unit_tak
     assert (cell["state"], cell["position"]) == ("done", len(desk.door.raw))
     desk.decides(r.RecordingEnded(recorder="LCH", units=("CBG",)), CYCLE, at, by="CBG")
     assert (await chair.client.get(sheet)).status_code == HTTPStatus.NOT_FOUND
+
+
+async def test_a_member_outside_the_grant_is_named_with_the_remedy(tmp_path):
+    desk = empty_year(tmp_path)
+    authority = Clerk(desk, AUTHORITY)
+    chair = Clerk(desk, "LCH")
+
+    async def note(clerk):
+        page = await clerk.get(clerk.overview)
+        return page.partition('id="uncovered"')[2].partition("</p>")[0]
+
+    ending = await authority.link(authority.overview, "recording-ended")
+    await authority.sign(ending, {"units": ["SLA"]})
+    assert "Sơn La" in await note(authority)
+    assert "Cao Bằng" not in await note(authority)
+
+    remedy = re.search(r'href="([^"]+)">Giao bổ sung', await note(authority))[1]
+    await authority.sign(remedy, {"recorder": AUTHORITY, "units": UNITS})
+    assert await note(authority) == ""
+
+    await authority.sign(remedy, {"recorder": "LCH", "units": ["CBG"]})
+    assert "Hãy đề nghị cơ quan chủ trì" in await note(chair)
