@@ -84,6 +84,8 @@ class Cell:
     is_changed: bool = False
     is_assumed: bool = False
     """Whether its value, or the placeholder that stands for a blank, is neither the user's nor the log's."""
+    declined_text: str = ""
+    """The suggested text, if the user cleared it or put the recorded one back."""
     needs_event: bool = True
     """False if its value takes effect although no fact lists it, as a template's does through what it suggests."""
     is_wide_only: bool = False

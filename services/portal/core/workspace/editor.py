@@ -363,9 +363,12 @@ class YearEditor:
         )
         self._state.errors.pop(key, None)
         change = self.draft.get(key)
-        if change is None and suggested is not None and not lock_reason and self.is_editing:
+        is_suggested = suggested is not None and not lock_reason and self.is_editing
+        if change is None and is_suggested:
             change, is_assumed = Change(format_value(kind, suggested)), True
         cell = self._with_change(cell, change)
+        if is_suggested and cell.text == text and format_value(kind, suggested) != text:
+            cell = replace(cell, declined_text=format_value(kind, suggested))
         if is_required and cell.is_changed and not self.require(cell):
             cell = replace(cell, value=recorded, is_changed=False)
         if default and not cell.text:
@@ -507,6 +510,7 @@ class YearEditor:
         actor: str,
         item: RecordedItem[EventData] | None,
         *,
+        checkbox_label: str,
         is_final: bool = False,
         implied_by: Sequence[str] = (),
     ) -> Cell:
@@ -515,6 +519,7 @@ class YearEditor:
 
         The signer's own act always bears the day of signing, so its cell is a checkbox, which a value in
         one of the cells *implied_by* ticks. The authority can undo an act that *is_final*, whoever signed it.
+        *label* names the date, and *checkbox_label* the act.
         """
         lock_reason, day = (self.lock_reason(actor, item), item and item.day)
         is_open = is_final or (item is not None and item.step.signed is not None)
@@ -526,7 +531,7 @@ class YearEditor:
         cell = self.cell(
             key,
             "yes",
-            label,
+            checkbox_label,
             item is not None,
             lock_reason,
             recorded_item=item,

@@ -58,7 +58,12 @@ class Submission:
             "to-trinh/tep", "file", label, recorded, lock, recorded_item=old
         )
         self.day = year.action_cell(
-            "to-trinh/ngay", t("Ngày gửi", "Sent on"), OFFICER, old, implied_by=[file.key]
+            "to-trinh/ngay",
+            t("Ngày gửi", "Sent on"),
+            OFFICER,
+            old,
+            checkbox_label=t("Gửi tờ trình", "Send the submission"),
+            implied_by=[file.key],
         )
         current = state.ranking and state.ranking.version
         # The judge accepts a change only for the present ranking. The text shows whether the file still fits it.

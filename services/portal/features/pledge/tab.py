@@ -40,7 +40,12 @@ class _Registration:
         self._own = next((aim for aim in self._aims if aim.who == "unit"), None)
         title = f"dang-ky/{unit}/danh-hieu"
         self.day = year.action_cell(
-            f"dang-ky/{unit}/ngay", f"{name}: {labels[0]}", unit, old, implied_by=[title]
+            f"dang-ky/{unit}/ngay",
+            f"{name}: {labels[0]}",
+            unit,
+            old,
+            checkbox_label=f"{name}: {year.t('Đăng ký', 'Register')}",
+            implied_by=[title],
         )
         self.title = year.cell(
             title,
@@ -87,6 +92,7 @@ class _Pledge:
                 f"{year.formatter.name(unit)}: {_labels(year)[2]}",
                 unit,
                 signed.get(unit),
+                checkbox_label=f"{year.formatter.name(unit)}: {t('Ký giao ước', 'Sign the pledge')}",
             )
             for unit in dict.fromkeys((*year.members, *signed))
         }
@@ -129,6 +135,9 @@ class _Pledge:
             ),
             OFFICER,
             sent if sent and sent.data.version == self.version else None,
+            checkbox_label=t(
+                "Gửi giao ước cho cơ quan chủ trì", "Send the pledge to the authority"
+            ),
         )
         self.text = PledgeText(year, signed, [*self.signatures.values()])
 

@@ -64,7 +64,12 @@ class _Report:
         files: Sequence[Evidence] = data.evidence if data else ()
         first, self._other_files = next(iter(files), None), files[1:]
         self.day = year.action_cell(
-            f"{key}/ngay", labels[0], unit, old, implied_by=(f"{key}/tep", f"{key}/tom-tat")
+            f"{key}/ngay",
+            labels[0],
+            unit,
+            old,
+            checkbox_label=f"{year.formatter.name(unit)}, {title}: {year.t('Nộp báo cáo này', 'Submit it')}",
+            implied_by=(f"{key}/tep", f"{key}/tom-tat"),
         )
         self.file = year.cell(
             f"{key}/tep", "file", labels[1], first, lock_reason, recorded_item=old

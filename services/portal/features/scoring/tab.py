@@ -41,7 +41,14 @@ def _parts(year: YearEditor) -> Iterator[Part]:
         return
     table, closing = rulebook.scoring, year.recorded.find(u.ScoringClosed)
     label = t("Chốt điểm và xếp hạng ngày", "Scoring closed and ranked on")
-    closed_on = year.action_cell(CLOSED_ON, label, OFFICER, closing, is_final=True)
+    closed_on = year.action_cell(
+        CLOSED_ON,
+        label,
+        OFFICER,
+        closing,
+        checkbox_label=t("Chốt điểm và xếp hạng", "Close scoring and rank"),
+        is_final=True,
+    )
     scored_on = _scored_on(year, closed_on)
     rows = _adjustment_rows(year, table)
     columns = [ScoreColumn(year, table, unit, rows, scored_on) for unit in year.members]

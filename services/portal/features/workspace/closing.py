@@ -20,9 +20,8 @@ def _parts(year: YearEditor) -> Iterator[Part]:
     t, old = year.t, year.recorded.find(u.CycleClosed)
     if not year.frame.opened or not (old or year.is_authority):
         return
-    cell = year.action_cell(
-        "nam/ket-thuc", t("Năm thi đua đã kết thúc", "The year is closed"), AUTHORITY, old
-    )
+    label = t("Năm thi đua đã kết thúc", "The year is closed")
+    cell = year.action_cell("nam/ket-thuc", label, AUTHORITY, old, checkbox_label=label)
     warning = t(
         "Năm thi đua đã kết thúc: sổ sẽ mở lại để sửa rồi kết thúc lại.",
         "The year is closed. It is reopened for this change and closed again.",

@@ -66,7 +66,8 @@ def render_review(
     """Render the review, or the list of what must be put right first. *tab* is the one that the user came from."""
     year, planner, _ = planned
     request, path = year.request, f"nam/{year.cycle}"
-    entered = (cell for cell in planner.changed if cell.key in year.draft)
+    entered = [cell for cell in planner.changed if cell.key in year.draft]
+    entered += [cell for cell in year.cells.values() if cell.declined_text]
     changes = _by_tab(year, [(cell, cell.display(cell.text)) for cell in entered])
     context: dict[str, Any] = {
         "cycle": year.cycle,
@@ -170,6 +171,7 @@ def _fingerprint(planned: PlannedYear, review: _Review) -> str:
     year, planner, _ = planned
     shown = (
         [(cell.key, cell.recorded_text, cell.text) for cell in year.changed_cells],
+        [(cell.key, cell.declined_text) for cell in year.cells.values() if cell.declined_text],
         [event.envelope["type"] for event in planner.batch.events],
         [[cell.text for cell in row.cells] for table in review.effects for row in table.rows],
         [(cell.key, text) for cell, text in planner.assumptions],

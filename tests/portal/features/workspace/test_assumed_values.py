@@ -137,3 +137,26 @@ async def test_a_conference_is_assumed_to_be_held_only_once_its_time_is_past(
             assert await planned(*coming) == ["conference-convened"], coming
         for past in (("5/12", "08:00"), ("4/12", "14:00"), ("4/12", "")):
             assert "conference-closed" in await planned(*past), past
+
+
+@pytest.mark.parametrize(
+    ("key", "label", "suggested"),
+    [
+        ("quy-che/diem-thong-nhat", "Ghi thẳng điểm", "✓"),
+        ("han/yearly_report", "Hạn: Báo cáo năm", day("15/11", LAST_YEAR + 1)),
+    ],
+)
+async def test_a_suggested_value_that_the_user_clears_is_listed_as_a_change(
+    office, key, label, suggested
+):
+    await office.sign(SET_UP)
+
+    async def listed(draft):
+        review = await office.post("", draft, f"{CYCLE[:-4]}{LAST_YEAR + 1}")
+        assert review.is_success
+        cells = html.fromstring(review.text).xpath(f"//tr[contains(., '{label}')]/*")
+        return [cell.text_content().strip() for cell in cells[1:]]
+
+    opening = {"quy-che/can-cu": "Quyết định số 1", "lanh-dao/0": "BB", "lanh-dao/1": "CC"}
+    assert await listed(opening) == []
+    assert await listed(opening | {key: ""}) == [suggested, "–"]
