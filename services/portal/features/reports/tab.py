@@ -125,6 +125,7 @@ class _Result:
             f"{year.formatter.name(unit)}: {pledged.name_vi if pledged else target}",
             year.lock_reason(unit, old),
         )
+        self._is_own = unit == year.request.code
         recorded = old and old.data.value
         name = f"ket-qua/{key}"
         if pledged is None:
@@ -144,7 +145,8 @@ class _Result:
         value, day = self.value, self._day.value
         if value.value is None or (day is None and value.recorded_item and not value.is_changed):
             return
-        if day is None and self._last < self._today:
+        # A unit's own result bears the day of signing, so only one from paper needs a date.
+        if day is None and self._last < self._today and not self._is_own:
             message = Word(
                 "Hãy ghi ngày nhận báo cáo năm của đơn vị trước.",
                 "Enter the date of the unit's yearly report first.",

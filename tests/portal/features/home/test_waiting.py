@@ -166,3 +166,14 @@ async def test_the_hand_over_follows_the_first_task_and_ends_when_scoring_begins
     assert text.index("Việc gấp nhất") < text.index("Bàn giao")
     await office.unit("BB").sign(scores("tu-cham", BB=(50, 30)), following)
     assert "Bàn giao" not in words(await desk(office, "DD"))
+
+
+async def test_a_unit_gives_its_result_after_the_years_end_without_a_yearly_report(tmp_path):
+    office = new_cluster(tmp_path)
+    target = {"name_vi": "Số buổi tập huấn", "value": "4", "measure": "buổi", "sense": "at-least"}
+    pledge = {"giao-uoc/noi-dung": "Cùng thi đua.", "giao-uoc/chu-de": "Đoàn kết"}
+    pledge |= {f"chi-tieu/+000/{name}": text for name, text in target.items()}
+    await office.sign(SET_UP | pledge | {f"ky-giao-uoc/{unit}": day("1/2") for unit in UNITS})
+    result = {"ket-qua/CC/ct-1": "7"}
+    assert "Hãy ghi ngày nhận báo cáo năm" in await office.obstacles(result)
+    assert await office.unit("CC").sign(result) == ["target-result-reported"]
