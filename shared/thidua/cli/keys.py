@@ -195,8 +195,7 @@ def _fetch_last_event_per_service(door: DoorClient, kid: str) -> list[dict[str, 
 
 def _switch_settings_to_new_key(settings: Identity, new_key_file: Path, new_kid: str) -> None:
     """Write the new key to the settings file that named the old one, or print which settings to change."""
-    changed = {"key_file": str(new_key_file.resolve()), "kid": new_kid}
-    files = {settings.files.get(name) for name in changed}
+    files = {settings.files.get(name) for name in ("key_file", "kid")}
     [path, *more] = files
     if path is None or more:
         note(
@@ -206,5 +205,10 @@ def _switch_settings_to_new_key(settings: Identity, new_key_file: Path, new_kid:
             )
         )
         return
-    change_settings(path, changed)
+    key_file = new_key_file.resolve()
+    folder = path.parent.resolve()
+    # A relative path still holds after the folder is moved.
+    if key_file.is_relative_to(folder):
+        key_file = key_file.relative_to(folder)
+    change_settings(path, {"key_file": str(key_file), "kid": new_kid})
     note(f"{path}: key_file, kid → {new_kid}")

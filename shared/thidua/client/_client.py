@@ -17,15 +17,17 @@ from thidua._language import both
 from thidua._network import CertificateError
 from thidua.client._outgoing import EventId, Outgoing
 from thidua.client._reading import Reading, fetch_document
-from thidua.client._results import Recorded, Result, result_of
+from thidua.client._results import Recorded, Refused, Result, earlier_refusal_reason, result_of
 from thidua.client._trial import Trial, try_event
 from thidua.client.door_client import DoorClient
 from thidua.client.feed import Feed, FeedEvent, FeedFilter, FeedUnavailableError
 from thidua.client.identity import NAMES, PROJECT_FILE, Identity, SettingValueError, find_identity
 from thidua.client.publisher_client import PublisherClient
+from thidua.client.validation import FormFault, FormFaultsError
 from thidua.contracts import EventData
-from thidua.errors import RejectError, RetryError
+from thidua.errors import RejectError, RetryError, ThiduaError
 from thidua.journal import LockedError
+from thidua.refusals import Code
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator
@@ -36,6 +38,10 @@ if TYPE_CHECKING:
 _POLL_SECONDS: Final = 0.05
 _RESPONSE_SECONDS: Final = 2.0
 """The time for a response to arrive, after the server has waited for a decision."""
+_ANOTHER_WORKER: Final = both(
+    "Một tiến trình khác đang gửi. Sự kiện vẫn nằm trong hộp gửi, và sẽ đi trong lần gửi này hoặc lần sau.",
+    "Another worker is sending. The event is safe in the outbox; that worker or the next flush sends it.",
+)
 
 
 class _Attributes(TypedDict, total=False):
@@ -53,6 +59,17 @@ class _NotJoinedError(RejectError):
     )
 
 
+@contextmanager
+def _noting_remedy() -> Iterator[None]:
+    """Add an error's remedy to its traceback."""
+    try:
+        yield
+    except ThiduaError as error:
+        error.add_note(error.diagnostics())
+        raise
+
+
+@_noting_remedy()
 def connect(
     folder: str | os.PathLike[str] = ".",
     *,
@@ -70,6 +87,14 @@ def connect(
             raise SettingValueError("connect()", ", ".join(NAMES), name)
     given = {name: os.fspath(value) for name, value in settings.items()}
     working = Path(folder).expanduser().absolute()
+    # Path.is_file raises for another account's folder, which find_identity explains.
+    if os.path.isfile(working):  # noqa: PTH113
+        raise _NotJoinedError(
+            both(
+                f"{working} là tệp; cần thư mục chứa {PROJECT_FILE}.",
+                f"{working} is a file; expected the folder that holds {PROJECT_FILE}.",
+            )
+        )
     identity = find_identity(given, os.environ, working)  # noqa: TID251 - a program's entry point
     path = working / PROJECT_FILE
     if not identity.values.keys() & {"url", "key_file"} and not path.exists():
@@ -114,8 +139,10 @@ class Client:
     @property
     def unit(self) -> str:
         """The code of the office that signs, such as ``LCA``."""
-        return self._identity.need("source").rpartition("/")[2]
+        with _noting_remedy():
+            return self._identity.need("source").rpartition("/")[2]
 
+    @_noting_remedy()
     def publish(
         self,
         event: EventData,
@@ -131,17 +158,23 @@ class Client:
         with its ``event_id`` is safe, and returns the current result. The other keywords are those of
         ``PublisherClient.publish``.
         """
+        _check_attributes("publish", attributes)
         deadline = time.monotonic() + self._timeout
         with self._open_sender(self._timeout) as sender:
             item = sender.queue(_type_name(event), subject, event, again=again, **attributes)
+            earlier = None
+            if item.signed is not None:
+                earlier = sender.outbox._stored_answer(item.n)
             delay = _deliver(sender, item, deadline)
-            return self._note_result(sender, sender.outbox.item(item.n), delay)
+            result = self._note_result(sender, sender.outbox.item(item.n), delay)
+        if isinstance(result, Refused) and result.receipt == earlier:
+            return replace(result, reason=str(earlier_refusal_reason(result.receipt)))
+        return result
 
+    @_noting_remedy()
     def dry_run(self, event: EventData, subject: str, **attributes: Unpack[_Attributes]) -> Trial:
         """Ask what :meth:`publish` would give, and change nothing. Raise ``RetryError`` in an outage."""
-        for name in attributes.keys() - _Attributes.__optional_keys__:
-            message = f"dry_run() got an unexpected keyword argument {name!r}"
-            raise TypeError(message)
+        _check_attributes("dry_run", attributes)
         outgoing = Outgoing.of(_type_name(event), subject, event, **attributes)
         with self._open_sender(self._timeout) as sender:
             trial = try_event(sender, outgoing)
@@ -149,6 +182,7 @@ class Client:
             trial, reason=str(trial.reason), not_checked=tuple(map(str, trial.not_checked))
         )
 
+    @_noting_remedy()
     def flush(self, *, patience: float = 0.0) -> list[Result]:
         """Send the waiting events, retrying for *patience* seconds, and return the result of each."""
         with self._open_sender(patience + self._timeout) as sender:
@@ -157,12 +191,13 @@ class Client:
             try:
                 flushed = sender.flush(patience=patience)
                 numbers.update(item.n for item in (*flushed.settled, *flushed.unsent))
-            except LockedError as error:
-                delay = str(error)
+            except LockedError:
+                delay = _ANOTHER_WORKER
             return [
                 self._note_result(sender, sender.outbox.item(n), delay) for n in sorted(numbers)
             ]
 
+    @_noting_remedy()
     def read(self, path: str, /, **query: str | int) -> Reading:
         """
         Fetch a route such as ``/v1/cycles``, once the site shows the events that this client has published.
@@ -194,7 +229,10 @@ class Client:
         If *wait* is true, wait for new events and through outages. Otherwise stop at the end of the feed.
         """
         wanted = FeedFilter([kind.word() for kind in types], clusters, units)
-        with Feed(self._url, proof=self._proof, transport=self._transport) as feed:
+        with (
+            _noting_remedy(),
+            Feed(self._url, proof=self._proof, transport=self._transport) as feed,
+        ):
             self._feeds.add(feed)
             try:
                 yield from feed.follow(
@@ -226,6 +264,23 @@ class Client:
         return result
 
 
+def _check_attributes(method: str, attributes: _Attributes) -> None:
+    """Refuse an unknown keyword, and an empty ID, which ``PublisherClient`` would replace with a random one."""
+    known = _Attributes.__optional_keys__
+    for name in attributes.keys() - known:
+        message = f"{method}() got an unexpected keyword argument {name!r}; an event has {', '.join(sorted(known))}"
+        raise TypeError(message)
+    if attributes.get("event_id") == "":
+        fault = FormFault(
+            Code.SCHEMA_INVALID,
+            "/id",
+            '""',
+            "event_id đang trống; hãy điền mã, hoặc bỏ tham số này nếu mỗi lần gọi là một sự kiện mới",
+            "event_id is empty; give an ID, or omit it to make each call a new event",
+        )
+        raise FormFaultsError([fault])
+
+
 def _type_name(event: object) -> str:
     """Return the type without its version, so that the event is sent as the oldest version that holds it."""
     if not isinstance(event, EventData):
@@ -239,9 +294,9 @@ def _deliver(sender: PublisherClient, item: Item, deadline: float) -> str | None
     while sender.outbox.item(item.n).is_unsent:
         try:
             sender._send_once()
-        except LockedError as error:
+        except LockedError:
             if time.monotonic() >= deadline:
-                return str(error)
+                return _ANOTHER_WORKER
             time.sleep(_POLL_SECONDS)
         except RetryError as error:
             return str(error)

@@ -47,7 +47,9 @@ def fetch_document(door: DoorClient, path: str, query: Mapping[str, str | int]) 
     # A full address would take the session to another host.
     if not path.startswith("/v1/"):
         raise SettingValueError("path", "/v1/…", path)
-    url = httpx.URL(path).copy_merge_params(query)
+    # The site answers a trailing slash with a redirect, and redirects are never followed.
+    route, separator, parameters = path.partition("?")
+    url = httpx.URL(route.rstrip("/") + separator + parameters).copy_merge_params(query)
     reply = door._request("GET", str(url), has_fields("data"))
     if not is_problem(reply.document):
         return reply.document

@@ -99,6 +99,16 @@ def problem_reason(problem: dict[str, Any]) -> str:
     )
 
 
+def earlier_refusal_reason(receipt: dict[str, Any]) -> str:
+    """Return the message for a repeated event, whose refusal may describe a state that has since changed."""
+    return both(
+        "Đây là kết quả từ chối của lần gửi trước; muốn được xét lại, hãy gửi với mã sự kiện mới. "
+        f"Lý do khi đó: {receipt.get('detail_vi')} {receipt.get('fix_vi')}",
+        "This is the earlier refusal; for a new decision, send the event under a new ID. "
+        f"The reason then was: {receipt.get('detail_en')} {receipt.get('fix_en')}",
+    )
+
+
 def blocked_reason(blocker: Item) -> str:
     """Return the message for an event that waits behind the rejected event *blocker*."""
     code = (blocker.answer or {}).get("code")

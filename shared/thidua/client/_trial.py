@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, Final, Literal
 
 from thidua._language import both
-from thidua.client._results import problem_reason
+from thidua.client._results import earlier_refusal_reason, problem_reason
 from thidua.client.door_client import DoorBusyError
 from thidua.client.outbox_state import IN_LOG
 from thidua.contracts import CONTRACTS
@@ -73,7 +73,7 @@ def try_event(client: PublisherClient, event: Outgoing) -> Trial:
     if earlier is not None and earlier.state in IN_LOG:
         receipt = client._fetch_receipt(str(earlier.event_hash))
         if receipt is not None:
-            return _trial_of(receipt, [], _SENT_BEFORE)
+            return _trial_of_repeat(receipt)
     if reply.is_retryable and reply.outcome != "refused":
         raise DoorBusyError(client.door.url, str(code), reply.retry_after)
     if code == Code.DUPLICATE_ID:
@@ -81,10 +81,17 @@ def try_event(client: PublisherClient, event: Outgoing) -> Trial:
     return _trial_of(reply.document, not_checked)
 
 
-def _trial_of(answer: dict[str, Any], not_checked: list[str], remark: str = "") -> Trial:
+def _trial_of(answer: dict[str, Any], not_checked: list[str]) -> Trial:
     if answer.get("outcome") == "recorded":
-        return Trial("would-be-recorded", tuple(not_checked), reason=remark)
+        return Trial("would-be-recorded", tuple(not_checked))
     return Trial("would-be-refused", tuple(not_checked), answer.get("code"), problem_reason(answer))
+
+
+def _trial_of_repeat(receipt: dict[str, Any]) -> Trial:
+    trial = _trial_of(receipt, [])
+    if trial:
+        return replace(trial, reason=_SENT_BEFORE)
+    return replace(trial, reason=earlier_refusal_reason(receipt))
 
 
 def _ask_server(client: PublisherClient, event: Outgoing) -> Reply:

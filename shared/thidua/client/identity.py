@@ -8,6 +8,7 @@ directory, or the user's configuration file (``$XDG_CONFIG_HOME/thidua/config.to
 from __future__ import annotations
 
 import re
+import shutil
 import tomllib
 from dataclasses import dataclass, field, replace
 from pathlib import Path
@@ -503,5 +504,6 @@ def change_settings(path: Path, changed: Mapping[str, str]) -> None:
         ]
     temporary = path.with_suffix(".new")
     temporary.write_text("\n".join(lines) + "\n", encoding="utf-8")
+    shutil.copymode(path, temporary)
     copy_owner(path, temporary)
     temporary.replace(path)

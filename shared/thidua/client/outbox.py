@@ -250,6 +250,16 @@ class Outbox:
         with self._store.reading() as connection:
             return _find_repeat(connection, event, _encode_data(event))
 
+    def _stored_answer(self, number: int) -> dict[str, Any] | None:
+        """Return an event's last answer, including a receipt that :meth:`reopen` has kept but its item hides."""
+        with self._store.reading() as connection:
+            [answer] = connection.execute(
+                "SELECT answer FROM events WHERE n = ?", (number,)
+            ).fetchone()
+        if answer is None:
+            return None
+        return dict(json.loads(answer))
+
     def _blocker_of(self, item: Item) -> Item | None:
         """Return the rejected event behind which *item* waits, if any."""
         if item.state in (State.QUEUED, State.SIGNED):

@@ -67,7 +67,7 @@ class FakeClient(Client):
 
     def answer(self, path: str, data: object) -> None:
         """Set the JSON data that ``read(path)`` returns."""
-        self._site.answers[path] = data
+        self._site.answers[path.rstrip("/")] = data
 
     def follow(self, *types: type[EventData], **options: Any) -> Iterator[FeedEvent[Any]]:
         """Yield the matching recorded events, and never wait for more."""

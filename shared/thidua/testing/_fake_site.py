@@ -55,7 +55,11 @@ class FakeSite(httpx.BaseTransport):
             case _ if path in self.answers or path == "/v1/clusters":
                 return {"data": self.answers.get(path, []), "position": len(self._receipts)}
             case _:
-                return problem(Code.NOT_FOUND, path=path)
+                return {
+                    **problem(Code.NOT_FOUND, path=path),
+                    "fix_vi": f"Hãy gọi answer({path!r}, data) của FakeClient trước.",
+                    "fix_en": f"Call the FakeClient's answer({path!r}, data) first.",
+                }
 
     def _decide(self, event: ParsedJws) -> dict[str, Any]:
         if self.refusals:

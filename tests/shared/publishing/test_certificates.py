@@ -1,13 +1,17 @@
 """A site whose certificate comes from an office's own authority."""
 
+import json
 import ssl
 import threading
+import tomllib
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
 import pytest
 from cryptography import x509
 
 from tests.certificates import AUTHORITY, PRIVATE, issued
+from tests.shared.publishing.pretend import KEY, ORIGIN
+from thidua.client._invitation import Link
 
 pytestmark = pytest.mark.real_clock
 
@@ -69,3 +73,40 @@ def test_a_ca_file_must_hold_a_certificate_and_excuses_no_other_host(desk, url):
     link = LINK.format(url=url.replace("localhost", "127.0.0.1"))
     assert "expected a certificate" in desk.run("key", "join", link, "--ca-file", "soa.pem").err
     assert "Use the address" in desk.run("key", "join", link, "--ca-file", "ca.pem").err
+
+
+def test_joining_records_the_ca_file_for_later_commands(desk, url, monkeypatch):
+    link = LINK.format(url=url)
+    parsed = Link.parse(link)
+    answers = {
+        f"/tham-gia/{parsed.reference}.json": {
+            "origin": ORIGIN,
+            "authority": "BO",
+            "owner": "/authorities/BO",
+            "name": "Bộ",
+            "kid": "BO/moi",
+            "spki": parsed.key.verifying_key.spki,
+            "use": "sign",
+            "status": "used",
+            "needs_confirmation": False,
+            "used_kids": [],
+            "new_kid": "BO/1",
+            "request": {"spki": KEY.verifying_key.spki},
+        },
+        "/v1/keys": {"position": 1, "data": [{"kid": "BO/1", "status": "active"}]},
+    }
+
+    def answer(handler):
+        handler.send_response(200)
+        handler.end_headers()
+        handler.wfile.write(json.dumps(answers[handler.path]).encode())
+
+    monkeypatch.setattr(Forbidding, "do_GET", answer)
+    # The command resumes after the key's acceptance, so the site needs no log.
+    (desk.folder / "soa.pem").rename(f"BO-{parsed.reference[:8]}.pem")
+    settings = desk.folder / "thidua.toml"
+    settings.unlink()
+    done = desk.run("key", "join", link, "--ca-file", "ca.pem")
+    assert done.code == 0, done
+    assert tomllib.loads(settings.read_text())["ca_file"] == "ca.pem"
+    assert desk.run("key", "join", link).code == 0

@@ -2,6 +2,7 @@
 
 import json
 import socket
+import traceback
 import unicodedata
 import uuid
 from datetime import date
@@ -15,6 +16,7 @@ from tests.shared.exported_events import exported
 from tests.shared.publishing.pretend import SUBJECT
 from thidua.client._outgoing import Outgoing
 from thidua.client.door_client import Reply
+from thidua.client.outbox import Outbox
 from thidua.contracts import CONTRACTS, upcast
 from thidua.refusals import problem
 
@@ -58,6 +60,7 @@ def test_a_programs_own_values_are_converted():
 @pytest.mark.parametrize(
     ("event", "event_id", "message"),
     [
+        (report(), "", "event_id is empty"),
         (report(), "125/BC-SGDĐT", "unaccented letters"),
         (report(figures={"a": Decimal("1.005")}), "new", "two decimals"),
         (report(figures={"a": Decimal("NaN")}), "new", "two decimals"),
@@ -126,3 +129,79 @@ def test_a_server_without_trials_gets_no_real_event(desk):
 def test_a_read_stays_on_the_site():
     with pytest.raises(thidua.RejectError, match="/v1/"):
         thidua.testing.FakeClient().read("https://other.invalid/v1/cycles")
+
+
+def test_the_released_client_still_takes_an_empty_id_for_none():
+    event = report()
+    with thidua.testing.FakeClient()._open_sender(10) as sender:
+        items = [sender.publish(event.TYPE, SUBJECT, event, event_id="") for _ in range(2)]
+    assert [item.answer["position"] for item in items] == [1, 2]
+
+
+def test_a_repeated_refusal_is_called_the_earlier_one():
+    client = thidua.testing.FakeClient()
+    client.refuse_next("DEADLINE_PASSED")
+    for call in (client.dry_run, client.publish):
+        assert "earlier refusal" not in call(report(), SUBJECT, event_id=0).reason
+    for call in (client.dry_run, client.publish):
+        repeated = call(report(), SUBJECT, event_id=0)
+        assert repeated.code == "DEADLINE_PASSED"
+        assert "earlier refusal" in repeated.reason
+        assert "new ID" in repeated.reason
+    with client.outage():
+        client.publish(report(), SUBJECT, event_id=0)
+    assert "earlier refusal" in client.publish(report(), SUBJECT, event_id=0).reason
+    assert client.publish(report(), SUBJECT, event_id=1)
+
+
+@pytest.mark.parametrize("prepared", ["/v1/cycles", "/v1/cycles/"])
+def test_a_read_ignores_a_trailing_slash(prepared):
+    client = thidua.testing.FakeClient()
+    client.answer(prepared, [1])
+    assert client.read("/v1/cycles/").data == [1]
+    assert client.read("/v1/cycles/?year=2026").data == [1]
+
+
+@pytest.mark.parametrize("is_inside", [True, False])
+def test_a_folder_stays_private_and_movable_after_a_rotation(desk, tmp_path_factory, is_inside):
+    settings = desk.folder / "thidua.toml"
+    settings.chmod(0o600)
+    key_file = "new.pem"
+    if not is_inside:
+        key_file = str(tmp_path_factory.mktemp("keys") / key_file)
+    done = desk.run("key", "rotate", key_file, "--new-kid", "SOA/2", "--authority", "BVHTTDL")
+    assert done.code == 0, done
+    assert f'key_file = "{key_file}"' in settings.read_text()
+    assert settings.stat().st_mode & 0o777 == 0o600
+
+
+def test_an_event_that_waits_for_another_worker_names_no_lock_file(desk):
+    folder = desk.folder / "outbox"
+    client = thidua.connect(timeout=0, outbox=folder)
+    with Outbox(folder).sending():
+        waiting = client.publish(report(), SUBJECT)
+        assert client.flush() == [waiting]
+    assert "Another worker is sending" in waiting.reason
+    assert "outbox.busy" not in waiting.reason
+
+
+@pytest.mark.parametrize(
+    ("call", "remedy"),
+    [
+        (lambda _: thidua.connect("thidua.toml"), "Give connect() the folder"),
+        (lambda client: client.publish(report(), "?"), "nothing was sent"),
+        (lambda client: client.dry_run(report(), "?"), "nothing was sent"),
+        (lambda client: client.read("/v1/cycles"), "answer('/v1/cycles', data) first"),
+    ],
+)
+@pytest.mark.usefixtures("desk")
+def test_a_traceback_shows_the_remedy(call, remedy):
+    with pytest.raises(thidua.RejectError) as raised:
+        call(thidua.testing.FakeClient())
+    assert "".join(traceback.format_exception_only(raised.value)).count(remedy) == 1
+
+
+@pytest.mark.parametrize("method", ["publish", "dry_run"])
+def test_an_unknown_keyword_names_the_called_method_and_the_right_keyword(method):
+    with pytest.raises(TypeError, match=rf"^{method}\(\).*'id'.*event_id"):
+        getattr(thidua.testing.FakeClient(), method)(report(), SUBJECT, id="a")
