@@ -11,6 +11,7 @@ import shutil
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+from thidua.deciding.judge_versions import NEWEST
 from thidua.signing import Algorithm, SigningKey
 from thidua.signing.base64url import decode_base64url, encode_base64url
 from thidua.tlog.kept_notes import KeptNotes
@@ -290,7 +291,7 @@ MANIPULATIONS: Final[tuple[Manipulation, ...]] = (
     Manipulation("given to another judge", by_the_log(of_another_judge), "V08"),
     *(
         Manipulation(f"judged by {by.decode()}", by_the_log(judged_by(by)), "V20")
-        for by in (b"genesis/1", b"genesis/2", b"units/9")
+        for by in (b"genesis/1", b"genesis/2", f"units/{NEWEST + 1}".encode())
     ),
     Manipulation("signed with another key", by_the_log(at_100(signed_by_another)), "V06"),
     Manipulation("a payload changed", by_the_log(at_100(with_payload(renamed))), "V06"),

@@ -12,6 +12,7 @@ from tests.conftest import SEED
 from tests.played import played
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import NotFollowingError, Rejudging
+from thidua.deciding.judge_versions import NEWEST
 from thidua.log.entry import read_entry
 
 if TYPE_CHECKING:
@@ -71,7 +72,7 @@ def as_refusal(members: Members) -> None:
     ("which", "change", "check"),
     [
         (recorded, put("by", "genesis/1"), "judge"),
-        (recorded, put("by", "units/9"), "judge"),
+        (recorded, put("by", f"units/{NEWEST + 1}"), "judge"),
         (recorded, put("by", "units/1"), "judge"),
         (refused, put("by", "genesis/1"), "judge"),
         (recorded, put("rx", "1999-01-01T00:00:00.000Z"), "arrival"),
