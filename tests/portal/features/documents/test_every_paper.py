@@ -87,9 +87,9 @@ async def office_with(folder, template, authority, draft):
     return office
 
 
-async def assert_ready_to_sign(office, authority, signers):
+async def assert_ready_to_sign(office, authority, signers, instructions=()):
     papers = papers_of(office)
-    assert list(faults(papers)) == []
+    assert tuple(faults(papers)) == instructions
 
     ranking = (await office.api("ranking"))["rows"]
     for kind in ("xep-hang", "bao-cao-tong-ket", "bien-ban-hoi-nghi"):
@@ -130,7 +130,11 @@ async def test_a_templates_papers_are_complete_before_and_after_a_correction(tem
     conference |= {f"phieu/{first}/0/co/CC": "4"}
     conference |= {f"thong-nhat/{x}/{unit}": "yes" for x, unit in zip(others, UNITS, strict=False)}
     await office.sign(conference)
-    await assert_ready_to_sign(office, authority, signers)
+    # The salary has risen since the conference, and the decision has no date yet.
+    rise = a.DraftingInstruction(
+        "Nếu quyết định ký từ ngày 01/07/2026 thì phải tính lại tiền thưởng theo mức lương cơ sở 2.530.000 đồng."
+    )
+    await assert_ready_to_sign(office, authority, signers, ((("quyet-dinh", first), rise),))
 
     await office.sign(scores(DD=(41, 30)))
     await office.sign({"hoi-nghi/thong-qua": "yes"})
