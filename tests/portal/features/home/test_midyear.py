@@ -96,6 +96,7 @@ async def test_who_was_cut_off_by_a_limit_in_march_is_told_so_and_the_authority_
         unit = (await visitor.get("/ban-lam-viec/SLA")).text
         waiting = unit.partition("Đăng ký thi đua</strong> cần có trước:")[2].partition("</ul>")[0]
         assert "Gia hạn" in waiting
+        assert "đăng ký" in waiting.lower()
         assert "việc của Bộ" in waiting
         assert "hạn cuối 24/03/2020" in unit
         authority = (await visitor.get(CLUSTER_PAGE)).text
