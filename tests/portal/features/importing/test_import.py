@@ -66,9 +66,10 @@ class Clerk:
 def clerk(tmp_path_factory):
     with OpenDesk(tmp_path_factory.mktemp("import")) as desk:
         clerk = Clerk(desk)
-        events = clerk.prepare("don-vi", xlsx(rows_of(UNITS)), basis="QĐ 1")
+        since = {"valid_from": f"01/01/{YEAR}"}
+        events = clerk.prepare("don-vi", xlsx(rows_of(UNITS)), basis="QĐ 1", **since)
         clerk.sign(events[:4])
-        rest = clerk.prepare("don-vi", xlsx(rows_of(UNITS)))
+        rest = clerk.prepare("don-vi", xlsx(rows_of(UNITS)), **since)
         assert rest == events[4:], "an interrupted import continues with the same events"
         clerk.sign(rest)
         yield clerk

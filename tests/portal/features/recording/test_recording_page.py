@@ -8,6 +8,7 @@ from playwright.sync_api import expect
 from tests.portal.features.recording.test_recording import PAPER, empty_year
 from tests.portal.journeys.played_desk import Seated
 from tests.rules.recorded_year import AUTHORITY, CYCLE
+from tests.shared.browser.actions import follow
 
 
 @pytest.mark.page
@@ -15,7 +16,7 @@ def test_the_source_is_shown_signed_and_remembered(page, tmp_path):
     overview = f"/ban-lam-viec/{AUTHORITY}/nhap-thay/{CYCLE}"
     with empty_year(tmp_path) as desk:
         Seated(desk, page, AUTHORITY).sits_at(f"{overview}?don-vi=CBG")
-        page.locator('a[href*="/participation-registered."]').click()
+        follow(page.locator('a[href*="/participation-registered."]'))
         page.get_by_label("Ngày nhận văn bản").fill("23/3/2020")
         page.get_by_label("Số và ngày của văn bản gốc").fill(PAPER)
         page.locator('[name="aims/0/title"]').select_option("co-bo")

@@ -122,7 +122,7 @@ async def test_a_unit_needs_no_registration_to_score_itself_where_scores_are_agr
         office.unit("CC"),
         scores("tu-cham", CC=(60, 40)) | {"tu-cham/CC/thuong-nhap-thay": "5"},
     )
-    await office.sign({"quy-che/diem-thong-nhat": ""}, THIS_YEAR)
+    await office.sign({"quy-che/diem-thong-nhat": "", "quy-che/can-dang-ky": "yes"}, THIS_YEAR)
     assert "chưa có đăng ký" in await unit.obstacles(own, THIS_YEAR)
     await office.sign({"quy-che/diem-thong-nhat": "yes"}, THIS_YEAR)
     assert await unit.sign(own, THIS_YEAR) == ["score-sheet-submitted", "bonus-claimed"]
