@@ -87,8 +87,7 @@ def connect(
             raise SettingValueError("connect()", ", ".join(NAMES), name)
     given = {name: os.fspath(value) for name, value in settings.items()}
     working = Path(folder).expanduser().absolute()
-    # Path.is_file raises for another account's folder, which find_identity explains.
-    if os.path.isfile(working):  # noqa: PTH113
+    if os.path.isfile(working):  # noqa: PTH113 - Path.is_file raises for another account's folder
         raise _NotJoinedError(
             both(
                 f"{working} là tệp; cần thư mục chứa {PROJECT_FILE}.",

@@ -118,8 +118,9 @@ def test_no_code_looks_for_a_former_version_that_nobody_gives_it() -> None:
         f"{path.relative_to(ROOT)}: {line.strip()}"
         for folder in ("services", "shared/thidua")
         for path in (ROOT / folder).rglob("*.py")
-        if "contracts" not in path.parts
+        # thidua.events exports the models under names without a version, and messages cite those.
+        if "contracts" not in path.parts and path != ROOT / "shared/thidua/events.py"
         for line in path.read_text(encoding="utf-8").splitlines()
-        if names.search(line)
+        if names.search(re.sub(r"thidua\.events\.\w+", "", line))
     ]
     assert found == []
