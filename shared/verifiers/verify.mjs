@@ -1,17 +1,21 @@
 #!/usr/bin/env node
 // An independent archive verifier that shares no code with `thidua verify`. It needs only Node.js and the folder core/.
 //
-//   node verify.mjs FOLDER POLICY [--json] [--receipts FILE]... [--disclosure FILE]...
+//   node verify.mjs FOLDER POLICY [--json] [--receipts FILE|FOLDER]... [--disclosure FILE]...
 //
 // core/checks.mjs lists the checks. Exit 0: all checks passed. 4: a check failed. 9: something could not be checked.
 
-import { closeSync, constants, existsSync, fstatSync, lstatSync, openSync, readSync, readdirSync, readFileSync, realpathSync } from "node:fs";
+import { closeSync, constants, existsSync, fstatSync, lstatSync, openSync, readSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
 
 import { decodeTextFile } from "./core/bytes.mjs";
 import { verifyArchive } from "./core/checks.mjs";
 import { CheckFailure, TruncatedError, UnreadableError } from "./core/errors.mjs";
 import { parsePolicy } from "./core/policy.mjs";
+import { parseReceiptFiles } from "./core/receipts.mjs";
+
+const MAX_FOUND_FILE_BYTES = 64 << 20;
+const textFile = (name) => ({ name, read: () => decodeTextFile(readFileSync(name)) });
 
 // Read a regular file inside the folder. A genuine archive contains no links, pipes or endless files.
 function readInside(folder, relative, maxBytes, check) {
@@ -40,10 +44,54 @@ function readInside(folder, relative, maxBytes, check) {
   }
 }
 
-function printReport({ checks, caveats, omitted, disclosed, records, on_behalf, size, holds, fails, summary }) {
+function filesIn(folder) {
+  const paths = readdirSync(folder).sort().map((name) => join(folder, name));
+  return paths.flatMap((path) => (lstatSync(path).isDirectory() ? filesIn(path) : path));
+}
+
+async function isReceiptFile(path) {
+  try {
+    // A folder may also hold a video or a pipe.
+    const stats = statSync(path);
+    if (!stats.isFile() || stats.size > MAX_FOUND_FILE_BYTES) return false;
+    await parseReceiptFiles([textFile(path)]);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+// Return the receipts in the given files and folders, and the names of the folders' other files.
+async function findReceipts(paths) {
+  const receipts = [];
+  const unusedFiles = [];
+  for (const given of paths) {
+    if (!existsSync(given) || !statSync(given).isDirectory()) {
+      receipts.push(textFile(given));
+      continue;
+    }
+    const before = receipts.length;
+    for (const path of filesIn(given)) {
+      if (await isReceiptFile(path)) receipts.push(textFile(path));
+      else unusedFiles.push(path);
+    }
+    if (receipts.length === before) receipts.push({ name: given, read: () => Promise.reject(new UnreadableError(`${given}: the folder has no file of receipts`)) });
+  }
+  return { receipts, unusedFiles };
+}
+
+function printCoverage(coverage) {
+  if (coverage.length) console.log("Events with a kept receipt (a dropped event is not in these counts):");
+  for (const { name, events, with_receipt: covered, uncounted } of coverage) {
+    const rest = uncounted ? `; receipts without the signed event, not counted because they may have been fetched later: ${uncounted}` : "";
+    console.log(`      ${name}: ${covered}/${events}${rest}`);
+  }
+}
+
+function printReport({ checks, caveats, coverage, omitted, disclosed, records, on_behalf, size, holds, fails, summary }) {
   const open = checks.find(({ verdict }) => verdict === (fails ? "fails" : "not-checked"));
   const warnings = caveats.length ? ` Read the warnings below (${caveats.length + omitted}).` : "";
-  if (holds) console.log(`Passed: all ${size} entries are validly signed and unchanged since sealing. Not proven: scores, rankings and the results of votes.${warnings}`);
+  if (holds) console.log(`Passed: all ${size} entries are validly signed and unchanged since sealing. Not proven: scores, rankings and the results of votes; that the server dropped or delayed no event whose receipt was not given.${warnings}`);
   else console.log(`${fails ? "Failed" : "No conclusion"}: ${summary?.en ?? `${open.check}: ${open.what}`}`);
   const at = (position) => (position === null ? "" : ` at position ${position}`);
   for (const { check, verdict, what, position } of checks) console.log(`${check} ${verdict}${at(position)}${what ? `: ${what}` : ""}`);
@@ -55,6 +103,7 @@ function printReport({ checks, caveats, omitted, disclosed, records, on_behalf, 
     if (plain && severity !== "warning") console.log(`      ${plain.en}`);
   }
   if (omitted) console.log(`${omitted} more findings are not listed.`);
+  printCoverage(coverage);
   if (records) console.log(`${records} events were recorded on a unit's behalf. The log proves what the recorder entered, not that the units sent it.`);
   for (const { position, ...record } of on_behalf) console.log(`on behalf${at(position)}: ${JSON.stringify(record)}`);
   console.log("Not run: V13 to V17 (decisions, published figures, secret ballots, documents).");
@@ -63,7 +112,7 @@ function printReport({ checks, caveats, omitted, disclosed, records, on_behalf, 
 }
 
 async function main([folder, policyPath, ...options]) {
-  const files = (option) => options.filter((_, index) => options[index - 1] === option).map((name) => ({ name, read: () => decodeTextFile(readFileSync(name)) }));
+  const valuesOf = (option) => options.filter((_, index) => options[index - 1] === option);
   const archive = {
     has: (path) => lstatSync(join(folder, path), { throwIfNoEntry: false }) !== undefined,
     list: (path) => (existsSync(join(folder, path)) ? readdirSync(join(folder, path)) : []),
@@ -73,13 +122,13 @@ async function main([folder, policyPath, ...options]) {
     if (resolve(policyPath).startsWith(resolve(folder) + sep)) throw new UnreadableError("the policy file is inside the archive folder");
     return parsePolicy(decodeTextFile(readFileSync(policyPath)));
   };
-  const report = await verifyArchive({ archive, loadPolicy, receipts: files("--receipts"), disclosures: files("--disclosure") });
+  const report = await verifyArchive({ archive, loadPolicy, ...(await findReceipts(valuesOf("--receipts"))), disclosures: valuesOf("--disclosure").map(textFile) });
   if (options.includes("--json")) console.log(JSON.stringify(report, null, 1));
   else printReport(report);
   return report.fails ? 4 : report.holds ? 0 : 9;
 }
 
 if (process.argv.length < 4) {
-  console.error("usage: node verify.mjs FOLDER POLICY [--json] [--receipts FILE]... [--disclosure FILE]...");
+  console.error("usage: node verify.mjs FOLDER POLICY [--json] [--receipts FILE|FOLDER]... [--disclosure FILE]...");
   process.exitCode = 2;
 } else process.exitCode = await main(process.argv.slice(2));

@@ -13,7 +13,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from thidua._language import Bilingual, both, concat
+from thidua._language import Bilingual, Language, both, concat, in_language
 from thidua.audit._causes import Loss
 from thidua.audit._caveats import (
     CLOCK_TOLERANCE_MS,
@@ -21,6 +21,7 @@ from thidua.audit._caveats import (
     Severity,
     affected_results,
     format_time,
+    printable,
     short_type,
 )
 from thidua.audit._summaries import describe_event, format_day, office_names
@@ -38,7 +39,7 @@ from thidua.refusals import CATALOGUE, Stage
 from thidua.signing import VerifyingKey, parse_jws, parse_payload
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Callable, Iterator, Mapping, Sequence
 
     from thidua.audit._causes import Cause, Causes
     from thidua.audit.authentic import Authenticity
@@ -127,6 +128,7 @@ class ReceiptReview:
         is_of_this_log: Callable[[int, str], bool],
     ) -> None:
         self.passed = 0
+        self.confirmed: set[str] = set()
         self._kept = kept
         self._authentic = authentic
         self._folds = folds
@@ -303,6 +305,7 @@ class ReceiptReview:
 
     def _compare_receipt_with_log(self, claims: ReceiptClaims, jws: ParsedJws) -> None:
         if claims in self._matching:
+            self.confirmed.add(claims.hash)
             self.passed += 1
             return
         name, received_ms = claims.hash, parse_ms(claims.rx)
@@ -336,6 +339,7 @@ class ReceiptReview:
         if logged is None:
             vi, en = f"{vi}, nhưng sổ không có", f"{en}, but it is not in the log"
         elif logged.rx_ms == arrival.rx_ms:
+            self.confirmed.add(name)
             self.passed += 1
             return
         else:
@@ -512,6 +516,23 @@ def needed_keys(kept: KeptReceipts) -> set[str]:
     """Return the keys whose end can make a service turn away one of the kept events."""
     senders = {jws.kid for jws in kept.events.values()}
     return senders | {service_key_id(service) for service in SERVICES}
+
+
+def unused_file_caveats(kept: KeptReceipts) -> Iterator[Caveat]:
+    """Name each file of a folder that was left out. A damaged file of receipts could have contradicted the log."""
+    for path, reason in kept.unused.items():
+        name = printable(str(path)[-200:], 200)
+        vi = f"Không đọc được biên nhận từ tệp {name}"
+        en = f"No receipts could be read from the file {name}"
+        if path.suffix.lower() != ".jws":
+            yield Caveat("file-not-used", "V18", None, vi, en)
+            continue
+        summary = both(f"{vi}.", f"{en}.")
+        vi += f": {printable(in_language(reason, Language.VI), 200)}"
+        en += f": {printable(in_language(reason, Language.EN), 200)}"
+        yield Caveat(
+            "file-not-used", "V18", None, vi, en, (), Severity.INCONCLUSIVE, summary=summary
+        )
 
 
 def _read_envelope(jws: ParsedJws) -> Envelope | None:

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from thidua.audit._causes import Causes
 from thidua.audit._caveats import Caveat, CaveatList, short_type
+from thidua.audit._coverage import Coverage, OfficeCoverage
 from thidua.audit._file_review import FileReview
 from thidua.audit._power_review import PowerReview
 from thidua.audit._receipt_review import ReceiptReview, needed_keys
@@ -76,6 +77,8 @@ class Review:
     ) -> None:
         self.caveats = CaveatList()
         self.on_behalf: list[OnBehalf] = []
+        self.coverage: list[OfficeCoverage] = []
+        self._coverage = Coverage(authentic, evidence.receipts)
         report = (
             self.caveats.add
             if focus is None
@@ -102,6 +105,7 @@ class Review:
     def observe(self, entry: Entry, opened: Opened | None) -> None:
         """Run each audit on a log entry that has been authenticated, before the entry changes the services' state."""
         event = None if opened is None else opened.event
+        self._coverage.observe(entry, event)
         if event is not None:
             self._seen.observe(event)
         if self._timing is not None:
@@ -125,9 +129,12 @@ class Review:
         self._powers.finish()
         if self._timing is not None:
             self._timing.finish()
+        confirmed: set[str] = set()
         if self._receipts is not None:
             self._receipts.finish()
+            confirmed = self._receipts.confirmed
             passed["V18"] = self._receipts.passed
+        self.coverage = self._coverage.finish(confirmed)
         disproved = self._receipts is not None and self.caveats.has_failure("V18")
         if seen := self._seen.finish(has_conflicting_receipt=disproved):
             self.caveats.add(seen)

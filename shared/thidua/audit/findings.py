@@ -14,6 +14,7 @@ from thidua.errors import StopError
 if TYPE_CHECKING:
     from pathlib import Path
 
+    from thidua.audit._coverage import OfficeCoverage
     from thidua.audit._review import OnBehalf
     from thidua.tlog.notes import Checkpoint
 
@@ -25,6 +26,7 @@ class Findings:
         self._results: dict[str, Result] = {}
         self.caveats: list[Caveat] = []
         self.on_behalf: list[OnBehalf] = []
+        self.coverage: list[OfficeCoverage] = []
         self.names: dict[str, str] = {}
 
     def holds(self, check: str, count: int | None = None, vi: str = "", en: str = "") -> None:

@@ -17,6 +17,7 @@ from thidua._os_errors import os_reason
 from thidua._worker_pools import reporting_lost_workers
 from thidua.audit import workers as parts
 from thidua.audit._honours import check_workbooks
+from thidua.audit._receipt_review import unused_file_caveats
 from thidua.audit._review import NO_EVIDENCE, OnBehalf, PublisherEvidence
 from thidua.audit._summaries import summarise
 from thidua.audit._unknown_entries import UnknownEntry, find_unknown_entry
@@ -38,6 +39,7 @@ from thidua.tlog.tiles import CHECKPOINT, KEPT, WIDTH, TileFolder, read_inside
 
 if TYPE_CHECKING:
     from thidua.audit._caveats import Caveat
+    from thidua.audit._coverage import OfficeCoverage
     from thidua.audit.registered_keys import KeyLine
     from thidua.audit.workers import Rebuilding
     from thidua.deciding import Judge
@@ -66,6 +68,8 @@ class Verified:
     on_behalf: tuple[OnBehalf, ...] = ()
     _summary: str = ""
     """The main reason why the log did not pass, in a plain sentence."""
+    coverage: tuple[OfficeCoverage, ...] = ()
+    """How many of each office's events have a kept receipt. It is empty if the replay stopped at a fault."""
 
     @property
     def fails(self) -> bool:
@@ -91,6 +95,7 @@ class Verified:
             "disclosed": [row._asdict() for row in self.disclosed],
             "caveats": [caveat.document() for caveat in self.caveats],
             "on_behalf": [entry._asdict() for entry in self.on_behalf],
+            "coverage": [office._asdict() for office in self.coverage],
             "checks": [
                 {
                     **{name: value for name, value in asdict(result).items() if name != "_detail"},
@@ -177,6 +182,8 @@ def verify(task: Task, progress: Progress = lambda *_: None) -> Verified:
         task = replace(task, honours=(), disclosures=())
     findings.nothing("V17", both("không đưa tệp nào", "no files were given"))
     findings.nothing("V18", both("không đưa biên nhận nào", "no receipts were given"))
+    for caveat in unused_file_caveats(task.evidence.receipts):
+        findings.add_caveat(caveat)
     check_workbooks(task.honours, task.folder, checkpoint.size, findings)
     rows = hold(task.disclosures, task.folder, checkpoint.size, task.policy.log.name, findings)
     root = checkpoint.root.hex()
@@ -190,6 +197,7 @@ def verify(task: Task, progress: Progress = lambda *_: None) -> Verified:
         tuple(findings.caveats),
         tuple(findings.on_behalf),
         summarise(findings.results(), findings.caveats, findings.names, files),
+        tuple(findings.coverage),
     )
 
 
@@ -479,6 +487,7 @@ def _merge_findings(
     for caveat in part.caveats:
         findings.add_caveat(caveat)
     findings.on_behalf += part.on_behalf
+    findings.coverage += part.coverage
     findings.names.update(part.names)
 
 

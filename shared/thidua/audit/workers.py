@@ -15,6 +15,7 @@ from typing import Any, NamedTuple, Protocol
 
 from thidua._language import both, message_of
 from thidua.audit._caveats import Caveat
+from thidua.audit._coverage import OfficeCoverage
 from thidua.audit._review import NO_EVIDENCE, OnBehalf, PublisherEvidence, Review
 from thidua.audit._summaries import office_names
 from thidua.audit.authentic import Authenticity, NotAuthenticError
@@ -92,6 +93,7 @@ class WorkerFindings:
     caveats: Sequence[Caveat] = ()
     on_behalf: Sequence[OnBehalf] = ()
     names: Mapping[str, str] = field(default_factory=dict)
+    coverage: Sequence[OfficeCoverage] = ()
 
     @property
     def is_whole(self) -> bool:
@@ -351,6 +353,7 @@ def _finish_review(part: WorkerFindings, review: Review) -> None:
     if part.is_whole:
         part.held.update(review.finish())
         part.caveats = review.caveats.finish()
+        part.coverage = review.coverage
 
 
 @contextmanager

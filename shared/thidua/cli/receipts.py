@@ -263,7 +263,11 @@ def _load_receipts(receipt: str, settings: Identity) -> KeptReceipts:
     """Read a receipts file, or fetch the receipt of the event with this hash."""
     path = Path(receipt)
     if path.exists():
-        return read_receipt_files([path])
+        kept = read_receipt_files([path])
+        # This command calls everything that it was given valid, so it cannot leave a file out.
+        if kept.unused:
+            raise ReceiptFileError(*min(kept.unused.items()))
+        return kept
     if not _HASH.fullmatch(receipt):
         note(
             both(

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from thidua._language import both, concat, join, labelled
+from thidua.audit._coverage import format_coverage, summarise_coverage
 from thidua.audit._file_review import hash_files
 from thidua.audit._honours import read_workbook
 from thidua.audit._review import PublisherEvidence
@@ -59,6 +60,10 @@ _NEEDS_INPUT = {
         "that others were shown the same log (this needs a witness)",
     ),
 }
+_OTHERS_DROPPED = both(
+    "máy chủ không bỏ hay ghi chậm sự kiện nào ngoài các sự kiện có biên nhận được cung cấp",
+    "that the server dropped or delayed no event other than those in the given receipts",
+)
 _MALFORMED = both(
     "các sự kiện bị từ chối vì sai mẫu thực sự sai mẫu",
     "that the events refused as malformed were malformed",
@@ -140,8 +145,8 @@ def verify_folder(
         list[Path] | None,
         typer.Option(
             help=both(
-                "Tệp biên nhận do bên gửi giữ, để đối chiếu với sổ (V18).",
-                "File of receipts that a publisher kept, to compare with the log (V18).",
+                "Tệp hoặc thư mục biên nhận do bên gửi giữ, để đối chiếu với sổ (V18).",
+                "File or folder of receipts that publishers kept, to compare with the log (V18).",
             )
         ),
     ] = None,
@@ -212,6 +217,7 @@ def verify_folder(
 def report(found: Verified) -> str:
     """Format a verification report as text, Vietnamese first."""
     checks = [*map(_format_check, found.results), *_format_details(found)]
+    checks += format_coverage(found.coverage)
     conclusion = [_format_conclusion(found)]
     return str(_join_sections(_format_log(found), checks, _format_caveats(found), conclusion))
 
@@ -226,6 +232,7 @@ def _report_answer_first(found: Verified, *, strict: bool) -> str:
         [_STRICT_FAILURE if fails_on_warnings else _format_answer(found)],
         [_format_check(one) for one in failed + unchecked],
         _format_caveats(found),
+        format_coverage(found.coverage),
         _format_log(found),
         [_format_check(one, before_detail=": ") for one in others],
         _format_details(found),
@@ -388,6 +395,8 @@ def _format_answer(verified: Verified) -> str:
                 "The log agrees with the given receipts.",
             )
         )
+        sentences.append(summarise_coverage(verified.coverage))
+        unproven.insert(0, _OTHERS_DROPPED)
     listed = join("; ", [*unproven, _TRUTH])
     sentences.append(concat(both("Chưa chứng minh được", "Not proven"), ": ", listed, "."))
     if warnings := sum(caveat.count for caveat in verified.caveats):

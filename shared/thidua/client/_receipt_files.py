@@ -34,6 +34,7 @@ ARRIVAL_TYP: Final = "thidua-arrival+jws"
 COUNTERSIGNATURE_TYP: Final = "thidua-countersignature+jws"
 MAX_HASHES: Final = 100
 """The number of events that one arrival receipt covers at most."""
+_MAX_FOUND_FILE_BYTES: Final = 64 << 20
 
 
 def _validate_timestamp(text: str) -> str:
@@ -80,13 +81,13 @@ class ReceiptFileError(RejectError):
     """The file cannot be read as a receipt."""
 
     remedy = both(
-        "Lấy lại: thidua receipt show HASH --signed > receipt.jws",
-        "fetch it again with this command.",
-        en_alone="Fetch it again: thidua receipt show HASH --signed > receipt.jws",
+        "Đề nghị bên gửi lưu lại tệp biên nhận ở Bàn làm việc, hoặc bằng lệnh thidua outbox receipts.",
+        "Ask the publisher to save its receipts again, at the desk or with thidua outbox receipts.",
     )
 
     def __init__(self, path: Path, fault: str) -> None:
         super().__init__(concat(f"{path}: ", both("không đọc được", "cannot be read"), ": ", fault))
+        self._fault = fault
 
 
 @dataclass(slots=True)
@@ -97,6 +98,8 @@ class KeptReceipts:
     arrivals: list[ArrivalReceipt] = field(default_factory=list)
     events: dict[str, ParsedJws] = field(default_factory=dict)
     countersignatures: list[Countersignature] = field(default_factory=list)
+    unused: dict[Path, str] = field(default_factory=dict)
+    """The files of a folder that could not be read as receipts, each with the reason."""
 
     def __bool__(self) -> bool:
         """Return whether there is anything to check."""
@@ -117,27 +120,72 @@ class KeptReceipts:
             self.events[event.hash] = event
 
 
-def read_receipt_files(paths: Iterable[Path]) -> KeptReceipts:
-    """Parse receipts files; raise :class:`ReceiptFileError` for one that is unreadable, empty or malformed."""
+def read_receipt_files(paths: Iterable[Path], *, found: Iterable[Path] = ()) -> KeptReceipts:
+    """
+    Parse receipts files, and folders of them.
+
+    Raise :class:`ReceiptFileError` for a named file that is unreadable, empty or malformed, and for a folder
+    without receipts. Such a file in a folder, or among those that the caller has *found* in one, is listed in
+    the result's ``unused`` instead.
+    """
     kept = KeptReceipts()
-    known: set[bytes] = set()
+    lines = _read_found_files(found, kept.unused)
     for path in paths:
-        try:
-            lines = [line.strip() for line in as_utf8(path.read_bytes()).splitlines()]
-        except OSError as error:
-            raise ReceiptFileError(path, os_reason(error)) from None
-        if not any(lines):
-            raise ReceiptFileError(path, both("tệp trống", "the file is empty"))
-        for number, line in enumerate(lines, 1):
-            if line and line not in known:
-                known.add(line)
-                try:
-                    kept.add(line)
-                except MalformedError as error:
-                    raise ReceiptFileError(
-                        path, concat(both("dòng", "line"), f" {number}: ", error)
-                    ) from None
+        if path.is_dir():
+            lines += _read_folder(path, kept.unused)
+        else:
+            lines += _read_lines(path)
+    for line in dict.fromkeys(lines):
+        kept.add(line)
     return kept
+
+
+def files_in(folder: Path) -> list[Path]:
+    """Return everything but folders in *folder* and below it, in order."""
+    return sorted(path for path in folder.rglob("*") if path.is_symlink() or not path.is_dir())
+
+
+def _read_folder(folder: Path, unused: dict[Path, str]) -> list[bytes]:
+    files = files_in(folder)
+    lines = _read_found_files(files, unused)
+    if not lines:
+        fault = both("thư mục không có tệp biên nhận nào", "the folder has no file of receipts")
+        reasons = (concat(f"\n  {path.name!r}: ", unused[path]) for path in files)
+        raise ReceiptFileError(folder, concat(fault, *reasons))
+    return lines
+
+
+def _read_found_files(paths: Iterable[Path], unused: dict[Path, str]) -> list[bytes]:
+    lines: list[bytes] = []
+    for path in paths:
+        # A folder may also hold a video or a pipe.
+        if not path.is_file() or path.stat().st_size > _MAX_FOUND_FILE_BYTES:
+            unused[path] = both("không phải tệp thường đến 64 MB", "no plain file of up to 64 MB")
+            continue
+        try:
+            lines += _read_lines(path)
+        except ReceiptFileError as error:
+            unused[path] = error._fault
+    return lines
+
+
+def _read_lines(path: Path) -> list[bytes]:
+    """Return a file's lines once all are known to be valid, so that no file is used in part."""
+    try:
+        lines = [line.strip() for line in as_utf8(path.read_bytes()).splitlines()]
+    except OSError as error:
+        raise ReceiptFileError(path, os_reason(error)) from None
+    if not any(lines):
+        raise ReceiptFileError(path, both("tệp trống", "the file is empty"))
+    trial = KeptReceipts()
+    for number, line in enumerate(lines, 1):
+        try:
+            if line:
+                trial.add(line)
+        except MalformedError as error:
+            fault = concat(both("dòng", "line"), f" {number}: ", error)
+            raise ReceiptFileError(path, fault) from None
+    return [line for line in lines if line]
 
 
 def sign_arrivals(

@@ -6,11 +6,12 @@ import { leafHash, readBundle, readCheckpoint, readHashTile, readStoredCheckpoin
 import { areEqual, joinBytes, toHex } from "./bytes.mjs";
 import { Causes } from "./causes.mjs";
 import { Caveats } from "./caveats.mjs";
+import { Coverage } from "./coverage.mjs";
 import { Commitments } from "./disclosure.mjs";
 import { CheckFailure, TruncatedError, UnreadableError } from "./errors.mjs";
 import { Log, parseEntry } from "./log.mjs";
 import { isNoteSignedBy } from "./notes.mjs";
-import { parseReceiptFiles, ReceiptReview } from "./receipts.mjs";
+import { parseReceiptFiles, ReceiptReview, unusedFileCaveat } from "./receipts.mjs";
 import { OperatorReview } from "./review.mjs";
 import { SeenReview } from "./seen.mjs";
 import { summarise } from "./summaries.mjs";
@@ -133,6 +134,7 @@ async function checkEntries({ archive, receipts, disclosures, onProgress }, head
   const areReceiptsRead = await verdicts.attempt(["V18"], async () => (kept = await parseReceiptFiles(receipts)));
   const [causes, seen, unknown, names] = [new Causes(log), new SeenReview(), new UnknownEntry(), review.shortNames];
   const receiptReview = new ReceiptReview(kept, { log, caveats, causes, seen, names });
+  const coverage = new Coverage(log, receiptReview);
   const isComplete = await verdicts.attempt([...ENTRY_CHECKS, "V11", "V18", ...(disclosures.length ? ["V19"] : [])], async () => {
     if (!policy.root) throw new UnreadableError("the policy does not name the root key");
     await forEachEntry(archive, head.size, onProgress, async (entry) => {
@@ -141,6 +143,7 @@ async function checkEntries({ archive, receipts, disclosures, onProgress }, head
       await log.verifyEntry(entry);
       review.observe(entry, await receiptReview.observe(entry));
       seen.observe(entry);
+      coverage.observe(entry);
       if (entry.refused) return;
       commitments.observe(entry.position, entry.event);
       causes.observe(entry);
@@ -172,15 +175,16 @@ async function checkEntries({ archive, receipts, disclosures, onProgress }, head
       await verdicts.attempt(["V19"], async () => disclosed.push(...(await commitments.verifyDisclosure(log, name, await read()))));
     }
   }
-  const summary = isComplete ? review.summary : {};
+  const summary = isComplete ? { ...review.summary, coverage: coverage.finish(names) } : {};
   return { ...summary, names, disclosed, records: log.onBehalf.length, on_behalf: log.onBehalf, sandbox: log.sandbox, confirmedReceipts: receiptReview.passed };
 }
 
 // Verify an archive and return the report. `receipts` and `disclosures` are lists of { name, read() }.
-export async function verifyArchive({ archive, loadPolicy, receipts = [], disclosures = [], onProgress = () => {} }) {
+// `unusedFiles` names the files of a folder that could not be read as receipts.
+export async function verifyArchive({ archive, loadPolicy, receipts = [], unusedFiles = [], disclosures = [], onProgress = () => {} }) {
   const verdicts = new Verdicts();
   const caveats = new Caveats();
-  const details = { names: new Map(), disclosed: [], records: 0, on_behalf: [], cosigners: [] };
+  const details = { names: new Map(), disclosed: [], records: 0, on_behalf: [], cosigners: [], coverage: [] };
   let policy, head;
   await verdicts.attempt(["V03"], async () => {
     policy = await loadPolicy();
@@ -203,6 +207,8 @@ export async function verifyArchive({ archive, loadPolicy, receipts = [], disclo
       if (!verdicts.byCheck.has(check)) verdicts.record(check, "not-checked", "no checkpoint");
     }
   }
+  // Each file is named, however many there are.
+  caveats.listed.push(...unusedFiles.map(unusedFileCaveat));
   const listed = caveats.sorted();
   for (const { check, severity, en, position } of listed) {
     if (severity === "failure") verdicts.record(check, "fails", en, position);

@@ -50,8 +50,17 @@ export async function parseReceiptFiles(files) {
   return kept;
 }
 
+// Return the caveat for a file of a folder that was left out. A damaged file of receipts could have contradicted the log.
+export function unusedFileCaveat(path) {
+  const name = path.replace(/\p{C}/gu, "?");
+  const summary = { vi: `Không đọc được biên nhận từ tệp ${name}.`, en: `No receipts could be read from the file ${name}.` };
+  const severity = /\.jws$/i.test(name) ? "inconclusive" : "warning";
+  return { kind: "file-not-used", check: "V18", severity, position: null, subject: null, ...summary, summary };
+}
+
 export class ReceiptReview {
   passed = 0;
+  confirmed = new Set();
   logged = new Map();
   waiting = new Map();
   received = new Map();
@@ -149,6 +158,7 @@ export class ReceiptReview {
     const logged = this.logged.get(hash);
     const hasSameOutcome = logged && (logged.code === null) === (outcome === "recorded");
     if (hasSameOutcome && logged.position === position && logged.entryHash === entryHash && logged.code === code && logged.rx === rx) {
+      this.confirmed.add(hash);
       this.passed += 1;
       return;
     }
@@ -167,6 +177,7 @@ export class ReceiptReview {
   compareArrival({ jws, hash, rxMs, isOwed, overtakenBy }, size) {
     const logged = this.logged.get(hash);
     if (logged?.rxMs === rxMs) {
+      this.confirmed.add(hash);
       this.passed += 1;
       return;
     }

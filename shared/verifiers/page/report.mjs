@@ -100,6 +100,19 @@ function caveatSection({ caveats, omitted, records, sandbox, lastArrival }) {
   ];
 }
 
+function coverageSection(coverage) {
+  if (coverage.length === 0) return [];
+  const rows = coverage.map(({ name, events, with_receipt: covered, uncounted }) => [
+    name,
+    formatCount(events),
+    [formatCount(covered), uncounted > 0 && element("small", "", `Không tính ${formatCount(uncounted)} biên nhận không kèm nội dung đã ký, vì có thể mới lấy từ máy chủ`)],
+  ]);
+  return [
+    paragraph("Bảng dưới đây chỉ đếm các nội dung có trong sổ. Vì vậy, dù đủ biên nhận vẫn chưa loại trừ được việc một nội dung khác đã bị bỏ."),
+    table("coverage", ["Cơ quan ký", "Số nội dung trong sổ", "Có biên nhận do bên gửi giữ"], rows),
+  ];
+}
+
 function recordsAnnex(records) {
   if (records.length === 0) return [];
   const rows = records.slice(0, MAX_LISTED_RECORDS).map(({ position, subject, type, unit, recorder, stated, document }) => [
@@ -171,6 +184,7 @@ export function renderReport(report, { fingerprint, source, damaged, policyName,
         "Riêng bản sao không cho biết máy chủ có bỏ qua hoặc ghi chậm một nội dung đã nhận, hay cắt bỏ các mục cuối sổ hay không. " +
           "Muốn phát hiện, cần biên nhận của các đơn vị hoặc chữ ký của nhân chứng. Việc kiểm tra cũng không xác nhận nội dung báo cáo của đơn vị là đúng sự thật.",
       ),
+      ...coverageSection(report.coverage),
     ],
   ], recordsAnnex(report.on_behalf));
 }
