@@ -37,6 +37,7 @@ function database(store) {
 
 /** Run `work` in a durable transaction and return its result; throws Refused if the browser blocks storage. */
 async function inTransaction(store, mode, work) {
+  const finished = new AbortController();
   try {
     const all = await database(store);
     return await new Promise((resolve, reject) => {
@@ -44,11 +45,15 @@ async function inTransaction(store, mode, work) {
       const asked = work(turn.objectStore(store));
       turn.oncomplete = () => resolve(asked.result);
       turn.onabort = () => reject(turn.error);
+      // When the site's data is cleared, Chromium may neither complete nor abort a transaction that is committing.
+      all.addEventListener("close", () => reject(new Refused(STORAGE_UNAVAILABLE)), { signal: finished.signal });
     });
   } catch (error) {
     opened = {};
     if (error instanceof DOMException || error === null) throw new Refused(STORAGE_UNAVAILABLE);
     throw error;
+  } finally {
+    finished.abort();
   }
 }
 

@@ -37,6 +37,14 @@ HELD: Final = """(() => {
   Object.defineProperty(IDBRequest.prototype, "onsuccess", { get: plain.get, set(then) { plain.set.call(this, late(then)); } });
 })()"""
 """A browser that does not say what it keeps until it is told to go on."""
+UNANSWERED_READ: Final = """async () => {
+  const loaded = performance.getEntriesByType("resource").map(({ name }) => name);
+  const store = await import(loaded.find((name) => name.includes("/store.js")));
+  await store.everything("keys");
+  for (const name of ["oncomplete", "onabort"]) Object.defineProperty(IDBTransaction.prototype, name, { set() {} });
+  store.everything("keys").catch((error) => { document.body.dataset.read = error.message; });
+}"""
+"""A transaction whose end the browser never reports."""
 LATER: Final = (
     "const now = Date.now; Date.now = () => now() + 3 * 86_400_000;"
     "const Real = Date; Date = class extends Real { constructor(...a) { super(...(a.length ? a : [Real.now()])); } };"
@@ -83,6 +91,8 @@ def opens_key(page: Page, desk: OpenDesk, unit: str) -> None:
     page.locator("#file-words").fill(WORDS)
     page.locator("#file [type=submit]").first.click()
     expect(page.locator("#sign")).to_be_enabled()
+    # The form is cleared last, which would also clear what a test types next.
+    expect(page.locator("#file [type=submit]").first).to_be_enabled()
 
 
 def signs(page: Page, answer: str = "Đã ghi") -> None:
@@ -176,6 +186,18 @@ def test_after_its_storage_was_cleared_a_page_asks_for_the_key_file_and_goes_on(
     opens_key(page, desk, "DBN")
     signs(page)
     assert len(said(desk, p.PledgeSigned, "DBN")) == 1
+
+
+def test_a_read_that_the_clearing_of_storage_interrupts_is_refused_and_does_not_hang(
+    page: Page, desk: OpenDesk
+) -> None:
+    sits_down(page, desk, "DBN")
+    expect(page.locator("#key")).not_to_be_empty()
+    page.evaluate(UNANSWERED_READ)
+    page.context.new_cdp_session(page).send(
+        "Storage.clearDataForOrigin", {"origin": desk.url(""), "storageTypes": "all"}
+    )
+    expect(page.locator("body")).to_have_attribute("data-read", "BROWSER_KEEPS_NOTHING")
 
 
 def test_a_colleagues_open_key_signs_nothing_for_another_office(page: Page, desk: OpenDesk) -> None:
