@@ -104,7 +104,8 @@ def test_letters_lost_in_a_pipe_are_named_and_nothing_is_sent(desk: Desk) -> Non
     assert not (desk.folder / "box").exists()
 
 
-def test_an_archive_is_verified(desk: Desk) -> None:
+@pytest.mark.parametrize("words", [["verify"], ["explain", "ranking", "BVHTTDL/BGPB/2020"]])
+def test_an_archive_is_verified(desk: Desk, words) -> None:
     folder = unpacked("seed-year", desk.folder / "year")
-    verified = desk.run("verify", folder / "archive", "--policy", folder / "policy.txt")
+    verified = desk.run(words[0], folder / "archive", *words[1:], "--policy", folder / "policy.txt")
     assert verified.code == 0, verified.err + verified.out
