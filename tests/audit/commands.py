@@ -22,6 +22,7 @@ for name, command in (
     ("replay", commands.replay),
     ("diff", commands.diff),
     ("explain", commands.explain_result),
+    ("duties", commands.duties),
     ("export", commands.export_folder),
     ("minutes", commands.minutes),
     ("paper", commands.paper),

@@ -486,6 +486,24 @@ def test_a_countersignature_clears_the_conflict_in_an_explanation(year, tmp_path
     assert (alone.exit_code, confirmed.exit_code) == (9, 0), confirmed.output
 
 
+def test_an_explanation_checks_the_receipts_or_says_that_it_did_not(year, tmp_path):
+    operator, vote = before_vote(year)
+    before = list(operator.raw)
+    operator.record(vote.jws, vote.arrival)
+    operator.roll_back(before)
+    operator.carry_on(at("11-21 10:00"))
+    commands = Commands(operator, tmp_path)
+    words = ("explain", "ballot", CYCLE, "phieu-1", "--language", "en")
+
+    alone = commands.run(*words)
+    whole = commands.run(*words, "--receipts", commands.receipts)
+    earlier = commands.run(*words, "--receipts", commands.receipts, "--at", len(before))
+
+    assert (alone.exit_code, whole.exit_code, earlier.exit_code) == (0, 9, 0)
+    assert "NOT CONFIRMED" in whole.stdout
+    assert "The receipts were not checked" in earlier.stdout
+
+
 def test_an_election_that_is_never_declared_is_named(year, tmp_path):
     operator = never_declare(year)
 

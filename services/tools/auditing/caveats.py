@@ -8,7 +8,7 @@ from services.ballots.domain import JUDGE as BALLOTS
 from services.pledges.domain import JUDGE as PLEDGES
 from services.units.domain import JUDGE as UNITS
 from thidua.audit._caveats import Caveat, Severity
-from thidua.audit._review import PublisherEvidence, Review
+from thidua.audit._review import PublisherEvidence, Review, is_contradicted_receipt
 from thidua.audit.rejudging import Rejudging
 from thidua.client._receipt_files import KeptReceipts
 from thidua.errors import ThiduaError
@@ -26,10 +26,15 @@ def find_caveats(
     """
     Replay the log up to position *until*, and return the audit warnings (caveats) that concern the result being explained.
 
-    Only the countersignatures in *receipts* are used, because the other receipts need the whole log.
+    Receipts can be compared only with the whole log. Before its end, only their countersignatures are used,
+    and the conclusion says so.
     """
-    confirmed = KeptReceipts(countersignatures=receipts.countersignatures if receipts else [])
-    evidence = PublisherEvidence(confirmed)
+    if receipts is None:
+        receipts = KeptReceipts()
+    if receipts and until < archive.size:
+        chain.has_unchecked_receipts = True
+        receipts = KeptReceipts(countersignatures=receipts.countersignatures)
+    evidence = PublisherEvidence(receipts)
     rejudging = Rejudging(
         (UNITS, BALLOTS, PLEDGES),
         origin=archive.checkpoint.origin,
@@ -41,7 +46,9 @@ def find_caveats(
     rejudging.observe_with(review.observe)
     try:
         for position, raw in archive.entries(0, until):
-            rejudging.take(read_entry(position, raw))
+            entry = read_entry(position, raw)
+            review.before_entry(entry)
+            rejudging.take(entry)
     # Judges trust recorded events, so a forged one can raise any of these.
     except (ThiduaError, LookupError, ValueError, TypeError, AttributeError, ArithmeticError):
         vi = "không xét lại được sổ từ đây; hãy chạy thidua verify"
@@ -55,6 +62,9 @@ def find_caveats(
 
 
 def _caveat_applies_to_result(caveat: Caveat, chain: Explanation) -> bool:
+    # A dropped event is in no chain, so nothing shows that the result does not depend on it.
+    if is_contradicted_receipt(caveat):
+        return True
     if caveat.kid is not None:
         return any(link.signer == caveat.kid for link in chain.links.values())
     # A caveat that affects nothing is about the whole log, or stands for others that are not listed.

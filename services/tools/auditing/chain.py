@@ -84,6 +84,8 @@ class Explanation:
     """The finding that the log has no such result. It is a fault of the question, not of the log."""
     names: dict[str, Bilingual] = field(default_factory=dict)
     """The names of the units, titles and ballots by their codes, for the printed explanation."""
+    has_unchecked_receipts: bool = False
+    """Whether receipts were given that could not be compared with the log."""
 
     @property
     def is_inconclusive(self) -> bool:
@@ -183,6 +185,7 @@ class Explanation:
                 {"kind": note.kind, "position": note.position, **note.words._asdict()}
                 for note in self.notes
             ],
+            "unchecked_receipts": self.has_unchecked_receipts,
             "caveats": [caveat.document() for caveat in self.caveats],
             "outdated": [
                 {"position": item.position, **item.words._asdict()} for item in self.outdated

@@ -1,7 +1,7 @@
 """
 The ``thidua replay``, ``diff``, ``explain``, ``duties``, ``export``, ``minutes`` and ``paper`` commands.
 
-Each command verifies an archive folder against its trust policy before reading it.
+Each command takes an archive as ``thidua verify`` does, and checks it against the trusted keys before reading it.
 """
 
 from __future__ import annotations
@@ -9,6 +9,7 @@ from __future__ import annotations
 import asyncio
 import json
 from contextlib import contextmanager
+from dataclasses import dataclass
 from datetime import datetime
 from hashlib import sha256
 from pathlib import Path
@@ -44,7 +45,6 @@ from thidua._language import both, concat
 from thidua.audit.comparing import compare
 from thidua.audit.log_position import BeyondError, MomentError, position_before, read_moment
 from thidua.audit.verified_archive import NEWEST, HeldFolder, hold
-from thidua.audit.verifying import policy_in
 from thidua.cli._archive_source import (
     FingerprintOption,
     PolicyOption,
@@ -60,7 +60,7 @@ from thidua.client._receipt_files import read_receipt_files
 from thidua.clock import WallClock
 from thidua.errors import RejectError, ThiduaError
 from thidua.service.stream_reader import new_client
-from thidua.tlog.faults import ArchiveFaultError
+from thidua.tlog.faults import ArchiveFaultError, _FileNotServedError
 from thidua.tlog.prints import compare as compare_prints
 
 if TYPE_CHECKING:
@@ -72,22 +72,12 @@ EXIT_UNAVAILABLE = 7
 EXIT_NOT_CHECKED = 9
 PAGE_SIZE = 1000
 
-Folder = Annotated[
-    Path,
-    typer.Argument(
-        help=both("Thư mục chứa bản sao kho lưu.", "Folder with a copy of the archive."),
-        show_default=False,
-    ),
-]
-PolicyFile = Annotated[
-    Path,
-    typer.Option(
-        help=both(
-            "Tệp chính sách, nhận bằng đường khác: khóa của sổ, nhân chứng, khóa gốc.",
-            "Trust policy file, obtained through a separate channel: log key, witnesses, root key.",
-        )
-    ),
-]
+_ARCHIVE_HELP = both(
+    "Kho lưu: thư mục, tệp ZIP hoặc địa chỉ trang web.",
+    "The archive: a folder, a ZIP file, or the address of the site.",
+)
+Archive = Annotated[str, typer.Argument(help=_ARCHIVE_HELP, show_default=False)]
+ArchiveOrNone = Annotated[str | None, typer.Argument(help=_ARCHIVE_HELP)]
 At = Annotated[
     str,
     typer.Option(
@@ -99,15 +89,6 @@ At = Annotated[
 ]
 Json = Annotated[
     bool, typer.Option("--json", help=both("In một đối tượng JSON.", "Print one JSON object."))
-]
-FolderOrNone = Annotated[
-    Path | None, typer.Argument(help=both("Thư mục kho lưu.", "The archive's folder."))
-]
-PolicyOrNone = Annotated[
-    Path | None,
-    typer.Option(
-        help=both("Tệp chính sách; cần khi đọc từ thư mục.", "Policy file; needed with a folder.")
-    ),
 ]
 Redis = Annotated[
     str | None,
@@ -126,7 +107,7 @@ class _UsageError(RejectError):
 
 @contextmanager
 def _exit_on_error() -> Iterator[None]:
-    """Print an error and exit with its code: 2 usage, 4 verification failed, 7 Redis unavailable, 9 could not check."""
+    """Print an error and exit with its code: 2 usage, 4 verification failed, 7 no answer, 9 could not check."""
     try:
         yield
     except (MomentError, NoSuchResultError, _UsageError) as error:
@@ -144,6 +125,9 @@ def _exit_on_error() -> Iterator[None]:
             err=True,
         )
         raise typer.Exit(EXIT_FAILS) from None
+    except _FileNotServedError as error:
+        echo(concat(error, "\n", error._printed_advice()), err=True)
+        raise typer.Exit(EXIT_UNAVAILABLE) from None
     except RedisError as error:
         echo(concat("Redis ", both("không trả lời", "does not answer"), ": ", error), err=True)
         raise typer.Exit(EXIT_UNAVAILABLE) from None
@@ -165,8 +149,20 @@ def _exit_on_error() -> Iterator[None]:
         raise typer.Exit(EXIT_NOT_CHECKED) from None
 
 
-def _open_archive(folder: Path, policy: Path) -> HeldFolder:
-    return hold(folder, policy_in(policy, folder))
+@dataclass(frozen=True, slots=True)
+class _Access:
+    """The options with which every command here trusts an archive and reads it from a site."""
+
+    policy: Path | None
+    fingerprint: str | None
+    read_token_file: Path | None
+
+    @contextmanager
+    def open(self, source: str) -> Iterator[HeldFolder]:
+        """Yield the verified archive; a temporary copy lasts until the block ends."""
+        trust = TrustAnchor.from_options(self.policy, self.fingerprint)
+        with open_archive(str(source), trust, self.read_token_file) as (copy, trusted):
+            yield hold(copy, trusted)
 
 
 def _print_result(document: dict[str, Any], text: str, *, as_json: bool) -> None:
@@ -177,18 +173,18 @@ def _print_result(document: dict[str, Any], text: str, *, as_json: bool) -> None
     """
     Dựng lại số liệu từ sổ, đến một thời điểm.
 
-    In mã băm của các bảng số liệu. Lấy tệp chính sách bằng `thidua archive policy`. Mã thoát 4: kiểm tra
+    In mã băm của các bảng số liệu. Mã thoát 4: kiểm tra
     không đạt hoặc khác mã băm đã công bố ở vị trí đó; 9: có mã băm không so được và không do bản phát hành
     nào đã biết công bố.
     """,
     examples=[
-        "thidua replay copy --policy policy.txt",
-        "thidua replay copy --policy policy.txt --at 2020-11-21",
+        "thidua replay copy --fingerprint FINGERPRINT",
+        "thidua replay copy --fingerprint FINGERPRINT --at 2020-11-21",
     ],
 )
 def replay(
-    folder: FolderOrNone = None,
-    policy: PolicyOrNone = None,
+    folder: ArchiveOrNone = None,
+    policy: PolicyOption = None,
     redis: Redis = None,
     at: At = NEWEST,
     model: Annotated[
@@ -200,17 +196,24 @@ def replay(
         ),
     ] = None,
     as_json: Json = False,
+    *,
+    fingerprint: FingerprintOption = None,
+    read_token_file: ReadTokenOption = None,
 ) -> None:
     """
     Rebuild the figures from the log, up to a given point.
 
-    Prints the read models' fingerprints. `thidua archive policy` gives the policy file. Exits with 4 if
+    Prints the read models' fingerprints. Exits with 4 if
     verification fails or the fingerprints published for that position differ, and with 9 if some cannot be
     compared and were not published by a known release.
     """
-    with _exit_on_error(), progress_bar(both("Phát lại", "replaying"), quiet=as_json) as progress:
+    access = _Access(policy, fingerprint, read_token_file)
+    with (
+        _exit_on_error(),
+        _open_log(folder, access, redis, at) as (archive, entries, position),
+        progress_bar(both("Phát lại", "replaying"), quiet=as_json) as progress,
+    ):
         document: dict[str, Any]
-        archive, entries, position = _open_log(folder, policy, redis, at)
         checkpoint_id = archive.checkpoint.short if archive else None
 
         def read_page(after: int, limit: int) -> list[tuple[int, bytes]]:
@@ -267,11 +270,15 @@ def replay(
     """
 )
 def diff(
-    folder: Folder,
-    policy: PolicyFile,
+    folder: Archive,
+    policy: PolicyOption = None,
     other: Annotated[
-        Path | None,
-        typer.Argument(help=both("Thư mục của bản sao thứ hai.", "The other copy's folder.")),
+        str | None,
+        typer.Argument(
+            help=both(
+                "Kho lưu thứ hai, ghi như kho thứ nhất.", "The other archive, given like the first."
+            )
+        ),
     ] = None,
     between: Annotated[
         tuple[str, str] | None,
@@ -283,14 +290,17 @@ def diff(
         ),
     ] = None,
     as_json: Json = False,
+    *,
+    fingerprint: FingerprintOption = None,
+    read_token_file: ReadTokenOption = None,
 ) -> None:
     """
     Compare two copies of a log, or one log at two points.
 
     Exits with 4 if two copies diverge, and prints both signed checkpoints, which together prove it.
     """
-    with _exit_on_error():
-        archive = _open_archive(folder, policy)
+    access = _Access(policy, fingerprint, read_token_file)
+    with _exit_on_error(), access.open(folder) as archive:
         if (other is None) == (between is None):
             raise _UsageError(
                 both(
@@ -298,7 +308,8 @@ def diff(
                 )
             )
         if other is not None:
-            document, text, diverged = _compare_copies(archive, _open_archive(other, policy))
+            with access.open(other) as second_copy:
+                document, text, diverged = _compare_copies(archive, second_copy)
         else:
             first, second = sorted(archive.position(item) for item in between or ())
             row_changes = changed_rows_between(archive.pages, first, second)
@@ -331,18 +342,10 @@ def diff(
     Mã thoát 0: chuỗi đầy đủ và mọi số tính lại đều khớp với sổ; 4: không khớp; 9: kết quả phụ thuộc vào điều
     chưa kiểm được.
     """,
-    examples=["thidua explain copy ranking BVHTTDL/BGPB/2020 LCA --policy policy.txt"],
+    examples=["thidua explain copy ranking BVHTTDL/BGPB/2020 LCA --fingerprint FINGERPRINT"],
 )
 def explain_result(
-    folder: Annotated[
-        str,
-        typer.Argument(
-            help=both(
-                "Kho lưu: thư mục, tệp ZIP hoặc địa chỉ trang web.",
-                "The archive: a folder, a ZIP file, or the address of the site.",
-            )
-        ),
-    ],
+    folder: Archive,
     result: Annotated[
         list[str],
         typer.Argument(
@@ -359,8 +362,8 @@ def explain_result(
         list[Path] | None,
         typer.Option(
             help=both(
-                "Tệp biên nhận đã ký xác nhận. Các biên nhận khác chỉ được kiểm bằng thidua verify.",
-                "File of countersigned receipts. Other receipts are checked only by thidua verify.",
+                "Tệp hoặc thư mục biên nhận, để đối chiếu với kết quả này.",
+                "File or folder of receipts, to compare with this result.",
             )
         ),
     ] = None,
@@ -372,13 +375,10 @@ def explain_result(
     Exits with 0 only if the chain is complete and every recomputed figure equals the recorded one; otherwise
     with 4. Exits with 9 if the result depends on something that could not be checked.
     """
-    source = open_archive(
-        str(folder), TrustAnchor.from_options(policy, fingerprint), read_token_file
-    )
+    access = _Access(policy, fingerprint, read_token_file)
     language = language or preferred_language()
     bar = progress_bar(language.choose("Đọc sổ", "reading the log"), quiet=as_json)
-    with _exit_on_error(), source as (copy, trusted), bar:
-        archive = hold(copy, trusted)
+    with _exit_on_error(), access.open(folder) as archive, bar:
         chain = explain(archive, result, archive.position(at), read_receipt_files(receipts or ()))
     document = {**chain.to_json_dict(), "checkpoint": archive.checkpoint.note}
     text = output.format_explanation(chain, archive.checkpoint, language)
@@ -404,11 +404,14 @@ def duties(
             help=both("Mã đơn vị hoặc mã cơ quan chủ trì.", "Code of a unit, or of an authority.")
         ),
     ],
-    folder: FolderOrNone = None,
-    policy: PolicyOrNone = None,
+    folder: ArchiveOrNone = None,
+    policy: PolicyOption = None,
     redis: Redis = None,
     at: At = NEWEST,
     as_json: Json = False,
+    *,
+    fingerprint: FingerprintOption = None,
+    read_token_file: ReadTokenOption = None,
 ) -> None:
     """
     List a unit's tasks, deadlines and available actions.
@@ -416,8 +419,8 @@ def duties(
     The list comes from the judges (deciders), so every listed event would be accepted now. A sandbox uses the
     log's own clock.
     """
-    with _exit_on_error():
-        archive, entries, position = _open_log(folder, policy, redis, at)
+    access = _Access(policy, fingerprint, read_token_file)
+    with _exit_on_error(), _open_log(folder, access, redis, at) as (archive, entries, position):
         moment = None if at == NEWEST or Path(at).is_file() else read_moment(at)
         requested_time = moment if isinstance(moment, datetime) else None
         now = WallClock().now() if at == NEWEST else None
@@ -436,11 +439,11 @@ def duties(
 
 @command_help("Xuất sự kiện và số liệu ra tệp, kèm từ điển.")
 def export_folder(
-    folder: Folder,
-    policy: PolicyFile,
+    folder: Archive,
     to: Annotated[
         Path, typer.Option(help=both("Thư mục trống để ghi tệp.", "An empty folder to write to."))
     ],
+    policy: PolicyOption = None,
     formats: Annotated[
         str,
         typer.Option(
@@ -453,10 +456,13 @@ def export_folder(
     ] = ",".join(DEFAULT_FORMATS),
     at: At = NEWEST,
     as_json: Json = False,
+    *,
+    fingerprint: FingerprintOption = None,
+    read_token_file: ReadTokenOption = None,
 ) -> None:
     """Export events and read models, with a data dictionary."""
-    with _exit_on_error():
-        archive = _open_archive(folder, policy)
+    access = _Access(policy, fingerprint, read_token_file)
+    with _exit_on_error(), access.open(folder) as archive:
         exported = export(
             archive, archive.position(at), to, [name.strip() for name in formats.split(",")]
         )
@@ -471,7 +477,7 @@ def export_folder(
 
 @command_help("Lập lại biên bản kiểm phiếu từ bản sao kho lưu.")
 def minutes(
-    folder: Folder,
+    folder: Archive,
     cycle: Annotated[
         str,
         typer.Argument(
@@ -485,7 +491,7 @@ def minutes(
             help=both("Cuộc bỏ phiếu: phieu-1.", "The ballot: phieu-1."), show_default=False
         ),
     ],
-    policy: PolicyFile,
+    policy: PolicyOption = None,
     at: At = NEWEST,
     docx: Annotated[
         Path | None,
@@ -497,10 +503,13 @@ def minutes(
         ),
     ] = None,
     as_json: Json = False,
+    *,
+    fingerprint: FingerprintOption = None,
+    read_token_file: ReadTokenOption = None,
 ) -> None:
     """Regenerate a ballot's counting minutes from the archive."""
-    with _exit_on_error():
-        archive = _open_archive(folder, policy)
+    access = _Access(policy, fingerprint, read_token_file)
+    with _exit_on_error(), access.open(folder) as archive:
         generated = generate_minutes(archive, cycle, ballot, archive.position(at))
         if docx is not None:
             write_document(docx, generated.paper)
@@ -515,7 +524,7 @@ def minutes(
 
 @command_help("Lập các văn bản của năm (Word, Excel) từ bản sao kho lưu.")
 def paper(  # noqa: PLR0917 - one parameter for each option
-    folder: Folder,
+    folder: Archive,
     cycle: Annotated[
         str,
         typer.Argument(
@@ -523,7 +532,6 @@ def paper(  # noqa: PLR0917 - one parameter for each option
             show_default=False,
         ),
     ],
-    policy: PolicyFile,
     into: Annotated[
         Path,
         typer.Option(
@@ -533,6 +541,7 @@ def paper(  # noqa: PLR0917 - one parameter for each option
             )
         ),
     ],
+    policy: PolicyOption = None,
     kind: Annotated[
         str | None,
         typer.Argument(
@@ -559,9 +568,13 @@ def paper(  # noqa: PLR0917 - one parameter for each option
             )
         ),
     ] = None,
+    *,
+    fingerprint: FingerprintOption = None,
+    read_token_file: ReadTokenOption = None,
 ) -> None:
     """Generate the year's documents (Word, Excel) for signing."""
-    with _exit_on_error():
+    access = _Access(policy, fingerprint, read_token_file)
+    with _exit_on_error(), access.open(folder) as archive:
         if evidence is not None and (kind is not None or not evidence.is_dir()):
             raise _UsageError(
                 both(
@@ -570,7 +583,7 @@ def paper(  # noqa: PLR0917 - one parameter for each option
                     en_alone="--evidence requires a folder and cannot be combined with a kind",
                 )
             )
-        typed, archive = read_details(details, cycle), _open_archive(folder, policy)
+        typed = read_details(details, cycle)
         into.mkdir(parents=True, exist_ok=True)
         position = archive.position(at)
         document: dict[str, Any] = {"schema_version": 1}
@@ -608,28 +621,29 @@ def _compare_copies(first: HeldFolder, second: HeldFolder) -> tuple[dict[str, An
     return document, output.format_comparison(comparison, sentences), comparison.parts
 
 
+@contextmanager
 def _open_log(
-    folder: Path | None, policy: Path | None, redis: str | None, at: str
-) -> tuple[HeldFolder | None, list[tuple[int, bytes]], int]:
+    source: str | None, access: _Access, redis: str | None, at: str
+) -> Iterator[tuple[HeldFolder | None, list[tuple[int, bytes]], int]]:
     """
-    Open the log from an archive folder or from Redis.
+    Open the log from an archive or from Redis.
 
-    Return the verified folder (``None`` for Redis), the entries read from Redis, and the position that *at*
+    Yield the verified folder (``None`` for Redis), the entries read from Redis, and the position that *at*
     refers to.
     """
     if redis is not None:
         entries = asyncio.run(_read_redis_entries(redis))
-        return None, entries, _resolve_position(entries, at)
-    if folder is None or policy is None:
+        yield None, entries, _resolve_position(entries, at)
+        return
+    if source is None:
         raise _UsageError(
             both(
-                "cần FOLDER và --policy, hoặc --redis",
-                "FOLDER and --policy, or --redis",
-                en_alone="give FOLDER and --policy, or --redis",
+                "cần kho lưu cùng --fingerprint hoặc --policy; hoặc dùng --redis",
+                "give an archive with --fingerprint or --policy, or use --redis",
             )
         )
-    archive = _open_archive(folder, policy)
-    return archive, [], archive.position(at)
+    with access.open(source) as archive:
+        yield archive, [], archive.position(at)
 
 
 def _resolve_position(entries: list[tuple[int, bytes]], at: str) -> int:

@@ -24,6 +24,7 @@ from services.tools.auditing.corrections import (
 )
 from services.tools.auditing.facts import CycleEvents, collect_cycle_events
 from services.tools.auditing.names import (
+    NoBallotNamedError,
     check_ranked,
     collect_names,
     find_ballot,
@@ -53,7 +54,7 @@ if TYPE_CHECKING:
     from thidua.client._receipt_files import KeptReceipts
 
 
-RESULTS: Final = "award CYCLE UNIT TITLE | ranking CYCLE [UNIT] | ballot CYCLE BALLOT | pledge CYCLE | unit AUTHORITY UNIT"
+RESULTS: Final = "award CYCLE UNIT TITLE | ranking CYCLE [UNIT] | ballot CYCLE [BALLOT] | pledge CYCLE | unit AUTHORITY UNIT"
 """The usage string that lists the kinds of result that :func:`explain` accepts."""
 
 
@@ -82,9 +83,12 @@ def explain(
     facts = collect_cycle_events(archive.entries(0, until), words[1] if len(words) > 1 else "")
     has_year = facts.cycle.count("/") > 1 and bool(facts.of_year(facts.cycle).history)
     match words:
-        case ["award", _, _, _] | ["ranking", _] | ["ranking" | "ballot", _, _] | ["pledge", _] if (
-            not has_year
-        ):
+        case (
+            ["award", _, _, _]
+            | ["ranking" | "ballot", _]
+            | ["ranking" | "ballot", _, _]
+            | ["pledge", _]
+        ) if not has_year:
             name_the_years(archive.entries(0, until), chain, facts.cycle)
         case ["unit", _, _] if not facts.history:
             name_the_authorities(archive.entries(0, until), chain, facts.cycle)
@@ -92,6 +96,8 @@ def explain(
             explain_award(facts, chain, unit, title)
         case ["ranking", _, *unit] if len(unit) <= 1:
             _set_ranking_conclusion(facts, chain, *unit)
+        case ["ballot", _]:
+            raise NoBallotNamedError(facts)
         case ["ballot", _, name]:
             if (ballot := find_ballot(facts, chain, name)) is not None:
                 _set_ballot_conclusion(facts, chain, ballot)

@@ -6,10 +6,11 @@ import re
 from typing import TYPE_CHECKING, Any
 
 from services.tools.auditing.chain import Explanation
-from thidua._language import Bilingual, Language
+from thidua._language import Bilingual, Language, both
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.deciding.log_index import recorded_event
+from thidua.errors import RejectError
 from thidua.log.entry import read_entry
 from thidua.words.codes import WORDS
 
@@ -84,6 +85,19 @@ def check_ranked(facts: CycleEvents, chain: Explanation, unit: str | None) -> bo
         f"{unit} is not in the ranking{en}, which has {known}",
     )
     return False
+
+
+class NoBallotNamedError(RejectError):
+    """The question names no ballot. The message lists those of the year."""
+
+    def __init__(self, facts: CycleEvents) -> None:
+        vi, en = _list_described(_ballots(facts).items())
+        super().__init__(
+            both(
+                f"Hãy ghi thêm một trong các cuộc bỏ phiếu của năm: {vi}",
+                f"Add one of the year's ballots: {en}",
+            )
+        )
 
 
 def find_ballot(facts: CycleEvents, chain: Explanation, given: str) -> str | None:

@@ -172,6 +172,13 @@ def format_explanation(chain: Explanation, checkpoint: Checkpoint, language: Lan
     if chain.conclusion.vi:
         lines.append(f"{t('KẾT LUẬN', 'CONCLUSION')}: {named(chain.conclusion)}")
     lines += _verdict_lines(chain, language)
+    if chain.has_unchecked_receipts:
+        lines.append(
+            t(
+                "Chưa đối chiếu biên nhận, vì việc này cần toàn bộ sổ. Hãy bỏ --at, hoặc chạy thidua verify.",
+                "The receipts were not checked, because that needs the whole log. Omit --at, or run thidua verify.",
+            )
+        )
     lines += [
         f"✗ {_format_place(finding.position, language)}{named(finding.words)}"
         for finding in chain.findings

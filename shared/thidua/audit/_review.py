@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from thidua.audit._causes import Causes
-from thidua.audit._caveats import Caveat, CaveatList, short_type
+from thidua.audit._caveats import Caveat, CaveatList, Severity, short_type
 from thidua.audit._coverage import Coverage, OfficeCoverage
 from thidua.audit._file_review import FileReview
 from thidua.audit._power_review import PowerReview
@@ -144,6 +144,11 @@ class Review:
         return passed
 
 
+def is_contradicted_receipt(caveat: Caveat) -> bool:
+    """Return whether *caveat* says that the log and a publisher's receipt disagree, or may disagree."""
+    return caveat.check == "V18" and caveat.severity is not Severity.WARNING
+
+
 def _filter_reporter_by_result(
     subject: str, report: Callable[[Caveat], None]
 ) -> Callable[[Caveat], None]:
@@ -151,7 +156,7 @@ def _filter_reporter_by_result(
 
     def report_if_relevant(caveat: Caveat) -> None:
         named = {word for result in caveat.affects for word in result.split()[1:2]}
-        if caveat.kid is not None or named & subjects:
+        if caveat.kid is not None or named & subjects or is_contradicted_receipt(caveat):
             report(caveat)
 
     return report_if_relevant
