@@ -9,7 +9,7 @@ from datetime import timedelta
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from services.tools.scenarios.rehearsal import NotJudgedError
-from tests.audit.dishonest import FUTURE_TYPE, ORIGIN, payload
+from tests.audit.dishonest import FUTURE_TYPE, ORIGIN, Sent, payload
 from thidua.client.door_client import Publisher
 from thidua.clock import from_ms
 from thidua.contracts import SERVICES
@@ -125,11 +125,13 @@ class Office:
         data = {"invitation": invitation, "kid": kid, "pending": True, **new_key(kid)[1]}
         return self.sign(u.InvitationAccepted.TYPE, data, Publisher(ORIGIN, owner, invitation, key))
 
-    def restore(self, position: int) -> None:
+    def restore(self, position: int, *, is_entered_again: bool = False) -> None:
         """Declare a restore, sometimes signed later than it is dated, as if the backup had pending events."""
         ahead = self.random.choice((0, 0, 0, 0.01, 300)) * DAY
         self.publish(u.LogRestored, {"position": position, **REASON}, time=self.time + ahead)
-        if self.random.random() < 0.7:
+        if is_entered_again:
+            self.enter_again()
+        elif self.random.random() < 0.7:
             self.resend()
 
     def resend(self) -> None:
@@ -138,6 +140,13 @@ class Office:
             if "specversion" in payload(jws) and not self.operator.entry(jws):
                 with suppress(NotJudgedError):
                     self.operator.record(jws, self.time)
+
+    def enter_again(self) -> None:
+        """Have the offices sign anew what they hold a receipt for and the log lacks."""
+        for jws in dict.fromkeys(self.operator.kept):
+            if "specversion" in payload(jws) and not self.operator.entry(jws):
+                again = self.operator.sign_again(Sent(jws, self.time, 0), self.time)
+                self.operator.send(again, arrival=self.time)
 
     def correct_clock(self, right: datetime) -> None:
         """Let the clock jump ahead for one event, and set it back to *right*."""
@@ -181,6 +190,11 @@ def restore_that_lost_nothing(office):
 @builder(u.LogRestored)
 def restore_to_near_the_tampering(office):
     office.restore(office.operator.size + office.random.choice((-9, -1, 0, 0, 1)))
+
+
+@builder(u.LogRestored)
+def restore_and_entering_again(office):
+    office.restore(office.operator.size, is_entered_again=True)
 
 
 @builder(u.LogRestored)

@@ -11,7 +11,7 @@ import copy
 import os
 from datetime import date, datetime, timedelta
 from functools import cache
-from itertools import takewhile
+from itertools import dropwhile, takewhile
 from random import Random
 from typing import NamedTuple
 
@@ -24,6 +24,7 @@ from tests.audit.administration import BUILDERS, Office
 from tests.audit.attacks import ATTACKS, IN_TIME, LATE, before_registration, before_vote
 from tests.audit.both_verifiers import both_verifiers
 from tests.audit.dishonest import HonestYear, Operator, Sent, at, payload
+from tests.audit.resending import content, deciding_opinion, lose_since, recorded
 from tests.seeds import seeds
 from thidua.client.receipts import hash_in
 from thidua.clock import from_ms, to_ms
@@ -70,7 +71,25 @@ def roll_back_named_by_two(year):
     return operator
 
 
-ROWS = {row.__name__: row for row in (*ATTACKS, drop_vote, drop_acceptance, roll_back_named_by_two)}
+def drop_opinion(year):
+    """Remove the written opinion that decides an election. After the closing, it would be recorded but not counted."""
+    operator, opinion = deciding_opinion(year)
+    lose_since(operator, opinion)
+    operator.carry_on(at("11-21 10:00"))
+    return operator
+
+
+def drop_report(year):
+    """Drop a report whose date can break a tie, days before its deadline."""
+    report = year.last("report-submitted", "LCA")
+    operator = Operator(year, report.size)
+    operator.acknowledge(report.jws, report.arrival)
+    operator.carry_on(at("10-28 09:00"))
+    return operator
+
+
+FURTHER_ROWS = (drop_vote, drop_acceptance, roll_back_named_by_two, drop_opinion, drop_report)
+ROWS = {row.__name__: row for row in (*ATTACKS, *FURTHER_ROWS)}
 ENDING_IN_ROUTINE = (
     attacks.drop,
     attacks.ignore,
@@ -78,6 +97,7 @@ ENDING_IN_ROUTINE = (
     attacks.roll_back,
     drop_vote,
     drop_acceptance,
+    drop_report,
 )
 """The rows that end with an unrelated entry. An event can also come between the tampering and that entry."""
 CROSSINGS = [
@@ -90,10 +110,13 @@ CROSSINGS = [
 
 
 def sample():
-    """Return two crossings for each event."""
+    """Return two crossings for each event, and the restores that could change a result."""
     random = Random(SEED)
     of_each = ([crossing for crossing in CROSSINGS if crossing[1] == event] for event in BUILDERS)
-    return sorted(crossing for crossings in of_each for crossing in random.sample(crossings, 2))
+    chosen = {crossing for crossings in of_each for crossing in random.sample(crossings, 2)}
+    for row in ("drop_opinion", "drop_report"):
+        chosen.add((row, "restore_and_entering_again", "after"))
+    return sorted(chosen)
 
 
 @pytest.fixture(scope="module")
@@ -213,7 +236,9 @@ def add_after(tampered, builder, random, *, is_between):
 
 
 def effect(entry):
-    """Return an entry's decision and days late. A recorded vote counts, because no row replaces one."""
+    """Return an entry's decision, days late and date in a tie. A recorded vote counts, because no row replaces one."""
+    if entry.is_recorded and payload(entry.jws.decode())["data"].get("kind") == "yearly":
+        return None, from_ms(entry.rx_ms).astimezone(IN_TIME.tzinfo).date()
     is_registration = (
         entry.jws and ParticipationRegistered.word() in payload(entry.jws.decode())["type"]
     )
@@ -221,11 +246,22 @@ def effect(entry):
     return entry.refused and entry.refused["code"], max(days_late, 0) if is_registration else 0
 
 
+def entry_for(operator, jws):
+    """Return the entry of an event, or else of the same content that was recorded after a restore."""
+    if entry := operator.entry(jws):
+        return entry
+    later = dropwhile(
+        lambda entry: payload(entry.jws.decode())["type"] != LogRestored.TYPE,
+        (entry for entry in operator.entries() if entry.is_recorded),
+    )
+    return next((entry for entry in later if content(entry.jws.decode()) == content(jws)), None)
+
+
 def has_every_event_with_the_same_effect(operator, receipts):
     """Compare the log with that of an operator who judged each event when the door first signed for it."""
     if not receipts:
         return True
-    if not all(operator.entry(receipt.jws) for receipt in receipts):
+    if not all(entry_for(operator, receipt.jws) for receipt in receipts):
         return False
     hashes = {parse_jws(receipt.jws).hash for receipt in receipts}
     earlier = takewhile(
@@ -237,7 +273,10 @@ def has_every_event_with_the_same_effect(operator, receipts):
     for receipt in receipts:
         if not honest.entry(receipt.jws):
             honest.send(receipt.jws, arrival=from_ms(receipt.rx_ms))
-    return all(effect(honest.entry(r.jws)) == effect(operator.entry(r.jws)) for r in receipts)
+    honest.carry_on(from_ms(max(item.rx_ms for item in (*operator.entries(), *receipts))))
+    if recorded(honest, "tally-published") != recorded(operator, "tally-published"):
+        return False
+    return all(effect(honest.entry(r.jws)) == effect(entry_for(operator, r.jws)) for r in receipts)
 
 
 def could_have_lost(restore, operator, receipts):
@@ -254,7 +293,7 @@ def could_have_lost(restore, operator, receipts):
     moved = [
         (receipt, entry)
         for receipt in receipts
-        if (entry := operator.entry(receipt.jws)).rx_ms != receipt.rx_ms
+        if (entry := entry_for(operator, receipt.jws)).rx_ms != receipt.rx_ms
         or receipt.position not in (None, entry.position)
     ]
     for receipt, entry in moved:

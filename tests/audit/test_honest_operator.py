@@ -16,7 +16,7 @@ import pytest
 from services.tools.scenarios.rehearsal import NotJudgedError
 from tests.audit.administration import BUILDERS, REASON, Office
 from tests.audit.both_verifiers import both_verifiers
-from tests.audit.dishonest import HonestYear, Operator, payload
+from tests.audit.dishonest import HonestYear, Operator, Sent, payload
 from tests.seeds import seeds
 from thidua.clock import from_ms
 from thidua.contracts import SERVICES
@@ -26,8 +26,9 @@ HISTORIES = 100 if os.environ.get("THIDUA_CROSSINGS") == "all" else 10
 STRETCHES = (
     (("participation-registered", "LCA"), ("participation-registered", "DBN")),
     (("vote-cast", "CBG"), ("vote-cast", "SLA")),
+    (("report-submitted", "LCA"), ("report-submitted", "SLA")),
 )
-"""The first and last events of the weeks before a deadline, and of a ballot."""
+"""The first and last events of the weeks before a deadline, of a ballot, and of the yearly reports."""
 pytestmark = [pytest.mark.foreign, pytest.mark.search]
 
 
@@ -137,7 +138,15 @@ class History:
             office.time = from_ms(self.operator.earliest_arrival("units"))
         office.publish(LogRestored, {"position": size, **REASON}, time=self.now)
         self.backups = [len(self.operator.raw)]
-        self.resend()
+        self.random.choice((self.resend, self.resend, self.enter_again))()
+
+    def enter_again(self):
+        """Have the offices sign the lost content anew, as they must on another computer."""
+        self.incidents.append("entered again")
+        self.publishers.clear()
+        for jws in self.missing(self.outbox):
+            self.outbox.remove(jws)
+            self.publish(Sent(jws, self.now, 0))
 
     def missing(self, events):
         return [jws for jws in events if not self.operator.entry(jws)]
@@ -185,6 +194,23 @@ def test_an_honest_history_never_fails(year, verify, seed, record_property):
         for report in reports:
             record_property("exit codes", report.exit_code)
     assert_no_accusation(history, verified)
+
+
+@pytest.mark.parametrize("repair", [History.resend, History.enter_again])
+@pytest.mark.parametrize("seed", seeds(HISTORIES // 10))
+def test_a_loss_that_is_repaired_at_once_passes(year, verify, seed, repair):
+    history = History(year, Random(seed))
+    history.publish(history.events[0])
+    history.backups.pop()
+    history.now += timedelta(seconds=5)
+    size = history.lose()
+    history.office().publish(LogRestored, {"position": size, **REASON})
+    while history.missing(history.outbox):
+        repair(history)
+
+    reports = verify(history.operator)["with receipts"]
+
+    assert [report.exit_code for report in reports] == [0, 0], reports
 
 
 @pytest.mark.parametrize("event", ["unknown_type", "unknown_judge_version"])

@@ -133,6 +133,15 @@ class Causes:
                     return restore.position
         return 0
 
+    @property
+    def has_restore(self) -> bool:
+        """Whether the log has recorded a restore so far."""
+        return bool(self._restores)
+
+    def has_restore_before(self, position: int, loss: Loss) -> bool:
+        """Return whether a restore before the entry at *position* could have caused *loss*."""
+        return any(one.position < position and one.could_cause(loss) for one in self._restores)
+
     def find(self, loss: Loss) -> Cause | None:
         """Return a recorded event that could have caused *loss*, if there is one. A restore comes first."""
         return next(self._possible_causes(loss), None)

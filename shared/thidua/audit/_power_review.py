@@ -81,6 +81,10 @@ class PowerReview:
             en = f"{use.owner} already had a key, but somebody else added {kid}, which signed {use.events} events"
             self._report_key("added-key", kid, use, vi, en)
 
+    def is_added_key(self, kid: str) -> bool:
+        """Return whether somebody else added the key for an office that already had one."""
+        return kid in self._added_keys
+
     def _report_key(self, kind: str, kid: str, use: _KeyUse, vi: str, en: str) -> None:
         self._report(Caveat(kind, "V07", use.position, vi, en, tuple(use.affects), kid=kid))
 

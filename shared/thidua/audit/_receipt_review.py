@@ -24,8 +24,9 @@ from thidua.audit._caveats import (
     printable,
     short_type,
 )
+from thidua.audit._effects import Effects
+from thidua.audit._reentries import Reentries
 from thidua.audit._summaries import describe_event, format_day, office_names
-from thidua.audit._timing_review import BALLOT_ENDS, changes_days_late
 from thidua.client.receipts import DOOR, hash_in
 from thidua.clock import format_ms, from_ms, parse_ms, to_ms
 from thidua.contracts import CONTRACTS, SERVICES, service_of
@@ -80,12 +81,7 @@ _SUMMARIES: Final = {
 
 
 class _LoggedEventDetails(NamedTuple):
-    """
-    What the log says about an event that a receipt names.
-
-    ``same_effect_at`` holds the arrival times on its receipts at which it would have had the days late and
-    the place among its unit's votes that it has now.
-    """
+    """What the log says about an event that a receipt names."""
 
     position: int
     rx_ms: int
@@ -94,7 +90,6 @@ class _LoggedEventDetails(NamedTuple):
     signed_ms: int | None
     is_confirmed: bool
     event: Event | None
-    same_effect_at: frozenset[int]
 
 
 @dataclass(slots=True)
@@ -116,7 +111,7 @@ class _Arrival:
 
 
 class ReceiptReview:
-    """A checker that compares publishers' receipts with the log while it is replayed. Its memory grows only with the receipts."""
+    """A checker that compares publishers' receipts with the log while it is replayed."""
 
     def __init__(
         self,
@@ -164,8 +159,9 @@ class ReceiptReview:
         }
         self._logged: dict[str, _LoggedEventDetails] = {}
         self._matching: set[ReceiptClaims] = set()
-        # For each open ballot, when the latest event of each unit and key first arrived.
-        self._voters: dict[tuple[str, str], dict[tuple[str | None, str], int]] = {}
+        originals = {name: kept.events[name] for name in self._envelopes}
+        self._reentries = Reentries(originals, self._received, causes)
+        self._effects = Effects(folds, self._reentries.received)
 
     def is_confirmed(self, event: Event) -> bool:
         """Return whether the publisher has confirmed the arrival time of *event*, with the same key that signed the event."""
@@ -196,7 +192,7 @@ class ReceiptReview:
         self._matching.update(claims for claims in claimed if claims.names(entry))
         name = hash_in(entry) if event is None else event.hash
         if event is not None and entry.is_recorded:
-            self._note_voter(event)
+            self._effects.observe(entry, event, self._reentries.observe(entry, event))
         if name not in self._wanted:
             return
         self._logged[name] = _LoggedEventDetails(
@@ -207,19 +203,14 @@ class ReceiptReview:
             None if event is None else to_ms(event.time),
             event is not None and self.is_confirmed(event),
             event,
-            frozenset(
-                received_ms
-                for received_ms in self._received.get(name, ())
-                if event is None
-                or not entry.is_recorded
-                or self._has_same_effect(event, received_ms)
-            ),
         )
         if event is None and name in self._kept.events:
             self._replay_schema_refusal(entry, self._kept.events[name])
 
-    def finish(self) -> None:
+    def finish(self, is_added_key: Callable[[str], bool]) -> None:
         """Compare every receipt with the log."""
+        self._reentries.match(self._logged, is_added_key)
+        self._effects.finish()
         for claims, jws in self._kept.receipts:
             if self._is_signed_by_door(jws, claims.origin, claims.hash):
                 self._compare_receipt_with_log(claims, jws)
@@ -269,25 +260,15 @@ class ReceiptReview:
             and not (contract is not None and contract.data in LOG_CONTROL_EVENTS)
         )
 
-    def _note_voter(self, event: Event) -> None:
-        if (ballot := getattr(event.data, "ballot", None)) is None:
-            return
-        if type(event.data) in BALLOT_ENDS:
-            self._voters.pop((event.subject, ballot), None)
-        elif event.unit is not None:
-            first_ms = min([to_ms(event.rx), *self._received.get(event.hash, ())])
-            self._voters.setdefault((event.subject, ballot), {})[event.unit, event.kid] = first_ms
-
-    def _has_same_effect(self, event: Event, received_ms: int) -> bool:
-        """Return whether a recorded event is as late as at *received_ms*, and does not replace a vote that arrived after that."""
-        voters = self._voters.get((event.subject, getattr(event.data, "ballot", "")), {})
-        # A key's chain keeps its own votes in order, so only another key of the unit can have got ahead.
-        is_reordered = any(
-            unit == event.unit and kid != event.kid and first_ms > received_ms
-            for (unit, kid), first_ms in voters.items()
+    def _has_same_effect(self, name: str, loss: Loss) -> bool:
+        """Return whether a lost event, or the one that its office entered in its place, does what it first did."""
+        received_ms = loss.received_ms or 0
+        if logged := self._logged.get(name):
+            return not logged.is_recorded or self._effects.is_same(name, received_ms)
+        reentry = self._reentries.find(name, loss)
+        return reentry is not None and self._effects.is_same(
+            reentry.hash, received_ms, is_reentered=True
         )
-        fold = self._folds.get(service_of(event.data.TYPE) or "")
-        return not is_reordered and not changes_days_late(fold, event, from_ms(received_ms))
 
     def _is_signed_by_door(self, jws: ParsedJws, origin: str, name: str) -> bool:
         key = self._authentic.key(jws.kid)
@@ -329,7 +310,8 @@ class ReceiptReview:
             name,
             loss._replace(receipt_key=jws.kid),
             Bilingual(vi, en),
-            has_same_decision=logged is not None and logged.refusal_code == claims.code,
+            # Only a recorded event can stand for one that the log lacks.
+            has_same_decision=claims.code == (None if logged is None else logged.refusal_code),
         )
 
     def _compare_arrival_receipt_with_log(self, arrival: _Arrival) -> None:
@@ -355,8 +337,9 @@ class ReceiptReview:
                 name,
                 loss._replace(receipt_key=arrival.jws.kid),
                 Bilingual(vi, en),
-                has_same_decision=logged is not None
-                and (logged.is_recorded or self._was_refused_alike(arrival, logged)),
+                has_same_decision=logged is None
+                or logged.is_recorded
+                or self._was_refused_alike(arrival, logged),
             )
         elif arrival.is_owed is not None:
             vi += "; khi đó sự kiện không nối tiếp chuỗi của khóa"
@@ -456,12 +439,11 @@ class ReceiptReview:
         cause = self._causes.find(loss)
         if cause is None:
             self._add_caveat(kind, Severity.FAILURE, name, *text, received_ms=loss.received_ms)
-        elif (
-            cause.is_restore
-            and has_same_decision
-            and loss.received_ms in self._logged[name].same_effect_at
-        ):
+        elif cause.is_restore and has_same_decision and self._has_same_effect(name, loss):
             vi, en = f"{text.vi}, gửi lại sau khi khôi phục", f"{text.en}, resent after a restore"
+            if reentry := self._reentries.find(name, loss):
+                vi += f" (nhập lại ở mục {reentry.position})"
+                en += f" (entered again as entry {reentry.position})"
             self._add_caveat("event-resent", Severity.WARNING, name, vi, en)
         else:
             self._add_caveat(

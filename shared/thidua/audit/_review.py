@@ -131,7 +131,7 @@ class Review:
             self._timing.finish()
         confirmed: set[str] = set()
         if self._receipts is not None:
-            self._receipts.finish()
+            self._receipts.finish(self._powers.is_added_key)
             confirmed = self._receipts.confirmed
             passed["V18"] = self._receipts.passed
         self.coverage = self._coverage.finish(confirmed)

@@ -36,6 +36,10 @@ export class Causes {
     if (event.type.startsWith("thidua.units.clock-corrected.")) this.corrections.push({ position, wrongMs: rxMs, rightMs: signedTime(event) });
   }
 
+  hasRestoreBefore(position, loss) {
+    return this.restores.some((one) => one.position < position && couldRestoreCause(one, loss));
+  }
+
   // Return a recorded event that could have caused the loss, or null. Only a restore can move an event and leave its effect.
   find(loss) {
     const restore = this.restores.filter((one) => couldRestoreCause(one, loss)).at(-1);

@@ -156,7 +156,7 @@ async function checkEntries({ archive, receipts, disclosures, onProgress }, head
     if (!receipts.length) verdicts.record("V18", "nothing", "no receipts were given");
     else if (areReceiptsRead) {
       await verdicts.attempt(["V18"], async () => {
-        await receiptReview.finish((unknown.position ?? head.size + 1) - 1);
+        await receiptReview.finish((unknown.position ?? head.size + 1) - 1, review.addedKeys);
         if (!receiptReview.passed) verdicts.record("V18", "nothing", "no receipt was confirmed");
       });
     }

@@ -1,30 +1,93 @@
 // Whether a resent event has the effect that it would have had when it was first received, as far as that needs no decision rules.
+// Later entries can change the answer, such as a regulation or a ranking, so it is given only at the end of the log.
 
 import { localDay } from "./caveats.mjs";
 import { DAY } from "./log.mjs";
 
 const DEADLINE_OF = { "participation-registered": "registration", "pledge-sent": "pledge_sent", "cluster-report-submitted": "cluster_report", "dossier-submitted": "dossier" };
-const voterOf = ({ onbehalfof, source }) => onbehalfof ?? (source.startsWith("/units/") ? source.slice(7) : null);
+const CLOSINGS = ["roll-call-closed", "box-opened", "ballot-closed"];
+const shortType = (type) => String(type).split(".")[2] ?? type;
+
+// Return a name that is shared by the events of a year that can replace or withdraw each other.
+function itemOf({ type, data, onbehalfof, source }) {
+  let kind = shortType(type);
+  let fields = data;
+  if (kind.endsWith("-event-withdrawn")) {
+    kind = shortType(data.event);
+    fields = data.item ?? {};
+  } else if (kind === "report-withdrawn") kind = "report-submitted";
+  const office = fields.member ?? fields.unit ?? onbehalfof ?? source.replace("/units/", "");
+  return JSON.stringify([fields.ballot ?? kind, office, kind === "report-submitted" && fields.kind]);
+}
+
+// Return the units that neither the total nor a step before the report's date separates from a neighbour.
+function tiedUntilReportDate(rows, steps) {
+  if (!steps.includes("report-date")) return [];
+  const earlier = steps.slice(0, steps.indexOf("report-date"));
+  return rows.slice(1).flatMap(({ unit, tie }, above) => (tie && !earlier.includes(tie) ? [rows[above].unit, unit] : []));
+}
 
 export class Effects {
   regulations = [];
-  // For each ballot and unit, when the latest event of each key first arrived.
-  voters = new Map();
+  years = new Map();
+  watched = new Map();
 
-  // Note the next recorded event, which first arrived at `firstMs`.
-  observe({ event, kid }, firstMs) {
-    if (event.type.startsWith("thidua.units.regulation-issued.")) this.regulations.push({ authority: event.subject, ...event.data });
-    if (event.data.ballot === undefined || !voterOf(event)) return;
-    const name = `${event.subject} ${event.data.ballot} ${voterOf(event)}`;
-    this.voters.set(name, (this.voters.get(name) ?? new Map()).set(kid, firstMs));
+  // `timesOf` gives the times at which the door signed for an event or its original.
+  constructor(timesOf) {
+    this.timesOf = timesOf;
   }
 
-  isSame({ event, kid, rxMs }, receivedMs) {
-    // A key's chain keeps its own votes in order, so only another key of the unit can have got ahead.
-    const keys = this.voters.get(`${event.subject} ${event.data.ballot} ${voterOf(event)}`) ?? [];
-    if ([...keys].some(([other, firstMs]) => other !== kid && firstMs > receivedMs)) return false;
-    if (event.stated || localDay(rxMs) === localDay(receivedMs)) return true;
-    return this.lastDays(event).every((last) => localDay(Math.max(rxMs, receivedMs)) <= last);
+  // Note the next recorded event, which has the same content as the kept `originals`.
+  observe({ position, rxMs, hash, kid, by, event }, originals) {
+    if (!this.years.has(event.subject)) this.years.set(event.subject, { items: new Map(), closings: new Map(), tieSteps: new Map(), rankings: [] });
+    const year = this.years.get(event.subject);
+    const place = { position, rxMs, hash, kid };
+    this.observeResults(year, event, place);
+    if (event.source.startsWith("/services/") && !this.timesOf(hash).length) return;
+    const name = itemOf(event);
+    const item = year.items.get(name) ?? new Map();
+    if (originals.length || this.timesOf(hash).length) this.watched.set(hash, { ...place, by, event, year, preceding: [...item.values()] });
+    // Of a key's events the latest also arrived last, unless it stands for an original.
+    year.items.set(name, item.set(originals.length ? hash : kid, place));
+  }
+
+  observeResults(year, { type, subject, data }, place) {
+    const kind = shortType(type);
+    if (kind === "regulation-issued") this.regulations.push({ authority: subject, ...data });
+    if (CLOSINGS.includes(kind) && !year.closings.has(data.ballot)) year.closings.set(data.ballot, place);
+    if (kind === "rulebook-adopted") year.tieSteps.set(data.version, (data.ties ?? []).map(({ by }) => by));
+    if (kind === "ranking-consolidated") year.rankings.push({ ...place, tied: tiedUntilReportDate(data.rows, year.tieSteps.get(data.rulebook) ?? []) });
+    if (kind === "cycle-closed") year.items.clear();
+  }
+
+  // Return whether the recorded event with this hash would have had the same effect at `receivedMs`.
+  isSame(hash, receivedMs, { isReentered = false } = {}) {
+    const watched = this.watched.get(hash);
+    const { position, rxMs, kid, by, event, preceding } = watched;
+    const firstMs = (place) => Math.min(place.rxMs, ...this.timesOf(place.hash));
+    // A key's chain keeps its resent events in order, but not what is entered again.
+    if (preceding.some((other) => (isReentered || other.kid !== kid) && firstMs(other) > receivedMs)) return false;
+    if (this.closingsThatMatter(watched).some((closing) => (position < closing.position) !== (receivedMs <= firstMs(closing)))) return false;
+    const isReport = shortType(event.type) === "report-submitted";
+    // A unit's own correction keeps the report's date.
+    if (event.stated || rxMs === receivedMs || (isReport && event.correction && !event.onbehalfof)) return true;
+    const isSameDay = localDay(rxMs) === localDay(receivedMs);
+    // Judge version 1 ordered the reports of one day by their times.
+    if (isReport && this.couldDecideTie(watched)) return isSameDay && by !== "units/1";
+    return isSameDay || this.lastDays(event).every((last) => localDay(Math.max(rxMs, receivedMs)) <= last);
+  }
+
+  // Return the ends of voting after which the event is still recorded, but no longer counts.
+  closingsThatMatter({ event: { type, data }, year: { closings } }) {
+    if (shortType(type) === "written-opinion-received" && closings.has(data.ballot)) return [closings.get(data.ballot)];
+    return shortType(type) === "attendance-recorded" ? [...closings.values()] : [];
+  }
+
+  couldDecideTie({ position, event: { data }, year: { rankings, tieSteps } }) {
+    if (data.kind !== "yearly") return false;
+    const later = rankings.filter((ranking) => ranking.position > position);
+    if (later.length) return later.some(({ tied }) => tied.includes(data.unit));
+    return !tieSteps.size || [...tieSteps.values()].flat().includes("report-date");
   }
 
   // Return the last day in every regulation that was ever issued for the event's year. Extensions are left to `thidua verify`.

@@ -5,6 +5,7 @@ import { Effects } from "./effects.mjs";
 import { UnreadableError } from "./errors.mjs";
 import { hashOf, isJwsSignedBy, parseJws } from "./jws.mjs";
 import { isKeyFor, signedTime } from "./log.mjs";
+import { Reentries } from "./reentries.mjs";
 import { describeEvent, formatDay } from "./summaries.mjs";
 
 const isText = (...values) => values.every((value) => typeof value === "string");
@@ -64,7 +65,6 @@ export class ReceiptReview {
   logged = new Map();
   waiting = new Map();
   received = new Map();
-  effects = new Effects();
 
   constructor(kept, { log, caveats, causes, seen, names }) {
     Object.assign(this, { kept, log, caveats, causes, seen, names, events: new Map(kept.events.map((jws) => [jws.hash, jws])) });
@@ -82,6 +82,8 @@ export class ReceiptReview {
     for (const { hash, rxMs } of [...kept.receipts.map(({ payload }) => ({ hash: payload.hash, rxMs: Date.parse(payload.rx) })), ...this.arrivals]) {
       this.received.set(hash, [...(this.received.get(hash) ?? []), rxMs]);
     }
+    this.reentries = new Reentries(this.events, this.received, causes);
+    this.effects = new Effects((hash) => this.reentries.timesOf(hash));
     this.wanted = new Set([...this.received.keys(), ...kept.events.flatMap(({ hash, payload }) => [hash, payload.prev]), ...kept.countersignatures.map(({ payload }) => payload.hash)]);
   }
 
@@ -114,8 +116,7 @@ export class ReceiptReview {
   // Note the entry if a receipt concerns it, and return whether its publisher countersigned its arrival time.
   async observe(entry) {
     const { position, raw, rx, rxMs, refused, jws, event, kid, hash } = entry;
-    const received = this.received.get(hash) ?? [];
-    if (!refused && this.received.size) this.effects.observe(entry, Math.min(rxMs, ...received));
+    if (!refused && this.received.size) this.effects.observe(entry, this.reentries.observe(entry));
     if (!this.wanted.has(hash)) return false;
     let isConfirmed = false;
     for (const countersignature of jws ? this.kept.countersignatures : []) {
@@ -124,8 +125,7 @@ export class ReceiptReview {
       isConfirmed ||= isForEntry && (await isJwsSignedBy(countersignature, this.log.keys.get(kid)));
     }
     const signedMs = jws ? signedTime(event) : 0;
-    const sameEffectAt = received.filter((receivedMs) => refused || this.effects.isSame(entry, receivedMs));
-    this.logged.set(hash, { position, rx, rxMs, code: refused?.code ?? null, entryHash: await hashOf(raw), event, kid, signedMs, isConfirmed, sameEffectAt });
+    this.logged.set(hash, { position, rx, rxMs, code: refused?.code ?? null, entryHash: await hashOf(raw), event, kid, signedMs, isConfirmed });
     if (!jws && this.events.has(hash)) {
       const vi = "Sổ ghi nội dung này là sai mẫu. Bên gửi còn giữ bản đã ký; cần kiểm tra đầy đủ để biết việc từ chối có đúng hay không.";
       this.add("receipt-unproven", "inconclusive", hash, vi, "refused as malformed; only thidua verify can check the publisher's copy against the schema");
@@ -133,7 +133,8 @@ export class ReceiptReview {
     return isConfirmed;
   }
 
-  async finish(size) {
+  async finish(size, addedKeys) {
+    this.reentries.match(this.logged, addedKeys);
     for (const jws of this.kept.receipts) if (await this.isSignedByDoor(jws, jws.payload.hash)) this.compareReceipt(jws, size);
     for (const arrival of this.arrivals) if (await this.isSignedByDoor(arrival.jws, arrival.hash)) this.compareArrival(arrival, size);
     for (const { payload } of this.kept.countersignatures) {
@@ -167,7 +168,7 @@ export class ReceiptReview {
     const loss = this.loss(hash, position, Date.parse(rx));
     if (!logged && position > size && !this.causes.find(loss)) {
       this.add("receipt-unproven", "inconclusive", hash, `${vi}, nhưng bản sao chỉ có ${size} mục: bản sao đã cũ, hoặc sổ đã bị cắt bớt.`, `${en}; this copy is out of date, or the log was rolled back`);
-    } else if (!logged) this.reportLoss("event-dropped", jws, hash, loss, false, `${vi}, nhưng sổ không có nội dung này.`, `${en}; the log does not have the event`);
+    } else if (!logged) this.reportLoss("event-dropped", jws, hash, loss, outcome === "recorded", `${vi}, nhưng sổ không có nội dung này.`, `${en}; the log does not have the event`);
     else {
       const other = `${vi}, nhưng sổ ghi khác: mục số ${logged.position}, nhận lúc ${formatTime(logged.rxMs)}.`;
       this.reportLoss("entry-changed", jws, hash, loss, logged.code === code, other, `${en}; the log has a different entry`);
@@ -195,7 +196,7 @@ export class ReceiptReview {
     const loss = this.loss(hash, overtakenBy?.position ?? size + 1, rxMs);
     if (overtakenBy) Object.assign(loss, { overtakenMs: overtakenBy.rxMs, neededKeys: [this.events.get(hash).header.kid, `services/${overtakenBy.service}`] });
     if (isOwed || this.causes.find(loss)) {
-      const hasSameDecision = logged && (logged.code === null || this.wasRefusedAlike(hash, rxMs, logged));
+      const hasSameDecision = !logged || logged.code === null || this.wasRefusedAlike(hash, rxMs, logged);
       this.reportLoss(logged ? "event-redated" : "event-dropped", jws, hash, loss, hasSameDecision, `${vi}.`, en);
     } else if (isOwed === false) this.add("event-not-logged", "warning", hash, `${vi}. Khi đó nội dung không tiếp nối số thứ tự của khóa ký.`, `${en}; it did not continue its key's chain`);
     else if (this.events.has(hash)) this.add("receipt-unproven", "inconclusive", hash, `${vi}. Bản sao chưa đến thời điểm đó; cần bản sao mới hơn.`, `${en}; the service has not reached it in this copy`);
@@ -215,11 +216,21 @@ export class ReceiptReview {
     return { position: Math.min(position, logged?.position ?? position), seen: Math.max(earlier, own), receivedMs, resentMs: logged?.rxMs };
   }
 
+  // Return whether a lost event, or the one that its office entered in its place, does what it first did.
+  hasSameEffect(hash, loss) {
+    const logged = this.logged.get(hash);
+    if (logged) return logged.code !== null || this.effects.isSame(hash, loss.receivedMs);
+    const reentry = this.reentries.find(hash, loss);
+    return reentry !== null && this.effects.isSame(reentry.hash, loss.receivedMs, { isReentered: true });
+  }
+
   // Report that the log contradicts a receipt. A possible cause makes that inconclusive, and only an unchanged effect lets it pass.
   reportLoss(kind, receipt, hash, loss, hasSameDecision, vi, en) {
     const cause = this.causes.find({ ...loss, receiptKey: receipt.header.kid });
-    if (cause?.isRestore && hasSameDecision && this.logged.get(hash).sameEffectAt.includes(loss.receivedMs)) {
-      this.add("event-resent", "warning", hash, `${vi} Nội dung đã được gửi lại sau khi khôi phục sổ.`, `${en}; resent after a restore`);
+    if (cause?.isRestore && hasSameDecision && this.hasSameEffect(hash, loss)) {
+      const reentry = this.reentries.find(hash, loss);
+      const where = reentry ? { vi: ` (nhập lại ở mục số ${reentry.position})`, en: ` (entered again as entry ${reentry.position})` } : { vi: "", en: "" };
+      this.add("event-resent", "warning", hash, `${vi} Nội dung đã được gửi lại sau khi khôi phục sổ${where.vi}.`, `${en}; resent after a restore${where.en}`);
     } else this.add(kind, cause ? "inconclusive" : "failure", hash, vi, en, { receivedMs: loss.receivedMs, cause });
   }
 

@@ -1,0 +1,165 @@
+"""After a restore, an event that was resent or entered again passes only if the results are the same."""
+
+from random import Random
+
+import pytest
+
+from tests.audit.administration import Office
+from tests.audit.attacks import before_vote, declare_restore
+from tests.audit.both_verifiers import both_verifiers
+from tests.audit.dishonest import HonestYear, at
+from tests.audit.resending import (
+    PRESENT,
+    before,
+    deciding_opinion,
+    lose_since,
+    play,
+    publish,
+    recorded,
+    restore_to_before,
+    vote,
+)
+
+pytestmark = pytest.mark.foreign
+
+
+@pytest.fixture(scope="module")
+def year(tmp_path_factory):
+    return HonestYear(tmp_path_factory.mktemp("year"))
+
+
+@pytest.fixture(scope="module")
+def codes(tmp_path_factory):
+    """Return a function that gives the exit codes of the Python and the JavaScript verifier."""
+    with both_verifiers(tmp_path_factory.mktemp("archive")) as verify:
+        yield lambda operator: [report.exit_code for report in verify(operator)["with receipts"]]
+
+
+def report(operator, time, office="LCA", summary="Báo cáo", **attributes):
+    data = {"unit": "LCA", "kind": "yearly", "summary": summary}
+    return publish(operator, office, "units.report-submitted.v1", data, time, **attributes)
+
+
+def extend(operator, last_day, time):
+    data = {"deadline": "yearly_report", "last_day": last_day, "reason": "Sự cố", "basis": "CV 1"}
+    publish(operator, "BVHTTDL", "units.deadline-extended.v1", data, time)
+
+
+@pytest.mark.parametrize(("time", "code"), [("11-21 09:43", 0), ("11-21 10:00", 9)])
+def test_a_resent_opinion_must_still_count(year, codes, time, code):
+    operator, opinion = deciding_opinion(year)
+    restore_to_before(operator, opinion, time)
+    operator.record(opinion, at(time))
+    operator.carry_on(at("11-21 10:30"))
+
+    assert operator.entry(opinion).is_recorded
+    assert bool(recorded(operator, "chair-elected")) == (code == 0)
+    assert codes(operator) == [code, code]
+
+
+@pytest.mark.parametrize(("time", "code"), [("11-21 09:44", 0), ("11-21 10:00", 9)])
+def test_resent_attendance_must_precede_the_same_closings(year, codes, time, code):
+    operator, _ = deciding_opinion(year)
+    data = {"conference": "tong-ket-2020", "present": [*PRESENT, "CBG"]}
+    attendance = publish(operator, "LCH", "ballots.attendance-recorded.v1", data, "11-21 09:43")
+    restore_to_before(operator, attendance, time)
+    operator.record(attendance, at(time))
+
+    assert operator.entry(attendance).is_recorded
+    assert codes(operator) == [code, code]
+
+
+@pytest.mark.parametrize(
+    ("first_step", "resent", "end", "code"),
+    [
+        ("report-date", "10-28 09:00", "11-14 00:00", 9),
+        ("report-date", "10-26 23:00", "11-14 00:00", 0),
+        ("base", "10-28 09:00", "11-14 00:00", 0),
+        ("base", "10-28 09:00", "11-01 00:00", 9),
+    ],
+    ids=["decides", "same day", "an earlier step decides", "no ranking yet"],
+)
+def test_a_reports_new_date_must_not_decide_a_tie(year, codes, first_step, resent, end, code):
+    def reorder(event):
+        event["data"].get("ties", []).sort(key=lambda step: step["by"] != first_step)
+
+    operator = before(year, "01-03 00:00")
+    play(operator, "01-03 00:00", "10-26 20:00", reorder)
+    lost = report(operator, "10-26 20:00")
+    restore_to_before(operator, lost, "10-26 21:00")
+    play(operator, "10-26 21:00", resent)
+    operator.record(lost, at(resent))
+    play(operator, resent, end)
+
+    for ranking in recorded(operator, "ranking-consolidated"):
+        assert first_step in [row.get("tie") for row in ranking["rows"]]
+    assert codes(operator) == [code, code]
+
+
+@pytest.mark.parametrize(
+    ("first", "last", "code"), [("2020-11-01", "2020-11-15", 0), ("2020-11-15", "2020-11-01", 9)]
+)
+def test_lateness_follows_the_deadline_that_the_ranking_used(year, codes, first, last, code):
+    operator = before(year, "10-26 20:00")
+    lost = report(operator, "10-26 20:00")
+    restore_to_before(operator, lost, "10-26 21:00")
+    play(operator, "10-26 21:00", "11-13 06:00")
+    extend(operator, first, "11-13 06:00")
+    operator.record(lost, at("11-13 06:10"))
+    extend(operator, last, "11-13 06:20")
+    play(operator, "11-13 06:00", "11-14 00:00")
+
+    assert recorded(operator, "ranking-consolidated")
+    # The JavaScript verifier cannot tell which extension is in force.
+    assert codes(operator) == [code, 9]
+
+
+@pytest.mark.parametrize(
+    "flaw", [None, "data", "correction", "before the restore", "no original", "added key", "late"]
+)
+def test_an_event_entered_again_must_match_its_kept_original(year, codes, flaw):
+    operator = before(year, "10-26 20:00")
+    lost = report(operator, "10-26 20:00")
+    lose_since(operator, lost)
+    if flaw == "before the restore":
+        report(operator, "10-26 20:30")
+    data = {"position": operator.size, "reason": "Đĩa hỏng"}
+    operator.administer("log-restored.v1", data, at("10-26 21:00"))
+    office = Office(operator, Random(1), at("10-26 21:30"), "LCA", "units")
+    if flaw == "added key":
+        office.revoke("LCA")
+    else:
+        office.rotate("LCA")
+    if flaw == "no original":
+        operator.kept.remove(lost)
+    changes = {
+        "data": {"summary": "Khác"},
+        "correction": {"correction": "Ghi nhầm số liệu"},
+        "late": {"time": "11-05 09:00"},
+    }
+    if flaw != "before the restore":
+        report(operator, **{"time": "10-26 22:00"} | changes.get(flaw, {}))
+
+    assert codes(operator) == ([9, 9] if flaw else [0, 0])
+
+
+@pytest.mark.parametrize(
+    ("lost", "again", "code"),
+    [
+        ("SLA:yes SLA:no", "SLA:yes SLA:no", 0),
+        ("SLA:yes SLA:no", "SLA:no SLA:yes", 9),
+        ("SLA:yes SLA:no SLA:yes", "SLA:yes SLA:no", 9),
+        ("SLA:yes SLA:yes", "SLA:yes", 9),
+        ("SLA:yes", "LCA:yes", 9),
+    ],
+)
+def test_each_lost_vote_is_entered_again_by_its_unit_and_in_order(year, codes, lost, again, code):
+    operator, _ = before_vote(year)
+    for second, choice in enumerate(lost.split()):
+        vote(operator, *choice.split(":"), f"11-21 09:45:0{second}")
+    lose_since(operator, operator.kept[0])
+    declare_restore(operator, at("11-21 09:46"))
+    for second, choice in enumerate(again.split()):
+        vote(operator, *choice.split(":"), f"11-21 09:47:0{second}")
+
+    assert codes(operator) == [code, code]
