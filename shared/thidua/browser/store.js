@@ -1,4 +1,4 @@
-/** IndexedDB storage that persists between visits: encrypted key files, the unlocked key, pending events and receipts. */
+/** IndexedDB storage that persists between visits: encrypted key files, the unlocked key, pending events, receipts and ballots' secrets. */
 
 import { Refused } from "./faults.js";
 
@@ -11,13 +11,17 @@ const STORAGE_UNAVAILABLE = {
   detail_en: "Nothing was signed or sent.",
   fix_en: "Open the page in a normal window (not a private one), check that the disk has free space, and try again.",
 };
-// An open tab would block an upgrade, so receipts have their own database.
-const STORES = { thidua: { keys: ["root", "kid"], open: "root", outbox: "id" }, "thidua-receipts": { receipts: "id" } };
+// An open tab would block an upgrade, so each later store has its own database.
+const STORES = {
+  thidua: { keys: ["root", "kid"], open: "root", outbox: "id" },
+  "thidua-receipts": { receipts: "id" },
+  "thidua-ballots": { ballots: "id" },
+};
 
 let opened = {};
 
 function database(store) {
-  const databaseName = store in STORES.thidua ? "thidua" : "thidua-receipts";
+  const databaseName = Object.keys(STORES).find((name) => store in STORES[name]);
   opened[databaseName] ??= new Promise((resolve, reject) => {
     const asked = indexedDB.open(databaseName, 1);
     asked.onupgradeneeded = () => {
@@ -62,7 +66,7 @@ export const everything = (store) => inTransaction(store, "readonly", (all) => a
 /** Insert or replace a record. */
 export function keep(store, record) {
   // Browsers may evict a site's storage unless it is persistent. Firefox asks the user, so do not wait for the answer.
-  if (store === "keys") navigator.storage?.persist?.().catch(() => {});
+  if (store === "keys" || store === "ballots") navigator.storage?.persist?.().catch(() => {});
   return inTransaction(store, "readwrite", (all) => all.put(record));
 }
 /** Atomically replace a record with the result of `change`, unless that result is falsy. */

@@ -43,7 +43,7 @@ const ANSWERS = {
     return { tracker: boxed.trackerIn(typed) };
   },
   async limits() {
-    return { ballot: ballots.MOST_BYTES, token: signing.MOST_TOKEN };
+    return { ballot: elections.MOST_BYTES, token: signing.MOST_TOKEN };
   },
   async draws({ bound, count }) {
     const drawn = [];

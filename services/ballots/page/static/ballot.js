@@ -1,13 +1,10 @@
 /** Encryption of a vote: its answers, proofs and signature (Belenios specification 4.12 to 4.15). */
 
 import { seeded } from "./chance.js";
-import { allows } from "./election.js";
+import { allows, MOST_BYTES } from "./election.js";
 import { Fault, need } from "./faults.js";
 import { P, product, Q, shortHash, Table } from "./group.js";
 import { powerOfG, proveKnowledge, proveOneOf } from "./proofs.js";
-
-/** The maximum size of an encrypted vote, so that it fits in one log entry with its envelope. */
-export const MOST_BYTES = 45_000;
 
 /**
  * Encrypt one choice per question and return the vote's text and tracker.

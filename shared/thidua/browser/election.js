@@ -8,6 +8,8 @@ export const BASE58 = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxy
 const REQUIRED = ["version", "description", "name", "group", "public_key", "questions", "uuid", "x_rule"];
 const OPTIONAL = ["administrator", "credential_authority"];
 const MAX_ITEMS = 200;
+/** The maximum size of an encrypted vote, so that it fits in one log entry with its envelope. */
+export const MOST_BYTES = 45_000;
 
 /** Parse an election's text; throws a Fault if the election is invalid. */
 export async function readElection(text) {

@@ -105,6 +105,9 @@ export async function shortHash(text) {
   return btoa(String.fromCharCode(...(await sha256(text)))).replace(/=+$/, "");
 }
 
+/** Return the SHA-256 hash as 64 hexadecimal digits. */
+export const hexHash = async (text) => numberOf(await sha256(text)).toString(16).padStart(64, "0");
+
 /** Convert big-endian bytes to a BigInt. */
 export function numberOf(bytes) {
   return BigInt(`0x${Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("")}`);

@@ -34,9 +34,11 @@ export async function openCode(uuid, code) {
 
 /** Prove that a member knows the secret of the credential that it registers, and so has not copied another's. */
 export async function proveRegistration(uuid, member, credential, chance) {
-  const prefix = `register|${uuid}|${JSON.stringify(member)}|${credential.public}|`;
-  return proveKnowledge(prefix, credential.secret, chance);
+  return proveKnowledge(registrationPrefix(uuid, member, credential.public), credential.secret, chance);
 }
+
+/** Return the text that binds a registration's proof to its election and member. */
+export const registrationPrefix = (uuid, member, credential) => `register|${uuid}|${JSON.stringify(member)}|${credential}|`;
 
 function insertDashes(bare) {
   return bare.match(/.{1,3}/g).join("-");

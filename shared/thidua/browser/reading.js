@@ -34,6 +34,13 @@ export function members(value, path, required, optional = []) {
   return value;
 }
 
+/** Return the value after checking that it is an object with exactly these fields, in this order. */
+export function readOrderedFields(value, path, names) {
+  const read = members(value, path, names);
+  need(Object.keys(read).join() === names.join(), path, "the canonical order", kindOf(read));
+  return read;
+}
+
 /** Return the value after checking that it is an array, with exactly `count` items if `count` is given. */
 export function items(value, path, count) {
   need(Array.isArray(value), path, "a list", kindOf(value));

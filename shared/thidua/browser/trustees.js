@@ -1,9 +1,9 @@
 /** Verification of the trustees record and computation of the election key from it (Belenios specification 4.5, 4.6). */
 
 import { need } from "./faults.js";
-import { challenge, element, NAME, P, power, product, Q } from "./group.js";
-import { powerOfG } from "./proofs.js";
-import { decimal, integer, items, kindOf, members, parse, string } from "./reading.js";
+import { element, NAME, power, product, Q } from "./group.js";
+import { isValidKnowledgeProof, readProof } from "./proofs.js";
+import { integer, items, members, parse, readOrderedFields, string } from "./reading.js";
 
 const MAX_GROUP_SIZE = 100;
 const GROUP_FIELDS = ["threshold", "certs", "coefexps", "signatures", "verification_keys"];
@@ -51,8 +51,7 @@ async function readGroup(read, path) {
     polynomials.push(await readCoefficients(each, `${path}/coefexps/${at}`, signers[at], threshold));
   }
   for (const [at, each] of read.signatures.entries()) {
-    const coefexps = polynomials[at].map(String);
-    const message = `certs_sig|${JSON.stringify({ certs: read.certs, coefexps })}`;
+    const message = approvalMessage(read.certs, polynomials[at]);
     await verifySignature(message, readProof(each, `${path}/signatures/${at}`), signers[at], `${path}/signatures/${at}`);
   }
   for (const [at, each] of read.verification_keys.entries()) {
@@ -66,7 +65,7 @@ async function readGroup(read, path) {
 }
 
 /** Verify a member's certificate and return its verification key. */
-async function readCertificate(value, path, { size, threshold, index }) {
+export async function readCertificate(value, path, { size, threshold, index }) {
   const { message, proof } = readSigned(value, path);
   const here = `${path}/message`;
   const read = members(parse(message, here), here, ["verification", "encryption", "context"]);
@@ -80,7 +79,7 @@ async function readCertificate(value, path, { size, threshold, index }) {
 }
 
 /** Verify and return a member's signed commitments to its polynomial's coefficients. */
-async function readCoefficients(value, path, signer, count) {
+export async function readCoefficients(value, path, signer, count) {
   const { message, proof } = readSigned(value, path);
   const here = `${path}/message`;
   const read = members(parse(message, here), here, ["coefexps"]);
@@ -101,32 +100,15 @@ function readSigned(value, path) {
   return { message: string(read.message, `${path}/message`), proof: readProof(read.signature, `${path}/signature`) };
 }
 
-function readProof(value, path) {
-  const read = readOrderedFields(value, path, ["challenge", "response"]);
-  return { challenge: scalar(read.challenge, `${path}/challenge`), response: scalar(read.response, `${path}/response`) };
-}
+/** Return the text by which a member approves its group's certificates. */
+export const approvalMessage = (certs, coefficients) => `certs_sig|${JSON.stringify({ certs, coefexps: coefficients.map(String) })}`;
 
-function scalar(value, path) {
-  const number = decimal(value, path);
-  need(number < Q, path, "a number below q", "another number");
-  return number;
-}
-
-function readOrderedFields(value, path, names) {
-  const read = members(value, path, names);
-  need(Object.keys(read).join() === names.join(), path, "the canonical order", kindOf(read));
-  return read;
-}
-
-async function verifySignature(message, proof, signer, path) {
+/** Throw a Fault unless `proof` is the signature of `message` by the member whose verification key is `signer`. */
+export async function verifySignature(message, proof, signer, path) {
   need(await isValidKnowledgeProof(`sigmsg|${message}|`, signer, proof), path, "this member's signature", "one that does not hold");
 }
 
-/** Return whether the proof shows knowledge of the secret for a public key. */
-async function isValidKnowledgeProof(prefix, key, { challenge: asked, response }) {
-  return asked === (await challenge(prefix, [(powerOfG(response) * power(key, asked)) % P]));
-}
-
-function evaluate(coefficients, index) {
+/** Return the generator raised to a member's share of a polynomial, given the polynomial's public coefficients. */
+export function evaluate(coefficients, index) {
   return product(coefficients.map((each, degree) => power(each, BigInt(index) ** BigInt(degree) % Q)));
 }
