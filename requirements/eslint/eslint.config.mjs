@@ -21,7 +21,8 @@ const NEWER_STATIC_METHODS = ["AbortSignal.timeout", "AbortSignal.any", "URL.can
 const message = "It is missing in a supported browser (docs/deployment.md).";
 
 export default [
-  { ...js.configs.recommended, ignores: OLDER_SCRIPTS },
+  // A library keeps its own style, and a generated module is linted in its sources.
+  { ...js.configs.recommended, ignores: [...OLDER_SCRIPTS, "**/noble-ciphers/*.js", "**/log_follower.js"] },
   { ignores: BROWSER_SCRIPTS, languageOptions: { globals: globals.nodeBuiltin } },
   // The supported browsers implement ES2022, but iOS 15 lacks the two features that are forbidden below.
   { ...esx.configs["flat/restrict-to-es2022"], files: BROWSER_SCRIPTS },

@@ -125,7 +125,10 @@ _FOLDERS: Final = (
     *(feature.folder for feature in FEATURES),
 )
 TEMPLATE_FOLDERS: Final = tuple(folder / "templates" for folder in _FOLDERS)
-SCRIPT_FOLDERS: Final = tuple(folder / "static" for folder in _FOLDERS)
+SCRIPT_FOLDERS: Final = (
+    *(folder / "static" for folder in _FOLDERS),
+    *(folder for feature in FEATURES for folder in feature.libraries),
+)
 HEADERS: Final = {
     "content-security-policy": (
         "default-src 'self'; script-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; "

@@ -46,6 +46,7 @@ from tests.bench.staff_titles import titles_measured
 from tests.bench.starting import started
 from tests.bench.sustained import load_held
 from tests.bench.table_reader import imports_measured
+from tests.bench.trustee import trustee_timed
 from tests.bench.voting import voted
 from tests.bench.workbooks import workbook_read
 from tests.bench.year_tables import grids_reviewed
@@ -207,6 +208,7 @@ def _run_parts(
     if "votes" in parts:
         open_votes_judged(report, folder / "open")
         _with_progress("secret votes answered", answered(report, folder / "answered"))
+        trustee_timed(report, folder / "trustee", short=short)
         voted(report, folder / "ballots", *(SHORT_VOTE if short else FULL_VOTE))
     if "desk" in parts:
         desk_used(report, folder / "desk", SHORT_DESK if short else FULL_DESK)

@@ -46,6 +46,8 @@ class Feature:
     """Public pages, built once for ``vi`` and once for ``en``."""
     desk: Sequence[Callable[[ReadModelProvider, Renderer, LiveLedger], APIRouter]] = ()
     """Pages of the workspace, in both languages."""
+    libraries: Sequence[Path] = ()
+    """Folders of other people's scripts, which are served beside those of ``static/``."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -109,6 +109,8 @@ def test_the_committed_page_is_built_from_the_sources(tmp_path):
     assert node(VERIFIERS / "build.mjs", tmp_path).stderr == ""
     for name in ("kiem-tra-so.html", "SHA256SUMS"):
         assert (tmp_path / name).read_bytes() == (VERIFIERS / name).read_bytes(), "run make golden"
+    [follower] = VERIFIERS.parents[1].glob("services/portal/features/*/static/log_follower.js")
+    assert (tmp_path / follower.name).read_bytes() == follower.read_bytes(), "run make golden"
 
 
 def test_the_pages_ed25519_and_deflate_agree_with_node():

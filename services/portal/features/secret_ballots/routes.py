@@ -11,6 +11,7 @@ from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.routing import CYCLE_API, Feature
+from services.portal.features.secret_ballots.trustee_page import trustee_pages
 from services.reporting.projections.secret_ballots.secret_queries import (
     SecretElection,
     TrackedVote,
@@ -84,4 +85,7 @@ def _api(site: Site) -> APIRouter:
     return routes
 
 
-FEATURE: Final = Feature(Path(__file__).parent, api=[_api])
+_FOLDER: Final = Path(__file__).parent
+FEATURE: Final = Feature(
+    _FOLDER, api=[_api], desk=[trustee_pages], libraries=[_FOLDER / "noble-ciphers"]
+)

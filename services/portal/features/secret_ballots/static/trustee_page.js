@@ -1,0 +1,139 @@
+/** The trustee's page, which shows each seat of this office at the stage that this device has verified. */
+
+import { Refused, Unanswered } from "./faults.js";
+import { tellKey } from "./key_state.js";
+import { UnreadableError } from "./log_follower.js";
+import { sentences } from "./problems.js";
+import { FINGERPRINT_LENGTH } from "./trustee_seat.js";
+import { connect, requireSigner, SignedOut } from "./trustee_site.js";
+
+const EVERY_MS = 1000;
+const page = document.getElementById("trustee");
+const { subject, ballot, statement } = page.dataset;
+const words = JSON.parse(page.dataset.words);
+const names = new Map(Object.entries(JSON.parse(page.dataset.names)));
+const working = document.getElementById("working");
+
+const nameOf = (code) => names.get(code) ?? code;
+const holders = (places) => places.map(({ source }) => nameOf(source.split("/")[2])).join(", ");
+
+async function onProgress(done, total) {
+  working.hidden = false;
+  Object.assign(working.querySelector("progress"), { max: total, value: done });
+  // The arithmetic would otherwise keep the browser from painting.
+  if (!document.hidden) await new Promise((resolve) => setTimeout(resolve));
+}
+
+const withSeat = connect({ subject, ballot, onProgress });
+
+function fill(card, name, text) {
+  for (const node of card.querySelectorAll(`[data-fill=${name}]`)) {
+    // Screen readers would repeat an unchanged text.
+    if (node.textContent !== text) node.textContent = text;
+    node.closest("p").hidden = text === "";
+  }
+}
+
+/** Show what she confirms. All of it is from the text whose fingerprint this device computed. */
+function showElection(card, { questions, rule, bound, fingerprint }, places) {
+  const describe = ({ text, answers, most }) => `${nameOf(text)}: ${answers.join("; ")} (${words.most} ${most})`;
+  const groups = places.filter(({ index }) => index === 1);
+  fill(card, "about", nameOf(bound.x_about));
+  const list = card.querySelector("[data-questions]");
+  if (list.childElementCount === 0) list.append(...questions.map((one) => Object.assign(document.createElement("li"), { textContent: describe(one) })));
+  fill(card, "rule", `${words[rule.op]} ${rule.num}/${rule.den} ${words[rule.base]}`);
+  fill(card, "roll", bound.x_roll.map(nameOf).join(", "));
+  fill(card, "least", `${bound.x_min_ballots}`);
+  fill(card, "groups", groups.map(({ threshold, size, peers }) => `${threshold}/${size} (${holders(peers.map((owner) => places[owner - 1]))})`).join("; "));
+  fill(card, "fingerprint", fingerprint.slice(0, FINGERPRINT_LENGTH).match(/.{4}/g).join(" "));
+}
+
+function showStage(card, stage) {
+  card.dataset.stage = stage;
+  for (const part of card.querySelectorAll("[data-stages]")) part.hidden = !part.dataset.stages.split(" ").includes(stage);
+}
+
+async function advance(card, seat) {
+  const { stage, election, awaited = [], done = 0 } = await seat.advance();
+  if (election) showElection(card, election, seat.ballot.places);
+  fill(card, "awaited", holders(awaited));
+  card.querySelector("progress").value = done;
+  showStage(card, stage);
+}
+
+function showError(card, error) {
+  if (error instanceof SignedOut) {
+    fill(card, "problem", words.signIn);
+  } else if (error instanceof UnreadableError) {
+    fill(card, "problem", words.offline);
+  } else if (error instanceof Unanswered) {
+    fill(card, "problem", sentences(error));
+  } else if (error instanceof Refused) {
+    // Each refusal is an entry of the log, so only a person sends the event again.
+    fill(card, "problem", sentences(error));
+    showStage(card, "refused");
+  } else {
+    fill(card, "cause", words[error.path] ?? "");
+    fill(card, "fault", error.message);
+    showStage(card, "unsafe");
+  }
+}
+
+async function run(card, work) {
+  try {
+    await withSeat(Number(card.dataset.owner), work);
+  } catch (error) {
+    showError(card, error);
+  }
+  working.hidden = true;
+}
+
+/** Follow the log. A refusal is overtaken if the ballot ends, as when another trustee's decryption came first. */
+async function follow(card) {
+  while (card.dataset.stage !== "unsafe") {
+    await run(card, async (seat) => {
+      const { stage, pressed } = card.dataset;
+      if (stage === "unsafe") return;
+      if (stage === "refused" && (!seat.ballot.isFinished || pressed === "destroy")) return;
+      await advance(card, seat);
+      if (!pressed || card.dataset.stage !== stage) fill(card, "problem", "");
+    });
+    await new Promise((resolve) => setTimeout(resolve, EVERY_MS));
+  }
+}
+
+const ACTIONS = {
+  agree: (seat) => seat.agree(),
+  async confirm(seat, form) {
+    const isSame = await seat.confirm(form.elements.heard.value);
+    form.querySelector(".fault").hidden = isSame;
+    form.elements.heard.setAttribute("aria-invalid", !isSame);
+  },
+  decrypt: (seat) => seat.decrypt(),
+  destroy: (seat) => seat.destroy(statement),
+  retry: () => {},
+};
+
+async function press(card, form) {
+  const button = form.querySelector("button");
+  button.disabled = true;
+  // The reason why a press failed stays until the next one.
+  card.dataset.pressed = form.name;
+  fill(card, "problem", "");
+  await run(card, async (seat) => {
+    await requireSigner();
+    await ACTIONS[form.name](seat, form);
+    await advance(card, seat);
+    delete card.dataset.pressed;
+  });
+  button.disabled = false;
+}
+
+tellKey();
+for (const card of page.querySelectorAll("[data-owner]")) {
+  card.addEventListener("submit", (event) => {
+    event.preventDefault();
+    press(card, event.target);
+  });
+  follow(card);
+}

@@ -1,0 +1,88 @@
+"""The page on which a trustee makes, uses and destroys her share. Her device does the work, and checks the log itself."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
+
+from fastapi import APIRouter, Response
+from fastapi.responses import HTMLResponse
+
+from services.portal.core.desk.request_context import ROOT, DeskPages
+from services.portal.core.ledger.dry_run import try_event
+from services.portal.core.rendering import parameters as given
+from services.portal.core.rendering.errors import require_found
+from services.reporting.projections.secret_ballots.secret_queries import (
+    find_secret_election,
+    list_key_generation_messages,
+)
+from thidua.clock import local_day
+from thidua.contracts._subject import parse_subject
+from thidua.contracts.secret_ballots import KeyShareDestroyed
+
+if TYPE_CHECKING:
+    from services.portal.core.desk.request_context import DeskRequest
+    from services.portal.core.history_cache import ReadModelProvider
+    from services.portal.core.ledger.ledger import LiveLedger
+    from services.portal.core.rendering.renderer import Renderer
+    from services.reporting.projections.secret_ballots.secret_queries import TrusteeShare
+
+
+class _Seat(NamedTuple):
+    owner: int
+    office: str
+    may_destroy: bool
+
+
+def trustee_path(code: str, cycle: str, ballot: str) -> str:
+    """Return the path of the page with an office's seats as a trustee of a ballot."""
+    return f"{ROOT}/{code}/giu-khoa/{cycle}/{ballot}"
+
+
+def trustee_pages(
+    read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
+) -> APIRouter:
+    """Return the routes of the trustee's page."""
+    routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
+    path = trustee_path("{code}", "{authority}/{cluster}/{year}", "{ballot}")
+    for language, prefix in (("vi", ""), ("en", "/en")):
+        routes.add_api_route(
+            prefix + path, _TrusteePage(read_models, renderer, live, language).show
+        )
+    return routes
+
+
+class _TrusteePage(DeskPages):
+    def show(self, code: given.Code, cycle: given.Cycle, ballot: given.Slug) -> Response:
+        """Render the page of an office that the ballot's draft names as a trustee."""
+        with self.read_models.open_snapshot() as read:
+            desk = self.build_request_context(code, read)
+            election = require_found(find_secret_election(read, cycle, ballot), ballot)
+            seats = [
+                _Seat(share.owner, share.office, _may_destroy(desk, cycle, ballot, share))
+                for share in list_key_generation_messages(read, cycle, ballot) or ()
+                if share.source == desk.source
+            ]
+            formatter = desk.formatter.for_cycle(cycle)
+            members = desk.ledger.members(cycle, local_day(desk.now))
+            offices = (parse_subject(cycle).authority, *members)
+            names = {office: formatter.name(office) for office in offices}
+            names[election.about] = formatter.title_or_office_name(election.about)
+            return self.render_page(
+                "trustee.html",
+                trustee_path(code, cycle, ballot),
+                read,
+                desk.ledger,
+                code=code,
+                cycle=cycle,
+                draft=election,
+                seats=require_found(seats or None, code),
+                names=names,
+            )
+
+
+def _may_destroy(desk: DeskRequest, cycle: str, ballot: str, share: TrusteeShare) -> bool:
+    # In these two cases the log takes no statement, but the device may still have secrets to delete.
+    if share.confirmed is None or share.destroyed:
+        return True
+    statement = KeyShareDestroyed(ballot=ballot, owner=share.owner, statement="Đã hủy phần khóa.")
+    return try_event(desk.ledger, desk.source, cycle, statement, desk.now).refused is None
