@@ -13,6 +13,7 @@ import typer
 
 from thidua._language import both, concat
 from thidua._network import Transport
+from thidua.cli._ballot_trust import archive_address, policy_file
 from thidua.cli._terminal import ask_secret
 from thidua.cli.answers import (
     Exit,
@@ -31,6 +32,7 @@ from thidua.custody.sealing import STRONG, Cost
 from thidua.custody.verified_log import events_in, held_log
 from thidua.custody.voter import VoterDesk
 from thidua.errors import MalformedError, RejectError
+from thidua.journal import held
 from thidua.signing.strict_json import MAX_BYTES, parse_payload
 from thidua.text_files import as_utf8
 
@@ -211,14 +213,21 @@ def read_log(settings: Identity, cycle: str, *, judged: bool = False) -> Read:
     If the argument *judged* is true and the services package is installed, also recheck every decision to
     accept or refuse an event.
     """
-    archive, policy = settings.need("archive"), Path(settings.need("policy"))
+    archive = archive_address(settings)
     proof = settings.proof()
-    verified = held_log(
-        archive, policy, settings.custody_folder, auth=proof.auth, transport=Transport(proof.verify)
-    )
     points = entry_points(group="thidua.judges") if judged else ()
     judges: tuple[Any, ...] = tuple(point.load() for point in points)
-    return Read(verified, told_of(cycle, events_in(verified, judges)), bool(judges))
+    # Two trustees of one office can run under one account, and then share the copy of the log.
+    with held(settings.custody_folder / "log.lock", wait=True):
+        policy = policy_file(settings, archive)
+        verified = held_log(
+            archive,
+            policy,
+            settings.custody_folder,
+            auth=proof.auth,
+            transport=Transport(proof.verify),
+        )
+        return Read(verified, told_of(cycle, events_in(verified, judges)), bool(judges))
 
 
 def store_name(settings: Identity, desk: Path) -> str:

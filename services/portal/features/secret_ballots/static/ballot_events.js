@@ -66,7 +66,7 @@ class BallotEvents {
     return this.result !== null || this.isVoid;
   }
 
-  take(name, event) {
+  apply(name, event) {
     const { source, data } = event;
     if (TRUSTEE_MESSAGES.has(name)) {
       const messages = this[TRUSTEE_MESSAGES.get(name)];
@@ -98,12 +98,12 @@ export class SecretBallots {
   }
 
   /** Apply a recorded entry; throws a Fault for one that an honest service would not have recorded. */
-  take({ event, hash }) {
+  apply({ event, hash }) {
     const [, service, name] = event.type.split(".");
     if (event.subject !== this.#subject || service !== "ballots") return;
     const { ballot, keys_of: reused } = event.data;
     if (name !== "election-drafted") {
-      this.#ballots.get(ballot)?.take(name, event);
+      this.#ballots.get(ballot)?.apply(name, event);
       return;
     }
     need(!this.#ballots.has(ballot), name, "one event", "a second one");

@@ -42,7 +42,7 @@ export function connect({ subject, ballot, onProgress }) {
   const ballots = new SecretBallots(subject);
   let latest = "";
   const onRecorded = (entry) => {
-    ballots.take(entry);
+    ballots.apply(entry);
     if (entry.rx > latest) latest = entry.rx;
   };
   const log = new LogFollower({ archive, origin, root, onRecorded, onProgress });
