@@ -12,7 +12,7 @@ from tests.audit.copies import Copy
 from thidua.tlog.policy import write_policy
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Callable, Iterable, Iterator
 
     from tests.audit.dishonest import Operator
 
@@ -65,9 +65,16 @@ class Reports(NamedTuple):
         }
 
 
+def as_saved_by_a_browser(kept: Iterable[str]) -> list[str]:
+    """Return the lines of a browser's file: each event and receipt once, ordered by signature. A browser test checks this."""
+    return sorted(set(kept), key=lambda token: token.split(".")[2])
+
+
 @contextmanager
-def both_verifiers(folder: Path) -> Iterator[Callable[[Operator], dict[str, Reports]]]:
-    """Yield a function that seals an operator's log in *folder*, and verifies it alone and with the receipts."""
+def both_verifiers(
+    folder: Path, form: Callable[[list[str]], list[str]] = list
+) -> Iterator[Callable[[Operator], dict[str, Reports]]]:
+    """Yield a function that seals an operator's log in *folder*, and verifies it alone and with the receipts in some *form*."""
     command = ["node", Path(__file__).with_name("verify_many.mjs")]
     pipe = subprocess.PIPE
     with subprocess.Popen(command, stdin=pipe, stdout=pipe, encoding="utf-8") as node:
@@ -86,7 +93,7 @@ def both_verifiers(folder: Path) -> Iterator[Callable[[Operator], dict[str, Repo
         def seal_and_verify(operator: Operator) -> dict[str, Reports]:
             Copy(folder, operator.signer, operator.policy).sealed_again(operator.raw)
             alone = verify(operator, [])
-            with_receipts = verify(operator, operator.kept) if operator.kept else alone
+            with_receipts = verify(operator, form(operator.kept)) if operator.kept else alone
             return {"alone": alone, "with receipts": with_receipts}
 
         yield seal_and_verify

@@ -22,7 +22,7 @@ from services.units.domain.keys import invitations, signing_keys
 from tests.audit import attacks
 from tests.audit.administration import BUILDERS, Office
 from tests.audit.attacks import ATTACKS, IN_TIME, LATE, before_registration, before_vote
-from tests.audit.both_verifiers import both_verifiers
+from tests.audit.both_verifiers import as_saved_by_a_browser, both_verifiers
 from tests.audit.dishonest import HonestYear, Operator, Sent, at, payload
 from tests.audit.resending import content, deciding_opinion, lose_since, recorded
 from tests.seeds import seeds
@@ -121,7 +121,7 @@ def sample():
 
 @pytest.fixture(scope="module")
 def verify(tmp_path_factory):
-    with both_verifiers(tmp_path_factory.mktemp("archive")) as verify:
+    with both_verifiers(tmp_path_factory.mktemp("archive"), as_saved_by_a_browser) as verify:
         yield verify
 
 

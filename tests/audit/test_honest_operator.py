@@ -15,7 +15,7 @@ import pytest
 
 from services.tools.scenarios.rehearsal import NotJudgedError
 from tests.audit.administration import BUILDERS, REASON, Office
-from tests.audit.both_verifiers import both_verifiers
+from tests.audit.both_verifiers import as_saved_by_a_browser, both_verifiers
 from tests.audit.dishonest import HonestYear, Operator, Sent, payload
 from tests.seeds import seeds
 from thidua.clock import from_ms
@@ -39,7 +39,7 @@ def year(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def verify(tmp_path_factory):
-    with both_verifiers(tmp_path_factory.mktemp("archive")) as verify:
+    with both_verifiers(tmp_path_factory.mktemp("archive"), as_saved_by_a_browser) as verify:
         yield verify
 
 

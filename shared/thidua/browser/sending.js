@@ -188,9 +188,9 @@ export function keepRecorded(origin, kid, { event, token, hash }, receipt) {
   return storeOutcome({ ...item, token, hash, told: true }, "recorded", { ...receipt, hash });
 }
 
-/** Store a response's signed receipts, and the event unless it is recorded. */
+/** Store a response's signed receipts with the signed event, which says whose they are. A secret vote is in it only encrypted. */
 export function keepReceipts(origin, response, event) {
-  const signed = [response.signed_receipt, response.outcome !== "recorded" && event, ...(response.arrival_receipts ?? [])].filter(Boolean);
+  const signed = [response.signed_receipt, event, ...(response.arrival_receipts ?? [])].filter(Boolean);
   return Promise.allSettled(signed.map((token) => keep("receipts", { id: token.split(".")[2], origin, token })));
 }
 

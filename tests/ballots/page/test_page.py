@@ -199,6 +199,13 @@ def test_nothing_secret_leaves_the_browser(page: Page, tmp_path: Path) -> None:
         secrets = [code, code.replace("-", ""), seed, opened, str(house.held.credentials[0].secret)]
         for secret in [*secrets, *pem.splitlines()[1:-1]]:
             assert secret.encode() not in sent
+        # The receipts hold only the encrypted vote that the log has too.
+        [record] = page.evaluate(
+            """import(new URL("store.js", document.querySelector("script[src]").src))
+              .then((store) => store.everything("receipts"))"""
+        )
+        assert record.keys() == {"id", "origin", "token"}
+        assert record["token"].encode() in house.bodies
         assert (
             page.evaluate(
                 "document.getElementById('code').value + document.getElementById('key').value"

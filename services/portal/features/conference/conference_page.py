@@ -29,6 +29,7 @@ from services.portal.features.conference.steps.meeting import (
     attendance_statuses,
 )
 from services.portal.features.conference.steps.step import STEP_FIELD, Screen, plan_step
+from services.reporting.projections.year.board import latest_result_position
 from services.reporting.projections.year.cycles import find_cycle
 from thidua.clock import local_day
 from thidua.contracts._subject import parse_subject
@@ -183,6 +184,7 @@ class _ConferencePage(DeskPages):
             of_year=of_year,
             at=view,
             for_all=hall.render_once,
+            latest_result=lambda: latest_result_position(request.read, cycle=cycle),
             join=join,
             may_record=request.code
             in {of_year.authority, view.led.chair, view.led.deputy, *recorders},

@@ -35,6 +35,7 @@ from services.portal.features.registry.registry_tables import SearchText, cluste
 from services.reporting.filed_papers import outdated_results_and_papers
 from services.reporting.projections.keys.invitations import find_invitations
 from services.reporting.projections.log.timeline import timeline_entries
+from services.reporting.projections.year.board import latest_result_position
 from thidua.clock import local_day
 from thidua.contracts._subject import parse_subject
 
@@ -127,6 +128,7 @@ class _HomePages(DeskPages):
                 cycle=cycle,
                 tabs_at=path,
                 view=view,
+                latest_result=latest_result_position(read, cycle=cycle),
                 hand_over=HandOver(request, cycle),
                 hand_overs=[
                     one
@@ -158,6 +160,7 @@ class _HomePages(DeskPages):
             registry=request.ledger.registry(code),
             overview=cluster_overview(request, year, state, page, self._overdue_cache),
             state=state,
+            latest_result=latest_result_position(request.read, authority=code),
             hand_overs=hand_overs(request, clusters)
             if len(clusters) <= _MAX_HAND_OVERS_AT_HOME
             else [],
@@ -196,6 +199,7 @@ class _HomePages(DeskPages):
                 else {}
             ),
             views=views,
+            latest_result=latest_result_position(request.read, cycle=set(subjects)),
             hand_overs=hand_overs(
                 request,
                 (

@@ -78,6 +78,15 @@ def reached_milestones(read: ReadSnapshot, cycle: str) -> dict[str, str]:
     return {row["milestone"]: row["first"] for row in read.rows(milestones, cycle=cycle)}
 
 
+def latest_result_position(read: ReadSnapshot, **filters: object) -> int:
+    """Return the position at which a matching cycle last closed a conference, settled a result or ended; 0 if none did."""
+    closings = dict(read.values(cycle_rows, "cycle", "closed_at", **filters))
+    results = {"ranking-approved", "conference-closed", "award", "notified"}
+    reached = read.values(milestones, "last_at", cycle=set(closings), milestone=results)
+    positions: list[int | None] = [*closings.values(), *(position for (position,) in reached)]
+    return max(filter(None, positions), default=0)
+
+
 def _empty_report_positions(read: ReadSnapshot, cycles: Sequence[str]) -> set[int]:
     """Return the log positions of the reports that have no summary, figures, files or signed copy."""
     empty = read.values(

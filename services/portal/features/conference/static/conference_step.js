@@ -6,6 +6,7 @@ import { askKey, tellKey } from "./key_state.js";
 import { openStoredKey } from "./keys.js";
 import { refresh, whilePaused } from "./live.js";
 import { linkRefusal, sentences } from "./problems.js";
+import { offerUnsavedReceipts } from "./receipt_export.js";
 
 const TICK_MS = 250;
 const CATCH_UP_MS = 15_000;
@@ -113,3 +114,6 @@ place.addEventListener("thidua-refreshed", updateButton);
 tellKey();
 updateButton();
 setInterval(updateButton, TICK_MS);
+
+place.addEventListener("thidua-refreshed", offerUnsavedReceipts);
+offerUnsavedReceipts();
