@@ -57,6 +57,29 @@ def test_a_resent_opinion_must_still_count(year, codes, time, code):
     assert codes(operator) == [code, code]
 
 
+@pytest.mark.parametrize(("was_extended", "code"), [(False, 0), (True, 9)])
+def test_an_uncounted_opinion_passes_only_if_the_backup_had_the_closing(
+    year, codes, was_extended, code
+):
+    operator, opinion = deciding_opinion(year)
+    # Only a ballot without a quorum can be extended, so the votes go too.
+    operator.roll_back(operator.raw[: -len(PRESENT) - 1])
+    first_lost = opinion
+    if was_extended:
+        data = {
+            "ballot": "phieu-3",
+            "closes": at("11-21 11:00").isoformat(),
+            "reason": "Chờ ý kiến",
+        }
+        first_lost = publish(operator, "LCH", "ballots.ballot-extended.v1", data, "11-21 09:43")
+    operator.kept.clear()
+    operator.record(opinion, at("11-21 10:00"))
+    restore_to_before(operator, first_lost, "11-21 10:10")
+    operator.record(opinion, at("11-21 10:15"))
+
+    assert codes(operator) == [code, code]
+
+
 @pytest.mark.parametrize(("time", "code"), [("11-21 09:44", 0), ("11-21 10:00", 9)])
 def test_resent_attendance_must_precede_the_same_closings(year, codes, time, code):
     operator, _ = deciding_opinion(year)

@@ -47,6 +47,8 @@ class Cause(NamedTuple):
     vi: str
     en: str
     is_restore: bool = False
+    kept: int = 0
+    """The number of entries that a restore kept."""
 
 
 @dataclass(slots=True)
@@ -150,7 +152,12 @@ class Causes:
         for restore in reversed(self._restores):
             if restore.could_cause(loss):
                 vi = f"lần khôi phục ở mục {restore.position}"
-                yield Cause(vi, f"the restore at entry {restore.position}", is_restore=True)
+                yield Cause(
+                    vi,
+                    f"the restore at entry {restore.position}",
+                    is_restore=True,
+                    kept=restore.kept,
+                )
         for kid in loss.needed_keys:
             if self._had_key_ended(kid, loss):
                 yield Cause(f"việc khóa {kid} hết hiệu lực", f"the end of the key {kid}")

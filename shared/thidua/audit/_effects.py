@@ -93,8 +93,10 @@ class Effects:
         for year in self._years.values():
             self._settle_unranked_reports(year)
 
-    def is_same(self, name: str, received_ms: int, *, is_reentered: bool = False) -> bool:
-        """Return whether the recorded event with the hash *name* would have had the same effect at *received_ms*."""
+    def is_same(
+        self, name: str, received_ms: int, kept: int, *, is_reentered: bool = False
+    ) -> bool:
+        """Return whether the recorded event *name* had the same effect at *received_ms*, before a restore to entry *kept*."""
         watched = self._watched.get(name)
         if watched is None or received_ms not in watched.same_at:
             return False
@@ -104,11 +106,13 @@ class Effects:
             for other in watched.preceding
             if is_reentered or other.kid != watched.event.kid
         )
-        return not replaces_later_event and all(
-            (watched.entry.position < closing.position)
-            == (received_ms <= self._first_arrival(closing))
-            for closing in self._closings_that_matter(watched.event)
-        )
+        for closing in self._closings_that_matter(watched.event):
+            counts = watched.entry.position < closing.position
+            counted = received_ms <= self._first_arrival(closing)
+            # The lost entries may have extended a ballot that was still open in the backup.
+            if counts != counted or (not counts and closing.position > kept):
+                return False
+        return not replaces_later_event
 
     def _first_arrival(self, place: _Place) -> int:
         return min([place.rx_ms, *self._received(place.hash)])

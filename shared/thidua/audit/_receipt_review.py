@@ -260,14 +260,14 @@ class ReceiptReview:
             and not (contract is not None and contract.data in LOG_CONTROL_EVENTS)
         )
 
-    def _has_same_effect(self, name: str, loss: Loss) -> bool:
+    def _has_same_effect(self, name: str, loss: Loss, kept: int) -> bool:
         """Return whether a lost event, or the one that its office entered in its place, does what it first did."""
         received_ms = loss.received_ms or 0
         if logged := self._logged.get(name):
-            return not logged.is_recorded or self._effects.is_same(name, received_ms)
+            return not logged.is_recorded or self._effects.is_same(name, received_ms, kept)
         reentry = self._reentries.find(name, loss)
         return reentry is not None and self._effects.is_same(
-            reentry.hash, received_ms, is_reentered=True
+            reentry.hash, received_ms, kept, is_reentered=True
         )
 
     def _is_signed_by_door(self, jws: ParsedJws, origin: str, name: str) -> bool:
@@ -439,7 +439,9 @@ class ReceiptReview:
         cause = self._causes.find(loss)
         if cause is None:
             self._add_caveat(kind, Severity.FAILURE, name, *text, received_ms=loss.received_ms)
-        elif cause.is_restore and has_same_decision and self._has_same_effect(name, loss):
+        elif (
+            cause.is_restore and has_same_decision and self._has_same_effect(name, loss, cause.kept)
+        ):
             vi, en = f"{text.vi}, gửi lại sau khi khôi phục", f"{text.en}, resent after a restore"
             if reentry := self._reentries.find(name, loss):
                 vi += f" (nhập lại ở mục {reentry.position})"

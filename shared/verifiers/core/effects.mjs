@@ -60,14 +60,19 @@ export class Effects {
     if (kind === "cycle-closed") year.items.clear();
   }
 
-  // Return whether the recorded event with this hash would have had the same effect at `receivedMs`.
-  isSame(hash, receivedMs, { isReentered = false } = {}) {
+  // Return whether the recorded event with this hash had the same effect at `receivedMs`, before a restore to entry `kept`.
+  isSame(hash, receivedMs, kept, { isReentered = false } = {}) {
     const watched = this.watched.get(hash);
     const { position, rxMs, kid, by, event, preceding } = watched;
     const firstMs = (place) => Math.min(place.rxMs, ...this.timesOf(place.hash));
     // A key's chain keeps its resent events in order, but not what is entered again.
     if (preceding.some((other) => (isReentered || other.kid !== kid) && firstMs(other) > receivedMs)) return false;
-    if (this.closingsThatMatter(watched).some((closing) => (position < closing.position) !== (receivedMs <= firstMs(closing)))) return false;
+    for (const closing of this.closingsThatMatter(watched)) {
+      const counts = position < closing.position;
+      const counted = receivedMs <= firstMs(closing);
+      // The lost entries may have extended a ballot that was still open in the backup.
+      if (counts !== counted || (!counts && closing.position > kept)) return false;
+    }
     const isReport = shortType(event.type) === "report-submitted";
     // A unit's own correction keeps the report's date.
     if (event.stated || rxMs === receivedMs || (isReport && event.correction && !event.onbehalfof)) return true;

@@ -217,17 +217,17 @@ export class ReceiptReview {
   }
 
   // Return whether a lost event, or the one that its office entered in its place, does what it first did.
-  hasSameEffect(hash, loss) {
+  hasSameEffect(hash, loss, kept) {
     const logged = this.logged.get(hash);
-    if (logged) return logged.code !== null || this.effects.isSame(hash, loss.receivedMs);
+    if (logged) return logged.code !== null || this.effects.isSame(hash, loss.receivedMs, kept);
     const reentry = this.reentries.find(hash, loss);
-    return reentry !== null && this.effects.isSame(reentry.hash, loss.receivedMs, { isReentered: true });
+    return reentry !== null && this.effects.isSame(reentry.hash, loss.receivedMs, kept, { isReentered: true });
   }
 
   // Report that the log contradicts a receipt. A possible cause makes that inconclusive, and only an unchanged effect lets it pass.
   reportLoss(kind, receipt, hash, loss, hasSameDecision, vi, en) {
     const cause = this.causes.find({ ...loss, receiptKey: receipt.header.kid });
-    if (cause?.isRestore && hasSameDecision && this.hasSameEffect(hash, loss)) {
+    if (cause?.isRestore && hasSameDecision && this.hasSameEffect(hash, loss, cause.kept)) {
       const reentry = this.reentries.find(hash, loss);
       const where = reentry ? { vi: ` (nhập lại ở mục số ${reentry.position})`, en: ` (entered again as entry ${reentry.position})` } : { vi: "", en: "" };
       this.add("event-resent", "warning", hash, `${vi} Nội dung đã được gửi lại sau khi khôi phục sổ${where.vi}.`, `${en}; resent after a restore${where.en}`);
