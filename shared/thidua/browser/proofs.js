@@ -1,4 +1,4 @@
-/** Zero-knowledge proofs (Belenios specification 4.5, 4.11). */
+/** Zero-knowledge proofs (Belenios specification 4.5, 4.12, 4.13). */
 
 import { need } from "./faults.js";
 import { challenge, G, modQ, P, power, product, Q, Table } from "./group.js";
@@ -42,9 +42,10 @@ export async function proveOneOf(key, prefix, branches, chance) {
   });
 }
 
-/** Return whether the proof shows knowledge of the secret for a public key. */
-export async function isValidKnowledgeProof(prefix, key, { challenge: asked, response }) {
-  return asked === (await challenge(prefix, [(powerOfG(response) * power(key, asked)) % P]));
+/** Return whether the proof shows knowledge of the secret for a public key, and for each (base, power) pair of `otherPowers`. */
+export async function isValidKnowledgeProof(prefix, key, { challenge: asked, response }, otherPowers = []) {
+  const others = otherPowers.map(([base, raised]) => product([power(base, response), power(raised, asked)]));
+  return asked === (await challenge(prefix, [product([powerOfG(response), power(key, asked)]), ...others]));
 }
 
 /** Return whether the proofs show that one of the (ciphertext, claimed number) branches is true; `key` is the election key's Table. */

@@ -8,7 +8,8 @@ import { isNoteSignedBy, MAX_NOTE_BYTES, parseNoteKey } from "./notes.mjs";
 import { LOG_KEY } from "./policy.mjs";
 
 // Nothing here judges the rules again, so a key that the server gave itself in an office's name must be refused explicitly.
-function checkKeyIssuer({ position, kid, event: { type, source, data } }) {
+function checkKeyIssuer({ position, kid, event: { type, source, data } }, knownKeys) {
+  if (type.includes("invitation-issued") && knownKeys.has(data.kid)) throw new CheckFailure("V07", `${data.kid} is not a new key`, position);
   if (/key-registered|invitation-issued/.test(type) && !source.startsWith("/authorities/") && source !== data.owner) {
     throw new CheckFailure("V07", `${source} may not give ${data.owner} a key`, position);
   }
@@ -64,9 +65,9 @@ export class LogFollower {
     for (const [offset, raw] of entries.entries()) {
       if (offset % WIDTH === WIDTH - 1) await this.onProgress(offset, entries.length);
       const entry = await parseEntry(known + offset + 1, raw);
+      if (!entry.refused) checkKeyIssuer(entry, log.keys);
       await log.verifyEntry(entry);
       if (entry.refused) continue;
-      checkKeyIssuer(entry);
       this.onRecorded(entry);
     }
     this.leaves = leaves;

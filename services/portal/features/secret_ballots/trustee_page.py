@@ -18,13 +18,17 @@ from services.reporting.projections.secret_ballots.secret_queries import (
 from thidua.clock import local_day
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.secret_ballots import KeyShareDestroyed
+from thidua.refusals import Code
 
 if TYPE_CHECKING:
     from services.portal.core.desk.request_context import DeskRequest
     from services.portal.core.history_cache import ReadModelProvider
     from services.portal.core.ledger.ledger import LiveLedger
     from services.portal.core.rendering.renderer import Renderer
-    from services.reporting.projections.secret_ballots.secret_queries import TrusteeShare
+    from services.reporting.projections.secret_ballots.secret_queries import (
+        SecretElection,
+        TrusteeShare,
+    )
 
 
 class _Seat(NamedTuple):
@@ -57,9 +61,12 @@ class _TrusteePage(DeskPages):
         with self.read_models.open_snapshot() as read:
             desk = self.build_request_context(code, read)
             election = require_found(find_secret_election(read, cycle, ballot), ballot)
+            keys = election
+            while keys.keys_of is not None:
+                keys = require_found(find_secret_election(read, cycle, keys.keys_of), keys.keys_of)
             seats = [
-                _Seat(share.owner, share.office, _may_destroy(desk, cycle, ballot, share))
-                for share in list_key_generation_messages(read, cycle, ballot) or ()
+                _Seat(share.owner, share.office, _may_destroy(desk, keys, share))
+                for share in list_key_generation_messages(read, cycle, keys.ballot) or ()
                 if share.source == desk.source
             ]
             formatter = desk.formatter.for_cycle(cycle)
@@ -75,14 +82,18 @@ class _TrusteePage(DeskPages):
                 code=code,
                 cycle=cycle,
                 draft=election,
+                keys_uuid=keys.uuid,
                 seats=require_found(seats or None, code),
                 names=names,
             )
 
 
-def _may_destroy(desk: DeskRequest, cycle: str, ballot: str, share: TrusteeShare) -> bool:
-    # In these two cases the log takes no statement, but the device may still have secrets to delete.
-    if share.confirmed is None or share.destroyed:
-        return True
-    statement = KeyShareDestroyed(ballot=ballot, owner=share.owner, statement="Đã hủy phần khóa.")
-    return try_event(desk.ledger, desk.source, cycle, statement, desk.now).refused is None
+def _may_destroy(desk: DeskRequest, keys: SecretElection, share: TrusteeShare) -> bool:
+    """Return whether the device may delete its secrets; *keys* is the ballot for which they were made."""
+    if share.confirmed is None:
+        return keys.state == "void"
+    statement = KeyShareDestroyed(
+        ballot=keys.ballot, owner=share.owner, statement="Đã hủy phần khóa."
+    )
+    refused = try_event(desk.ledger, desk.source, keys.cycle, statement, desk.now).refused
+    return refused is None or refused.code is Code.ALREADY_DONE

@@ -35,7 +35,7 @@ def reaches(page, stage):
 
 
 def press(page, name):
-    page.locator(f"form[name={name}] button").click()
+    page.locator(f"form[name={name}] button:visible").click()
 
 
 class Ceremony(OpenDesk):

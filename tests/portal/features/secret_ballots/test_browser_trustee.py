@@ -82,7 +82,7 @@ def test_a_share_outlasts_reloads_and_signing_out_stays_secret_and_is_destroyed(
         site.decrypt(1, 4)
         assert site.ballot.result.result == ((0, 7, 0), (0, 0, 7), (7, 0, 0))
         reaches(page, "finished")
-        expect(page.locator("form[name=destroy]")).to_have_count(0)
+        expect(page.locator("form[name=destroy]:visible")).to_have_count(0)
 
         stored = page.evaluate(STORED)
         visible = with_payloads(" ".join([stored, *sent]))

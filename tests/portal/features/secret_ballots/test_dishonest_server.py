@@ -3,6 +3,7 @@
 import json
 import re
 from dataclasses import replace
+from functools import cache
 from random import Random
 
 import pytest
@@ -31,14 +32,15 @@ from thidua.signing import Algorithm, SigningKey, parse_jws
 from thidua.tlog.merkle import leaf_hash, root_of
 from thidua.tlog.notes import unsigned
 from thidua.voting.archive import roll_text
-from thidua.voting.ballots import read_ballot, sign_ballot
+from thidua.voting.ballots import make_answers, sign_ballot
 from thidua.voting.canonical import hex_hash
 from thidua.voting.proofs import added
 from thidua.voting.tally import add_up
 
 pytestmark = pytest.mark.page
 
-VOTERS = UNITS[:3]
+VOTERS = ("LCA", "LCH", "LSN", "DBN", "CBG")
+"""Just the quorum. SLA also registers, and HGI does not."""
 STORE = """async () => {
   const { everything, keep, kept, remove } = await import("/ban-lam-viec/tep/store.js");
   const record = (await everything("ballots")).find(({ party }) => party);
@@ -77,6 +79,11 @@ class DishonestSite(Ceremony):
         return 200, {"outcome": "recorded", "position": 1}
 
 
+@cache
+def encrypted(election, credential):
+    return make_answers(election, credential, CHOICE, Random(credential).randrange)
+
+
 class Forgery:
     """The honest log up to the drill, continued by somebody who has every key."""
 
@@ -102,7 +109,7 @@ class Forgery:
     def say(self, office, data):
         self.write(office, data.TYPE, data.model_dump(mode="json"))
 
-    def open(self, units=UNITS[:4]):
+    def open(self, units=(*VOTERS, "SLA")):
         for unit in units:
             self.say(unit, self.voters.register(unit))
         roll = [credential.public for credential in self.voters.credentials.values()]
@@ -119,12 +126,12 @@ class Forgery:
     def vote(self, units=VOTERS, sender=None, change=lambda answer: answer):
         election = self.site.election.prepared()
         for unit in units:
-            cast = self.voters.vote(unit, election, CHOICE)
-            answers = tuple(map(change, read_ballot(election, cast.vote).answers))
+            answers = tuple(map(change, encrypted(election, self.voters.credentials[unit].public)))
             vote = sign_ballot(election, self.voters.credentials[unit], answers, self.voters.chance)
             self.votes.append(vote)
             self.say(
-                sender or unit, cast.model_copy(update={"vote": vote.text, "tracker": vote.tracker})
+                sender or unit,
+                s.SecretVoteCast(ballot=NAME, vote=vote.text, tracker=vote.tracker, sequence=1),
             )
         return self
 
@@ -183,13 +190,14 @@ def registration_copied_from_another_unit(log):
 
 
 def credential_that_nobody_registered(log):
-    log.voters.register("CBG")
+    log.voters.register("HGI")
     log.open().finish()
 
 
 FORGERIES = {
     "a closed ballot": lambda log: log.open().vote().add_up(),
     "at least 3 votes": lambda log: log.open().vote(["LCA", "LCA", "LCH"]).close().add_up(),
+    "the quorum": lambda log: log.open().vote(VOTERS[:3]).close().add_up(),
     "no vote after the closing": lambda log: log.open().vote().close().vote(["SLA"]).add_up(),
     "the sum of the box": lambda log: log.open().vote().close().add_up(first=2),
     "tally-encrypted": lambda log: log.open().finish().add_up(first=1),
@@ -200,7 +208,7 @@ FORGERIES = {
     "the signature of LCA/1 is invalid": registration_with_another_key,
     "may not give /units/LCA a key": registration_with_a_key_that_the_server_gave_itself,
     "credentials/HGI": registration_copied_from_another_unit,
-    "5 different ones": credential_that_nobody_registered,
+    "7 different ones": credential_that_nobody_registered,
 }
 """Each forgery, under a part of the fault that the page must name."""
 
@@ -273,6 +281,11 @@ def test_one_sum_is_decrypted_with_one_text_and_no_second_sum(device):
     change_journal(page, site, "{ ...record, seen: copy.record.seen }")
     offer(page, site, second)
     is_refused(page, "second sum")
+    page.get_by_text("đã hủy hoặc đã có kết quả").click()
+    page.locator("[data-abandon]").click()
+    reaches(page, "abandoned")
+    page.reload()
+    reaches(page, "abandoned")
 
     assert len(site.decryptions) >= 2
     assert len(set(site.decryptions)) == 1

@@ -53,7 +53,7 @@ class BallotEvents {
   constructor(event, hash) {
     const draft = event.data;
     // The log's verifier checks no schemas, so the limits that protect secrecy are checked here.
-    sendingUnit(event);
+    this.drafter = sendingUnit(event);
     integer(draft.min_ballots, "draft/min_ballots", 3, 1000);
     oneOf(draft.form, "draft/form", ["each", "list"]);
     need(/^[1-9A-HJ-NP-Za-km-z]{14}$/.test(string(draft.uuid, "draft/uuid")), "draft/uuid", "14 characters of Base58", shown(draft.uuid));
@@ -99,8 +99,8 @@ export class SecretBallots {
 
   /** Apply a recorded entry; throws a Fault for one that an honest service would not have recorded. */
   apply({ event, hash }) {
-    const [, service, name] = event.type.split(".");
-    if (event.subject !== this.#subject || service !== "ballots") return;
+    const name = /^thidua\.ballots\.([a-z-]+)\.v1$/.exec(event.type)?.[1];
+    if (event.subject !== this.#subject || name === undefined) return;
     const { ballot, keys_of: reused } = event.data;
     if (name !== "election-drafted") {
       this.#ballots.get(ballot)?.apply(name, event);
@@ -113,6 +113,7 @@ export class SecretBallots {
     if (reused) {
       need(this.#ballots.has(reused), "draft/keys_of", "an earlier ballot", shown(reused));
       events.keys = this.#ballots.get(reused).keys;
+      events.destroyed = events.keys.destroyed;
       need(JSON.stringify(events.places) === JSON.stringify(events.keys.places), "draft/trustees", "those of the reused keys", "others");
     }
     this.#ballots.set(ballot, events);

@@ -1,11 +1,11 @@
-/** The messages that a trustee computes from her secrets (Belenios specification 4.5 and 4.16). */
+/** The messages that a trustee computes from her secrets (Belenios specification 4.5, 4.6 and 4.18). */
 
 import { drawn } from "./chance.js";
 import { BASE58 } from "./election.js";
 import { need } from "./faults.js";
 import { challenge, modQ, NAME, numberOf, power, Q, sha256 } from "./group.js";
 import { approvalOf, checkPublished, checkShares } from "./key_checks.js";
-import { powerOfG, proveKnowledge } from "./proofs.js";
+import { isValidKnowledgeProof, powerOfG, proveKnowledge, readProof } from "./proofs.js";
 import { openShare, sealShare } from "./share_sealing.js";
 import { evaluate } from "./trustees.js";
 
@@ -81,10 +81,20 @@ export async function passedDrill(share, { uuid, fingerprint }, trusteesHash) {
 
 /** Return the text of her part of the decryption of `sum`, which has a row of ciphertexts for each question. */
 export async function partialDecryption(share, { fingerprint }, sum) {
-  const prefix = `decrypt|${fingerprint}|${powerOfG(share)}|`;
-  const proveRow = (row) => Promise.all(row.map(({ alpha }) => proveKnowledge(prefix, share, drawn, [alpha])));
+  const key = powerOfG(share);
+  const prefix = `decrypt|${fingerprint}|${key}|`;
+
+  async function decrypt({ alpha }) {
+    const factor = power(alpha, share);
+    const proof = await proveKnowledge(prefix, share, drawn, [alpha]);
+    // The text is stored and can never be replaced, so a faulty computation must not get that far.
+    need(await isValidKnowledgeProof(prefix, key, readProof(proof, "decryption"), [[alpha, factor]]), "decryption", "a proof that holds", "one that does not");
+    return { factor, proof };
+  }
+
+  const rows = await Promise.all(sum.map((row) => Promise.all(row.map(decrypt))));
   return JSON.stringify({
-    decryption_factors: sum.map((row) => row.map(({ alpha }) => `${power(alpha, share)}`)),
-    decryption_proofs: await Promise.all(sum.map(proveRow)),
+    decryption_factors: rows.map((row) => row.map(({ factor }) => `${factor}`)),
+    decryption_proofs: rows.map((row) => row.map(({ proof }) => proof)),
   });
 }

@@ -56,6 +56,10 @@ export async function recount(ballot, onProgress) {
   need(ballot.closed !== null && ballot.tally !== null, "box", "a closed ballot", "an open one");
   const voters = new Set(ballot.votes.map(({ unit }) => unit)).size;
   need(voters >= ballot.draft.min_ballots, "box", `at least ${ballot.draft.min_ballots} votes`, `${voters}`);
+  // Each vote that a server leaves out makes the others easier to guess, so the judge's conditions hold here too.
+  const { num, den } = election.rule.quorum;
+  need(voters * den >= num * election.bound.x_roll.length, "box", `the quorum of ${num}/${den}`, `${voters}`);
+  need(ballot.drilled.size === ballot.places.length, "trustees", "a confirmation by each", `${ballot.drilled.size}`);
   const counted = await checkBox(ballot, election, roll, onProgress);
   const sum = counted[0].map((row, question) => row.map((_, column) => added(counted.map((rows) => rows[question][column]))));
   const text = JSON.stringify(sum.map((row) => row.map(({ alpha, beta }) => ({ alpha: `${alpha}`, beta: `${beta}` }))));

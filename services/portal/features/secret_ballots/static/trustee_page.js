@@ -5,16 +5,22 @@ import { tellKey } from "./key_state.js";
 import { UnreadableError } from "./log_follower.js";
 import { sentences } from "./problems.js";
 import { FINGERPRINT_LENGTH } from "./trustee_seat.js";
-import { connect, requireSigner, SignedOut } from "./trustee_site.js";
+import { abandon, connect, requireSigner, SignedOut } from "./trustee_site.js";
 
 const EVERY_MS = 1000;
 const page = document.getElementById("trustee");
-const { subject, ballot, statement } = page.dataset;
+const { subject, ballot, keys, statement } = page.dataset;
 const words = JSON.parse(page.dataset.words);
 const names = new Map(Object.entries(JSON.parse(page.dataset.names)));
 const working = document.getElementById("working");
 
-const nameOf = (code) => names.get(code) ?? code;
+/** The names are the server's word, so each keeps the code that this device verified. */
+function nameOf(code) {
+  if (!names.has(code)) return code;
+  return `${names.get(code)} (${code})`;
+}
+
+const inGroups = (hash) => hash.slice(0, FINGERPRINT_LENGTH).match(/.{4}/g).join(" ");
 const holders = (places) => places.map(({ source }) => nameOf(source.split("/")[2])).join(", ");
 
 async function onProgress(done, total) {
@@ -34,18 +40,19 @@ function fill(card, name, text) {
   }
 }
 
-/** Show what she confirms. All of it is from the text whose fingerprint this device computed. */
-function showElection(card, { questions, rule, bound, fingerprint }, places) {
+/** Show what she confirms, from the election and the draft that the fingerprint covers. */
+function showElection(card, { questions, rule, bound, fingerprint }, { places, drafter }) {
   const describe = ({ text, answers, most }) => `${nameOf(text)}: ${answers.join("; ")} (${words.most} ${most})`;
   const groups = places.filter(({ index }) => index === 1);
   fill(card, "about", nameOf(bound.x_about));
   const list = card.querySelector("[data-questions]");
   if (list.childElementCount === 0) list.append(...questions.map((one) => Object.assign(document.createElement("li"), { textContent: describe(one) })));
+  fill(card, "drafter", nameOf(drafter));
   fill(card, "rule", `${words[rule.op]} ${rule.num}/${rule.den} ${words[rule.base]}`);
   fill(card, "roll", bound.x_roll.map(nameOf).join(", "));
   fill(card, "least", `${bound.x_min_ballots}`);
-  fill(card, "groups", groups.map(({ threshold, size, peers }) => `${threshold}/${size} (${holders(peers.map((owner) => places[owner - 1]))})`).join("; "));
-  fill(card, "fingerprint", fingerprint.slice(0, FINGERPRINT_LENGTH).match(/.{4}/g).join(" "));
+  fill(card, "groups", groups.map(({ threshold, size, peers }) => `${threshold}/${size}: ${holders(peers.map((owner) => places[owner - 1]))}`).join("; "));
+  fill(card, "fingerprint", inGroups(fingerprint));
 }
 
 function showStage(card, stage) {
@@ -54,8 +61,12 @@ function showStage(card, stage) {
 }
 
 async function advance(card, seat) {
-  const { stage, election, awaited = [], done = 0 } = await seat.advance();
-  if (election) showElection(card, election, seat.ballot.places);
+  const { stage, election, box, awaited = [], done = 0 } = await seat.advance();
+  if (election) showElection(card, election, seat.ballot);
+  if (box) {
+    fill(card, "voters", `${box.voters.length}: ${box.voters.map(nameOf).join(", ")}`);
+    fill(card, "sum", inGroups(box.hash));
+  }
   fill(card, "awaited", holders(awaited));
   card.querySelector("progress").value = done;
   showStage(card, stage);
@@ -94,7 +105,7 @@ async function follow(card) {
     await run(card, async (seat) => {
       const { stage, pressed } = card.dataset;
       if (stage === "unsafe") return;
-      if (stage === "refused" && (!seat.ballot.isFinished || pressed === "destroy")) return;
+      if (stage === "refused" && (!seat.ballot.isFinished || seat.isDestroyed)) return;
       await advance(card, seat);
       if (!pressed || card.dataset.stage !== stage) fill(card, "problem", "");
     });
@@ -134,6 +145,10 @@ for (const card of page.querySelectorAll("[data-owner]")) {
   card.addEventListener("submit", (event) => {
     event.preventDefault();
     press(card, event.target);
+  });
+  card.querySelector("[data-abandon]").addEventListener("click", async () => {
+    await abandon(subject, keys, Number(card.dataset.owner));
+    showStage(card, "abandoned");
   });
   follow(card);
 }

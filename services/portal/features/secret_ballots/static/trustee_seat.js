@@ -12,15 +12,23 @@ import { checkFixed, ROUNDS } from "./key_checks.js";
 import { drawParty, keyConfirmation, partialDecryption, passedDrill, publicTexts, receiveShares, sealedShares } from "./key_messages.js";
 import { powerOfG } from "./proofs.js";
 import { recount } from "./recount.js";
-import { keep, kept } from "./store.js";
+import { keep, kept, renew } from "./store.js";
 
 export const FINGERPRINT_LENGTH = 16;
 const ROUND_EVENTS = ["trustee-committed", "trustee-published", "trustee-shares-sealed", "trustee-key-confirmed"];
 
+const recordId = (root, subject, uuid, owner) => `trustee ${root} ${subject} ${uuid} ${owner}`;
+/** Deleting these deletes the seed, the coefficients, the share and their wrapping keys. The journal stays. */
+const WITHOUT_SECRETS = { party: null, share: null, isDestroyed: true };
+
+/** Delete a seat's secrets without reading the log, which may be one that the device no longer accepts. */
+export function abandonSeat(root, subject, uuid, owner) {
+  return renew("ballots", recordId(root, subject, uuid, owner), (record) => ({ ...record, ...WITHOUT_SECRETS }));
+}
+
 export class Seat {
   #record;
   #site;
-  #hasDecrypted = false;
 
   /**
    * Return the seat with the number `owner`; throws a Fault if the log does not continue the one that it saw before.
@@ -32,23 +40,26 @@ export class Seat {
     seat.#site = site;
     seat.ballot = ballot;
     seat.place = ballot.places[owner - 1];
-    const id = `trustee ${site.root} ${ballot.keys.draft.uuid} ${owner}`;
+    const id = recordId(site.root, ballot.subject, ballot.keys.draft.uuid, owner);
     seat.#record = (await kept("ballots", id)) ?? { id };
     const { drafted, seen } = seat.#record;
-    if (seen === undefined) return seat;
+    if (seen === undefined || seat.isDestroyed) return seat;
     need(await site.log.continues(seen), "history", `the log of ${seen.size} entries that this device saw`, "another");
     need(drafted === ballot.keys.drafted, "draft", "the one that these keys were made for", "another");
-    if (seen.size < site.log.seen.size) await seat.#store({ seen: site.log.seen });
     return seat;
+  }
+
+  get isDestroyed() {
+    return this.#record.isDestroyed === true;
   }
 
   /** Take every step that needs no decision, and return `{ stage, ... }` for the page. */
   async advance() {
     const { ballot } = this;
     const { owner } = this.place;
-    if (this.#record.destroying && ballot.keys.destroyed.has(owner)) await this.#deleteSecrets();
-    if (this.#record.isDestroyed) return { stage: "destroyed" };
+    if (this.isDestroyed) return this.#reportDestruction();
     if (!this.#record.party) return { stage: this.#stageWithoutSecrets() };
+    if (ballot.isFinished && this.#site.ballots.unfinishedWith(ballot.keys).length > 0) return { stage: "reused" };
     if (ballot.isFinished) return { stage: "finished" };
     const round = await this.#generateKey();
     if (round) return { stage: "keys", ...round };
@@ -63,10 +74,13 @@ export class Seat {
     }
     if (ballot.opened === null) return { stage: "ready", election, awaited: this.#missingFrom(ballot.drilled) };
     if (ballot.tally === null) return { stage: "voting" };
-    if (this.#part.sum === undefined) return { stage: "decrypt" };
+    const box = { voters: [...new Set(ballot.votes.map(({ unit }) => unit))], hash: await hexHash(ballot.tally.tally) };
+    if (this.#part.sum === undefined) return { stage: "decrypt", box };
+    this.#requireFirstSum(box.hash);
+    if (!this.#part.decryption) await this.decrypt();
     if (ballot.decryptions.has(owner)) this.#requireOwn(ballot.decryptions.get(owner).decryption, this.#part.decryption);
-    else if (!this.#hasDecrypted) await this.decrypt();
-    return { stage: "decrypted", awaited: this.#awaitedDecryptions() };
+    else await this.#send("partially-decrypted", ballot, { decryption: this.#part.decryption });
+    return { stage: "decrypted", box, awaited: this.#awaitedDecryptions() };
   }
 
   /** Draw and store the secrets. `advance` then sends the rounds' messages. */
@@ -76,7 +90,7 @@ export class Seat {
     const published = await publicTexts(party, this.place);
     const committed = { certificate: await hexHash(published.certificate), coefexps: await hexHash(published.coefexps) };
     const { drafted } = this.ballot.keys;
-    await this.#store({ party: await wrapSecret(party), committed, published, drafted, seen: this.#site.log.seen, parts: {} });
+    await this.#store({ party: await wrapSecret(party), committed, published, drafted, parts: {} });
   }
 
   /** Confirm the election if its fingerprint starts with what another trustee read out, and return whether it does. */
@@ -89,33 +103,33 @@ export class Seat {
     return true;
   }
 
-  /** Count the votes again, and publish her part of the decryption of their sum. */
+  /** Count the votes again, and store her part of the decryption of their sum, which `advance` sends. */
   async decrypt() {
     const { ballot } = this;
     if (ballot.result !== null) return;
     const { election, sum, hash } = await recount(ballot, this.#site.onProgress);
     this.#requireConfirmed(election);
     const share = await this.#share();
-    // The difference between two decrypted sums can be a single vote.
     if (this.#part.sum === undefined) await this.#storePart({ sum: hash });
-    need(this.#part.sum === hash, "second sum", "the sum that this device decrypted", "another");
+    this.#requireFirstSum(hash);
     if (!this.#part.decryption) await this.#storePart({ decryption: await partialDecryption(share, election, sum) });
-    if (!ballot.decryptions.has(this.place.owner)) await this.#send("partially-decrypted", ballot, { decryption: this.#part.decryption });
-    this.#hasDecrypted = true;
   }
 
-  /** Record `statement`, which the judge accepts only after the complaint period, and then delete the secrets. */
+  /** Delete the secrets. `advance` records `statement` afterwards, so the log never says so of a share that is still here. */
   async destroy(statement) {
-    const { keys } = this.ballot;
-    const { owner } = this.place;
-    const needed = this.#site.ballots.unfinishedWith(keys);
+    const needed = this.#site.ballots.unfinishedWith(this.ballot.keys);
     need(needed.length === 0, "share", "no unfinished ballot", needed.join(", "));
+    await this.#store({ ...WITHOUT_SECRETS, statement });
+  }
+
+  async #reportDestruction() {
+    const { keys } = this.ballot;
+    const { statement, confirmed } = this.#record;
     // The log takes no statement about a key that was never completed.
-    if (this.#record.share && keys.confirmed.has(owner) && !keys.destroyed.has(owner)) {
-      await this.#store({ destroying: true });
-      await this.#send("key-share-destroyed", keys, { statement });
-    }
-    await this.#deleteSecrets();
+    const isOwed = confirmed && keys.confirmed.has(this.place.owner) && !keys.destroyed.has(this.place.owner);
+    if (isOwed && !statement) return { stage: "abandoned" };
+    if (isOwed) await this.#send("key-share-destroyed", keys, { statement });
+    return { stage: "destroyed" };
   }
 
   #stageWithoutSecrets() {
@@ -161,6 +175,11 @@ export class Seat {
     need(JSON.stringify(logged) === JSON.stringify(own), "own message", "the one that this device made", "another");
   }
 
+  /** The difference between two decrypted sums can be a single vote. */
+  #requireFirstSum(hash) {
+    need(this.#part.sum === hash, "second sum", "the sum that this device decrypted", "another");
+  }
+
   #requireConfirmed({ fingerprint }) {
     need(this.#part.fingerprint === fingerprint, "confirmed fingerprint", this.#part.fingerprint, fingerprint);
   }
@@ -179,7 +198,7 @@ export class Seat {
   }
 
   #send(name, ballot, message) {
-    return this.#site.send(name, this.#eventData(ballot, message), `${name}:${ballot.draft.uuid}:${this.place.owner}`);
+    return this.#site.send(name, this.#eventData(ballot, message), `${name}:${ballot.drafted}:${this.place.owner}`);
   }
 
   /** Her progress in this election; several elections can use one key. */
@@ -191,13 +210,8 @@ export class Seat {
     return this.#store({ parts: { ...this.#record.parts, [`election ${this.ballot.draft.uuid}`]: { ...this.#part, ...change } } });
   }
 
-  /** Delete the seed, the coefficients, the share and their wrapping keys. The journal stays. */
-  #deleteSecrets() {
-    return this.#store({ party: null, share: null, destroying: false, isDestroyed: true });
-  }
-
   async #store(change) {
-    const record = { ...this.#record, ...change };
+    const record = { ...this.#record, ...change, seen: this.#site.log.seen };
     await keep("ballots", record);
     this.#record = record;
   }
