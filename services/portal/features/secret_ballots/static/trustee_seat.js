@@ -198,7 +198,7 @@ export class Seat {
   }
 
   #send(name, ballot, message) {
-    return this.#site.send(name, this.#eventData(ballot, message), `${name}:${ballot.drafted}:${this.place.owner}`);
+    return this.#site.send(name, this.#eventData(ballot, message), `${name}:${ballot.drafted.slice(0, 32)}:${this.place.owner}`);
   }
 
   /** Her progress in this election; several elections can use one key. */
