@@ -1,5 +1,5 @@
 """
-Copy a site's log, verify the copy and replay it, as an auditor does.
+Copy a site's log, verify the copy and write a report to print, as an auditor does.
 
     python examples/audit_log.py http://127.0.0.1:8080 FINGERPRINT FOLDER
 
@@ -7,37 +7,28 @@ Copy a site's log, verify the copy and replay it, as an auditor does.
 """
 
 import argparse
-import shlex
-import shutil
-import subprocess
 import sys
-import sysconfig
-from pathlib import Path
 
-THIDUA = shutil.which("thidua", path=sysconfig.get_path("scripts")) or "thidua"
+import thidua
 
-
-def thidua(*words: str | Path) -> str:
-    """Run a command and return its output. If it fails, exit with its code."""
-    print("\n$ thidua", shlex.join(map(str, words)), flush=True)
-    done = subprocess.run([THIDUA, *words], stdout=subprocess.PIPE, encoding="utf-8", check=False)
-    print(done.stdout, end="", flush=True)
-    if done.returncode:
-        sys.exit(done.returncode)
-    return done.stdout
-
-
-parser = argparse.ArgumentParser(description="Copy a log, verify it and replay it.")
+parser = argparse.ArgumentParser(description="Copy a log, verify it and write a report.")
 parser.add_argument("site", help="the site's address")
 parser.add_argument("fingerprint", help="the key fingerprint, from the paper record")
-parser.add_argument("folder", type=Path, help="where to keep this log's archive/ and policy.txt")
+parser.add_argument("folder", help="where to keep the report, archive/ and policy.txt")
+parser.add_argument("evidence", nargs="*", help="papers and receipts, or folders of them")
 arguments = parser.parse_args()
-archive, policy = arguments.folder / "archive", arguments.folder / "policy.txt"
 
-# The fingerprint is the only thing that is trusted: the site's keys must match it.
-thidua("archive", "copy", arguments.site, archive, "--fingerprint", arguments.fingerprint)
-keys = thidua("archive", "policy", archive, "--fingerprint", arguments.fingerprint)
-policy.write_text(keys, encoding="utf-8")
-# The rest works offline. Check every signature and decision, then rebuild the tables that the site shows.
-thidua("verify", archive, "--policy", policy)
-thidua("replay", archive, "--policy", policy)
+try:
+    # The fingerprint is the only thing that is trusted: the site's keys must match it.
+    report = thidua.audit_log(
+        arguments.site,
+        arguments.fingerprint,
+        arguments.folder,
+        evidence=arguments.evidence,
+        language="en",
+    )
+except thidua.ThiduaError as error:
+    sys.exit(f"{error}\n{error.diagnostics()}")
+print(report.conclusion)
+print("The report to print:", report.path)
+sys.exit(report.exit_code)

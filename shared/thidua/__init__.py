@@ -2,7 +2,7 @@
 The library for sending signed events to, and auditing, the tamper-evident log of an emulation cluster.
 
 An emulation cluster (*cụm thi đua*) is a group of Vietnamese organisations that are scored and ranked each
-year. A program starts with :func:`connect`.
+year. A program starts with :func:`connect`, and an auditor with :func:`audit_log`.
 """
 
 import sys
@@ -14,6 +14,7 @@ from thidua.former_names import FormerNames
 sys.meta_path.append(FormerNames)
 
 __all__ = [
+    "AuditReport",
     "Client",
     "Code",
     "Dropped",
@@ -31,6 +32,7 @@ __all__ = [
     "ThiduaError",
     "Trial",
     "Waiting",
+    "audit_log",
     "connect",
     "events",
     "testing",
@@ -38,6 +40,7 @@ __all__ = [
 
 if TYPE_CHECKING:
     from thidua import events, testing
+    from thidua.cli._audit_log import AuditReport, audit_log
     from thidua.client._client import Client, connect
     from thidua.client._reading import ReadError, Reading
     from thidua.client._results import Dropped, Recorded, Refused, Rejected, Result, Waiting
@@ -50,6 +53,7 @@ else:
     # Every command and service imports this package, so a name is loaded on first use. Type checkers must
     # not see __getattr__, or they would accept a misspelt name.
     _EXPORTS = {
+        "cli._audit_log": ("AuditReport", "audit_log"),
         "client._client": ("Client", "connect"),
         "client._reading": ("ReadError", "Reading"),
         "client._results": ("Dropped", "Recorded", "Refused", "Rejected", "Result", "Waiting"),

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // An independent archive verifier that shares no code with `thidua verify`. It needs only Node.js and the folder core/.
 //
-//   node verify.mjs FOLDER POLICY [--json] [--receipts FILE|FOLDER]... [--disclosure FILE]...
+//   node verify.mjs FOLDER POLICY [--json] [--receipts FILE|FOLDER]... [--paper QR-TEXT|FILE]... [--disclosure FILE]...
 //
 // core/checks.mjs lists the checks. Exit 0: all checks passed. 4: a check failed. 9: something could not be checked.
 
@@ -88,7 +88,7 @@ function printCoverage(coverage) {
   }
 }
 
-function printReport({ checks, caveats, coverage, omitted, disclosed, records, on_behalf, size, holds, fails, summary }) {
+function printReport({ checks, caveats, coverage, papers, omitted, disclosed, records, on_behalf, size, holds, fails, summary }) {
   const open = checks.find(({ verdict }) => verdict === (fails ? "fails" : "not-checked"));
   const warnings = caveats.length ? ` Read the warnings below (${caveats.length + omitted}).` : "";
   if (holds) console.log(`Passed: all ${size} entries are validly signed and unchanged since sealing. Not proven: scores, rankings and the results of votes; that the server dropped or delayed no event whose receipt was not given.${warnings}`);
@@ -103,6 +103,7 @@ function printReport({ checks, caveats, coverage, omitted, disclosed, records, o
     if (plain && severity !== "warning") console.log(`      ${plain.en}`);
   }
   if (omitted) console.log(`${omitted} more findings are not listed.`);
+  for (const { name, en } of papers) console.log(`Paper ${name}: ${en}`);
   printCoverage(coverage);
   if (records) console.log(`${records} events were recorded on a unit's behalf. The log proves what the recorder entered, not that the units sent it.`);
   for (const { position, ...record } of on_behalf) console.log(`on behalf${at(position)}: ${JSON.stringify(record)}`);
@@ -122,13 +123,14 @@ async function main([folder, policyPath, ...options]) {
     if (resolve(policyPath).startsWith(resolve(folder) + sep)) throw new UnreadableError("the policy file is inside the archive folder");
     return parsePolicy(decodeTextFile(readFileSync(policyPath)));
   };
-  const report = await verifyArchive({ archive, loadPolicy, ...(await findReceipts(valuesOf("--receipts"))), disclosures: valuesOf("--disclosure").map(textFile) });
+  const papers = valuesOf("--paper").map((given) => (existsSync(given) ? textFile(given) : { name: "QR", read: () => given }));
+  const report = await verifyArchive({ archive, loadPolicy, papers, ...(await findReceipts(valuesOf("--receipts"))), disclosures: valuesOf("--disclosure").map(textFile) });
   if (options.includes("--json")) console.log(JSON.stringify(report, null, 1));
   else printReport(report);
   return report.fails ? 4 : report.holds ? 0 : 9;
 }
 
 if (process.argv.length < 4) {
-  console.error("usage: node verify.mjs FOLDER POLICY [--json] [--receipts FILE|FOLDER]... [--disclosure FILE]...");
+  console.error("usage: node verify.mjs FOLDER POLICY [--json] [--receipts FILE|FOLDER]... [--paper QR-TEXT|FILE]... [--disclosure FILE]...");
   process.exitCode = 2;
 } else process.exitCode = await main(process.argv.slice(2));

@@ -40,6 +40,11 @@ def test_the_archive_is_available_with_a_read_token_until_it_is_revoked(tmp_path
         desk.publish_event(u.ReadTokenIssued(digest=digest, name="Thanh tra Bộ", purpose="auditor"))
         verified = CliRunner().invoke(app, command)
         assert "V06 ✓" in verified.output, verified.output
+        reported = CliRunner().invoke(app, ["report", *command[1:], f"--into={tmp_path / 'out'}"])
+        [report] = (tmp_path / "out").glob("*.html")
+        assert str(report) in reported.output
+        assert ORIGIN in report.read_text(encoding="utf-8")
+        assert TOKEN not in report.read_text(encoding="utf-8")
         for path in ("/archive/", "/archive/kho-luu.zip", "/archive/log-key"):
             assert httpx.get(desk.url(path)).status_code == 401
             assert httpx.get(desk.url(path), headers={"Thidua-Access": TOKEN}).status_code == 200

@@ -9,7 +9,7 @@ import pytest
 
 from services.archive.fingerprint_publishing import publish_fingerprints
 from services.archive.store import Archive
-from services.reporting.temporary_rebuilds import fingerprints_at_position
+from services.reporting.temporary_rebuilds import fingerprints_at_position, temporary_rebuild
 from tests.audit import known_entries
 from tests.audit.administration import Office, new_key, unknown_judge_version, unknown_type
 from tests.audit.attacks import IN_TIME, LATE, before_registration, before_vote, declare_restore
@@ -20,7 +20,6 @@ from thidua._language import Language, in_language
 from thidua.audit.authentic import Authenticity
 from thidua.audit.checks import Verdict
 from thidua.audit.verifying import Task, verify
-from thidua.cli.verify import _find_read_model_rebuilder
 from thidua.client.door_client import Publisher
 
 pytestmark = pytest.mark.foreign
@@ -213,7 +212,7 @@ def test_only_the_figures_published_before_an_unknown_entry_are_compared(
     for path, note in notes.items():
         path.write_bytes(note)
 
-    report = verify(Task(archive.public, operator.policy, (), _find_read_model_rebuilder()))
+    report = verify(Task(archive.public, operator.policy, (), temporary_rebuild))
 
     assert {result.check: result.verdict for result in report.results}["V15"] is expected
     assert report.fails == is_falsified

@@ -10,6 +10,7 @@ from services.tools.auditing.explaining import explain
 from tests.audit.copies import Copy
 from tests.audit.foreign.second_verifier import second
 from tests.audit.sealed import sealed
+from tests.audit.test_report import audit, parts
 from tests.empty_read_models import start_projector
 from tests.played import played
 from tests.portal.support.sites import site_on
@@ -95,3 +96,10 @@ async def test_pages_and_the_api_name_the_recorder_and_use_the_stated_dates(log,
             if (cell["step"], cell["state"]) == ("report", "late")
         }
         assert late == {"DBN", "SLA"}
+
+
+def test_the_printable_report_lists_every_record_with_its_source_document(archive, tmp_path):
+    audited = audit(archive, tmp_path)
+    listed = parts(audited)["VIII"]
+    assert listed.count("BVHTTDL nhập thay") >= len(audited.verified.on_behalf) > 0
+    assert all(record.document in listed for record in audited.verified.on_behalf)

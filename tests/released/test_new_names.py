@@ -13,8 +13,8 @@ from thidua.contracts import CONTRACTS
 pytestmark = pytest.mark.slow
 
 ENTRANCE = """
-Client Code Dropped FormFaultsError IdUsedError ReadError Reading Recorded Refused RejectError Rejected Result
-RetryError StopError ThiduaError Trial Waiting connect events testing
+AuditReport Client Code Dropped FormFaultsError IdUsedError ReadError Reading Recorded Refused RejectError Rejected Result
+RetryError StopError ThiduaError Trial Waiting audit_log connect events testing
 """
 ADDED = {"thidua.testing.FakeClient"}
 """The public names that no recorded release has. The model of an event type needs no line."""

@@ -190,8 +190,9 @@ def test_the_readme_leads_an_auditor_to_the_explanation_of_second_place(demo):
     ]
     assert (site, fingerprint) == (demo.after("for programs"), demo.after("key fingerprint"))
     printed = run(audit)
-    assert "V13 ✓" in printed
-    assert "as of position" in printed
+    assert printed.startswith("Passed: all ")
+    report = Path(printed.partition("The report to print: ")[2].strip())
+    assert "2. LCH (Sở VHTTDL Lai Châu) 98.5" in report.read_text(encoding="utf-8")
     assert "2. LCH (Sở VHTTDL Lai Châu) 98.5" in run(explain, Path(copy).parent)
     _, command, archive, *result, policy = shlex.split(demo.after("why second"))
     assert [command, "audit/archive", *result, "audit/policy.txt"] == explain.split()[1:]
@@ -204,7 +205,7 @@ def test_the_program_of_the_library_page_verifies_a_copy_and_reads_its_events(de
     copy = Path(shlex.split(audit)[-1])
     if not (copy / "policy.txt").exists():
         run(audit)
-    [program] = re.findall(r"```python\n(.*?)```", LIBRARY, re.DOTALL)
+    [_, program] = re.findall(r"```python\n(.*?)```", LIBRARY, re.DOTALL)
     printed = run(shlex.join(["python", "-c", program]), copy)
     assert "V15 holds" in printed
     assert printed.endswith(f"{len(demo.feed('chair-elected'))} chairs were elected\n")

@@ -95,12 +95,12 @@ def explain(
         case ["award", _, unit, title]:
             explain_award(facts, chain, unit, title)
         case ["ranking", _, *unit] if len(unit) <= 1:
-            _set_ranking_conclusion(facts, chain, *unit)
+            set_ranking_conclusion(facts, chain, *unit)
         case ["ballot", _]:
             raise NoBallotNamedError(facts)
         case ["ballot", _, name]:
             if (ballot := find_ballot(facts, chain, name)) is not None:
-                _set_ballot_conclusion(facts, chain, ballot)
+                set_ballot_conclusion(facts, chain, ballot)
         case ["pledge", _]:
             explain_pledge(facts, chain)
         case ["unit", _, unit]:
@@ -137,9 +137,7 @@ def _add_ties_to_conclusion(
             chain.conclusion = Bilingual(*(f"{so_far.rstrip('.')}. {tie}" for so_far, tie in parts))
 
 
-def _set_ranking_conclusion(
-    facts: CycleEvents, chain: Explanation, unit: str | None = None
-) -> None:
+def set_ranking_conclusion(facts: CycleEvents, chain: Explanation, unit: str | None = None) -> None:
     if not check_ranked(facts, chain, unit):
         return
     ranking = explain_ranking(facts, chain, unit=unit)
@@ -159,7 +157,7 @@ def _set_ranking_conclusion(
         chain.conclusion = Bilingual(f"xếp hạng: {vi}", f"ranking: {en}")
 
 
-def _set_ballot_conclusion(facts: CycleEvents, chain: Explanation, ballot: str) -> None:
+def set_ballot_conclusion(facts: CycleEvents, chain: Explanation, ballot: str) -> None:
     annulment = facts.find_ballot_annulment(ballot)
     outcome = explain_ballot(
         facts if annulment is None else facts.events_before_position(annulment.position),

@@ -7,7 +7,7 @@ from dataclasses import asdict, dataclass, field
 from enum import StrEnum
 from typing import Any, Final
 
-from thidua._language import both, concat, join
+from thidua._language import Language, both, concat, in_language, join
 from thidua.clock import LOCAL, from_ms
 
 MAX_LISTED: Final = 100
@@ -62,6 +62,8 @@ class Caveat:
             if self.severity is Severity.WARNING or not self.summary
             else concat(self.summary, "\n      ")
         )
+        if self.summary and in_language(self.summary, Language.EN) == self.en:
+            lead = ""
         text = both(
             self.vi, self.en, vi_alone=concat(lead, self.vi), en_alone=concat(lead, self.en)
         )

@@ -13,7 +13,7 @@ from thidua.signing import payload_of
 from thidua.tlog.faults import _GivenFileUnreadableError
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
+    from collections.abc import Callable, Collection, Iterable, Mapping
     from pathlib import Path
 
     from thidua.contracts import Event
@@ -58,8 +58,13 @@ class FileReview:
         # The operator holds the services' keys and could announce any file with them.
         (self._stored if event.source.startswith("/services/") else self._cited).update(cited)
 
-    def finish(self) -> None:
-        """Report each of the auditor's files that no publisher's event refers to, or whose content differs from the hash in its name."""
+    def finish(self, papers: Collection[Path | None]) -> set[Path]:
+        """
+        Report each file that no publisher's event refers to, or whose content differs from the hash in its name.
+
+        No event needs to cite the product's own *papers*, so return those that none does instead of reporting them.
+        """
+        uncited = set()
         for path, digest in self._hashes.items():
             severity = Severity.FAILURE
             if _HASH_NAME.fullmatch(path.name) and path.name != digest:
@@ -72,8 +77,12 @@ class FileReview:
                 severity = Severity.WARNING
                 vi = "máy chủ ghi là đã lưu, nhưng không bên gửi nào dẫn tệp này"
                 en = "the server says that it stored the file, but no publisher cites it"
+            elif path in papers:
+                uncited.add(path)
+                continue
             else:
                 vi = f"sổ không dẫn tệp nào có mã băm {digest}"
                 en = "no event cites a file with this hash: the file was changed, or is another one"
             name = printable(str(path)[-80:])
             self._report(Caveat("file-not-cited", "V17", None, f"{name}: {vi}", en, (), severity))
+        return uncited

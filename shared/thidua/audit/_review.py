@@ -9,6 +9,7 @@ from thidua.audit._causes import Causes
 from thidua.audit._caveats import Caveat, CaveatList, Severity, short_type
 from thidua.audit._coverage import Coverage, OfficeCoverage
 from thidua.audit._file_review import FileReview
+from thidua.audit._paper_review import PaperCheck, check_checkpoint
 from thidua.audit._power_review import PowerReview
 from thidua.audit._receipt_review import ReceiptReview, needed_keys
 from thidua.audit._seen_review import SeenReview
@@ -19,9 +20,10 @@ from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.tiles import WIDTH
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable, Mapping, Sequence
     from pathlib import Path
 
+    from thidua.audit._paper_files import Paper
     from thidua.audit.authentic import Authenticity
     from thidua.deciding.log_index import Opened
     from thidua.deciding.state import Folded
@@ -31,10 +33,11 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class PublisherEvidence:
-    """What publishers hold outside the archive: their receipts, and files with the SHA-256 of each."""
+    """What publishers hold outside the archive: their receipts, files with the SHA-256 of each, and papers."""
 
     receipts: KeptReceipts = field(default_factory=KeptReceipts)
     files: Mapping[Path, str] = field(default_factory=dict)
+    papers: Sequence[Paper] = ()
 
     @property
     def checks(self) -> tuple[str, ...]:
@@ -78,6 +81,10 @@ class Review:
         self.caveats = CaveatList()
         self.on_behalf: list[OnBehalf] = []
         self.coverage: list[OfficeCoverage] = []
+        self.papers: list[PaperCheck] = []
+        self._given_papers = evidence.papers
+        self._origin = authentic.origin
+        self._tiles = tiles
         self._coverage = Coverage(authentic, evidence.receipts)
         report = (
             self.caveats.add
@@ -138,9 +145,18 @@ class Review:
         disproved = self._receipts is not None and self.caveats.has_failure("V18")
         if seen := self._seen.finish(has_conflicting_receipt=disproved):
             self.caveats.add(seen)
+        uncited: set[Path] = set()
         if self._files is not None:
-            self._files.finish()
+            uncited = self._files.finish({paper.attachment for paper in self._given_papers})
             passed["V17"] = self._files.passed
+        for paper in self._given_papers:
+            if paper.attachment is None or paper.attachment in uncited:
+                self.papers.append(check_checkpoint(paper, self._origin, self._tiles, self._causes))
+        for check in self.papers:
+            if check.state == "continued":
+                passed["V11"] += 1
+            else:
+                self.caveats.add(check.checkpoint_caveat())
         return passed
 
 

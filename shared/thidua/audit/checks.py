@@ -95,8 +95,8 @@ CHECKS: Final[dict[str, Check]] = {
     "V11": Check(
         "Mã xác nhận của sổ mà bên gửi đã thấy",
         "Checkpoints that publishers saw",
-        "Mã xác nhận của sổ ghi trong sự kiện là phần đầu của sổ này.",
-        "A checkpoint named in an event is a prefix of this log.",
+        "Mã xác nhận của sổ ghi trong sự kiện, hoặc in trên văn bản được đưa vào kiểm, là phần đầu của sổ này.",
+        "A checkpoint named in an event, or printed on a given paper, is a prefix of this log.",
     ),
     "V12": Check(
         "Dạng của mục và sự kiện",

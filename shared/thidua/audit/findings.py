@@ -15,6 +15,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from thidua.audit._coverage import OfficeCoverage
+    from thidua.audit._paper_review import PaperCheck
     from thidua.audit._review import OnBehalf
     from thidua.tlog.notes import Checkpoint
 
@@ -27,6 +28,7 @@ class Findings:
         self.caveats: list[Caveat] = []
         self.on_behalf: list[OnBehalf] = []
         self.coverage: list[OfficeCoverage] = []
+        self.papers: list[PaperCheck] = []
         self.names: dict[str, str] = {}
 
     def holds(self, check: str, count: int | None = None, vi: str = "", en: str = "") -> None:

@@ -17,6 +17,7 @@ from thidua._os_errors import os_reason
 from thidua._worker_pools import reporting_lost_workers
 from thidua.audit import workers as parts
 from thidua.audit._honours import check_workbooks
+from thidua.audit._paper_review import PaperCheck, check_texts
 from thidua.audit._receipt_review import unused_file_caveats
 from thidua.audit._review import NO_EVIDENCE, OnBehalf, PublisherEvidence
 from thidua.audit._summaries import summarise
@@ -26,6 +27,7 @@ from thidua.audit.disclosed import DisclosedTo, RowFound, hold
 from thidua.audit.findings import Done, Findings
 from thidua.audit.registered_keys import keys_of
 from thidua.audit.secret_ballots import hold_secret_ballots, telling_part
+from thidua.audit.verified_archive import hold as hold_archive
 from thidua.audit.workers import Held, WorkerFindings
 from thidua.contracts.envelope import EnvelopeError, FormError
 from thidua.errors import ThiduaError
@@ -40,6 +42,7 @@ from thidua.tlog.tiles import CHECKPOINT, KEPT, WIDTH, TileFolder, read_inside
 if TYPE_CHECKING:
     from thidua.audit._caveats import Caveat
     from thidua.audit._coverage import OfficeCoverage
+    from thidua.audit._inspection import Inspecting, Step, Year
     from thidua.audit.registered_keys import KeyLine
     from thidua.audit.workers import Rebuilding
     from thidua.deciding import Judge
@@ -70,6 +73,11 @@ class Verified:
     """The main reason why the log did not pass, in a plain sentence."""
     coverage: tuple[OfficeCoverage, ...] = ()
     """How many of each office's events have a kept receipt. It is empty if the replay stopped at a fault."""
+    papers: tuple[PaperCheck, ...] = ()
+    _years: tuple[Year, ...] | None = None
+    """Each year's results, if they were asked for and the log's decisions could be replayed."""
+    _records: Mapping[int, Step] = field(default_factory=dict)
+    """The entries of ``on_behalf`` in words, under the same condition."""
 
     @property
     def fails(self) -> bool:
@@ -96,6 +104,7 @@ class Verified:
             "caveats": [caveat.document() for caveat in self.caveats],
             "on_behalf": [entry._asdict() for entry in self.on_behalf],
             "coverage": [office._asdict() for office in self.coverage],
+            "papers": [paper.document() for paper in self.papers],
             "checks": [
                 {
                     **{name: value for name, value in asdict(result).items() if name != "_detail"},
@@ -112,8 +121,8 @@ class Task:
     """
     The input and options of a log verification.
 
-    Two fields come from the installed services package. ``judges`` holds the rules that accept or refuse
-    events, and ``rebuilding`` rebuilds the read models from the log.
+    Three fields come from the installed services package. ``judges`` holds the rules that accept or refuse
+    events, ``rebuilding`` rebuilds the read models from the log, and ``_inspecting`` its papers and results.
     """
 
     folder: Path
@@ -126,6 +135,8 @@ class Task:
     disclosures: Sequence[DisclosedTo] = ()
     evidence: PublisherEvidence = NO_EVIDENCE
     honours: Sequence[FrozenSheet] = ()
+    _inspecting: Inspecting | None = None
+    _with_years: bool = False
 
 
 def policy_in(path: Path, folder: Path) -> Policy:
@@ -167,7 +178,9 @@ def verify(task: Task, progress: Progress = lambda *_: None) -> Verified:
         results = findings.results()
         # The other checks only repeat that there is no checkpoint.
         summary = summarise([one for one in results if one.check == "V03"], (), {}, None)
-        return Verified(task.policy.log.name, 0, "", results, _summary=summary)
+        return Verified(
+            task.policy.log.name, 0, "", results, _summary=summary, papers=_unchecked_papers(task)
+        )
     if checkpoint.size == 0:
         findings.fails("V01", None, both("sổ trống, không có gì để kiểm", "the log is empty"))
     if quorum is not None:
@@ -186,6 +199,7 @@ def verify(task: Task, progress: Progress = lambda *_: None) -> Verified:
         findings.add_caveat(caveat)
     check_workbooks(task.honours, task.folder, checkpoint.size, findings)
     rows = hold(task.disclosures, task.folder, checkpoint.size, task.policy.log.name, findings)
+    years, records = _inspect(task, findings)
     root = checkpoint.root.hex()
     return Verified(
         checkpoint.origin,
@@ -198,7 +212,35 @@ def verify(task: Task, progress: Progress = lambda *_: None) -> Verified:
         tuple(findings.on_behalf),
         summarise(findings.results(), findings.caveats, findings.names, files),
         tuple(findings.coverage),
+        tuple(findings.papers) or _unchecked_papers(task),
+        years,
+        records,
     )
+
+
+def _inspect(task: Task, findings: Findings) -> tuple[tuple[Year, ...] | None, dict[int, Step]]:
+    """Compare the papers' text with the log, and return the years and the records if the task asks for them."""
+    verdicts = {result.check: result.verdict for result in findings.results()}
+    # Documents and explanations trust the entries, so they are built only from a log that follows the rules.
+    is_sound = all(
+        verdicts[check] is Verdict.HOLDS for check in ("V01", "V02", "V03", "V06", "V13")
+    )
+    years = None
+    records: dict[int, Step] = {}
+    if task._inspecting is not None and is_sound and (findings.papers or task._with_years):
+        with task._inspecting(hold_archive(task.folder, Policy(task.policy.log))) as inspection:
+            findings.papers = check_texts(findings.papers, inspection)
+            if task._with_years:
+                years = inspection.years()
+                records = inspection.describe(record.position for record in findings.on_behalf)
+    for check in findings.papers:
+        if check.state == "continued" and not check.is_text_confirmed:
+            findings.add_caveat(check.text_caveat())
+    return years, records
+
+
+def _unchecked_papers(task: Task) -> tuple[PaperCheck, ...]:
+    return tuple(PaperCheck(paper) for paper in task.evidence.papers if paper.attachment is None)
 
 
 def _report_unknown_entry(task: Task, unknown: UnknownEntry, findings: Findings) -> None:
@@ -488,6 +530,7 @@ def _merge_findings(
         findings.add_caveat(caveat)
     findings.on_behalf += part.on_behalf
     findings.coverage += part.coverage
+    findings.papers += part.papers
     findings.names.update(part.names)
 
 

@@ -16,6 +16,7 @@ from typing import Any, NamedTuple, Protocol
 from thidua._language import both, message_of
 from thidua.audit._caveats import Caveat
 from thidua.audit._coverage import OfficeCoverage
+from thidua.audit._paper_review import PaperCheck
 from thidua.audit._review import NO_EVIDENCE, OnBehalf, PublisherEvidence, Review
 from thidua.audit._summaries import office_names
 from thidua.audit.authentic import Authenticity, NotAuthenticError
@@ -94,6 +95,7 @@ class WorkerFindings:
     on_behalf: Sequence[OnBehalf] = ()
     names: Mapping[str, str] = field(default_factory=dict)
     coverage: Sequence[OfficeCoverage] = ()
+    papers: Sequence[PaperCheck] = ()
 
     @property
     def is_whole(self) -> bool:
@@ -354,6 +356,7 @@ def _finish_review(part: WorkerFindings, review: Review) -> None:
         part.held.update(review.finish())
         part.caveats = review.caveats.finish()
         part.coverage = review.coverage
+        part.papers = review.papers
 
 
 @contextmanager

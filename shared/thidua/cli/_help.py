@@ -28,7 +28,9 @@ SECTIONS: Final = {
     both(
         "Gửi sự kiện", "Publish"
     ): "keygen key event outbox receipt evidence excel package personal duties",
-    both("Kiểm tra sổ", "Audit"): "archive verify explain replay diff export minutes paper witness",
+    both(
+        "Kiểm tra sổ", "Audit"
+    ): "report archive verify explain replay diff export minutes paper witness",
     both("Vận hành", "Operate"): (
         "status backup backups restore repair upgrade alerts notifications doctor init log access "
         "commit-point vault parked recheck discard"

@@ -33,6 +33,7 @@ OWN: Final = {
     "event": "thidua.cli.events:app",
     "evidence": "thidua.cli.evidence:app",
     "verify": "thidua.cli.verify:verify_folder",
+    "report": "thidua.cli._report:report",
     "archive": "thidua.cli._archive:app",
     "witness": "thidua.cli.witness:app",
     "outbox": "thidua.cli.outbox:app",

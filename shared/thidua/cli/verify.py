@@ -3,21 +3,30 @@
 from __future__ import annotations
 
 import json
-from dataclasses import dataclass
-from importlib.metadata import entry_points
+from collections.abc import Sequence
+from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 
 from thidua._language import both, concat, join, labelled
-from thidua.audit._coverage import format_coverage, summarise_coverage
+from thidua.audit._coverage import format_coverage
 from thidua.audit._file_review import hash_files
 from thidua.audit._honours import read_workbook
+from thidua.audit._installed import task_with_installed_rules
+from thidua.audit._paper_files import find_papers_among_attachments, read_papers
 from thidua.audit._review import PublisherEvidence
+from thidua.audit._verdict import (
+    describe_steps,
+    distinct_changes,
+    format_answer,
+    offer_rebuilt_paper,
+    summarise_changes,
+)
 from thidua.audit.checks import CHECKS, Result, Verdict
 from thidua.audit.disclosed import RowFound, bring
-from thidua.audit.verifying import Task, Verified, verify
+from thidua.audit.verifying import Verified, verify
 from thidua.cli import _archive_source
 from thidua.cli._archive_source import (
     FingerprintOption,
@@ -32,12 +41,6 @@ from thidua.cli._progress import progress_bar
 from thidua.cli._terminal import chosen_language, echo
 from thidua.client._receipt_files import read_receipt_files
 
-if TYPE_CHECKING:
-    from contextlib import AbstractContextManager
-    from importlib.metadata import EntryPoint
-
-    from thidua.audit.workers import Rebuild
-
 EXIT_FAILS = _archive_source.EXIT_FAILS
 EXIT_NOT_CHECKED = _archive_source.EXIT_NOT_CHECKED
 
@@ -50,25 +53,6 @@ VERDICT_LABELS = {
 SIGNS = VERDICT_LABELS  # the name in 0.2.0
 
 _MAX_LISTED_RECORDS = 1000
-_NEEDS_INPUT = {
-    "V18": both(
-        "máy chủ không bỏ hay ghi chậm sự kiện nào (cần biên nhận của các đơn vị)",
-        "that the server dropped or delayed no event (this needs the units' receipts)",
-    ),
-    "V04": both(
-        "các bên khác cũng thấy đúng bản sổ này (cần nhân chứng)",
-        "that others were shown the same log (this needs a witness)",
-    ),
-}
-_OTHERS_DROPPED = both(
-    "máy chủ không bỏ hay ghi chậm sự kiện nào ngoài các sự kiện có biên nhận được cung cấp",
-    "that the server dropped or delayed no event other than those in the given receipts",
-)
-_MALFORMED = both(
-    "các sự kiện bị từ chối vì sai mẫu thực sự sai mẫu",
-    "that the events refused as malformed were malformed",
-)
-_TRUTH = both("nội dung các đơn vị báo cáo là đúng sự thật", "that what the units reported is true")
 _STRICT_FAILURE = both("KHÔNG ĐẠT --strict: có cảnh báo.", "--strict fails on the warnings.")
 
 
@@ -159,6 +143,15 @@ def verify_folder(
             )
         ),
     ] = None,
+    paper: Annotated[
+        list[str] | None,
+        typer.Option(
+            help=both(
+                "Văn bản lập từ sổ (Word, Excel), thư mục văn bản, hoặc nội dung mã QR trên văn bản (V11).",
+                "Paper made from the log (Word, Excel), a folder of papers, or the text of a paper's QR code (V11).",
+            )
+        ),
+    ] = None,
     honours: Annotated[
         list[Path] | None,
         typer.Option(
@@ -185,16 +178,15 @@ def verify_folder(
     trust = TrustAnchor.from_options(policy, fingerprint)
     source = open_archive(str(folder), trust, read_token_file)
     with exit_on_archive_error(), source as (archive, trust_policy):
-        task = Task(
-            archive,
-            trust_policy,
-            judges=tuple(point.load() for point in entry_points(group="thidua.judges")),
-            rebuilding=_find_read_model_rebuilder(),
+        files = hash_files(file or ())
+        papers = [*read_papers(paper or ()), *find_papers_among_attachments(files)]
+        task = replace(
+            task_with_installed_rules(archive, trust_policy),
             signatures=signatures,
             jobs=jobs,
             resume=resume,
             disclosures=tuple(map(bring, disclosure or ())),
-            evidence=PublisherEvidence(read_receipt_files(receipts or ()), hash_files(file or ())),
+            evidence=PublisherEvidence(read_receipt_files(receipts or ()), files, papers),
             honours=[sheet for path in honours or () for sheet in read_workbook(path)],
         )
         # verify() forks its workers only if no other thread is running.
@@ -203,9 +195,17 @@ def verify_folder(
     if as_json:
         typer.echo(json.dumps(verified.document(), ensure_ascii=False, indent=1))
     else:
-        echo(
-            _report_answer_first(verified, strict=strict) if chosen_language() else report(verified)
-        )
+        given = {
+            "--policy": policy,
+            "--fingerprint": trust.fingerprint,
+            "--read-token-file": read_token_file,
+        }
+        options = [f"{name}={value}" for name, value in given.items() if value]
+        paper_lines = _format_papers(verified, str(folder), options)
+        if chosen_language():
+            echo(_report_answer_first(verified, paper_lines, strict=strict))
+        else:
+            echo(_report_in_both_languages(verified, paper_lines))
     if not verified.holds:
         raise typer.Exit(EXIT_FAILS if verified.fails else EXIT_NOT_CHECKED)
     if strict and verified.caveats:
@@ -216,21 +216,28 @@ def verify_folder(
 
 def report(found: Verified) -> str:
     """Format a verification report as text, Vietnamese first."""
+    return _report_in_both_languages(found, _format_papers(found, "ARCHIVE", []))
+
+
+def _report_in_both_languages(found: Verified, papers: list[str]) -> str:
     checks = [*map(_format_check, found.results), *_format_details(found)]
     checks += format_coverage(found.coverage)
     conclusion = [_format_conclusion(found)]
-    return str(_join_sections(_format_log(found), checks, _format_caveats(found), conclusion))
+    return str(
+        _join_sections(_format_log(found), checks, papers, _format_caveats(found), conclusion)
+    )
 
 
-def _report_answer_first(found: Verified, *, strict: bool) -> str:
+def _report_answer_first(found: Verified, papers: Sequence[str] = (), *, strict: bool) -> str:
     """Format the report for one language: the verdict, what the reader must look at, and then the other checks."""
     failed = [one for one in found.results if one.verdict is Verdict.FAILS]
     unchecked = [one for one in found.results if one.verdict is Verdict.NOT_CHECKED]
     others = [one for one in found.results if one not in failed + unchecked]
     fails_on_warnings = strict and found.holds and found.caveats
     return _join_sections(
-        [_STRICT_FAILURE if fails_on_warnings else _format_answer(found)],
+        [_STRICT_FAILURE if fails_on_warnings else format_answer(found)],
         [_format_check(one) for one in failed + unchecked],
+        papers,
         _format_caveats(found),
         format_coverage(found.coverage),
         _format_log(found),
@@ -239,7 +246,7 @@ def _report_answer_first(found: Verified, *, strict: bool) -> str:
     )
 
 
-def _join_sections(*sections: list[str]) -> str:
+def _join_sections(*sections: Sequence[str]) -> str:
     return join("\n\n", (join("\n", lines) for lines in sections if lines))
 
 
@@ -267,6 +274,30 @@ def _format_check(result: Result, before_detail: str = "\n      ") -> str:
 def _format_caveats(found: Verified) -> list[str]:
     lines = [caveat.format() for caveat in found.caveats]
     return [both("Cần xem xét", "for your attention") + ":", *lines] if lines else []
+
+
+def _format_papers(found: Verified, source: str, options: list[str]) -> list[str]:
+    lines = []
+    for check in found.papers:
+        details = [
+            check.finding,
+            check.text_finding,
+            *check.differences(),
+            *offer_rebuilt_paper(check, source, options),
+            *summarise_changes(check),
+        ]
+        lines.append(
+            join("\n      ", [both("Văn bản", "Paper") + f" {check.paper.name}", *details])
+        )
+    for change in distinct_changes(found):
+        details = [
+            concat(both("Thay đổi", "Change"), f" {change.cycle}: ", change.result),
+            concat(both("Trước", "Before"), ": ", change.before),
+            concat(both("Nay", "Now"), ": ", change.after),
+            *describe_steps(change),
+        ]
+        lines.append(join("\n      ", details))
+    return lines
 
 
 def _format_details(found: Verified) -> list[str]:
@@ -370,53 +401,3 @@ def _format_conclusion(verified: Verified) -> str:
     return both(
         "CHƯA KIỂM HẾT, chưa thể kết luận.", "Not everything could be checked: no conclusion."
     )
-
-
-def _format_answer(verified: Verified) -> str:
-    """Return the first line of a report in one language: what went wrong, or what was proven and what was not."""
-    if verified.fails:
-        return concat(both("KHÔNG ĐÚNG", "Failed"), ": ", verified._summary)
-    if not verified.holds:
-        return concat(both("CHƯA THỂ KẾT LUẬN", "No conclusion"), ": ", verified._summary)
-    verdicts = {result.check: result.verdict for result in verified.results}
-    unproven = [text for check, text in _NEEDS_INPUT.items() if verdicts[check] is Verdict.NOTHING]
-    if verified.counts.get("said"):
-        unproven.append(_MALFORMED)
-    sentences = [
-        both(
-            f"ĐÚNG: {verified.size} mục của sổ đều có chữ ký hợp lệ, không bị sửa sau khi niêm phong và được xét đúng quy tắc.",
-            f"Passed: all {verified.size} entries are validly signed, unchanged since sealing and decided as the rules require.",
-        )
-    ]
-    if verdicts["V18"] is Verdict.HOLDS:
-        sentences.append(
-            both(
-                "Sổ khớp với các biên nhận được cung cấp.",
-                "The log agrees with the given receipts.",
-            )
-        )
-        sentences.append(summarise_coverage(verified.coverage))
-        unproven.insert(0, _OTHERS_DROPPED)
-    listed = join("; ", [*unproven, _TRUTH])
-    sentences.append(concat(both("Chưa chứng minh được", "Not proven"), ": ", listed, "."))
-    if warnings := sum(caveat.count for caveat in verified.caveats):
-        sentences.append(
-            both(f"Hãy đọc {warnings} cảnh báo ở dưới.", f"Read the warnings below ({warnings}).")
-        )
-    return join(" ", sentences)
-
-
-@dataclass(frozen=True, slots=True)
-class _LazyRebuilder:
-    """A lazy loader for the application's read-model rebuilder, so that only the worker process imports it."""
-
-    point: EntryPoint
-
-    def __call__(self) -> AbstractContextManager[Rebuild]:
-        rebuilding: AbstractContextManager[Rebuild] = self.point.load()()
-        return rebuilding
-
-
-def _find_read_model_rebuilder() -> _LazyRebuilder | None:
-    points = [*entry_points(group="thidua.rebuild")]
-    return _LazyRebuilder(points[0]) if points else None

@@ -132,7 +132,7 @@ class UnsetError(RejectError):
         if self.name == "read_token_file":
             # Few commands have a flag for it.
             return both(
-                f'Dùng --read-token-file (với verify, explain, archive, event follow), biến THIDUA_READ_TOKEN_FILE, hoặc read_token_file = "…" trong {PROJECT_FILE}.',
+                f'Dùng --read-token-file (với report, verify, explain, archive, event follow), biến THIDUA_READ_TOKEN_FILE, hoặc read_token_file = "…" trong {PROJECT_FILE}.',
                 "Set it with the environment variable or the file.",
                 en_alone=f'Give --read-token-file (to verify, explain, archive or event follow), set THIDUA_READ_TOKEN_FILE, or write read_token_file = "…" in {PROJECT_FILE}.',
             )

@@ -1,6 +1,6 @@
 // The verification of an archive. The checks are numbered as in `thidua verify`: V01 entries and leaves, V02 tiles and
 // root, V03 the log's signature, V04 witnesses, V05 stored checkpoints, V06 to V10, V12 and V20 (log.mjs), V11 checkpoints
-// that publishers saw, V18 receipts and V19 disclosed personal data. V13 to V17 need the application and are not run.
+// that publishers saw or papers carry, V18 receipts and V19 disclosed personal data. V13 to V17 need the application and are not run.
 
 import { leafHash, readBundle, readCheckpoint, readHashTile, readStoredCheckpoints, rootsAtSizes, treeHash, WIDTH } from "./archive.mjs";
 import { areEqual, joinBytes, toHex } from "./bytes.mjs";
@@ -11,6 +11,7 @@ import { Commitments } from "./disclosure.mjs";
 import { CheckFailure, TruncatedError, UnreadableError } from "./errors.mjs";
 import { Log, parseEntry } from "./log.mjs";
 import { isNoteSignedBy } from "./notes.mjs";
+import { checkPapers } from "./papers.mjs";
 import { parseReceiptFiles, ReceiptReview, unusedFileCaveat } from "./receipts.mjs";
 import { OperatorReview } from "./review.mjs";
 import { SeenReview } from "./seen.mjs";
@@ -126,7 +127,7 @@ async function readEntry(archive, size, position) {
 }
 
 // Run the checks that follow the entries in order, and return what they learnt about the log.
-async function checkEntries({ archive, receipts, disclosures, onProgress }, head, policy, leaves, verdicts, caveats) {
+async function checkEntries({ archive, receipts, papers, disclosures, onProgress }, head, policy, leaves, verdicts, caveats) {
   const log = new Log(head.origin, policy.root);
   const commitments = new Commitments();
   const review = new OperatorReview(log, caveats);
@@ -150,6 +151,7 @@ async function checkEntries({ archive, receipts, disclosures, onProgress }, head
     });
   });
   const disclosed = [];
+  let checkedPapers = [];
   if (isComplete) {
     review.finish();
     await seen.compare(leaves, kept.events);
@@ -163,7 +165,8 @@ async function checkEntries({ archive, receipts, disclosures, onProgress }, head
     await verdicts.attempt(["V11"], async () => {
       if (leaves.length !== head.size) throw new UnreadableError("the log was not read to its end");
       seen.finish(causes, caveats, names);
-      if (!seen.claims.length) verdicts.record("V11", "nothing", "no event names a checkpoint");
+      checkedPapers = await checkPapers(papers, { origin: head.origin, leaves, causes }, caveats);
+      if (!seen.claims.length && !papers.length) verdicts.record("V11", "nothing", "no event names a checkpoint");
     });
     if (unknown.position !== null) {
       unknown.limit(caveats);
@@ -176,15 +179,15 @@ async function checkEntries({ archive, receipts, disclosures, onProgress }, head
     }
   }
   const summary = isComplete ? { ...review.summary, coverage: coverage.finish(names) } : {};
-  return { ...summary, names, disclosed, records: log.onBehalf.length, on_behalf: log.onBehalf, sandbox: log.sandbox, confirmedReceipts: receiptReview.passed };
+  return { ...summary, names, papers: checkedPapers, disclosed, records: log.onBehalf.length, on_behalf: log.onBehalf, sandbox: log.sandbox, confirmedReceipts: receiptReview.passed };
 }
 
-// Verify an archive and return the report. `receipts` and `disclosures` are lists of { name, read() }.
+// Verify an archive and return the report. `receipts`, `papers` and `disclosures` are lists of { name, read() }.
 // `unusedFiles` names the files of a folder that could not be read as receipts.
-export async function verifyArchive({ archive, loadPolicy, receipts = [], unusedFiles = [], disclosures = [], onProgress = () => {} }) {
+export async function verifyArchive({ archive, loadPolicy, receipts = [], unusedFiles = [], papers = [], disclosures = [], onProgress = () => {} }) {
   const verdicts = new Verdicts();
   const caveats = new Caveats();
-  const details = { names: new Map(), disclosed: [], records: 0, on_behalf: [], cosigners: [], coverage: [] };
+  const details = { names: new Map(), papers: [], disclosed: [], records: 0, on_behalf: [], cosigners: [], coverage: [] };
   let policy, head;
   await verdicts.attempt(["V03"], async () => {
     policy = await loadPolicy();
@@ -201,7 +204,7 @@ export async function verifyArchive({ archive, loadPolicy, receipts = [], unused
     await verdicts.attempt(["V05"], async () => {
       if (!(await checkStoredCheckpoints(archive, head, policy.log, leaves))) verdicts.record("V05", "nothing", "no stored checkpoints");
     });
-    Object.assign(details, await checkEntries({ archive, receipts, disclosures, onProgress }, head, policy, leaves, verdicts, caveats));
+    Object.assign(details, await checkEntries({ archive, receipts, papers, disclosures, onProgress }, head, policy, leaves, verdicts, caveats));
   } else {
     for (const check of ["V01", "V02", "V03", "V04", "V05", "V11", "V18", ...ENTRY_CHECKS, ...(disclosures.length ? ["V19"] : [])]) {
       if (!verdicts.byCheck.has(check)) verdicts.record(check, "not-checked", "no checkpoint");

@@ -3,13 +3,14 @@
 import { decodeTextFile, toText } from "../core/bytes.mjs";
 import { verifyArchive } from "../core/checks.mjs";
 import { CheckFailure, UnreadableError } from "../core/errors.mjs";
+import { parsePaperCodes } from "../core/papers.mjs";
 import { keyFingerprint, LOG_KEY, parseKeyFingerprint, parsePolicy, readClaimedPolicy } from "../core/policy.mjs";
 import { parseReceiptFiles } from "../core/receipts.mjs";
 import { element, renderOtherKeysReport, renderReport } from "./report.mjs";
 import { InputError, openFolder, openZip, readSlice } from "./sources.mjs";
 
 const MAX_TEXT_FILE_BYTES = 64 << 20;
-const KIND_LABELS = { archive: "Kho lưu", policy: "Tệp chính sách", receipts: "Biên nhận" };
+const KIND_LABELS = { archive: "Kho lưu", policy: "Tệp chính sách", receipts: "Biên nhận", paper: "Mã QR của văn bản" };
 const byId = (id) => document.getElementById(id);
 // The chosen files, each as { kind, name } with the archive, the policy or a read() function.
 let chosen = [];
@@ -20,8 +21,10 @@ async function identifyFile(file) {
   const start = await readSlice(file, 0, 2).catch(() => {
     throw new InputError(`Không đọc được ${name}. Nếu đó là thư mục, hãy dùng nút “Chọn thư mục đã giải nén”.`);
   });
+  if (/\.(docx|xlsx)$/i.test(name)) throw new InputError(`Công cụ này không đọc tệp Word, Excel. Hãy quét mã QR trên ${name} rồi dán nội dung vào bước 3.`);
   if (toText(start) === "PK") return { kind: "archive", name, archive: await openZip(file) };
   const text = file.size > MAX_TEXT_FILE_BYTES ? "" : decodeTextFile(await readSlice(file, 0, file.size));
+  if (parsePaperCodes(text).length) return { kind: "paper", name, read: () => text };
   try {
     if (/^log \S+\+/m.test(text)) return { kind: "policy", name, policy: await parsePolicy(text) };
     const receipts = { kind: "receipts", name, read: () => text };
@@ -48,7 +51,7 @@ function setChosen(items) {
 }
 
 // There is one archive and one policy. Units often give their receipts the same file name, so all are kept.
-const choose = (item) => setChosen([...chosen.filter(({ kind }) => kind === "receipts" || kind !== item.kind), item]);
+const choose = (item) => setChosen([...chosen.filter(({ kind }) => kind === "receipts" || kind === "paper" || kind !== item.kind), item]);
 
 async function addFiles(files) {
   const messages = [];
@@ -81,6 +84,9 @@ async function buildReport() {
   const fingerprint = await parseKeyFingerprint(byId("fingerprint").value);
   if (!fingerprint) throw new InputError("Mã nhận dạng sổ còn thiếu hoặc bị gõ sai. Hãy chép lại đủ 7 nhóm, mỗi nhóm 4 ký tự, từ biên bản lập sổ.");
   const receipts = chosen.filter(({ kind }) => kind === "receipts");
+  const papers = chosen.filter(({ kind }) => kind === "paper");
+  const pasted = byId("papers").value.trim();
+  if (pasted) papers.push({ name: "Mã QR đã dán", read: () => pasted });
   const input = { fingerprint, source: source.name, damaged: source.archive.damaged, policyName: given?.name, receiptNames: receipts.map(({ name }) => name) };
   byId("status").textContent = "Đang kiểm tra…";
   let loadPolicy;
@@ -93,7 +99,7 @@ async function buildReport() {
     // An archive whose keys cannot be read still gets a report.
     loadPolicy = () => Promise.reject(error);
   }
-  return renderReport(await verifyArchive({ archive: source.archive, loadPolicy, receipts, onProgress: showProgress }), input, Date.now());
+  return renderReport(await verifyArchive({ archive: source.archive, loadPolicy, receipts, papers, onProgress: showProgress }), input, Date.now());
 }
 
 async function showReport() {
@@ -135,7 +141,7 @@ addEventListener("drop", (event) => {
   const files = [...event.dataTransfer.files];
   runAction(() => addFiles(files));
 });
-byId("fingerprint").addEventListener("input", () => (byId("result").hidden = true));
+for (const id of ["fingerprint", "papers"]) byId(id).addEventListener("input", () => (byId("result").hidden = true));
 byId("form").addEventListener("submit", (event) => {
   event.preventDefault();
   runAction(showReport);

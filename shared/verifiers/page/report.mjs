@@ -13,7 +13,7 @@ const CHECK_TITLES = {
   V08: "Số thứ tự các nội dung của từng khóa ký liên tục",
   V09: "Không nội dung nào được ghi hai lần",
   V10: "Thời điểm nhận đúng trình tự, không có dấu hiệu ghi lùi",
-  V11: "Sổ khớp với bản mà các bên gửi đã thấy trước đó",
+  V11: "Sổ khớp với bản mà các bên gửi đã thấy và với mã QR được cung cấp",
   V12: "Các mục đúng cấu trúc và được gửi đến đúng sổ này",
   V18: "Sổ khớp với các biên nhận được cung cấp",
   V20: "Mỗi mục ghi đúng bộ phận xét và phiên bản quy tắc",
@@ -100,6 +100,15 @@ function caveatSection({ caveats, omitted, records, sandbox, lastArrival }) {
   ];
 }
 
+function paperSection(papers) {
+  if (papers.length === 0) return [];
+  return [
+    paragraph("Kết quả đối chiếu mã QR trên văn bản:"),
+    bulletList(papers.map(({ name, vi }) => `${name}: ${vi}`)),
+    paragraph("Muốn đối chiếu nội dung văn bản và biết kết quả nào thay đổi sau đó, cần chạy lệnh thidua report."),
+  ];
+}
+
 function coverageSection(coverage) {
   if (coverage.length === 0) return [];
   const rows = coverage.map(({ name, events, with_receipt: covered, uncounted }) => [
@@ -174,7 +183,7 @@ export function renderReport(report, { fingerprint, source, damaged, policyName,
   return reportFrame(now, [
     ["I. Kết luận", conclude(report, damaged)],
     ["II. Đối tượng kiểm tra", facts],
-    ["III. Kết quả từng nội dung kiểm tra", table("checks", ["Mã", "Nội dung kiểm tra", "Kết quả"], report.checks.map((result) => checkRow(result, report.caveats)))],
+    ["III. Kết quả từng nội dung kiểm tra", table("checks", ["Mã", "Nội dung kiểm tra", "Kết quả"], report.checks.map((result) => checkRow(result, report.caveats))), ...paperSection(report.papers)],
     ["IV. Những điểm cần lưu ý", ...caveatSection(report)],
     [
       "V. Những nội dung chưa được kiểm tra",

@@ -29,6 +29,7 @@ from thidua.log.entry import read_entry, write_recorded
 from thidua.signing import parse_jws, sign
 from thidua.signing.base64url import encode_base64url
 from thidua.tlog._key_fingerprint import LOG_KEY, key_fingerprint, write_log_key
+from thidua.tlog.notes import unsigned
 from thidua.tlog.policy import Policy, read_policy
 from thidua.tlog.tiles import WIDTH, TileFolder, bundle_path
 
@@ -58,11 +59,12 @@ def inspect(page):
     page.on("request", lambda request: requests.append(request.url))
     page.add_init_script(OLD_BROWSER)
 
-    def run(fingerprint, *files):
+    def run(fingerprint, *files, codes=""):
         page.goto((VERIFIERS / "kiem-tra-so.html").as_uri())
         page.set_input_files("#folder" if files[0].is_dir() else "#files", files)
         expect(page.locator("#chosen li, #error:not(:empty)").first).to_be_visible()
         page.fill("#fingerprint", fingerprint)
+        page.fill("#papers", codes)
         if not page.inner_text("#error"):
             page.get_by_role("button", name="Kiểm tra", exact=True).click()
         outcome = page.locator(".conclusion, #error:not(:empty)")
@@ -274,3 +276,20 @@ def test_publishers_evidence_is_checked_in_a_log_of_several_tiles(inspect, page,
     ordinary = next_event(type="thidua.units.cluster-formed.v1", data=cluster)
     assert inspect(fingerprint, with_entry(ordinary, last.rx_ms + 2), receipts) == "fails"
     expect(page.locator(".caveats")).to_contain_text("sổ không có nội dung này")
+
+
+def test_the_text_of_a_papers_qr_code_is_compared_with_the_log(
+    inspect, page, sealed_year, tmp_path
+):
+    archive = served_zip(sealed_year.folder, tmp_path / "so.zip")
+    fingerprint = key_fingerprint(sealed_year.policy)
+    root = TileFolder(sealed_year.folder, sealed_year.size).root(200)
+    saved = tmp_path / "bien-ban.txt"
+    saved.write_text(unsigned(sealed_year.signer.name, 200, root).text)
+    other = unsigned(sealed_year.signer.name, 201, root).text
+
+    assert inspect(fingerprint, archive, saved, codes=other) == "fails"
+    assert "không khớp nhau về 201 mục đầu" in page.inner_text(".conclusion")
+    expect(page.locator("#report li", has_text=saved.name)).to_contain_text("CHƯA được xác nhận")
+    page.fill("#papers", "")
+    expect(page.locator("#result")).to_be_hidden()

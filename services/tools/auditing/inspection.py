@@ -1,0 +1,169 @@
+"""The application's part of an audit: rebuilt papers, each year's results, and what changed after a position."""
+
+from __future__ import annotations
+
+from contextlib import contextmanager
+from functools import cache
+from typing import TYPE_CHECKING
+
+from services.portal.core.documents.ballot_archives import BallotArchiveCache
+from services.portal.features.documents.filed_papers import FiledPapers
+from services.reporting.projections.log.timeline import timeline, timeline_entries_at_positions
+from services.reporting.projections.year.cycles import all_cycles
+from services.tools.auditing.chain import Explanation
+from services.tools.auditing.corrections import flag_outdated_results
+from services.tools.auditing.facts import CycleEvents, collect_cycle_events
+from services.tools.auditing.names import collect_names
+from services.tools.auditing.rebuilding import PaperFinder
+from services.tools.auditing.replaying import replay_read_models
+from services.tools.auditing.year_results import Key, YearResult, in_words, list_results
+from thidua._language import both, concat
+from thidua.audit._caveats import format_time
+from thidua.audit._inspection import Change, RebuiltPaper, Step, Year
+from thidua.clock import parse_instant, to_ms
+from thidua.contracts import ballots as b
+from thidua.contracts import units as u
+from thidua.words.codes import WORDS
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator
+
+    from services.reporting.projections.year.cycles import Cycle
+    from services.reporting.snapshot import ReadSnapshot
+    from thidua.audit._inspection import Inspection
+    from thidua.audit._paper_files import Paper
+    from thidua.audit.verified_archive import HeldFolder
+
+
+@contextmanager
+def inspect_log(archive: HeldFolder) -> Iterator[Inspection]:
+    """Replay a log whose decisions have been verified, and yield the reader of its results."""
+    with replay_read_models(archive.pages, archive.size) as read:
+        yield _LogInspection(archive, read)
+
+
+class _LogInspection:
+    def __init__(self, archive: HeldFolder, read: ReadSnapshot) -> None:
+        self._archive = archive
+        self._read = read
+        self._boxes = BallotArchiveCache(lambda: archive.size, archive.entries)
+        read.papers = FiledPapers(self._boxes)
+        self._cycles = [cycle for cycle in all_cycles(read) if cycle.opened]
+        self._facts = cache(self._collect_facts)
+        self._results = cache(self._list_results)
+
+    def rebuild(self, papers: list[Paper], position: int) -> list[RebuiltPaper | None]:
+        if all(paper.content is None for paper in papers):
+            return [None] * len(papers)
+        with replay_read_models(self._archive.pages, position) as read:
+            finder = PaperFinder(self._archive, read)
+            return [paper.content and finder.find(paper.content) for paper in papers]
+
+    def changes_after(self, position: int, cycle: str | None) -> tuple[Change, ...]:
+        if cycle is None:
+            cycles = [one.cycle for one in self._cycles if self._had_begun(one.cycle, position)]
+        else:
+            cycles = [cycle]
+        changes = (
+            self._change(one, key, position)
+            for one in cycles
+            for key in self._results(one, self._archive.size)
+        )
+        return tuple(filter(None, changes))
+
+    def years(self) -> tuple[Year, ...]:
+        return tuple(self._year(cycle) for cycle in self._cycles)
+
+    def describe(self, positions: Iterable[int]) -> dict[int, Step]:
+        steps = {}
+        entries = timeline_entries_at_positions(self._read, list(positions))
+        for position, entry in sorted(entries.items()):
+            sentence = both(entry.vi, entry.en)
+            if entry.record is not None and entry.record.unit:
+                state = WORDS["record state"][entry.record.state]
+                sentence = concat(sentence, " (", both(state.vi, state.en), ")")
+            time = format_time(to_ms(parse_instant(entry.rx)))
+            office = entry.source.rpartition("/")[2]
+            steps[position] = Step(position, time, office, entry.kid, sentence)
+        return steps
+
+    def _collect_facts(self, cycle: str) -> CycleEvents:
+        # Parsing the other clusters' events for each year would take the square of the log's length.
+        cluster = f"{cycle.rpartition('/')[0]}/"
+        rows = self._read.values(timeline, "position", "subject", outcome="recorded")
+        positions = [
+            at for at, subject in rows if "/" not in subject or subject.startswith(cluster)
+        ]
+        return collect_cycle_events(self._boxes.entries_at(sorted(positions)), cycle)
+
+    def _list_results(self, cycle: str, position: int) -> dict[Key, YearResult]:
+        facts = self._facts(cycle).events_before_position(position + 1)
+        return list_results(facts, lambda at: self.describe([at])[at].sentence)
+
+    def _had_begun(self, cycle: str, position: int) -> bool:
+        return self._facts(cycle).of_year(cycle).history[0].position <= position
+
+    def _change(self, cycle: str, key: Key, position: int) -> Change | None:
+        before = self._results(cycle, position).get(key)
+        now = self._results(cycle, self._archive.size)[key]
+        if before is not None and before.text == now.text and now.revised_at <= position:
+            return None
+        steps = self.describe(at for at in now.steps if at > position)
+        earlier = before.text if before else ""
+        return Change(cycle, now.name, earlier, now.text, tuple(steps.values()))
+
+    def _year(self, cycle: Cycle) -> Year:
+        facts = self._facts(cycle.cycle)
+        results = self._results(cycle.cycle, self._archive.size).values()
+        whole = Explanation(cycle.cycle, names=collect_names(facts, []))
+        for result in results:
+            if result.chain is not None:
+                whole.findings += result.chain.findings
+        for one in facts.history:
+            whole.add_event(one, "", "")
+        flag_outdated_results(self._read, facts, whole)
+        notes = tuple(in_words(whole, one.words) for one in (*whole.findings, *whole.outdated))
+        formed = facts.last_of_type(u.ClusterFormed, lambda data: data.cluster == cycle.cluster)
+        cluster = formed.data.name_vi if formed else cycle.cluster
+        terms = facts.terms(cycle.year)
+        return Year(
+            cycle.cycle,
+            both(
+                f"{cluster}, năm {terms.year(cycle.year)}", f"{cluster}, {terms.span(cycle.year)}"
+            ),
+            tuple((result.name, result.text) for result in results),
+            notes,
+            self._changes_after_conference(facts),
+        )
+
+    def _changes_after_conference(self, facts: CycleEvents) -> tuple[Change, ...] | None:
+        """Compare each result with what it was at the end of the first conference that had it."""
+        ends = _conference_ends(facts)
+        if not ends:
+            return None
+        changes = []
+        for key, result in self._results(facts.cycle, self._archive.size).items():
+            since = next((end for end in ends if key in self._results(facts.cycle, end)), ends[-1])
+            if key[0] == "decision":
+                # The authority always decides after the conference, so only a second decision is a change.
+                since = max(since, min(result.steps, default=0))
+            changes.append(self._change(facts.cycle, key, since))
+        return tuple(filter(None, changes))
+
+
+def _conference_ends(facts: CycleEvents) -> list[int]:
+    """
+    Return the first closing of each conference that dealt with results, even if that was withdrawn later.
+
+    Leaving a conference open must not hide a change, so until its closing each of its decisions counts as an end.
+    """
+    ends: list[int] = []
+    decisions: list[int] = []
+    deciding = b.ScoresAccepted | b.RankingApproved | b.TitleAgreed | b.OutcomeDecided
+    for one in facts.history:
+        if isinstance(one.data, deciding):
+            decisions.append(one.position)
+        elif isinstance(one.data, b.ConferenceClosed) and decisions:
+            ends.append(one.position)
+            decisions.clear()
+    return ends + decisions

@@ -1,0 +1,136 @@
+"""All the results of a year, as ``thidua explain`` concludes them, each with the signed events behind it."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING, NamedTuple
+
+from services.reporting.projections.log.corrections import recorded_item_key
+from services.tools.auditing.chain import Explanation
+from services.tools.auditing.corrections import explain_corrections
+from services.tools.auditing.explaining import set_ballot_conclusion, set_ranking_conclusion
+from services.tools.auditing.names import collect_names, title_names, with_names
+from services.tools.auditing.versions import explain_versions
+from thidua._language import Bilingual, Language, both, concat
+from thidua.contracts import ballots as b
+from thidua.contracts import pledges as p
+from thidua.contracts import units as u
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Iterator
+
+    from services.tools.auditing.facts import CycleEvents
+    from thidua.contracts import EventData
+
+Key = tuple[str, ...]
+
+
+class YearResult(NamedTuple):
+    """A result in words. ``steps`` are the positions of the offices' events on which it rests."""
+
+    name: str
+    text: str
+    steps: tuple[int, ...]
+    chain: Explanation | None = None
+    revised_at: int = 0
+    """The last event that revised it, even if the figures then came out as before."""
+
+
+def list_results(facts: CycleEvents, sentence_at: Callable[[int], str]) -> dict[Key, YearResult]:
+    """Return the results that the year has after *facts*."""
+    results: dict[Key, YearResult] = {}
+    if facts.last_of_type(u.RankingConsolidatedV3) is not None:
+        results["ranking",] = _ranking(facts)
+    outcomes = {
+        one.data.ballot: one.data for one in facts.history if isinstance(one.data, b.OutcomeDecided)
+    }
+    for ballot, outcome in outcomes.items():
+        results["ballot", ballot] = _ballot(facts, outcome)
+    results.update(_stated_results(facts, sentence_at))
+    return results
+
+
+def in_words(chain: Explanation, words: Bilingual) -> str:
+    """Return a sentence of an explanation as a message, with the names behind its codes."""
+    return both(with_names(chain, Language.VI, words), with_names(chain, Language.EN, words))
+
+
+def _ranking(facts: CycleEvents) -> YearResult:
+    chain = Explanation(f"ranking {facts.cycle}", names=collect_names(facts, []))
+    set_ranking_conclusion(facts, chain)
+    explain_versions(facts, chain, None, None)
+    rows = Bilingual(*(text.partition(": ")[2] for text in chain.conclusion))
+    text = in_words(chain, rows)
+    if facts.last_of_type(u.ScoringClosed) is None:
+        text = concat(text, " ", both("(đã mở lại việc chấm điểm)", "(scoring was reopened)"))
+    revisions = [note.position for note in chain.notes if note.kind == "change"]
+    steps = _signed_by_offices(facts, chain.links)
+    return YearResult(both("Xếp hạng", "Ranking"), text, steps, chain, max(revisions, default=0))
+
+
+def _ballot(facts: CycleEvents, outcome: b.OutcomeDecided) -> YearResult:
+    ballot = outcome.ballot
+    chain = Explanation(f"ballot {facts.cycle} {ballot}", names=collect_names(facts, [ballot]))
+    set_ballot_conclusion(facts, chain, ballot)
+    explain_corrections(facts, chain, "ballot", None, None)
+    text = both(*chain.conclusion)
+    if facts.find_ballot_annulment(ballot) is None:
+        votes = ", ".join(f"{unit} {count}/{outcome.base}" for unit, count in outcome.votes.items())
+        text = concat(text, " ", both("Số phiếu", "Votes"), f": {votes}.")
+    name = in_words(chain, Bilingual(f"Biểu quyết {ballot}", f"Ballot {ballot}"))
+    return YearResult(name, text, _signed_by_offices(facts, chain.links), chain)
+
+
+def _stated_results(
+    facts: CycleEvents, sentence_at: Callable[[int], str]
+) -> Iterator[tuple[Key, YearResult]]:
+    """Yield the results that an event states, where nothing is computed. The last event in force counts."""
+    remedies = {original.position: remedy.position for original, remedy in facts.replacements}
+    positions: dict[tuple[Key, str], list[int]] = defaultdict(list)
+    for one in facts.history:
+        if one.event.subject == facts.cycle and (stated := _stated_by(facts, one.data)):
+            positions[stated].append(one.position)
+    for (key, name), versions in positions.items():
+        in_force = [position for position in versions if position not in remedies]
+        text = both("Đã rút lại.", "Withdrawn.")
+        if in_force:
+            text = sentence_at(in_force[-1])
+        revisions = [remedies[position] for position in versions if position in remedies]
+        steps = _signed_by_offices(facts, versions + revisions)
+        yield key, YearResult(name, text, steps, revised_at=max(revisions, default=0))
+
+
+def _stated_by(facts: CycleEvents, data: EventData) -> tuple[Key, str] | None:
+    match data:
+        case p.TargetRevisedV2():
+            return ("target", recorded_item_key(data)), both(
+                "Điều chỉnh chỉ tiêu", "Revised target"
+            )
+        case p.PledgeConcluded():
+            return ("pledge",), both("Giao ước thi đua", "Pledge")
+        case b.RankingApproved():
+            return ("approval",), both("Thông qua xếp hạng", "Approval of the ranking")
+        case b.TitleAgreed():
+            return ("agreement", data.ballot), _title(facts, data.title)
+        case b.AwardDecidedV2() | b.AwardRevoked() | b.AwardDowngraded():
+            return ("decision", data.unit, data.award), _title(facts, data.award)
+        case b.AwardRefused():
+            return ("decision", data.unit, data.title), _title(facts, data.title)
+        case b.OfficerRecognised() | b.RecognitionRefused():
+            name = both("Công nhận kết quả bầu", "Recognition of an election")
+            return ("decision", data.office), name
+        case _:
+            return None
+
+
+def _title(facts: CycleEvents, code: str) -> str:
+    return both(*title_names(facts).get(code, Bilingual(code, code)))
+
+
+def _signed_by_offices(facts: CycleEvents, positions: Iterable[int]) -> tuple[int, ...]:
+    wanted = set(positions)
+    return tuple(
+        one.position
+        for one in facts.history
+        if one.position in wanted and not one.event.source.startswith("/services/")
+    )

@@ -1,0 +1,185 @@
+"""The comparison of papers with the log: their checkpoints, which belong to check V11, and then their text."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING, Any, Final, Literal
+
+from thidua._language import Language, both, concat, in_language
+from thidua.audit._causes import Loss
+from thidua.audit._caveats import Caveat, Severity, printable
+from thidua.tlog.merkle import HASH_SIZE
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from thidua.audit._causes import Causes
+    from thidua.audit._inspection import Change, Inspection, RebuiltPaper
+    from thidua.audit._paper_files import Paper
+    from thidua.tlog.tiles import TileFolder
+
+State = Literal[
+    "continued", "disagrees", "restored", "beyond-copy", "other-log", "unreadable", "not-checked"
+]
+_MAX_DIFFERENCES: Final = 20
+_NOT_CONFIRMED: Final = both("Nội dung CHƯA được xác nhận", "The text was NOT confirmed")
+
+
+@dataclass(frozen=True, slots=True)
+class PaperCheck:
+    """What the log says about a paper. ``changes`` is ``None`` if the results were not compared."""
+
+    paper: Paper
+    state: State = "not-checked"
+    finding: str = both(
+        "Chưa đối chiếu được, vì không đọc hết sổ.",
+        "It was not compared, because the log could not be read to its end.",
+    )
+    rebuilt: RebuiltPaper | None = None
+    changes: tuple[Change, ...] | None = None
+
+    @property
+    def is_text_confirmed(self) -> bool:
+        """Whether the file equals the paper that the log alone gives at its checkpoint."""
+        if self.rebuilt is None or self.paper.content is None:
+            return False
+        return self.rebuilt.content.digest == self.paper.content.digest
+
+    @property
+    def text_finding(self) -> str:
+        """The sentence that says whether the text is confirmed, and otherwise why not."""
+        if self.is_text_confirmed:
+            return both(
+                "Nội dung được xác nhận: trùng với văn bản lập lại từ sổ.",
+                "The text is confirmed: it equals the paper rebuilt from the log.",
+            )
+        if self.state != "continued":
+            return concat(_NOT_CONFIRMED, ".")
+        if self.paper.content is None:
+            reason = both("mã QR không cho biết văn bản viết gì", "a QR code says nothing about it")
+        elif self.rebuilt is None:
+            reason = both("không lập lại được văn bản này", "this paper could not be rebuilt")
+        elif self.rebuilt.content.lines == self.paper.content.lines:
+            reason = both(
+                "tệp có định dạng hoặc hình ảnh khác bản lập lại từ sổ, nên cần so hai bản bằng mắt",
+                "its formatting or pictures differ from the rebuilt paper, so compare the two by eye",
+            )
+        else:
+            reason = both(
+                "văn bản khác bản lập lại từ sổ, có thể do điền chỗ trống, do mẫu của phiên bản khác hoặc do bị sửa",
+                "it differs from the rebuilt paper, by filled-in blanks, another release's layout or an edit",
+            )
+        return concat(_NOT_CONFIRMED, ": ", reason, ".")
+
+    def differences(self) -> Iterator[str]:
+        """Yield the first lines that only the paper has, and those that only the rebuilt one has."""
+        if self.rebuilt is None or self.paper.content is None:
+            return
+        held = Counter(self.paper.content.lines)
+        rebuilt = Counter(self.rebuilt.content.lines)
+        for label, lines in (
+            (both("Văn bản ghi", "The paper has"), list(held - rebuilt)),
+            (both("Bản lập lại ghi", "The rebuilt one has"), list(rebuilt - held)),
+        ):
+            for line in lines[:_MAX_DIFFERENCES]:
+                yield concat(label, f": “{printable(line, 500)}”")
+            if (rest := len(lines) - _MAX_DIFFERENCES) > 0:
+                yield both(f"… và {rest} dòng khác.", f"… and further lines ({rest}).")
+
+    def checkpoint_caveat(self) -> Caveat:
+        """Return the finding for a paper whose checkpoint the log does not continue."""
+        severity = Severity.FAILURE if self.state == "disagrees" else Severity.INCONCLUSIVE
+        return self._caveat(f"paper-{self.state}", "V11", self.finding, severity)
+
+    def text_caveat(self) -> Caveat:
+        """Return the finding for a paper whose text is not confirmed."""
+        if self.paper.attachment is None:
+            return self._caveat("paper-text", "V11", self.text_finding, Severity.WARNING)
+        # It could be an edited copy of a paper that an event cites, so it must not pass as that file.
+        uncited = both("Không sự kiện nào dẫn tệp này.", "No event cites this file.")
+        finding = concat(uncited, " ", self.text_finding)
+        return self._caveat("paper-text", "V17", finding, Severity.INCONCLUSIVE)
+
+    def _caveat(self, kind: str, check: str, finding: str, severity: Severity) -> Caveat:
+        summary = concat(f"{self.paper.name}: ", finding)
+        texts = _texts(summary)
+        return Caveat(kind, check, None, texts["vi"], texts["en"], (), severity, summary=summary)
+
+    def document(self) -> dict[str, Any]:
+        """Return the result as a JSON-serialisable dict."""
+        document: dict[str, Any] = {
+            "name": self.paper.name,
+            "size": self.paper.checkpoint and self.paper.checkpoint.size,
+            "state": self.state,
+            "text_confirmed": self.is_text_confirmed,
+            **_texts(concat(self.finding, " ", self.text_finding)),
+            "rebuilt": None,
+            "changes": None,
+        }
+        if self.rebuilt is not None:
+            document["rebuilt"] = {"cycle": self.rebuilt.cycle, "kind": self.rebuilt.kind}
+        if self.changes is not None:
+            document["changes"] = [_change_document(change) for change in self.changes]
+        return document
+
+
+def _texts(message: str) -> dict[str, str]:
+    return {str(language): in_language(message, language) for language in Language}
+
+
+def _change_document(change: Change) -> dict[str, Any]:
+    return {
+        "cycle": change.cycle,
+        "result": _texts(change.result),
+        "before": _texts(change.before),
+        "after": _texts(change.after),
+        "steps": [{**step._asdict(), "sentence": _texts(step.sentence)} for step in change.steps],
+    }
+
+
+def check_checkpoint(paper: Paper, origin: str, tiles: TileFolder, causes: Causes) -> PaperCheck:
+    """Return whether the log named *origin* continues the paper's checkpoint."""
+    if paper.checkpoint is None:
+        unreadable = both("Không đọc được mã xác nhận", "Its checkpoint cannot be read")
+        return PaperCheck(paper, "unreadable", concat(unreadable, ": ", paper.fault, "."))
+    named, size, root = paper.checkpoint
+    if named != origin:
+        vi = f"Văn bản ghi tên một sổ khác: {printable(named)}."
+        en = f"The paper names another log: {printable(named)}."
+        return PaperCheck(paper, "other-log", both(vi, en))
+    if size > tiles.size:
+        vi = f"Văn bản lập khi sổ có {size} mục, nhưng bản sao chỉ có {tiles.size} mục. Hãy tải lại; nếu sổ vẫn ngắn hơn, yêu cầu đơn vị vận hành giải trình."
+        en = f"The paper was made from {size} entries, but this copy has only {tiles.size}. Copy the log again; if it stays shorter, ask the operator why."
+        return PaperCheck(paper, "beyond-copy", both(vi, en))
+    if tiles.root(size).startswith(root):
+        vi = f"Sổ tiếp nối đúng mã xác nhận trên văn bản ({size} mục đầu). Văn bản không làm chứng cho các mục sau đó."
+        en = f"The log continues the paper's checkpoint (the first {size} entries). Later entries are not covered."
+        if len(root) < HASH_SIZE:
+            vi += " Văn bản chỉ in phần đầu của mã băm."
+            en += " The paper prints only the beginning of the root."
+        return PaperCheck(paper, "continued", both(vi, en))
+    vi = f"Văn bản và sổ không khớp nhau về {size} mục đầu."
+    en = f"The paper and the log disagree about the first {size} entries."
+    if cause := causes.find(Loss(size)):
+        vi += f" Nguyên nhân có thể là {cause.vi}."
+        en += f" The cause could be {cause.en}."
+        return PaperCheck(paper, "restored", both(vi, en))
+    vi += " Mã trên văn bản không có chữ ký số, nên chưa thể nói bên nào sai."
+    en += " The paper's checkpoint is unsigned, so this does not show which is false."
+    return PaperCheck(paper, "disagrees", both(vi, en))
+
+
+def check_texts(checks: Sequence[PaperCheck], inspection: Inspection) -> list[PaperCheck]:
+    """Add the rebuilt paper and the later changes to each paper whose checkpoint the log continues."""
+    by_size: dict[int, list[int]] = defaultdict(list)
+    for index, check in enumerate(checks):
+        if check.state == "continued" and check.paper.checkpoint is not None:
+            by_size[check.paper.checkpoint.size].append(index)
+    completed = list(checks)
+    for size, indexes in by_size.items():
+        papers = [checks[index].paper for index in indexes]
+        for index, rebuilt in zip(indexes, inspection.rebuild(papers, size), strict=True):
+            changes = inspection.changes_after(size, rebuilt.cycle if rebuilt else None)
+            completed[index] = replace(checks[index], rebuilt=rebuilt, changes=changes)
+    return completed

@@ -1,0 +1,366 @@
+"""An audit's report as one HTML file to print and sign. It is built as a tree, so the log's text stays text."""
+
+from __future__ import annotations
+
+import re
+from importlib.metadata import version
+from importlib.resources import files
+from typing import TYPE_CHECKING, Final, NamedTuple
+from xml.etree.ElementTree import Element, SubElement, tostring
+
+from thidua._language import Language, both, concat, in_language
+from thidua.audit._caveats import Severity
+from thidua.audit._coverage import summarise_coverage
+from thidua.audit._verdict import (
+    describe_steps,
+    distinct_changes,
+    format_verdict,
+    list_unproven,
+    summarise_changes,
+)
+from thidua.audit.checks import CHECKS, Verdict
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Sequence
+    from datetime import datetime
+
+    from thidua.audit._inspection import Change
+    from thidua.audit._paper_review import PaperCheck
+    from thidua.audit.verifying import Verified
+
+    _Row = Sequence[str | list[str]]
+
+REBUILT_FOLDER: Final = "rebuilt"
+_TITLE: Final = both("BÁO CÁO KẾT QUẢ KIỂM TRA SỔ THI ĐUA", "AUDIT REPORT ON THE EMULATION LOG")
+_NUMERALS: Final = ("I", "II", "III", "IV", "V", "VI", "VII", "VIII")
+_NONE: Final = both("Không có.", "None.")
+_ENTRY: Final = both("Mục", "Entry")
+_NOT_READ: Final = both(
+    "Chưa xác định được, vì không xét lại được toàn bộ sổ.",
+    "Unknown, because the whole log could not be replayed.",
+)
+_KEEP_EVIDENCE: Final = both(
+    "Đề nghị giữ nguyên bản sao, văn bản và biên nhận làm bằng chứng, đồng thời yêu cầu các bên liên quan giải trình.",
+    "Keep the copy, the papers and the receipts as evidence, and ask those concerned to explain.",
+)
+_VERDICTS: Final = {
+    Verdict.HOLDS: both("Đạt", "Passed"),
+    Verdict.FAILS: both("KHÔNG ĐẠT", "FAILED"),
+    Verdict.NOTHING: both("Không có dữ liệu để kiểm tra", "Nothing to check"),
+    Verdict.NOT_CHECKED: both("CHƯA KẾT LUẬN", "NOT CHECKED"),
+}
+_SEVERITIES: Final = {
+    Severity.FAILURE: both("KHÔNG ĐẠT", "FAILED"),
+    Severity.INCONCLUSIVE: both("Cần làm rõ", "Unresolved"),
+    Severity.WARNING: both("Lưu ý", "Warning"),
+}
+_RESULTS_VI: Final = {
+    "award": "khen thưởng",
+    "ballot": "biểu quyết",
+    "cycle": "năm thi đua",
+    "pledge": "giao ước",
+    "ranking": "xếp hạng",
+    "registry": "danh sách đơn vị của",
+}
+
+
+class Scope(NamedTuple):
+    """What was audited, and when."""
+
+    source: str
+    fingerprint: str
+    made: datetime
+
+
+class _Page:
+    """A document to which messages are appended in one language."""
+
+    def __init__(self, language: Language) -> None:
+        self.language = language
+        self.root = Element("html", lang=str(language))
+        head = SubElement(self.root, "head")
+        SubElement(head, "meta", charset="utf-8")
+        SubElement(head, "meta", name="viewport", content="width=device-width, initial-scale=1")
+        self.add("title", _TITLE, head)
+        self.add(
+            "style", files(__package__).joinpath("_printable_report.css").read_text("utf-8"), head
+        )
+        self.body = SubElement(self.root, "body")
+        self._numerals = iter(_NUMERALS)
+
+    def add(self, tag: str, text: str = "", parent: Element | None = None) -> Element:
+        element = SubElement(self.body if parent is None else parent, tag)
+        element.text = in_language(text, self.language)
+        element.tail = "\n"
+        return element
+
+    def box(self, style: str, heading: str, paragraphs: Iterable[str]) -> None:
+        box = SubElement(self.body, "div", {"class": style})
+        self.add("strong", heading, self.add("p", parent=box))
+        for paragraph in paragraphs:
+            self.add("p", paragraph, box)
+
+    def section(self, vi: str, en: str) -> None:
+        self.add("h2", concat(f"{next(self._numerals)}. ", both(vi, en)))
+
+    def bullets(self, items: Iterable[str]) -> None:
+        bullets = self.add("ul")
+        for item in items:
+            self.add("li", item, bullets)
+
+    def table(self, style: str, headings: Sequence[str], rows: Sequence[_Row]) -> None:
+        if not rows:
+            self.add("p", _NONE)
+            return
+        table = SubElement(self.body, "table", {"class": style})
+        head = SubElement(SubElement(table, "thead"), "tr")
+        for heading in headings:
+            self.add("th", heading, head)
+        for cells in rows:
+            row = SubElement(table, "tr")
+            for content in cells:
+                cell = SubElement(row, "td")
+                paragraphs = content if isinstance(content, list) else [content]
+                for paragraph in paragraphs:
+                    self.add("p", paragraph, cell)
+
+    def by_rank(self, result: str) -> list[str]:
+        """Split the text of a ranking into a line for each unit."""
+        return re.split(r"; (?=\d+\. )", in_language(result, self.language))
+
+
+def render_report(scope: Scope, found: Verified | str, language: Language) -> str:
+    """Return the report of a verification, or of the failure that kept the log from being copied."""
+    page = _Page(language)
+    header = page.add("header")
+    page.add("h1", _TITLE, header)
+    time = f"{scope.made:%H:%M}"
+    day = f"{scope.made:%d/%m/%Y}"
+    page.add(
+        "em", both(f"Lập lúc {time} ngày {day}", f"Made on {day} at {time}, Vietnam time"), header
+    )
+    page.section("Kết luận", "Verdict")
+    if isinstance(found, str):
+        rest = both("Các nội dung khác không được kiểm tra.", "Nothing else was checked.")
+        page.box("verdict", found, [rest, _KEEP_EVIDENCE])
+        page.bullets(_describe_scope(scope))
+        _add_signature(page)
+    else:
+        _add_verdict(page, found, scope)
+        _add_unproven(page, found)
+        _add_caveats(page, found)
+        _add_coverage(page, found)
+        _add_papers(page, found)
+        _add_results(page, found)
+        _add_changes(page, found)
+        _add_records(page, found)
+        _add_signature(page)
+        _add_checks(page, found)
+    return f"<!doctype html>\n{tostring(page.root, encoding='unicode', method='html')}\n"
+
+
+def _describe_scope(scope: Scope) -> list[str]:
+    # An address may carry a proxy's password.
+    source = re.sub(r"(?<=://)[^/]*@", "", scope.source)
+    return [
+        both("Nguồn", "Source") + f": {source}",
+        both("Mã nhận dạng sổ đã nhập", "Key fingerprint given") + f": {scope.fingerprint}",
+        both("Công cụ", "Tool") + f": thidua {version('thidua')}",
+    ]
+
+
+def _add_verdict(page: _Page, found: Verified, scope: Scope) -> None:
+    remarks = []
+    if found.fails:
+        remarks.append(_KEEP_EVIDENCE)
+    if count := sum(caveat.count for caveat in found.caveats):
+        vi = f"Có {count} điểm cần xác minh thêm, nêu tại phần III."
+        remarks.append(both(vi, f"Part III has findings to follow up ({count})."))
+    if count := sum(not check.is_text_confirmed for check in found.papers):
+        vi = f"Có {count} văn bản CHƯA được xác nhận nội dung, nêu tại phần V."
+        remarks.append(both(vi, f"Part V has papers whose text was NOT confirmed ({count})."))
+    if any(year.changes for year in found._years or ()):
+        vi = "Có kết quả thay đổi sau hội nghị, nêu tại phần VII."
+        remarks.append(both(vi, "Results changed after a conference; see part VII."))
+    if found.origin.startswith("sandbox/"):
+        vi = "Đây là sổ thử, không có giá trị chính thức."
+        remarks.append(both(vi, "This is a sandbox, which has no official standing."))
+    page.box("verdict", format_verdict(found), remarks)
+    page.bullets(
+        [
+            both("Tên sổ", "Log") + f": {found.origin}",
+            both("Số mục", "Entries") + f": {found.size}",
+            both("Gốc của cây băm", "Root")
+            + f": {' '.join(re.findall('.{8}', found.root)) or '–'}",
+            *_describe_scope(scope),
+        ]
+    )
+
+
+def _add_unproven(page: _Page, found: Verified) -> None:
+    page.section("Những điều chưa chứng minh được", "What was not proven")
+    page.add("p", both("Lần kiểm tra này không chứng minh rằng:", "This audit does not prove:"))
+    page.bullets(list_unproven(found))
+    if checks := ", ".join(
+        one.check for one in found.results if one.verdict is Verdict.NOT_CHECKED
+    ):
+        vi = f"Các phép kiểm chưa kết luận được: {checks}; lý do nêu tại phụ lục."
+        page.add("p", both(vi, f"Checks without a conclusion: {checks}. The annex says why."))
+
+
+def _add_caveats(page: _Page, found: Verified) -> None:
+    page.section("Những điểm cần xác minh", "Findings")
+    rows: list[_Row] = []
+    for caveat in found.caveats:
+        text = in_language(page.language.choose(caveat.vi, caveat.en), page.language)
+        summary = in_language(caveat.summary, page.language)
+        lines = [concat(_SEVERITIES[caveat.severity], ": ", text)]
+        if caveat.severity is not Severity.WARNING and summary not in {"", text}:
+            lines.insert(0, summary)
+        if caveat.affects:
+            lines.append(
+                both("Có thể ảnh hưởng đến", "Could affect")
+                + f": {'; '.join(_name_result(one, page.language) for one in caveat.affects)}"
+            )
+        rows.append([str(caveat.position or "–"), lines])
+    if rows or found.holds:
+        page.table("numbered", [_ENTRY, both("Nội dung", "Finding")], rows)
+    else:
+        page.add("p", both("Xem phần I và phụ lục.", "See part I and the annex."))
+
+
+def _name_result(result: str, language: Language) -> str:
+    kind, _, subject = result.partition(" ")
+    return language.choose(f"{_RESULTS_VI.get(kind, kind)} {subject}", result)
+
+
+def _add_coverage(page: _Page, found: Verified) -> None:
+    page.section("Biên nhận của các cơ quan, đơn vị", "Coverage by receipts")
+    if not found.coverage:
+        page.add("p", _NONE if found.holds else _NOT_READ)
+        return
+    limit = both(
+        "Sự kiện bị bỏ khỏi sổ không nằm trong số này.", "A dropped event is not in these counts."
+    )
+    page.add("p", concat(summarise_coverage(found.coverage), " ", limit))
+    rows: list[_Row] = []
+    for office in found.coverage:
+        counts = [f"{office.with_receipt}/{office.events}"]
+        if office.uncounted:
+            vi = "Biên nhận không kèm sự kiện đã ký nên không được tính"
+            counts.append(
+                both(vi, "Receipts without the signed event, not counted") + f": {office.uncounted}"
+            )
+        rows.append([f"{office.name} ({office.source.rpartition('/')[2]})", counts])
+    headings = [
+        both("Cơ quan, đơn vị", "Office"),
+        both("Số sự kiện có biên nhận", "Events with a receipt"),
+    ]
+    page.table("even", headings, rows)
+
+
+def _add_papers(page: _Page, found: Verified) -> None:
+    page.section("Văn bản đã đối chiếu", "Papers checked")
+    rows: list[_Row] = [[check.paper.name, _describe_paper(check)] for check in found.papers]
+    page.table("named", [both("Văn bản", "Paper"), both("Kết quả đối chiếu", "Finding")], rows)
+    listed_later = {change for year in found._years or () for change in year.changes or ()}
+    changes = distinct_changes(found)
+    if listed_later.intersection(changes):
+        vi = "Chi tiết các thay đổi sau hội nghị nêu tại phần VII."
+        page.add("p", both(vi, "Part VII has the details of the changes after a conference."))
+    for change in changes:
+        if change not in listed_later:
+            _add_change(page, change)
+
+
+def _describe_paper(check: PaperCheck) -> list[str]:
+    lines = [check.finding, check.text_finding, *check.differences()]
+    if check.rebuilt is not None and not check.is_text_confirmed:
+        offer = both("Bản lập lại để so", "The rebuilt paper, to compare")
+        lines.append(offer + f": {REBUILT_FOLDER}/{check.rebuilt.name}")
+    elif check.rebuilt is None and check.state == "continued" and check.paper.checkpoint:
+        offer = both("Lập lại văn bản để so bằng lệnh", "To compare, rebuild it with")
+        lines.append(offer + f" thidua paper --at {check.paper.checkpoint.size}.")
+    return lines + summarise_changes(check)
+
+
+def _add_results(page: _Page, found: Verified) -> None:
+    page.section("Kết quả từng năm theo sổ", "Each year's results in the log")
+    if found._years is None:
+        page.add("p", _NOT_READ)
+        return
+    if not found._years:
+        page.add("p", _NONE)
+    elif not found.holds:
+        vi = "Sổ chưa đạt, nên các kết quả dưới đây chưa được xác nhận."
+        page.add("p", both(vi, "The log did not pass, so these results are not confirmed."))
+    for year in found._years:
+        page.add("h3", concat(year.name, f" ({year.cycle})"))
+        rows: list[_Row] = [[name, page.by_rank(text)] for name, text in year.results]
+        page.table("named", [both("Nội dung", "Subject"), both("Kết quả", "Result")], rows)
+        if year.notes:
+            page.add("p", both("Cần xem lại:", "To be reviewed:"))
+            page.bullets(year.notes)
+
+
+def _add_changes(page: _Page, found: Verified) -> None:
+    page.section("Thay đổi sau hội nghị", "Changes after the conference")
+    if not found._years:
+        page.add("p", _NOT_READ if found._years is None else _NONE)
+    for year in found._years or ():
+        if year.changes is None:
+            state = both("chưa họp bình xét.", "no conference has decided anything yet.")
+            page.add("p", concat(year.name, ": ", state))
+        elif not year.changes:
+            state = both("không kết quả nào thay đổi.", "no result changed.")
+            page.add("p", concat(year.name, ": ", state))
+        for change in year.changes or ():
+            _add_change(page, change)
+
+
+def _add_change(page: _Page, change: Change) -> None:
+    page.add("h3", concat(f"{change.cycle}: ", change.result))
+    row = [page.by_rank(change.before or _NONE), page.by_rank(change.after)]
+    page.table("even", [both("Trước", "Before"), both("Nay", "Now")], [row])
+    page.bullets(describe_steps(change))
+
+
+def _add_records(page: _Page, found: Verified) -> None:
+    page.section("Nội dung nhập thay đơn vị", "Entered on a unit's behalf")
+    if not found.on_behalf:
+        page.add("p", _NOT_READ if found._years is None else _NONE)
+        return
+    vi = "Sổ chỉ chứng minh bên nhập đã nhập gì; cần đối chiếu với các văn bản gốc."
+    en = "The log proves only what the recorder entered; compare it with the source documents."
+    page.add("p", both(vi, en))
+    rows: list[_Row] = []
+    for record in found.on_behalf:
+        step = found._records.get(record.position)
+        day = "/".join(reversed(record.stated.split("-"))) or "–"
+        vi = f"{record.recorder} nhập thay {record.unit}; ngày khai: {day}"
+        en = f"{record.recorder} for {record.unit}; stated date: {day}"
+        what = step.sentence if step else record.type
+        rows.append([str(record.position), [what, record.subject], [both(vi, en), record.document]])
+    source = both("Bên nhập, văn bản gốc", "Recorder and source document")
+    page.table("numbered", [_ENTRY, both("Nội dung", "Event"), source], rows)
+
+
+def _add_signature(page: _Page) -> None:
+    instruction = both("(Ký, ghi rõ họ tên, chức vụ)", "(Signature, name and position)")
+    page.box("signature", both("NGƯỜI KIỂM TRA", "AUDITOR"), [instruction])
+
+
+def _add_checks(page: _Page, found: Verified) -> None:
+    page.add("h2", both("Phụ lục. Kết quả từng phép kiểm", "Annex. The checks"))
+    rows: list[_Row] = []
+    for result in found.results:
+        check = CHECKS[result.check]
+        outcome = [_VERDICTS[result.verdict]]
+        if result.position is not None:
+            outcome.append(concat(_ENTRY, f" {result.position}"))
+        if result.vi and result.verdict is not Verdict.NOTHING:
+            outcome.append(result._detail)
+        rows.append([result.check, both(check.title_vi, check.title_en), outcome])
+    page.table(
+        "numbered", [both("Mã", "No."), both("Phép kiểm", "Check"), both("Kết quả", "Result")], rows
+    )

@@ -1,0 +1,131 @@
+"""One call or command leads from an address and a fingerprint to a report that can be filed."""
+
+from dataclasses import replace
+
+import pytest
+from lxml import html
+
+import thidua
+from tests.audit.changed_years import archive_of, changed, first, until
+from tests.audit.held_papers import download, edited
+from tests.audit.test_explain_corrections import withdrawal
+from tests.audit.test_getting_the_archive import site
+from thidua.audit.verified_archive import hold
+from thidua.contracts import ballots as b
+from thidua.contracts import scoring as s
+from thidua.contracts import units as u
+from thidua.tlog._key_fingerprint import LOG_KEY, key_fingerprint, write_log_key
+from thidua.tlog.notes import unsigned
+
+REASON = "Số liệu <script>chưa</script> có xác nhận"
+
+
+def parts(report):
+    """Return the text of each part of the report, by its numeral."""
+    found = {}
+    for element in html.parse(report.path).getroot().body[1:]:
+        text = " ".join(element.text_content().split())
+        if element.tag == "h2":
+            numeral = text.partition(".")[0]
+        found[numeral] = f"{found.get(numeral, '')} {text}"
+    return found
+
+
+def audit(archive, into, **options):
+    return thidua.audit_log(archive.folder, key_fingerprint(archive.policy), into, **options)
+
+
+@pytest.fixture(scope="module")
+def revised(tmp_path_factory):
+    """The audit of a year in which the authority changed first place and annulled a ballot after the papers were made."""
+    folder = tmp_path_factory.mktemp("revised")
+    lines = until(b.DossierSubmitted)
+    data = {"unit": "LCA", "criterion": "I.4", "points": "10", "reason": REASON, "basis": "TB 12"}
+    review = changed(first(u.ScoringClosed), publisher="BVHTTDL", time=lines[-1].time, type=s.ScoreReviewedV2.TYPE, data=data)  # fmt: skip
+    annulment = withdrawal(b.BallotEventWithdrawn, review, b.BallotOpened, REASON, ballot="phieu-2")
+    before = archive_of(tmp_path_factory.mktemp("before"), lines).size
+    archive = archive_of(folder, [*lines, review, annulment])
+    word, _ = download(archive, "xep-hang", folder / "held", before)
+    edited(word, "sua", "word/document.xml", "98,5", "99,5")
+    (folder / "held" / "qr.txt").write_text(archive.checkpoint.text, encoding="utf-16")
+    (folder / "held" / "anh.pdf").write_bytes(b"%PDF-1.7")
+    return audit(archive, folder / "out", evidence=folder / "held", language="en"), word
+
+
+def test_a_paper_is_told_which_results_changed_after_it_and_by_whom(revised):
+    report, word = revised
+    papers = {paper["name"]: paper for paper in report.verified.document()["papers"]}
+    assert papers["qr.txt"]["changes"] == []
+    ranking, ballot = papers[word.name]["changes"]
+    assert ranking["before"]["en"].startswith("1. LCA")
+    assert ranking["after"]["en"].startswith("1. LCH")
+    assert "annulled" in ballot["after"]["en"]
+    assert [step["kid"] for step in ranking["steps"] + ballot["steps"]] == ["BVHTTDL/root"] * 2
+    assert "Results changed after a paper was made" in report.conclusion
+
+
+def test_the_report_shows_what_changed_after_the_conference_with_the_reason_as_text(revised):
+    text = parts(revised[0])
+    assert "Results changed after a conference" in text["I"]
+    assert "1. LCH (Sở VHTTDL Lai Châu) 98.5" in text["VI"]
+    assert "1. LCA (Sở VHTTDL Lào Cai) 98.5" in text["VII"]
+    assert REASON in text["VII"]
+    assert "phieu-1" not in text["VII"]
+
+
+def test_the_report_accounts_for_every_file_and_offers_the_rebuilt_paper(revised):
+    report, word = revised
+    text = parts(report)
+    assert report
+    assert "equals the log's: 2 of 4" in text["I"]
+    assert "dropped or delayed" in text["II"]
+    assert "anh.pdf" in text["III"]
+    assert "Sở VHTTDL Lào Cai (LCA) 0/" in text["IV"]
+    assert f"rebuilt/{word.name}" in text["V"]
+    assert (report.path.parent / "rebuilt" / word.name).read_bytes() == word.read_bytes()
+
+
+def test_a_second_audit_reports_a_site_that_does_not_continue_the_kept_copy(copy, tmp_path):
+    fingerprint = key_fingerprint(copy.policy)
+    entries = [raw for _, raw in hold(copy.folder, copy.policy).entries()]
+    with site(copy.folder) as url:
+        passed = thidua.audit_log(url, fingerprint, tmp_path / "out")
+        copy.sealed_again([*entries[:-2], entries[-1], entries[-2]])
+        failed = thidua.audit_log(
+            url, fingerprint, tmp_path / "out", policy=tmp_path / "out/policy.txt"
+        )
+    assert (passed.exit_code, failed.exit_code) == (0, 4)
+    assert "không kết quả nào thay đổi" in parts(passed)["VII"]
+    assert "KHÔNG ĐÚNG" in parts(failed)["I"]
+
+
+def test_a_log_with_other_keys_gets_a_report_of_its_failure(sealed_year, tmp_path):
+    other = key_fingerprint(replace(sealed_year.policy, root_spki="other"))
+    report = thidua.audit_log(sealed_year.folder, other, tmp_path)
+    assert not report
+    assert (report.exit_code, list(parts(report))) == (4, ["I"])
+
+
+def test_the_results_of_a_log_that_a_paper_contradicts_are_not_confirmed(sealed_year, tmp_path):
+    code = unsigned(sealed_year.signer.name, 100, bytes(32)).text
+    report = audit(sealed_year, tmp_path, evidence=[code], language="en")
+    assert report.exit_code == 4
+    assert "does not show which is false" in parts(report)["I"]
+    assert "these results are not confirmed" in parts(report)["VI"]
+
+
+def test_nothing_is_read_from_a_log_that_cannot_be_replayed(copy, tmp_path):
+    archive = hold(copy.folder, copy.policy)
+    entries = [raw for _, raw in archive.entries()]
+    copy.sealed_again(entries[:100] + entries[110:])
+    (copy.folder / LOG_KEY).write_bytes(write_log_key(copy.policy.log))
+    report = audit(copy, tmp_path, evidence=[archive.checkpoint.text], language="en")
+    text = parts(report)
+    assert report.exit_code == 4
+    assert "It was not compared" in text["V"]
+    assert all("Unknown" in text[part] for part in ("IV", "VI", "VII", "VIII"))
+
+
+def test_rebuilt_papers_are_never_written_among_the_evidence(sealed_year, tmp_path):
+    with pytest.raises(thidua.RejectError, match="among the evidence"):
+        audit(sealed_year, tmp_path / "out", evidence=tmp_path)
