@@ -16,7 +16,7 @@ import openpyxl
 from openpyxl.styles import Alignment, Font, PatternFill
 
 from thidua.excel._pruning import prepare_for_editing
-from thidua.excel.container import _zip_workbook_parts, clean_container
+from thidua.excel.container import _is_xml, _zip_workbook_parts, clean_container
 from thidua.excel.faults import FAULTS_SHEET, SheetCode, WorkbookError
 from thidua.excel.scanning import column_letters, column_number
 
@@ -53,6 +53,8 @@ def marked(report: Report) -> bytes | None:
     if report.clean is None or not report.headings:
         return None
     target, parts = io.BytesIO(), _unzip(report.clean)
+    # With Pillow installed, openpyxl would hand any uploaded picture to its decoders.
+    parts |= {name: b"" for name in parts if not _is_xml(name)}
     # openpyxl warns about extensions of newer Excel versions that it drops.
     with _WARNINGS_LOCK, warnings.catch_warnings(action="ignore"):
         with _convert_openpyxl_errors():

@@ -7,7 +7,9 @@ from typing import Any
 
 import openpyxl
 import pytest
+from openpyxl.drawing.image import Image as Picture
 from openpyxl.styles import Font
+from PIL import Image
 
 from tests.shared.excel.formatted_forms import (
     formatted_last_row,
@@ -50,6 +52,14 @@ def test_all_faults_stand_in_a_list_with_code_and_place() -> None:
         fault.code for fault in report.faults
     ]
     assert all(cell.data_type in {"s", "n"} for row in listed.iter_rows() for cell in row)
+
+
+def test_the_pictures_of_an_uploaded_workbook_are_left_out() -> None:
+    picture = io.BytesIO()
+    Image.new("1", (8, 8)).save(picture, "PNG")
+    raw = edited(WRONG, lambda book: sheet_of(book, "tu-cham").add_image(Picture(picture)))
+    assert "xl/media/image1.png" in unpacked(raw)
+    assert "xl/media/image1.png" not in unpacked(marked(check(raw)))
 
 
 def test_the_users_formats_values_and_drop_downs_stay() -> None:
