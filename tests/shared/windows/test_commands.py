@@ -13,6 +13,8 @@ import pytest
 
 from tests.released.opened import unpacked
 from thidua.signing import parse_jws
+from thidua.tlog._key_fingerprint import key_fingerprint
+from thidua.tlog.policy import read_policy
 
 pytestmark = pytest.mark.system
 
@@ -109,3 +111,12 @@ def test_an_archive_is_verified(desk: Desk, words) -> None:
     folder = unpacked("seed-year", desk.folder / "year")
     verified = desk.run(words[0], folder / "archive", *words[1:], "--policy", folder / "policy.txt")
     assert verified.code == 0, verified.err + verified.out
+
+
+def test_a_report_is_written(desk: Desk) -> None:
+    folder = unpacked("seed-year", desk.folder / "year")
+    policy = folder / "policy.txt"
+    trust = ["--policy", policy, "--fingerprint", key_fingerprint(read_policy(policy.read_text()))]
+    done = desk.run("report", folder / "archive", *trust, "--into", folder / "out")
+    assert done.code == 0, done.err + done.out
+    assert "Xếp hạng" in next(folder.glob("out/*.html")).read_text(encoding="utf-8")
