@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from dataclasses import replace
 from decimal import Decimal
 from typing import TYPE_CHECKING
@@ -331,7 +332,9 @@ def test_in_one_language_verify_and_replay_begin_with_the_verdict(
         words = [command, str(copy.folder), "--policy", str(policy_file)]
         told = RUN.invoke(tree, words, env={"THIDUA_LANGUAGE": language})
         assert told.exit_code == code
-        assert_only(language, told.output.replace("Bộ Văn hóa, Thể thao và Du lịch", "BVHTTDL"))
+        assert_only(
+            language, re.sub(r"Bộ Văn hóa, Thể thao và Du lịch|Sở VHTTDL \w+ \w+", "", told.output)
+        )
         return told.output.splitlines()
 
     lines = run("verify", 0)
