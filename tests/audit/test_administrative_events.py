@@ -24,7 +24,7 @@ from tests.audit.administration import BUILDERS, Office
 from tests.audit.attacks import ATTACKS, IN_TIME, LATE, before_registration, before_vote
 from tests.audit.both_verifiers import as_saved_by_a_browser, both_verifiers
 from tests.audit.dishonest import HonestYear, Operator, Sent, at, payload
-from tests.audit.resending import content, deciding_opinion, lose_since, recorded
+from tests.audit.resending import content, lose_since, publish, recorded
 from tests.seeds import seeds
 from thidua.client.receipts import hash_in
 from thidua.clock import from_ms, to_ms
@@ -72,8 +72,14 @@ def roll_back_named_by_two(year):
 
 
 def drop_opinion(year):
-    """Remove the written opinion that decides an election. After the closing, it would be recorded but not counted."""
-    operator, opinion = deciding_opinion(year)
+    """Remove the written opinion of a unit that has left. After the closing, it would be recorded but not counted."""
+    operator, _ = before_vote(year)
+    present = ["LCH", "LCA", "LSN", "HGI", "DBN", "CBG"]
+    attendance = {"conference": "tong-ket-2020", "present": present, "absent": ["SLA"]}
+    publish(operator, "LCH", "ballots.attendance-recorded.v1", attendance, "11-21 09:44")
+    operator.kept.clear()
+    data = {"ballot": "phieu-3", "member": "SLA", "document": "ab" * 32, "marks": {"LCA": "no"}}
+    opinion = publish(operator, "SLA", "ballots.written-opinion-received.v1", data, "11-21 09:45")
     lose_since(operator, opinion)
     operator.carry_on(at("11-21 10:00"))
     return operator
