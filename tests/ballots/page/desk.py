@@ -146,6 +146,8 @@ class Desk(Served):
             public = group.element(data.credential, "credential")
             proof = read_proof(group, data.proof.model_dump(), "proof")
             check_registration(group, election.uuid, unit, public, proof)
+            [voter] = [row for row in self.setup["roll"] if row["unit"] == unit]
+            voter["credential"] = data.credential
         return None
 
 

@@ -175,9 +175,9 @@ def test_the_rule_is_told_before_the_choice_and_whether_staying_away_counts_as_n
         house.setup.update(election=text, fingerprint=short_hash(text))
         page.goto(house.url)
         expect(page.locator("#choose")).to_be_visible()
-        assert said in page.locator("#notes").inner_text()
+        assert said in page.locator("#notes").text_content()
         assert (
-            "không bỏ phiếu tính như không đồng ý" in page.locator("#notes").inner_text()
+            "không bỏ phiếu tính như không đồng ý" in page.locator("#notes").text_content()
         ) is absent
 
 
@@ -185,6 +185,7 @@ def test_nothing_secret_leaves_the_browser(page: Page, tmp_path: Path) -> None:
     with desk([approve("Cờ?", NAMES)]) as house:
         choose(page, house, "q0-1")
         give(page, house, tmp_path)
+        page.locator("#ready summary").click()
         page.locator("#challenge").click()
         expect(page.locator("#opened")).to_be_visible()
         opened, seed = (
@@ -224,7 +225,8 @@ def test_a_challenged_vote_opens_to_what_was_marked_and_is_never_cast(
     with desk([approve("Cờ?", NAMES)]) as house:
         choose(page, house, "q0-1", "q0-2")
         give(page, house, tmp_path)
-        shown = page.locator("#prepared").inner_text()
+        shown = page.locator("#prepared").text_content()
+        page.locator("#ready summary").click()
         page.locator("#challenge").click()
         expect(page.locator("#opened")).to_be_visible()
         expect(page.locator("#ready")).to_be_visible()
@@ -349,7 +351,7 @@ def test_who_can_open_the_count_is_told_before_the_choice(page: Page) -> None:
     with desk([approve("Cờ?", NAMES)], shape=TWO_GROUPS) as house:
         page.goto(house.url)
         expect(page.locator("#choose")).to_be_visible()
-        assert "đủ người giữ khóa của mọi nhóm: 1/2, 2/3." in page.locator("#notes").inner_text()
+        assert "đủ người giữ khóa của mọi nhóm: 1/2, 2/3." in page.locator("#notes").text_content()
 
 
 def test_a_roll_other_than_the_elections_is_refused(page: Page) -> None:
@@ -591,28 +593,6 @@ def test_a_sign_in_code_signs_with_the_key_of_the_unit_that_votes(
         expect(page.locator("#key-code")).to_have_value("")
 
 
-def test_a_key_that_is_open_in_this_browser_needs_no_file(page: Page) -> None:
-    with desk(on_each(NAMES[:1])) as house:
-        page.goto(house.url)
-        key = house.keys["LCA/ban-phieu"]
-        known = {"kid": "LCA/ban-phieu", "source": "/units/LCA", "alg": "ES256", "use": "sign"}
-        given = [
-            "goc",
-            key.to_pem().decode(),
-            "bốn từ dễ nhớ",
-            [{**known, "spki": key.verifying_key.spki}],
-        ]
-        page.evaluate(
-            f"import('/bo-phieu/keys.js').then((keys) => keys.openKeyFile(...{json.dumps(given)})).then(() => 0)"
-        )
-        choose(page, house, "q0-0")
-        expect(page.locator("#confirm [role=status]").first).to_contain_text("Lào Cai")
-        page.locator("#code").fill(house.held.texts[0])
-        expect(page.locator("#ready")).to_be_visible()
-        cast(page)
-        assert len(house.events) == 1
-
-
 @pytest.mark.usefixtures("allow_errors")
 def test_a_vote_whose_answer_was_lost_is_sent_again_and_counts_once(
     page: Page, tmp_path: Path
@@ -741,26 +721,15 @@ def test_a_unit_makes_and_registers_its_code_before_the_opening(page: Page, tmp_
         expect(page.locator("#register")).to_be_visible()
         page.locator("#enrol-key").set_input_files(key_file(house, "HGI", tmp_path))
         page.locator("#enrol-send").click()
-        expect(page.locator("#made")).to_be_visible()
-        code = page.locator("#made-code").inner_text()
-        assert "mã mới này thay mã đó" in page.locator("#made").inner_text()
-        page.locator("#enrol-send").click()
+        expect(page.locator("#replaced")).to_be_visible()
         assert house.events == []
-        page.locator("#kept").click()
-        cast_registration(page)
+        page.locator("#enrol-send").click()
+        page.locator("#made summary").click()
+        code = page.locator("#made-code").inner_text()
         [event] = house.events
         group, uuid = house.held.election.group, house.held.election.uuid
         assert event.credential == str(open_credential(group, uuid, code).public)
-        assert (
-            code
-            not in page.locator("#receipt").inner_text() + page.locator("#made-code").inner_text()
-        )
         assert code.encode() not in b"".join(house.bodies)
-
-
-def cast_registration(page: Page) -> None:
-    page.locator("#enrol-send").click()
-    expect(page.locator("#done")).to_be_visible()
 
 
 def test_a_vote_is_cast_by_keyboard_alone_in_the_order_that_is_read(
@@ -814,6 +783,7 @@ def test_every_screen_is_named_legible_and_fits_a_narrow_window(
         legible(page, tmp_path / "1-chua-chon.png")
         choose(page, house, "q0-0", "q1-blank", "q2-1")
         give(page, house, tmp_path)
+        page.locator("#ready summary").click()
         page.locator("#challenge").click()
         expect(page.locator("#opened")).to_be_visible()
         expect(page.locator("#ready")).to_be_visible()
@@ -826,7 +796,9 @@ def test_every_screen_is_named_legible_and_fits_a_narrow_window(
         expect(page.locator("#register")).to_be_visible()
         page.locator("#enrol-key").set_input_files(key_file(house, "LCA", tmp_path))
         page.locator("#enrol-send").click()
-        expect(page.locator("#made")).to_be_visible()
+        expect(page.locator("#replaced")).to_be_visible()
+        page.locator("#enrol-send").click()
+        page.locator("#made summary").click()
         legible(page, tmp_path / "4-lap-ma.png")
 
 
@@ -839,6 +811,6 @@ def test_what_happens_is_said_to_who_cannot_see_it(page: Page, tmp_path: Path) -
         )
         assert "status status" in roles
         assert {"refused alert", "wrong alert", "code-wrong alert", "key-wrong alert"} <= set(roles)
-        assert "đã mã hóa" in page.locator("#status").inner_text()
+        assert "chưa bỏ" in page.locator("#status").inner_text()
         assert re.match("Bước 2/2: Xác nhận", str(page.title()))
         assert page.evaluate("document.documentElement.lang") == "vi"

@@ -135,9 +135,12 @@ def test_a_unit_registers_votes_and_votes_again_in_the_browser_and_is_counted(
     say("LCH", b.BallotOpened.model_validate(opening))
     for unit, choice in BY_HAND.items():
         say(unit, voters.vote(unit, election, [choice]))
-    first = cast(page, conference, code, key, ["q0-blank"])
-    second = cast(page, conference, code, key, ["q0-0", "q0-1", "q0-2"])
-    confirmed(page, conference, key, second, tmp_path)
+    page.goto(conference.page)
+    first = cast(page, conference, ["q0-blank"])
+    page.reload()
+    page.locator("#again").click()
+    second = cast(page, conference, ["q0-0", "q0-1", "q0-2"])
+    confirmed(page, conference, second, tmp_path)
 
     mine = [event for event in conference.events(s.SecretVoteCast) if event.unit == "LCA"]
     assert [event.data.tracker for event in mine] == [first, second]
@@ -202,28 +205,19 @@ def registered(page: Page, conference: Conference, key: Path) -> str:
     assert setup["root"] == conference.box.founding.root.verifying_key.spki
     expect(page.locator("#sandbox")).to_be_visible()
     assert "Cờ thi đua" in page.locator("#name").inner_text()
-    page.locator("#enrol-key").set_input_files(key)
     page.locator("#enrol-send").click()
-    expect(page.locator("#made")).to_be_visible()
+    page.locator("#made summary").click()
     code = page.locator("#made-code").inner_text()
-    assert "mã mới này thay mã đó" not in page.locator("#made").inner_text()
-    page.locator("#kept").click()
-    page.locator("#enrol-send").click()
-    expect(page.locator("#done")).to_be_visible()
     assert [event.unit for event in conference.events(s.CredentialRegistered)] == ["LCA"]
     return code
 
 
-def cast(page: Page, conference: Conference, code: str, key: Path, marked: list[str]) -> str:
-    page.goto(conference.page)
+def cast(page: Page, conference: Conference, marked: list[str]) -> str:
     expect(page.locator("#choose")).to_be_visible()
     for option in marked:
         page.locator(f"#{option}").click()
     page.locator("#questions [type=submit]").first.click()
     expect(page.locator("#confirm")).to_be_visible()
-    page.locator("#code").fill(code)
-    expect(page.locator("#ready")).to_be_visible()
-    page.locator("#key").set_input_files(key)
     page.locator("#send").click()
     expect(page.locator("#done")).to_be_visible()
     link = page.evaluate("document.querySelector('#receipt a').href")
@@ -238,18 +232,15 @@ def cast(page: Page, conference: Conference, code: str, key: Path, marked: list[
 def found(page: Page, conference: Conference, tracker: str) -> None:
     """Come back and look for the vote."""
     page.goto(conference.page)
-    expect(page.locator("#choose")).to_be_visible()
-    page.locator("#voted").click()
-    page.locator("#sought").fill(tracker)
-    page.locator("#look-send").click()
+    page.locator("#find").click()
+    expect(page.locator("#sought")).to_have_value(tracker)
     expect(page.locator("#found")).to_be_visible()
 
 
-def confirmed(page: Page, conference: Conference, key: Path, tracker: str, folder: Path) -> None:
-    """Come back with tracker and key, look for the vote and say that it was found; the second time it is known."""
+def confirmed(page: Page, conference: Conference, tracker: str, folder: Path) -> None:
+    """Come back, look for the vote and say that it was found; the second time it is known."""
     found(page, conference, tracker)
     assert "được tính" in page.locator("#found-title").inner_text()
-    page.locator("#check-key").set_input_files(key)
     page.locator("#affirm-send").click()
     expect(page.locator("#done")).to_be_visible()
     assert "Đã ghi xác nhận" in page.locator("#done-title").inner_text()

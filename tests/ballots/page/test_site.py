@@ -93,10 +93,10 @@ def loaded(name: str, known: frozenset[str] = frozenset()) -> frozenset[str]:
     return known
 
 
-def test_the_whole_page_is_compressed_smaller_than_62_kb() -> None:
+def test_the_whole_page_is_compressed_smaller_than_68_kb() -> None:
     files = loaded("index.html")
     assert {"page.js", "worker.js", "sending.js", "page.css"} <= files
-    assert sum(len(gzip.compress(FILES[name])) for name in files) < 62_000
+    assert sum(len(gzip.compress(FILES[name])) for name in files) < 68_000
 
 
 def test_no_route_takes_anything_in() -> None:

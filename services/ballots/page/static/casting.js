@@ -1,4 +1,4 @@
-/** The confirmation screen, which encrypts the vote once the voting code is entered and then casts or challenges it. */
+/** The confirmation screen, which encrypts the vote with the kept or typed voting code and then casts or challenges it. */
 
 import { inWords } from "./choosing.js";
 import { Fault, Refused } from "./faults.js";
@@ -6,29 +6,37 @@ import { chosenKey, keyField } from "./keyfile.js";
 import { clear, mark, onSubmit, refuse, refusal, say, show } from "./screens.js";
 import { signAndSend } from "./sending.js";
 import { receiptPage } from "./setup.js";
-import { at, both, CLOSED, made, MALFORMED, OTHER_RECEIPT, WRONG } from "./words.js";
+import { keepTracker } from "./voter.js";
+import { at, inLanguage, CLOSED, made, MALFORMED, OTHER_RECEIPT, WRONG } from "./words.js";
 
 const VOTE_CAST_TYPE = "thidua.ballots.secret-vote-cast.v1";
 const CODE_LENGTH = 15;
 
 /** Set up the confirmation screen and return a function that shows it for given choices; `check` looks up a cast vote. */
-export function casting(setup, encrypting, fetchSetup, check) {
+export function casting(setup, encrypting, fetchSetup, check, { voter, keptCode }) {
   const { election } = setup;
   let choices = null;
   let prepared = null;
   let event = null;
   let turn = 0;
+  let preparing = null;
 
   /** Discard any prepared vote and, if the typed voting code is complete, encrypt a new one. */
-  async function prepare() {
+  function prepare() {
+    preparing = encrypt();
+  }
+
+  async function encrypt() {
     turn += 1;
     const mine = turn;
     prepared = null;
     event = null;
-    for (const id of ["ready", "challenge", "challenge-hint"]) at(id).hidden = true;
-    const bare = at("code").value.replace(/[\s-]/g, "");
+    at("ready").hidden = true;
+    const bare = (keptCode ?? at("code").value).replace(/[\s-]/g, "");
     if (bare.length < CODE_LENGTH) return;
-    say("Đang mã hóa phiếu…", "Encrypting the vote…");
+    // A status that changed after the encryption would move the button under her finger.
+    if (voter === null) say("Đang mã hóa phiếu…", "Encrypting the vote…");
+    else sayNotCast(voter);
     const code = bare.match(/.{1,3}/g).join("-");
     const asked = { text: election.text, code, choices };
     try {
@@ -48,12 +56,8 @@ export function casting(setup, encrypting, fetchSetup, check) {
       mark("code");
       prepared = { ...made, member };
       at("prepared").textContent = made.tracker;
-      for (const id of ["ready", "challenge", "challenge-hint"]) at(id).hidden = false;
-      const again = member.votes > 0
-        ? [" Đơn vị đã có phiếu trong hòm; phiếu này sẽ thay phiếu đó.", " It will replace the unit's vote in the box."]
-        : ["", ""];
-      const words = [`Phiếu của ${member.name} đã mã hóa trên máy này, chưa bỏ.`, "Encrypted on this machine; not cast yet."];
-      say(...words.map((each, number) => each + again[number]));
+      at("ready").hidden = false;
+      sayNotCast(member);
     } catch (error) {
       if (mine !== turn) return;
       say();
@@ -75,6 +79,7 @@ export function casting(setup, encrypting, fetchSetup, check) {
 
   async function cast() {
     clear();
+    await preparing;
     if (prepared === null) {
       if (at("code-wrong").childNodes.length === 0) mark("code", WRONG.credential);
       return at("code").focus();
@@ -82,11 +87,14 @@ export function casting(setup, encrypting, fetchSetup, check) {
     const key = await chosenKey("key", setup, prepared.member.unit, WRONG.otherUnit);
     if (key === null) return null;
     say("Đang bỏ phiếu…", "Casting the vote…");
+    // A vote that may have been sent must never be revealed.
+    at("ready").hidden = true;
     try {
       event ??= await newEvent(key);
       if (event === null) return refuse(CLOSED, "", { instead: true });
       const receipt = await signAndSend({ door: setup.door, origin: setup.origin, event }, key);
       if (receipt.tracker !== prepared.tracker) return refuse(OTHER_RECEIPT, prepared.tracker);
+      await keepTracker(prepared);
       showReceipt(setup, prepared, receipt, () => check({ tracker: receipt.tracker, signer: key, position: receipt.position }));
       prepared.member.votes += 1;
       turn += 1;
@@ -114,20 +122,30 @@ export function casting(setup, encrypting, fetchSetup, check) {
     at("opened-file").href = URL.createObjectURL(new Blob([file], { type: "application/json" }));
     at("opened").hidden = false;
     at("opened-title").focus();
-    return prepare();
+    prepare();
   }
 
   at("code").addEventListener("input", () => {
     mark("code");
     prepare();
   });
+  at("code").parentElement.hidden = keptCode !== undefined;
   keyField("key", setup);
   at("challenge").addEventListener("click", open);
   at("back").addEventListener("click", () => {
     clear();
     show("choose");
   });
-  onSubmit("cast", "send", cast);
+  onSubmit("cast", "send", async () => {
+    // What she pressed for is what is cast.
+    const lock = (isLocked) => {
+      at("back").disabled = isLocked;
+      at("challenge").disabled = isLocked;
+      at("code").readOnly = isLocked;
+    };
+    lock(true);
+    await cast().finally(() => lock(false));
+  });
 
   return (chosen) => {
     choices = chosen;
@@ -139,8 +157,13 @@ export function casting(setup, encrypting, fetchSetup, check) {
     );
     at("opened").hidden = true;
     show("confirm");
-    return prepare();
+    prepare();
   };
+}
+
+function sayNotCast({ name, votes }) {
+  if (votes === 0) say(`Phiếu của ${name} chưa bỏ.`, `The vote of ${name} is not cast yet.`);
+  else say(`${name} đã có phiếu trong hòm; khi bỏ, phiếu này sẽ thay phiếu đó.`, `Once it is cast, this will replace the vote that ${name} has in the box.`);
 }
 
 /** Show the final screen with the cast vote's tracker as text and as a QR code. */
@@ -148,20 +171,20 @@ function showReceipt(setup, { tracker, member }, receipt, check) {
   for (const id of ["cast", "questions"]) at(id).reset();
   at("chosen").replaceChildren();
   say();
-  at("done-title").replaceChildren(...both("Phiếu của đơn vị đã vào hòm.", "Your unit's vote is in the box."));
-  const look = made("button", { type: "button", id: "look-up" }, ...both("Tìm phiếu này trong hòm", "Find this vote in the box"));
+  at("done-title").replaceChildren(inLanguage("Phiếu của đơn vị đã vào hòm.", "Your unit's vote is in the box."));
+  const look = made("button", { type: "button", id: "look-up" }, inLanguage("Tìm phiếu này trong hòm", "Find this vote in the box"));
   look.addEventListener("click", check);
   const qr = `/bo-phieu/ma-theo-doi.svg?${new URLSearchParams({ ma: tracker })}`;
   at("receipt").replaceChildren(
-    made("p", {}, `${member.name} (${member.unit}). `, ...both("Mã tra cứu, là công khai:", "The tracker, which is public:")),
+    made("p", {}, `${member.name} (${member.unit}). `, inLanguage("Mã tra cứu, là công khai:", "The tracker, which is public:")),
     made("p", {}, made("code", { id: "tracker" }, tracker)),
-    made("img", { class: "qr", src: qr, alt: `Mã QR của mã tra cứu ${tracker}`, width: "192", height: "192" }),
-    made("p", {}, ...both(
+    made("img", { class: "qr", src: qr, alt: `${inLanguage("Mã QR của mã tra cứu", "QR code of the tracker")} ${tracker}`, width: "192", height: "192" }),
+    made("p", {}, inLanguage(
       "Hãy giữ mã tra cứu này. Tìm thấy mã trong hòm phiếu nghĩa là phiếu của đơn vị còn nguyên vẹn.",
       "Keep the tracker: if you can find it in the ballot box, your vote is there unaltered.",
     )),
-    made("p", {}, made("a", { href: receiptPage(setup, receipt) }, ...both("Biên nhận", "Receipt"))),
-    made("p", {}, made("a", { href: `${setup.door}/v1/receipts/${receipt.hash}?signed=true`, download: "bien-nhan.jws" }, ...both(
+    made("p", {}, made("a", { href: receiptPage(setup, receipt) }, inLanguage("Biên nhận", "Receipt"))),
+    made("p", {}, made("a", { href: `${setup.door}/v1/receipts/${receipt.hash}?signed=true`, download: "bien-nhan.jws" }, inLanguage(
       "Tải biên nhận có chữ ký", "Download the signed receipt",
     ))),
     made("p", {}, look),

@@ -6,13 +6,14 @@ import { chosenKey, keyField } from "./keyfile.js";
 import { clear, mark, onSubmit, refusal, say, show } from "./screens.js";
 import { signAndSend } from "./sending.js";
 import { receiptPage } from "./setup.js";
-import { at, both, made, MISSING, OTHER_BOX, STANDING, UNANSWERED_CHECK, WRONG } from "./words.js";
+import { at, inLanguage, made, MISSING, OTHER_BOX, STANDING, UNANSWERED_CHECK, WRONG } from "./words.js";
 
 const TRACKER_CHECKED_TYPE = "thidua.ballots.tracker-checked.v1";
 const MAX_LAG_MS = 10_000;
 
 /** Set up the lookup screen and return a function that shows it, optionally prefilled from a vote just cast. */
-export function checking(setup, fetchSetup, fetchBox) {
+export function checking(setup, fetchSetup, fetchBox, goBack) {
+  const signedIn = keyField("check-key", setup);
   let signer = null;
   let found = null;
   let event = null;
@@ -54,8 +55,8 @@ export function checking(setup, fetchSetup, fetchBox) {
     const steps = [...MISSING, ...(setup.state === "open" && setup.repeat === "last" ? [STANDING.again] : [])];
     const command = `thidua ballot check ${setup.subject} ${setup.ballot} --receipt bien-nhan.jws`;
     at("missing-told").replaceChildren(
-      made("p", {}, ...both(`Đã đọc nhật ký đến vị trí ${position}.`, "The log was read up to that position.")),
-      made("ol", {}, steps.map((each) => made("li", {}, ...both(...each)))),
+      made("p", {}, inLanguage(`Đã đọc nhật ký đến vị trí ${position}.`, `The log was read up to position ${position}.`)),
+      made("ol", {}, steps.map((each) => made("li", {}, inLanguage(...each)))),
       made("p", {}, made("code", {}, command)),
     );
     at("missing").hidden = false;
@@ -64,16 +65,16 @@ export function checking(setup, fetchSetup, fetchBox) {
 
   function showFound(vote, tracker) {
     found = { ...vote, tracker };
-    at("found-title").replaceChildren(...both(...STANDING[vote.state]));
+    at("found-title").replaceChildren(inLanguage(...STANDING[vote.state]));
     const told = [[
       `${vote.name} (${vote.unit}), lần bỏ phiếu ${vote.sequence}. Phiếu trong hòm cho ra đúng mã tra cứu này.`,
-      "The vote in the box has exactly this tracker.",
+      `${vote.name} (${vote.unit}), vote ${vote.sequence}. The vote in the box has exactly this tracker.`,
     ]];
     if (vote.state === "replaced") told.push(STANDING.stranger);
     if (vote.checked) told.push(STANDING.checked);
-    at("found-told").replaceChildren(...told.map((each) => made("p", {}, ...both(...each))));
+    at("found-told").replaceChildren(...told.map((each) => made("p", {}, inLanguage(...each))));
     at("affirm").hidden = vote.checked || vote.state !== "counts";
-    at("affirm-key").hidden = signer?.unit === vote.unit;
+    at("affirm-key").hidden = signer?.unit === vote.unit || signedIn.has(vote.unit);
     at("found").hidden = false;
     at("found-title").focus();
   }
@@ -107,14 +108,14 @@ export function checking(setup, fetchSetup, fetchBox) {
   function showConfirmed(receipt) {
     say();
     for (const id of ["look", "affirm"]) at(id).reset();
-    at("done-title").replaceChildren(...both("Đã ghi xác nhận của đơn vị.", "Your unit's confirmation is recorded."));
+    at("done-title").replaceChildren(inLanguage("Đã ghi xác nhận của đơn vị.", "Your unit's confirmation is recorded."));
     at("receipt").replaceChildren(
-      made("p", {}, `${found.name} (${found.unit}). `, ...both(
+      made("p", {}, `${found.name} (${found.unit}). `, inLanguage(
         "Đã ký xác nhận: phiếu của đơn vị có trong hòm. Trang kết quả và biên bản kiểm phiếu đếm xác nhận này.",
         "Your unit has confirmed that its vote is in the ballot box. The results page and the counting minutes include this confirmation.",
       )),
       made("p", {}, made("code", { id: "tracker" }, found.tracker)),
-      made("p", {}, made("a", { href: receiptPage(setup, receipt) }, ...both("Biên nhận", "Receipt"))),
+      made("p", {}, made("a", { href: receiptPage(setup, receipt) }, inLanguage("Biên nhận", "Receipt"))),
     );
     show("done");
   }
@@ -125,11 +126,10 @@ export function checking(setup, fetchSetup, fetchBox) {
     mark("sought");
     forget();
   });
-  keyField("check-key", setup);
   at("check-back").hidden = setup.state !== "open";
   at("check-back").addEventListener("click", () => {
     clear();
-    show("choose");
+    goBack();
   });
   onSubmit("look", "look-send", () => look());
   onSubmit("affirm", "affirm-send", affirm);
@@ -140,6 +140,6 @@ export function checking(setup, fetchSetup, fetchBox) {
     signer = voted?.signer ?? null;
     at("sought").value = voted?.tracker ?? "";
     show("check");
-    return voted ? look(voted.position) : null;
+    if (voted?.tracker) look(voted.position);
   };
 }

@@ -1,7 +1,7 @@
 /** The first screen: form fields for the ballot's questions, and reading the voter's selection from them. */
 
 import { allows } from "./election.js";
-import { both, made } from "./words.js";
+import { inLanguage, made } from "./words.js";
 
 const NOBODY = ["Không chọn tên nào", "None of them"];
 const BLANK = ["Không có ý kiến", "No opinion"];
@@ -29,14 +29,14 @@ export function answered(form, question, number) {
 
 /** Render a selection as list items for the confirmation screen. */
 export function inWords(question, chosen) {
-  if (question.blank && chosen[0] === 1) return [made("li", {}, both(...BLANK))];
+  if (question.blank && chosen[0] === 1) return [made("li", {}, inLanguage(...BLANK))];
   const answers = question.blank ? chosen.slice(1) : chosen;
   const named = question.answers.filter((_, at) => answers[at] === 1);
-  return named.length > 0 ? named.map((name) => made("li", {}, answerLabel(name))) : [made("li", {}, both(...NOBODY))];
+  return named.length > 0 ? named.map((name) => made("li", {}, answerLabel(name))) : [made("li", {}, inLanguage(...NOBODY))];
 }
 
-/** Return an answer's label, with an English translation if it is one of the standard answers. */
-const answerLabel = (answer) => (Object.hasOwn(ENGLISH, answer) ? both(answer, ENGLISH[answer]) : [answer]);
+/** Return an answer's label, in the page's language if it is one of the standard answers. */
+const answerLabel = (answer) => (Object.hasOwn(ENGLISH, answer) ? inLanguage(answer, ENGLISH[answer]) : answer);
 
 /** Return the Vietnamese and English instruction on how many answers may be selected. */
 export function limits({ answers, least, most, blank }) {
@@ -61,9 +61,9 @@ function field(question, number) {
     return made("div", { class: `option ${kind}` }, input, made("label", { for: id }, words));
   };
   const options = question.answers.map((answer, at) => option(`${at}`, answerLabel(answer)));
-  if (question.blank) options.push(option("blank", both(...BLANK), "blank"));
-  if (hasNoneOption(question)) options.push(option("nobody", both(...NOBODY), "blank"));
-  const rule = made("p", { class: "rule", id: `${name}-rule` }, both(...limits(question)));
+  if (question.blank) options.push(option("blank", inLanguage(...BLANK), "blank"));
+  if (hasNoneOption(question)) options.push(option("nobody", inLanguage(...NOBODY), "blank"));
+  const rule = made("p", { class: "rule", id: `${name}-rule` }, inLanguage(...limits(question)));
   const whole = made(
     "fieldset", { id: name, "aria-describedby": `${name}-rule`, tabindex: "-1" },
     made("legend", {}, question.title), rule, options,

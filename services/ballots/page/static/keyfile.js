@@ -6,25 +6,24 @@ import { isSealed, readKeyFile } from "./pkcs8.js";
 import { mark } from "./screens.js";
 import { deriveKeys } from "./sign_in_code.js";
 import { openKey } from "./signing.js";
-import { at, both, made, tell, WRONG } from "./words.js";
+import { at, inLanguage, made, WRONG } from "./words.js";
 
 const passphraseInput = (field) => at(`${field}-words`);
 const unitsOf = (keys) => [...new Set(keys.map(({ unit }) => unit))];
 
-/** Set up a key file field, which shows any unlocked key and asks for a passphrase if the file is encrypted. */
-export function keyField(field, { keys: known, roll }) {
+/** Set up the fields for a key, which a signed-in voter does not see. Return the set that receives the signed-in units. */
+export function keyField(field, { keys: known }) {
   const code = made("input", { id: `${field}-code`, type: "password", inputmode: "numeric", autocomplete: "current-password", "aria-describedby": `${field}-wrong` });
-  const codeLabel = made("label", { for: code.id }, ...both("Mã đăng nhập của anh chị", "Your sign-in code"));
+  const codeLabel = made("label", { for: code.id }, inLanguage("Mã đăng nhập của anh chị", "Your sign-in code"));
   // Without this field, a password manager would store the voting code as the user's name.
   const user = made("input", { type: "text", autocomplete: "username", value: "Sổ thi đua", "aria-label": "Tên / Name", hidden: "" });
-  const units = made("select", { id: `${field}-unit`, "aria-label": "Đơn vị / Unit", hidden: "" });
-  const open = made("span", { class: "hint", role: "status" });
+  const units = made("select", { id: `${field}-unit`, "aria-label": inLanguage("Đơn vị", "Unit"), hidden: "" });
   // Without its mark (for Chrome) and its own user name (for Firefox), the passphrase would be saved over the sign-in code.
   const otherUser = made("input", { type: "text", value: "Không phải mã đăng nhập", "aria-label": "Tên / Name", hidden: "" });
   const words = made("input", { id: `${field}-words`, type: "password", autocomplete: "one-time-code" });
-  const label = made("label", { for: `${field}-words`, hidden: "" }, ...both("Câu mật khẩu của tệp khóa", "The file's passphrase"));
+  const label = made("label", { for: `${field}-words`, hidden: "" }, inLanguage("Câu mật khẩu của tệp khóa", "The file's passphrase"));
   words.hidden = true;
-  at(field).parentElement.prepend(open, user, codeLabel, code);
+  at(field).parentElement.prepend(user, codeLabel, code);
   at(field).after(otherUser, label, words, units);
   for (const input of [code, words]) input.addEventListener("input", () => mark(field));
   at(field).addEventListener("change", async () => {
@@ -33,12 +32,12 @@ export function keyField(field, { keys: known, roll }) {
     const sealed = file !== undefined && isSealed(await file.text());
     for (const each of [label, words]) each.hidden = !sealed;
   });
-  const look = async () => {
-    const names = unitsOf(await allOpenAmong(known)).map((unit) => roll.get(unit).name).join("; ");
-    tell(open, ...(names === "" ? [] : [`Đã đăng nhập: ${names}. Không cần mã đăng nhập hay tệp.`, "You are signed in; no sign-in code or file is needed."]));
-  };
-  addEventListener("focus", look);
-  look();
+  const signedIn = new Set();
+  at(field).parentElement.hidden = true;
+  allOpenAmong(known).then((keys) => keys.forEach(({ unit }) => signedIn.add(unit))).finally(() => {
+    at(field).parentElement.hidden = signedIn.size > 0;
+  });
+  return signedIn;
 }
 
 /**
@@ -48,6 +47,8 @@ export function keyField(field, { keys: known, roll }) {
  */
 export async function chosenKey(field, setup, unit, stranger) {
   const wrong = (words, place = at(field)) => {
+    // Her sign-in may have ended since the page was loaded.
+    at(field).parentElement.hidden = false;
     mark(field, words);
     place.focus();
     return null;

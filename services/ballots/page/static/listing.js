@@ -2,7 +2,7 @@
 
 import { items, members, oneOf, string } from "./reading.js";
 import { show } from "./screens.js";
-import { at, both, made, tell } from "./words.js";
+import { addressWith, at, inLanguage, made, tell } from "./words.js";
 
 const STATES = {
   registering: ["đang đăng ký mã phiếu", "open for registration of voting codes"],
@@ -24,10 +24,10 @@ function link(value, path) {
   for (const name of ["subject", "ballot", "authority", "cluster"]) string(read[name], `${path}/${name}`);
   for (const name of ["vi", "en"]) string(matter[name], `${path}/matter/${name}`);
   const state = STATES[oneOf(read.state, `${path}/state`, Object.keys(STATES))];
-  const address = `/bo-phieu?${new URLSearchParams({ nam: read.subject, phieu: read.ballot })}`;
+  const address = addressWith({ nam: read.subject, phieu: read.ballot });
   return [
-    made("a", { href: address }, ...both(matter.vi, matter.en)),
+    made("a", { href: address }, inLanguage(matter.vi, matter.en)),
     ` ${read.cluster} (${read.authority}): `,
-    ...both(...state),
+    inLanguage(...state),
   ];
 }

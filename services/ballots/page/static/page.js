@@ -12,7 +12,8 @@ import { registering } from "./registering.js";
 import { refuse, say, show } from "./screens.js";
 import { hasSession, renewSession } from "./session.js";
 import { FOREIGN, readSetup } from "./setup.js";
-import { at, both, BROKEN, CLOSED, decision, FOREIGN_KEY, holders, made, MALFORMED, moment, tell } from "./words.js";
+import { chooseVoter, keptFor, membersHere } from "./voter.js";
+import { addressWith, at, inLanguage, BROKEN, CLOSED, decision, FOREIGN_KEY, holders, made, MALFORMED, moment, sitePage, tell, translatePage, UNREGISTERED } from "./words.js";
 
 const SMALL_ROLL_SIZE = 9;
 
@@ -20,7 +21,7 @@ const SMALL_ROLL_SIZE = 9;
 let isStarted = false;
 
 function signInFirst() {
-  location.replace(`/dang-nhap?${new URLSearchParams({ ve: location.pathname + location.search })}`);
+  location.replace(`${sitePage("/dang-nhap")}?${new URLSearchParams({ ve: location.pathname + location.search })}`);
 }
 
 async function fetchJson(address) {
@@ -46,42 +47,79 @@ const fetchSetup = async () => readSetup(await fetchJson(`/bo-phieu/cuoc.json${l
 const fetchBox = (tracker) => fetchJson(`/bo-phieu/hom.json${location.search}&${new URLSearchParams({ ma: tracker })}`);
 
 function showHeader(setup) {
-  at("name").replaceChildren(...both(setup.matter.vi, setup.matter.en));
+  at("name").replaceChildren(inLanguage(setup.matter.vi, setup.matter.en));
   at("authority").textContent = setup.authority;
   at("cycle").textContent = setup.cluster;
   // The link to the ledger works only if the door and the pages share this origin.
   at("ledger").hidden = setup.door !== "";
-  at("ledger").href = `/nam/${setup.subject}/bo-phieu/${setup.ballot}`;
+  at("ledger").href = sitePage(`/nam/${setup.subject}/bo-phieu/${setup.ballot}`);
   at("fingerprint").textContent = setup.fingerprint;
   at("sandbox").hidden = !setup.sandbox;
-  if (setup.closes) tell(at("closes"), `Nhận phiếu đến ${moment(setup.closes)}`, "voting closes at this time");
+  if (setup.closes) tell(at("closes"), `Nhận phiếu đến ${moment(setup.closes)}`, `Voting closes at ${moment(setup.closes)}`);
 }
 
 function notes(setup) {
-  const [vi, en = ""] = setup.election.description.split(" / ");
-  const told = [vi ? made("p", {}, ...both(vi, en)) : ""];
+  const [vi, en = vi] = setup.election.description.split(" / ");
+  const told = [vi ? made("p", {}, inLanguage(vi, en)) : ""];
   if (setup.roll.size < SMALL_ROLL_SIZE) {
-    told.push(made("p", {}, ...both(
+    told.push(made("p", {}, inLanguage(
       `Chỉ có ${setup.roll.size} đơn vị bỏ phiếu: kết quả gần như nhất trí cũng cho biết nhiều về từng phiếu.`,
       `Only ${setup.roll.size} units vote: a nearly unanimous result reveals a lot about each vote.`,
     )));
   }
-  told.push(made("p", {}, ...both(...holders(setup.trustees.groups))));
+  told.push(made("p", {}, inLanguage(...holders(setup.trustees.groups))));
   const again = setup.repeat === "last"
     ? ["Bỏ lại được trước khi đóng hòm; phiếu cuối cùng được tính.", "You can vote again until the ballot closes; the last vote counts."]
     : ["Chỉ bỏ được một lần; không thay phiếu.", "You vote once; the vote cannot be replaced."];
-  told.push(made("p", {}, ...both(...decision(setup.election.rule))), made("p", {}, ...both(...again)));
+  told.push(made("p", {}, inLanguage(...decision(setup.election.rule))), made("p", {}, inLanguage(...again)));
   at("notes").replaceChildren(...told);
 }
 
-function showQuestions(setup, encrypting) {
+/** Name the unit that votes, with a link for each other unit that this person or device acts for. */
+function showVoter(setup, members, voter) {
+  const others = members.filter((member) => member !== voter);
+  const link = ({ unit, name }) => made("a", { href: addressWith({ "don-vi": unit }) }, inLanguage(`Bỏ phiếu với tư cách ${name}`, `Vote as ${name}`));
+  at("voter").replaceChildren(...others.map(link));
+  if (voter === null) return;
+  at("voter").prepend(made("strong", {}, voter.name));
+  at("ways-back").hidden = setup.door !== "";
+  at("to-conference").href = sitePage(`/ban-lam-viec/${voter.unit}/hoi-nghi/${setup.subject}`);
+  at("to-desk").href = sitePage(`/ban-lam-viec/${voter.unit}`);
+}
+
+/** Show the first screen of an open or closed ballot. */
+async function showBallot(setup, voter) {
+  const showStart = () => {
+    if (voter?.votes > 0) show("has-voted");
+    else show("choose");
+  };
+  const check = checking(setup, fetchSetup, fetchBox, showStart);
+  at("find").addEventListener("click", async () => check(await keptFor(voter)));
+  at("again").addEventListener("click", () => show("choose"));
+  at("again").hidden = setup.state !== "open" || setup.repeat !== "last";
+  at("voted").addEventListener("click", () => check());
+  at("voted").hidden = voter !== null;
+  if (setup.state === "closed" && voter?.votes > 0) {
+    say(...CLOSED);
+    showStart();
+  } else if (setup.state === "closed") {
+    check();
+    refuse(CLOSED);
+  } else if (voter?.credential === null) {
+    refuse(UNREGISTERED);
+  } else {
+    const stored = voter && (await keptFor(voter));
+    setUpQuestions(setup, casting(setup, new Encrypting(), fetchSetup, check, { voter, keptCode: stored?.code }));
+    if (voter?.votes === 0) say("Đơn vị chưa bỏ phiếu.", "Your unit has not voted yet.");
+    showStart();
+  }
+}
+
+function setUpQuestions(setup, confirm) {
   const { questions } = setup.election;
   const form = at("questions");
   notes(setup);
   at("asked").replaceChildren(...fields(questions));
-  const check = checking(setup, fetchSetup, fetchBox);
-  const confirm = casting(setup, encrypting, fetchSetup, check);
-  at("voted").addEventListener("click", () => check());
   form.addEventListener("submit", (event) => {
     event.preventDefault();
     const wrong = questions.map((question, number) => !answered(form, question, number));
@@ -89,14 +127,13 @@ function showQuestions(setup, encrypting) {
     const summary = at("wrong");
     summary.hidden = !wrong.includes(true);
     summary.replaceChildren(
-      made("p", {}, ...both("Chưa chọn đúng quy định ở:", "Correct your selection for these questions:")),
+      made("p", {}, inLanguage("Chưa chọn đúng quy định ở:", "Correct your selection for these questions:")),
       made("ul", {}, wrong.flatMap((is, number) =>
         is ? [made("li", {}, made("a", { href: `#q${number}` }, questions[number].title))] : [])),
     );
     if (!summary.hidden) return summary.focus();
     return confirm(questions.map((question, number) => choice(form, question, number)));
   });
-  show("choose");
 }
 
 async function begin() {
@@ -108,10 +145,10 @@ async function begin() {
     ]);
   }
   const warning = browserWarning();
-  if (warning !== null) at("name").before(made("p", { id: "browser-warning", class: "refused", role: "alert" }, ...both(...warning)));
+  if (warning !== null) at("name").before(made("p", { id: "browser-warning", class: "refused", role: "alert" }, inLanguage(...warning)));
   let setup;
   try {
-    if (location.search === "") {
+    if (!new URLSearchParams(location.search).has("phieu")) {
       listing(await fetchJson("/bo-phieu/cac-cuoc.json"));
       return say();
     }
@@ -124,14 +161,15 @@ async function begin() {
   const unlocked = hasSession() ? await openAmong(setup.keys) : null;
   if (unlocked !== null) await renewSession(setup.origin, unlocked);
   showHeader(setup);
+  // If the browser blocks storage, the page still finds votes, and signing explains the remedy.
+  const members = await membersHere(setup).catch(() => []);
+  const voter = chooseVoter(members);
+  showVoter(setup, members, voter);
   say();
-  if (setup.state === "closed") {
-    checking(setup, fetchSetup, fetchBox)();
-    return refuse(CLOSED);
-  }
-  const encrypting = new Encrypting();
-  return setup.state === "open" ? showQuestions(setup, encrypting) : registering(setup, encrypting);
+  if (setup.state === "registering") return registering(setup, new Encrypting(), fetchSetup, voter);
+  return showBallot(setup, voter);
 }
 
 addEventListener("unhandledrejection", ({ reason }) => refuse(BROKEN, reason instanceof Error ? reason.name : ""));
+translatePage();
 begin();

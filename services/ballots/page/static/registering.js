@@ -1,69 +1,92 @@
-/** The registration screen, on which a unit generates its voting code and registers the public part before voting opens. */
+/** The registration screen, on which one press makes a unit's voting code, stores it, and registers its public part. */
 
 import { Refused } from "./faults.js";
 import { chosenKey, keyField } from "./keyfile.js";
 import { clear, onSubmit, refusal, say, show } from "./screens.js";
 import { signAndSend } from "./sending.js";
-import { at, both, made, tell } from "./words.js";
+import { keepCode, keptFor } from "./voter.js";
+import { at, tell, WRONG } from "./words.js";
 
 const CREDENTIAL_REGISTERED_TYPE = "thidua.ballots.credential-registered.v1";
-const WRITE_DOWN_MESSAGE = ["Hãy chép mã ra giấy, rồi đánh dấu và bấm Đăng ký.", "Write the code down, tick the box, and press Register."];
+const EVERY_MS = 3000;
 
-const REPLACED_MESSAGE = [
-  "Đơn vị đã đăng ký một mã; mã mới này thay mã đó, mã cũ không còn dùng được.",
-  "Your unit has already registered a code. This one replaces it, and the old one will no longer work.",
-];
+/** Show that the unit is registered, and reload once the ballot opens or its code is replaced. */
+function awaitOpening({ unit, name }, { code, credential }, fetchSetup) {
+  at("registered-unit").textContent = name;
+  at("registered-unit").hidden = at("voter").textContent === name;
+  at("made-code").textContent = code;
+  show("registered");
+  let wasListed = false;
+  setInterval(async () => {
+    // She may be copying the code.
+    if (at("made").open) return;
+    const now = await fetchSetup().catch(() => null);
+    if (now === null) return;
+    const isListed = now.roll.get(unit).credential === credential;
+    if (now.state !== "registering" || (wasListed && !isListed)) location.reload();
+    wasListed = isListed;
+  }, EVERY_MS);
+}
 
-/** Set up and show the registration screen; the first submission generates the code and the second registers it. */
-export function registering(setup, encrypting) {
-  let signer = null;
-  let credential = null;
-  let event = null;
+/** Set up and show the registration screen. `voter` is the member at this device, if that is known. */
+export async function registering(setup, encrypting, fetchSetup, voter) {
+  /** The registered credential whose replacement she was warned of. */
+  let warnedOf = null;
+  let pending = null;
 
-  async function makeCode() {
-    signer = await chosenKey("enrol-key", setup);
-    if (signer === null) return null;
-    credential = await encrypting.ask("register", { uuid: setup.election.uuid, member: signer.unit });
-    at("made-code").textContent = credential.code;
-    tell(at("replaced"), ...(setup.roll.get(signer.unit).credential === null ? [] : REPLACED_MESSAGE));
-    at("made").hidden = false;
-    at("enrol-send").replaceChildren(...both("Đăng ký", "Register"));
-    say(...WRITE_DOWN_MESSAGE);
-    return at("kept").focus();
+  function warnOfReplacing({ credential }) {
+    warnedOf = credential;
+    at("replaced").hidden = false;
+    tell(at("enrol-send"), "Thay bằng máy này", "Use this device instead");
+  }
+
+  async function newRegistration({ unit }, time) {
+    const made = await encrypting.ask("register", { uuid: setup.election.uuid, member: unit });
+    await keepCode(made);
+    const data = { ballot: setup.ballot, credential: made.credential, proof: made.proof };
+    return { unit, made, event: { id: crypto.randomUUID(), type: CREDENTIAL_REGISTERED_TYPE, subject: setup.subject, time, data } };
   }
 
   async function register() {
-    if (!at("kept").checked) {
-      say(...WRITE_DOWN_MESSAGE);
-      return at("kept").focus();
+    const signer = await chosenKey("enrol-key", setup, voter?.unit, WRONG.otherUnit);
+    if (signer === null) return;
+    const now = await fetchSetup();
+    const member = now.roll.get(signer.unit);
+    if (now.state !== "registering") {
+      location.reload();
+      return;
+    }
+    if (pending?.unit !== member.unit) {
+      if (member.credential !== null && member.credential !== warnedOf) {
+        warnOfReplacing(member);
+        return;
+      }
+      pending = await newRegistration(member, now.clock);
     }
     say("Đang đăng ký…", "Registering…");
-    const data = { ballot: setup.ballot, credential: credential.credential, proof: credential.proof };
-    const { door, origin, subject, clock: time } = setup;
-    event ??= { id: crypto.randomUUID(), type: CREDENTIAL_REGISTERED_TYPE, subject, time, data };
-    await signAndSend({ door, origin, event }, signer);
+    await signAndSend({ door: setup.door, origin: setup.origin, event: pending.event }, signer);
     say();
-    at("made-code").textContent = "";
     at("enrol").reset();
-    at("done-title").replaceChildren(...both("Mã phiếu đã được đăng ký.", "The voting code is registered."));
-    const { name, unit } = setup.roll.get(signer.unit);
-    at("receipt").replaceChildren(made("p", {}, `${name} (${unit}). `, ...both(
-      "Trang không giữ mã; chỉ còn bản giấy của đơn vị.", "The page does not keep the code; your paper copy is the only one.",
-    )));
-    return show("done");
+    awaitOpening(member, pending.made, fetchSetup);
   }
 
-  async function step() {
+  if (voter?.credential) {
+    const { code } = await keptFor(voter);
+    if (code) {
+      awaitOpening(voter, { code, credential: voter.credential }, fetchSetup);
+      return;
+    }
+    warnOfReplacing(voter);
+  }
+  keyField("enrol-key", setup);
+  onSubmit("enrol", "enrol-send", async () => {
     clear();
     try {
-      return await (credential === null ? makeCode() : register());
+      await register();
     } catch (error) {
-      if (error instanceof Refused) event = null;
-      return refusal(error);
+      if (error instanceof Refused) pending = null;
+      refusal(error);
     }
-  }
-
-  keyField("enrol-key", setup);
-  onSubmit("enrol", "enrol-send", step);
+  });
   show("register");
 }

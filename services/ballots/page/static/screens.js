@@ -1,15 +1,15 @@
 /** Screen switching, status and error messages, and focus management for screen readers. */
 
 import { Fault, Refused, Unanswered } from "./faults.js";
-import { at, made, MALFORMED, tell, UNANSWERED } from "./words.js";
+import { at, inLanguage, made, MALFORMED, tell, UNANSWERED } from "./words.js";
 
-const SCREENS = ["list", "choose", "confirm", "register", "check", "done"];
+const SCREENS = ["list", "choose", "confirm", "register", "registered", "has-voted", "check", "done"];
 
 /** Show one screen and focus its heading. */
 export function show(name) {
   for (const each of SCREENS) at(each).hidden = each !== name;
   const heading = at(`${name}-title`);
-  document.title = `${heading.firstChild.textContent.trim()} – Bỏ phiếu kín`;
+  document.title = `${heading.firstChild.textContent.trim()} – ${inLanguage("Bỏ phiếu kín", "Secret ballot")}`;
   heading.focus();
 }
 
@@ -22,9 +22,8 @@ export function say(vi, en) {
 export function refuse(words, detail = "", { instead = false } = {}) {
   if (instead) for (const each of SCREENS) at(each).hidden = true;
   say();
-  const [vi, en] = words;
   const box = at("refused");
-  box.replaceChildren(made("p", {}, vi), made("p", { lang: "en" }, en));
+  box.replaceChildren(made("p", {}, inLanguage(...words)));
   if (detail) box.append(made("p", {}, made("code", {}, detail)));
   box.hidden = false;
   box.focus();

@@ -11,20 +11,38 @@ export function made(tag, attributes = {}, ...inside) {
   return node;
 }
 
-/** Return nodes for a message in both languages, with the English marked up for screen readers. */
-export function both(vi, en) {
-  return [vi, " ", made("span", { lang: "en" }, en)];
+export const isEnglish = new URLSearchParams(location.search).get("lang") === "en";
+
+/** Return the text in the language that the page's address chooses. */
+export function inLanguage(vi, en) {
+  if (isEnglish) return en;
+  return vi;
 }
 
-/** Replace an element's content with a message in both languages, or clear it if none is given. */
-export function tell(node, vi, en) {
-  node.replaceChildren(...(vi ? both(vi, en) : []));
+/** Put the page's fixed texts into the chosen language, and link to the other one. */
+export function translatePage() {
+  document.documentElement.lang = inLanguage("vi", "en");
+  for (const node of document.querySelectorAll("[data-en]")) node.textContent = inLanguage(node.textContent, node.dataset.en);
+  const lang = inLanguage("en", "vi");
+  Object.assign(at("language"), { lang, href: addressWith({ lang }), textContent: inLanguage("English", "Tiếng Việt") });
+  at("all").search = inLanguage("", "lang=en");
 }
 
-/** Format a date and time in the Vietnamese locale and time zone. */
+/** Return this page's address with other values for some parameters. */
+export const addressWith = (changes) => `/bo-phieu?${new URLSearchParams({ ...Object.fromEntries(new URLSearchParams(location.search)), ...changes })}`;
+
+/** Return the address of one of the site's other pages, in the chosen language. */
+export const sitePage = (path) => inLanguage(path, `/en${path}`);
+
+/** Replace an element's content with a message, or clear it if none is given. */
+export function tell(node, vi = "", en = "") {
+  node.textContent = inLanguage(vi, en);
+}
+
+/** Format a date and time in Vietnam's time zone. */
 export function moment(date) {
   const how = { timeZone: "Asia/Ho_Chi_Minh", hour: "2-digit", minute: "2-digit", day: "2-digit", month: "2-digit", year: "numeric" };
-  return `${new Intl.DateTimeFormat("vi-VN", how).format(date)} (giờ Việt Nam)`;
+  return `${new Intl.DateTimeFormat(inLanguage("vi-VN", "en-GB"), how).format(date)} (${inLanguage("giờ Việt Nam", "Vietnam time")})`;
 }
 
 const BASES = {
@@ -53,8 +71,8 @@ export function holders(groups) {
 /** Error messages for an invalid voting code, key file or tracker. */
 export const WRONG = {
   credential: [
-    "Mã phiếu gõ chưa đúng: cần đủ 15 ký tự, kể cả ký tự kiểm tra cuối.",
-    "The code is mistyped: it must have 15 characters, including the final check character.",
+    "Mã phiếu gõ chưa đúng: cần đủ 15 ký tự, đúng cả chữ hoa và chữ thường.",
+    "The code is mistyped: it must have 15 characters, and capitals matter.",
   ],
   stranger: ["Mã phiếu này không có trong danh sách cử tri của cuộc bỏ phiếu.", "This code is not on the roll of this ballot."],
   twice: [
@@ -84,6 +102,10 @@ export const WRONG = {
 
 /** Messages for errors that stop voting. */
 export const CLOSED = ["Hòm phiếu đã đóng; không nhận thêm phiếu.", "The ballot box is closed; no more votes are accepted."];
+export const UNREGISTERED = [
+  "Đơn vị không bỏ phiếu được ở cuộc này vì chưa đăng ký trước khi mở hòm. Hội nghị không chờ phiếu của đơn vị. Nếu có vòng sau, đơn vị đăng ký được cho vòng đó.",
+  "Your unit cannot vote in this ballot, because it had not registered when the ballot opened. Nobody waits for its vote. It can register for any later round.",
+];
 export const MALFORMED = [
   "Trang từ chối dữ liệu của cuộc bỏ phiếu này và không mã hóa gì. Hãy báo cho Ban kiểm phiếu; đừng bỏ phiếu tại đây.",
   "This ballot's data is invalid, so nothing was encrypted. Tell the counting board; do not vote here.",
