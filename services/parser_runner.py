@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import atexit
 import inspect
+import logging
 import math
 import os
 import resource
@@ -126,6 +127,9 @@ class ParserRunner:
                 send_handle(connection, file.fileno(), process.pid)
             while connection.poll(max(0, deadline - time.monotonic())):
                 kind, value = connection.recv()
+                if kind == "unlimited":
+                    _warn_of_unlimited_memory()
+                    continue
                 if kind == "failed":
                     raise ParserFailedError(value)
                 if kind == "done":
@@ -167,6 +171,11 @@ PARSERS: Final = ParserRunner(memory_bytes=256 * MEBIBYTE, cpu_seconds=20, wait_
 """The runner for workbooks, Word tables and PDFs. One subprocess fits beside a server in 512 MB; two do not."""
 
 
+def _warn_of_unlimited_memory() -> None:
+    # The services pass this on to structlog. The subprocess, which runs this module too, starts faster without it.
+    logging.getLogger(__name__).warning("parser_has_no_memory_limit")
+
+
 def _handle_one_call(connection: Connection) -> None:
     """Handle one call. Running out of memory ends the process, which is how the server learns of it."""
     parser, args, has_file, cpu_seconds = connection.recv()
@@ -204,9 +213,13 @@ def _resident_bytes() -> int:
 def _main() -> None:
     """Serve calls on standard input until the server closes it, which raises ``EOFError``."""
     memory_bytes = int(sys.argv[1])
-    resource.setrlimit(resource.RLIMIT_DATA, (memory_bytes, memory_bytes))
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
     connection = Connection(sys.stdin.fileno())
+    try:
+        resource.setrlimit(resource.RLIMIT_DATA, (memory_bytes, memory_bytes))
+    except (ValueError, OSError):
+        # macOS refuses this limit. Those of the file's size and of time still apply.
+        connection.send(("unlimited", None))
     while True:
         _handle_one_call(connection)
 

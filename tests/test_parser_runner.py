@@ -34,6 +34,29 @@ def test_a_limit_stops_only_that_call(runner, call, limit):
     assert runner.run(len, b"next") == 4
 
 
+REFUSED_MEMORY_LIMIT = """
+import resource
+plain = resource.setrlimit
+def setrlimit(kind, limits):
+    if kind == resource.RLIMIT_DATA:
+        raise ValueError("current limit exceeds maximum limit")
+    plain(kind, limits)
+resource.setrlimit = setrlimit
+"""
+
+
+def test_without_a_memory_limit_files_are_parsed_under_the_time_limit_with_a_warning(
+    runner, tmp_path, monkeypatch, caplog
+):
+    (tmp_path / "sitecustomize.py").write_text(REFUSED_MEMORY_LIMIT)
+    monkeypatch.syspath_prepend(tmp_path)
+
+    assert runner.run(len, b"file") == 4
+    with pytest.raises(ParserLimitError, match="time"):
+        runner.run(sum, range(10**15))
+    assert caplog.messages == ["parser_has_no_memory_limit"]
+
+
 def test_a_failure_is_no_limit_and_does_not_quote_the_file(runner):
     with pytest.raises(ParserFailedError, match="ValueError") as caught:
         runner.run(int, "private text")
