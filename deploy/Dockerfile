@@ -32,6 +32,8 @@ RUN pip install --quiet --no-deps --no-build-isolation /src/shared /src \
  && pip uninstall --quiet --yes pip
 
 FROM ${BASE} AS thidua
+# The official image deletes the standard library's bytecode, which every process would then compile at each start.
+RUN python -m compileall -q -x '/(site-packages|tests?)/' "$(python -c 'import sysconfig; print(sysconfig.get_path("stdlib"))')"
 RUN useradd --uid 10001 --user-group --no-create-home --home-dir /nonexistent --shell /usr/sbin/nologin thidua \
  && install --directory --owner 10001 --group 10001 --mode 0700 /archive /evidence /notifications /alerts /vault \
  && ln --symbolic /run/secrets/store_authorities.pem /store_authorities.pem

@@ -27,6 +27,7 @@ case $* in
   *" config --format json")
     printf '  "%s": "%s",\n' name thidua file "$HERE/secrets/redis_url_operator" STORES_INTERNAL "${STORES_INTERNAL:-true}" \
       THIDUA_UP_SECONDS 1200 THIDUA_HOSTS "${THIDUA_HOSTS:-}" THIDUA_HOST_ADDRESS "${THIDUA_HOST_ADDRESS:-}" ;;
+  "info "*) echo "${DOCKER_ROOT:-/var/lib/docker}" ;;
   "volume ls --quiet") echo "${VOLUME:-}" ;;
   "network inspect "*" thidua_backend") echo true ;;
   *" ps --quiet $ELSEWHERE") ;;
@@ -217,3 +218,11 @@ def test_only_our_own_certificate_is_replaced_when_the_domain_changes(tmp_path):
     path.write_bytes(own := issued(x509.Name.from_rfc4514_string("CN=localhost")))
     assert "is not for 10.0.0.1" in run("10.0.0.1")
     assert path.read_bytes() == own
+
+
+def test_docker_from_the_snap_is_named_before_anything_is_built(tmp_path):
+    done, commands = up(tmp_path, DOCKER_ROOT="/var/snap/docker/common/var-lib-docker")
+
+    assert done.returncode == 1
+    assert "Ubuntu's snap" in done.stderr
+    assert not any(" build " in command for command in commands)
