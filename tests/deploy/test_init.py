@@ -37,6 +37,15 @@ def entries(redis_url: str) -> Any:
         return client.xrange(LOG)
 
 
+def test_no_log_is_founded_where_the_services_would_not_read_it(found, redis_url, monkeypatch):
+    monkeypatch.setenv("THIDUA_PARTITION", "p1")
+
+    done = found()
+
+    assert (done.exit_code, entries(redis_url)) == (1, [])
+    assert "THIDUA_PARTITION" in done.output
+
+
 def test_founding_writes_the_first_entries_and_keeps_the_root_keys_public_half(
     found: Any, redis_url: str, tmp_path: Path
 ) -> None:

@@ -12,6 +12,7 @@ from typing import Annotated, Final
 import typer
 from pydantic import ValidationError
 
+from services.tools.operations.partition import configured_names, require_default_partition
 from services.tools.operations.redis_connection import ANSWER_SECONDS, describe_store_error
 from thidua._language import both, concat
 from thidua._release import development_warning
@@ -134,6 +135,7 @@ def plan_new_log(
     home: Path, *, origin: str, authority: str, name_vi: str, name_en: str | None, rx_ms: int
 ) -> Founding:
     """Return the parameters for initialising a new log, creating any missing keys in ``home/keys``."""
+    require_default_partition(configured_names().partition)
     keys = home / "keys"
     load_or_create_key(keys / CHECKPOINT_KEY, Algorithm.EDDSA)
     return Founding(

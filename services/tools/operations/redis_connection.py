@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 from redis.exceptions import RedisError
 
+from services.tools.operations.partition import configured_names
 from thidua._language import both, concat
 from thidua.errors import RejectError, RetryError
-from thidua.log import Names
 from thidua.log.redis_log import RedisLog
 from thidua.service.settings import Settings
 from thidua.service.store_faults import StoreFault, fault_of
@@ -61,7 +61,7 @@ def describe_store_error(store: str, reason: BaseException) -> str:
 
 async def open_full_log_reader(client: Any) -> WholeLog:
     """Return a reader for the whole log, which reads trimmed entries from the archive named in the settings."""
-    origin = (await RedisLog(client, Names()).meta()).get("origin", "unknown")
+    origin = (await RedisLog(client, configured_names()).meta()).get("origin", "unknown")
     return whole_log(client, Settings.model_validate({"origin": origin}))
 
 

@@ -16,7 +16,6 @@ from services.tools.operations.founding_record import GenesisRecord
 from services.tools.repair.stores import read_or_empty
 from thidua._language import both
 from thidua.errors import ThiduaError
-from thidua.log import Names
 from thidua.tlog._key_fingerprint import LOG_KEY, write_log_key
 from thidua.tlog.faults import ArchiveCutError, ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.kept_notes import PACK, KeptNotes
@@ -180,7 +179,7 @@ def _recover_bundle(
             if before < copy.size and _matches_hashes(copy, index, entries := copy.bundle(index)):
                 found.update(zip(positions, entries, strict=False))
     stream = stores.ask_redis(
-        lambda log: log.client.xrange(Names().log, positions[0], positions[-1])
+        lambda log: log.client.xrange(log.names.log, positions[0], positions[-1])
     )
     found.update((int(name.partition(b"-")[0]), fields[b"e"]) for name, fields in stream)
     if len(found) < len(positions):

@@ -22,7 +22,6 @@ from services.tools.repair.archive_files import SIGNATURES_LOSS, newest_checkpoi
 from services.tools.repair.databases import READ_MODELS, set_database_aside
 from services.tools.repair.redis_files import REDIS_LOSS
 from thidua._language import both
-from thidua.log import Names
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -36,7 +35,7 @@ REASON: Final = "Tệp dữ liệu của Redis bị hỏng hoặc mất"
 
 def check_log_length(stores: Stores, reason: str = REASON) -> Iterator[Damage]:
     """Yield a lost archive, and a Redis that lacks entries. *reason* is recorded in the log by the repair."""
-    followed = stores.ask_redis(lambda log: log.client.hget(Names().followed, "archive"))
+    followed = stores.ask_redis(lambda log: log.client.hget(log.names.followed, "archive"))
     # One of several hosts may join with an empty archive.
     if not stores.archive.position and int(followed or 0) and not stores.has_several_hosts:
         yield Damage(stores.archive.public, partial(_restore_archive, stores), SIGNATURES_LOSS)
@@ -54,7 +53,7 @@ def check_log_length(stores: Stores, reason: str = REASON) -> Iterator[Damage]:
             restore_log(stores.archive.folder, reason, stores.redis_url, home=stores.home)
         else:
             marker: Any = Restore(tail, reason).marker()
-            stores.ask_redis(lambda log: log.client.hset(Names().meta, mapping=marker))
+            stores.ask_redis(lambda log: log.client.hset(log.names.meta, mapping=marker))
         if projected > max(tail, sealed):
             _delete_read_models(stores)
 
@@ -76,7 +75,7 @@ def _restore_archive(stores: Stores) -> None:
         raise NoIntactCopyError(stores.archive.public)
     if checkpoint:
         rebuild_tree(stores)
-    stores.ask_redis(lambda log: log.client.hset(Names().followed, "archive", str(size)))
+    stores.ask_redis(lambda log: log.client.hset(log.names.followed, "archive", str(size)))
 
 
 def _open_read_models(stores: Stores) -> Engine | None:

@@ -14,12 +14,12 @@ from services.archive.store import ArchiveLockedError, SealedLog
 from services.tools.backup.retention import parse_backup_names
 from services.tools.operations.damage import DAMAGED
 from services.tools.operations.founding_record import GenesisRecord
+from services.tools.operations.partition import configured_names
 from services.tools.operations.provision import FOUNDING, PRIVATE
 from services.tools.operations.redis_connection import run_with_redis
 from services.tools.operations.suggestions import Installation
 from thidua.clock import WallClock
 from thidua.errors import ThiduaError
-from thidua.log import Names
 from thidua.log.redis_log import RedisLog
 from thidua.service._sentinel import is_sentinel_url
 from thidua.tlog._key_fingerprint import read_claimed_policy
@@ -80,7 +80,7 @@ class Stores:
     def ask_redis(self, question: Callable[[RedisLog], Any]) -> Any:
         """Return the awaited result of *question* about the log in Redis."""
         return run_with_redis(
-            self.redis_url_file, lambda client: question(RedisLog(client, Names()))
+            self.redis_url_file, lambda client: question(RedisLog(client, configured_names()))
         )
 
     def is_running(self) -> bool:

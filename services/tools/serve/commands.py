@@ -21,6 +21,7 @@ from services.tools.operations.damage import DamagedDataError
 from services.tools.operations.entry_points import SITE_NAME
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.health import HealthSnapshot, setting_problems
+from services.tools.operations.partition import PARTITION, require_default_partition
 from services.tools.operations.policy_file import prepare_paper_record
 from services.tools.operations.status import parse_metrics
 from services.tools.operations.suggestions import FOLDER, Installation
@@ -206,6 +207,8 @@ def serve(
     _interrupt_on_signals()
     with suppress(KeyboardInterrupt), folder.lock_exclusively(), ExitStack() as stack:
         _print_status(both("Đang khởi động", "starting") + f": {folder.path}")
+        if partition := (os.environ | read_settings(folder)).get(PARTITION):
+            require_default_partition(partition)
         FORK_SERVER.fork_from_this_process()
         stack.enter_context(_exit_on_damage(damage_exit_code))
         kill_orphans(folder.runtime_dir)

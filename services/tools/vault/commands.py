@@ -14,6 +14,7 @@ from pydantic import ValidationError
 
 from services.door.recent_events import RecentEventCache
 from services.door.registry_cache import RegistryCache
+from services.tools.operations.partition import configured_names
 from services.tools.operations.provision import write_private_file
 from services.tools.operations.redis_connection import open_full_log_reader, run_with_redis
 from services.tools.vault import backup as backup_commands
@@ -267,7 +268,7 @@ def put(
     Repeating this changes nothing.
     """
     registries = run_with_redis(
-        redis_url_file, lambda client: VaultLogClient(client, Names()).replay_log()
+        redis_url_file, lambda client: VaultLogClient(client, configured_names()).replay_log()
     )
     disclosure = read_verified_disclosure(file, registries, identity(origin=origin).need("origin"))
     with _open_vault(vault) as store:
@@ -439,7 +440,9 @@ def erase(
             raise typer.BadParameter("--redis-url-file")
         position, existed = run_with_redis(
             redis_url_file,
-            lambda client: VaultLogClient(client, Names()).erase_refused_event_payload(said),
+            lambda client: VaultLogClient(client, configured_names()).erase_refused_event_payload(
+                said
+            ),
         )
         status = both("đã xóa", "erased") if existed else both("đã xóa từ trước", "erased before")
         echo(concat(both("mục", "entry"), f" {position}: ", status))
