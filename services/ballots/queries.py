@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import cached_property
 from typing import TYPE_CHECKING, NamedTuple, TypeAlias
 
 from services.ballots.domain import JUDGE
@@ -14,6 +15,17 @@ from services.ballots.domain.conference.meeting import (
 from services.ballots.domain.event_context import build_event_context
 from services.ballots.domain.judge import available_actions
 from services.ballots.domain.recheck.comparison import published_results, results_by_facts
+from services.ballots.domain.secret_ballots.drafting import (
+    build_opening_event_from_draft,
+    possible_trustees,
+    trustee_groups,
+)
+from services.ballots.domain.secret_ballots.progress import (
+    Duty,
+    SecretProgress,
+    reusable_keys,
+    unfinished_ballots,
+)
 from services.ballots.domain.voting.agenda import (
     AgendaItem,
     Candidate,
@@ -27,14 +39,16 @@ from services.ballots.domain.voting.early_closing import earliest_closing
 from services.ballots.domain.voting.opening import voter_roll
 from thidua.contracts.ballots import ConferenceOpened, Divergence
 from thidua.contracts.base import next_year
+from thidua.contracts.secret_ballots import ElectionDrafted, KeyShareDestroyed
+from thidua.deciding import Recorded
 from thidua.deciding._opaque_state import OpaqueState, unwrap
 from thidua.deciding._steps import step_key
 from thidua.deciding.frozen import replace
-from thidua.deciding.offers import NOTHING, free_name, hypothetical_event
+from thidua.deciding.offers import NOTHING, TEXT, free_name, hypothetical_event
 from thidua.deciding.registry import acting_deputy, more_deputies
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
+    from collections.abc import Collection, Iterator, Mapping
     from datetime import date, datetime
 
     from services.ballots.domain import Cycle
@@ -49,10 +63,13 @@ __all__ = [
     "Candidate",
     "Conference",
     "DifferingResult",
+    "Duty",
     "NextVote",
+    "SecretProgress",
     "State",
     "YearEndState",
     "available_actions",
+    "build_opening_event_from_draft",
     "commendation_titles",
     "earliest_closing",
     "end_of_wait",
@@ -62,6 +79,7 @@ __all__ = [
     "has_unclosed_conference",
     "results_that_differ",
     "reward_amount",
+    "trustee_groups",
     "units_awaited",
 ]
 
@@ -310,13 +328,41 @@ class YearEndState:
         """Return the units that still stand for a title or office, in a running ballot, a further round or a tie."""
         return self._cycle.units_competing_for(about)
 
-    def has_secret_draft(self, about: str) -> bool:
-        """Return whether a secret ballot on a title or office is being prepared."""
-        return any(
-            election.draft.about == about and not election.is_voided
-            for name, election in self._cycle.elections.items()
-            if name not in self._cycle.ballots
-        )
+    @cached_property
+    def secret_ballots(self) -> list[SecretProgress]:
+        """The secret ballots that are neither counted nor void."""
+        agenda = [self.agenda_item(x) for x in self.questions if self.latest_secret_draft(x.about)]
+        return [*unfinished_ballots(self._context, agenda, self.officers)]
+
+    def latest_secret_draft(self, about: str) -> ElectionDrafted | None:
+        """Return the latest draft on a title or office, even if it is void or counted."""
+        drafts = {one.draft.about: one.draft for one in self._cycle.elections.values()}
+        return drafts.get(about)
+
+    def secret_duties(self, source: str) -> Iterator[tuple[Duty, ElectionDrafted]]:
+        """Yield what the secret ballots ask of *source*. A share is destroyed under the ballot that it was made for."""
+        for secret in self.secret_ballots:
+            for duty in secret.duties(source.rpartition("/")[2]):
+                yield duty, secret.draft
+        for name, election in self._cycle.elections.items():
+            owners = [seat.owner for seat in election.keys.seats if seat.source == source]
+            if not election.draft.keys_of and any(
+                self._may_destroy(source, name, owner) for owner in owners
+            ):
+                yield "destroying", election.draft
+
+    def _may_destroy(self, source: str, ballot: str, owner: int) -> bool:
+        data = KeyShareDestroyed(ballot=ballot, owner=owner, statement=TEXT)
+        event = hypothetical_event(source, self._cycle.frame.subject, self._at, data)
+        return isinstance(JUDGE.judge(event, self._state.view(), self._at), Recorded)
+
+    def reusable_keys(self, conference: str | None) -> ElectionDrafted | None:
+        """Return the draft whose keys to offer for a new secret ballot."""
+        return reusable_keys(self._context, conference)
+
+    def possible_trustees(self, conference: str | None, nominees: Collection[str]) -> list[str]:
+        """Return the members, starting with those to suggest as trustees."""
+        return possible_trustees(self._context, conference, nominees)
 
     def candidates(self, title: str) -> tuple[Candidate, ...]:
         """Return the candidates for the award *title*, in the order of the ranking."""

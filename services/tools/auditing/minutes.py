@@ -109,13 +109,16 @@ def minutes_to_json_dict(minutes: CountingMinutes) -> dict[str, Any]:
 def format_minutes(minutes: CountingMinutes) -> str:
     """Format the figures of the counting minutes, one per line, for comparison with a printed copy."""
     ballot, names = minutes.ballot, minutes.names
+    issued = ballot.issued
+    if minutes.secret:
+        issued = minutes.secret.registered
     lines = [
         f"{minutes.cycle} · {ballot.ballot} · {ballot.about}",
         concat(both("Hình thức", "mode"), "\t", _label("mode", ballot.mode)),
         concat(both("Tình trạng", "state"), "\t", _label("ballot state", ballot.state)),
         concat(
             both("Phát, thu, hợp lệ", "issued, returned, valid"),
-            f"\t{ballot.issued}\t{ballot.returned}\t{ballot.valid}",
+            f"\t{issued}\t{ballot.returned}\t{ballot.valid}",
         ),
         concat(
             both("Cần", "needed"),

@@ -532,6 +532,10 @@ CHANGES: Final[Mapping[int, tuple[Bilingual, ...]]] = {
             "Nếu quy chế không bắt buộc đăng ký thi đua, đơn vị chưa đăng ký vẫn tự chấm, được chấm chéo và được xếp hạng.",
             "Where the rulebook requires no registration, a unit scores itself, is cross-checked and is ranked without one.",
         ),
+        Bilingual(
+            "Khóa kiểm phiếu không được dùng lại nếu những người giữ khóa đã để quá hạn mở kết quả một cuộc bỏ phiếu kín.",
+            "A secret ballot cannot reuse keys whose trustees have missed a deadline for decrypting.",
+        ),
     ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""

@@ -354,6 +354,7 @@ class Phrase(PhraseEnum):
     RULEBOOK_CHANGED_SINCE_THE_DRAFT = "rulebook changed since the draft", "quy chế đã khác so với lúc chuẩn bị"
     KEYS_INCOMPLETE = "keys incomplete", "chưa đủ khóa kiểm phiếu"
     KEYS_INCOMPLETE_OR_DESTROYED = "keys of {ballot} incomplete or destroyed", "khóa của {ballot} chưa đủ hoặc đã hủy"
+    DECRYPTION_MISSED = "trustees missed the deadline for decrypting {ballot}", "người giữ khóa đã để quá hạn mở kết quả {ballot}"
     KEYS_OF = "keys of {ballot}", "dùng khóa của {ballot}"
     TRUSTEES_KEYS_OF = "trustees, keys of {ballot}", "người giữ khóa không giống ở {ballot}, nơi khóa được lập", "the trustees are not those of {ballot}, whose keys are used"
     ELECTION_UUID = "uuid {name}", "mã bỏ phiếu {name}", "election identifier {name}"

@@ -1,24 +1,17 @@
-"""One question voted on slips of paper, by call and in secret, each in browsers: the votes are the same, and so is the outcome."""
+"""One question voted on slips of paper and by call, each in browsers: the votes are the same, and so is the outcome."""
 
 from __future__ import annotations
 
 from datetime import datetime, timedelta
-from itertools import count
-from secrets import randbelow
 from typing import TYPE_CHECKING, Final
 
 import pytest
-from playwright.sync_api import expect
 
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.voters import SimulatedTrustees
 from tests.conftest import THREE
 from tests.portal.journeys.played_desk import WHOLE, PlayedDesk, Seated
 from thidua.clock import LOCAL
 from thidua.contracts import ballots as b
-from thidua.contracts import secret_ballots as s
-from thidua.voting.election import read_election
-from thidua.voting.tally import tally_in
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -72,102 +65,13 @@ def by_call(desk: PlayedDesk, people: dict[str, Seated]) -> None:
     desk.comes(MORNING + timedelta(minutes=20))
 
 
-def in_secret(desk: PlayedDesk, people: dict[str, Seated]) -> None:
-    """The chair prepares it; members register and vote on the voting page. The trustees' hands are programs, as ever."""
-    clock = (MORNING + timedelta(seconds=second) for second in count(1))
-
-    def program(event: s.TrusteeEvent) -> None:
-        by = trustees.trustee_source_uri(event.owner).rpartition("/")[2]
-        desk.decides(event, desk.cycle, next(clock), by)
-
-    chair = people["SOA"]
-    prepares(chair)
-    [draft] = desk.recorded_data(s.ElectionDrafted)
-    trustees = SimulatedTrustees(draft, randbelow)
-    for message in trustees.key_generation_events():
-        program(message)
-    election = read_election(desk.recorded_data(s.ElectionFixed)[0].election)
-    codes = {unit: registers(people[unit]) for unit in UNITS}
-    for seat in trustees.seats:
-        program(
-            trustees.prove_test_decryption(
-                draft.ballot, election.uuid, election.fingerprint, seat.owner
-            )
-        )
-    # A form tells the time in minutes.
-    desk.comes(MORNING + timedelta(minutes=1))
-    chair.sit_down()
-    assert "Người giữ khóa đã xong: 5/5" in chair.page.locator("#noi-dung").inner_text()
-    chair.click("Mở bỏ phiếu: Cờ thi đua, phiếu kín")
-    chair.signs()
-    for unit, chosen in VOTES.items():
-        casts(people[unit], codes[unit], [f"q0-{UNITS.index(one)}" for one in chosen])
-    desk.comes(MORNING + timedelta(days=2))
-    [closed] = desk.recorded_data(s.TallyEncrypted)
-    clock = (MORNING + timedelta(days=2, seconds=second) for second in count(1))
-    for owner in (1, 3, 4):
-        tally = tally_in(closed.tally, closed.counted)
-        program(trustees.decrypt(draft.ballot, election, tally, owner))
-
-    # The next ballot takes the keys that are there, and waits for no round of the trustees.
-    desk.comes(MORNING + timedelta(days=2, minutes=1))
-    chair.sit_down()
-    chair.click("Chuẩn bị phiếu kín: Bằng khen")
-    chair.signs()
-    assert len(desk.recorded_data(s.ElectionFixed)) == 2
-
-
-def prepares(chair: Seated) -> None:
-    """Draft it with what stands in the form, and see what the trustees have to do."""
-    chair.click("Chuẩn bị phiếu kín: Cờ thi đua")
-    chair.signs()
-    assert (
-        "thidua trustee init BNV/KHOI-3/2023 phieu-1 --office khoa-1"
-        in chair.page.locator("#noi-dung").inner_text()
-    )
-
-
 def opens(chair: Seated, mode: str) -> None:
     chair.click("Mở bỏ phiếu: Cờ thi đua")
     chair.ticks("mode", mode)
     chair.signs()
 
 
-def registers(voter: Seated) -> str:
-    """Follow the conference's link to the voting page and register; the code that it shows is kept."""
-    voter.looks()
-    voter.click("đăng ký để bỏ phiếu")
-    page = voter.page
-    expect(page.locator("#register")).to_be_visible()
-    page.locator("#enrol-key").set_input_files(voter.key_file)
-    page.locator("#enrol-send").click()
-    expect(page.locator("#made")).to_be_visible()
-    code = page.locator("#made-code").inner_text()
-    page.locator("#kept").click()
-    page.locator("#enrol-send").click()
-    expect(page.locator("#done")).to_be_visible()
-    return code
-
-
-def casts(voter: Seated, code: str, chosen: list[str]) -> None:
-    """Follow the conference's main button to the voting page, and vote."""
-    voter.sit_down()
-    assert voter.first.startswith("Bỏ phiếu kín")
-    voter.click("Bỏ phiếu kín")
-    page = voter.page
-    expect(page.locator("#choose")).to_be_visible()
-    for option in chosen:
-        page.locator(f"#{option}").click()
-    page.locator("#questions [type=submit]").first.click()
-    expect(page.locator("#confirm")).to_be_visible()
-    page.locator("#code").fill(code)
-    expect(page.locator("#ready")).to_be_visible()
-    page.locator("#key").set_input_files(voter.key_file)
-    page.locator("#send").click()
-    expect(page.locator("#done")).to_be_visible()
-
-
-@pytest.mark.parametrize("vote", [on_paper, by_call, in_secret])
+@pytest.mark.parametrize("vote", [on_paper, by_call])
 def test_a_ballot_ends_the_same_however_it_is_held(
     new_page: Callable[[], Page],
     tmp_path: Path,

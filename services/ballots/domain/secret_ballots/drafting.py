@@ -6,7 +6,7 @@ The encrypted vote must fit the size limit, and no single trustee may be able to
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Container, Iterator, Mapping, Sequence
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Final, cast
 
@@ -38,6 +38,7 @@ from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Question
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
+from thidua.deciding._rule_versions import KEYS_OF_MISSED_DECRYPTION_RETIRED_SINCE
 from thidua.deciding.offers import Offer, free_name
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
@@ -247,7 +248,7 @@ def _check_trustees(data: s.ElectionDrafted, context: EventContext, cycle: Cycle
             for group in data.trustees
         ):
             return _invalid_trustees_refusal(Phrase.NO_ORGANISATION_ALONE, source)
-    return _check_nominee_trustees(data) or _check_reused_keys(data, cycle)
+    return _check_nominee_trustees(data) or _check_reused_keys(data, cycle, context.version)
 
 
 def _check_nominee_trustees(data: s.ElectionDrafted) -> Refused | None:
@@ -262,7 +263,7 @@ def _check_nominee_trustees(data: s.ElectionDrafted) -> Refused | None:
     return None
 
 
-def _check_reused_keys(data: s.ElectionDrafted, cycle: Cycle) -> Refused | None:
+def _check_reused_keys(data: s.ElectionDrafted, cycle: Cycle, version: int) -> Refused | None:
     if data.keys_of is None:
         return None
     earlier = cycle.elections.get(data.keys_of)
@@ -276,6 +277,18 @@ def _check_reused_keys(data: s.ElectionDrafted, cycle: Cycle) -> Refused | None:
         )
     if earlier.keys.seats != places(data.trustees) or earlier.draft.trustees != data.trustees:
         return Refused(Code.OVERLAP, {"what": Phrase.TRUSTEES_KEYS_OF(data.keys_of)})
+    return check_no_missed_decryption(earlier.keys, cycle, version)
+
+
+def check_no_missed_decryption(
+    keys: KeyGenerationState, cycle: Cycle, version: int
+) -> Refused | None:
+    """Refuse keys whose trustees let the deadline for decrypting any ballot pass."""
+    if version < KEYS_OF_MISSED_DECRYPTION_RETIRED_SINCE:
+        return None
+    for name, election in cycle.elections.items():
+        if election.missed_decryption and election.keys.uuid == keys.uuid:
+            return state_fault(Phrase.DECRYPTION_MISSED(name), s.TrusteeCommitted.word())
     return None
 
 
@@ -314,7 +327,11 @@ def _invalid_trustees_refusal(rule: str, given: str) -> Refused:
 def evolve(cycle: Cycle, event: Event) -> Cycle:
     data = cast("s.ElectionDrafted", event.data)
     keys = _initial_key_generation_state(cycle.elections, data)
-    return cycle.with_election(Election(data, event.hash, keys))
+    conference = cycle.conferences.get(data.conference or "")
+    is_in_session = conference is not None and conference.state == "open"
+    return cycle.with_election(
+        Election(data, event.hash, keys, is_drafted_in_session=is_in_session)
+    )
 
 
 def _initial_key_generation_state(
@@ -352,15 +369,17 @@ def _drafting_actions(context: EventContext, question: Question) -> Iterator[Off
     cycle = context.cycle
     frame = context.frame
     for_year = frame.year + 1 if question.about in OFFICES else None
+    conference = conference_presided_by_unit(context)
+    trustees = possible_trustees(context, conference, ())[:_MEMBER_TRUSTEE_COUNT]
     drafted = s.ElectionDrafted(
         ballot=free_name("phieu", {*cycle.ballots, *cycle.elections}),
-        conference=conference_presided_by_unit(context),
+        conference=conference,
         about=question.about,
         nominees=context.members[:1],
         for_year=for_year,
         uuid=_PLACEHOLDER_UUID,
         form="list" if question.form == "choose" else "each",
-        trustees=_default_trustee_groups(context.registry.authority, context.members),
+        trustees=trustee_groups(context.registry.authority, trustees),
         min_ballots=3,
         decrypt_hours=48,
         complaint_days=30,
@@ -389,7 +408,33 @@ def _drafting_actions(context: EventContext, question: Question) -> Iterator[Off
             return
 
 
-def _default_trustee_groups(authority: str, members: tuple[str, ...]) -> tuple[s.TrusteeGroup, ...]:
+def units_at_hand(context: EventContext, conference: str | None) -> tuple[str, ...]:
+    """Return the members that attend *conference*, or all of them unless it is in session with its attendance taken."""
+    held = context.cycle.conferences.get(conference or "")
+    if held is None or held.state != "open" or not held.attending:
+        return context.members
+    return tuple(unit for unit in context.members if unit in held.attending)
+
+
+def possible_trustees(
+    context: EventContext, conference: str | None, nominees: Container[str]
+) -> list[str]:
+    """Return the members, the best trustees first: present, able to sign, no nominee, and not busy presiding."""
+    present = units_at_hand(context, conference)
+    keys = context.registry.keys.values()
+    signers = {key.owner for key in keys if key.status == "active" and key.use == "sign"}
+    return sorted(
+        context.members,
+        key=lambda unit: (
+            unit not in present,
+            f"/units/{unit}" not in signers,
+            unit in nominees,
+            unit == context.acting,
+        ),
+    )
+
+
+def trustee_groups(authority: str, members: Sequence[str]) -> tuple[s.TrusteeGroup, ...]:
     """
     Return the two suggested groups of trustees (key holders) for a secret ballot.
 
@@ -398,10 +443,7 @@ def _default_trustee_groups(authority: str, members: tuple[str, ...]) -> tuple[s
     """
     source = f"/authorities/{authority}"
     offices = tuple(s.Holder(source=source, office=f"khoa-{number}") for number in (1, 2))
-    units = tuple(
-        s.Holder(source=f"/units/{unit}", office="khoa")
-        for unit in members[-_MEMBER_TRUSTEE_COUNT:]
-    )
+    units = tuple(s.Holder(source=f"/units/{unit}", office="khoa") for unit in members)
     return (
         s.TrusteeGroup(threshold=1, holders=offices),
         s.TrusteeGroup(threshold=2, holders=units),

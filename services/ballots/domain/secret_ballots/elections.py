@@ -56,6 +56,8 @@ class Election:
     decrypted: Mapping[int, str] = field(default_factory=dict)
     result: s.ResultPublished | None = None
     voided_at: datetime | None = None
+    missed_decryption: bool = field(default=False, compare=False)
+    is_drafted_in_session: bool = field(default=False, compare=False)
 
     @property
     def is_voided(self) -> bool:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Literal
 
@@ -74,6 +75,15 @@ def void_undecrypted_ballot(
     return (
         DerivedEvent(b.BallotVoided(ballot=ballot.name, reason=void_reason), cycle.frame.subject),
     )
+
+
+def voided_election(election: Election, cycle: Cycle, at: datetime) -> Election:
+    """Return *election* as voided at the time *at*, noting whether its deadline for decrypting had passed."""
+    ballot = cycle.ballots.get(election.draft.ballot)
+    deadline = ballot and decryption_deadline(ballot, election)
+    if deadline and deadline <= at:
+        election = replace(election, missed_decryption=True)
+    return election.voided(at)
 
 
 def has_enough_decryptions(election: Election) -> bool:

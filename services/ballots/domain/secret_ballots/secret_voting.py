@@ -13,7 +13,10 @@ from services.ballots.domain.secret_ballots.crypto_records import (
     invalid_ballot_refusal,
     verified_vote_credential,
 )
-from services.ballots.domain.secret_ballots.drafting import build_opening_event_from_draft
+from services.ballots.domain.secret_ballots.drafting import (
+    build_opening_event_from_draft,
+    check_no_missed_decryption,
+)
 from services.ballots.domain.secret_ballots.elections import Election
 from services.ballots.domain.secret_ballots.secret_count import close_secret_ballot
 from services.ballots.domain.topic import Topic
@@ -113,7 +116,9 @@ def open_election(
         )
     if election.keys.destroyed:
         return state_fault(Phrase.KEY_SHARE_DESTROYED, s.ElectionDrafted.word())
-    if refusal := _check_unchanged_since_draft(fixed, frozen):
+    # The deadline of another ballot with these keys may have passed since the draft.
+    refusal = check_no_missed_decryption(election.keys, cycle, context.version)
+    if refusal := refusal or _check_unchanged_since_draft(fixed, frozen):
         return refusal
     credentials = _credentials_of_eligible_voters(election, frozenset(frozen.roll))
     if len(credentials) < election.draft.min_ballots:

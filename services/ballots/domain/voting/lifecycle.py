@@ -22,6 +22,7 @@ from services.ballots.domain.secret_ballots.secret_count import (
     close_secret_ballot,
     decryption_deadline,
     void_undecrypted_ballot,
+    voided_election,
 )
 from services.ballots.domain.secret_ballots.secret_voting import open_election
 from services.ballots.domain.topic import Topic
@@ -194,7 +195,7 @@ def evolve(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PLR0911 - a flat
             )
         case b.BallotVoided(ballot=name):
             if election := cycle.elections.get(name):
-                cycle = cycle.with_election(election.voided(event.rx))
+                cycle = cycle.with_election(voided_election(election, cycle, event.rx))
             if name not in cycle.ballots:
                 return cycle
             return cycle.with_ballot(

@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.core.field_names import event_field
 from services.portal.features.secret_ballots.secret_drafts import ELECTION_DRAFTED
-from services.portal.features.secret_ballots.secret_setup import ballot_setups
 from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.conference.conferences import Conference, list_conferences
 from services.reporting.projections.nominations import EligibilityResult, list_eligibility_results
@@ -35,7 +34,6 @@ if TYPE_CHECKING:
 
     from services.portal.core.desk.tasks import Task
     from services.portal.core.ledger.ledger import Ledger
-    from services.portal.features.secret_ballots.secret_setup import BallotSetup
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import EventData
     from thidua.deciding.offers import Offer
@@ -82,8 +80,6 @@ class AgendaItem(NamedTuple):
     nominees: tuple[Nominee, ...]
     barred: tuple[EligibilityResult, ...]
     ballots: tuple[BallotDetails, ...]
-    prepared: BallotSetup | None = None
-    """The secret ballot that is being prepared."""
 
     @property
     def is_settled(self) -> bool:
@@ -168,7 +164,6 @@ def conference_view(read: ReadSnapshot, cycle: str, members: tuple[str, ...]) ->
     nominations = list_nominations(read, cycle)
     full = [ballot_details(read, cycle, item.ballot) for item in list_ballots(read, cycle)]
     ballots = [item for item in full if item is not None and item.ballot.state != "void"]
-    prepared = ballot_setups(read, cycle, members)
     known = {*OFFICES, *title_names(read, cycle), *(item.ballot.about for item in ballots)}
     matters = []
     if voting is not None:
@@ -197,7 +192,6 @@ def conference_view(read: ReadSnapshot, cycle: str, members: tuple[str, ...]) ->
                         for item in ballots
                         if item.ballot.about == about and item.ballot.for_year in {None, for_year}
                     ),
-                    prepared.get(about),
                 )
             )
     return ConferenceView(

@@ -28,7 +28,10 @@ from services.portal.features.conference.steps.meeting import (
     attendance_change_step,
     attendance_statuses,
 )
+from services.portal.features.conference.steps.secret_ballot import closing_rule
 from services.portal.features.conference.steps.step import STEP_FIELD, Screen, plan_step
+from services.portal.features.secret_ballots.secret_tasks import secret_tasks, voiding_path
+from services.portal.features.secret_ballots.trustee_page import trustee_path
 from services.reporting.projections.year.board import latest_result_position
 from services.reporting.projections.year.cycles import find_cycle
 from thidua.clock import local_day
@@ -48,6 +51,8 @@ _JOIN: Final = "/hoi-nghi"
 
 StartItem = Annotated[str, Query(alias="muc")]
 """The item from which the presiding unit continues the agenda."""
+Way = Annotated[str, Query(alias="cach")]
+"""How that item is voted on."""
 IsProjected = Annotated[bool, Query(alias="chieu")]
 
 
@@ -97,21 +102,26 @@ class _ConferencePage(DeskPages):
             )
 
     async def plan(
-        self, request: Request, code: given.Code, cycle: given.Cycle, start: StartItem = ""
+        self,
+        request: Request,
+        code: given.Code,
+        cycle: given.Cycle,
+        start: StartItem = "",
+        way: Way = "",
     ) -> Response:
         """Return the events of the posted step for the browser to sign."""
         typed = await read_form(request)
         posted = {
             key: Change(texts[0].replace("\r\n", "\n").strip()) for key, texts in typed.items()
         }
-        return await asyncio.to_thread(self._plan, code, cycle, start, posted)
+        return await asyncio.to_thread(self._plan, code, cycle, start, way, posted)
 
-    def _plan(self, code: str, cycle: str, start: str, posted: Draft) -> Response:
+    def _plan(self, code: str, cycle: str, start: str, way: str, posted: Draft) -> Response:
         with self.read_models.open_snapshot() as read:
             require_found(find_cycle(read, cycle), cycle)
             screen = Screen(self.build_request_context(code, read), self.live, cycle, posted)
             name = posted[STEP_FIELD].typed if STEP_FIELD in posted else ""
-            step = attendance_change_step(screen, name) or Agenda(screen, start).step
+            step = attendance_change_step(screen, name) or Agenda(screen, start, way).step
             answer = plan_step(screen, step)
         return JSONResponse(answer, headers={"cache-control": "no-store"})
 
@@ -122,6 +132,7 @@ class _ConferencePage(DeskPages):
         cycle: given.Cycle,
         start: StartItem = "",
         *,
+        way: Way = "",
         is_projected: IsProjected = False,
         if_none_match: Annotated[str | None, Header()] = None,
     ) -> Response:
@@ -134,7 +145,14 @@ class _ConferencePage(DeskPages):
         async with self._turn:
             site = request_address(request).site
             return await asyncio.to_thread(
-                self._show, code, cycle, start, site, if_none_match, is_projected=is_projected
+                self._show,
+                code,
+                cycle,
+                start,
+                site,
+                if_none_match,
+                way=way,
+                is_projected=is_projected,
             )
 
     def _show(
@@ -145,6 +163,7 @@ class _ConferencePage(DeskPages):
         site: str,
         if_none_match: str | None,
         *,
+        way: str,
         is_projected: bool,
     ) -> Response:
         with self.read_models.open_snapshot() as read:
@@ -158,12 +177,21 @@ class _ConferencePage(DeskPages):
                     status_code=304, headers={**headers, "content-security-policy": POLICY}
                 )
             desk_request = self.build_request_context(code, read)
-            response = self._render(desk_request, cycle, start, site, is_projected=is_projected)
+            response = self._render(
+                desk_request, cycle, start, site, way=way, is_projected=is_projected
+            )
         response.headers.update(headers)
         return response
 
     def _render(
-        self, request: DeskRequest, cycle: str, start: str, site: str, *, is_projected: bool
+        self,
+        request: DeskRequest,
+        cycle: str,
+        start: str,
+        site: str,
+        *,
+        way: str,
+        is_projected: bool,
     ) -> Response:
         ledger = request.ledger
         formatter = request.formatter
@@ -197,7 +225,12 @@ class _ConferencePage(DeskPages):
                 step: [(task, task_title(task, request.display_names(task))) for task in tasks]
                 for step, tasks in group_by_step(screen.all_tasks(), cycle, view).items()
             },
-            agenda=Agenda(screen, start),
+            agenda=Agenda(screen, start, way),
+            secrets=[one for one in hall.state.secret_ballots if one.stage != "unused"],
+            secret_tasks=secret_tasks(request, cycle, hall.state),
+            closing_rule=closing_rule,
+            trustee_path=trustee_path,
+            voiding_path=voiding_path,
             is_projected=is_projected,
             statuses=attendance_statuses(screen) if has_attendance and screen.presides else {},
             is_absent=has_attendance

@@ -9,6 +9,7 @@ from services.portal.core.documents.body import end_with_full_stop
 from services.portal.core.documents.meetings import describe_attendance_change
 from services.portal.core.rendering.conclusion import describe_ballot_outcome
 from services.portal.features.voting.counting_minutes import (
+    describe_slips_issued,
     format_percentage,
     remark_on_blank_votes,
 )
@@ -93,7 +94,7 @@ def _describe_vote_counts(data: DocumentData, ballot: Ballot) -> str:
             f"Có {ballot.returned} đơn vị biểu quyết{written}{remark_on_blank_votes(data, ballot)}."
         )
     return (
-        f"Số phiếu phát ra: {ballot.issued}; thu về: {ballot.returned}{written}; "
+        f"{describe_slips_issued(data, ballot)}; thu về: {ballot.returned}{written}; "
         f"hợp lệ: {ballot.valid}; không hợp lệ: {sum(ballot.invalid.values())}."
     )
 

@@ -32,6 +32,7 @@ from services.portal.features.log.judge_upgrade import pending_rule_changes
 from services.portal.features.officers.hand_over import HandOver, hand_overs
 from services.portal.features.officers.secretaries import former_secretaries
 from services.portal.features.registry.registry_tables import SearchText, cluster_members
+from services.portal.features.secret_ballots.secret_tasks import desk_secret_tasks
 from services.reporting.filed_papers import outdated_results_and_papers
 from services.reporting.projections.keys.invitations import find_invitations
 from services.reporting.projections.log.timeline import timeline_entries
@@ -232,6 +233,7 @@ class _HomePages(DeskPages):
             code=request.code,
             signer=request.source,
             now=request.now,
+            secret_tasks=desk_secret_tasks(request),
             ProgressCells=ProgressCells,
             **context,
         )

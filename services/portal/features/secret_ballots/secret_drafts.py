@@ -4,33 +4,31 @@ from __future__ import annotations
 
 import secrets
 from dataclasses import dataclass
-from datetime import timedelta
 from typing import TYPE_CHECKING, Final
 
+from services.ballots import queries as ballots
 from services.portal.core.desk.form_validation import input_field_specs
-from services.portal.core.forms.form_parsing import format_input, to_form_input
+from services.portal.core.forms.form_parsing import FieldError, to_form_input
 from services.reporting.projections.conference.conferences import list_conferences
 from services.reporting.projections.nominations import list_eligibility_results
-from services.reporting.projections.secret_ballots.secret_queries import reusable_keys
 from services.reporting.projections.voting.ballot_queries import list_nominations
-from thidua.clock import format_instant
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.voting.credentials import draw_base58
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
-    from datetime import datetime
 
+    from services.portal.core.desk.request_context import DeskRequest
     from services.portal.core.desk.tasks import Task
     from services.portal.core.forms.form_parsing import FormInput
     from services.reporting.projections.conference.conferences import Conference
-    from services.reporting.projections.secret_ballots.secret_queries import ReusableKeys
     from services.reporting.snapshot import ReadSnapshot
 
 ELECTION_DRAFTED: Final = s.ElectionDrafted.word()
 _UUID_LENGTH: Final = 14
-_CONFERENCE_VOTING_PERIOD: Final = timedelta(minutes=30)
+_ONE_GROUP_FIELD: Final = "mot-nhom"
+_THRESHOLD_FIELD: Final = "trustees/1/threshold"
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,28 +41,29 @@ class SecretBallotDraftContext:
     """
 
     called: Conference | None
-    kept: ReusableKeys | None
+    kept: s.ElectionDrafted | None
     holders: frozenset[str]
     needed: str
+    is_one_group: bool
 
 
 def draft_context(
-    read: ReadSnapshot, task: Task, typed: FormInput
+    request: DeskRequest, task: Task, typed: FormInput
 ) -> SecretBallotDraftContext | None:
     """Return the extra context for a task's form, or ``None`` if the task is not a secret ballot draft."""
     if task.event_name != ELECTION_DRAFTED:
         return None
-    sources = (name for name in typed if name.startswith("trustees/") and name.endswith("/source"))
     return SecretBallotDraftContext(
-        _convened_conference(read, task) if "conference" in task.offer.asked else None,
-        reusable_keys(read, task.offer.subject),
-        frozenset(text for name in sources for text in typed[name]),
-        " ".join(typed.get("trustees/1/threshold", ())),
+        _convened_conference(request.read, task) if "conference" in task.offer.asked else None,
+        _reusable_keys(request, task),
+        _holders(typed),
+        " ".join(typed.get(_THRESHOLD_FIELD, ())),
+        _ONE_GROUP_FIELD in typed,
     )
 
 
 def initial_draft_input(
-    read: ReadSnapshot, task: Task, open_tasks: Iterable[Task], members: Iterable[str]
+    request: DeskRequest, task: Task, open_tasks: Iterable[Task], members: Iterable[str]
 ) -> FormInput:
     """
     Return the initial form input for drafting a secret ballot.
@@ -72,6 +71,7 @@ def initial_draft_input(
     If *open_tasks* contains a task to open a ballot, its nominees are used. Before the conference, the
     nominees are the eligible units that were nominated.
     """
+    read = request.read
     offered = task.offer.data
     data = offered.model_dump(mode="json", exclude_none=True)
     about, subject = data["about"], task.offer.subject
@@ -89,37 +89,65 @@ def initial_draft_input(
         data |= {name: proposed[name] for name in _NOMINATION_FIELDS if name in proposed}
     else:
         data["nominees"] = _eligible_nominees(read, subject, about, members)
-    conference, kept = _convened_conference(read, task), reusable_keys(read, subject)
+    conference = _convened_conference(read, task)
+    kept = _reusable_keys(request, task)
     if conference is not None:
         data["conference"] = conference.conference
     if kept is not None:
-        data |= {"keys_of": kept.ballot, "trustees": kept.groups}
-    data["uuid"] = draw_base58(_UUID_LENGTH, secrets.randbelow)
+        data["keys_of"] = kept.ballot
+    data["uuid"] = new_uuid()
     return to_form_input(input_field_specs(task), data)
 
 
 _NOMINATION_FIELDS: Final = ("nominees", "for_year", "previous")
 
 
-def default_closing_time(task: Task, now: datetime) -> FormInput:
-    """Return the default closing time of a secret ballot held at a conference, where attendees wait for the result."""
-    data = task.offer.data
-    if not isinstance(data, b.BallotOpened) or data.mode != "secret" or data.conference is None:
-        return {}
-    return {"closes": (format_input("moment", format_instant(now + _CONFERENCE_VOTING_PERIOD)),)}
+def new_uuid() -> str:
+    return draw_base58(_UUID_LENGTH, secrets.randbelow)
 
 
-def with_reused_keys(read: ReadSnapshot, task: Task, typed: FormInput) -> FormInput:
-    """
-    Return the input of a secret ballot's form, adjusted for reusing an earlier ballot's encryption keys.
-
-    The key holders (trustees) are copied from that earlier ballot.
-    """
-    kept = reusable_keys(read, task.offer.subject) if task.event_name == ELECTION_DRAFTED else None
-    if kept is None or typed.get("keys_of") != (kept.ballot,):
+def with_chosen_trustees(request: DeskRequest, task: Task, typed: FormInput) -> FormInput:
+    """Return a draft's input with the trustees of the keys that it reuses, or without the authority's if it has one group."""
+    if task.event_name != ELECTION_DRAFTED:
         return typed
-    rest = {name: texts for name, texts in typed.items() if not name.startswith("trustees/")}
-    return {**rest, **to_form_input(input_field_specs(task), {"trustees": kept.groups})}
+    kept = _reusable_keys(request, task)
+    if kept and typed.get("keys_of") == (kept.ballot,):
+        groups = kept.model_dump(mode="json", include={"trustees"})
+        rest = _without(typed, "trustees/", _ONE_GROUP_FIELD)
+        return {**rest, **to_form_input(input_field_specs(task), groups)}
+    if _ONE_GROUP_FIELD in typed:
+        return _without(typed, "trustees/0/")
+    return typed
+
+
+def one_group_faults(typed: FormInput) -> tuple[FieldError, ...]:
+    """Refuse a single group in which two separate sets of trustees could each decrypt a sum."""
+    if _ONE_GROUP_FIELD not in typed:
+        return ()
+    size = len(_holders(typed))
+    majorities = map(str, range(size // 2 + 1, size + 1))
+    if "".join(typed.get(_THRESHOLD_FIELD, ())).strip() in majorities:
+        return ()
+    fault = FieldError(
+        _THRESHOLD_FIELD,
+        "Khi chỉ các đơn vị giữ khóa, phải cần quá nửa số đơn vị đó, ví dụ hai trong ba.",
+        "If only units hold the key, more than half of them must be needed, such as two of three.",
+    )
+    return (fault,)
+
+
+def _without(typed: FormInput, *prefixes: str) -> FormInput:
+    return {name: texts for name, texts in typed.items() if not name.startswith(prefixes)}
+
+
+def _holders(typed: FormInput) -> frozenset[str]:
+    sources = (name for name in typed if name.startswith("trustees/") and name.endswith("/source"))
+    return frozenset(text for name in sources for text in typed[name])
+
+
+def _reusable_keys(request: DeskRequest, task: Task) -> s.ElectionDrafted | None:
+    state = ballots.YearEndState(request.ledger.ballots, task.offer.subject, request.now)
+    return state.reusable_keys(dict(task.offer.data)["conference"])
 
 
 def _convened_conference(read: ReadSnapshot, task: Task) -> Conference | None:

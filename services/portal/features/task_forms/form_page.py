@@ -56,10 +56,10 @@ from services.portal.features.scoring.cross_check import (
 )
 from services.portal.features.secret_ballots.secret_drafts import (
     ELECTION_DRAFTED,
-    default_closing_time,
     draft_context,
     initial_draft_input,
-    with_reused_keys,
+    one_group_faults,
+    with_chosen_trustees,
 )
 from services.portal.features.task_forms.answers import submissions_that_task_responds_to
 from services.portal.features.task_forms.draft_migration import (
@@ -77,7 +77,7 @@ from services.portal.features.task_forms.task_context import (
     correction_help_context,
 )
 from thidua.clock import format_instant
-from thidua.contracts.ballots import VoteCast, VoteCorrected, WrittenOpinionReceived
+from thidua.contracts.ballots import BallotOpened, VoteCast, VoteCorrected, WrittenOpinionReceived
 
 if TYPE_CHECKING:
     from datetime import datetime
@@ -133,6 +133,11 @@ class _FormPages(DeskPages):
                 return self._render_closed_task(desk_request, task, {})
             if selected.original is not None:
                 return self._render_remedy_form(desk_request, selected)
+            data = selected.offer.data
+            if isinstance(data, BallotOpened) and data.mode == "secret":
+                # That screen asks about each unit that would lose its vote.
+                screen = f"{desk_request.formatter.root}{ROOT}/{code}/hoi-nghi/{selected.scope}"
+                return RedirectResponse(f"{screen}?muc={data.about}")
             # A task without fields goes straight to the review page.
             if not input_field_specs(selected):
                 return self._validate_and_render(desk_request, selected, {}, desk_request.now)
@@ -146,12 +151,14 @@ class _FormPages(DeskPages):
                     desk_request,
                     selected,
                     initial_draft_input(
-                        read, selected, open_tasks, desk_request.display_names(selected).units
+                        desk_request,
+                        selected,
+                        open_tasks,
+                        desk_request.display_names(selected).units,
                     ),
                 )
             typed = {
                 **initial_input(desk_request.ledger, selected),
-                **default_closing_time(selected, desk_request.now),
                 **previous_voters(read, selected),
                 **preselected_input(selected, unit, cluster),
             }
@@ -192,7 +199,7 @@ class _FormPages(DeskPages):
                 and desk_request.display_names(task).max_choices(task) is not None
             )
             typed = with_unticked_rows(desk_request.ledger, task, typed, "none" if is_slip else "")
-            typed = with_reused_keys(read, task, typed)
+            typed = with_chosen_trustees(desk_request, task, typed)
             at = submission_time(desk_request, typed)
             if isinstance(at, FieldError):
                 return self._render_form(desk_request, task, typed, (at,))
@@ -205,8 +212,8 @@ class _FormPages(DeskPages):
         self, desk_request: DeskRequest, task: Task, typed: FormInput, at: datetime
     ) -> Response:
         filled = validate_form(desk_request.ledger, task, typed, at)
-        if filled.faults:
-            return self._render_form(desk_request, task, typed, filled.faults)
+        if faults := filled.faults or one_group_faults(typed):
+            return self._render_form(desk_request, task, typed, faults)
         if filled.refusal is not None:
             return self._render_refusal(desk_request, task, typed, filled)
         review = render_review(self, desk_request, task, typed, filled, at)
@@ -303,7 +310,7 @@ class _FormPages(DeskPages):
             replaces=None
             if task.original
             else position_of_replaced_submission(desk_request.read, task),
-            drafting=draft_context(desk_request.read, task, typed),
+            drafting=draft_context(desk_request, task, typed),
             workbook=not task.original
             and workbook_rules_for_unit(
                 desk_request.read, task, task.onbehalfof or desk_request.code

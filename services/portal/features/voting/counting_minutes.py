@@ -27,6 +27,7 @@ from services.reporting.projections.secret_ballots.secret_queries import (
     find_secret_election,
     list_key_generation_messages,
     list_vote_trackers,
+    registered_units,
 )
 from services.reporting.projections.voting.ballot_queries import (
     Ballot,
@@ -76,6 +77,7 @@ class SecretBox:
     ``trackers`` lists the sorted trackers of the counted votes. ``replaced`` is the number of votes
     superseded by a later one. ``checked`` reports how many counted votes their voters confirmed, by signed
     statement, to have looked up. ``bel_sha256`` is null until the ballot's last entry is sealed.
+    ``registered`` is the number of units that could vote, which papers print as the slips issued.
     """
 
     fingerprint: str
@@ -85,6 +87,7 @@ class SecretBox:
     trackers: list[str]
     replaced: int
     checked: CheckedTrackers | None
+    registered: int | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -146,7 +149,7 @@ def build_counting_minutes(
         bases=bases,
         rulebook=rules.version if rules else None,
         conference=conferences[0] if conferences else None,
-        lines=_nominee_lines(summary, listed=_is_list_ballot(read, full, cycle)),
+        lines=_nominee_lines(summary, listed=is_list_ballot(read, full, cycle)),
         counts=full.counts,
         written=[
             WrittenOpinion(vote["unit"], vote["document"], vote["counted"], vote["after_opening"])
@@ -171,6 +174,20 @@ def ballot_time(ballot: Ballot, conference: Conference | None) -> str:
     if ballot.recorded is not None and conference and conference.starts and not conference.resumes:
         return held_at(conference) or conference.starts
     return ballot.decided or ballot.closed or ballot.opened
+
+
+def slips_issued(read: ReadSnapshot, cycle: str, ballot: Ballot) -> int | None:
+    """Return the number of slips issued. An electronic ballot's event counts the whole roll, but only registered units had one."""
+    if ballot.mode != "secret":
+        return ballot.issued
+    return len(registered_units(read, cycle, ballot.ballot).intersection(ballot.roll))
+
+
+def describe_slips_issued(data: DocumentData, ballot: Ballot) -> str:
+    line = f"Số phiếu phát ra: {slips_issued(data.read, data.cycle, ballot)}"
+    if ballot.mode == "secret":
+        return f"{line} (số đơn vị đã đăng ký bỏ phiếu)"
+    return line
 
 
 def format_percentage(votes: int, base: int) -> str:
@@ -199,7 +216,7 @@ def _nominee_lines(ballot: Ballot, *, listed: bool) -> list[NomineeLine]:
     return lines
 
 
-def _is_list_ballot(read: ReadSnapshot, full: BallotDetails, cycle: str) -> bool:
+def is_list_ballot(read: ReadSnapshot, full: BallotDetails, cycle: str) -> bool:
     """Return whether voters marked names in a list instead of answering for each nominee."""
     ballot = full.ballot
     # A count from paper may have votes against, whichever form the rulebook prescribes.
@@ -231,6 +248,7 @@ def _build_secret_box(
         bel_bytes=box.bytes if box else None,
         trackers=sorted(vote.tracker for vote in votes if vote.counts),
         replaced=sum(not vote.counts for vote in votes),
+        registered=slips_issued(read, cycle, ballot),
         checked=count_voter_confirmed_votes(read, cycle, ballot.ballot),
     )
 

@@ -32,6 +32,7 @@ from services.portal.core.rendering.conclusion import describe_ballot_outcome
 from services.portal.features.voting.counting_minutes import (
     ballot_time,
     build_counting_minutes,
+    describe_slips_issued,
     remark_on_blank_votes,
 )
 from services.reporting.projections.voting.ballots import ballots
@@ -339,7 +340,7 @@ class _MinutesBodyBuilder:
         why = f" ({'; '.join(whys)})" if whys else ""
         return (
             *lines,
-            f"Số phiếu phát ra: {ballot.issued}",
+            describe_slips_issued(self.data, ballot),
             f"Số phiếu thu về: {ballot.returned}{written}",
             f"Số phiếu hợp lệ: {valid}",
             f"Số phiếu không hợp lệ: {sum(ballot.invalid.values())}{why}",

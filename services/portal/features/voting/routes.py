@@ -14,7 +14,12 @@ from services.portal.core.rendering.bars import BarValue, build_chart_bars
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
-from services.portal.features.voting.counting_minutes import CountingMinutes, build_counting_minutes
+from services.portal.features.voting.counting_minutes import (
+    CountingMinutes,
+    build_counting_minutes,
+    is_list_ballot,
+    slips_issued,
+)
 from services.reporting.filed_papers import outdated_results_and_papers
 from services.reporting.projections.conference.attendance import changes_during_ballot
 from services.reporting.projections.conference.conferences import list_conferences
@@ -119,7 +124,13 @@ def _pages(site: Site, language: str) -> APIRouter:
                 for code, given in votes.items()
             )
             changes = changes_during_ballot(read, cycle, ballot)
-            context = {"full": full, "drawn": drawn, "attendance_changes": changes}
+            context = {
+                "full": full,
+                "drawn": drawn,
+                "attendance_changes": changes,
+                "issued": slips_issued(read, cycle, item),
+                "is_list": is_list_ballot(read, full, cycle),
+            }
             return {**context, "typed": ma, "search": search, "shortest": MIN_PREFIX_LENGTH}
 
         return site.render_cycle_page(

@@ -106,14 +106,6 @@ class TrusteeShare:
     destroyed: bool
 
 
-@dataclass(frozen=True, slots=True)
-class ReusableKeys:
-    """Election keys that the trustees still hold: the ballot they were generated for, and its trustee groups."""
-
-    ballot: str
-    groups: list[dict[str, Any]]
-
-
 def find_secret_election(read: ReadSnapshot, cycle: str, ballot: str) -> SecretElection | None:
     """Return the setup of a secret ballot, or ``None`` if there is no such secret ballot."""
     row = read.first(elections, cycle=cycle, ballot=ballot)
@@ -215,29 +207,9 @@ def upcoming_elections(read: ReadSnapshot, cycle: str) -> list[dict[str, Any]]:
     ]
 
 
-def reusable_keys(read: ReadSnapshot, cycle: str) -> ReusableKeys | None:
-    """
-    Return a cycle's latest ballot encryption keys that another secret ballot may reuse; ``None`` if there are none.
-
-    Keys are reusable only if their generation is complete and no key share was destroyed. They are not
-    reusable if a ballot that used them was voided after voting had begun.
-    """
-    rows = sorted(read.rows(elections, cycle=cycle), key=lambda row: row["position"], reverse=True)
-    key_sources = {row["ballot"]: row["keys_of"] for row in rows}
-    shares = {name: read.rows(key_shares, cycle=cycle, ballot=name) for name in key_sources}
-    unusable = set()
-    for row in rows:
-        name = row["ballot"]
-        uncounted = row["state"] == "void" and row["box_opened"] is not None
-        if uncounted or any(share["destroyed"] for share in shares[name]):
-            while key_sources.get(name) is not None:
-                name = key_sources[name]
-            unusable.add(name)
-    for row in rows:
-        name = row["ballot"]
-        if name not in unusable and all(share["key_confirmed"] for share in shares[name]):
-            return ReusableKeys(name, row["trustees_wanted"])
-    return None
+def registered_units(read: ReadSnapshot, cycle: str, ballot: str) -> set[str]:
+    """Return the units that registered for a secret ballot, whether or not they are on its roll."""
+    return {unit for (unit,) in read.values(credentials, "unit", cycle=cycle, ballot=ballot)}
 
 
 def list_key_generation_messages(

@@ -59,7 +59,7 @@ async def form(office, item="", language=""):
     markup = await _step_markup(office, item, language)
     patterns = (
         r'<input type="(?:text|hidden)"[^>]*? name="([^"]+)"[^>]*? value="([^"]*)"',
-        r'name="([^"]+)"[^>]*? value="(yes)" checked',
+        r'name="([^"]+)"[^>]*? value="(\w+)"\s+checked',
         r'<select[^>]*? name="([^"]+)"(?:(?!</select>).)*?value="([^"]+)" selected',
         r'<textarea[^>]*? name="([^"]+)"[^>]*>([^<]*)',
     )

@@ -126,7 +126,7 @@ async def test_a_postponed_run_off_is_current_nowhere_and_its_nominees_are_named
     await take(chair, hands("BB", UNITS[:2]) | hands("CC", UNITS[2:4]) | {"abstains/EE": "yes"})
     with half_a_minute_later():
         await take(chair)
-        assert "Phiếu kín điện tử" in await shown(chair)
+        assert "Bỏ phiếu kín điện tử" in await shown(chair)
         assert "Đơn vị CC còn chờ kết quả: Cờ" in await shown(chair, "bang-khen-bo")
         assert "Cờ" not in await part(phone, "next-step")
         assert "unit/CC" in await form(chair, "chair")
@@ -137,7 +137,7 @@ async def test_a_postponed_run_off_is_current_nowhere_and_its_nominees_are_named
     with time_machine.travel((real_now() + timedelta(minutes=2)).timestamp()):
         await take(chair)
         assert "Cờ thi đua của Bộ: còn bỏ phiếu lại" in await part(phone, "so-far")
-        assert "Phiếu kín điện tử" in await shown(chair)
+        assert "Bỏ phiếu kín điện tử" in await shown(chair)
 
 
 async def test_a_unit_that_has_won_one_title_is_not_suggested_for_another(chair):

@@ -86,5 +86,17 @@ async def test_keys_that_one_who_is_away_could_lock_are_refused_in_words(
     assert Page.read(answer.text).faults == []
 
 
+async def test_a_single_group_needs_more_than_half_of_its_trustees(visitor):
+    path, typed = await form_about(visitor, "Cụm trưởng")
+    typed = {name: text for name, text in typed.items() if "trustees/1/holders" not in name}
+    typed |= {"mot-nhom": "yes", "nominees": ["LCA"]}
+    for number, unit in enumerate(("DBN", "CBG", "SLA", "HGI")):
+        typed[f"trustees/1/holders/{number}/source"] = f"/units/{unit}"
+    assert "phải cần quá nửa" in (await visitor.post(path, data=typed)).text
+    answer = await visitor.post(path, data=typed | {"trustees/1/threshold": "3"})
+    [group] = to_be_signed(answer.text)["data"]["trustees"]
+    assert (group["threshold"], len(group["holders"])) == (3, 4)
+
+
 async def test_whoever_may_not_lead_it_is_offered_no_draft(visitor: httpx.AsyncClient) -> None:
     assert "Chuẩn bị phiếu kín" not in (await visitor.get("/ban-lam-viec/CBG")).text

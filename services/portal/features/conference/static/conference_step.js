@@ -73,7 +73,7 @@ async function takeStep({ form, name, value }) {
   const status = report(form, error ?? "", error ? "fault" : "");
   if (status && failure) linkRefusal(status, failure);
   const control = field && document.getElementById("step")?.elements.namedItem(field);
-  if (control) {
+  if (control instanceof Element) {
     control.parentElement.hidden = false;
     control.focus();
   } else if (!error && !name) {

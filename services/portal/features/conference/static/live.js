@@ -10,10 +10,10 @@ function keepInput(form, fresh) {
   if (!form || form.dataset.name !== fresh?.dataset.name) return;
   for (const control of form.querySelectorAll("[name]")) {
     const same = fresh.elements.namedItem(control.name);
-    if (same === null) continue;
+    if (same === null || (control.type === "radio" && !control.checked)) continue;
     if (control.type === "checkbox") same.checked = control.checked;
     else same.value = control.value;
-    if (control.parentElement.matches("label")) same.parentElement.hidden = control.parentElement.hidden;
+    if (control.matches("label > :not([type=radio])")) same.parentElement.hidden = control.parentElement.hidden;
   }
   fresh.querySelector("#step-status")?.replaceWith(form.querySelector("#step-status"));
 }

@@ -2,18 +2,22 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+from services.portal.core.workspace.tabs import Link
 from services.portal.features.conference.conference import OFFICES
-from services.portal.features.conference.steps import meeting, next_year, questions
+from services.portal.features.conference.steps import meeting, next_year, questions, secret_ballot
 from services.portal.features.conference.steps.running_ballot import ballot_step
+from services.portal.features.conference.steps.step import Step
 from services.portal.features.conference.vote_cells import question_title
+from services.portal.features.secret_ballots.secret_tasks import voiding_way
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-    from services.portal.features.conference.steps.step import Screen, Step
+    from services.portal.features.conference.steps.step import Screen
     from thidua.contracts.rulebook import Question
 
 # A title's code has no capital letter, so it cannot be one of these.
@@ -42,11 +46,12 @@ class Agenda:
 
     The ``current`` item is the first that is available from the one named *start* on, so postponing an item
     needs no entry in the log. Other devices therefore cannot know which item comes next, and have a current
-    one only while there is no choice.
+    one only while there is no choice. *way* says how the item *start* is voted on.
     """
 
-    def __init__(self, screen: Screen, start: str = "") -> None:
+    def __init__(self, screen: Screen, start: str = "", way: str = "") -> None:
         self._screen = screen
+        self._ways = {start: way}
         self.items = [*self._items()]
         self.current: Item | None = None
         self.following: Item | None = None
@@ -54,6 +59,8 @@ class Agenda:
         self.postponed: list[Item] = []
         self.can_reorder = False
         self.step = self._choose_step(start)
+        if not screen.is_projected:
+            self.step = self._secret_step(start, way) or self.step
         self.awaits_next_year = next_year.awaits_next_year(screen.request.ledger, screen.year.cycle)
         if self.awaits_next_year and screen.year.is_authority and not screen.is_projected:
             self.step = next_year.year_opening_step(screen)
@@ -113,7 +120,8 @@ class Agenda:
             return item._replace(is_done=True)
         if not vote.places or not questions.eligible_units(vote.candidates):
             return item
-        return item._replace(step=partial(questions.vote_step, item=voting, vote=vote))
+        way = self._ways.get(question.about, "")
+        return item._replace(step=partial(questions.vote_step, item=voting, vote=vote, way=way))
 
     def _consent(self, about: str) -> Item:
         state = self._screen.state
@@ -126,6 +134,39 @@ class Agenda:
     def _closing_step(self, screen: Screen, title: str) -> Step:
         unfinished = [item.title for item in self.items[:-1] if not item.is_done]
         return meeting.closing_step(screen, title, unfinished)
+
+    def _secret_step(self, start: str, way: str) -> Step | None:
+        """Return a step in a secret ballot to which the agenda does not lead: its voiding, or its opening out of turn."""
+        screen = self._screen
+        led = [one for one in screen.state.secret_ballots if screen.code in one.leaders]
+        for secret in led:
+            if way == voiding_way(secret.draft):
+                return secret_ballot.voiding_step(screen, secret)
+        for secret in reversed(led):
+            draft = secret.draft
+            if secret.stage == "unused":
+                continue
+            if screen.is_in_session:
+                if secret.can_open and start == draft.about:
+                    return secret_ballot.opening_step(screen, secret)
+            elif draft.conference is None and start in {"", draft.about}:
+                step = Step(
+                    title=screen.t("Bỏ phiếu ngoài hội nghị", "A ballot outside the conference")
+                )
+                if secret.ballot is None:
+                    step = secret_ballot.opening_step(screen, secret)
+                link = Link(
+                    screen.t("Việc của hội nghị", "The conference's own steps"), f"?muc={_OPENING}"
+                )
+                return replace(step, other_links=[link])
+        return None
+
+    def _item_being_prepared(self) -> str:
+        """Return the item whose secret ballot was drafted during the session. One drafted earlier waits for its turn."""
+        for secret in self._screen.state.secret_ballots:
+            if secret.election.is_drafted_in_session and secret.stage != "unused":
+                return secret.draft.about
+        return ""
 
     def _choose_step(self, start: str) -> Step | None:
         screen = self._screen
@@ -140,6 +181,8 @@ class Agenda:
         if running or not (start and screen.presides):
             # The unfinished items before the latest ballot were postponed.
             start = held[-1].about if running or (held and by_key[_RANKING].is_done) else ""
+            if not running and by_key[_RANKING].is_done:
+                start = self._item_being_prepared() or start
         first = [*by_key].index(start) if start in by_key else 0
         self.postponed = [item for item in self.items[:first] if item.is_available]
         if running:

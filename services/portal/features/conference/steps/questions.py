@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from datetime import timedelta
-from typing import TYPE_CHECKING, Final
+from dataclasses import replace
+from typing import TYPE_CHECKING, Final, cast
 
 from services.portal.core.workspace.facts import Fault
 from services.portal.core.workspace.tabs import Link
 from services.portal.features.conference.conference import OFFICES
+from services.portal.features.conference.steps import paper_slips, secret_ballot
 from services.portal.features.conference.steps.step import Step
 from services.portal.features.conference.vote_cells import question_title
 from thidua.contracts import ballots as b
@@ -21,7 +22,29 @@ if TYPE_CHECKING:
     from services.portal.core.workspace.cells import Cell
     from services.portal.features.conference.steps.step import Screen
 
-_MINUTES: Final = (2, 5, 10, 15, 30, 60)
+_OPEN: Final = "cong-khai"
+_PAPER: Final = "giay"
+_ELECTRONIC: Final = "dien-tu"
+_WAYS: Final = {
+    _PAPER: (
+        ("Bỏ phiếu kín bằng phiếu giấy", "Secret ballot on paper slips"),
+        (
+            "Cần phiếu, hòm phiếu và ban kiểm phiếu; chủ trì ghi số phiếu đã kiểm.",
+            "It needs slips, a box and a counting board, whose figures you enter.",
+        ),
+    ),
+    _ELECTRONIC: (
+        ("Bỏ phiếu kín điện tử", "Secret electronic ballot"),
+        (
+            "Mỗi đơn vị cần một máy đã đăng nhập; ba đơn vị, thường cùng cơ quan chủ trì, giữ khóa kiểm phiếu trên máy mình.",
+            "Each unit needs a signed-in device, and three units, usually with the authority, keep the key on theirs.",
+        ),
+    ),
+    _OPEN: (
+        ("Biểu quyết công khai", "Open roll call"),
+        ("Ý kiến của từng đơn vị được ghi tên.", "Each unit's answer is recorded under its name."),
+    ),
+}
 _NOBODY_CHOSEN: Final = Word("Hãy chọn ít nhất một đơn vị.", "Choose at least one unit.")
 
 
@@ -81,23 +104,97 @@ def _other_claims(screen: Screen, about: str, units: Collection[str]) -> dict[st
     return notes
 
 
-def vote_step(screen: Screen, title: str, item: AgendaItem, vote: NextVote) -> Step:
-    """Open a roll call on the nominated units, or on all eligible ones if none is nominated."""
+def vote_step(screen: Screen, title: str, item: AgendaItem, vote: NextVote, way: str) -> Step:
+    """Put a question to the vote in the chosen *way*, and offer the other ways."""
     t = screen.t
     about = item.question.about
-    if screen.state.has_secret_draft(about):
-        return _secret_step(screen, title, about)
+    for secret in reversed(screen.state.secret_ballots):
+        if secret.draft.about == about and secret.stage != "unused":
+            return secret_ballot.opening_step(screen, secret)
+    if vote.previous:
+        title = f"{title}, {t('vòng', 'round')} {vote.round}"
+    ways = dict(_WAYS)
+    if not screen.tasks(ElectionDrafted, about=about):
+        del ways[_ELECTRONIC]
+    if screen.year.judge_version < b.VoteRecorded.SINCE:
+        del ways[_PAPER]
+    way = next(one for one in (way, _way_so_far(screen, item), _OPEN) if one in ways)
+    build = {_OPEN: _roll_call_step, _PAPER: _paper_step, _ELECTRONIC: _electronic_step}[way]
+    others = [
+        (Link(t(*label), f"?muc={about}&cach={other}"), t(*needs))
+        for other, (label, needs) in ways.items()
+        if other != way
+    ]
+    return replace(build(screen, title, item, vote), other_ways=others)
+
+
+def _way_so_far(screen: Screen, item: AgendaItem) -> str:
+    """Return the way in which a question was begun, so that its next round is not made public by an oversight."""
+    if item.ballots and item.ballots[-1].mode == "paper":
+        return _PAPER
+    if screen.state.latest_secret_draft(item.question.about):
+        return _ELECTRONIC
+    return _OPEN
+
+
+def _nominee_choice(screen: Screen, item: AgendaItem, vote: NextVote) -> _UnitChoice:
+    """Suggest the units of an earlier secret draft, or else the nominated ones, or else all eligible ones."""
+    about = item.question.about
     eligible = eligible_units(vote.candidates)
-    nominated = screen.state.nominees(about, item.for_year).intersection(eligible)
-    choice = _UnitChoice(screen, about, eligible, nominated or eligible)
-    minutes = screen.cell(
-        "minutes",
-        "choice",
-        t("Thời gian tối đa", "Time limit"),
-        # Under the older rules, the hall has to wait until the time is up.
-        "15" if screen.year.judge_version >= b.RollCallClosed.SINCE else "5",
-        {str(number): f"{number} {t('phút', 'minutes')}" for number in _MINUTES},
+    named = screen.state.nominees(about, item.for_year)
+    if draft := screen.state.latest_secret_draft(about):
+        named = set(draft.nominees)
+    choice = _UnitChoice(screen, about, eligible, named.intersection(eligible) or eligible)
+    if vote.previous:
+        # The rules fix the nominees of a further round.
+        choice.cells = []
+        choice.faults = []
+        choice.chosen = eligible
+    return choice
+
+
+def _paper_step(screen: Screen, title: str, item: AgendaItem, vote: NextVote) -> Step:
+    step = paper_slips.count_step(screen, title, item, vote, eligible_units(vote.candidates))
+    claims = _nominee_choice(screen, item, vote).notes
+    return replace(step, notes=[*step.notes, *_round_notes(screen, item, vote), *claims])
+
+
+def _electronic_step(screen: Screen, title: str, item: AgendaItem, vote: NextVote) -> Step:
+    t = screen.t
+    choice = _nominee_choice(screen, item, vote)
+    tasks = screen.tasks(ElectionDrafted, about=item.question.about)
+    offered = cast("ElectionDrafted", tasks[0].offer.data)
+    step = secret_ballot.drafting_step(screen, title, offered, choice.chosen)
+    what = t(
+        f"Phiếu kín điện tử, lấy tối đa {vote.places} đơn vị.",
+        f"A secret electronic ballot. Places to fill: {vote.places}.",
     )
+    notes = [what, *_round_notes(screen, item, vote), *choice.notes]
+    if keyless := screen.conference.attending.intersection(screen.keyless):
+        warning = t(
+            "Chưa có khóa ký nên chỉ bỏ được phiếu giấy",
+            "Without a signing key, these can vote only on paper",
+        )
+        notes.append(f"{warning}: {screen.names(keyless)}.")
+    return replace(
+        step,
+        notes=notes,
+        units=choice.cells,
+        legend=t("Đơn vị có tên trên phiếu", "Units on the ballot"),
+        facts=[*choice.faults, *step.facts],
+        other_links=screen.links(tasks, t("Tùy chọn khác", "More options")),
+    )
+
+
+def _roll_call_step(screen: Screen, title: str, item: AgendaItem, vote: NextVote) -> Step:
+    t = screen.t
+    about = item.question.about
+    choice = _nominee_choice(screen, item, vote)
+    suggested = 15
+    if screen.year.judge_version < b.RollCallClosed.SINCE:
+        # Under the older rules, the hall has to wait until the time is up.
+        suggested = 5
+    minutes, closes = screen.time_limit(suggested)
     name = screen.state.unused_name("phieu")
     opened = screen.act(
         b.BallotOpened,
@@ -106,41 +203,26 @@ def vote_step(screen: Screen, title: str, item: AgendaItem, vote: NextVote) -> S
         conference=screen.conference.name,
         about=about,
         mode="roll-call",
-        # The rules fix the nominees of a further round.
-        nominees=eligible if vote.previous else choice.chosen,
+        nominees=choice.chosen,
         for_year=item.for_year,
-        closes=screen.request.now.replace(microsecond=0)
-        + timedelta(minutes=int(minutes.value or 0)),
+        closes=closes,
         previous=vote.previous,
     )
-    tab = screen.year.desk_url(f"nam/{screen.year.cycle}/hoi-nghi")
     return Step(
         name=f"vote {about} {name}",
-        title=f"{title}, {t('vòng', 'round')} {vote.round}" if vote.previous else title,
-        notes=[*_vote_notes(screen, item, vote), *choice.notes],
+        title=title,
+        notes=[*_roll_call_notes(screen, item, vote), *choice.notes],
         fields=[minutes],
-        units=[] if vote.previous else choice.cells,
+        units=choice.cells,
         legend=t("Đơn vị đưa ra biểu quyết", "Units to vote on"),
         button=t("Ký và mở biểu quyết", "Sign and open the vote"),
-        facts=[opened] if vote.previous else [*choice.faults, opened],
-        other_links=[
-            Link(t("Ghi số phiếu giấy đã kiểm", "Enter a count of paper ballots"), tab),
-            *screen.links(
-                screen.tasks(ElectionDrafted, about=about, for_year=item.for_year),
-                t("Phiếu kín điện tử", "Secret electronic ballot"),
-            ),
-        ],
+        facts=[*choice.faults, opened],
     )
 
 
-def _vote_notes(screen: Screen, item: AgendaItem, vote: NextVote) -> list[str]:
+def _round_notes(screen: Screen, item: AgendaItem, vote: NextVote) -> list[str]:
     t = screen.t
-    notes = [
-        t(
-            f"Biểu quyết công khai, lấy tối đa {vote.places} đơn vị.",
-            f"A roll call. Places to fill: {vote.places}.",
-        )
-    ]
+    notes = []
     if vote.previous:
         notes.append(
             f"{t('Danh sách', 'Nominees')}: {screen.names(eligible_units(vote.candidates))}."
@@ -152,6 +234,16 @@ def _vote_notes(screen: Screen, item: AgendaItem, vote: NextVote) -> list[str]:
                 "The last ballot was voided, or its time ran out without a quorum.",
             )
         )
+    return notes
+
+
+def _roll_call_notes(screen: Screen, item: AgendaItem, vote: NextVote) -> list[str]:
+    t = screen.t
+    what = t(
+        f"Biểu quyết công khai, lấy tối đa {vote.places} đơn vị.",
+        f"A roll call. Places to fill: {vote.places}.",
+    )
+    notes = [what, *_round_notes(screen, item, vote)]
     rulebook = screen.year.frame.rulebook
     keyless = screen.conference.attending.intersection(screen.keyless)
     if keyless and rulebook and item.question.about not in rulebook.by_hands:
@@ -161,16 +253,6 @@ def _vote_notes(screen: Screen, item: AgendaItem, vote: NextVote) -> list[str]:
         )
         notes.append(f"{warning}: {screen.names(keyless)}.")
     return notes
-
-
-def _secret_step(screen: Screen, title: str, about: str) -> Step:
-    if ready := screen.links(screen.tasks(b.BallotOpened, about=about, mode="secret")):
-        return Step(title=title, link=ready[0])
-    note = screen.t(
-        "Phiếu kín đang chuẩn bị. Bên dưới ghi người giữ khóa và đơn vị nào chưa xong.",
-        "A secret ballot is being prepared. The trustees and units that are not ready are listed below.",
-    )
-    return Step(title=title, notes=[note])
 
 
 def tie_step(screen: Screen, title: str, about: str, tie: b.TieLeftOpen) -> Step:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from datetime import timedelta
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.ballots import queries as ballots
@@ -34,6 +35,7 @@ if TYPE_CHECKING:
     from thidua.contracts.pledges import PledgeDraftedV3, Target
 
 _SERVICES: Final = ("ballots", "pledges")
+_MINUTES: Final = (2, 5, 10, 15, 30, 60)
 STEP_FIELD: Final = "step"
 _NOT_PERSONAL_FIELD: Final = "not-personal"
 
@@ -62,6 +64,8 @@ class Step:
     units: Sequence[Cell] = ()
     """A cell for each unit, under the heading ``legend``."""
     legend: str = ""
+    decision: Cell | None = None
+    """A choice whose options are sentences, which are all shown."""
     ranking: Ranking | None = None
     pledge: PledgeDraftedV3 | None = None
     targets: Sequence[Target] = ()
@@ -74,6 +78,8 @@ class Step:
     not_before: datetime | None = None
     link: Link | None = None
     other_links: Sequence[Link] = ()
+    other_ways: Sequence[tuple[Link, str]] = ()
+    """The other ways of voting, each with what it needs."""
 
 
 class Screen:
@@ -128,6 +134,15 @@ class Screen:
         options: Mapping[str, str] = NO_OPTIONS,
     ) -> Cell:
         return self.year.cell(key, kind, label, None, "", suggested=suggested, options=options)
+
+    def time_limit(self, suggested: int) -> tuple[Cell, datetime]:
+        """Return the choice of a ballot's length in minutes, and the closing time that it gives."""
+        options = {str(number): f"{number} {self.t('phút', 'minutes')}" for number in _MINUTES}
+        cell = self.cell(
+            "minutes", "choice", self.t("Thời gian tối đa", "Time limit"), str(suggested), options
+        )
+        now = self.request.now.replace(microsecond=0)
+        return cell, now + timedelta(minutes=int(cell.value or 0))
 
     def act(self, kind: type[EventData], /, *required: Cell, **values: object) -> Fact:
         """Return the visitor's own act, for which the *required* cells must be filled."""

@@ -1,0 +1,206 @@
+"""The stage of each unfinished secret ballot, whom it waits for, and which keys a new one may use."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Literal
+
+from services.ballots.domain.secret_ballots.drafting import units_at_hand
+from services.ballots.domain.secret_ballots.secret_count import decryption_deadline
+from services.ballots.domain.voting.opening import voter_roll
+
+if TYPE_CHECKING:
+    from collections.abc import Container, Iterator, Sequence
+    from datetime import datetime
+
+    from services.ballots.domain.event_context import EventContext
+    from services.ballots.domain.secret_ballots.elections import Election
+    from services.ballots.domain.voting.agenda import AgendaItem
+    from services.ballots.domain.voting.ballot import Ballot
+    from thidua.contracts.secret_ballots import ElectionDrafted
+
+Stage = Literal["keys", "confirming", "registering", "opening", "voting", "decrypting", "unused"]
+"""A draft is ``unused`` if it can no longer be opened. Its shares cannot be destroyed until it is voided."""
+Duty = Literal["keys", "confirming", "registering", "voting", "decrypting", "unused", "destroying"]
+
+
+@dataclass(frozen=True, kw_only=True)
+class SecretProgress:
+    """A secret ballot without a result. Trustees and voters are given by their offices' codes."""
+
+    election: Election
+    ballot: Ballot | None
+    leaders: tuple[str, ...]
+    """The units that may open or void it, starting with the one that is expected to."""
+    roll: frozenset[str]
+    present: frozenset[str]
+    quorum: int
+    closes_early: bool
+    is_unused: bool
+
+    @property
+    def draft(self) -> ElectionDrafted:
+        return self.election.draft
+
+    @property
+    def stage(self) -> Stage:
+        if self.ballot is None:
+            return self._stage_before_opening()
+        if self.ballot.state == "open":
+            return "voting"
+        return "decrypting"
+
+    def _stage_before_opening(self) -> Stage:
+        if self.is_unused:
+            return "unused"
+        if self.election.fixed is None:
+            return "keys"
+        if self._trustees_not_in(self.election.drilled):
+            return "confirming"
+        if self.unregistered & self.present or len(self.registered) < self.votes_needed:
+            return "registering"
+        return "opening"
+
+    @property
+    def registered(self) -> frozenset[str]:
+        return self.roll.intersection(self.election.credentials)
+
+    @property
+    def unregistered(self) -> frozenset[str]:
+        return self.roll - self.registered
+
+    @property
+    def votes_needed(self) -> int:
+        """The number of votes without which the ballot is void."""
+        return max(self.quorum, self.draft.min_ballots)
+
+    @property
+    def can_open(self) -> bool:
+        is_confirmed = self.stage in {"registering", "opening"}
+        return is_confirmed and len(self.registered) >= self.votes_needed
+
+    @property
+    def ends(self) -> datetime | None:
+        """The deadline for voting, and then that for decrypting."""
+        if self.ballot is None:
+            return None
+        return decryption_deadline(self.ballot, self.election) or self.ballot.closes
+
+    @property
+    def trustees(self) -> list[str]:
+        return self._trustees_not_in(())
+
+    @property
+    def awaited_trustees(self) -> list[str]:
+        election = self.election
+        keys = election.keys
+        match self.stage:
+            case "keys":
+                rounds = (keys.committed, keys.published, keys.sealed, keys.confirmed)
+                return next(filter(None, map(self._trustees_not_in, rounds)), [])
+            case "confirming":
+                return self._trustees_not_in(election.drilled)
+            case "decrypting":
+                spare = {
+                    seat.owner
+                    for seat in keys.seats
+                    if len(election.decrypted.keys() & seat.peers) >= seat.threshold
+                }
+                return self._trustees_not_in(spare.union(election.decrypted))
+            case _:
+                return []
+
+    @property
+    def awaited_voters(self) -> frozenset[str]:
+        """The units that have yet to register, or once the ballot is open, to vote."""
+        if self.stage in {"confirming", "registering"}:
+            return self.unregistered & self.present
+        if self.stage == "voting":
+            return self.registered.difference(self.election.votes)
+        return frozenset()
+
+    def duties(self, office: str) -> Iterator[Duty]:
+        """Yield what *office* has to do now."""
+        stage = self.stage
+        # A trustee who has sent this round's message is needed again in the next.
+        if stage == "keys" and office in self._trustees_not_in(self.election.keys.confirmed):
+            yield "keys"
+        if stage == "confirming" and office in self.awaited_trustees:
+            yield "confirming"
+        if stage in {"confirming", "registering", "opening"} and office in self.unregistered:
+            yield "registering"
+        if stage == "voting" and office in self.awaited_voters:
+            yield "voting"
+        if stage == "decrypting" and office in self.awaited_trustees:
+            yield "decrypting"
+        if stage == "unused" and office in self.leaders[:1]:
+            yield "unused"
+
+    def _trustees_not_in(self, owners: Container[int]) -> list[str]:
+        sources = (seat.source for seat in self.election.keys.seats if seat.owner not in owners)
+        return [source.rpartition("/")[2] for source in dict.fromkeys(sources)]
+
+
+def unfinished_ballots(
+    context: EventContext, agenda: Sequence[AgendaItem], officers: tuple[str, ...]
+) -> Iterator[SecretProgress]:
+    """Yield the secret ballots that are neither counted nor void, in the order of their drafts."""
+    cycle = context.cycle
+    rulebook = cycle.frame.rulebook
+    if rulebook is None or cycle.frame.closed:
+        return
+    for name, election in cycle.elections.items():
+        ballot = cycle.ballots.get(name)
+        if election.is_voided or election.result or (ballot and ballot.mode != "secret"):
+            continue
+        draft = election.draft
+        leaders = officers
+        conference = cycle.conferences.get(draft.conference or "")
+        if conference and conference.presiding:
+            leaders = (conference.presiding,)
+        rules = rulebook.voting
+        roll = voter_roll(context, cycle)
+        if ballot:
+            rules = ballot.rules
+            roll = ballot.roll
+        is_over = conference is not None and conference.state == "closed"
+        yield SecretProgress(
+            election=election,
+            ballot=ballot,
+            leaders=leaders,
+            roll=roll,
+            present=frozenset(units_at_hand(context, draft.conference)),
+            quorum=rules.quorum.needed(len(roll)),
+            closes_early=any(
+                question.about == draft.about and question.repeat == "first"
+                for question in rules.questions
+            ),
+            is_unused=is_over or any(_has_moved_on(item, draft) for item in agenda),
+        )
+
+
+def _has_moved_on(item: AgendaItem, draft: ElectionDrafted) -> bool:
+    """Return whether *item* is the draft's question, and its round was decided in another way."""
+    if item.question.about != draft.about or item.for_year not in {None, draft.for_year}:
+        return False
+    return item.next_vote is None or item.next_vote.previous != draft.previous
+
+
+def reusable_keys(context: EventContext, conference: str | None) -> ElectionDrafted | None:
+    """
+    Return the latest draft whose keys to offer for a new ballot at *conference*.
+
+    Every unit with a share must attend. A void ballot rules its keys out, because the log does not say whether
+    a lost share was the cause. The trustees still have to prove their shares before the new ballot opens.
+    """
+    elections = [*context.cycle.elections.values()]
+    doubtful = {election.keys.uuid for election in elections if election.is_voided}
+    at_hand = {f"/units/{unit}" for unit in units_at_hand(context, conference)}
+    at_hand.add(f"/authorities/{context.registry.authority}")
+    for election in reversed(elections):
+        keys = election.keys
+        if election.draft.keys_of or keys.uuid in doubtful or keys.destroyed:
+            continue
+        if keys.is_complete and all(seat.source in at_hand for seat in keys.seats):
+            return election.draft
+    return None

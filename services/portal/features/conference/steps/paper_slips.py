@@ -1,0 +1,100 @@
+"""The step that records the count of a secret ballot on paper slips."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final, get_args
+
+from services.portal.core.workspace.facts import Fault
+from services.portal.features.conference.steps.step import Step
+from thidua.contracts import ballots as b
+from thidua.words.codes import Word
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from services.ballots.queries import AgendaItem, NextVote
+    from services.portal.features.conference.steps.step import Screen
+
+_NO_COUNT: Final = Word(
+    "Hãy ghi số phiếu của ít nhất một đơn vị.", "Enter at least one unit's votes."
+)
+_TOO_MANY: Final = Word(
+    "Nhiều hơn số phiếu hợp lệ (số thu về trừ số không hợp lệ).",
+    "This exceeds the valid slips, which are those returned less the invalid ones.",
+)
+
+
+def count_step(
+    screen: Screen, title: str, item: AgendaItem, vote: NextVote, units: Sequence[str]
+) -> Step:
+    """Record the counted slips. The nominees are those of *units* that get a figure."""
+    t = screen.t
+    attending = len(screen.conference.attending & screen.state.voters)
+    issued = screen.cell("issued", "whole", t("Số phiếu phát ra", "Slips issued"), attending)
+    returned = screen.cell("returned", "whole", t("Số phiếu thu về", "Slips returned"), attending)
+    spoiled = {}
+    for reason in get_args(b.InvalidReason):
+        label = f"{t('Không hợp lệ', 'Invalid')}: {screen.year.formatter.inline_label('invalid', reason)}"
+        spoiled[reason] = screen.cell(f"invalid/{reason}", "whole", label)
+    invalid = {reason: cell.value for reason, cell in spoiled.items() if cell.value}
+    valid = (returned.value or 0) - sum(invalid.values())
+    record = screen.cell(
+        "record",
+        "line",
+        t("Số, ngày biên bản kiểm phiếu", "Number and date of the counting record"),
+    )
+    answers = {"yes": t("tán thành", "for")}
+    if item.question.form != "choose":
+        answers["no"] = t("không tán thành", "against")
+    cells = []
+    required = [issued, returned, record]
+    faults = []
+    marks = {}
+    for unit in units:
+        row = {
+            answer: screen.cell(f"{answer}/{unit}", "whole", f"{screen.name(unit)}, {label}")
+            for answer, label in answers.items()
+        }
+        cells.extend(row.values())
+        counts = {answer: cell.value for answer, cell in row.items() if cell.value is not None}
+        if counts or vote.previous:
+            required.append(row["yes"])
+            marks[unit] = {"no": 0, **counts, "none": valid - sum(counts.values())}
+        if counts and sum(counts.values()) > valid:
+            faults.append(Fault(row["yes"], _TOO_MANY))
+    if not marks:
+        faults.append(Fault(cells[0], _NO_COUNT))
+    name = screen.state.unused_name("phieu")
+    recorded = screen.act(
+        b.VoteRecorded,
+        *required,
+        ballot=name,
+        conference=screen.conference.name,
+        about=item.question.about,
+        method="paper",
+        for_year=item.for_year,
+        previous=vote.previous,
+        issued=issued.value,
+        returned=returned.value,
+        valid=valid,
+        invalid=invalid,
+        marks=marks,
+        record=record.value,
+    )
+    note = t(
+        f"Phiếu giấy, lấy tối đa {vote.places} đơn vị. Ban kiểm phiếu phát, thu và kiểm phiếu; ghi số đã kiểm vào đây, rồi in biên bản.",
+        f"Paper slips. Places to fill: {vote.places}. The counting board issues, collects and counts them. Enter its figures here, then print the record.",
+    )
+    return Step(
+        name=f"count {item.question.about} {name}",
+        title=title,
+        notes=[note],
+        units=cells,
+        legend=t(
+            "Số phiếu của từng đơn vị (để trống nếu không có tên trên phiếu)",
+            "Each unit's votes (blank if it is not on the slip)",
+        ),
+        fields=[issued, returned, *spoiled.values(), record],
+        button=t("Ký và công bố kết quả", "Sign and show the result"),
+        facts=[*faults, recorded],
+    )
