@@ -78,6 +78,10 @@ def test_the_report_accounts_for_every_file_and_offers_the_rebuilt_paper(revised
     text = parts(report)
     assert report
     assert "equals the log's: 2 of 4" in text["I"]
+    assert "DIFFER from the log: sua" in report.conclusion
+    assert "files that were NOT checked (1)" in text["I"]
+    assert "Set up by: Bộ Văn hóa" in text["I"]
+    assert "“98,5” → “99,5”" in text["V"]
     assert "dropped or delayed" in text["II"]
     assert "anh.pdf" in text["III"]
     assert "Sở VHTTDL Lào Cai (LCA) 0/" in text["IV"]

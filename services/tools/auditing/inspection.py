@@ -114,7 +114,10 @@ class _LogInspection:
 
     def _year(self, cycle: Cycle) -> Year:
         facts = self._facts(cycle.cycle)
-        results = self._results(cycle.cycle, self._archive.size).values()
+        results = sorted(
+            self._results(cycle.cycle, self._archive.size).values(),
+            key=lambda result: max(result.steps, default=0),
+        )
         whole = Explanation(cycle.cycle, names=collect_names(facts, []))
         for result in results:
             if result.chain is not None:

@@ -76,7 +76,8 @@ def _ballot(facts: CycleEvents, outcome: b.OutcomeDecided) -> YearResult:
     text = both(*chain.conclusion)
     if facts.find_ballot_annulment(ballot) is None:
         votes = ", ".join(f"{unit} {count}/{outcome.base}" for unit, count in outcome.votes.items())
-        text = concat(text, " ", both("Số phiếu", "Votes"), f": {votes}.")
+        counted = Bilingual(f"Số phiếu: {votes}.", f"Votes: {votes}.")
+        text = concat(text, " ", in_words(chain, counted))
     name = in_words(chain, Bilingual(f"Biểu quyết {ballot}", f"Ballot {ballot}"))
     return YearResult(name, text, _signed_by_offices(facts, chain.links), chain)
 

@@ -74,8 +74,10 @@ class _AccessDeniedError(ArchiveAwayError):
     """The archive is for members only, and the credentials are missing or no longer valid."""
 
     remedy = both(
-        "Sổ chỉ dành cho thành viên: cần mã xem (--read-token-file, THIDUA_READ_TOKEN_FILE) hoặc khóa còn hiệu lực.",
-        "The log is for members only: use a valid read token (--read-token-file, THIDUA_READ_TOKEN_FILE) or key.",
+        "Sổ chỉ dành cho thành viên: cần mã xem (--read-token-file, THIDUA_READ_TOKEN_FILE) hoặc khóa còn hiệu lực. "
+        "Nếu đã đưa mã xem thì mã đó sai, hết hạn hoặc bị thu hồi; hãy xin cơ quan chủ trì cấp mã mới.",
+        "The log is for members only: use a valid read token (--read-token-file, THIDUA_READ_TOKEN_FILE) or key. "
+        "If you gave a token, it is wrong, expired or revoked; ask the authority for a new one.",
     )
 
 

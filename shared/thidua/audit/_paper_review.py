@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
+from collections import defaultdict
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, Final, Literal
 
 from thidua._language import Language, both, concat, in_language
 from thidua.audit._causes import Loss
 from thidua.audit._caveats import Caveat, Severity, printable
+from thidua.audit._paper_differences import Difference, compare_lines
 from thidua.tlog.merkle import HASH_SIZE
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Sequence
 
     from thidua.audit._causes import Causes
     from thidua.audit._inspection import Change, Inspection, RebuiltPaper
@@ -22,7 +23,6 @@ if TYPE_CHECKING:
 State = Literal[
     "continued", "disagrees", "restored", "beyond-copy", "other-log", "unreadable", "not-checked"
 ]
-_MAX_DIFFERENCES: Final = 20
 _NOT_CONFIRMED: Final = both("Nội dung CHƯA được xác nhận", "The text was NOT confirmed")
 
 
@@ -57,7 +57,9 @@ class PaperCheck:
         if self.state != "continued":
             return concat(_NOT_CONFIRMED, ".")
         if self.paper.content is None:
-            reason = both("mã QR không cho biết văn bản viết gì", "a QR code says nothing about it")
+            reason = both(
+                "mã QR không chứa nội dung văn bản", "a QR code does not contain the text"
+            )
         elif self.rebuilt is None:
             reason = both("không lập lại được văn bản này", "this paper could not be rebuilt")
         elif self.rebuilt.content.lines == self.paper.content.lines:
@@ -65,27 +67,29 @@ class PaperCheck:
                 "tệp có định dạng hoặc hình ảnh khác bản lập lại từ sổ, nên cần so hai bản bằng mắt",
                 "its formatting or pictures differ from the rebuilt paper, so compare the two by eye",
             )
+        elif self.differences and not self.differs:
+            reason = both(
+                "văn bản có nội dung điền vào chỗ trống, mà sổ không lưu",
+                "blanks were filled in with values that the log does not have",
+            )
         else:
             reason = both(
-                "văn bản khác bản lập lại từ sổ, có thể do điền chỗ trống, do mẫu của phiên bản khác hoặc do bị sửa",
-                "it differs from the rebuilt paper, by filled-in blanks, another release's layout or an edit",
+                "văn bản KHÁC bản lập lại từ sổ, do bị sửa hoặc do lập theo mẫu của phiên bản khác",
+                "it DIFFERS from the rebuilt paper, because it was edited or has another release's layout",
             )
         return concat(_NOT_CONFIRMED, ": ", reason, ".")
 
-    def differences(self) -> Iterator[str]:
-        """Yield the first lines that only the paper has, and those that only the rebuilt one has."""
+    @property
+    def differences(self) -> list[Difference]:
+        """The lines in which the paper differs from the rebuilt one."""
         if self.rebuilt is None or self.paper.content is None:
-            return
-        held = Counter(self.paper.content.lines)
-        rebuilt = Counter(self.rebuilt.content.lines)
-        for label, lines in (
-            (both("Văn bản ghi", "The paper has"), list(held - rebuilt)),
-            (both("Bản lập lại ghi", "The rebuilt one has"), list(rebuilt - held)),
-        ):
-            for line in lines[:_MAX_DIFFERENCES]:
-                yield concat(label, f": “{printable(line, 500)}”")
-            if (rest := len(lines) - _MAX_DIFFERENCES) > 0:
-                yield both(f"… và {rest} dòng khác.", f"… and further lines ({rest}).")
+            return []
+        return compare_lines(self.paper.content.lines, self.rebuilt.content.lines)
+
+    @property
+    def differs(self) -> bool:
+        """Whether the paper's words differ from the rebuilt one's outside its blanks."""
+        return not all(difference.is_filled_blank() for difference in self.differences)
 
     def checkpoint_caveat(self) -> Caveat:
         """Return the finding for a paper whose checkpoint the log does not continue."""
@@ -153,7 +157,7 @@ def check_checkpoint(paper: Paper, origin: str, tiles: TileFolder, causes: Cause
         en = f"The paper was made from {size} entries, but this copy has only {tiles.size}. Copy the log again; if it stays shorter, ask the operator why."
         return PaperCheck(paper, "beyond-copy", both(vi, en))
     if tiles.root(size).startswith(root):
-        vi = f"Sổ tiếp nối đúng mã xác nhận trên văn bản ({size} mục đầu). Văn bản không làm chứng cho các mục sau đó."
+        vi = f"Sổ khớp với mã xác nhận trên văn bản ({size} mục đầu). Mã này không xác nhận các mục ghi sau đó."
         en = f"The log continues the paper's checkpoint (the first {size} entries). Later entries are not covered."
         if len(root) < HASH_SIZE:
             vi += " Văn bản chỉ in phần đầu của mã băm."

@@ -11,11 +11,13 @@ from xml.etree.ElementTree import Element, SubElement, tostring
 from thidua._language import Language, both, concat, in_language
 from thidua.audit._caveats import Severity
 from thidua.audit._coverage import summarise_coverage
+from thidua.audit._paper_differences import describe_differences
 from thidua.audit._verdict import (
     describe_steps,
     distinct_changes,
     format_verdict,
     list_unproven,
+    offer_rebuilt_paper,
     summarise_changes,
 )
 from thidua.audit.checks import CHECKS, Verdict
@@ -54,6 +56,20 @@ _SEVERITIES: Final = {
     Severity.INCONCLUSIVE: both("Cần làm rõ", "Unresolved"),
     Severity.WARNING: both("Lưu ý", "Warning"),
 }
+_FOLLOW_UPS: Final = {
+    "root-key": both(
+        "Bên vận hành có thể đã dùng được khóa này. Đề nghị cơ quan chủ trì xác nhận các nội dung đó là của mình.",
+        "The operator may have had this key. Ask the authority to confirm that those events are its own.",
+    ),
+    "added-key": both(
+        "Đề nghị cơ quan có tên trên xác nhận khóa này do người của mình giữ.",
+        "Ask that office to confirm that its own staff hold this key.",
+    ),
+    "file-not-used": both(
+        "Tệp này chưa được đối chiếu. Nếu là bản PDF hoặc ảnh của văn bản, hãy quét mã QR và lưu nội dung vào một tệp .txt.",
+        "This file was not checked. For a PDF or a photograph of a paper, scan its QR code and save the text in a .txt file.",
+    ),
+}
 _RESULTS_VI: Final = {
     "award": "khen thưởng",
     "ballot": "biểu quyết",
@@ -70,6 +86,10 @@ class Scope(NamedTuple):
     source: str
     fingerprint: str
     made: datetime
+    copy: str
+    """The folder or file from which the log was verified."""
+    has_earlier_copy: bool
+    """Whether the site's log had to continue the copy of an earlier audit."""
 
 
 class _Page:
@@ -133,11 +153,15 @@ def render_report(scope: Scope, found: Verified | str, language: Language) -> st
     """Return the report of a verification, or of the failure that kept the log from being copied."""
     page = _Page(language)
     header = page.add("header")
+    office = both("Cơ quan kiểm tra: ………………………… Số: …………", "Auditing office: ………………………… No.: …………")
+    page.add("p", office, header)
     page.add("h1", _TITLE, header)
     time = f"{scope.made:%H:%M}"
     day = f"{scope.made:%d/%m/%Y}"
     page.add(
-        "em", both(f"Lập lúc {time} ngày {day}", f"Made on {day} at {time}, Vietnam time"), header
+        "em",
+        both(f"Lập lúc {time} ngày {day}", f"Prepared on {day} at {time}, Vietnam time"),
+        header,
     )
     page.section("Kết luận", "Verdict")
     if isinstance(found, str):
@@ -150,7 +174,7 @@ def render_report(scope: Scope, found: Verified | str, language: Language) -> st
         _add_unproven(page, found)
         _add_caveats(page, found)
         _add_coverage(page, found)
-        _add_papers(page, found)
+        _add_papers(page, found, scope)
         _add_results(page, found)
         _add_changes(page, found)
         _add_records(page, found)
@@ -179,6 +203,9 @@ def _add_verdict(page: _Page, found: Verified, scope: Scope) -> None:
     if count := sum(not check.is_text_confirmed for check in found.papers):
         vi = f"Có {count} văn bản CHƯA được xác nhận nội dung, nêu tại phần V."
         remarks.append(both(vi, f"Part V has papers whose text was NOT confirmed ({count})."))
+    if count := sum(caveat.count for caveat in found.caveats if caveat.kind == "file-not-used"):
+        vi = f"Có {count} tệp KHÔNG được đối chiếu, nêu tại phần III."
+        remarks.append(both(vi, f"Part III names files that were NOT checked ({count})."))
     if any(year.changes for year in found._years or ()):
         vi = "Có kết quả thay đổi sau hội nghị, nêu tại phần VII."
         remarks.append(both(vi, "Results changed after a conference; see part VII."))
@@ -189,17 +216,52 @@ def _add_verdict(page: _Page, found: Verified, scope: Scope) -> None:
     page.bullets(
         [
             both("Tên sổ", "Log") + f": {found.origin}",
-            both("Số mục", "Entries") + f": {found.size}",
+            *_describe_period(found),
+            both("Số mục, kể cả các mục do hệ thống tự ghi", "Entries, with those of the services")
+            + f": {found.size}",
             both("Gốc của cây băm", "Root")
             + f": {' '.join(re.findall('.{8}', found.root)) or '–'}",
             *_describe_scope(scope),
         ]
     )
+    if found.holds:
+        page.add(
+            "p",
+            both(
+                "Khóa của sổ khớp với mã nhận dạng đã nhập.",
+                "The log's keys match that fingerprint.",
+            ),
+        )
+    if found.holds and scope.has_earlier_copy:
+        vi = "Sổ giữ nguyên mọi mục có trong bản sao của lần kiểm tra trước."
+        page.add("p", both(vi, "The log continues the copy from the previous audit."))
+
+
+def _describe_period(found: Verified) -> list[str]:
+    if not found._records:
+        return []
+    first = found._records[1]
+    last = found._records[found.size]
+    names = {office.source: office.name for office in found.coverage}
+    authority = names.get(f"/authorities/{first.office}", first.office)
+    return [
+        both("Cơ quan lập sổ", "Set up by") + f": {authority}",
+        both(
+            f"Thời gian ghi sổ: từ {first.time} đến {last.time}",
+            f"Period: {first.time} to {last.time}",
+        ),
+    ]
 
 
 def _add_unproven(page: _Page, found: Verified) -> None:
     page.section("Những điều chưa chứng minh được", "What was not proven")
-    page.add("p", both("Lần kiểm tra này không chứng minh rằng:", "This audit does not prove:"))
+    page.add(
+        "p",
+        both(
+            "Lần kiểm tra này chưa đủ căn cứ để khẳng định các điều sau:",
+            "This audit does not prove:",
+        ),
+    )
     page.bullets(list_unproven(found))
     if checks := ", ".join(
         one.check for one in found.results if one.verdict is Verdict.NOT_CHECKED
@@ -217,6 +279,8 @@ def _add_caveats(page: _Page, found: Verified) -> None:
         lines = [concat(_SEVERITIES[caveat.severity], ": ", text)]
         if caveat.severity is not Severity.WARNING and summary not in {"", text}:
             lines.insert(0, summary)
+        if caveat.kind in _FOLLOW_UPS:
+            lines.append(_FOLLOW_UPS[caveat.kind])
         if caveat.affects:
             lines.append(
                 both("Có thể ảnh hưởng đến", "Could affect")
@@ -240,7 +304,8 @@ def _add_coverage(page: _Page, found: Verified) -> None:
         page.add("p", _NONE if found.holds else _NOT_READ)
         return
     limit = both(
-        "Sự kiện bị bỏ khỏi sổ không nằm trong số này.", "A dropped event is not in these counts."
+        "Sự kiện bị bỏ khỏi sổ (nếu có) không nằm trong số này.",
+        "A dropped event is not in these counts.",
     )
     page.add("p", concat(summarise_coverage(found.coverage), " ", limit))
     rows: list[_Row] = []
@@ -259,9 +324,15 @@ def _add_coverage(page: _Page, found: Verified) -> None:
     page.table("even", headings, rows)
 
 
-def _add_papers(page: _Page, found: Verified) -> None:
+def _add_papers(page: _Page, found: Verified, scope: Scope) -> None:
     page.section("Văn bản đã đối chiếu", "Papers checked")
-    rows: list[_Row] = [[check.paper.name, _describe_paper(check)] for check in found.papers]
+    papers = sorted(found.papers, key=lambda check: (not check.differs, check.is_text_confirmed))
+    if papers:
+        vi = "Chỉ văn bản được lưu từ trước khi kiểm tra mới giúp phát hiện việc viết lại sổ."
+        page.add(
+            "p", both(vi, "Only a paper that was kept before the audit can reveal a rewritten log.")
+        )
+    rows: list[_Row] = [[check.paper.name, _describe_paper(check, scope)] for check in papers]
     page.table("named", [both("Văn bản", "Paper"), both("Kết quả đối chiếu", "Finding")], rows)
     listed_later = {change for year in found._years or () for change in year.changes or ()}
     changes = distinct_changes(found)
@@ -273,14 +344,14 @@ def _add_papers(page: _Page, found: Verified) -> None:
             _add_change(page, change)
 
 
-def _describe_paper(check: PaperCheck) -> list[str]:
-    lines = [check.finding, check.text_finding, *check.differences()]
+def _describe_paper(check: PaperCheck, scope: Scope) -> list[str]:
+    lines = [check.finding, check.text_finding, *describe_differences(check.differences)]
     if check.rebuilt is not None and not check.is_text_confirmed:
         offer = both("Bản lập lại để so", "The rebuilt paper, to compare")
         lines.append(offer + f": {REBUILT_FOLDER}/{check.rebuilt.name}")
-    elif check.rebuilt is None and check.state == "continued" and check.paper.checkpoint:
-        offer = both("Lập lại văn bản để so bằng lệnh", "To compare, rebuild it with")
-        lines.append(offer + f" thidua paper --at {check.paper.checkpoint.size}.")
+    elif offer := offer_rebuilt_paper(check, scope.copy, ["--fingerprint", scope.fingerprint]):
+        vi = "Thay YEAR bằng mã năm ghi ở phần VI."
+        lines += [*offer, both(vi, "Replace YEAR with a year's code from part VI.")]
     return lines + summarise_changes(check)
 
 

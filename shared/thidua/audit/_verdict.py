@@ -83,10 +83,13 @@ def format_verdict(verified: Verified) -> str:
         confirmed = sum(check.is_text_confirmed for check in verified.papers)
         sentences.append(
             both(
-                f"Sổ tiếp nối mã xác nhận của các văn bản; số văn bản xác nhận được nội dung: {confirmed}/{papers}.",
+                f"Sổ khớp với mã xác nhận của {papers} văn bản đọc được; số văn bản xác nhận được nội dung: {confirmed}/{papers}.",
                 f"The log continues each paper's checkpoint; papers whose text equals the log's: {confirmed} of {papers}.",
             )
         )
+    if names := ", ".join(check.paper.name for check in verified.papers if check.differs):
+        heading = both("NHƯNG có văn bản ghi KHÁC SỔ", "BUT these papers DIFFER from the log")
+        sentences.insert(1, concat(heading, f": {names}."))
     if any(change.before for check in verified.papers for change in check.changes or ()):
         sentences.append(
             both(

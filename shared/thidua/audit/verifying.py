@@ -77,7 +77,7 @@ class Verified:
     _years: tuple[Year, ...] | None = None
     """Each year's results, if they were asked for and the log's decisions could be replayed."""
     _records: Mapping[int, Step] = field(default_factory=dict)
-    """The entries of ``on_behalf`` in words, under the same condition."""
+    """The first and last entries and those of ``on_behalf`` in words, under the same condition."""
 
     @property
     def fails(self) -> bool:
@@ -228,11 +228,13 @@ def _inspect(task: Task, findings: Findings) -> tuple[tuple[Year, ...] | None, d
     years = None
     records: dict[int, Step] = {}
     if task._inspecting is not None and is_sound and (findings.papers or task._with_years):
-        with task._inspecting(hold_archive(task.folder, Policy(task.policy.log))) as inspection:
+        archive = hold_archive(task.folder, Policy(task.policy.log))
+        with task._inspecting(archive) as inspection:
             findings.papers = check_texts(findings.papers, inspection)
             if task._with_years:
                 years = inspection.years()
-                records = inspection.describe(record.position for record in findings.on_behalf)
+                entered = (record.position for record in findings.on_behalf)
+                records = inspection.describe({1, archive.size, *entered})
     for check in findings.papers:
         if check.state == "continued" and not check.is_text_confirmed:
             findings.add_caveat(check.text_caveat())

@@ -31,6 +31,7 @@ from thidua.errors import RejectError
 from thidua.tlog._key_fingerprint import parse_key_fingerprint
 from thidua.tlog.faults import ArchiveFaultError, _GivenFileUnreadableError
 from thidua.tlog.policy import write_policy
+from thidua.tlog.tiles import CHECKPOINT
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -85,7 +86,13 @@ def audit_log(
     trust = TrustAnchor(_optional_path(policy), fingerprint)
     held = _read_evidence(evidence, folder)
     folder.mkdir(parents=True, exist_ok=True)
-    scope = Scope(str(source), fingerprint, WallClock().now().astimezone(LOCAL))
+    copy = Path(source)
+    has_earlier_copy = False
+    if is_url(str(source)):
+        copy = folder / _ARCHIVE_FOLDER
+        has_earlier_copy = (copy / CHECKPOINT).exists()
+    now = WallClock().now().astimezone(LOCAL)
+    scope = Scope(str(source), fingerprint, now, str(copy), has_earlier_copy)
     try:
         with _open(str(source), trust, _optional_path(read_token_file), folder) as (archive, keys):
             task = task_with_installed_rules(archive, keys)

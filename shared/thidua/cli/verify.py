@@ -15,6 +15,7 @@ from thidua.audit._coverage import format_coverage
 from thidua.audit._file_review import hash_files
 from thidua.audit._honours import read_workbook
 from thidua.audit._installed import task_with_installed_rules
+from thidua.audit._paper_differences import describe_differences
 from thidua.audit._paper_files import find_papers_among_attachments, read_papers
 from thidua.audit._review import PublisherEvidence
 from thidua.audit._verdict import (
@@ -282,7 +283,7 @@ def _format_papers(found: Verified, source: str, options: list[str]) -> list[str
         details = [
             check.finding,
             check.text_finding,
-            *check.differences(),
+            *describe_differences(check.differences),
             *offer_rebuilt_paper(check, source, options),
             *summarise_changes(check),
         ]

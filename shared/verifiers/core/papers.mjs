@@ -37,7 +37,7 @@ async function comparePaper(checkpoint, { origin, leaves, causes }) {
   if (areEqual((await rootsAtSizes(leaves, [size])).get(size), root)) {
     return {
       state: "continued",
-      vi: `Sổ tiếp nối đúng mã xác nhận trên văn bản (${size} mục đầu). Văn bản không làm chứng cho các mục sau đó. Nội dung văn bản CHƯA được xác nhận.`,
+      vi: `Sổ khớp với mã xác nhận trên văn bản (${size} mục đầu). Mã này không xác nhận các mục ghi sau đó. Nội dung văn bản CHƯA được xác nhận.`,
       en: `The log continues the paper's checkpoint (the first ${size} entries). Later entries are not covered. The text was NOT confirmed.`,
     };
   }
