@@ -238,7 +238,7 @@ def _add_verdict(page: _Page, found: Verified, scope: Scope) -> None:
 
 
 def _describe_period(found: Verified) -> list[str]:
-    if not found._records:
+    if not {1, found.size} <= found._records.keys():
         return []
     first = found._records[1]
     last = found._records[found.size]
