@@ -208,7 +208,7 @@ up: engine
 	@deploy/up
 
 status: engine
-	@docker compose -f deploy/compose.yaml run --rm --no-deps operator status --inside $(ARGS)
+	@deploy/admin status $(ARGS)
 
 down: engine
 	@deploy/up --down

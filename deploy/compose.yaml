@@ -534,7 +534,7 @@ services:
     pids_limit: 64
     healthcheck: {disable: true}
 
-  # Run manually: docker compose run --rm access grant LCA. Manages direct publishing to Redis; see docs/deployment.md.
+  # Run by deploy/admin access grant LCA. Manages direct publishing to Redis; see docs/deployment.md.
   access:
     <<: *guarded
     profiles: [access]
@@ -559,7 +559,7 @@ services:
     pids_limit: 64
     healthcheck: {disable: true}
 
-  # Run manually: docker compose run --rm vault list. Opens the vault of personal data, which no service reads; see docs/operations.md.
+  # Run by deploy/admin vault list. Opens the vault of personal data, which no service reads; see docs/operations.md.
   vault:
     <<: *guarded
     profiles: [vault]
@@ -588,7 +588,7 @@ services:
     pids_limit: 64
     healthcheck: {disable: true}
 
-  # Run manually: docker compose run --rm operator backup /backups/2026-11-25 …, or restore, or upgrade; see docs/backup.md.
+  # Run by deploy/admin backup /backups/2026-11-25 …, or restore, or upgrade; see docs/backup.md.
   operator:
     <<: *guarded
     profiles: [operator]
@@ -612,6 +612,10 @@ services:
       THIDUA_BACKUP_BUCKET_URL_FILE: /run/secrets/backup_bucket_url
       THIDUA_ACCESS: ${THIDUA_ACCESS:-}
       THIDUA_INSIDE_COMPOSE: "true"
+      THIDUA_HOME: /secrets/founding
+      THIDUA_SECRETS_DIR: /secrets
+      THIDUA_URL: http://door:8000
+      THIDUA_PAGES_URL: http://web:8000
       TMPDIR: /var/tmp
     secrets: [redis_url_operator, database_url, backup_bucket_url, commit_point_url, evidence_access_key, evidence_secret_key]
     configs: *authorities

@@ -20,7 +20,7 @@ ACCESS: Final = "THIDUA_ACCESS"
 ACCESS_FILE: Final = "access"
 """The mode's file in the log's home folder, which is the only place where the set-up form can write."""
 Mode: TypeAlias = Literal["public", "members"]
-OPEN_UNDER_COMPOSE: Final = "docker compose -f deploy/compose.yaml run --rm --no-deps operator log access public --home /secrets/founding"
+OPEN_UNDER_COMPOSE: Final = "deploy/admin log access public"
 LABELS: Final[dict[Mode, str]] = {
     "public": both("công khai, ai cũng xem được", "public, anybody can read"),
     "members": both("chỉ thành viên", "members only"),

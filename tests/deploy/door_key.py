@@ -33,7 +33,7 @@ def prove_door_key(stack: Stack, steps: Steps) -> None:
         require(not begun["installed"], begun)
         key = VerifyingKey.from_spki(begun["spki"], Algorithm.EDDSA)
     with steps.step("the manual: the key is replaced, and signs the next receipt") as notes:
-        run_block(stack, f"operator {' '.join(COMMAND)}")
+        run_block(stack, f"deploy/admin {' '.join(COMMAND)}")
         stack.compose("up", "--detach", "--no-deps", "--no-recreate", "--wait", "door")
         done = json.loads(stack.operator(*COMMAND, "--json"))
         require((done["installed"], done["revoke"]) == (True, []), done)
@@ -47,9 +47,9 @@ def prove_door_key(stack: Stack, steps: Steps) -> None:
         _replace_passwords(stack, ["postgres_password"])
     with steps.step("the manual: a new link, a recheck and the judge version"):
         for words, expected in (
-            ("operator log invite", "/tham-gia#"),
-            ("door thidua recheck", "files checked"),
-            ("operator log judge-version", "activated"),
+            ("--public-url", f"{stack.pages_url}/tham-gia#"),
+            ("deploy/admin recheck", "files checked"),
+            ("deploy/admin log judge-version", "activated"),
         ):
             output = run_block(stack, words)
             require(expected in output, output)

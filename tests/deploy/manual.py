@@ -31,7 +31,7 @@ LOST: Final = "When data is lost"
 TRIMMING: Final = "Trimming"
 SPAN: Final = re.compile(r"`([^`\n]+)`")
 LOOKS: Final = re.compile(
-    r"(docker|make|curl|sudo|git|df|timedatectl|date|touch|rsync|SSL_CERT_FILE=\S+|thidua) "
+    r"(deploy/admin|docker|make|curl|sudo|git|df|timedatectl|date|touch|rsync|SSL_CERT_FILE=\S+|thidua) "
     r"|(timedatectl|thidua-\S+ .*)$"
 )
 BLOCK: Final = re.compile(
@@ -44,13 +44,15 @@ NOT_RUN: Final = {
     "docker compose up": "it does not end; tests/deploy/fresh_clone.py runs it",
     "docker volume rm thidua_postgres-17-data": "it needs a stopped stack; it is run with the lost database",
     "thidua serve": "the alternative to Compose, which does not end; tests/deploy/from_serve.py runs it",
-    "thidua admin": "a command's name, for an installation without Compose",
+    "make -C ~/thidua server": "it is for thidua serve",
+    "thidua log authority-keys": "a command's name",
+    "thidua backups delete-series": "a command's name",
     "thidua outbox flush": "a publisher's command, which needs its key and outbox",
     "thidua keygen door.pem --kid services/door-2 --owner /services/door --origin ORIGIN": "for a door that runs outside Compose and thidua serve",
     "thidua key register": "a command's name; the authority runs it with its own key",
     "thidua explain": "a command's name; an auditor runs it on a copy of the archive",
     "thidua verify": "a command's name; an auditor runs it on a copy of the archive",
-    "thidua log invite --revoke KEY": "it needs a stolen key",
+    "deploy/admin log invite --revoke KEY": "it needs a stolen key",
     "docker compose": "a command's name",
     "sudo chcon -R -t container_file_t deploy": "it needs SELinux",
     "docker compose down -v": "what nobody may do",
@@ -131,19 +133,14 @@ def type_in(stack: Stack, scratch: Path, text: str) -> str:
 
 def _adapt_to_stack(stack: Stack, scratch: Path, text: str) -> str:
     for pattern, here in (
-        (r"(?m)^thidua admin .*\n", ""),  # The same step for thidua serve.
-        (r"(?<=--public-url )\S+", stack.pages_url),
         (r"\bthidua_(?=[a-z])", f"{stack.project}_"),
         (r"\bthidua-archive-1\b", f"{stack.project}-archive-1"),
-        (r"(?<!exec archive )\bthidua (status|doctor)\b", lambda found: f"{found[0]} {_at(stack)}"),
-        (r"\bthidua doctor\b", f"thidua doctor --out {scratch / 'doctor.zip'}"),
+        (r"\bthidua status\b", lambda found: f"{found[0]} {_at(stack)}"),
         (r"\bthidua parked list\b", f"thidua parked list --reporting {stack.pages_url}"),
         (r"http://127\.0\.0\.1:8081", stack.door_url),
         (r"\bdeploy/backups(?=/)", str(scratch / "backups")),
-        (r"/deploy/\.env(?= )", "/deploy/.env.example"),
         (r"(?<=/backups/)2026-11-25", "$(date +%F)"),
         (r"\blogs -f\b", "logs"),
-        (r"(compose.yaml) (exec|run)\b", r"\1 \2 -T"),
     ):
         text = re.sub(pattern, here, text)
     return text

@@ -41,7 +41,7 @@ def prove_not_root(stack: Stack, steps: Steps) -> None:
     with steps.step("the manual: a backup and a copy of the keys"):
         entries = old.entries()
         old.run(find_command("copy-keys /keys/khoa"))
-        old.run(find_command('backup "/backups/$d"'))
+        old.run(find_command("deploy/admin backup /backups/"))
     with steps.step("the manual: restored on a new machine") as notes:
         old.run(f"{COMPOSE} down --volumes")
         new = Checkout.clone(stack, "new")
@@ -49,9 +49,14 @@ def prove_not_root(stack: Stack, steps: Steps) -> None:
         new.run("sudo cp -a ../old/deploy/backups/????-??-?? BACKUP")
         lines = find_command("sudo cp -a KEYS").splitlines()
         new.run("\n".join(line for line in lines if not line.endswith("# only from a bucket")))
+        new.run(find_command("deploy/admin restore "))
         require(new.entries()[:-1] == entries, "the restored log differs")
         new.register_unit("DVB")
         notes.append(f"{len(entries)} entries, byte for byte")
+    with steps.step("the manual: a new root key signs a new link"):
+        new.run(find_command("deploy/admin key rotate"))
+        link = new.run(find_command("--public-url"))
+        require(link.startswith(f"{stack.pages_url}/"), link)
 
 
 def _change_certificate(checkout: Checkout) -> None:

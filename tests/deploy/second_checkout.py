@@ -51,7 +51,7 @@ def prove_second_checkout(stack: Stack, steps: Steps) -> None:
 
 def _check_refused(checkout: Checkout) -> None:
     before = _containers(checkout.stack)
-    for command in ("make up", "make down"):
+    for command in ("make up", "make down", "deploy/admin backups run"):
         try:
             checkout.run(command)
         except StackError as error:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import sys
 
-from services.tools.operations.health import PROCESSES
 from tests.deploy.manual import BLOCK, LOST, MANUAL, NOT_RUN, ROOT, TLS, commands, find_command
 from tests.deploy.stack import run
 from tests.deploy.upgrading import upgrade_blocks
@@ -34,8 +33,8 @@ def test_most_of_the_manual_is_run_and_the_runbooks_wholly() -> None:
 
 
 def test_to_restore_everything_of_ours_is_stopped() -> None:
-    [stop] = [one.text for one in ALL if " stop " in one.text and one.section == LOST]
-    assert stop.partition(" stop ")[2].split() == list(PROCESSES)
+    [restore] = [one.text for one in ALL if " log restore " in one.text and one.section == LOST]
+    assert restore.startswith("make down\n")
 
 
 def test_the_suite_finds_one_upgrade_and_one_rollback() -> None:
@@ -78,5 +77,5 @@ def test_the_manuals_make_commands_do_not_inherit_the_arguments_of_the_suite(tmp
 
     printed = run("make", "-C", str(ROOT), "-f", str(makefile), "ARGS=--jobs 3")
 
-    assert "status --inside" in printed
+    assert "deploy/admin status" in printed
     assert "--jobs" not in printed

@@ -53,7 +53,7 @@ def prove_upgrade(stack: Stack, steps: Steps, *, release: str) -> None:
 def upgrade_blocks() -> list[str]:
     """Return the manual's scripts for Compose that upgrade and roll back, in that order."""
     texts = (one.text for one in commands() if one.section == SECTION)
-    return [text for text in texts if "operator upgrade" in text]
+    return [text for text in texts if "deploy/admin upgrade" in text]
 
 
 def _status(clone: Checkout) -> str:

@@ -72,7 +72,7 @@ def called(line: str) -> list[tuple[str, list[str]]]:
     """The commands a line calls, each with the options it shows; ``sign|send`` calls both."""
     calls = []
     for part in re.split(r"\s(?:&&|\|)\s", line):
-        direct = re.sub(r"thidua admin (?:--data \S+ )?(?=[a-z])", "thidua ", part)
+        direct = re.sub(r"(?:thidua |deploy/)admin (?:--data \S+ )?(?=[a-z])", "thidua ", part)
         words = re.sub(r"^(?:[A-Z_]+=\S+ )+|\.venv/bin/", "", direct).split()
         shown = [option.strip("[]") for option in words if option.startswith(("--", "[--"))]
         for name in commands():
@@ -145,7 +145,7 @@ def test_make_help_offers_only_targets_that_exist() -> None:
 def test_every_command_that_is_named_exists_with_the_options_shown(page: Path) -> None:
     for line in shell_lines(page):
         first = re.sub(r"^(?:[A-Z_]+=\S+ )+|\.venv/bin/", "", line)
-        if not re.match(r"(thidua|python -m services) [a-z]", first):
+        if not re.match(r"(thidua|deploy/admin(?! compose)|python -m services) [a-z]", first):
             continue
         calls = called(line)
         groups = {name.rsplit(" ", 1)[0] for name in commands()}
@@ -233,7 +233,7 @@ RELEASED_ADDRESSES = {
     "docs/access.md": [],
     "docs/alerts.md": [],
     "docs/backup.md": [],
-    "docs/deployment.md": ["A real log", "Founding it again"],
+    "docs/deployment.md": ["A real log", "Founding it again", "A second installation"],
     "docs/failover.md": [],
     "docs/notifications.md": [],
     "docs/operations.md": [],
@@ -245,10 +245,10 @@ RELEASED_ADDRESSES = {
     "docs/vi/mat-may.md": [],
     "docs/vi/mot-may.md": [],
     "docs/vi/quyen-xem.md": [],
-    "docs/vi/trien-khai.md": ["Sổ thật", "Lập lại sổ"],
+    "docs/vi/trien-khai.md": ["Sổ thật", "Lập lại sổ", "Tập trên cùng máy"],
     "docs/vi/van-hanh.md": [],
 }
-"""The pages and sections that releases up to 0.4.0 name in their messages, settings files and samples."""
+"""The pages and sections that releases name in their messages, settings files and samples."""
 
 
 @pytest.mark.parametrize("address", RELEASED_ADDRESSES)

@@ -65,7 +65,7 @@ class StillRunningError(RejectError):
         ),
         "\n",
         both("Với Compose", "with Compose"),
-        ": docker compose -f deploy/compose.yaml stop door units ballots pledges projector archive web notifications caretaker",
+        ": make down && deploy/admin discard",
     )
 
     def __init__(self, names: str) -> None:

@@ -116,7 +116,7 @@ def run() -> None:
                 "THIDUA_BACKUP_DIR",
                 concat(
                     both("thuộc người dùng khác; hãy dùng", "belongs to another user; use"),
-                    ": docker compose exec caretaker thidua backups run",
+                    ": deploy/admin backups run",
                 ),
             )
         schedule = scheduler.schedule(WallClock().now())

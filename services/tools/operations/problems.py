@@ -95,7 +95,7 @@ REMEDIES: Final[dict[Kind, str]] = {
             "Gọi điện hỏi cơ quan chủ trì có thực hiện thay đổi này không; nếu không, xem",
             "Ask the authority by telephone whether it made this change; if not, see",
         )
-        + " docs/security.md"
+        + " docs/vi/van-hanh.md, docs/security.md"
     ),
     "parked": both("Gửi lý do cho người phát triển.", "Send the reasons to the developers."),
     "process": _READ_LOG,

@@ -51,7 +51,7 @@ if TYPE_CHECKING:
 OWNER: Final = service_source(DOOR)
 _REASON: Final = "Thay khóa của cổng tiếp nhận"
 _PAGE: Final = 1000
-_RESTART_UNDER_COMPOSE: Final = "make up && docker compose -f deploy/compose.yaml restart door"
+_RESTART_UNDER_COMPOSE: Final = "make up && deploy/admin compose restart door"
 
 
 class KeyNameUsedError(RejectError):

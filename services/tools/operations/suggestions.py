@@ -19,47 +19,42 @@ FOLDER: Final = "FOLDER"
 _PLACE: Final = Bilingual("NƠI CẤT", "WHERE IT IS")
 PLACE: Final = both(*_PLACE)
 PLACE_WORDINGS: Final = (PLACE, *_PLACE)
-_COMPOSE: Final = "docker compose -f deploy/compose.yaml"
-_OPERATOR: Final = "run --rm --no-deps operator"
-_HOME: Final = "--home /secrets/founding"
+_COMPOSE_ADMIN: Final = "deploy/admin"
 
 
 class Suggestion(Enum):
     """
-    A command for the operator: its arguments to ``thidua``, and those to ``docker compose``.
+    A command for the operator: its arguments to ``thidua``, and those under Compose if its paths differ.
 
     ``{folder}`` and ``{place}`` are filled in, each as one word.
     """
 
-    STATUS = "status", f"{_OPERATOR} status --inside"
-    RUN_BACKUPS = "backups run", "exec caretaker thidua backups run"
-    COPY_KEYS = (
-        "backups copy-keys {folder}",
-        f"{_OPERATOR} backups copy-keys /keys/{{folder}} --secrets /secrets {_HOME}",
-    )
+    STATUS = "status"
+    RUN_BACKUPS = "backups run"
+    COPY_KEYS = "backups copy-keys {folder}", "backups copy-keys /keys/{folder}"
     CONFIRM_KEYS = (
         "backups confirm-copy {folder} --place {place}",
-        f"{_OPERATOR} backups confirm-copy /keys/{{folder}} --place {{place}} {_HOME}",
+        "backups confirm-copy /keys/{folder} --place {place}",
     )
     # A container cannot see the copy, so under Compose the original is checked in its place.
     CONFIRM_BACKUP = (
         f"backups confirm-copy {FOLDER} --place {{place}}",
-        f"{_OPERATOR} backups confirm-copy {{folder}} --place {{place}} {_HOME}",
+        "backups confirm-copy {folder} --place {place}",
     )
-    LIST_PARKED = "parked list --from-database", f"{_OPERATOR} parked list --from-database"
-    SHOW_DELIVERIES = "notifications status", "exec notifications thidua notifications status"
-    TEST_ALERTS = "alerts test", "exec caretaker thidua alerts test"
-    SHOW_FINDING = "alerts acknowledge", f"{_OPERATOR} alerts acknowledge"
+    LIST_PARKED = "parked list --from-database"
+    SHOW_DELIVERIES = "notifications status"
+    TEST_ALERTS = "alerts test"
+    SHOW_FINDING = "alerts acknowledge"
 
-    def __init__(self, arguments: str, compose_arguments: str) -> None:
+    def __init__(self, arguments: str, compose_arguments: str | None = None) -> None:
         self.arguments = arguments
-        self.compose_arguments = compose_arguments
+        self.compose_arguments = compose_arguments or arguments
 
 
 @dataclass(frozen=True, slots=True)
 class Installation:
     """
-    The way in which the operator reaches an installation: through Compose, through ``thidua admin``, or directly.
+    The way in which the operator reaches an installation: through ``deploy/admin`` or ``thidua admin``, or directly.
 
     ``data`` is the data folder of ``thidua serve``. ``pages_url`` is where a direct command finds the pages.
     """
@@ -83,9 +78,11 @@ class Installation:
 
     def command(self, suggestion: Suggestion, folder: str = FOLDER) -> str:
         """Return the line to paste into a shell. Under Compose it runs in the folder that contains ``deploy``."""
-        prefix, template = [self.program], suggestion.arguments
+        prefix = [self.program]
+        template = suggestion.arguments
         if self.is_compose:
-            prefix, template = _COMPOSE.split(), suggestion.compose_arguments
+            prefix = [_COMPOSE_ADMIN]
+            template = suggestion.compose_arguments
         elif self.data is not None:
             prefix += ["admin", "--data", self.data]
         elif suggestion is Suggestion.LIST_PARKED and self.pages_url is not None:
@@ -101,7 +98,7 @@ class Installation:
     def repair_command(self, *options: str) -> str:
         """Return the line that runs ``thidua repair``. Under Compose a script also stops and starts Redis for it."""
         if self.data is None:
-            return shlex.join(["deploy/repair", *options])
+            return shlex.join([_COMPOSE_ADMIN, "repair", *options])
         return shlex.join([self.program, "admin", "--data", self.data, "repair", *options])
 
 

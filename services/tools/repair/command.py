@@ -83,7 +83,7 @@ def repair(
     environment = os.environ  # noqa: TID251 - this is the composition root
     if not {"THIDUA_INSIDE_COMPOSE", "THIDUA_VAULT_BACKUP_DIR"} & environment.keys():
         raise typer.BadParameter(
-            concat(both("hãy chạy", "run"), ": thidua admin repair, deploy/repair (Compose)")
+            concat(both("hãy chạy", "run"), ": thidua admin repair, deploy/admin repair (Compose)")
         )
     stores = replace(Stores.from_environment(environment), backup=backup)
     with exit_on_error(), ExitStack() as stack:
