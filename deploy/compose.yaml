@@ -613,7 +613,6 @@ services:
       THIDUA_ACCESS: ${THIDUA_ACCESS:-}
       THIDUA_INSIDE_COMPOSE: "true"
       THIDUA_HOME: /secrets/founding
-      THIDUA_SECRETS_DIR: /secrets
       THIDUA_URL: http://door:8000
       THIDUA_PAGES_URL: http://web:8000
       TMPDIR: /var/tmp

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Final
 from services.archive.gatekeeper import compare_log_with_archive
 from services.tools.operations.restore_log import final_checkpoint
 from thidua._language import both, message_of
+from thidua._ownership import copy_owner
 from thidua.audit.authentic import Authenticity
 from thidua.errors import StopError, ThiduaError
 from thidua.log import read_entry
@@ -59,6 +60,9 @@ async def clear_archive_alarm(
             "sealed": archive.position,
         }
         archive.clear_alarm(lifted)
+        # Under Compose the operator is root, and the archive's process must still open the rewritten files.
+        for path in archive.folder.iterdir():
+            copy_owner(archive.folder, path)
     return lifted
 
 

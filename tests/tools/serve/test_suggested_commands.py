@@ -16,6 +16,7 @@ import yaml
 from services.tools.operations.suggestions import FOLDER, PLACE, Installation, Suggestion
 from services.tools.serve.data_folder import DataFolder
 from services.tools.serve.settings import operator_environment
+from tests.deploy.stand_in import admin
 from tests.tools.serve.running import IDENTITY, THIDUA, Served, succeeded, thidua
 from thidua.service.embedded_redis import LOOPBACK
 from thidua.testing.waiting import PATIENCE
@@ -94,8 +95,12 @@ def run_as_container(command, served):
 
     The data folder of ``thidua serve`` supplies their contents.
     """
-    match shlex.split(command.removeprefix("docker compose -f deploy/compose.yaml ")):
-        case ["run", "--rm", "--no-deps", name, *arguments]:
+    program, *words = shlex.split(command)
+    assert program == "deploy/admin"
+    _, [call] = admin(served.folder, *words)
+    start = next(index for index, word in enumerate(call) if word in COMPOSE["services"])
+    match [call[0], *call[start:]]:
+        case ["run", name, *arguments]:
             assert COMPOSE["services"][name]["entrypoint"] == ["thidua"]
         case ["exec", name, "thidua", *arguments]:
             assert "profiles" not in COMPOSE["services"][name], "it may not be running"
@@ -122,6 +127,7 @@ def run_as_container(command, served):
     names = {name.removesuffix("_FILE") for name in service["environment"]} | {
         "THIDUA_PROCESS_URLS"
     }
+    names |= {word.partition("=")[0] for word in call[:start]}
     settings = {
         key: value for key, value in everything.items() if key.removesuffix("_FILE") in names
     }
@@ -163,7 +169,7 @@ def test_every_suggestion_works_with_what_its_container_has(served):
         result = run_as_container(fill_in(command), served)
         check(suggestion, result)
         if suggestion is Suggestion.COPY_KEYS:
-            assert "operator backups confirm-copy" in result.stdout
+            assert "deploy/admin backups confirm-copy" in result.stdout
 
 
 def test_an_invalid_setting_is_named_with_its_file_at_the_start_and_in_the_status(tmp_path):

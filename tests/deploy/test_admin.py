@@ -1,0 +1,111 @@
+"""What ``deploy/admin`` asks of Compose."""
+
+import pytest
+
+from tests.deploy.stand_in import admin
+
+
+def test_arguments_and_input_reach_the_command_and_only_its_output_is_printed(tmp_path):
+    arguments = ["restore", "/backups/bản 1", "--reason", "/dev/sda hỏng; '$HOME' *", ""]
+    result, calls = admin(tmp_path, *arguments)
+    assert (result.returncode, result.stdout) == (0, "typed"), result.stderr
+    assert calls[-1][-6:] == ["operator", *arguments]
+    assert "-T" in calls[-1]
+
+
+@pytest.mark.parametrize("command", ["backups list", "backups run", "compose restart door"])
+def test_the_exit_code_is_that_of_the_command(tmp_path, command):
+    result, _ = admin(tmp_path, *command.split(), FAILING=command.removeprefix("compose"), CODE="7")
+    assert result.returncode == 7
+
+
+@pytest.mark.parametrize(
+    ("command", "verb", "ending"),
+    [
+        ("", "run", "operator --help"),
+        ("status --json", "run", "operator status --json --inside"),
+        ("backups --language vi run", "exec", "caretaker thidua backups --language vi run"),
+        ("alerts test", "exec", "caretaker thidua alerts test"),
+        ("alerts acknowledge", "run", "operator alerts acknowledge"),
+        ("notifications retry", "exec", "notifications thidua notifications retry"),
+        ("recheck", "exec", "door thidua recheck"),
+        ("--language vi vault list", "run", "-T vault list --language vi"),
+        ("vault put /in/a.jws", "run", ":/in vault put /in/a.jws"),
+        ("access grant LCA", "run", "-T access grant LCA"),
+        ("backups copy-keys k", "run", "--workdir /keys operator backups copy-keys k"),
+        (
+            "outbox list --source /units/A",
+            "run",
+            "=so.example/p0 operator outbox list --source /units/A",
+        ),
+        ("repair --clear", "run", "operator repair --clear"),
+    ],
+)
+def test_a_command_runs_in_the_container_that_has_its_secrets(tmp_path, command, verb, ending):
+    result, calls = admin(tmp_path, *command.split())
+    assert result.returncode == 0, result.stderr
+    assert calls[-1][0] == verb
+    assert " ".join(calls[-1]).endswith(ending)
+
+
+@pytest.mark.parametrize(
+    "command",
+    [
+        "backup /tmp/one",
+        "backup /backups-old/one",
+        "backup /backups/../var/tmp/one",
+        "backup ../tmp/one",
+        "backup /backups/one --keys=/dev/shm/keys",
+        "backups copy-keys /mnt/usb/keys",
+        "doctor --out /var/tmp/doctor.zip",
+        "vault backup /backups/vault",
+    ],
+)
+def test_a_path_that_would_vanish_is_refused(tmp_path, command):
+    result, calls = admin(tmp_path, *command.split())
+    assert (result.returncode, calls) == (2, [])
+    assert "would vanish" in result.stderr
+
+
+@pytest.mark.parametrize(
+    "command", ["upgrade one", "backups run", "compose down", "repair --clear"]
+)
+def test_the_installation_of_another_checkout_is_not_touched(tmp_path, command):
+    result, calls = admin(tmp_path, *command.split(), FAILING="-s /archive /secrets", CODE="3")
+    assert (result.returncode, calls) == (3, [])
+
+
+@pytest.mark.parametrize(
+    ("command", "stopped", "verbs"),
+    [
+        ("upgrade one", "", "build run run"),
+        ("upgrade --back", "", "run"),
+        ("restore one", "yes", "build run up run"),
+        ("restore --help", "yes", "run"),
+        ("backups fetch latest one", "yes", "build run run"),
+        ("log restore /archive", "yes", "up run"),
+        ("backups run", "yes", "up run"),
+        ("status", "yes", "run"),
+    ],
+)
+def test_only_what_the_command_needs_is_built_and_started(tmp_path, command, stopped, verbs):
+    _, calls = admin(tmp_path, *command.split(), STOPPED=stopped)
+    assert [call[0] for call in calls] == verbs.split()
+
+
+def test_an_upgrade_does_not_run_in_the_old_image_if_the_build_fails(tmp_path):
+    result, calls = admin(tmp_path, "upgrade", "one", FAILING="build --quiet", CODE="1")
+    assert (result.returncode, calls) == (1, [["build", "--quiet", "init"]])
+
+
+@pytest.mark.parametrize(
+    ("variables", "url"),
+    [
+        ({}, "http://127.0.0.1:9080"),
+        ({"SERVICE": "proxy"}, "https://so.example:9443"),
+        ({"SERVICE": "proxy", "THIDUA_PUBLIC_URL": "https://own.example"}, "https://own.example"),
+    ],
+)
+def test_a_link_has_the_address_that_people_open(tmp_path, variables, url):
+    _, calls = admin(tmp_path, "log", "invite", **variables)
+    assert f"THIDUA_PUBLIC_URL={url}" in calls[-1]
