@@ -612,9 +612,6 @@ services:
       THIDUA_BACKUP_BUCKET_URL_FILE: /run/secrets/backup_bucket_url
       THIDUA_ACCESS: ${THIDUA_ACCESS:-}
       THIDUA_INSIDE_COMPOSE: "true"
-      THIDUA_HOME: /secrets/founding
-      THIDUA_URL: http://door:8000
-      THIDUA_PAGES_URL: http://web:8000
       TMPDIR: /var/tmp
     secrets: [redis_url_operator, database_url, backup_bucket_url, commit_point_url, evidence_access_key, evidence_secret_key]
     configs: *authorities

@@ -20,6 +20,7 @@ from typing import TYPE_CHECKING, Final
 import structlog
 
 from services.archive.sealed_state import VerifierStateCache
+from thidua._ownership import copy_owner
 from thidua.audit.authentic import NotAuthenticError
 from thidua.errors import LogCorruptError, RetryError, StopError, ThiduaError
 from thidua.journal import Journal
@@ -140,6 +141,8 @@ class SealedLog:
         """Lock the archive against writers. Raise :class:`ArchiveLockedError` if a process is writing it."""
         descriptor = _acquire_writer_lock(self.folder)
         try:
+            # A restored archive has no lock file, and its process could not open one that belongs to root.
+            copy_owner(self.folder, self.folder / _LOCK_FILE)
             yield
         finally:
             os.close(descriptor)
