@@ -152,7 +152,7 @@ def _lose_and_restore(stack: Stack) -> None:
     stack.as_root("rm -rf secrets/* backups/* && cp -a backup-keys/one/. secrets/")
     section = (ROOT / "docs" / "failover.md").read_text(encoding="utf-8").split(RESTORING)[1]
     commands = next(BLOCK.finditer(section))["text"]
-    type_in(stack, stack.folder, commands.replace(" restore ", " restore --access public "))
+    type_in(stack, stack.folder, commands.replace(" restore", " restore --access public"))
     require(stack.entries() == before, "the restored log differs")
 
 
