@@ -111,7 +111,7 @@ endif
 	@$(BIN)/python -m pytest -q $(WORKERS) -m "$(SYSTEM) and not $(BROWSER) and not long" $(ARGS)
 
 test-browser: server
-	@$(call require,node,nodejs); command -v chromium-headless-shell >/dev/null || $(call require,chromium,chromium-headless-shell)
+	@$(call require,node,nodejs); $(call require,belenios-tool,belenios-tool); command -v chromium-headless-shell >/dev/null || $(call require,chromium,chromium-headless-shell)
 	@THIDUA_DESK=short $(BIN)/python -m pytest -q -m "$(BROWSER) and not long" $(ARGS)
 
 test-long: servers $(if $(ARGS),,test-search)

@@ -23,6 +23,8 @@ from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.deciding import Recorded
 from thidua.refusals import Code
+from thidua.refusals.fact_steps import Phrase
+from thidua.testing.story import local
 from thidua.voting.exporting import Archives
 from thidua.voting.verifying import verify_archive
 
@@ -191,6 +193,34 @@ def test_keys_serve_a_second_ballot_without_being_made_again() -> None:
     votes = dict.fromkeys(UNITS, ("LCA",))
     after.all_vote(votes).closed("2020-11-21 09:32").counted()
     assert outcome(after.story, "phieu-2").passed == ("LCA",)
+
+
+def reusing(name, letter, keys_of=NAME):
+    return draft("chair", "LCA", "HGI", ballot=name, uuid=letter * 14, keys_of=keys_of)
+
+
+def test_keys_are_not_reused_after_their_trustees_missed_a_deadline():
+    held = all_voted().closed()
+    waiting = drafted(reusing("phieu-2", "A"), story=held.story)
+    waiting.hands = held.hands
+    waiting.drilled().registered()
+    late = "2020-11-23 09:31"
+    held.story.due(at=late)
+    older = conf.judged_by(held.story, 8)
+    opening = waiting.opening(closes=local("2020-11-23 10:00"))
+    for data in (reusing("phieu-3", "B"), reusing("phieu-4", "C", "phieu-2"), opening):
+        assert refusal(held.story, late, data, CHAIR).facts["state"] == Phrase.DECRYPTION_MISSED(
+            NAME
+        )
+        accept(older, late, data, CHAIR)
+    accept(held.story, late, reusing("phieu-5", "D", None), CHAIR)
+
+
+def test_keys_are_reused_after_a_ballot_was_voided_before_its_deadline():
+    story = all_voted().closed().story
+    accept(story, AFTER, b.BallotVoided(ballot=NAME, reason="Sai danh sách"), CHAIR)
+    accept(story, "2020-11-24 09:00", reusing("phieu-2", "A"), CHAIR)
+    assert story.state.elections["phieu-2"].fixed is not None
 
 
 def test_a_secret_ballot_with_a_quorum_is_voided_only_by_its_opener_and_until_its_result() -> None:

@@ -13,6 +13,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from services.ballots.queries import AgendaItem, NextVote
+    from services.portal.core.workspace.cells import Cell
     from services.portal.features.conference.steps.step import Screen
 
 _NO_COUNT: Final = Word(
@@ -46,7 +47,7 @@ def count_step(
     answers = {"yes": t("tán thành", "for")}
     if item.question.form != "choose":
         answers["no"] = t("không tán thành", "against")
-    cells = []
+    cells: list[Cell] = []
     required = [issued, returned, record]
     faults = []
     marks = {}
