@@ -33,7 +33,7 @@ from thidua.client.identity import Identity
 from thidua.clock import LOCAL, to_ms
 from thidua.tlog.policy import Policy, write_policy
 
-pytestmark = pytest.mark.desk
+pytestmark = [pytest.mark.desk, pytest.mark.timeout(1800)]
 
 UNITS = ("AA", "BB", "CC", "DD", "EE", "FF", "GG")
 SEATS = {AUTHORITY: (1, 2), "BB": (3,), "DD": (5,)}
@@ -323,12 +323,12 @@ def test_the_hall_elects_its_chair_in_two_rounds_that_both_verifiers_accept(
         with ThreadPoolExecutor() as pool:
             everybody = pool.submit(asyncio.run, conference_in_session(tmp_path)).result()
         set_up_commands(everybody[AUTHORITY].unit("CC", "khoa"), tmp_path)
-        with everybody[AUTHORITY].desk as site:
+        with everybody[AUTHORITY].desk:
             phones = {code: Phone(office, new_page()) for code, office in everybody.items()}
             hall = Hall(phones, clock, tmp_path)
             first_round(hall)
             run_off(hall)
-            site.publish_figures()
+            hall.chair.site.publish_figures()
         assert "V16 ✓" in run("verify", "archive/archive", "--policy", "policy.txt")
     for ballot in ("phieu-1", "phieu-2"):
         folder = tmp_path / ballot
