@@ -349,9 +349,9 @@ def _describe_paper(check: PaperCheck, scope: Scope) -> list[str]:
     if check.rebuilt is not None and not check.is_text_confirmed:
         offer = both("Bản lập lại để so", "The rebuilt paper, to compare")
         lines.append(offer + f": {REBUILT_FOLDER}/{check.rebuilt.name}")
-    elif offer := offer_rebuilt_paper(check, scope.copy, ["--fingerprint", scope.fingerprint]):
+    elif command := offer_rebuilt_paper(check, scope.copy, ["--fingerprint", scope.fingerprint]):
         vi = "Thay YEAR bằng mã năm ghi ở phần VI."
-        lines += [*offer, both(vi, "Replace YEAR with a year's code from part VI.")]
+        lines += [*command, both(vi, "Replace YEAR with a year's code from part VI.")]
     return lines + summarise_changes(check)
 
 
