@@ -110,7 +110,7 @@ async def test_an_open_ballot_leads_to_the_voting_page_where_it_is_set_or_on_the
     with followed(entries(is_open()), tmp_path) as engine:
         client = visit(site_on(engine, voting_page=VOTING))
         assert f"{address}{NAME}" in Page.read((await client.get(PAGE)).text).links
-        assert f"{address}{NAME}" in Page.read((await client.get(f"/en{PAGE}")).text).links
+        assert f"{address}{NAME}&lang=en" in Page.read((await client.get(f"/en{PAGE}")).text).links
         on_one_site = visit(site_on(engine, voting_page="/"))
         own = f"/bo-phieu?nam={CYCLE}&phieu={NAME}"
         assert own in Page.read((await on_one_site.get(PAGE)).text).links
@@ -136,11 +136,11 @@ async def test_who_found_a_vote_that_counts_is_led_to_where_its_unit_can_sign_so
     replaced, counts = cast_by("CBG")
     async with visit(site_on(engine_secret, voting_page=VOTING)) as client:
         for tracker, led in ((counts, True), (replaced, False), ("A" * 43, False)):
-            for language in ("", "/en"):
+            for language, query in (("", ""), ("/en", "&lang=en")):
                 answer = await client.get(f"{language}{PAGE}", params={"ma": tracker})
                 page = Page.read(answer.text)
                 assert page.faults == []
-                assert (address in page.links) is led
+                assert (address + query in page.links) is led
 
 
 async def test_without_the_setting_nothing_leads_to_a_voting_page(
