@@ -23,6 +23,7 @@ from services.ballots.domain.secret_ballots.drafting import (
 from services.ballots.domain.secret_ballots.progress import (
     Duty,
     SecretProgress,
+    absent_from_last_decryption,
     reusable_keys,
     unfinished_ballots,
 )
@@ -359,6 +360,10 @@ class YearEndState:
     def reusable_keys(self, conference: str | None) -> ElectionDrafted | None:
         """Return the draft whose keys to offer for a new secret ballot."""
         return reusable_keys(self._context, conference)
+
+    def absent_from_last_decryption(self, kept: ElectionDrafted) -> list[str]:
+        """Return the offices that gave no share to the latest result under the keys of *kept*."""
+        return absent_from_last_decryption(self._context, kept)
 
     def possible_trustees(self, conference: str | None, nominees: Collection[str]) -> list[str]:
         """Return the members, starting with those to suggest as trustees."""

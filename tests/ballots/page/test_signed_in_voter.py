@@ -63,12 +63,15 @@ def test_one_press_registers_and_a_press_during_encryption_casts_the_vote(page, 
         page.evaluate(HELD_WORKER)
         page.locator("#questions [type=submit]").click()
         expect(page.locator("#confirm :is(input, code, .result):visible")).to_have_count(0)
+        expect(page.locator(".main:visible")).to_have_text("Bỏ phiếu")
         legible(page, tmp_path / "3.png")
         page.locator("#send").click()
         page.evaluate("encrypt()")
         expect(page.locator("#done")).to_be_visible()
         page.reload()
         expect(page.locator("#has-voted")).to_be_visible()
+        expect(page.locator(".main:visible")).to_have_text("Về hội nghị")
+        expect(page.locator("#afterwards")).to_be_visible()
         legible(page, tmp_path / "4.png")
 
         stored = page.evaluate(STORED)
@@ -99,6 +102,11 @@ def test_a_unit_that_did_not_register_is_told_why_it_gets_no_slip(page):
 
         expect(page.locator("#refused")).to_contain_text("chưa đăng ký trước khi mở hòm")
         expect(page.locator("#choose")).to_be_hidden()
+
+        house.setup["state"] = "closed"
+        page.reload()
+
+        expect(page.locator(".main:visible")).to_have_text("Về hội nghị")
 
 
 def test_another_device_takes_the_written_code_and_shows_only_the_chosen_language(page):

@@ -101,14 +101,24 @@ class SecretProgress:
             case "confirming":
                 return self._trustees_not_in(election.drilled)
             case "decrypting":
-                spare = {
-                    seat.owner
-                    for seat in keys.seats
-                    if len(election.decrypted.keys() & seat.peers) >= seat.threshold
-                }
-                return self._trustees_not_in(spare.union(election.decrypted))
+                offices = (office for _, group in self.missing_decryptions for office in group)
+                return [*dict.fromkeys(offices)]
             case _:
                 return []
+
+    @property
+    def missing_decryptions(self) -> list[tuple[int, list[str]]]:
+        """For each group below its threshold, the number of shares that it lacks and the trustees who have one."""
+        seats = self.election.keys.seats
+        decrypted = self.election.decrypted.keys()
+        thresholds = {frozenset(seat.peers): seat.threshold for seat in seats}
+        missing = []
+        for peers, threshold in thresholds.items():
+            count = threshold - len(decrypted & peers)
+            others = {seat.owner for seat in seats} - peers
+            if count > 0:
+                missing.append((count, self._trustees_not_in(others.union(decrypted))))
+        return missing
 
     @property
     def awaited_voters(self) -> frozenset[str]:
@@ -204,3 +214,15 @@ def reusable_keys(context: EventContext, conference: str | None) -> ElectionDraf
         if keys.is_complete and all(seat.source in at_hand for seat in keys.seats):
             return election.draft
     return None
+
+
+def absent_from_last_decryption(context: EventContext, kept: ElectionDrafted) -> list[str]:
+    """Return the offices that gave no share to the latest result under the keys of *kept*."""
+    elections = context.cycle.elections
+    keys = elections[kept.ballot].keys
+    for election in reversed([*elections.values()]):
+        if election.result and election.keys.uuid == keys.uuid:
+            took_part = {seat.source for seat in keys.seats if seat.owner in election.decrypted}
+            sources = dict.fromkeys(seat.source for seat in keys.seats)
+            return [source.rpartition("/")[2] for source in sources if source not in took_part]
+    return []

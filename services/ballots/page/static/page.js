@@ -9,7 +9,7 @@ import { Fault, Unanswered } from "./faults.js";
 import { openAmong } from "./keys.js";
 import { listing } from "./listing.js";
 import { registering } from "./registering.js";
-import { refuse, say, show } from "./screens.js";
+import { leadBack, refuse, say, show } from "./screens.js";
 import { hasSession, renewSession } from "./session.js";
 import { FOREIGN, readSetup } from "./setup.js";
 import { chooseVoter, keptFor, membersHere } from "./voter.js";
@@ -104,6 +104,7 @@ async function showBallot(setup, voter) {
     showStart();
   } else if (setup.state === "closed") {
     check();
+    leadBack(true);
     refuse(CLOSED);
   } else if (voter?.credential === null) {
     refuse(UNREGISTERED);

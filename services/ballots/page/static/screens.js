@@ -5,9 +5,18 @@ import { at, inLanguage, made, MALFORMED, tell, UNANSWERED } from "./words.js";
 
 const SCREENS = ["list", "choose", "confirm", "register", "registered", "has-voted", "check", "done"];
 
+/** Make the way back to the conference the main button if the voter has nothing left to do here. */
+export function leadBack(isFinished) {
+  const leads = isFinished && !at("ways-back").hidden;
+  at("afterwards").hidden = !leads;
+  at("to-conference").classList.toggle("main", leads);
+  at("look-send").classList.toggle("main", !leads);
+}
+
 /** Show one screen and focus its heading. */
 export function show(name) {
   for (const each of SCREENS) at(each).hidden = each !== name;
+  leadBack(name === "done" || name === "has-voted");
   const heading = at(`${name}-title`);
   document.title = `${heading.firstChild.textContent.trim()} – ${inLanguage("Bỏ phiếu kín", "Secret ballot")}`;
   heading.focus();

@@ -85,6 +85,7 @@ class _TrusteePage(DeskPages):
                 keys_uuid=keys.uuid,
                 seats=require_found(seats or None, code),
                 names=names,
+                is_member=code in members,
             )
 
 

@@ -17,7 +17,7 @@ from services.portal.core.documents.blocks import (
     Table,
 )
 from services.portal.core.documents.body import list_with_introduction
-from services.portal.core.documents.dates import format_time
+from services.portal.core.documents.dates import format_date, format_time
 from services.portal.core.documents.meetings import (
     conference_place,
     conference_role,
@@ -35,6 +35,7 @@ from services.portal.features.voting.counting_minutes import (
     describe_slips_issued,
     remark_on_blank_votes,
 )
+from services.reporting.projections.secret_ballots.secret_queries import registered_units
 from services.reporting.projections.voting.ballots import ballots
 from thidua.clock import parse_instant
 
@@ -134,11 +135,7 @@ class _MinutesBodyBuilder:
                 Paragraph(f"1. Thời gian bắt đầu bỏ phiếu: {format_time(ballot.opened)}.{closed}")
             )
         else:
-            self._add_blocks(
-                Paragraph(
-                    f"1. Thời gian: {conference_start(self.data, ballot_time(ballot, conference))}."
-                )
-            )
+            self._add_blocks(Paragraph(f"1. Thời gian: {self._describe_time_of_recorded_vote()}."))
         presider, presider_signs = conference_role(self.data, "chu-tri")
         if conference is None:
             self._add_blocks(
@@ -158,6 +155,14 @@ class _MinutesBodyBuilder:
             self._add_counting_board()
         else:
             self.signers = [self._add_vote_counters(), presider_signs]
+
+    def _describe_time_of_recorded_vote(self) -> str:
+        """Name the sitting or the day, because a final count does not say at what time the units voted."""
+        conference = self.minutes.conference
+        moment = ballot_time(self.ballot, conference)
+        if conference and conference.starts and not conference.resumes:
+            return f"trong hội nghị khai mạc lúc {conference_start(self.data, moment)}"
+        return format_date(moment)
 
     def _add_attending_units(self, conference: Conference) -> None:
         dated = self._dated
@@ -260,10 +265,11 @@ class _MinutesBodyBuilder:
         roll = f"Danh sách có quyền bỏ phiếu ({len(ballot.roll)}): {join(ballot.roll)}."
         lines = [roll] if ballot.roll else []
         if ballot.quorum is not None:
-            took = (
-                f"; đã tham gia: {ballot.participants}" if ballot.participants is not None else ""
-            )
-            lines.append(f"Tối thiểu phải tham gia: {ballot.quorum}{took}.")
+            lines.append(f"Tối thiểu phải tham gia: {ballot.quorum}{self._describe_turnout()}.")
+        if ballot.mode == "secret":
+            registered = registered_units(self.data.read, self.data.cycle, ballot.ballot)
+            if missing := [unit for unit in ballot.roll if unit not in registered]:
+                lines.append(f"Không đăng ký nên không được bỏ phiếu: {join(missing)}.")
         method = (
             formatter.label("vote method", ballot.recorded.method)
             if ballot.recorded
@@ -278,10 +284,30 @@ class _MinutesBodyBuilder:
             Paragraph(f"2. {' '.join(lines) or 'Sổ không ghi danh sách có quyền bỏ phiếu.'}"),
         )
         if ballot.needed is not None:
-            rules = self.minutes.rulebook
-            edition = f", bản {rules}" if rules != 1 else ""
-            by = f" ({self.formatter.terms.say('quy chế của Cụm')}{edition})" if rules else ""
-            self._add_blocks(Paragraph(f"3. {formatter.describe_vote_threshold(ballot)}{by}."))
+            self._add_blocks(Paragraph(f"3. {self._describe_rule()}."))
+
+    def _describe_turnout(self) -> str:
+        ballot = self.ballot
+        if ballot.participants is None:
+            return ""
+        clause = f"; đã tham gia: {ballot.participants}"
+        if ballot.mode != "paper":
+            return clause
+        if ballot.written:
+            return f"{clause} (tính theo số phiếu phát ra, kể cả ý kiến bằng văn bản)"
+        return f"{clause} (tính theo số phiếu phát ra)"
+
+    def _describe_rule(self) -> str:
+        """Cite the rulebook for the method alone: the places also depend on quotas, earlier rounds and the nominees."""
+        ballot = self.ballot
+        text = self.formatter.describe_vote_threshold(ballot)
+        if ballot.places == len(ballot.nominees):
+            text += " (bằng số đơn vị trong danh sách)"
+        if edition := self.minutes.rulebook:
+            text += f". Cách tính kết quả theo {self.formatter.terms.say('quy chế của Cụm')}"
+            if edition != 1:
+                text += f", bản {edition}"
+        return text
 
     def _add_results(self) -> None:
         ballot = self.ballot

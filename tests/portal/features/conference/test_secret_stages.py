@@ -74,6 +74,10 @@ async def mark(chair, change):
     chair.send(answer["events"])
 
 
+async def counting_record(office, ballot):
+    return text_of((await office.client.get(f"/nam/{CYCLE}/bo-phieu/{ballot}/bien-ban")).text)
+
+
 class Devices:
     def __init__(self, offices, drafted):
         self.offices = offices
@@ -155,8 +159,13 @@ async def test_each_stage_is_a_task_of_those_whom_it_awaits(offices, clock):
     assert await duties(authority) == ["decrypting"]
     await devices.decrypt(1, 3)
     assert await duties(authority) == []
-    assert "người giữ khóa của: CC, DD ." in await part(chair, "secret")
+    assert (
+        "người giữ khóa của: CC, DD . Cần thêm 1 phần khóa trong số các phần của CC, DD."
+        in await part(chair, "secret")
+    )
     await devices.decrypt(4)
+    assert "không được bỏ phiếu: Đơn vị EE." in await counting_record(chair, "phieu-1")
+    assert "không góp khóa: Đơn vị DD;" in await shown(chair, "deputy&cach=dien-tu")
 
     for path in ("bo-phieu/phieu-1/bien-ban", "van-ban/bien-ban-hoi-nghi/hoi-nghi-1"):
         paper = await chair.client.get(f"/nam/{CYCLE}/{path}", follow_redirects=True)
@@ -178,6 +187,14 @@ async def test_each_stage_is_a_task_of_those_whom_it_awaits(offices, clock):
     assert await duties(offices["BB"]) == []
 
 
+async def test_only_a_units_trustee_is_reminded_to_register(offices):
+    await in_session(offices)
+    await drafted(offices)
+    for code, is_voter in (("BB", True), (AUTHORITY, False)):
+        seat = await offices[code].client.get(f"/ban-lam-viec/{code}/giu-khoa/{CYCLE}/phieu-1")
+        assert ("chưa phải là đăng ký bỏ phiếu" in seat.text) == is_voter
+
+
 async def test_a_key_is_offered_again_only_while_its_trustees_are_present_and_it_has_not_failed(
     offices,
 ):
@@ -186,7 +203,7 @@ async def test_a_key_is_offered_again_only_while_its_trustees_are_present_and_it
     refused = await plan(chair, UNITS_ONLY, ELECTRONIC)
     assert "nhiều nhất một đơn vị" in refused["error"]
     devices = await drafted(offices, UNITS_ONLY)
-    assert "2/3 phần khóa của AA, BB, CC." in await part(chair, "secret")
+    assert "2 trong 3 phần khóa của AA, BB, CC." in await part(chair, "secret")
     await devices.make_key()
     assert "Dùng lại khóa" not in await shown(chair, "deputy&cach=dien-tu")
     await mark(chair, "present BB")
@@ -238,9 +255,26 @@ async def test_paper_slips_reach_the_counting_record_through_a_run_off(offices):
         ({"returned": "x"}, "returned"),
     ):
         assert (await plan(chair, count | wrong, "chair&cach=giay"))["field"] == field
+    excess = await plan(chair, count | {"yes/EE": "2"}, "chair&cach=giay")
+    assert "là 6, nhưng 5 phiếu hợp lệ chỉ cho tối đa 5." in excess["error"]
     await take(chair, count, "chair&cach=giay")
     assert "vòng 2" in await shown(chair)
     await take(chair, {"yes/CC": "4", "yes/DD": "1", "record": "Số 4/BB-KP"})
     stage = await part(chair, "stage")
     assert "✓ CC 4" in stage
     assert "Biên bản kiểm phiếu" in stage
+    record = await counting_record(chair, "phieu-2")
+    assert "Thời gian: trong hội nghị khai mạc lúc" in record
+    assert "đã tham gia: 5 (tính theo số phiếu phát ra)" in record
+
+
+async def test_a_paper_count_assumes_no_votes_against_and_explains_its_places(offices):
+    chair = await in_session(offices)
+    item = "co-bo&cach=giay"
+    count = {"yes/CC": "4", "record": "Số 3/BB-KP"}
+    assert "còn lại được ghi vào biên bản là “không có ý kiến”" in await shown(chair, item)
+    assert (await plan(chair, count, item))["field"] == "no/CC"
+    events = await take(chair, count | {"no/CC": "0"}, item)
+    assert events["vote-recorded"]["marks"] == {"CC": {"yes": 4, "no": 0, "none": 1}}
+    record = await counting_record(chair, "phieu-1")
+    assert "số lượng đề nghị: 1 (bằng số đơn vị trong danh sách)." in record

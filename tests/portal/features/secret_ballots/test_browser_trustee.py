@@ -59,6 +59,7 @@ def test_a_share_outlasts_reloads_and_signing_out_stays_secret_and_is_destroyed(
         press(page, "confirm")
         expect(page.get_by_text("Hai mã khác nhau")).to_be_visible()
         assert OWNER not in site.ballot.drilled
+        expect(page.locator("[data-fill=least]")).to_contain_text("5 (để giữ kín phiếu cần 3;")
         screenshot(page, tmp_path / "confirm.png")
         site.confirm(page)
         secrets = page.evaluate(SECRETS)

@@ -25,6 +25,13 @@ _TOO_MANY: Final = Word(
 )
 
 
+def _too_many_choices(chosen: int, valid: int, places: int) -> Word:
+    return Word(
+        f"Tổng số phiếu tán thành của các đơn vị là {chosen}, nhưng {valid} phiếu hợp lệ chỉ cho tối đa {valid * places}. Hãy kiểm lại từng số.",
+        f"The units' votes add up to {chosen}, but {valid} valid slips allow at most {valid * places}. Check each figure.",
+    )
+
+
 def count_step(
     screen: Screen, title: str, item: AgendaItem, vote: NextVote, units: Sequence[str]
 ) -> Step:
@@ -59,12 +66,15 @@ def count_step(
         cells.extend(row.values())
         counts = {answer: cell.value for answer, cell in row.items() if cell.value is not None}
         if counts or vote.previous:
-            required.append(row["yes"])
+            required.extend(row.values())
             marks[unit] = {"no": 0, **counts, "none": valid - sum(counts.values())}
         if counts and sum(counts.values()) > valid:
             faults.append(Fault(row["yes"], _TOO_MANY))
     if not marks:
         faults.append(Fault(cells[0], _NO_COUNT))
+    chosen = sum(counts.get("yes", 0) for counts in marks.values())
+    if item.question.form == "choose" and chosen > valid * vote.places:
+        faults.append(Fault(required[-1], _too_many_choices(chosen, valid, vote.places)))
     name = screen.state.unused_name("phieu")
     recorded = screen.act(
         b.VoteRecorded,
@@ -86,10 +96,18 @@ def count_step(
         f"Phiếu giấy, lấy tối đa {vote.places} đơn vị. Ban kiểm phiếu phát, thu và kiểm phiếu; ghi số đã kiểm vào đây, rồi in biên bản.",
         f"Paper slips. Places to fill: {vote.places}. The counting board issues, collects and counts them. Enter its figures here, then print the record.",
     )
+    notes = [note]
+    if "no" in answers:
+        notes.append(
+            t(
+                "Ghi cả số tán thành và không tán thành, kể cả số 0. Số phiếu hợp lệ còn lại được ghi vào biên bản là “không có ý kiến”.",
+                "Enter the votes both for and against, even if 0. The record counts the remaining valid slips as “no opinion”.",
+            )
+        )
     return Step(
         name=f"count {item.question.about} {name}",
         title=title,
-        notes=[note],
+        notes=notes,
         units=cells,
         legend=t(
             "Số phiếu của từng đơn vị (để trống nếu không có tên trên phiếu)",

@@ -105,6 +105,11 @@ def _key_options(
             f"Dùng lại khóa trước, nếu mọi người giữ khóa đều có mặt và còn máy: {holders}.",
             f"The earlier key, if every trustee is here with her device: {holders}.",
         )
+        if absent := ", ".join(map(screen.name, screen.state.absent_from_last_decryption(kept))):
+            options["kept"] += t(
+                f" Lần trước không góp khóa: {absent}; hãy hỏi lại xem người và máy còn ở đây không.",
+                f" Took no part in the last decryption: {absent}; check that she and her device are here.",
+            )
     options["both"] = t(
         f"Khóa mới: {authority} (hai phần) và ba đơn vị dưới đây. Mở kết quả cần cơ quan này và hai đơn vị.",
         f"A new key: {authority} (two shares) and the three units below. Decrypting needs that office and two units.",

@@ -21,7 +21,7 @@ function nameOf(code) {
 }
 
 const inGroups = (hash) => hash.slice(0, FINGERPRINT_LENGTH).match(/.{4}/g).join(" ");
-const holders = (places) => places.map(({ source }) => nameOf(source.split("/")[2])).join(", ");
+const holders = (places) => places.map(({ source, owner }) => `${nameOf(source.split("/")[2])} – ${words.share} ${owner}`).join(", ");
 
 async function onProgress(done, total) {
   working.hidden = false;
@@ -50,8 +50,9 @@ function showElection(card, { questions, rule, bound, fingerprint }, { places, d
   fill(card, "drafter", nameOf(drafter));
   fill(card, "rule", `${words[rule.op]} ${rule.num}/${rule.den} ${words[rule.base]}`);
   fill(card, "roll", bound.x_roll.map(nameOf).join(", "));
-  fill(card, "least", `${bound.x_min_ballots}`);
-  fill(card, "groups", groups.map(({ threshold, size, peers }) => `${threshold}/${size}: ${holders(peers.map((owner) => places[owner - 1]))}`).join("; "));
+  const quorum = Math.ceil((rule.quorum.num * bound.x_roll.length) / rule.quorum.den);
+  fill(card, "least", `${Math.max(bound.x_min_ballots, quorum)} (${words.secrecy} ${bound.x_min_ballots}; ${words.quorum} ${quorum})`);
+  fill(card, "groups", groups.map(({ threshold, size, peers }) => `${threshold} ${words.of} ${size}: ${holders(peers.map((owner) => places[owner - 1]))}`).join("; "));
   fill(card, "fingerprint", inGroups(fingerprint));
 }
 
@@ -64,7 +65,7 @@ async function advance(card, seat) {
   const { stage, election, box, awaited = [], done = 0 } = await seat.advance();
   if (election) showElection(card, election, seat.ballot);
   if (box) {
-    fill(card, "voters", `${box.voters.length}: ${box.voters.map(nameOf).join(", ")}`);
+    fill(card, "voters", `${box.voters.map(nameOf).join(", ")}; ${words.total} ${box.voters.length}`);
     fill(card, "sum", inGroups(box.hash));
   }
   fill(card, "awaited", holders(awaited));
