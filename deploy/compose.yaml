@@ -221,6 +221,7 @@ services:
     environment:
       <<: [*environment, *commit_point]
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_init
+      THIDUA_INSIDE_COMPOSE: "true"
       THIDUA_AUTHORITY: ${THIDUA_AUTHORITY:-}
       THIDUA_AUTHORITY_NAME: ${THIDUA_AUTHORITY_NAME:-}
       THIDUA_AUTHORITY_NAME_EN: ${THIDUA_AUTHORITY_NAME_EN:-}

@@ -21,6 +21,7 @@ from services.tools.backup.manifest import (
     read_manifest,
 )
 from services.tools.backup.retention import parse_backup_names
+from services.tools.operations.suggestions import operator_command
 from thidua._language import both, concat
 from thidua.errors import RejectError, RetryError
 from thidua.service._bucket import Bucket
@@ -43,7 +44,9 @@ _MANIFESTS: Final = "manifests/"
 class BackupNotInBucketError(RejectError):
     """The bucket has no backup with the given name."""
 
-    remedy = concat(both("Xem danh sách bằng", "list the backups with"), ": thidua backups list")
+    remedy = concat(
+        both("Xem danh sách bằng", "list the backups with"), ": ", operator_command("backups list")
+    )
 
     def __init__(self, name: object, address: BucketAddress) -> None:
         super().__init__(

@@ -402,7 +402,10 @@ def _format_backup_summary(
     yield from _format_contents(manifest)
     if keys_manifest is None:
         yield labelled(
-            both("khóa", "keys"), 28, both("CHƯA CHÉP", "NOT COPIED"), ": --keys, backups copy-keys"
+            both("khóa", "keys"),
+            28,
+            both("KHÔNG CÓ trong bản sao lưu này; cần sao riêng", "NOT COPIED with this backup"),
+            ": --keys, backups copy-keys",
         )
     else:
         names = ", ".join(file.path for file in keys_manifest.files)

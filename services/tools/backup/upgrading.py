@@ -36,7 +36,7 @@ from services.tools.operations.log_commands import (
 )
 from services.tools.operations.redis_connection import ANSWER_SECONDS
 from services.tools.operations.restore_log import CLIENT_NAME_PREFIX
-from services.tools.operations.suggestions import Installation
+from services.tools.operations.suggestions import Installation, operator_command
 from thidua._language import both, concat, labelled
 from thidua._release import development_warning
 from thidua.cli._help import command_help
@@ -242,20 +242,29 @@ def _upgrade_report(result: dict[str, Any]) -> Iterator[str]:
                 both("bản mới khởi động sẽ chuyển", "the new release switches when it starts"),
             )
         )
+    yield from _next_steps(has_new_read_models=bool(result["changed"]))
+
+
+def _next_steps(*, has_new_read_models: bool) -> Iterator[str]:
+    installation = Installation.from_environment(os.environ)  # noqa: TID251 - describes this process
+    start = both("khởi động bản mới", "start the new release")
+    process = "reporting"
+    if installation.is_compose:
+        start = concat(start, " (make up)")
+        process = "projector"
+    elif installation.data is not None:
+        process = "thidua serve"
+    yield concat(both("Tiếp theo", "next"), ": ", start, ".")
+    back = ""
+    if has_new_read_models:
+        back = f"{operator_command('upgrade --back')}, "
     yield concat(
-        both("Tiếp theo", "next"), ": ", both("khởi động bản mới", "start the new release"), "."
-    )
-    is_served = Installation.from_environment(os.environ).data is not None  # noqa: TID251 - describes this process
-    process, command = ("thidua serve", "thidua admin") if is_served else ("reporting", "thidua")
-    yield (
-        concat(
-            both("Đường về", "to roll back"),
-            ": ",
-            both(
-                f"dừng {process}, {command} upgrade --back, khởi động bản cũ; sổ đã có sự kiện mà bản cũ không biết thì chỉ còn bản sao lưu.",
-                f"stop {process}, {command} upgrade --back, start the old release; once the log contains events that the old release does not know, you can roll back only by restoring the backup.",
-            ),
-        )
+        both("Để quay lại bản cũ", "to roll back"),
+        ": ",
+        both(
+            f"dừng {process}, {back}khởi động bản cũ; sổ đã có sự kiện mà bản cũ không biết thì chỉ còn bản sao lưu.",
+            f"stop {process}, {back}start the old release; once the log contains events that the old release does not know, you can roll back only by restoring the backup.",
+        ),
     )
 
 

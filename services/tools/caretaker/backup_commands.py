@@ -53,6 +53,7 @@ from services.tools.operations.suggestions import (
     PLACE_WORDINGS,
     Installation,
     Suggestion,
+    operator_command,
     with_commands,
 )
 from thidua._language import both, concat, join, labelled
@@ -92,7 +93,9 @@ class CopyRejectedError(RejectError):
 class BackupChoiceError(RejectError):
     """The given name does not select backups that the command can use."""
 
-    remedy = concat(both("Xem danh sách bằng", "list the backups with"), ": thidua backups list")
+    remedy = concat(
+        both("Xem danh sách bằng", "list the backups with"), ": ", operator_command("backups list")
+    )
 
 
 @app.command()
@@ -140,7 +143,7 @@ def run() -> None:
 
 
 @app.command("list")
-@command_help("Liệt kê các bản sao lưu trên máy và trong kho S3.")
+@command_help("Liệt kê các bản sao lưu tự động, trên máy và ở kho S3.")
 def list_all(as_json: AsJson = False) -> None:
     """List the scheduled backups, here and in the bucket."""
     with exit_on_error():
@@ -168,6 +171,13 @@ def list_all(as_json: AsJson = False) -> None:
         for row in rows
     ]
     show({"backups": rows}, lines or [both("không có", "none")], as_json=as_json)
+    if not as_json:
+        note(
+            both(
+                "Danh sách không gồm các bản sao lưu thủ công, vốn có thể mới hơn.",
+                "Manual backups are not listed, and may be newer.",
+            )
+        )
 
 
 @app.command()
@@ -314,14 +324,17 @@ def copy_keys(
     confirm = installation.command(Suggestion.CONFIRM_KEYS, name)
     if not installation.is_compose and installation.data is None:
         confirm += f" --home {shlex.quote(str(home))}"
-    text = concat(
-        both(
-            "Hãy cất ở ngoài máy này rồi ghi nhận nơi cất",
-            "store it off this machine, then record where",
-        ),
-        ":",
+    advice = both(
+        "Hãy cất ở ngoài máy này rồi ghi nhận nơi cất",
+        "store it off this machine, then record where",
     )
-    echo(with_commands(text, confirm))
+    if installation.is_compose:
+        # The container cannot see the copy once it has been moved.
+        advice = both(
+            "Hãy ghi nhận nơi sẽ cất trước, rồi chuyển bản sao ra khỏi máy (/keys mặc định là deploy/backup-keys)",
+            "first record where you will store it, then move it off this machine (/keys is deploy/backup-keys by default)",
+        )
+    echo(with_commands(concat(advice, ":"), confirm))
 
 
 @app.command("confirm-copy")
@@ -378,6 +391,14 @@ def confirm_copy(
         GenesisRecord.read(home)
         identifier = log_identifier(home) or ""
         copies = read_record(Copies, path, identifier) or Copies(log=identifier)
+        if not folder.exists():
+            raise CopyRejectedError(
+                folder,
+                both(
+                    "không có thư mục này; nếu đã chuyển đi, hãy chép lại vào đây để ghi nhận",
+                    "there is no such folder; if you have moved it, copy it back to record it",
+                ),
+            )
         with open_keys_copy(folder) as plain:
             copy = _check_copy(plain, home, identifier, place.strip(), shown_as=folder)
         if isinstance(copy, KeysCopy):

@@ -14,6 +14,7 @@ from pydantic import ValidationError
 
 from services.tools.operations.partition import configured_names, require_default_partition
 from services.tools.operations.redis_connection import ANSWER_SECONDS, describe_store_error
+from services.tools.operations.suggestions import operator_command
 from thidua._language import both, concat
 from thidua._release import development_warning
 from thidua.cli._help import command_help
@@ -71,7 +72,8 @@ class LogLostError(ThiduaError):
                 ),
                 ". ",
                 both("Có điểm chốt", "with a commit point"),
-                ": thidua commit-point restore",
+                ": ",
+                operator_command("commit-point restore"),
             )
         )
 
@@ -80,11 +82,12 @@ class CommitPointInUseError(ThiduaError):
     """A new log cannot be initialised, because the commit point already holds one."""
 
     def __init__(self, address: BucketAddress) -> None:
+        restore = operator_command("commit-point restore")
         super().__init__(
             f"{address}: "
             + both(
-                "điểm chốt đã có một sổ; hãy khôi phục bằng thidua commit-point restore, hoặc chọn thư mục trống cho sổ mới",
-                "the commit point already holds a log: restore it with thidua commit-point restore, or name an empty folder for a new log; nothing was written",
+                f"điểm chốt đã có một sổ; hãy khôi phục bằng {restore}, hoặc chọn thư mục trống cho sổ mới",
+                f"the commit point already holds a log: restore it with {restore}, or name an empty folder for a new log; nothing was written",
             )
         )
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import shlex
 import sys
 from dataclasses import dataclass
@@ -103,6 +104,16 @@ class Installation:
 
 
 DIRECT: Final = Installation()
+
+
+def operator_command(arguments: str) -> str:
+    """Return a command as the operator of this process's installation types it, to name within a sentence."""
+    installation = Installation.from_environment(os.environ)  # noqa: TID251 - describes this process
+    if installation.is_compose:
+        return f"{_COMPOSE_ADMIN} {arguments}"
+    if installation.data is not None:
+        return f"thidua admin {arguments}"
+    return f"thidua {arguments}"
 
 
 def with_commands(text: str, *commands: str) -> str:

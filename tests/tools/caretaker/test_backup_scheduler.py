@@ -425,6 +425,13 @@ def test_a_confirmed_backup_counts_for_a_week_if_it_is_intact_and_of_this_log(ma
     assert "8 days old" in machine.report.warnings["backup-not-copied"]
 
 
+def test_a_copy_that_was_moved_away_is_called_missing_and_not_damaged(machine):
+    refused = machine.command("confirm-copy", machine.root / "moved", "--place", "Ổ USB")
+
+    assert refused.exit_code == 1
+    assert "no such folder" in refused.output
+
+
 def test_a_restored_machine_is_told_to_back_up_although_its_source_is_stored_elsewhere():
     now = datetime(2026, 11, 25, tzinfo=UTC)
     schedule = SimpleNamespace(tasks={"backup": TaskState(target="backups", since=now)})
