@@ -69,8 +69,8 @@ class PaperCheck:
             )
         elif self.differences and not self.differs:
             reason = both(
-                "văn bản có nội dung điền vào chỗ trống, mà sổ không lưu",
-                "blanks were filled in with values that the log does not have",
+                "văn bản có nội dung điền vào chỗ trống, mà sổ không lưu; không thấy câu chữ nào khác bị sửa",
+                "blanks were filled in with values that the log does not have; no other changed words were found",
             )
         else:
             reason = both(
@@ -90,6 +90,11 @@ class PaperCheck:
     def differs(self) -> bool:
         """Whether the paper's words differ from the rebuilt one's outside its blanks."""
         return not all(difference.is_filled_blank() for difference in self.differences)
+
+    @property
+    def has_other_figures(self) -> bool:
+        """Whether a number outside the paper's blanks differs from the rebuilt one's."""
+        return any(difference.changes_a_figure() for difference in self.differences)
 
     def checkpoint_caveat(self) -> Caveat:
         """Return the finding for a paper whose checkpoint the log does not continue."""

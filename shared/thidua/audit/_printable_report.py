@@ -326,7 +326,10 @@ def _add_coverage(page: _Page, found: Verified) -> None:
 
 def _add_papers(page: _Page, found: Verified, scope: Scope) -> None:
     page.section("Văn bản đã đối chiếu", "Papers checked")
-    papers = sorted(found.papers, key=lambda check: (not check.differs, check.is_text_confirmed))
+    papers = sorted(
+        found.papers,
+        key=lambda check: (not check.has_other_figures, not check.differs, check.is_text_confirmed),
+    )
     if papers:
         vi = "Chỉ văn bản được lưu từ trước khi kiểm tra mới giúp phát hiện việc viết lại sổ."
         page.add(

@@ -87,9 +87,7 @@ def format_verdict(verified: Verified) -> str:
                 f"The log continues each paper's checkpoint; papers whose text equals the log's: {confirmed} of {papers}.",
             )
         )
-    if names := ", ".join(check.paper.name for check in verified.papers if check.differs):
-        heading = both("NHƯNG có văn bản ghi KHÁC SỔ", "BUT these papers DIFFER from the log")
-        sentences.insert(1, concat(heading, f": {names}."))
+    sentences[1:1] = _name_differing_papers(verified)
     if any(change.before for check in verified.papers for change in check.changes or ()):
         sentences.append(
             both(
@@ -98,6 +96,24 @@ def format_verdict(verified: Verified) -> str:
             )
         )
     return join(" ", sentences)
+
+
+def _name_differing_papers(verified: Verified) -> list[str]:
+    sentences = []
+    papers = [check for check in verified.papers if check.differs]
+    if names := ", ".join(check.paper.name for check in papers if check.has_other_figures):
+        heading = both(
+            "NHƯNG có văn bản ghi SỐ LIỆU KHÁC SỔ",
+            "BUT the figures of these papers DIFFER from the log",
+        )
+        sentences.append(concat(heading, f": {names}."))
+    if names := ", ".join(check.paper.name for check in papers if not check.has_other_figures):
+        heading = both(
+            "Văn bản có câu chữ khác bản lập lại, do bị sửa hoặc do mẫu của phiên bản khác",
+            "These papers have other words than the rebuilt ones, by an edit or another release's layout",
+        )
+        sentences.append(concat(heading, f": {names}."))
+    return sentences
 
 
 def list_unproven(verified: Verified) -> list[str]:
@@ -123,7 +139,12 @@ def summarise_changes(check: PaperCheck) -> list[str]:
         return []
     changed = [_name_with_offices(change) for change in check.changes if change.before]
     new = dict.fromkeys(_name_with_offices(change) for change in check.changes if not change.before)
-    sentences = [both("Không kết quả nào thay đổi sau đó.", "No result changed afterwards.")]
+    sentences = [
+        both(
+            "Trong sổ, không kết quả nào thay đổi sau khi lập văn bản.",
+            "No result changed afterwards.",
+        )
+    ]
     if changed:
         heading = both("Kết quả ĐÃ THAY ĐỔI sau đó", "Results that CHANGED afterwards")
         sentences = [concat(heading, ": ", join("; ", changed), ".")]
