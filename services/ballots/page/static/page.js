@@ -61,10 +61,11 @@ function showHeader(setup) {
 function notes(setup) {
   const [vi, en = vi] = setup.election.description.split(" / ");
   const told = [vi ? made("p", {}, inLanguage(vi, en)) : ""];
-  if (setup.roll.size < SMALL_ROLL_SIZE) {
+  const voters = [...setup.roll.values()].filter(({ credential }) => credential !== null).length;
+  if (voters < SMALL_ROLL_SIZE) {
     told.push(made("p", {}, inLanguage(
-      `Chỉ có ${setup.roll.size} đơn vị bỏ phiếu: kết quả gần như nhất trí cũng cho biết nhiều về từng phiếu.`,
-      `Only ${setup.roll.size} units vote: a nearly unanimous result reveals a lot about each vote.`,
+      `Chỉ có ${voters} đơn vị bỏ phiếu: kết quả gần như nhất trí cũng cho biết nhiều về từng phiếu.`,
+      `Only ${voters} units vote: a nearly unanimous result reveals a lot about each vote.`,
     )));
   }
   told.push(made("p", {}, inLanguage(...holders(setup.trustees.groups))));
@@ -121,6 +122,13 @@ function setUpQuestions(setup, confirm) {
   const form = at("questions");
   notes(setup);
   at("asked").replaceChildren(...fields(questions));
+  const { seats } = setup.election.rule;
+  if (questions.length > seats) {
+    at("asked").prepend(made("p", {}, inLanguage(
+      `Lấy tối đa ${seats} đơn vị. Mỗi tên được hỏi riêng, nên phiếu đồng ý nhiều tên hơn vẫn hợp lệ.`,
+      `At most ${seats} can win. Each name is a separate question, so a vote that agrees to more is valid too.`,
+    )));
+  }
   form.addEventListener("submit", (event) => {
     event.preventDefault();
     const wrong = questions.map((question, number) => !answered(form, question, number));

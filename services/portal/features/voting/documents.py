@@ -226,7 +226,7 @@ class _MinutesBodyBuilder:
             self._add_blocks(Paragraph(f"3. Thư ký: {secretary}."))
             return signs
         self._add_blocks(
-            Paragraph("3. Người giữ khóa kiểm phiếu (phiếu kín không qua ban kiểm phiếu):"),
+            Paragraph("3. Người giữ khóa kiểm phiếu (phiếu kín điện tử không qua ban kiểm phiếu):"),
             BulletList(tuple(self._describe_trustee(holder) for holder in secret.holders)),
         )
         role = "Đại diện người giữ khóa"
@@ -250,7 +250,7 @@ class _MinutesBodyBuilder:
         return "; ".join(self._describe_board_member(code) for code in codes or ()) or "–"
 
     def _describe_trustee(self, holder: KeyHolder) -> str:
-        part = "đã tham gia mở tổng" if holder.took_part else "không tham gia"
+        part = "đã tham gia mở tổng" if holder.took_part else "không tham gia mở tổng"
         source = self.formatter.source_name(holder.source)
         person = self.data.details.person(f"giu-khoa-{holder.owner}", f"Người giữ khóa: {source}")
         return f"{holder.owner}. {source}, {person}: {part}"
