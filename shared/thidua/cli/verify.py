@@ -21,9 +21,11 @@ from thidua.audit._review import PublisherEvidence
 from thidua.audit._verdict import (
     describe_steps,
     distinct_changes,
-    format_answer,
     offer_rebuilt_paper,
     summarise_changes,
+)
+from thidua.audit._verdict import (
+    format_answer as _format_answer,
 )
 from thidua.audit.checks import CHECKS, Result, Verdict
 from thidua.audit.disclosed import RowFound, bring
@@ -236,7 +238,7 @@ def _report_answer_first(found: Verified, papers: Sequence[str] = (), *, strict:
     others = [one for one in found.results if one not in failed + unchecked]
     fails_on_warnings = strict and found.holds and found.caveats
     return _join_sections(
-        [_STRICT_FAILURE if fails_on_warnings else format_answer(found)],
+        [_STRICT_FAILURE if fails_on_warnings else _format_answer(found)],
         [_format_check(one) for one in failed + unchecked],
         papers,
         _format_caveats(found),

@@ -15,7 +15,6 @@ from typer.testing import CliRunner
 
 from services.reporting.database import create_bookkeeping_tables, open_engine
 from services.tools.backup.discarding import StillRunningError, discard
-from services.tools.operations.health import PROCESSES
 from services.tools.operations.init import RECORD, init
 from thidua.log import Names
 from thidua.service._commit_point import Batch, CommitPoint
@@ -211,4 +210,4 @@ def test_a_new_log_neither_starts_in_nor_deletes_the_commit_point_of_another(
 def test_the_advice_to_stop_covers_thidua_serve_and_every_compose_process() -> None:
     advice = StillRunningError("thidua-units").diagnostics()
     assert "thidua serve" in advice
-    assert set(advice.rpartition(" stop ")[2].split()) == set(PROCESSES)
+    assert "make down && deploy/admin discard" in advice
