@@ -67,13 +67,21 @@ def raise_alarm(served, raw, reason):
 
 
 def repair(served, sealed):
-    """Run the manual's commands as they are written, and check that the log is open and has lost no sealed entry."""
+    """Run the manual's commands with its changes for ``serve``, and check that the log is open and has lost no sealed entry."""
     served.kill_all()
-    [script] = [
+    [block] = [
         command.text
         for command in commands()
-        if command.section == "The archive's alarm" and "thidua admin" in command.text
+        if command.section == "The archive's alarm" and "lift-alarm" in command.text
     ]
+    (served.data / "redis").rename(served.folder / "redis-before-the-repair")
+    for file in served.data.glob("reporting.sqlite3*"):
+        file.unlink()
+    script = "\n".join(
+        line.replace("deploy/admin", "thidua admin").replace(" /archive", " thidua-data/archive")
+        for line in block.splitlines()
+        if line.startswith("deploy/admin")
+    )
     path = f"{Path(THIDUA).parent}:{os.environ['PATH']}"
     options = {"cwd": served.folder, "env": os.environ | {"PATH": path}, "timeout": PATIENCE}
     succeeded(
