@@ -184,7 +184,7 @@ golden: $(STAMP)
 	@node shared/verifiers/build.mjs
 
 papers: $(STAMP)
-	@$(BIN)/python -m tests.papers $(ARGS)
+	@$(BIN)/python -m tests.support.papers $(ARGS)
 
 wheels: $(STAMP)
 	@for part in shared .; do \

@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from services.tools.servers.installer import InstallError, ensure_server
-from tests.library_caches import install_caches
-from tests.seeds import configure_hypothesis
-from tests.trust_store import load_authorities_on_demand
+from tests.support.library_caches import install_caches
+from tests.support.seeds import configure_hypothesis
+from tests.support.trust_store import load_authorities_on_demand
 from thidua.deciding import Judgement, RefusalFacts, Refused
 from thidua.refusals import CATALOGUE, Code
 from thidua.refusals.fact_words import translate_fact
@@ -24,7 +24,12 @@ if TYPE_CHECKING:
 
     from services.tools.scenarios.sandbox import Sandbox
 
-pytest_plugins = ["thidua.testing.fixtures", "tests.buckets", "tests.fixed_date", "tests.tiers"]
+pytest_plugins = [
+    "thidua.testing.fixtures",
+    "tests.support.buckets",
+    "tests.support.fixed_date",
+    "tests.support.tiers",
+]
 
 configure_hypothesis()
 # A developer's shell may choose a language, as the manual advises.

@@ -5,11 +5,11 @@ import subprocess
 
 import pytest
 
-from tests.command_tree import commands
 from tests.conftest import ROOT
-from tests.played import played
 from tests.portal.features.workspace.office import new_cluster, text_of
-from tests.tiers import names_a_world
+from tests.support.command_tree import commands
+from tests.support.played import played
+from tests.support.tiers import names_a_world
 
 
 def subjects_of_everyday_tests():

@@ -24,7 +24,6 @@ from services.portal.app import create_web
 from services.reporting.database import open_engine
 from services.reporting.settings import ArchiveReaderSettings
 from services.routing import process_for_path
-from tests.clock import unix_time
 from tests.door.stack import (
     APPS,
     AUTHORITY,
@@ -35,7 +34,8 @@ from tests.door.stack import (
     running_app,
     running_stack,
 )
-from tests.empty_read_models import start_projector
+from tests.support.clock import unix_time
+from tests.support.empty_read_models import start_projector
 from thidua.audit.authentic import Authenticity
 from thidua.client._access import is_challenge, read_token_digest
 from thidua.client.evidence import DownloadStatement, RequestStatement, UploadStatement, say

@@ -5,10 +5,10 @@ from contextlib import contextmanager
 from services.archive.event_source import EventSource
 from services.archive.store import SealedLog
 from services.reporting.database import open_engine
-from tests.empty_read_models import start_projector
 from tests.reporting.archives import archive_in
 from tests.reporting.entries import MINISTRY, Entries, unit
 from tests.reporting.year import founding, spring
+from tests.support.empty_read_models import start_projector
 from thidua.contracts import units as u
 from thidua.log import read_entry
 

@@ -15,8 +15,8 @@ from services.archive.store import Archive
 from services.reporting import projector as following
 from services.reporting.database import open_engine
 from services.reporting.fingerprint import compute_fingerprints
-from tests.empty_read_models import start_projector
 from tests.reporting.archives import ORIGIN, AcceptAllAuthenticity, archive_in, signer
+from tests.support.empty_read_models import start_projector
 from thidua.log.names import Names
 from thidua.log.redis_log import RedisLog
 from thidua.service.stream_reader import new_broker, new_client, wait_for_redis

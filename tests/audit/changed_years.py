@@ -5,7 +5,7 @@ from __future__ import annotations
 from services.tools.scenarios.format import read_scenario
 from tests.audit.sealed import sealed
 from tests.conftest import SEED
-from tests.played import played, with_lines
+from tests.support.played import played, with_lines
 from thidua.audit.verified_archive import hold
 
 CYCLE = "BVHTTDL/BGPB/2020"

@@ -11,7 +11,7 @@ from services.tools.scenarios.format import read_scenario
 from tests.audit.copies import Copy
 from tests.audit.sealed import sealed
 from tests.conftest import SEED
-from tests.played import played
+from tests.support.played import played
 from thidua.signing import Algorithm, SigningKey
 from thidua.testing.waiting import wait_until
 from thidua.tlog.notes import NoteSigner

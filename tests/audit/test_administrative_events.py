@@ -25,7 +25,7 @@ from tests.audit.attacks import ATTACKS, IN_TIME, LATE, before_registration, bef
 from tests.audit.both_verifiers import as_saved_by_a_browser, both_verifiers
 from tests.audit.dishonest import HonestYear, Operator, Sent, at, payload
 from tests.audit.resending import content, lose_since, publish, recorded
-from tests.seeds import seeds
+from tests.support.seeds import seeds
 from thidua.client.receipts import hash_in
 from thidua.clock import from_ms, to_ms
 from thidua.contracts.units import LogRestored, ParticipationRegistered

@@ -9,7 +9,7 @@ import pytest
 
 from services.tools.scenarios.sandbox import JUDGES
 from tests.conftest import SEED
-from tests.played import played
+from tests.support.played import played
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import NotFollowingError, Rejudging
 from thidua.deciding.judge_versions import NEWEST

@@ -14,7 +14,7 @@ from services.tools.auditing.output import format_explanation
 from tests.audit.copies import Copy
 from tests.audit.sealed import sealed
 from tests.conftest import THREE
-from tests.played import played
+from tests.support.played import played
 from thidua._language import Language
 from thidua.audit.verified_archive import hold
 from thidua.contracts import ballots as b

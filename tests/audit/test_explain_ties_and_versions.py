@@ -24,7 +24,7 @@ from tests.audit.changed_years import (
     first,
     until,
 )
-from tests.played import played, with_lines
+from tests.support.played import played, with_lines
 from thidua._language import Language
 from thidua.contracts import ballots as b
 from thidua.contracts import scoring as s

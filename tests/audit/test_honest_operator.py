@@ -17,7 +17,7 @@ from services.tools.scenarios.rehearsal import NotJudgedError
 from tests.audit.administration import BUILDERS, REASON, Office
 from tests.audit.both_verifiers import as_saved_by_a_browser, both_verifiers
 from tests.audit.dishonest import HonestYear, Operator, Sent, payload
-from tests.seeds import seeds
+from tests.support.seeds import seeds
 from thidua.clock import from_ms
 from thidua.contracts import SERVICES
 from thidua.contracts.units import LogRestored

@@ -15,11 +15,11 @@ from services.tools.auditing.minutes import DocumentNotWrittenError, write_docum
 from tests.audit.commands import run
 from tests.audit.copies import Copy
 from tests.ballots.secret_ballots.phieu_kin import NAME
-from tests.empty_read_models import start_projector
 from tests.portal.support.sites import site_on
 from tests.portal.support.word_files import read_word
 from tests.reporting.archives import archive_in
 from tests.reporting.secret_ballot import counted, entries
+from tests.support.empty_read_models import start_projector
 from thidua.tlog.policy import Policy
 
 if TYPE_CHECKING:

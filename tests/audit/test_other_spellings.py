@@ -12,8 +12,8 @@ from services.reporting.temporary_rebuilds import temporary_rebuild
 from services.tools.scenarios.sandbox import JUDGES
 from tests.audit.sealed import sealed
 from tests.door.stack import THREE
-from tests.played import played
 from tests.reporting.secret_ballot import counted, entries
+from tests.support.played import played
 from thidua.audit.secret_ballots import archives_in
 from thidua.audit.verifying import Task, verify
 from thidua.client import door_client

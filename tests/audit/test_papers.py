@@ -16,10 +16,10 @@ import pytest
 from services.portal.features.documents.catalogue import DOCUMENT_KINDS
 from services.reporting.database import open_engine
 from tests.audit.commands import run
-from tests.empty_read_models import start_projector
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
 from tests.portal.support.word_files import read_word
+from tests.support.empty_read_models import start_projector
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -11,10 +11,10 @@ from tests.audit.copies import Copy
 from tests.audit.foreign.second_verifier import second
 from tests.audit.sealed import sealed
 from tests.audit.test_report import audit, parts
-from tests.empty_read_models import start_projector
-from tests.played import played
 from tests.portal.support.sites import site_on
 from tests.rules.recorded_year import CYCLE, recorded_year
+from tests.support.empty_read_models import start_projector
+from tests.support.played import played
 from thidua.audit.verified_archive import hold
 from thidua.cli.verify import report
 

@@ -28,7 +28,7 @@ from services.tools.operations.log_commands import app
 from services.tools.operations.redis_connection import open_full_log_reader
 from services.units.domain import JUDGE
 from tests.audit.signed_log import ORIGIN, SignedLog, signed_log
-from tests.empty_read_models import start_projector
+from tests.support.empty_read_models import start_projector
 from thidua.audit.authentic import Authenticity
 from thidua.deciding.batch import Signer
 from thidua.errors import LogTrimmedError

@@ -14,7 +14,7 @@ from typer.testing import CliRunner
 from services.reporting.fingerprint import projection_versions
 from services.tools.scenarios.sandbox import JUDGES
 from services.units.domain import JUDGE as UNITS
-from tests.languages import assert_only
+from tests.support.languages import assert_only
 from thidua.audit import verifying
 from thidua.audit.checks import CHECKS, Verdict
 from thidua.audit.workers import Held, judged_part

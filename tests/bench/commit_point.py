@@ -27,7 +27,7 @@ from tests.bench.baseline import LAST_RELEASE, MOST_GROWTH, Baseline
 from tests.bench.door import by_publisher, publish, requests
 from tests.bench.load import OCTOBER, ORIGIN
 from tests.bench.measures import DEADLINE, cpu_seconds
-from tests.s3_server import S3Server
+from tests.support.s3_server import S3Server
 from thidua.client.publisher_client import BATCH
 from thidua.service.embedded_redis import RedisServer
 

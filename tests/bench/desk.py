@@ -27,7 +27,7 @@ from services.tools.runtime.processes import APART
 from services.tools.scenarios.player import KEY_REGISTERED
 from tests.bench.load import OCTOBER, ORIGIN
 from tests.bench.measures import bench, cpu_seconds
-from tests.clock import unix_time
+from tests.support.clock import unix_time
 from tests.tools.scenarios.many_units import year_of
 from thidua.client.door_client import JOSE, DoorClient, Publisher
 from thidua.client.evidence import RequestStatement, say

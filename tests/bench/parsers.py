@@ -14,8 +14,8 @@ import psutil
 from services.parser_runner import MEBIBYTE
 from services.portal.core.tables.parsers import check_form_of_any_kind, read_grids
 from tests.bench.figures import Report
-from tests.large_files import large_forms, large_tables
 from tests.shared.excel.formatted_forms import wrong_score
+from tests.support.large_files import large_forms, large_tables
 from thidua.excel.faults import WorkbookError
 
 if TYPE_CHECKING:

@@ -11,8 +11,8 @@ import psutil
 from tests.bench.load import ORIGIN
 from tests.bench.measures import DEADLINE, bench
 from tests.bench.parsers import COMPOSE_LIMIT_MIB, measure_peak
-from tests.clock import unix_time
-from tests.large_files import large_pdfs
+from tests.support.clock import unix_time
+from tests.support.large_files import large_pdfs
 from thidua.client.evidence import DownloadStatement, say
 from thidua.client.uploads import EvidenceClient
 

@@ -25,7 +25,7 @@ from tests.deploy.proof import require
 from tests.deploy.registrar import registration
 from tests.deploy.stack import DEPLOY, Stack, StackError, get, run
 from tests.door.evidence.files import pdf
-from tests.s3_server import S3Server
+from tests.support.s3_server import S3Server
 from thidua.client.door_client import DoorBusyError, DoorClient, DoorUnreachableError
 from thidua.client.uploads import EvidenceClient
 from thidua.signing import parse_jws

@@ -12,8 +12,8 @@ from cryptography.x509 import NameAttribute, ObjectIdentifier
 from cryptography.x509.oid import NameOID
 
 from services.door.certificate_subject import common_name
-from tests.certificates import AUTHORITY, PRIVATE, issued
 from tests.deploy.proxies import house, nginx
+from tests.support.certificates import AUTHORITY, PRIVATE, issued
 from thidua.client.identity import find_identity
 from thidua.service.embedded_redis import LOOPBACK
 

@@ -10,8 +10,8 @@ import pytest
 from cryptography import x509
 
 from services.tools.operations.entry_points import PROXY, SITE, entry_point_urls, probe_entry_point
-from tests.certificates import LIFETIME, PRIVATE, issued
-from tests.loopback import listening
+from tests.support.certificates import LIFETIME, PRIVATE, issued
+from tests.support.loopback import listening
 from thidua.service.embedded_redis import LOOPBACK, free_port
 
 

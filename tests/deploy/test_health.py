@@ -33,7 +33,7 @@ from services.tools.operations.status import (
     status,
 )
 from tests.deploy.healthy_system import BACKED_UP, DISK, DOOR, HOST, LATEST, MEMORY, WELL
-from tests.languages import assert_only
+from tests.support.languages import assert_only
 from thidua._language import Language, both, in_language, join
 from thidua.service.embedded_redis import free_port
 

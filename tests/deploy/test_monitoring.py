@@ -21,8 +21,8 @@ from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.operations.health import PROCESSES as ASKED
 from services.tools.operations.status import PORTS as ASKED_ON
 from services.tools.runtime.factories import APART, OPTIONAL, PROCESSES
-from tests.clock import real_now
 from tests.deploy.stack import DEPLOY
+from tests.support.clock import real_now
 from thidua.service.metrics import DecidingMetrics, Figures
 
 FOLDER: Final = DEPLOY / "prometheus"

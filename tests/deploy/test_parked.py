@@ -12,7 +12,7 @@ from typer.testing import CliRunner
 
 from services.tools.operations.parked import ReportingUnavailableError
 from services.tools.operations.status import parked
-from tests.loopback import listening
+from tests.support.loopback import listening
 from thidua.service.embedded_redis import LOOPBACK, free_port
 
 if TYPE_CHECKING:

@@ -21,8 +21,8 @@ from services.tools.operations.store_address import (
     postgres_address,
     redis_address,
 )
-from tests.certificates import AUTHORITY, PRIVATE, issued
 from tests.deploy.rights import known_rights
+from tests.support.certificates import AUTHORITY, PRIVATE, issued
 from thidua.service.embedded_redis import LOOPBACK, free_port
 from thidua.service.store_faults import StoreFault, fault_of
 from thidua.service.stream_reader import Follower, new_broker, new_client

@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING
 import pytest
 from cryptography import x509
 
-from tests.certificates import issued
 from tests.deploy.stack import DEPLOY
+from tests.support.certificates import issued
 from thidua._release import development_warning
 
 if TYPE_CHECKING:

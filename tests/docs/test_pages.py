@@ -15,8 +15,8 @@ import pytest
 from services.archive.settings import ReportingSettings
 from services.door.app import DoorSettings
 from services.portal.features.help.guide_files import FOLDER as GUIDE
-from tests.command_tree import commands, options
 from tests.docs.markdown_pages import FENCE, ROOT, blocks, spans, text
+from tests.support.command_tree import commands, options
 from thidua.audit.checks import CHECKS
 from thidua.client.identity import NAMES
 from thidua.service.app import ServiceSettings

@@ -19,7 +19,7 @@ from services.tools.operations.init import plan_new_log
 from services.tools.scenarios import format as scenarios
 from tests.door.stepped import JUDGES, SteppedLog, stepped_log
 from tests.door.unusual_events import AUTHORITY, OTHER_AUTHORITY, Message, Mischief
-from tests.seeds import seeds
+from tests.support.seeds import seeds
 from thidua.audit.rejudging import Rejudging
 from thidua.clock import parse_rfc3339, to_ms
 from thidua.contracts import CONTRACTS, SERVICES

@@ -12,8 +12,8 @@ import pytest
 import pytest_asyncio
 
 from services.door.drafts import MAX_DRAFTS, RETENTION_DAYS
-from tests.clock import unix_time
 from tests.door.stack import AUTHORITY, NAMES, REPORT, DoorStack
+from tests.support.clock import unix_time
 from thidua.client.evidence import RequestStatement, say
 from thidua.client.key_request import KeyRequest
 from thidua.signing import Algorithm, SigningKey

@@ -10,7 +10,7 @@ from services.door.event_index import EventIndex
 from services.door.log_reader import LogReader
 from services.tools.operations.redis_access import RedisAccessManager, ReplicasNotChangedError
 from tests.audit.signed_log import ORIGIN, signed_log
-from tests.sentinels import replicated_redis
+from tests.support.sentinels import replicated_redis
 from thidua.client.receipts import hash_in
 from thidua.log import Names
 from thidua.log._replication import NotReplicatedError, ReplicatedRedis

@@ -23,7 +23,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from tests.failover.network import UNSHARE, unavailable_reason
-from tests.trust_store import load_authorities_on_demand
+from tests.support.trust_store import load_authorities_on_demand
 
 if TYPE_CHECKING:
     from tests.failover.suite import Report

@@ -29,10 +29,10 @@ from services.tools.operations.provision import (
 )
 from services.tools.operations.replication import PRIMARY_NAME, REDIS_PORT, Hosts
 from services.tools.operations.store_address import redis_address
-from tests.clock import real_now
 from tests.failover.hosts import Host
 from tests.failover.network import OUTSIDE, Node, create_bridge
-from tests.s3_server import S3Server
+from tests.support.clock import real_now
+from tests.support.s3_server import S3Server
 from thidua.clock import to_ms
 from thidua.log import Names
 from thidua.log.redis_log import RedisLog

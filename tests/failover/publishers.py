@@ -17,9 +17,9 @@ from redis import RedisError
 from services.tools.operations.provision import PUBLISHER
 from services.tools.operations.replication import REDIS_PORT
 from services.tools.scenarios.format import read_scenario
-from tests.clock import LAST_YEAR
 from tests.failover.checker import Acknowledgement
 from tests.failover.installation import AUTHORITY, ORIGIN, STREAM_PUBLISHER, FailedError
+from tests.support.clock import LAST_YEAR
 from thidua.client.door_client import DoorClient, Publisher, Reply
 from thidua.client.outbox import Outbox
 from thidua.client.publisher_client import PublisherClient

@@ -14,8 +14,8 @@ from services.tools.operations.init import write_genesis_entries
 from services.tools.runtime.processes import ALL, System
 from services.tools.scenarios.player import UNIT_REGISTERED, ScenarioPlayer
 from services.tools.scenarios.sandbox import Sandbox, plan_sandbox_log
-from tests.clock import real_now
 from tests.faults.comparing import Year, read_models
+from tests.support.clock import real_now
 from thidua.client.door_client import DoorClient, Publisher, Reply
 from thidua.contracts import SERVICES
 from thidua.deciding.log_index import ChainHead

@@ -10,8 +10,8 @@ from aiosmtpd.controller import Controller
 from aiosmtpd.smtp import AuthResult
 from cryptography import x509
 
-from tests.certificates import AUTHORITY, PRIVATE, issued
-from tests.loopback import listening
+from tests.support.certificates import AUTHORITY, PRIVATE, issued
+from tests.support.loopback import listening
 from thidua.service.embedded_redis import LOOPBACK, free_port
 
 ROOTS = issued(AUTHORITY).decode()

@@ -13,10 +13,10 @@ from services.notifications.app import create_app
 from services.notifications.settings import NotificationSettings
 from services.routing import process_for_path
 from tests.access.test_routes import routes_of
-from tests.clock import real_now, unix_time
 from tests.notifications.conftest import SITE
 from tests.notifications.receivers import SENDER
 from tests.reporting.entries import AUTHORITY, CYCLE, MINISTRY, unit
+from tests.support.clock import real_now, unix_time
 from thidua.client.evidence import RequestStatement, say
 from thidua.contracts import recording as r
 from thidua.contracts import units as u

@@ -14,9 +14,9 @@ from services.notifications.report import EndpointReport, delivery_report
 from services.notifications.settings import Endpoint
 from services.notifications.webhook import new_client
 from services.tools.operations.notifications import app as command
-from tests.clock import real_now
 from tests.notifications.receivers import SECRET, webhook_receiver
 from tests.reporting.entries import MINISTRY
+from tests.support.clock import real_now
 from thidua.contracts import units as u
 
 NEXT_SECRET = "whsec_" + "bW9pLi4u" * 5

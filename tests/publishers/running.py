@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Final
 
 from services.tools.operations.init import plan_new_log, write_genesis_entries
 from services.tools.runtime.processes import System
-from tests.clock import real_now
 from tests.faults.running import becomes_ready
+from tests.support.clock import real_now
 from thidua.clock import to_ms
 from thidua.service.embedded_redis import RedisServer
 

@@ -14,8 +14,8 @@ import pytest
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, utils
 
-from tests.clock import real_now, unix_time
 from tests.publishers.samples import APPOINTED, CSHARP, appointed
+from tests.support.clock import real_now, unix_time
 from tests.system.one_unit import AUTHORITY, ORIGIN
 from thidua.signing import SigningKey, sign
 

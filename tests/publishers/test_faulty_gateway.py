@@ -22,8 +22,6 @@ from services.archive.store import PUBLIC
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import RECORD
 from services.tools.runtime.proxy import serve_proxy
-from tests.clock import LAST_YEAR
-from tests.command_tree import commands, options
 from tests.door.evidence.files import PDF
 from tests.publishers.gateway import (
     FAULTS,
@@ -34,6 +32,8 @@ from tests.publishers.gateway import (
 )
 from tests.publishers.samples import APPOINTED, appointed
 from tests.publishers.whole_site import CYCLE, members_only_site
+from tests.support.clock import LAST_YEAR
+from tests.support.command_tree import commands, options
 from tests.system.one_unit import AUTHORITY, ORIGIN
 from thidua.audit import _download
 from thidua.cli import _join, app, evidence

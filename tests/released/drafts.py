@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 import httpx
 
-from tests.clock import unix_time
+from tests.support.clock import unix_time
 from thidua.client.evidence import RequestStatement, say
 
 if TYPE_CHECKING:

@@ -21,10 +21,10 @@ from services.access.mode import read_mode
 from services.tools.operations.log_commands import app
 from services.tools.runtime.processes import System
 from services.tools.runtime.proxy import serve_proxy
-from tests.clock import real_now
 from tests.released.drafts import request_draft
 from tests.released.links import media_type, table_headings
 from tests.released.opened import JUDGE_VERSIONS, RELEASED, RELEASES, unpacked
+from tests.support.clock import real_now
 from tests.tools.backup.houses import restored
 from thidua.contracts import SERVICES
 from thidua.custody.trustee import TrusteeDesk

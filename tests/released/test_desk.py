@@ -12,12 +12,12 @@ from lxml import html
 from services.portal.core.workspace.draft import parse_draft
 from services.tools.operations.init import plan_new_log
 from services.tools.scenarios.sandbox import JUDGES
-from tests.played import ResumedDoor
 from tests.portal.features.honours.example import DECIDED, Clerk, edited, publish, serials, words_of
 from tests.portal.features.workspace.office import Office, text_of
 from tests.portal.support.open_desk import AUTHORITY, ORIGIN, OpenDesk
 from tests.released.opened import JUDGE_VERSIONS, releases_with, unpacked
 from tests.released.write_cursor import deliver_until
+from tests.support.played import ResumedDoor
 from thidua.audit._honours import read_workbook
 from thidua.audit.checks import Verdict
 from thidua.audit.verified_archive import hold

@@ -9,8 +9,8 @@ import pytest
 
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import JUDGES
-from tests.played import played
 from tests.released.opened import JUDGE_VERSIONS, releases_with, unpacked
+from tests.support.played import played
 from thidua.audit.rejudging import NotFollowingError, Rejudging
 from thidua.deciding import Recorded, Refused
 from thidua.log.entry import read_entry

@@ -12,7 +12,7 @@ from services.notifications.address_book import Address, add_address
 from services.notifications.letters import welcome_letter
 from services.notifications.outbox import enqueue
 from services.notifications.store import Store
-from tests.clock import real_now
+from tests.support.clock import real_now
 from tests.tools.serve.running import IDENTITY, Served, succeeded
 from thidua.service._bucket import Bucket, BucketAddress
 from thidua.service.embedded_redis import LOOPBACK, free_port

@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING
 import pytest
 
 from services.reporting.database import open_engine
-from tests.empty_read_models import start_projector
 from tests.reporting.year import year_2020
+from tests.support.empty_read_models import start_projector
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator

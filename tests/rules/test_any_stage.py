@@ -11,7 +11,7 @@ import pytest
 
 from tests.rules.disturbed_year import Cluster
 from tests.rules.whole_year import MATTERS, STAGES
-from tests.seeds import seeds
+from tests.support.seeds import seeds
 from thidua.contracts import ballots as b
 
 CASES: Final = int(os.environ.get("THIDUA_RULES", "10"))

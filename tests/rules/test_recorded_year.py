@@ -12,8 +12,8 @@ from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.rehearsal import PureDoor
 from services.tools.scenarios.sandbox import JUDGES, plan_sandbox_log
-from tests.played import played
 from tests.rules.recorded_year import AUTHORITY, CYCLE, ENTERED, recorded_year
+from tests.support.played import played
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import recording as r

@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.fixed_date import START
+from tests.support.fixed_date import START
 from thidua.clock import WallClock
 from thidua.contracts.base import Role
 from thidua.contracts.registry import CONTRACTS, SERVICES
@@ -178,7 +178,7 @@ def test_no_test_takes_a_year_or_a_day_from_the_machines_clock() -> None:
     for path in TESTS:
         name, text = place(path).removeprefix("tests/"), path.read_text(encoding="utf-8")
         if name not in CLOCK_READERS:
-            assert not READS_THE_CLOCK.search(text), f"{name}: use tests.clock"
+            assert not READS_THE_CLOCK.search(text), f"{name}: use tests.support.clock"
             assert not TAKES_A_DAY_FROM_IT.search(text), f"{name}: use a fixed date"
             assert ("this_year()" in text) == (name in ABOUT_THIS_YEAR), f"{name}: use LAST_YEAR"
 

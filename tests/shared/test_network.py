@@ -9,7 +9,7 @@ import httpx
 import pytest
 
 from services.notifications.webhook import new_client
-from tests.loopback import listening
+from tests.support.loopback import listening
 from thidua._network import failure_reason, proxy_for
 from thidua.client.door_client import DoorClient, DoorUnreachableError
 

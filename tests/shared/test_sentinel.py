@@ -7,7 +7,7 @@ import pytest
 from redis.asyncio import Redis
 from redis.exceptions import ConnectionError as RedisConnectionError
 
-from tests.sentinels import SENTINEL_PASSWORD, replicated_redis
+from tests.support.sentinels import SENTINEL_PASSWORD, replicated_redis
 from thidua.log import Admission, Admitted, Names
 from thidua.log._replication import NotReplicatedError
 from thidua.log.redis_log import RedisLog

@@ -12,7 +12,7 @@ from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import (
     ExportTraceServiceResponse,
 )
 
-from tests.loopback import listening
+from tests.support.loopback import listening
 from thidua.testing.waiting import wait_until
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 from services.tools.operations.init import plan_new_log, write_genesis_entries
 from services.tools.runtime.processes import System
-from tests.clock import real_now
+from tests.support.clock import real_now
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.clock import to_ms
 from thidua.service.embedded_redis import RedisServer

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler
 from typing import TYPE_CHECKING, Any, Final
 
-from tests.loopback import listening
+from tests.support.loopback import listening
 from thidua.service.stream_reader import new_client
 
 if TYPE_CHECKING:

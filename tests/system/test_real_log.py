@@ -10,7 +10,7 @@ import pytest
 
 from services.tools.operations.init import plan_new_log, write_genesis_entries
 from services.tools.runtime.processes import System
-from tests.clock import real_now, this_year
+from tests.support.clock import real_now, this_year
 from thidua.client.door_client import DoorClient, Publisher, Reply
 from thidua.clock import format_instant, to_ms
 from thidua.service.embedded_redis import RedisServer

@@ -12,8 +12,8 @@ from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.results import describe_outcome
 from services.tools.scenarios.sandbox import JUDGES
 from tests.conftest import SEED
-from tests.empty_read_models import start_projector
-from tests.played import played
+from tests.support.empty_read_models import start_projector
+from tests.support.played import played
 from thidua._language import Language
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import NotFollowingError, Rejudging

@@ -21,8 +21,8 @@ from tests.audit.sealed import sealed
 from tests.audit.signed_log import signed_log
 from tests.audit.zipped import repacked_zip, served_zip
 from tests.conftest import SEED
-from tests.played import played
 from tests.rules.recorded_year import recorded_year
+from tests.support.played import played
 from thidua.client.receipts import DOOR_KID, ReceiptClaims, hash_in, sign_receipt
 from thidua.clock import format_ms
 from thidua.log.entry import read_entry, write_recorded

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 import httpx
 
-from tests.loopback import listening
+from tests.support.loopback import listening
 from thidua.clock import format_instant
 from thidua.contracts.envelope import read_envelope
 from thidua.signing import parse_jws

@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.ballots.page.setup import BallotBoxVote, BallotSetup, VoteLookup, Voter
 from services.ballots.page.site import page_routes
-from tests.clock import real_now
 from tests.shared.browser.door import PROBLEM, Answer, Chains, Served, body_of, respond
 from tests.shared.voting.making import found
+from tests.support.clock import real_now
 from thidua.contracts.secret_ballots import CredentialRegistered, SecretVoteCast, TrackerChecked
 from thidua.deciding.registry import Key
 from thidua.refusals import Code, problem

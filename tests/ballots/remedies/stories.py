@@ -12,8 +12,8 @@ from services.reporting.database import open_engine
 from tests.ballots import conference_2020 as conf
 from tests.ballots import year_2020 as year
 from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept
-from tests.empty_read_models import snapshot_of, start_projector
 from tests.reporting.entries import Entries
+from tests.support.empty_read_models import snapshot_of, start_projector
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.remedies import identifying_fields

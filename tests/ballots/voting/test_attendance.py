@@ -17,7 +17,7 @@ from tests.ballots.conference_2020 import (
 from tests.ballots.voting.show_of_hands import AT, FIVE, SLA, WHY, calling, hands
 from tests.ballots.voting.unruly_hall import BALLOT, NOMINEE, WAIT, UnrulyHall
 from tests.ballots.year_2020 import CHAIR, CYCLE, UNITS, accept, refusal
-from tests.seeds import seeds
+from tests.support.seeds import seeds
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Question
 from thidua.deciding import Recorded

@@ -6,8 +6,8 @@ import hashlib
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from tests.clock import unix_time
 from tests.door.stack import CYCLE
+from tests.support.clock import unix_time
 from thidua.client.evidence import DownloadStatement, RequestStatement, UploadStatement, say
 from thidua.testing.waiting import until
 

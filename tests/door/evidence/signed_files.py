@@ -11,8 +11,8 @@ from cryptography import x509
 from cryptography.hazmat.primitives.hashes import SHA256
 from cryptography.hazmat.primitives.serialization import Encoding
 
-from tests import certificates
-from tests.clock import real_now
+from tests.support import certificates
+from tests.support.clock import real_now
 
 with warnings.catch_warnings():
     # pyHanko refers to key types that its dependencies have deprecated.

@@ -16,7 +16,6 @@ from services.door.evidence.signatures import Signature, SignatureReader
 from services.door.evidence.store import FileUsageRecord, FolderStore
 from services.door.settings import DoorSettings
 from services.parser_runner import MEBIBYTE, ParserRunner
-from tests.clock import real_now
 from tests.door.evidence.sender import STORED, Sender
 from tests.door.evidence.signed_files import (
     OFFICE,
@@ -30,6 +29,7 @@ from tests.door.evidence.signed_files import (
     stamped,
     with_freed_object,
 )
+from tests.support.clock import real_now
 from thidua.clock import to_ms
 from thidua.errors import SettingsError
 from thidua.signing import parse_jws

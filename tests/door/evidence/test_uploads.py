@@ -11,10 +11,10 @@ import pytest
 
 from services.door.evidence.spool import UploadSpool
 from services.door.evidence.store import StoreFullError
-from tests.clock import unix_time
 from tests.door.evidence.files import EICAR, EXE, PNG, pdf
 from tests.door.evidence.sender import TUS, UPLOADS, Sender
 from tests.door.stack import AUTHORITY, CYCLE, DoorStack
+from tests.support.clock import unix_time
 from thidua.signing import Algorithm
 
 if TYPE_CHECKING:

@@ -10,9 +10,9 @@ from pathlib import Path
 
 import structlog
 
-from tests.library_caches import install_caches
 from tests.portal.following.answers import Cluster
 from tests.portal.following.two_years import TwoYears
+from tests.support.library_caches import install_caches
 
 
 def passes(seed, shows_diary):

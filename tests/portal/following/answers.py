@@ -6,7 +6,7 @@ import re
 from dataclasses import dataclass
 from datetime import timedelta
 
-from tests.clock import real_now
+from tests.support.clock import real_now
 from thidua.clock import LOCAL
 from thidua.law import in_force as law
 

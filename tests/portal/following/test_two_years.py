@@ -4,7 +4,7 @@ import pytest
 
 from tests.portal.following.answers import Cluster
 from tests.portal.following.two_years import TwoYears
-from tests.seeds import seeds
+from tests.support.seeds import seeds
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 

@@ -7,11 +7,11 @@ from datetime import UTC, datetime, timedelta
 import time_machine
 from lxml import html
 
-from tests.clock import LAST_YEAR
 from tests.portal.features.workspace.office import new_cluster
 from tests.portal.following import answers
 from tests.portal.following.clerk import Clerk, words
 from tests.portal.support.open_desk import AUTHORITY
+from tests.support.clock import LAST_YEAR
 from thidua.clock import local_day, to_ms
 from thidua.contracts import units as u
 from thidua.deciding.judge_versions import NEWEST

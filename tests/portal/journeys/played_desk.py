@@ -12,11 +12,11 @@ from playwright.sync_api import expect
 
 from services.ballots.page.routes import build_voting_page_routes
 from services.portal.core.desk.request_context import ROOT
-from tests.played import with_lines
 from tests.portal.journeys.person import wait_for_outcome
 from tests.portal.support.open_desk import OpenDesk
 from tests.portal.support.sitting import open_key
 from tests.shared.browser.actions import follow
+from tests.support.played import with_lines
 from thidua.contracts import SERVICES, service_of
 from thidua.contracts.units import ClockAdvanced, RulebookAdopted, RulebookAdoptedV2
 from thidua.deciding.log_index import recorded_event

@@ -18,10 +18,10 @@ import httpx
 import pytest
 from playwright.sync_api import expect
 
-from tests.clock import this_year
 from tests.portal.journeys import office_files as office
 from tests.portal.screenshots import capture
 from tests.shared.browser.axe import barriers
+from tests.support.clock import this_year
 from tests.tools.serve.running import Served, thidua
 from thidua.testing.waiting import PATIENCE, wait_until
 

@@ -12,13 +12,13 @@ import pytest
 import time_machine
 from playwright.sync_api import expect
 
-from tests.clock import real_now, this_year
 from tests.portal.features.conference.hall import ONE_FLAG, ranked_cluster
 from tests.portal.features.hand_over.test_hand_over import secretary
 from tests.portal.journeys import hand_over
 from tests.portal.journeys.test_first_afternoon import POLLING
 from tests.portal.support.sitting import open_keys
 from tests.shared.browser.axe import barriers
+from tests.support.clock import real_now, this_year
 from thidua.contracts import units as u
 
 pytestmark = pytest.mark.page

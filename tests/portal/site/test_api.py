@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from services.reporting.database import create_bookkeeping_tables, open_engine
-from tests.empty_read_models import start_projector
 from tests.portal.support.sites import site_on
 from tests.reporting.archives import signer
 from tests.reporting.entries import CYCLE, MINISTRY, NEXT, Entries
 from tests.reporting.year import FLAG, UNITS, event_at, founding, year_2020
+from tests.support.empty_read_models import start_projector
 from thidua.contracts import units as u
 from thidua.tlog.notes import read_checkpoint
 from thidua.tlog.policy import Policy

@@ -17,12 +17,12 @@ from services.archive.check_results import INDICATOR_CHECKS
 from services.portal.core.rendering.formatting import Formatter
 from services.reporting.progress import STEPS
 from services.reporting.projections.year.cycles import MILESTONES
-from tests.empty_read_models import start_projector
 from tests.portal.site.crawler import crawled
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
 from tests.reporting.entries import CYCLE, MINISTRY, Entries
 from tests.reporting.year import founding
+from tests.support.empty_read_models import start_projector
 from thidua.audit.checks import Verdict
 from thidua.contracts import ballots as b
 from thidua.contracts import rulebook as r

@@ -20,7 +20,6 @@ from services.reporting.database import open_engine
 from services.reporting.projections.log.timeline import timeline
 from services.tools.auditing.explaining import explain
 from tests.audit.sealed import sealed
-from tests.clock import real_now
 from tests.notifications.conftest import Service
 from tests.portal.features.documents.filled_papers import FILE, papers_of, texts
 from tests.portal.features.documents.office_year import RULES, VOTED, document, publish
@@ -38,6 +37,7 @@ from tests.portal.features.workspace.office import (
 from tests.portal.support.html import Page
 from tests.portal.support.navigation import listed_forms
 from tests.portal.support.open_desk import AUTHORITY
+from tests.support.clock import real_now
 from thidua.audit.verified_archive import hold
 from thidua.contracts import units as u
 from thidua.deciding.judge_versions import NEWEST

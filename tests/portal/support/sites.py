@@ -15,10 +15,10 @@ from fastapi import FastAPI
 from services.archive.store import SealedLog
 from services.portal.site import add_site
 from services.reporting.database import open_engine
-from tests.empty_read_models import start_projector
 from tests.reporting.archives import archive_in
 from tests.reporting.secret_ballot import counted, entries
 from tests.reporting.year import year_2020
+from tests.support.empty_read_models import start_projector
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Iterator

@@ -7,11 +7,11 @@ from datetime import date
 from typing import TYPE_CHECKING
 
 from services.reporting.database import open_engine
-from tests.empty_read_models import start_projector
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
 from tests.reporting.entries import CYCLE, MINISTRY, Entries
 from tests.reporting.year import founding, spring
+from tests.support.empty_read_models import start_projector
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:

@@ -12,7 +12,7 @@ import pytest
 from tests.rules.mistakes.mistakes import mistakes_in
 from tests.rules.mistakes.read_models import projected_outcome
 from tests.rules.mistakes.years import EXTENDED, year_named
-from tests.seeds import seeds
+from tests.support.seeds import seeds
 from tests.units.any_events import withdrawal_of
 from thidua.contracts.remedies import REMEDIES
 from thidua.deciding import Recorded

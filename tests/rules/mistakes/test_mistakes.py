@@ -15,7 +15,7 @@ from tests.rules.mistakes.mistakes import KINDS, Mistake, mistakes_in
 from tests.rules.mistakes.read_models import projected_outcome
 from tests.rules.mistakes.repair import POINTS, Repair
 from tests.rules.mistakes.years import EXTENDED, SHIPPED, Year, year_named
-from tests.seeds import seeds
+from tests.support.seeds import seeds
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import secret_ballots as s

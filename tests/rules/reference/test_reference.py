@@ -13,7 +13,7 @@ import pytest
 
 from tests.rules.reference import model
 from tests.rules.reference.years import Year, generated, play, shortened
-from tests.seeds import seeds
+from tests.support.seeds import seeds
 
 pytestmark = pytest.mark.slow
 

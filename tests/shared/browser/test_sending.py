@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any, Final
 
 import pytest
 
-from tests.clock import real_now
 from tests.shared.browser.door import Chains, Door
+from tests.support.clock import real_now
 from thidua import browser as scripts
 from thidua.client.door_client import Publisher
 from thidua.deciding.log_index import ChainHead

@@ -7,7 +7,7 @@ from http.server import BaseHTTPRequestHandler
 
 import pytest
 
-from tests.loopback import listening
+from tests.support.loopback import listening
 from thidua.service import _bucket
 from thidua.service._bucket import Bucket, BucketAddress, BucketUnavailableError
 

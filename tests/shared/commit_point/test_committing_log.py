@@ -11,8 +11,8 @@ from dataclasses import dataclass, field
 import pytest
 from redis.asyncio import Redis
 
-from tests.seeds import seeds
 from tests.shared.counting_service import NOON, ORIGIN, UNITS, YEAR, a_desk, a_judging
+from tests.support.seeds import seeds
 from thidua.audit.authentic import Authenticity
 from thidua.client.receipts import hash_in
 from thidua.deciding.batch import InboxItem

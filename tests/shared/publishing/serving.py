@@ -8,7 +8,7 @@ from http.server import BaseHTTPRequestHandler
 from typing import TYPE_CHECKING, Any
 from urllib.parse import parse_qs, urlsplit
 
-from tests.loopback import listening
+from tests.support.loopback import listening
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

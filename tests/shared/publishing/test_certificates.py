@@ -9,8 +9,8 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 import pytest
 from cryptography import x509
 
-from tests.certificates import AUTHORITY, PRIVATE, issued
 from tests.shared.publishing.pretend import KEY, ORIGIN
+from tests.support.certificates import AUTHORITY, PRIVATE, issued
 from thidua.client._invitation import Link
 
 pytestmark = pytest.mark.real_clock

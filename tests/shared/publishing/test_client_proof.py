@@ -12,8 +12,8 @@ from cryptography.hazmat.primitives.serialization import (
     PrivateFormat,
 )
 
-from tests.certificates import AUTHORITY, KEY, issued
-from tests.loopback import listening
+from tests.support.certificates import AUTHORITY, KEY, issued
+from tests.support.loopback import listening
 
 if TYPE_CHECKING:
     from tests.shared.publishing.desk import Desk

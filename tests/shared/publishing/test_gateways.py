@@ -5,8 +5,8 @@ from email.utils import formatdate
 import httpx
 import pytest
 
-from tests.clock import unix_time
 from tests.shared.publishing.pretend import KEY, ORIGIN, PretendDoor, client, queue
+from tests.support.clock import unix_time
 from thidua._language import Language, in_language
 from thidua.client._answers import wrong_clock
 from thidua.client.client_proof import ClientProof

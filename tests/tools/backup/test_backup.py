@@ -52,8 +52,8 @@ from services.tools.operations.health import PROCESSES
 from services.tools.operations.init import RECORD
 from services.tools.operations.status import status
 from services.tools.operations.trim_log import count_backed_up_entries
-from tests.clock import real_now
-from tests.languages import assert_only
+from tests.support.clock import real_now
+from tests.support.languages import assert_only
 from tests.tools.backup.houses import own_redis, restored
 from thidua.log import Names
 from thidua.log.redis_log import RedisLog

@@ -20,7 +20,7 @@ from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.caretaker.backup_tasks import back_up_log
 from services.tools.operations.backup_marker import FILE, read_marker
 from services.tools.operations.provision import render_redis_acl
-from tests.clock import real_now
+from tests.support.clock import real_now
 from tests.tools.backup.houses import restored
 from thidua.log import Names
 from thidua.testing.servers import own_redis

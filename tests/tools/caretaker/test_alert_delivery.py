@@ -11,10 +11,10 @@ from services.notifications.webhook import Target, signed_headers
 from services.tools.caretaker.alert_commands import app
 from services.tools.caretaker.alert_settings import AlertSettings
 from services.tools.caretaker.health_watch import HealthWatch
-from tests.clock import real_now
 from tests.deploy.healthy_system import BACKED_UP
-from tests.loopback import listening
 from tests.notifications.receivers import ROOTS, SECRET, SENDER, mail_server, webhook_receiver
+from tests.support.clock import real_now
+from tests.support.loopback import listening
 from thidua.clock import parse_instant
 from thidua.errors import SettingsError
 

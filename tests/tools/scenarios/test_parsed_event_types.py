@@ -10,7 +10,7 @@ import pytest
 
 from services.tools.scenarios.demo import SEED
 from services.tools.scenarios.sandbox import JUDGES
-from tests.played import played
+from tests.support.played import played
 from thidua.contracts import CONTRACTS
 from thidua.deciding.evolve import HANDLED_EVENT_TYPES, evolve_frame, evolve_registry
 from thidua.deciding.log_index import ServiceState, recorded_event

@@ -31,10 +31,10 @@ from services.tools.auditing.pledging import explain_pledge
 from services.tools.scenarios.demo import resolve_scenario_path
 from services.tools.scenarios.format import read_scenario
 from tests.audit.sealed import sealed
-from tests.empty_read_models import start_projector
-from tests.played import played
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
+from tests.support.empty_read_models import start_projector
+from tests.support.played import played
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.organisation import Organisation

@@ -12,10 +12,10 @@ from services.reporting.database import open_engine
 from services.tools.auditing.explaining import explain
 from services.tools.auditing.output import format_explanation
 from tests.audit.sealed import sealed
-from tests.empty_read_models import start_projector
-from tests.played import played
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
+from tests.support.empty_read_models import start_projector
+from tests.support.played import played
 from thidua._language import Language
 from thidua.audit.verified_archive import HeldFolder, hold
 from thidua.contracts import ballots as b

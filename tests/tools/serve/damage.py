@@ -23,8 +23,8 @@ from services.tools.operations.damage import damage_warnings
 from services.tools.operations.suggestions import Installation
 from services.tools.vault.store import Vault
 from tests.audit.persons import row
-from tests.clock import LAST_YEAR
 from tests.door.evidence.signed_files import signed
+from tests.support.clock import LAST_YEAR
 from tests.tools.serve.recovery import record, record_new_unit, root_publisher
 from tests.tools.serve.running import AUTHORITY, IDENTITY, ORIGIN, Served, succeeded, thidua
 from tests.tools.serve.test_procedures import register_key, signing_options

@@ -20,8 +20,8 @@ from services.archive.integrity import read_integrity_problems
 from services.tools.operations.init import write_genesis_record
 from services.tools.setup.link import InvitationLink
 from tests.audit.clock_ahead import ClockAhead
-from tests.clock import LAST_YEAR, real_now
 from tests.door.evidence.signed_files import ROOT, revocation_list, signed
+from tests.support.clock import LAST_YEAR, real_now
 from tests.tools.serve.recovery import record, record_new_unit, recovered, root_publisher
 from tests.tools.serve.running import AUTHORITY, IDENTITY, ORIGIN, Served, entry, succeeded, thidua
 from thidua.cli.app import app

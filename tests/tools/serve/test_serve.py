@@ -14,7 +14,7 @@ import redis
 from services.notifications.address_book import Address, add_address
 from services.notifications.store import Store
 from services.tools.backup.manifest import read_manifest
-from tests.languages import assert_only
+from tests.support.languages import assert_only
 from tests.tools.serve.running import (
     AUTHORITY,
     IDENTITY,

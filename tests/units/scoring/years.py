@@ -8,8 +8,8 @@ from decimal import Decimal
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.scoring.score_queries import read_unit_scores
 from services.units.queries import standings
-from tests.empty_read_models import snapshot_of
 from tests.reporting.entries import Entries
+from tests.support.empty_read_models import snapshot_of
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.scenarios import accept, ranking

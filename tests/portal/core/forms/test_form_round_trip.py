@@ -15,7 +15,7 @@ from services.portal.core.desk.tasks import Task
 from services.portal.core.forms.field_specs import field_specs
 from services.portal.core.forms.form_parsing import to_form_input
 from services.portal.core.forms.forms import FormBuilder
-from tests.seeds import seeds
+from tests.support.seeds import seeds
 from thidua.contracts import CONTRACTS, Scope
 from thidua.contracts import units as u
 from thidua.contracts._declared import ABOUT

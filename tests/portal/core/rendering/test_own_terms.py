@@ -9,11 +9,11 @@ import pytest
 
 from services.reporting.database import open_engine
 from services.tools.scenarios.demo import resolve_scenario_path
-from tests.empty_read_models import start_projector
-from tests.played import played
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
 from tests.reporting.archives import archive_in
+from tests.support.empty_read_models import start_projector
+from tests.support.played import played
 
 DESK = "/ban-lam-viec"
 LINES = resolve_scenario_path(Path("khoi-xa")).read_text(encoding="utf-8").splitlines()

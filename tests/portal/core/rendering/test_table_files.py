@@ -19,10 +19,10 @@ from services.portal.core.rendering.elements import Elements
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.core.rendering.page_tables import Column, PageTable
 from services.reporting.columns import DESCRIPTION_KEY, METADATA
-from tests.empty_read_models import start_projector
 from tests.portal.support.sites import site_on
 from tests.reporting.entries import CYCLE, MINISTRY, Entries
 from tests.reporting.year import founding
+from tests.support.empty_read_models import start_projector
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.words.codes import WORDS

@@ -5,10 +5,10 @@ import re
 
 import lxml.html
 
-from tests.clock import LAST_YEAR
 from tests.portal.features.workspace.office import CYCLE, RANKED, new_cluster, scores, text_of
 from tests.portal.support.html import Page
 from tests.portal.support.open_desk import AUTHORITY
+from tests.support.clock import LAST_YEAR
 
 UNITS = ("AA", "BB", "CC", "DD", "EE")
 ONE_FLAG = {"danh-hieu/co-bo/so-luong": "1"}

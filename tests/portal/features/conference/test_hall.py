@@ -7,7 +7,6 @@ import lxml.html
 import pytest
 import time_machine
 
-from tests.clock import real_now
 from tests.portal.features.conference.hall import (
     ONE_FLAG,
     UNITS,
@@ -20,6 +19,7 @@ from tests.portal.features.conference.hall import (
 )
 from tests.portal.features.conference.test_steps import half_a_minute_later, hands, open_first_vote
 from tests.portal.features.workspace.office import CYCLE, text_of
+from tests.support.clock import real_now
 from thidua.contracts import ballots as b
 
 

@@ -9,7 +9,6 @@ import pytest
 import time_machine
 
 from services.tools.scenarios.voters import SimulatedTrustees, Voters
-from tests.clock import LAST_YEAR, real_now
 from tests.portal.features.conference.hall import (
     UNITS,
     form,
@@ -21,6 +20,7 @@ from tests.portal.features.conference.hall import (
 )
 from tests.portal.features.workspace.office import CYCLE, text_of
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
+from tests.support.clock import LAST_YEAR, real_now
 from thidua.clock import LOCAL
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s

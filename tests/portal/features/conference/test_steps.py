@@ -5,10 +5,10 @@ from datetime import timedelta
 import pytest
 import time_machine
 
-from tests.clock import LAST_YEAR, real_now
 from tests.portal.features.conference.hall import UNITS, form, plan, ranked_cluster, shown, take
 from tests.portal.features.workspace.office import CYCLE, RANKED, new_cluster, text_of
 from tests.portal.support.open_desk import OpenDesk
+from tests.support.clock import LAST_YEAR, real_now
 from thidua.client._access import ACCESS_HEADER
 from thidua.contracts import ballots as b
 

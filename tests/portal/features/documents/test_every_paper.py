@@ -17,8 +17,6 @@ from services.reporting.database import open_engine
 from services.reporting.snapshot import read_snapshot
 from services.tools.scenarios.demo import resolve_scenario_path
 from services.tools.scenarios.format import read_scenario
-from tests.empty_read_models import start_projector
-from tests.played import played
 from tests.portal.features.documents.filled_papers import (
     FILE,
     TEXTS,
@@ -39,6 +37,8 @@ from tests.portal.features.workspace.office import (
 )
 from tests.portal.support.open_desk import AUTHORITY
 from tests.portal.support.word_files import read_word
+from tests.support.empty_read_models import start_projector
+from tests.support.played import played
 from thidua.contracts import units as u
 from thidua.law.in_force import templates
 from thidua.text import display_number

@@ -16,11 +16,11 @@ from services.portal.features.documents.catalogue import DOCUMENT_KINDS, build_d
 from services.reporting.as_of import read_models_as_of
 from services.reporting.snapshot import read_snapshot
 from tests.ballots.commendation_events import DECIDED, RESCUE
-from tests.played import played
 from tests.portal.support.word_files import read_word
 from tests.reporting import year
 from tests.reporting.entries import CYCLE, MINISTRY, Entries, unit
 from tests.rules.recorded_year import recorded_year
+from tests.support.played import played
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u

@@ -1,9 +1,9 @@
 """A cluster whose conference has elected next year's chair."""
 
-from tests.clock import LAST_YEAR
 from tests.portal.features.workspace.correcting.finished_year import votes
 from tests.portal.features.workspace.office import RANKED, UNITS, day, new_cluster
 from tests.portal.support.open_desk import AUTHORITY
+from tests.support.clock import LAST_YEAR
 from thidua.contracts import units as u
 
 NEXT = f"{AUTHORITY}/K1/{LAST_YEAR + 1}"

@@ -9,12 +9,12 @@ import pytest
 from services.portal.core.desk.held_keys import HELD_KEYS_COOKIE
 from services.portal.core.rendering.navigation import CYCLE_PAGES
 from services.tools.setup.link import InvitationLink
-from tests.clock import LAST_YEAR
 from tests.portal.features.conference.hall import PLEDGE
 from tests.portal.features.hand_over.elected import NEXT, after_conference
 from tests.portal.features.workspace.correcting.finished_year import votes
 from tests.portal.features.workspace.office import CYCLE, Office, day, new_cluster, text_of
 from tests.portal.support.open_desk import AUTHORITY, ORIGIN
+from tests.support.clock import LAST_YEAR
 from thidua.client.door_client import Publisher
 from thidua.client.key_request import KeyRequest
 from thidua.contracts import units as u

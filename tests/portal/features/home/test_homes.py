@@ -17,12 +17,12 @@ from services.reporting.snapshot import read_snapshot
 from services.tools.scenarios.format import read_scenario
 from tests.bench.province import AUTHORITY as DEPARTMENT
 from tests.bench.province import province_scenario
-from tests.clock import this_year
 from tests.conftest import SEED
 from tests.portal.journeys.played_desk import PlayedDesk
 from tests.portal.support.html import Page
 from tests.portal.support.moments import cbg_registers, chair_answers, chair_closes
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk, seed_lines, stopped_before
+from tests.support.clock import this_year
 from thidua.clock import LOCAL
 from thidua.contracts import units as u
 from thidua.deciding.judge_versions import CHANGES

@@ -12,10 +12,10 @@ import pytest
 from services.reporting.database import open_engine
 from services.tools.scenarios.format import read_scenario
 from tests.conftest import SEED
-from tests.empty_read_models import start_projector
-from tests.played import played, with_lines
 from tests.portal.support.sites import site_on
 from tests.reporting.archives import archive_in
+from tests.support.empty_read_models import start_projector
+from tests.support.played import played, with_lines
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -5,7 +5,6 @@ from urllib.parse import unquote
 import pytest
 from lxml import html
 
-from tests.clock import LAST_YEAR
 from tests.portal.features.workspace.office import (
     CYCLE,
     RANKED,
@@ -16,6 +15,7 @@ from tests.portal.features.workspace.office import (
     text_of,
 )
 from tests.portal.features.workspace.year_end import DECIDED, FILE, YEAR
+from tests.support.clock import LAST_YEAR
 
 OPTIONAL = {"quy-che/can-dang-ky": "", "quy-che/can-giao-uoc": ""}
 REQUIRED = dict.fromkeys(OPTIONAL, "yes")

@@ -6,7 +6,6 @@ import pytest
 import time_machine
 from lxml import html
 
-from tests.clock import LAST_YEAR
 from tests.portal.features.workspace.office import (
     CYCLE,
     RANKED,
@@ -19,6 +18,7 @@ from tests.portal.features.workspace.office import (
 )
 from tests.portal.features.workspace.year_end import DECIDED, FILE, YEAR
 from tests.portal.following.clerk import links_to_follow, words
+from tests.support.clock import LAST_YEAR
 
 CROSS_CHECKS = {"quy-che/diem-thong-nhat": ""}
 

@@ -19,7 +19,7 @@ from services.portal.features.rulebook.honour_rules import honour_template
 from tests.portal.features.honours.example import to_xlsx
 from tests.portal.features.honours.generated import staff
 from tests.portal.support.imports import reviewed
-from tests.seeds import seeds
+from tests.support.seeds import seeds
 from thidua._honours.eligibility import Verdict
 from thidua._honours.evaluation import as_of, evaluate
 

@@ -14,7 +14,7 @@ from services.portal.core.tables.source_view import SourceView
 from tests.portal.features.importing.known_files import FILES
 from tests.portal.support.imports import reviewed
 from tests.portal.support.table_files import pasted, rows_of
-from tests.seeds import seeds
+from tests.support.seeds import seeds
 from thidua.words.codes import Word
 
 pytestmark = pytest.mark.slow

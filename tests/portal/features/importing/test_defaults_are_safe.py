@@ -27,7 +27,7 @@ from tests.portal.support.imports import (
     table_of,
 )
 from tests.portal.support.table_files import docx, rows_of, xlsx
-from tests.seeds import seeds
+from tests.support.seeds import seeds
 from thidua._honours.records import Record
 from thidua.words._years import CALENDAR
 from thidua.words.codes import Word

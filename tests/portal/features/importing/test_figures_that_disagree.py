@@ -9,7 +9,7 @@ import pytest
 from tests.portal.features.importing.known_files import CRITERIA, scores, units
 from tests.portal.support.imports import choices, read_criteria, read_scores, reviewed
 from tests.portal.support.table_files import pasted, rows_of
-from tests.seeds import seeds
+from tests.support.seeds import seeds
 
 RANKED = """Đơn vị|Thu ngân sách|Cải cách hành chính|Tổng điểm|Xếp hạng
 Sở Tài chính|57|38|{}|{}

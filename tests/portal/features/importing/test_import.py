@@ -10,12 +10,12 @@ import httpx
 import pytest
 from playwright.sync_api import expect
 
-from tests.clock import LAST_YEAR
 from tests.portal.features.importing.review_page import Form, events_of
 from tests.portal.support import table_files
 from tests.portal.support.html import Page
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from tests.portal.support.table_files import docx, rows_of, xlsx
+from tests.support.clock import LAST_YEAR
 from thidua.client.door_client import Publisher
 from thidua.contracts import service_of
 from thidua.contracts import units as u

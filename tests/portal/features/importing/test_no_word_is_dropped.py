@@ -16,7 +16,7 @@ from tests.portal.support.imports import (
     questions,
 )
 from tests.portal.support.table_files import pasted, rows_of
-from tests.seeds import seeds
+from tests.support.seeds import seeds
 from thidua.excel._layout import normalise_words
 
 pytestmark = [pytest.mark.search, pytest.mark.slow]

@@ -17,7 +17,7 @@ from tests.portal.support.imports import (
     read_units,
 )
 from tests.portal.support.table_files import FORMATS
-from tests.seeds import seeds
+from tests.support.seeds import seeds
 
 pytestmark = [pytest.mark.search, pytest.mark.slow]
 TOPICS = (

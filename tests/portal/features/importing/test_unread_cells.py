@@ -20,7 +20,7 @@ from tests.portal.support.imports import (
     unread_texts,
 )
 from tests.portal.support.table_files import pasted, rows_of
-from tests.seeds import seeds
+from tests.support.seeds import seeds
 
 pytestmark = pytest.mark.slow
 

@@ -14,7 +14,6 @@ import pytest
 from services.portal.core.desk.tasks import available_tasks
 from services.portal.core.workspace.draft import Change, format_draft
 from services.tools.scenarios.format import read_scenario
-from tests.clock import real_now
 from tests.conftest import SEED
 from tests.portal.features.workspace.office import (
     CYCLE,
@@ -29,6 +28,7 @@ from tests.portal.support.html import Page
 from tests.portal.support.open_desk import OpenDesk
 from tests.portal.support.table_files import docx, rows_of, xlsx
 from tests.shared.excel.workbooks import edited, score_sheet, sheet_of
+from tests.support.clock import real_now
 
 WITHOUT_TABLE = {key: text for key, text in SET_UP.items() if key != "quy-che/bang-diem"}
 CONSOLIDATED = f"""

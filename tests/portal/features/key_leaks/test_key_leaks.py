@@ -7,10 +7,10 @@ import pytest
 from lxml import html
 from typer.testing import CliRunner
 
-from tests.fixed_date import START
 from tests.portal.features.honours.example import publish
 from tests.portal.features.workspace.office import Office, new_cluster
 from tests.portal.support.open_desk import AUTHORITY, ORIGIN
+from tests.support.fixed_date import START
 from thidua.cli.app import app
 from thidua.client.door_client import Publisher
 from thidua.contracts import units as u

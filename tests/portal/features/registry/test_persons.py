@@ -11,8 +11,8 @@ from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.rebuild import rebuild
 from services.tools.vault.store import Vault
 from tests.audit.persons import NAMES, REFS, Persons, commitment, row
-from tests.empty_read_models import start_projector
 from tests.portal.support.sites import site_on
+from tests.support.empty_read_models import start_projector
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence

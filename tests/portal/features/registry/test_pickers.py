@@ -10,11 +10,11 @@ from lxml import html
 from playwright.sync_api import expect
 
 from services.portal.core.forms.forms import MAX_LISTED_OPTIONS
-from tests.clock import this_year
 from tests.portal.features.home.test_homes import DESK, Screen, screen
 from tests.portal.features.task_forms.test_together import events
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from tests.shared.browser.axe import barriers
+from tests.support.clock import this_year
 from thidua.contracts import units as u
 
 COUNT = MAX_LISTED_OPTIONS + 1

@@ -8,12 +8,12 @@ import httpx
 import pytest
 
 from services.reporting.database import open_engine
-from tests.empty_read_models import start_projector
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
 from tests.reporting.archives import archive_in
 from tests.reporting.story_models import log_of
 from tests.shared.excel.workbooks import found, with_rows
+from tests.support.empty_read_models import start_projector
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.remedy_events import MINUS, WHY

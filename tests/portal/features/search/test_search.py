@@ -11,11 +11,11 @@ import openpyxl
 import pytest
 
 from services.portal.features.search.search_pages import PAGE_SIZE
-from tests.empty_read_models import start_projector
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
 from tests.reporting.entries import CYCLE, MINISTRY, Entries
 from tests.reporting.year import founding, year_2020
+from tests.support.empty_read_models import start_projector
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:

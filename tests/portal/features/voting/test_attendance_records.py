@@ -21,7 +21,7 @@ from tests.portal.features.workspace import office
 from tests.portal.support.html import Page
 from tests.portal.support.sites import followed, site_on
 from tests.reporting.year import year_2020
-from tests.seeds import seeds
+from tests.support.seeds import seeds
 from thidua.contracts import ballots as b
 from thidua.deciding import Recorded
 

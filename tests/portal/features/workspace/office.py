@@ -11,8 +11,8 @@ from http import HTTPStatus
 import httpx
 
 from services.portal.core.workspace.draft import Change, format_draft, parse_draft
-from tests.clock import LAST_YEAR, real_now
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
+from tests.support.clock import LAST_YEAR, real_now
 from thidua.client.door_client import Publisher
 from thidua.contracts import service_of
 from thidua.contracts import units as u

@@ -21,8 +21,8 @@ from tests.portal.features.workspace.office import (
 from tests.portal.features.workspace.test_grid_page import YEAR, cell, open_tab, paste, put_in_draft
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from tests.portal.support.sitting import PASSPHRASE
-from tests.seeds import seeds
 from tests.shared.browser.axe import barriers
+from tests.support.seeds import seeds
 
 pytestmark = pytest.mark.page
 

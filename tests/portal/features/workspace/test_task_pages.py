@@ -7,7 +7,6 @@ from playwright.sync_api import expect
 
 from services.portal.core.workspace.draft import Change, format_draft
 from services.tools.scenarios.format import read_scenario
-from tests.clock import LAST_YEAR
 from tests.conftest import THREE
 from tests.portal.features.workspace.office import ANSWERS, SET_UP, day, new_cluster
 from tests.portal.journeys.played_desk import PlayedDesk, Seated
@@ -16,6 +15,7 @@ from tests.portal.support.open_desk import AUTHORITY
 from tests.portal.support.sitting import open_key
 from tests.shared.browser.actions import follow
 from tests.shared.browser.axe import barriers
+from tests.support.clock import LAST_YEAR
 from thidua.contracts import ballots as b
 
 pytestmark = pytest.mark.page

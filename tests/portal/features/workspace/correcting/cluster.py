@@ -14,7 +14,6 @@ from services.portal.features.documents.catalogue import available_documents, bu
 from services.portal.features.workspace.review import events_to_sign
 from services.portal.features.workspace.routes import load_year_editor, plan_draft
 from services.reporting.projections.officers.officers import officer_steps
-from tests.clock import real_now
 from tests.portal.features.workspace.correcting import finished_year as finished
 from tests.portal.features.workspace.correcting.finished_year import CHAIR, RECORDER, UNITS
 from tests.portal.features.workspace.office import (
@@ -26,6 +25,7 @@ from tests.portal.features.workspace.office import (
     new_cluster,
 )
 from tests.portal.support.open_desk import AUTHORITY
+from tests.support.clock import real_now
 from thidua.client.door_client import Publisher
 from thidua.contracts import SERVICES, taken_by
 from thidua.contracts import units as u

@@ -33,7 +33,7 @@ from tests.portal.features.workspace.correcting.finished_year import (
 )
 from tests.portal.features.workspace.correcting.sequences import SETTINGS, describe, random_drafts
 from tests.portal.features.workspace.office import day, text_of
-from tests.seeds import seeds
+from tests.support.seeds import seeds
 
 _NAME = re.compile(
     rf"\b({'|'.join((*UNITS, FLAG, MERIT))}|FF|ctdcp|chair|deputy|yearly|half-year|quy-1|ct-\d|sang-kien)\b"

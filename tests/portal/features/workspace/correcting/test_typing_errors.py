@@ -9,7 +9,6 @@ import pytest
 
 from services.tools.auditing.explaining import explain
 from tests.audit.sealed import sealed
-from tests.clock import real_now
 from tests.portal.features.workspace import office as offices
 from tests.portal.features.workspace.correcting.cluster import event
 from tests.portal.features.workspace.correcting.comparison import Trial, differences, on_a_copy
@@ -18,7 +17,8 @@ from tests.portal.features.workspace.correcting.finished_year import FLAG, MERIT
 from tests.portal.features.workspace.correcting.sequences import SETTINGS
 from tests.portal.features.workspace.office import CYCLE, new_cluster, text_of
 from tests.portal.features.workspace.year_end import DECIDED, YEAR
-from tests.seeds import seeds
+from tests.support.clock import real_now
+from tests.support.seeds import seeds
 from thidua.audit.verified_archive import hold
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u

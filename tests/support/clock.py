@@ -3,7 +3,7 @@ The tests' only reading of the machine's clock, and the calendar that they use i
 
 Redis, Chromium and the services stamp events with the machine's clock, so tests need it for instants: an
 arrival, an expiry. Years and days are fixed, because the law's figures, holidays and leap days go with them.
-In an in-process test, these functions and the product read the clock of `tests.fixed_date`.
+In an in-process test, these functions and the product read the clock of `tests.support.fixed_date`.
 """
 
 import time

@@ -26,7 +26,7 @@ WORLDS = frozenset(
         "subprocess",
     }
 )
-_TESTS = str(Path(__file__).parent)
+_TESTS = str(Path(__file__).parents[1])
 
 
 def pytest_addoption(parser):

@@ -13,9 +13,9 @@ from services.reporting.database import open_engine
 from services.reporting.projections.year.cycles import all_cycles
 from services.reporting.snapshot import read_snapshot
 from services.tools.scenarios.demo import SEED
-from tests.empty_read_models import start_projector
-from tests.played import played
 from tests.reporting.secret_ballot import counted, entries
+from tests.support.empty_read_models import start_projector
+from tests.support.played import played
 
 
 def write(log: list[tuple[int, bytes]], into: Path) -> int:
