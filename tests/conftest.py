@@ -11,6 +11,7 @@ import pytest
 
 from services.tools.servers.installer import InstallError, ensure_server
 from tests.support.library_caches import install_caches
+from tests.support.paths import SEED, THREE
 from tests.support.seeds import configure_hypothesis
 from tests.support.trust_store import load_authorities_on_demand
 from thidua.deciding import Judgement, RefusalFacts, Refused
@@ -87,11 +88,8 @@ def pytest_sessionstart() -> None:
         raise pytest.UsageError(f"{error}\n{error.diagnostics()}") from None
 
 
-ROOT = Path(__file__).parent.parent
-SEED = ROOT / "services" / "tools" / "scenarios" / "border-2020.jsonl"
 PHRASE = re.compile(r"(?!\S+ [A-Z0-9-]+$).*([a-z] | [a-z]|\{)")
 """A pattern for a multi-word phrase or an unfilled placeholder; it does not match a code, a date, or a title and a unit."""
-THREE = ROOT / "tests" / "tools" / "scenarios" / "three-2023.jsonl"
 
 
 @pytest.fixture(scope="session")

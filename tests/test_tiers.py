@@ -5,9 +5,9 @@ import subprocess
 
 import pytest
 
-from tests.conftest import ROOT
 from tests.portal.features.workspace.office import new_cluster, text_of
 from tests.support.command_tree import commands
+from tests.support.paths import ROOT
 from tests.support.played import played
 from tests.support.tiers import names_a_world
 

@@ -2,18 +2,14 @@
 
 import asyncio
 import hashlib
-import re
 from contextlib import suppress
 from dataclasses import dataclass
 
 import httpx
 import pytest
 import pytest_asyncio
-from fastapi import FastAPI
-from fastapi.routing import iter_route_contexts
 from starlette.datastructures import Headers
 from starlette.responses import JSONResponse
-from starlette.routing import Mount
 
 from services.access.guard import AccessConfiguration, AccessControlMiddleware
 from services.access.policy import AccessLevel, find_rule
@@ -24,6 +20,7 @@ from services.portal.app import create_web
 from services.reporting.database import open_engine
 from services.reporting.settings import ArchiveReaderSettings
 from services.routing import process_for_path
+from tests.access.routes import routes_of
 from tests.door.stack import (
     APPS,
     AUTHORITY,
@@ -136,21 +133,6 @@ async def installation(tmp_path_factory):
             }
             yield Installation(stack, apps)
         apps["web"].state.read_models.live.dispose()
-
-
-def routes_of(app):
-    """Yield the method, the path pattern and an example path of each route."""
-    if not isinstance(app, FastAPI):
-        for path, handler in app.routes:
-            # A guarded route hides its handler; a test below sends it other methods.
-            yield from ((method, path, path) for method in getattr(handler, "methods", ["GET"]))
-        return
-    for route in iter_route_contexts(app.routes):
-        if isinstance(route.original_route, Mount):
-            yield "GET", route.path, f"{route.path}/tile/entries/000"
-        else:
-            example = re.sub(r"{\w+(:\w+)?}", "1", route.path)
-            yield from ((method, route.path, example) for method in route.methods)
 
 
 class HeadersSentError(Exception):

@@ -11,7 +11,7 @@ from services.archive.outgoing import outgoing_event
 from services.archive.pending_takedowns import TakedownsPendingError
 from services.reporting.withholding import WITHHELD, TextMask
 from tests.archive.growing_log import SECRET, adjustment, growing_log
-from tests.portal.features.takedowns.test_withholding import MARKER, withheld_year
+from tests.portal.features.takedowns.withheld_year import MARKER, withheld_year
 from tests.reporting.entries import MINISTRY, unit
 from tests.reporting.year import UNITS, year_2020
 from tests.shared.contracts.schemas import GOLDEN

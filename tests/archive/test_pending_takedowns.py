@@ -9,7 +9,7 @@ from services.archive import pending_takedowns
 from services.archive.pending_takedowns import PendingTakedowns, TakedownsPendingError
 from services.archive.store import SealedLog
 from tests.archive.growing_log import SECRET, growing_log
-from tests.notifications.conftest import Service
+from tests.notifications.service import Service
 from tests.portal.support.sites import site_on
 from tests.reporting.entries import CYCLE, MINISTRY
 from thidua.contracts.units import TextWithheld

@@ -12,7 +12,7 @@ from services.archive.integrity import RollbackSigns, read_integrity_problems
 from services.archive.restores import Restore, RestoreTracker
 from services.tools.operations.health import assess_health
 from services.tools.scenarios.sandbox import JUDGES
-from tests.archive.test_integrity import HOME, REASON, Site
+from tests.archive.watched_site import HOME, REASON, Site
 from tests.deploy.healthy_system import HOST, WELL
 from tests.portal.support.open_desk import AUTHORITY, ORIGIN
 from thidua.audit.verifying import Task, verify

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from services.tools.scenarios.format import read_scenario
 from tests.audit.sealed import sealed
-from tests.conftest import SEED
+from tests.support.paths import SEED
 from tests.support.played import played, with_lines
 from thidua.audit.verified_archive import hold
+from thidua.contracts import units as u
 
 CYCLE = "BVHTTDL/BGPB/2020"
 YEAR = read_scenario(SEED)
@@ -27,3 +28,10 @@ def until(kind):
 
 def changed(line, **fields):
     return line.model_copy(update=fields)
+
+
+def withdrawal(kind, after, event, reason, **item):
+    data = {"event": event.word(), "item": item, "reason": reason}
+    return changed(
+        first(u.ScoringClosed), publisher="BVHTTDL", time=after.time, type=kind.TYPE, data=data
+    )

@@ -10,7 +10,7 @@ from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key
 from services.tools.scenarios.format import read_scenario
 from tests.audit.copies import Copy
 from tests.audit.sealed import sealed
-from tests.conftest import SEED
+from tests.support.paths import SEED
 from tests.support.played import played
 from thidua.signing import Algorithm, SigningKey
 from thidua.testing.waiting import wait_until

@@ -15,7 +15,7 @@ from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.rehearsal import PureDoor
 from services.tools.scenarios.sandbox import JUDGES, plan_sandbox_log
-from tests.conftest import SEED
+from tests.support.paths import SEED
 from thidua.audit._review import PublisherEvidence
 from thidua.audit.authentic import Authenticity
 from thidua.audit.verifying import Task, verify

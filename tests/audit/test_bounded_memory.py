@@ -9,7 +9,7 @@ from services.reporting import fingerprint
 from services.reporting.projections.log.timeline import timeline
 from services.tools.scenarios.sandbox import JUDGES
 from services.units.domain.evidence import EventWithDocumentToSign
-from tests.conftest import SEED
+from tests.support.paths import SEED
 from tests.support.played import played
 from thidua._temporary import TemporaryFileError, temporary_folder
 from thidua.audit import _spilling_fold, rejudging

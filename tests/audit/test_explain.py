@@ -13,7 +13,7 @@ from services.tools.auditing.facts import collect_cycle_events
 from services.tools.auditing.output import format_explanation
 from tests.audit.copies import Copy
 from tests.audit.sealed import sealed
-from tests.conftest import THREE
+from tests.support.paths import THREE
 from tests.support.played import played
 from thidua._language import Language
 from thidua.audit.verified_archive import hold

@@ -9,16 +9,9 @@ from services.portal.features.documents.catalogue import DOCUMENT_KINDS, build_d
 from services.tools.auditing.explaining import explain
 from services.tools.auditing.minutes import format_minutes, generate_minutes
 from services.tools.auditing.replaying import replay_read_models
-from tests.audit.changed_years import CYCLE, archive_of, changed, first, until
+from tests.audit.changed_years import CYCLE, archive_of, changed, first, until, withdrawal
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-
-
-def withdrawal(kind, after, event, reason, **item):
-    data = {"event": event.word(), "item": item, "reason": reason}
-    return changed(
-        first(u.ScoringClosed), publisher="BVHTTDL", time=after.time, type=kind.TYPE, data=data
-    )
 
 
 def reasons(chain):

@@ -13,8 +13,8 @@ from services.tools.auditing.facts import CycleEvents, RecordedEvent
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import CALL_ENDS, all_cast, cast, opinion, question
 from tests.ballots.remedies.stories import publish, withdraw
+from tests.ballots.voting.roll_calls import AT, FIVE, LATER, OPENED, calling, corrected
 from tests.ballots.voting.show_of_hands import allowed
-from tests.ballots.voting.test_roll_call import AT, FIVE, LATER, OPENED, calling, corrected
 from tests.ballots.year_2020 import CHAIR, CYCLE, UNITS, accept
 from thidua.contracts import ballots as b
 from thidua.deciding import Recorded

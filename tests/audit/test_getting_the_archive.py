@@ -2,19 +2,13 @@
 
 import json
 import shutil
-import socket
 import tarfile
-import threading
-from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 from zipfile import ZipFile
 
 import httpx
 import pytest
-import uvicorn
-from starlette.applications import Starlette
-from starlette.routing import Mount
 from starlette.staticfiles import StaticFiles
 from typer.testing import CliRunner
 
@@ -23,6 +17,7 @@ from services.archive.store import Archive
 from services.portal.features.audit.archive_files import ArchiveFiles
 from services.tools.operations import log_commands
 from services.tools.operations.init import write_genesis_record
+from tests.audit.served_archive import site
 from tests.audit.zipped import repacked_zip, served_zip
 from thidua.audit.authentic import Authenticity
 from thidua.cli.app import app
@@ -34,20 +29,6 @@ from thidua.tlog.tiles import CHECKPOINT, KEPT, bundle_path
 pytestmark = pytest.mark.slow
 
 RELEASED = Path(__file__).parents[1] / "released"
-
-
-@contextmanager
-def site(folder, files=ArchiveFiles):
-    application = Starlette(routes=[Mount("/archive", files(directory=folder))])
-    server = uvicorn.Server(uvicorn.Config(application, lifespan="off", ws="none", log_config=None))
-    with socket.create_server(("127.0.0.1", 0)) as listening:
-        thread = threading.Thread(target=server.run, args=([listening],))
-        thread.start()
-        try:
-            yield f"http://127.0.0.1:{listening.getsockname()[1]}"
-        finally:
-            server.should_exit = True
-            thread.join()
 
 
 def thidua(*arguments):

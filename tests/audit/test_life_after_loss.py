@@ -17,9 +17,9 @@ from services.tools.operations.log_commands import app
 from services.tools.runtime.processes import System
 from services.tools.scenarios.results import write_trust_policy
 from services.tools.scenarios.sandbox import JUDGES, Sandbox
-from tests.audit.test_restore import kept
-from tests.audit.test_restore import restored as written
-from tests.system.test_seed_year import ends_as_the_worked_example_says
+from tests.audit.restoring import kept
+from tests.audit.restoring import restored as written
+from tests.system.seed_outcome import ends_as_the_worked_example_says
 from thidua.audit.rejudging import Rejudging
 from thidua.audit.verified_archive import hold
 from thidua.audit.verifying import policy_in

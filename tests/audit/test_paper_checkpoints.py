@@ -10,7 +10,7 @@ from tests.audit.attacks import declare_restore
 from tests.audit.both_verifiers import Report
 from tests.audit.dishonest import HonestYear, Operator, at
 from tests.audit.held_papers import download
-from tests.conftest import ROOT
+from tests.support.paths import ROOT
 from thidua.audit._paper_files import read_papers
 from thidua.audit._review import PublisherEvidence
 from thidua.audit.verified_archive import hold

@@ -9,8 +9,8 @@ from services.reporting.database import open_engine
 from services.tools.auditing.explaining import explain
 from tests.audit.copies import Copy
 from tests.audit.foreign.second_verifier import second
+from tests.audit.reports import audit, parts
 from tests.audit.sealed import sealed
-from tests.audit.test_report import audit, parts
 from tests.portal.support.sites import site_on
 from tests.rules.recorded_year import CYCLE, recorded_year
 from tests.support.empty_read_models import start_projector

@@ -3,13 +3,12 @@
 from dataclasses import replace
 
 import pytest
-from lxml import html
 
 import thidua
-from tests.audit.changed_years import archive_of, changed, first, until
+from tests.audit.changed_years import archive_of, changed, first, until, withdrawal
 from tests.audit.held_papers import download, edited
-from tests.audit.test_explain_corrections import withdrawal
-from tests.audit.test_getting_the_archive import site
+from tests.audit.reports import audit, parts
+from tests.audit.served_archive import site
 from thidua.audit.verified_archive import hold
 from thidua.contracts import ballots as b
 from thidua.contracts import scoring as s
@@ -18,21 +17,6 @@ from thidua.tlog._key_fingerprint import LOG_KEY, key_fingerprint, write_log_key
 from thidua.tlog.notes import unsigned
 
 REASON = "Số liệu <script>chưa</script> có xác nhận"
-
-
-def parts(report):
-    """Return the text of each part of the report, by its numeral."""
-    found = {}
-    for element in html.parse(report.path).getroot().body[1:]:
-        text = " ".join(element.text_content().split())
-        if element.tag == "h2":
-            numeral = text.partition(".")[0]
-        found[numeral] = f"{found.get(numeral, '')} {text}"
-    return found
-
-
-def audit(archive, into, **options):
-    return thidua.audit_log(archive.folder, key_fingerprint(archive.policy), into, **options)
 
 
 @pytest.fixture(scope="module")

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import json
 import shutil
 from dataclasses import dataclass
@@ -17,18 +16,16 @@ from services.tools.operations.log_commands import app
 from services.tools.operations.restore_log import (
     NotRestoredError,
     inspect_redis,
-    restore,
     verify_for_restore,
 )
 from services.tools.scenarios.sandbox import JUDGES
+from tests.audit.restoring import NOW, N, kept, restored, run
 from thidua.audit.rejudging import Rejudging
-from thidua.log import Names, read_entry
-from thidua.log.redis_log import RedisLog
-from thidua.service.stream_reader import new_client
+from thidua.log import read_entry
 from thidua.tlog.tiles import CHECKPOINT, bundle_path
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Coroutine
+    from collections.abc import Callable
     from pathlib import Path
 
     from click.testing import Result
@@ -36,47 +33,7 @@ if TYPE_CHECKING:
     from tests.audit.copies import Copy
 
 RUN = CliRunner()
-N = Names()
-NOW = 1_767_574_800_000
 REASON = "Mất ổ đĩa máy chủ"
-
-
-def kept(url: str) -> dict[str, Any]:
-    """What Redis holds of the log, but for what a restored log does not have again or has anew."""
-    with redis.Redis.from_url(url) as client:
-        hashes = [N.heads, N.chains, N.clock, N.meta, *map(bytes.decode, client.keys(N.ids("*")))]
-        receipts = map(bytes.decode, client.keys(N.receipts("*")))
-        return {
-            "log": client.xrange(N.log),
-            **{name: client.hgetall(name) for name in hashes},
-            # Their ids are the server's moment; an answer without an entry is nowhere else.
-            **{
-                name: told
-                for name in receipts
-                if (told := [f for _, f in client.xrange(name) if b"position" in f])
-            },
-        }
-
-
-def run(url: str, act: Callable[[RedisLog], Coroutine[Any, Any, Any]]) -> Any:
-    async def acting() -> Any:
-        client = new_client(url)
-        try:
-            return await act(RedisLog(client, N))
-        finally:
-            await client.aclose()
-
-    return asyncio.run(acting())
-
-
-def restored(copy: Copy, url: str) -> int:
-    restoration = verify_for_restore(copy.folder, copy.policy)
-
-    async def act(log: RedisLog) -> int:
-        return await restore(log, restoration, await inspect_redis(log, restoration), NOW)
-
-    written: int = run(url, act)
-    return written
 
 
 def found(copy: Copy, url: str) -> Any:

@@ -6,7 +6,7 @@ from dataclasses import replace
 from datetime import date
 
 from services.ballots.domain import JUDGE
-from services.ballots.domain.state import Cycle
+from tests.ballots.returned_dossier import returned_before_new_year
 from tests.ballots.year_2020 import (
     CHAIR,
     CYCLE,
@@ -170,15 +170,6 @@ def test_a_dossier_never_completed_can_only_be_found_not_qualified() -> None:
     assert refusal(story, "2020-12-18 08:00", QUALIFIED).code is Code.DEADLINE_PASSED
     result = b.DossierAppraised(unit="HGI", result="not-qualified", reason="Không bổ sung")
     accept(story, "2020-12-18 09:00", result)
-
-
-def returned_before_new_year() -> Story[Cycle]:
-    """A dossier is returned on 29 December 2021, and the holidays of 2022 are not published."""
-    story = proposed()
-    accept(story, "2020-12-04 08:00", submitted("HGI"), "/units/HGI")
-    accept(story, "2020-12-07 09:00", received("HGI", date(2020, 12, 4), date(2020, 12, 7)))
-    accept(story, "2021-12-29 10:00", returned("HGI"))
-    return story
 
 
 def test_a_dossier_is_not_late_while_the_holidays_of_its_time_are_not_published() -> None:

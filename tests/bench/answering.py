@@ -15,7 +15,7 @@ from services.tools.scenarios.voters import SimulatedTrustees, Voters
 from tests.ballots.secret_ballots.phieu_kin import draft
 from tests.ballots.year_2020 import UNITS
 from tests.bench.voting import ANSWERED_MS
-from tests.conftest import SEED
+from tests.support.paths import SEED
 from thidua.client.door_client import DoorClient
 from thidua.contracts import ballots as b
 from thidua.voting.election import read_election

@@ -16,8 +16,8 @@ from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.rehearsal import PureDoor
 from services.tools.scenarios.sandbox import plan_sandbox_log
-from tests.conftest import SEED
 from tests.reporting.archives import archive_in
+from tests.support.paths import SEED
 from thidua.contracts.envelope import read_envelope
 from thidua.contracts.recording import RecordingGranted
 from thidua.signing import parse_jws

@@ -18,7 +18,7 @@ from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import sandbox
 from tests.bench.baseline import LAST_RELEASE, MOST_GROWTH, Baseline, start_interpreter
 from tests.bench.measures import cpu_seconds
-from tests.conftest import SEED
+from tests.support.paths import SEED
 from thidua.cli.app import OWN
 
 if TYPE_CHECKING:

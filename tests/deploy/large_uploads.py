@@ -14,12 +14,12 @@ import httpx
 from services.parser_runner import MEBIBYTE
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import ScenarioPlayer
-from tests.conftest import SEED
 from tests.deploy.proof import require
 from tests.deploy.stack import OURS, STORES
 from tests.door.evidence.files import pdf
 from tests.support.clock import unix_time
 from tests.support.large_files import large_forms, large_pdfs, large_tables
+from tests.support.paths import SEED
 from thidua.client.client_proof import ClientProof
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.evidence import DownloadStatement, say

@@ -2,72 +2,19 @@
 
 from __future__ import annotations
 
-import hashlib
-import json
 import uuid
-from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any
 
 import pytest
 import pytest_asyncio
 
 from services.door.drafts import MAX_DRAFTS, RETENTION_DAYS
+from tests.door.drafters import FORM, Person, holder
 from tests.door.stack import AUTHORITY, NAMES, REPORT, DoorStack
-from tests.support.clock import unix_time
-from thidua.client.evidence import RequestStatement, say
 from thidua.client.key_request import KeyRequest
 from thidua.signing import Algorithm, SigningKey
 
-if TYPE_CHECKING:
-    import httpx
-
-    from thidua.client.door_client import Publisher
-
 pytestmark = pytest.mark.asyncio(loop_scope="module")
-
-FORM: Final = {
-    "task": "report-submitted.1f0c22ab",
-    "title": "Nộp báo cáo",
-    "fields": [["summary", "12/12"]],
-}
-
-
-@dataclass
-class Person:
-    """Somebody with a key of a unit, at the door."""
-
-    house: DoorStack
-    kid: str
-    key: SigningKey
-
-    async def ask(
-        self, method: str, name: str = "", document: Any = None, **changed: Any
-    ) -> httpx.Response:
-        """The answer to a signed request; *changed* members of its statement are other than they should be."""
-        path = f"/v1/drafts{'/' if name else ''}{name}"
-        body = b"" if document is None else json.dumps(document).encode()
-        statement = {
-            "aud": self.house.founding.origin,
-            "request": f"{method} {path}",
-            "hash": hashlib.sha256(body).hexdigest(),
-            "exp": unix_time(600),
-            **changed,
-        }
-        said = say(RequestStatement.model_validate(statement), self.key, self.kid)
-        return await self.house.http.request(
-            method, path, content=body, headers={"authorization": said}
-        )
-
-    async def sees(self) -> list[dict[str, Any]]:
-        """What waits."""
-        answer = await self.ask("GET")
-        assert answer.status_code == 200, answer.text
-        drafts: list[dict[str, Any]] = answer.json()["drafts"]
-        return drafts
-
-
-def holder(house: DoorStack, publisher: Publisher) -> Person:
-    return Person(house, publisher.kid, publisher.key)
 
 
 @pytest.fixture

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
+from tests.door.bad_input import ROWS, SECRET, Row, keys_with, opened
 from tests.door.stack import AUTHORITY, REAL, DoorStack, running_service, running_stack
-from tests.door.test_bad_input import ROWS, SECRET, Row, keys_with, opened
 from thidua.deciding.judge_versions import NEWEST
 from thidua.signing import parse_jws, sign
 from thidua.signing._trial import TRIAL_TYP, with_event_header

@@ -4,33 +4,26 @@ from __future__ import annotations
 
 import asyncio
 import json
-import socket
-from contextlib import asynccontextmanager
 from datetime import date, timedelta
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any
 
 import openpyxl
 import pytest
-import uvicorn
 from typer.testing import CliRunner
 
 from tests.door.stack import (
-    AUTHORITY,
     CYCLE,
-    KEY_REGISTERED,
     THREE,
     DoorStack,
 )
+from tests.door.workbook_user import desk_of, listening
 from thidua.cli.app import app as command
 from thidua.contracts import pledges as p
 from thidua.excel.rules import gather, read_events
 from thidua.excel.template import HEADING_ROW, filled
-from thidua.signing import Algorithm
-from thidua.testing.waiting import PATIENCE, until
 
 if TYPE_CHECKING:
-    from collections.abc import AsyncIterator
     from pathlib import Path
 
     from click.testing import Result
@@ -57,26 +50,6 @@ ERRORS: dict[str, tuple[Any, str]] = {
     f"{UNIT}160": ("SOB", "ROLE_REQUIRED"),
     f"{NOTE}203": ("#DIV/0!", "FORMULA_ERROR"),
 }
-
-
-@asynccontextmanager
-async def listening(app: Any) -> AsyncIterator[str]:
-    """A running app on a port of this machine."""
-    with socket.socket() as given:
-        given.bind(("127.0.0.1", 0))
-        given.listen()
-        server = uvicorn.Server(uvicorn.Config(app, log_config=None, lifespan="off"))
-        task = asyncio.create_task(server.serve([given]))
-
-        async def started() -> bool:
-            return server.started
-
-        await until(started, "the server starts")
-        try:
-            yield f"http://127.0.0.1:{given.getsockname()[1]}"
-        finally:
-            server.should_exit = True
-            await asyncio.wait_for(task, PATIENCE)
 
 
 def two_hundred_rows(path: Path) -> None:
@@ -113,14 +86,6 @@ async def run(
     words += ["--source", "/units/SOA", "--origin", house.founding.origin, "--url", url]
     words += ["--outbox", str(folder / "outbox"), *more]
     return await asyncio.to_thread(CliRunner().invoke, command, words)
-
-
-async def desk_of(house: DoorStack, kid: str) -> Publisher:
-    """A key of its own for the person at the workbook: one key, one writer."""
-    desk = house.publisher("SOA", Algorithm.ES256, kid=kid)
-    registered = house.sign(AUTHORITY, KEY_REGISTERED, house.registration(desk), subject=AUTHORITY)
-    assert (await house.send(AUTHORITY, registered)).json()["outcome"] == "recorded"
-    return desk
 
 
 async def test_thirteen_errors_are_named_and_nothing_is_sent_then_two_hundred_are_recorded(

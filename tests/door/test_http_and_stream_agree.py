@@ -8,9 +8,9 @@ from typing import Any, Final
 import pytest
 import pytest_asyncio
 
+from tests.door.bad_input import ROWS, Row, authority
 from tests.door.direct import add
-from tests.door.stack import AUTHORITY, NAMES, DoorStack
-from tests.door.test_bad_input import CYCLE, KEY_REGISTERED, REPORT, ROWS, Row, authority
+from tests.door.stack import AUTHORITY, CYCLE, KEY_REGISTERED, NAMES, REPORT, DoorStack
 from thidua.refusals import CATALOGUE, Code, Stage
 from thidua.signing import Algorithm, parse_jws
 from thidua.testing.waiting import until

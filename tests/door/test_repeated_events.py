@@ -9,7 +9,7 @@ import pytest
 from typer.testing import CliRunner
 
 from tests.door.stack import AUTHORITY
-from tests.door.test_excel import desk_of, listening
+from tests.door.workbook_user import desk_of, listening
 from thidua.cli.app import app as command
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

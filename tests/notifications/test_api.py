@@ -12,9 +12,9 @@ from services.access.policy import AccessLevel, find_rule
 from services.notifications.app import create_app
 from services.notifications.settings import NotificationSettings
 from services.routing import process_for_path
-from tests.access.test_routes import routes_of
-from tests.notifications.conftest import SITE
+from tests.access.routes import routes_of
 from tests.notifications.receivers import SENDER
+from tests.notifications.service import SITE
 from tests.reporting.entries import AUTHORITY, CYCLE, MINISTRY, unit
 from tests.support.clock import real_now, unix_time
 from thidua.client.evidence import RequestStatement, say

@@ -2,7 +2,7 @@
 
 from datetime import date
 
-from tests.notifications.conftest import SITE
+from tests.notifications.service import SITE
 from tests.reporting.entries import CYCLE, MINISTRY, unit
 from tests.reporting.year import CHAIR, UNITS
 from thidua.contracts import units as u

@@ -18,10 +18,10 @@ from services.tools.operations.provision import render_redis_acl
 from services.tools.runtime.processes import NOTIFICATIONS
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import sandbox
-from tests.conftest import SEED
 from tests.deploy.rights import known_rights
 from tests.notifications.receivers import ROOTS, SECRET, SENDER, mail_server, webhook_receiver
 from tests.reporting.year import UNITS
+from tests.support.paths import SEED
 from thidua.log import Names
 from thidua.service.embedded_redis import RedisServer
 from thidua.testing.waiting import wait_until

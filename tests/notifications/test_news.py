@@ -9,7 +9,7 @@ from services.notifications.backup import export_subscriptions, import_subscript
 from services.notifications.rules import linked_action, task_link
 from services.reporting.withholding import WITHHELD
 from tests.archive.growing_log import SECRET, adjustment, growing_log
-from tests.notifications.conftest import QUIET, SITE, Service
+from tests.notifications.service import QUIET, SITE, Service
 from tests.reporting.entries import AUTHORITY, CYCLE, MINISTRY, Entries, unit
 from tests.reporting.year import CHAIR, SHA, SPKI, UNITS, founding, ranking, spring
 from thidua.contracts import ballots as b

@@ -13,6 +13,14 @@ from services.ballots.domain.nominations.eligibility import (
 )
 from services.pledges.domain.pledge.targets import cycle_with_targets
 from tests.pledges.movement_events import movement
+from tests.pledges.remedy_events import (
+    EXAMPLE,
+    PLAN,
+    RECORD,
+    STEPS,
+    multi_year,
+    open_next_year,
+)
 from tests.pledges.scenarios import (
     CHAIR,
     MINISTRY,
@@ -39,54 +47,11 @@ from tests.units import year_2020 as year
 from tests.units.scenarios import joined
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
-from thidua.contracts import upcast
 from thidua.deciding import Recorded
 from thidua.refusals import Code
 from thidua.refusals.catalogue import CATALOGUE
 
 AT = "2020-11-02 08:00"
-EXAMPLE = p.ExampleReported(
-    unit="SLA",
-    example="moc-chau",
-    name_vi="Mộc Châu",
-    field="Du lịch",
-    place="Sơn La",
-    who="Bản Áng",
-    done="Làm",
-    result="Tốt",
-)
-ADOPTION = p.ExampleAdopted(unit="LSN", example="moc-chau", done="Học tập")
-PLAN = p.InspectionPlanned(
-    inspection="dot-1",
-    inspected=("SLA",),
-    lead="LSN",
-    members=("LSN",),
-    starts=date(2020, 6, 1),
-    place="Sơn La",
-)
-RECORD = p.InspectionRecorded(
-    unit="LSN",
-    inspection="dot-1",
-    held_on=date(2020, 6, 1),
-    result="Đạt",
-    shortcomings=(
-        p.Shortcoming(shortcoming="so-sach", of="SLA", found="Thiếu", recommended="Bổ sung"),
-    ),
-)
-STEPS = (
-    (CHAIR, p.MovementLaunched(theme="Thi đua", contents=())),
-    (CHAIR, revision()),
-    ("/units/SLA", result("SLA")),
-    ("/units/SLA", EXAMPLE),
-    (CHAIR, p.ExampleFollowed(example="moc-chau", stage="noted", note="Theo dõi")),
-    ("/units/LSN", ADOPTION),
-    (CHAIR, PLAN),
-    ("/units/LSN", RECORD),
-    (
-        "/units/SLA",
-        p.ShortcomingMended(unit="SLA", inspection="dot-1", shortcoming="so-sach", done="Xong"),
-    ),
-)
 
 
 def signatories(story):
@@ -95,17 +60,6 @@ def signatories(story):
     for event in story.events:
         facts = apply_event_to_eligibility(facts, event)
     return set(facts.signatures) - (facts.pledge.declined if facts.pledge else set())
-
-
-def multi_year():
-    story = opened_year()
-    accept(story, SIGNING, CHAIR, upcast(draft()).model_copy(update={"until": 2035}))
-    return story
-
-
-def open_next_year(story):
-    story.given("2021-01-05 08:00", MINISTRY, u.CycleOpened(), NEXT)
-    return story.due(NEXT)
 
 
 def test_every_step_can_be_corrected_and_then_withdrawn_in_reverse_order() -> None:

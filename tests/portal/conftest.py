@@ -9,7 +9,7 @@ from tests.portal.support.sites import (
     site,
     visit,
 )
-from tests.reporting.conftest import engine, followed, new_engine, told, year
+from tests.reporting.fixtures import engine, followed, new_engine, told, year
 from tests.shared.browser.fixtures import allow_errors, browser, errors, new_page, page
 
 __all__ = [

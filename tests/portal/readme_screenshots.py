@@ -14,11 +14,11 @@ from playwright.sync_api import sync_playwright
 
 from services.portal.features.help.guide_files import PICTURES
 from services.tools.scenarios.format import read_scenario
-from tests.conftest import SEED
 from tests.portal.journeys.played_desk import PlayedDesk, Seated
 from tests.portal.screenshots import CYCLE, DESK, is_event, open_page
 from tests.portal.support.open_desk import AUTHORITY
 from tests.portal.support.table_files import rows_of, xlsx
+from tests.support.paths import SEED
 
 if TYPE_CHECKING:
     from playwright.sync_api import Page

@@ -15,8 +15,8 @@ import pytest
 
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import _read_entries
-from tests.conftest import SEED
 from tests.publishers.running import running_log
+from tests.support.paths import PUBLISHING_PAGE, SEED
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.deciding.log_index import recorded_event
 from thidua.service.embedded_redis import free_port
@@ -26,7 +26,6 @@ if TYPE_CHECKING:
 
     from services.tools.runtime.processes import System
 
-PAGE: Final = Path(__file__).parents[2] / "docs" / "publishing.md"
 ORIGIN: Final = "so.example.vn/p0"
 AUTHORITY: Final = "BVHTTDL"
 CYCLE: Final = f"{AUTHORITY}/BGPB/2021"
@@ -90,7 +89,7 @@ def province(tmp_path: Path) -> Iterator[Province]:
 
 def blocks() -> list[tuple[str, str, str]]:
     """The page's blocks: the words before each, its language, its text."""
-    text = PAGE.read_text(encoding="utf-8")
+    text = PUBLISHING_PAGE.read_text(encoding="utf-8")
     found = re.findall(r"(.*?)^```(\w+)\n(.*?)^```$", text, re.MULTILINE | re.DOTALL)
     return [(before, language, body) for before, language, body in found]
 
@@ -110,7 +109,7 @@ def test_what_the_page_tells_a_province_to_do_works_as_it_stands(province: Provi
         name = line.type.split(".")[2]
         if name in FOUNDING or (name, line.subject) == ("cycle-opened", CYCLE):
             province.authority_says(line.type, line.subject, line.data)
-    (province.folder / "examples").symlink_to(PAGE.parents[1] / "examples")
+    (province.folder / "examples").symlink_to(PUBLISHING_PAGE.parents[1] / "examples")
     for before, language, body in blocks():
         province.line_is_down = "is unreachable**" in before or "stays unreachable" in before
         settings = province.folder / "thidua.toml"

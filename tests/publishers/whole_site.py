@@ -6,7 +6,7 @@ import httpx
 
 from services.tools.scenarios.format import read_scenario
 from services.tools.setup.link import InvitationLink
-from tests.conftest import SEED
+from tests.support.paths import SEED
 from tests.system.one_unit import AUTHORITY, ORIGIN, OneUnit, one_unit
 from thidua.client._invitation import Link
 from thidua.signing import possession_proof

@@ -84,3 +84,12 @@ class _Parameters:
                 self.needs[name] = name == parameter
                 if not is_named:
                     self.by_place.append(name)
+
+
+def covers(today: Any, before: Any) -> bool:
+    """Whether *today* has every member of *before* with the same value; more members may be there."""
+    if isinstance(before, dict):
+        return before.keys() <= today.keys() and all(covers(today[n], before[n]) for n in before)
+    if isinstance(before, list):
+        return len(today) == len(before) and all(map(covers, today, before))
+    return bool(today == before)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import secrets
 from contextlib import closing
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 import httpx
 import pytest
@@ -21,6 +21,7 @@ from services.access.mode import read_mode
 from services.tools.operations.log_commands import app
 from services.tools.runtime.processes import System
 from services.tools.runtime.proxy import serve_proxy
+from tests.released.breaks import covers
 from tests.released.drafts import request_draft
 from tests.released.links import media_type, table_headings
 from tests.released.opened import JUDGE_VERSIONS, RELEASED, RELEASES, unpacked
@@ -65,15 +66,6 @@ def system(release: str, tmp_path_factory: pytest.TempPathFactory) -> Iterator[S
     with System(folder, environment, valkey) as system:
         system.start()
         yield system
-
-
-def covers(today: Any, before: Any) -> bool:
-    """Whether *today* has every member of *before* with the same value; more members may be there."""
-    if isinstance(before, dict):
-        return before.keys() <= today.keys() and all(covers(today[n], before[n]) for n in before)
-    if isinstance(before, list):
-        return len(today) == len(before) and all(map(covers, today, before))
-    return bool(today == before)
 
 
 @pytest.mark.redis

@@ -12,8 +12,8 @@ from services.reporting.database import open_engine
 from services.reporting.fingerprint import projection_versions
 from tests.portal.site.crawler import EVERY, crawled
 from tests.portal.support.sites import site_on
+from tests.released.breaks import covers
 from tests.released.opened import unpacked
-from tests.released.test_data import covers
 from thidua.tlog.prints import releases
 
 if TYPE_CHECKING:

@@ -5,7 +5,7 @@ import unicodedata
 
 import pytest
 
-from tests.portal.features.keys.test_codes import Site
+from tests.portal.features.keys.code_site import Site
 from tests.released.opened import releases_with, unpacked
 from tests.shared.browser.fixtures import browser, errors, new_page, page
 

@@ -34,7 +34,6 @@ from services.tools.vault.commands import app as vault_commands
 from services.tools.vault.store import Vault
 from tests.audit.persons import REFS, row
 from tests.audit.sealed import sealed
-from tests.conftest import SEED
 from tests.door.evidence.files import pdf
 from tests.released.drafts import request_draft
 from tests.released.links import linked_addresses, table_headings
@@ -48,6 +47,7 @@ from tests.shared.browser.script import Script
 from tests.shared.custody.desks import PASSPHRASE, voter
 from tests.shared.custody.story import GROUP, closed
 from tests.shared.voting.making import chance
+from tests.support.paths import SEED
 from tests.tools.backup.houses import at_rest, create_installation
 from thidua import browser
 from thidua.cli.app import app as commands

@@ -5,7 +5,7 @@ import shutil
 
 from playwright.sync_api import sync_playwright
 
-from tests.portal.features.keys.test_codes import Site
+from tests.portal.features.keys.code_site import Site
 from tests.portal.support.joining import join
 from tests.portal.support.open_desk import AUTHORITY
 from tests.shared.browser.fixtures import PROGRAMS

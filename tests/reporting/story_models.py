@@ -5,8 +5,8 @@ from __future__ import annotations
 from services.reporting.fingerprint import fingerprints_of_snapshot
 from services.reporting.projections import ALL
 from services.reporting.snapshot import read_snapshot
-from tests.reporting.conftest import follow
 from tests.reporting.entries import Entries
+from tests.support.empty_read_models import follow
 
 AT = "2020-11-02 08:00"
 STATE = [

@@ -8,9 +8,9 @@ from decimal import Decimal
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.scoring.score_queries import list_reports, read_unit_scores
 from services.reporting.snapshot import read_snapshot
-from tests.reporting.conftest import follow
 from tests.reporting.entries import CYCLE, MINISTRY
 from tests.reporting.story_models import contents, log_of
+from tests.support.empty_read_models import follow
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.remedy_events import (

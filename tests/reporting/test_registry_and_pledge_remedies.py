@@ -13,13 +13,14 @@ from services.reporting.projections.rulebook.rules import cycle_regulation
 from services.reporting.projections.year.board import _given_results, read_progress_board
 from services.reporting.snapshot import read_snapshot
 from tests.ballots import year_2020 as decided
+from tests.pledges import remedy_events as pledge_remedies
 from tests.pledges import scenarios as pledges
-from tests.pledges import test_remedies as pledge_remedies
-from tests.reporting.conftest import follow
+from tests.pledges.scenarios import withdrawal as pledge_withdrawal
 from tests.reporting.entries import CYCLE, MINISTRY, NEXT
 from tests.reporting.story_models import AT, contents, log_of
+from tests.support.empty_read_models import follow
 from tests.units import year_2020 as year
-from tests.units.registry import test_registry_remedies as registry_remedies
+from tests.units.registry import remedy_events as registry_remedies
 from tests.units.rulebook.regulations import extension, regulation
 from tests.units.scenarios import joined
 from thidua.contracts import pledges as p
@@ -65,7 +66,7 @@ def test_pledge_events_are_replaced_by_corrections_and_removed_by_withdrawals(ne
         ("/units/TQU", pledges.signed("TQU")),
     )
     corrected = [event for step in steps for event in (step, (*step, "Sai"))]
-    withdrawn = [(source, pledge_remedies.withdrawal(data)) for source, data in reversed(steps)]
+    withdrawn = [(source, pledge_withdrawal(data)) for source, data in reversed(steps)]
     assert contents(new_engine(), log_of(story, *corrected)) == contents(
         new_engine(), log_of(story, *steps)
     )

@@ -5,7 +5,7 @@ from datetime import timedelta
 
 import pytest
 
-from tests.rules.test_recording import MARCH, MINISTRY, NOW, PAPER, UNITS, _granted, send
+from tests.rules.recording import MARCH, MINISTRY, NOW, PAPER, UNITS, granted_year, send
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
 from thidua.deciding import Recorded
@@ -42,7 +42,7 @@ def needing_a_file(log, kid, version=None):
 @pytest.fixture
 def log():
     """The secretary at AAA has invited her successor at CCC, and confirmed her key."""
-    log = _granted().branch()
+    log = granted_year().branch()
     log.accepts(NOW, MINISTRY, r.RecordingGranted(recorder="BVHTTDL", units=UNITS))
     given(log, "BVHTTDL/root", u.KeyRegisteredV2(kid=OLD, owner=MINISTRY, **KEY))
     log.accepts(NOW, MINISTRY, u.KeyOfficeNamed(kid=OLD, unit="AAA"))

@@ -10,10 +10,10 @@ import pytest
 
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.scoring.ranking import find_ranking, rulebook_of_ranking
-from services.reporting.projections.voting.outdated import outdated_results
 from tests.ballots.remedies.stories import read_models
-from tests.ballots.remedies.test_pages import fetch
+from tests.portal.support.story_pages import fetch
 from tests.rules import short_year
+from tests.rules.outdated import AT, CHAIR, PROVINCE, YEAR, correct, marks, withdraw
 from tests.rules.short_year import CODES, NUMBERS
 from tests.units import year_2020 as year
 from tests.units.scenarios import activated
@@ -22,12 +22,8 @@ from thidua.contracts import ballots as b
 from thidua.contracts import classes as c
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
-from thidua.contracts.remedies import identifying_fields
 from thidua.contracts.rulebook import Deadlines, TieRule
-from thidua.deciding import Recorded
 
-AT, CHAIR, PROVINCE = "2020-12-01 08:00", "/units/AAA", "/authorities/TINH"
-YEAR = f"/nam/{CYCLE}"
 LEFT_IN_JUNE = u.MembershipEnded(
     cluster=CLUSTER, unit="DDD", last_day=date(2020, 6, 30), basis="QĐ 5"
 )
@@ -69,26 +65,9 @@ def together():
     return _approved().branch()
 
 
-def marks(together):
-    with read_models(together) as read:
-        return {(item.kind, item.unit, item.cause) for item in outdated_results(read, CYCLE)}
-
-
 def everything(cause):
     proposals = {("proposal", "DDD", cause), ("proposal", "EEE", cause)}
     return proposals | {(kind, None, cause) for kind in ("ranking", "ballot", "approval")}
-
-
-def correct(together, source, data, subject=None):
-    judgement = together.publish_event(AT, source, data, subject, correction="Nhập nhầm")
-    assert isinstance(judgement, Recorded), judgement
-
-
-def withdraw(together, data):
-    kind = u.CycleEventWithdrawn if data.SCOPE == "cycle" else u.RegistryEventWithdrawn
-    together.accepts(
-        AT, MINISTRY, kind(event=data.word(), item=identifying_fields(data), reason="Nhập nhầm")
-    )
 
 
 @pytest.mark.parametrize("is_closed", [False, True])

@@ -8,7 +8,7 @@ from decimal import Decimal
 import pytest
 
 from tests.pledges.scenarios import draft, signed, target
-from tests.rules.test_recording import (  # noqa: F401 - the fixtures
+from tests.rules.recording import (  # noqa: F401 - the fixtures
     CHAIR,
     DEPUTY,
     MARCH,

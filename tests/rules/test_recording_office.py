@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.rules.test_recording import MINISTRY, NOW, REASON, REPORT, SCAN, _granted, record, send
+from tests.rules.recording import MINISTRY, NOW, REASON, REPORT, SCAN, granted_year, record, send
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
 from thidua.contracts.base import Evidence
@@ -17,7 +17,7 @@ STORED = u.EvidenceStored(unit=AUTHORITY, evidence=Evidence(sha256=SCAN, bytes=1
 
 @pytest.fixture
 def log():
-    log = _granted().branch()
+    log = granted_year().branch()
     log.accepts(NOW, MINISTRY, r.RecordingGranted(recorder=AUTHORITY, units=("BBB", "CCC")))
     renamed = {"name_vi": "Sở Văn hoá tỉnh C", "short_vi": "Sở C", "valid_from": "2020-02-01"}
     log.accepts(

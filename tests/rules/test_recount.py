@@ -12,10 +12,10 @@ from services.ballots.queries import results_that_differ, reward_amount
 from services.reporting.projections.awards.awards import proposals
 from services.reporting.projections.voting.ballots import ballots
 from tests.ballots.remedies.stories import read_models
-from tests.ballots.remedies.test_pages import fetch
+from tests.portal.support.story_pages import fetch
 from tests.rules import short_year
+from tests.rules.outdated import AT, CHAIR, YEAR, correct, marks, withdraw
 from tests.rules.short_year import CODES, CONFERENCE, NUMBERS
-from tests.rules.test_outdated import AT, CHAIR, YEAR, correct, marks, withdraw
 from tests.system.together import SERVICES
 from tests.units import year_2020 as year
 from tests.units.year_2020 import CLUSTER, CYCLE, MINISTRY

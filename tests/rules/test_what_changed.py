@@ -13,19 +13,20 @@ import pytest
 from tests.ballots import commendation_events as commended
 from tests.ballots import conference_2020 as conf
 from tests.ballots import year_2020 as decided
-from tests.ballots.test_dossiers import returned_before_new_year
+from tests.ballots.conference_2020 import equal_in_rank
+from tests.ballots.returned_dossier import returned_before_new_year
 from tests.ballots.voting import show_of_hands as hands
-from tests.ballots.voting import test_ties as ties
+from tests.ballots.voting import ties
 from tests.pledges import movement_events as examples
 from tests.pledges import scenarios as pledges
-from tests.pledges.pledge import test_over_years as over_years
+from tests.pledges.pledge import over_years
 from tests.shared import counting_service as loop
+from tests.units import classes
 from tests.units import scenarios as scores
-from tests.units import test_classes as classes
 from tests.units import year_2020 as year
-from tests.units.keys import test_keys as keys
-from tests.units.scoring import test_scores as files
-from tests.units.scoring.test_ties import EQUAL, tied
+from tests.units.keys import key_events as keys
+from tests.units.scoring import evidence_files as files
+from tests.units.scoring.ties import EQUAL, tied
 from thidua.contracts import EventData, upcast
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
@@ -153,7 +154,7 @@ def tie_for_one_place(version: int) -> str:
 
 def shared_place(version: int) -> str:
     story = by(conf.ready(rulebook=conf.book(conf.question("co-bo", form="agree"))), version)
-    ties.equal_in_rank(story, "HGI", "SLA")
+    equal_in_rank(story, "HGI", "SLA")
     names = ("HGI", "SLA")
     conf.accept(story, MORNING, conf.call("co-bo", *names), CHAIR)
     conf.all_cast(story, MORNING, "co-bo", dict.fromkeys(decided.UNITS, names))

@@ -2,10 +2,13 @@
 
 from contextlib import contextmanager
 
+from sqlalchemy import Engine
+
 from services.reporting.database import has_bookkeeping_tables, open_engine
 from services.reporting.empty_tables import copy_empty_tables
 from services.reporting.projector import Projector
 from services.reporting.snapshot import read_snapshot
+from tests.reporting.entries import Entries
 
 
 def start_projector(engine):
@@ -25,3 +28,9 @@ def snapshot_of(entries):
     with read_snapshot(engine) as read:
         yield read
     engine.dispose()
+
+
+def follow(engine: Engine, year: Entries) -> None:
+    """Project all entries of *year* into the database."""
+    projector = start_projector(engine)
+    projector.apply(year.raw)

@@ -11,7 +11,7 @@ import pytest
 from typer.testing import CliRunner
 
 from services.tools.scenarios.sandbox import Sandbox, sandbox
-from tests.system.test_independence import until
+from tests.system.three_units import until
 from thidua.cli.app import app
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.evidence import EvidenceFileError, sha256_of

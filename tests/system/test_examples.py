@@ -16,14 +16,14 @@ import httpx
 import pytest
 import redis
 
-from tests.publishers.test_readme import PAGE
+from tests.support.paths import PUBLISHING_PAGE
 from thidua.log import Names
 from thidua.testing.waiting import wait_until
 
 pytestmark = pytest.mark.system
 
 README = (Path(__file__).parents[2] / "README.md").read_text(encoding="utf-8")
-LIBRARY = PAGE.with_name("library.md").read_text(encoding="utf-8")
+LIBRARY = PUBLISHING_PAGE.with_name("library.md").read_text(encoding="utf-8")
 ENVIRONMENT = os.environ | {
     "PATH": f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
 }
@@ -212,7 +212,11 @@ def test_the_program_of_the_library_page_verifies_a_copy_and_reads_its_events(de
 
 
 def test_the_publishing_steps_work_in_the_units_folder(demo):
-    steps = PAGE.read_text(encoding="utf-8").partition("## Step by step")[2].partition("\n## ")[0]
+    steps = (
+        PUBLISHING_PAGE.read_text(encoding="utf-8")
+        .partition("## Step by step")[2]
+        .partition("\n## ")[0]
+    )
     commands = [line for line in steps.splitlines() if line.startswith(STEPS)]
     assert len(commands) == 6
     send = demo.after("try one event")
@@ -232,7 +236,9 @@ def test_the_demo_links_to_pages_in_its_language_and_says_why_it_refused(demo):
 
 @pytest.mark.long
 def test_one_demo_is_enough_to_practise_the_four_events(tmp_path):
-    section = PAGE.read_text(encoding="utf-8").partition("## Practise the four events")[2]
+    section = PUBLISHING_PAGE.read_text(encoding="utf-8").partition("## Practise the four events")[
+        2
+    ]
     options = re.search(r"`thidua demo (.+?)`", section)[1].split()
     kinds = ("vote-cast", "chair-elected", "report-submitted", "pledge-signed")
     with running_demo(tmp_path, *options) as demo:
@@ -246,7 +252,9 @@ def test_one_demo_is_enough_to_practise_the_four_events(tmp_path):
 
 @pytest.mark.long
 def test_the_manuals_program_publishes_and_reads_back(tmp_path):
-    program = re.search(r"```python\n(.*?)```", PAGE.read_text(encoding="utf-8"), re.DOTALL)[1]
+    program = re.search(
+        r"```python\n(.*?)```", PUBLISHING_PAGE.read_text(encoding="utf-8"), re.DOTALL
+    )[1]
     as_son_la = "THIDUA_SOURCE=/units/SLA THIDUA_KID=SLA/1 THIDUA_KEY_FILE=../keys/SLA.pem THIDUA_OUTBOX=sla"
     command = shlex.join(["python", "-c", program.replace("2021", "2020")])
     with running_demo(tmp_path, "--until", "136") as demo:

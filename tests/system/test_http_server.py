@@ -16,9 +16,9 @@ import redis
 
 from services.tools.runtime.processes import ALL
 from services.tools.scenarios.format import read_scenario
-from tests.conftest import THREE
 from tests.faults.running import OK, readiness
 from tests.faults.tape import initialise_log, system
+from tests.support.paths import THREE
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.log import Names
 from thidua.service.http_server import LAST_SECONDS, NOT_IN_TIME, STOP_SECONDS

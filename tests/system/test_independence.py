@@ -6,10 +6,9 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.tools.scenarios.format import Scenario, read_scenario
 from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.sandbox import sandbox
-from tests.conftest import THREE
+from tests.system.three_units import says, until
 from thidua.client.door_client import DoorClient, Reply
 from thidua.clock import parse_rfc3339
 from thidua.testing.waiting import judged
@@ -22,13 +21,6 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.system
 
 UNTIL_RANKING = "thidua.units.scoring-closed.v1"
-
-
-def until(type_: str) -> Scenario:
-    """The year of three up to and with the first line of a type."""
-    whole = read_scenario(THREE)
-    end = next(n for n, line in enumerate(whole.lines) if line.type == type_) + 1
-    return Scenario(whole.setup, whole.lines[:end], whole.numbers[:end])
 
 
 def say(player: ScenarioPlayer, publisher: str, type_: str, data: dict[str, Any], at: str) -> Reply:
@@ -44,24 +36,6 @@ def say(player: ScenarioPlayer, publisher: str, type_: str, data: dict[str, Any]
     if reply.in_log:
         source.entered(line.type, jws)
     return reply
-
-
-def says(unit: str) -> dict[str, tuple[str, str, dict[str, Any]]]:
-    """By the service that judges it, an event that is recorded once for each unit."""
-    conference = {"conference": f"hn-{unit.lower()}", "place": "Hà Nội"}
-    return {
-        "units": (unit, "thidua.units.report-submitted.v1", {"unit": unit, "kind": "half-year"}),
-        "pledges": (
-            unit,
-            "thidua.pledges.pledge-signed.v1",
-            {"unit": unit, "version": 1, "signer_role": "Giám đốc"},
-        ),
-        "ballots": (
-            "SOA",
-            "thidua.ballots.conference-convened.v1",
-            {**conference, "starts": "2023-12-15T08:00:00+07:00"},
-        ),
-    }
 
 
 @pytest.fixture(scope="module")

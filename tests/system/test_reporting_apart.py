@@ -13,7 +13,7 @@ from services.tools.operations.init import write_genesis_entries
 from services.tools.runtime.processes import APART, System
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import Sandbox, plan_sandbox_log
-from tests.conftest import THREE
+from tests.support.paths import THREE
 from thidua.service.embedded_redis import RedisServer
 from thidua.testing.waiting import wait_until
 

@@ -30,7 +30,7 @@ from services.tools.scenarios.secret_ballots import (
 )
 from tests.ballots.clients.people import CommandResult, Person
 from tests.ballots.clients.town import done
-from tests.conftest import SEED
+from tests.support.paths import SEED
 from tests.system.searching import TRACES, Seen, receiving, seen_in
 from tests.tools.backup.houses import create_installation
 from thidua.audit.secret_ballots import archives_in, hold_archives

@@ -14,7 +14,7 @@ from services.tools.operations.init import write_genesis_entries
 from services.tools.runtime.processes import APART, System
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import Sandbox, plan_sandbox_log
-from tests.conftest import THREE
+from tests.support.paths import THREE
 from tests.system.collector import Collector, Span, a_collector
 from thidua.client.door_client import DoorClient
 from thidua.log import Names

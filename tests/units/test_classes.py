@@ -10,6 +10,7 @@ import pytest
 from services.units.domain import JUDGE, Cycle
 from tests.units import scenarios
 from tests.units import year_2020 as year
+from tests.units.classes import CLASSES, EARLY, FIRST, LAST, SECOND
 from tests.units.scenarios import accept, assert_refused
 from thidua.contracts import classes as c
 from thidua.contracts import units as u
@@ -17,12 +18,7 @@ from thidua.deciding.offers import Offer, offers
 from thidua.refusals import Code
 from thidua.testing.story import Story, local
 
-EARLY: Final = "2020-03-21 09:00"
 LATE: Final = "2020-11-14 09:00"
-FIRST: Final = c.UnitClass(name_vi="Hoàn thành xuất sắc nhiệm vụ", least=Decimal(98))
-SECOND: Final = c.UnitClass(name_vi="Hoàn thành tốt nhiệm vụ", least=Decimal("97.5"))
-LAST: Final = c.UnitClass(name_vi="Không hoàn thành nhiệm vụ")
-CLASSES: Final = c.ClassesAdopted(basis="Quy chế của Cụm", classes=(FIRST, SECOND, LAST))
 CLASSED: Final = c.UnitClassed(
     unit="CBG", unit_class=SECOND.name_vi, reason="Hội nghị thống nhất xếp lại"
 )

@@ -2,7 +2,7 @@
 
 from tests.units import scenarios
 from tests.units import year_2020 as year
-from tests.units.scoring.test_scores import AT, STORE, file
+from tests.units.scoring.evidence_files import AT, STORE, file
 from thidua.contracts import units as u
 from thidua.contracts.remedies import identifying_fields
 from thidua.deciding import Recorded

@@ -20,8 +20,8 @@ from tests.audit.copies import Copy
 from tests.audit.sealed import sealed
 from tests.audit.signed_log import signed_log
 from tests.audit.zipped import repacked_zip, served_zip
-from tests.conftest import SEED
 from tests.rules.recorded_year import recorded_year
+from tests.support.paths import SEED
 from tests.support.played import played
 from thidua.client.receipts import DOOR_KID, ReceiptClaims, hash_in, sign_receipt
 from thidua.clock import format_ms

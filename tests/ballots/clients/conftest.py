@@ -1,28 +1,14 @@
 from __future__ import annotations
 
-from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.ballots.clients.town import VotingEnvironment, gone_on, new_environment
+from tests.ballots.clients.town import Reached, VotingEnvironment, gone_on, new_environment
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
-    from datetime import datetime
     from pathlib import Path
-
-    from tests.ballots.clients.house import Stage
-
-
-@dataclass(frozen=True)
-class Reached:
-    """A saved stage of the election, with its folder, closing time and vote trackers."""
-
-    folder: Path
-    stage: Stage
-    closes: datetime | None
-    trackers: tuple[str, ...] = ()
 
 
 @pytest.fixture(scope="session")

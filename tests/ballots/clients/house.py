@@ -21,8 +21,8 @@ from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.rehearsal import PureDoor
 from services.tools.scenarios.sandbox import plan_sandbox_log
-from tests.conftest import THREE
 from tests.support.loopback import listening
+from tests.support.paths import THREE
 from thidua.audit.authentic import Authenticity
 from thidua.client.door_client import Reply
 from thidua.clock import to_ms

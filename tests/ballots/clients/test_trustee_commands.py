@@ -32,8 +32,8 @@ from thidua.deciding.log_index import recorded_event
 from thidua.log.entry import read_entry
 
 if TYPE_CHECKING:
-    from tests.ballots.clients.conftest import Reached
     from tests.ballots.clients.people import CommandResult, Person
+    from tests.ballots.clients.town import Reached
 
 pytestmark = pytest.mark.system
 

@@ -209,3 +209,13 @@ def _settle(town: VotingEnvironment) -> None:
             "archive": f"{town.url}/archive" if over_http else str(town.house.archive.public),
         }
         person.settle(SOURCES[name], settings)
+
+
+@dataclass(frozen=True)
+class Reached:
+    """A saved stage of the election, with its folder, closing time and vote trackers."""
+
+    folder: Path
+    stage: Stage
+    closes: datetime | None
+    trackers: tuple[str, ...] = ()

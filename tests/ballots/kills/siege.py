@@ -21,7 +21,7 @@ from tests.ballots.clients.house import UNTIL
 from tests.ballots.clients.people import CommandResult, Person
 from tests.ballots.clients.town import CYCLE, VotingEnvironment, done, move_in, recorded_data
 from tests.ballots.kills.postbox import Postbox, answered
-from tests.conftest import THREE
+from tests.support.paths import THREE
 from thidua.client.door_client import DoorClient, DoorUnreachableError
 from thidua.clock import format_instant
 from thidua.contracts import ballots as b

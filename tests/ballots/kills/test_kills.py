@@ -13,7 +13,7 @@ import pytest
 from tests.ballots.clients.house import CYCLE
 from tests.ballots.clients.town import BALLOT, DRAFT, OFFICES, done, recorded_data
 from tests.ballots.kills.siege import SECRETLY, Siege, besieged, blows
-from tests.shared.voting.test_belenios_tool import tool
+from tests.shared.voting.belenios_tool import tool
 from tests.system.searching import seen_in
 from thidua.audit.secret_ballots import archives_in, hold_archives
 from thidua.contracts import ballots as b

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 import pytest
 
 from tests.ballots.page.modules import page_modules
+from tests.shared.voting.belenios_tool import accepted
 from tests.shared.voting.making import VOTES, found
-from tests.shared.voting.test_belenios_tool import accepted
 from thidua.voting.ballots import read_ballot
 
 if TYPE_CHECKING:

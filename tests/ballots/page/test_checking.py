@@ -10,7 +10,7 @@ from playwright.sync_api import expect
 
 from tests.ballots.page.desk import UNITS, Desk, desk
 from tests.ballots.page.modules import page_modules
-from tests.ballots.page.test_page import NAMES, cast, choose, give, key_file
+from tests.ballots.page.voter import NAMES, cast, choose, give, key_file
 from tests.shared.browser.legible import legible
 from tests.shared.browser.script import Script, ScriptFaultError
 from thidua.contracts.secret_ballots import TrackerChecked

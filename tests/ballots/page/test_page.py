@@ -9,8 +9,9 @@ from typing import TYPE_CHECKING, Any, Final
 import pytest
 from playwright.sync_api import expect
 
+from tests.ballots.page.bad_elections import CHANGES
 from tests.ballots.page.desk import UNITS, Desk, desk
-from tests.ballots.page.test_script import CHANGES
+from tests.ballots.page.voter import NAMES, cast, choose, give, key_file
 from tests.shared.browser.axe import barriers
 from tests.shared.browser.door import sealed
 from tests.shared.browser.legible import legible
@@ -31,36 +32,7 @@ if TYPE_CHECKING:
 
 pytestmark = pytest.mark.page
 
-NAMES = ["Lào Cai (LCA)", "Hà Giang (HGI)", "Cao Bằng (CBG)", "Lạng Sơn (LSN)"]
 TEN = [f"Đơn vị số {number}" for number in range(1, 11)]
-
-
-def key_file(house: Desk, unit: str, folder: Path) -> Path:
-    path = folder / f"{unit}.pem"
-    path.write_bytes(house.keys[f"{unit}/ban-phieu"].to_pem())
-    return path
-
-
-def choose(page: Page, house: Desk, *marked: str) -> None:
-    """Open the page, mark options and go on to the second screen."""
-    page.goto(house.url)
-    expect(page.locator("#choose")).to_be_visible()
-    for option in marked:
-        page.locator(f"#{option}").click()
-    page.locator("#questions [type=submit]").first.click()
-    expect(page.locator("#confirm")).to_be_visible()
-
-
-def give(page: Page, house: Desk, folder: Path, unit: str = "LCA") -> None:
-    """Type the unit's code and choose its key; the vote is then encrypted."""
-    page.locator("#code").fill(house.held.texts[list(UNITS).index(unit)])
-    expect(page.locator("#ready")).to_be_visible()
-    page.locator("#key").set_input_files(key_file(house, unit, folder))
-
-
-def cast(page: Page) -> None:
-    page.locator("#send").click()
-    expect(page.locator("#done")).to_be_visible()
 
 
 FORMS: Final[dict[str, tuple[Any, list[str], tuple[tuple[int, ...], ...]]]] = {

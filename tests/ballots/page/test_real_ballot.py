@@ -17,11 +17,11 @@ from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import Sandbox
 from services.tools.scenarios.voters import SimulatedTrustees, Voters
 from tests.ballots.secret_ballots.phieu_kin import draft
-from tests.conftest import SEED
 from tests.portal.support.joining import issue, join
 from tests.portal.support.sitting import PASSPHRASE
 from tests.shared.browser.actions import screenshot
 from tests.shared.browser.threads import browser_sandbox
+from tests.support.paths import SEED
 from thidua.client.door_client import DoorClient
 from thidua.client.receipts import parse_receipt
 from thidua.contracts import ballots as b

@@ -13,8 +13,8 @@ from services.reporting.projections.officers.officers import read_officers
 from services.reporting.projections.voting.ballot_queries import list_ballots
 from services.units.domain import JUDGE as UNITS_JUDGE
 from tests.ballots import conference_2020 as conf
-from tests.ballots import year_2020 as year
-from tests.ballots.conference_2020 import CONFERENCE, book, question
+from tests.ballots.conference_2020 import CONFERENCE
+from tests.ballots.remedies.awarded_flag import MINUTES, award_flag, one_flag
 from tests.ballots.remedies.stories import (
     CYCLE,
     LATER,
@@ -29,7 +29,7 @@ from tests.ballots.remedies.stories import (
     withdraw,
 )
 from tests.ballots.secret_ballots.phieu_kin import is_open
-from tests.ballots.voting import test_ties as ties
+from tests.ballots.voting import ties
 from tests.ballots.year_2020 import CHAIR, MINISTRY, NEXT, accept
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
@@ -37,12 +37,7 @@ from thidua.contracts.organisation import Organisation
 from thidua.deciding.state import Folded
 
 REFUSED = b.AwardRefused(unit="LCA", title="co-bo", reason="Không còn dẫn đầu")
-MINUTES = b.MinutesIssued(conference=CONFERENCE, document="0" * 64)
 AGREED = b.TitleAgreed(conference=CONFERENCE, ballot="thong-nhat", title="co-bo", units=("LCA",))
-
-
-def one_flag():
-    return conf.ready(rulebook=book(question("co-bo", form="agree", places=1)))
 
 
 def opens(story, *nominees, about="co-bo"):
@@ -54,18 +49,6 @@ def outdated(story):
         return {
             (item.kind, item.unit, item.cause) for item in outdated_results_and_papers(read, CYCLE)
         }
-
-
-def award_flag(story):
-    """Take LCA's proposal through the minutes and the cluster's report to the award."""
-    report = b.ClusterReportSubmitted(ranking=1, document="0" * 64)
-    for data in (b.RankingApproved(conference=CONFERENCE, ranking=1), MINUTES, report):
-        assert answer(publish(story, data, CHAIR)) == "recorded"
-    accept(story, "2020-12-02 08:00", year.submitted("LCA"), "/units/LCA")
-    accept(story, "2020-12-04 08:00", year.received("LCA", date(2020, 12, 2), date(2020, 12, 4)))
-    qualified = b.DossierAppraised(unit="LCA", result="qualified")
-    for data in (qualified, year.council("co-bo", {"LCA": 18}), year.award("LCA", "co-bo")):
-        accept(story, LATER, data)
 
 
 def test_only_the_authority_annuls_a_counted_ballot_and_its_proposals_lapse():

@@ -2,33 +2,18 @@
 
 from __future__ import annotations
 
-import httpx
-
 from tests.ballots import conference_2020 as conf
 from tests.ballots import year_2020 as year
 from tests.ballots.conference_2020 import book, question
-from tests.ballots.remedies.stories import CYCLE, projected, publish, rank_again, vote, withdraw
-from tests.ballots.remedies.test_annulment import award_flag, one_flag
-from tests.ballots.voting import test_ties as ties
+from tests.ballots.remedies.awarded_flag import award_flag, one_flag
+from tests.ballots.remedies.stories import CYCLE, publish, rank_again, vote, withdraw
+from tests.ballots.voting import ties
 from tests.ballots.year_2020 import CHAIR
-from tests.portal.support.html import Page
-from tests.portal.support.sites import site_on
+from tests.portal.support.story_pages import fetch
 from thidua.contracts.registry import upcast
 from thidua.contracts.rulebook import TieRule, TieRuleV2
 
 YEAR = f"/nam/{CYCLE}"
-
-
-async def fetch(story, folder, *paths):
-    """Return the text of each page, or the data of each API resource."""
-    with projected(story, f"sqlite:///{folder}/read.sqlite3") as engine:
-        transport = httpx.ASGITransport(site_on(engine))
-        async with httpx.AsyncClient(transport=transport, base_url="http://site") as client:
-            responses = [(await client.get(path)).raise_for_status() for path in paths]
-    return [
-        r.json()["data"] if r.url.path.startswith("/v1") else Page.read(r.text).text
-        for r in responses
-    ]
 
 
 async def test_a_revote_is_described_without_a_threshold(tmp_path):

@@ -23,7 +23,7 @@ from tests.ballots.remedies.stories import (
     read_models,
     vote,
 )
-from tests.ballots.voting import test_ties as ties
+from tests.ballots.voting import ties
 from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c

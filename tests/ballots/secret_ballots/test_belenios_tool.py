@@ -10,7 +10,7 @@ from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import CONFERENCE, book, question, ready
 from tests.ballots.secret_ballots.phieu_kin import DRAFTED, NAME, Held, draft, drafted, is_open
 from tests.ballots.year_2020 import CHAIR, UNITS, accept, join
-from tests.shared.voting.test_belenios_tool import tool
+from tests.shared.voting.belenios_tool import tool
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.voting.exporting import Archives

@@ -21,6 +21,7 @@ from tests.ballots.conference_2020 import (
     ready,
 )
 from tests.ballots.remedies.stories import publish, withdraw
+from tests.ballots.voting.roll_calls import AT, FIVE, LATER, OPENED, calling, corrected
 from tests.ballots.year_2020 import (
     CHAIR,
     CYCLE,
@@ -38,23 +39,7 @@ from thidua.deciding import Recorded
 from thidua.refusals import Code
 from thidua.testing.story import Story, local
 
-OPENED = "2020-11-21 09:00"
-AT = "2020-11-21 09:30"
-LATER = "2020-11-21 10:00"
 SLA = "/units/SLA"
-FIVE = UNITS[:5]
-
-
-def calling(*about: Question, present: tuple[str, ...] = UNITS, **voting: object) -> Story[Cycle]:
-    """A roll call on the flags among four is open, under the given questions and rules."""
-    story = ready(present, book(*about, **voting))
-    accept(story, OPENED, call("co-bo", "LCA", "LCH", "LSN", "SLA"), CHAIR)
-    return story
-
-
-def corrected(*yes: str) -> b.VoteCorrected:
-    marks: b.Marks = dict.fromkeys(yes, "yes")
-    return b.VoteCorrected(ballot="co-bo", marks=marks, reason="Bấm nhầm")
 
 
 def extended(until: str) -> b.BallotExtended:

@@ -7,7 +7,7 @@ from typing import Final
 
 import pytest
 
-from services.ballots.domain import JUDGE, Cycle
+from services.ballots.domain import Cycle
 from services.ballots.domain.conference.meeting import find_proposals_that_skip_ranking_order
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import (
@@ -27,6 +27,7 @@ from tests.ballots.conference_2020 import (
     set_quota,
 )
 from tests.ballots.remedies.stories import publish, reopen_scoring, vote, withdraw, withdrawal
+from tests.ballots.voting.ties import TIES, decision, voted
 from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept, code_of, refusal
 from tests.units.year_2020 import DEPUTY
 from thidua.contracts import ballots as b
@@ -36,40 +37,7 @@ from thidua.contracts.rulebook import TieRule, TieRuleV2
 from thidua.refusals import Code
 from thidua.testing.story import Story, local
 
-TIES: Final = (TieRule(by="base"), TieRule(by="conference"))
 AT: Final = "2020-11-21 10:00"
-
-
-def voted(
-    about: str = "co-bo",
-    *nominees: str,
-    ranked_equal: tuple[str, ...] = ("HGI", "SLA"),
-    ties: tuple[TieRule, ...] = TIES,
-    version: int = JUDGE.version,
-    tie: str = "ranking",
-) -> Story[Cycle]:
-    """One place, one round, and every member for every one of *nominees*."""
-    asked = question(about, form="agree", places=1, rounds=1, tie=tie)
-    rules = book(asked).model_copy(update={"ties": ties})
-    story = conf.ready(rulebook=rules)
-    story = judged_by(story, version)
-    equal_in_rank(story, *ranked_equal)
-    names = nominees or ("HGI", "SLA")
-    accept(story, "2020-11-21 08:40", call(about, *names, closes=local("2020-11-21 09:30")), CHAIR)
-    conf.all_cast(story, "2020-11-21 09:00", about, dict.fromkeys(UNITS, names))
-    story.due(at="2020-11-21 09:30")
-    return story
-
-
-def decision(*chosen: str, **changed: object) -> b.TieDecided:
-    """The conference's decision on the flag."""
-    given = {
-        "ballot": "co-bo",
-        "conference": CONFERENCE,
-        "chosen": chosen,
-        "reason": "Giơ tay: 5/7",
-    }
-    return b.TieDecided.model_validate({**given, **changed})
 
 
 def test_two_nominees_of_equal_votes_and_rank_for_one_place_are_left_to_the_conference() -> None:

@@ -18,9 +18,9 @@ from services.door.app import DoorSettings, create_app
 from services.door.evidence.bucket import BucketStore
 from services.door.evidence.store import FileUsageRecord, FolderStore, copy_upload
 from services.tools.scenarios.sandbox import JUDGES
-from tests.door.evidence.conftest import store_settings
 from tests.door.evidence.files import pdf
 from tests.door.evidence.sender import STORED, Sender
+from tests.door.evidence.store_settings import store_settings
 from tests.door.stack import CYCLE, DoorStack, running_app
 from thidua.audit.rejudging import Rejudging
 from thidua.contracts.units import FileTakenDown

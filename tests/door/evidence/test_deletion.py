@@ -8,10 +8,10 @@ import pytest
 
 from services.door.evidence.store import FolderStore
 from services.tools.backup.evidence_copy import evidence_recorded_as_stored
+from tests.door.drafters import FORM, holder
 from tests.door.evidence.files import pdf
 from tests.door.evidence.sender import Sender
 from tests.door.stack import CYCLE
-from tests.door.test_drafts import FORM, holder
 from thidua.contracts import units as u
 from thidua.testing.waiting import until
 

@@ -12,9 +12,9 @@ from typer.testing import CliRunner
 from services.door.evidence.signatures import SignatureReader
 from services.door.evidence.store import StoreFullError
 from services.tools.operations.recheck import recheck
-from tests.door.evidence.conftest import store_settings
 from tests.door.evidence.sender import Sender
 from tests.door.evidence.signed_files import ROOT, plain, revocation_list, signed
+from tests.door.evidence.store_settings import store_settings
 from tests.door.stack import play_until_cross_check, running_stack
 from thidua.contracts.units import EvidenceChecked
 from thidua.signing import parse_jws

@@ -3,19 +3,18 @@
 from __future__ import annotations
 
 from datetime import date
-from decimal import Decimal
 from typing import Final
 
 import pytest
 
 from services.pledges.domain import Cycle
+from tests.pledges.pledge.over_years import AT, drafted
 from tests.pledges.scenarios import (
     BORDER,
     CHAIR,
     MINISTRY,
     NEXT,
     UNITS,
-    VISITORS,
     accept,
     answer,
     assert_refused,
@@ -37,17 +36,7 @@ from thidua.contracts import upcast
 from thidua.refusals import Code
 from thidua.testing.story import Story
 
-TARGET: Final = p.TargetV2(
-    target=VISITORS, name_vi="Khách", measure="lượt", value=Decimal(90), sense="at-least", years="sum"
-)  # fmt: skip
-AT: Final = "2020-03-20 08:30"
 NEW_YEAR: Final = "2021-01-04 08:00"
-
-
-def drafted(until: int) -> p.PledgeDraftedV2:
-    return p.PledgeDraftedV2(
-        version=1, theme="Giai đoạn mới", text="Cam kết", targets=(TARGET,), until=until
-    )
 
 
 def agreed(until: int = 2022) -> Story[Cycle]:

@@ -8,8 +8,9 @@ from typing import TYPE_CHECKING, Final
 import pytest
 
 from services.tools.scenarios.format import read_scenario
-from tests.conftest import THREE
+from tests.portal.journeys.first_ballot import first_ballot, opens
 from tests.portal.journeys.played_desk import WHOLE, PlayedDesk, Seated
+from tests.support.paths import THREE
 from thidua.clock import LOCAL
 from thidua.contracts import ballots as b
 
@@ -19,7 +20,6 @@ if TYPE_CHECKING:
 
     from playwright.sync_api import Page
 
-    from services.tools.scenarios.format import Line
 
 pytestmark = WHOLE
 
@@ -27,10 +27,6 @@ MORNING: Final = datetime(2023, 12, 15, 9, tzinfo=LOCAL)
 UNITS: Final = ("SOA", "SOB", "SOC")
 VOTES: Final = {"SOA": ("SOA", "SOB"), "SOB": ("SOB", "SOC"), "SOC": ("SOB", "SOC")}
 OUTCOME: Final = {"SOA": 1, "SOB": 3, "SOC": 2}
-
-
-def first_ballot(line: Line) -> bool:
-    return line.type == b.BallotOpened.TYPE
 
 
 def on_paper(desk: PlayedDesk, people: dict[str, Seated]) -> None:
@@ -63,12 +59,6 @@ def by_call(desk: PlayedDesk, people: dict[str, Seated]) -> None:
             people[unit].ticks(f"marks/{nominee}", "yes")
         people[unit].votes()
     desk.comes(MORNING + timedelta(minutes=20))
-
-
-def opens(chair: Seated, mode: str) -> None:
-    chair.click("Mở bỏ phiếu: Cờ thi đua")
-    chair.ticks("mode", mode)
-    chair.signs()
 
 
 @pytest.mark.parametrize("vote", [on_paper, by_call])

@@ -11,6 +11,7 @@ from playwright.sync_api import expect
 
 from services.tools.scenarios.format import read_scenario
 from tests.portal.journeys.played_desk import WHOLE, PlayedDesk, Seated
+from tests.support.paths import TIE_FOR_ONE_PLACE
 from thidua.clock import LOCAL
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
@@ -24,7 +25,6 @@ if TYPE_CHECKING:
 
 pytestmark = WHOLE
 
-YEAR: Final = Path(__file__).parents[2] / "tools" / "scenarios" / "tie-for-one-place.jsonl"
 MORNING: Final = datetime(2025, 12, 25, 8, tzinfo=LOCAL)
 DEPUTY: Final = b.OfficerCarriedOver(
     office="deputy", unit="LCI", elected_on=MORNING.date(), basis="Công văn của Bộ"
@@ -35,7 +35,7 @@ HALF: Final = {"num": 1, "den": 2, "op": "more-than"}
 
 def by_half() -> Scenario:
     """The year with a threshold that two of three members reach."""
-    year = read_scenario(YEAR)
+    year = read_scenario(TIE_FOR_ONE_PLACE)
     lines = []
     for line in year.lines:
         data = line.data

@@ -8,8 +8,8 @@ from playwright.sync_api import expect
 
 from services.portal.core.desk.request_context import ROOT
 from services.tools.scenarios.format import read_scenario
-from tests.conftest import SEED
 from tests.portal.journeys.played_desk import WHOLE, PlayedDesk, Seated
+from tests.support.paths import SEED
 from thidua.contracts import units as u
 
 pytestmark = WHOLE

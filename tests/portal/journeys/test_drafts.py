@@ -10,11 +10,11 @@ import pytest
 from playwright.sync_api import expect
 
 from services.tools.scenarios.format import read_scenario
-from tests.conftest import SEED
 from tests.portal.journeys.person import PASSPHRASE
-from tests.portal.site.test_browser import open_form
+from tests.portal.support.clicking import open_form
 from tests.shared.browser.actions import follow, screenshot
 from tests.shared.browser.threads import browser_sandbox
+from tests.support.paths import SEED
 from thidua.client.door_client import DoorClient
 from thidua.client.key_request import KeyRequest
 from thidua.contracts.units import ReportSubmittedV2

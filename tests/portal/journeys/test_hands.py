@@ -6,9 +6,9 @@ from datetime import datetime
 from typing import TYPE_CHECKING
 
 from services.tools.scenarios.format import read_scenario
-from tests.conftest import SEED
 from tests.portal.journeys.played_desk import WHOLE, PlayedDesk, Seated, with_rules
-from tests.portal.site.test_screens import Visitor, says
+from tests.portal.site.screens import Visitor, says
+from tests.support.paths import SEED
 from thidua.clock import LOCAL
 from thidua.contracts import ballots as b
 

@@ -9,7 +9,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.portal.features.workspace import office as year
-from tests.portal.features.workspace.test_grid_page import (
+from tests.portal.features.workspace.grid_page import (
     cell,
     open_tab,
     paste,

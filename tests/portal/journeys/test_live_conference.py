@@ -13,9 +13,9 @@ import time_machine
 from playwright.sync_api import expect
 
 from tests.portal.features.conference.hall import ONE_FLAG, ranked_cluster
-from tests.portal.features.hand_over.test_hand_over import secretary
+from tests.portal.features.hand_over.secretary import secretary
 from tests.portal.journeys import hand_over
-from tests.portal.journeys.test_first_afternoon import POLLING
+from tests.portal.journeys.user import POLLING
 from tests.portal.support.sitting import open_keys
 from tests.shared.browser.axe import barriers
 from tests.support.clock import real_now, this_year

@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.portal.journeys import school_bloc
-from tests.portal.journeys.test_first_afternoon import POLLING, User
+from tests.portal.journeys.user import POLLING, User
 from tests.tools.serve.running import Served
 from thidua.testing.waiting import wait_until
 

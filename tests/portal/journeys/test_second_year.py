@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.portal.core.desk.request_context import ROOT
 from services.tools.scenarios.format import read_scenario
-from tests.conftest import THREE
 from tests.portal.journeys.played_desk import WHOLE, PlayedDesk, Seated
+from tests.support.paths import THREE
 from thidua.clock import LOCAL
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u

@@ -17,15 +17,14 @@ from services.archive.fingerprint_publishing import (
     publish_fingerprints,
 )
 from services.ballots.page.routes import build_voting_page_routes
-from tests.portal.features.conference.hall import take
-from tests.portal.features.conference.test_steps import signed_in
+from tests.portal.features.conference.hall import signed_in, take
 from tests.portal.features.workspace import office as offices
 from tests.portal.features.workspace.office import CYCLE, RANKED, scores
 from tests.portal.support.open_desk import AUTHORITY, ORIGIN, OpenDesk
 from tests.portal.support.sitting import open_key
 from tests.shared.browser.actions import follow, screenshot
 from tests.shared.custody.desks import CHEAP
-from tests.shared.voting.test_belenios_tool import tool
+from tests.shared.voting.belenios_tool import tool
 from tests.support.clock import LAST_YEAR, real_now
 from thidua.cli import custody
 from thidua.cli.app import app

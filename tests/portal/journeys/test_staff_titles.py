@@ -14,7 +14,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.portal.features.honours import example
-from tests.portal.journeys.test_first_afternoon import POLLING, User, set_up
+from tests.portal.journeys.user import POLLING, User, set_up
 from tests.tools.serve.running import Served, succeeded, thidua
 from thidua.testing.waiting import PATIENCE, wait_until
 

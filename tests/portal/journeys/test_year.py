@@ -20,9 +20,9 @@ from services.portal.core.desk.tasks import available_tasks
 from services.portal.core.ledger.ledger import LiveLedger
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import UNIT_REGISTERED
-from tests.conftest import SEED
 from tests.portal.journeys.person import Person
 from tests.shared.browser.threads import browser_sandbox
+from tests.support.paths import SEED
 from tests.tools.scenarios.going_by import NAMES, is_it
 from thidua.client.door_client import DoorClient
 from thidua.contracts import CONTRACTS, SERVICES, Event, upcast

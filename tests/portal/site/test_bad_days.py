@@ -3,29 +3,26 @@
 from __future__ import annotations
 
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Final
 
 import pytest
 from playwright.sync_api import expect
 
-from tests.portal.site.test_browser import click_on, open_form
+from tests.portal.site.open_pledge import WORDS, pledge_is_open, said, sits_down
+from tests.portal.support.clicking import click_on, open_form
 from tests.portal.support.open_desk import OpenDesk
 from tests.shared.browser.axe import barriers
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
-from thidua.deciding.log_index import recorded_event
-from thidua.log.entry import read_entry
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
     from playwright.sync_api import Page
 
-    from services.tools.scenarios.format import Line
 
 pytestmark = [pytest.mark.page, pytest.mark.usefixtures("allow_errors")]
 
-WORDS: Final = "mot cum tu du dai"
 SOON: Final = "const every = setInterval; window.setInterval = (work, ms) => every(work, ms / 20);"
 """Pages look again after one second in place of twenty."""
 HELD: Final = """(() => {
@@ -52,29 +49,11 @@ LATER: Final = (
 """A machine whose clock is three days ahead."""
 
 
-def pledge_is_open(line: Line) -> bool:
-    return line.type.endswith("pledge-signed.v1")
-
-
 @pytest.fixture(scope="module")
 def desk(tmp_path_factory: pytest.TempPathFactory) -> Iterator[OpenDesk]:
     """The morning on which every unit may sign the pledge, or report early."""
     with OpenDesk(tmp_path_factory.mktemp("days"), pledge_is_open) as running:
         yield running
-
-
-def said(desk: OpenDesk, kind: type[Any], unit: str) -> list[Any]:
-    """What *unit* has recorded of a kind."""
-    entries = (read_entry(number, raw) for number, raw in enumerate(desk.door.raw, 1))
-    events = (recorded_event(one) for one in entries if one.is_recorded)
-    return [one.data for one in events if isinstance(one.data, kind) and one.unit == unit]
-
-
-def sits_down(page: Page, desk: OpenDesk, unit: str, *scripts: str) -> None:
-    """Open the desk of *unit*; *scripts* run before every page of this browser."""
-    for script in scripts:
-        page.add_init_script(script)
-    page.goto(desk.url(f"/ban-lam-viec/{unit}"))
 
 
 def fills_in(page: Page) -> None:

@@ -11,11 +11,12 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from services.tools.scenarios.format import read_scenario
-from tests.conftest import SEED
 from tests.door.evidence.signed_files import SIGNER, signed
+from tests.portal.support.clicking import click_on, open_form
 from tests.portal.support.sitting import open_key
-from tests.shared.browser.actions import follow, screenshot
+from tests.shared.browser.actions import screenshot
 from tests.shared.browser.threads import browser_sandbox, in_thread
+from tests.support.paths import SEED
 from thidua.client.door_client import DoorClient
 from thidua.contracts import SERVICES
 from thidua.contracts import pledges as p
@@ -364,14 +365,3 @@ def sign(page: Page, picture: Path) -> None:
     screenshot(page, picture)
     page.locator("#sign").click()
     expect(page.locator("#outcome")).to_contain_text("Đã ghi")
-
-
-def open_form(page: Page, title: str) -> None:
-    """Open the form behind the task with this title, whose own link leads to a tab."""
-    follow(page.locator(".tasks li", has_text=title).locator("a.more").first)
-
-
-def click_on(page: Page, words: str) -> None:
-    """Click the link or button with these words, and wait for the page it leads to."""
-    name = re.compile(rf"^\s*{re.escape(words)}\s*$")
-    follow(page.locator("main a, main button").filter(has_text=name, visible=True).first)

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 import pytest
 from playwright.sync_api import expect
 
-from tests.portal.site.test_bad_days import WORDS, pledge_is_open, said, sits_down
+from tests.portal.site.open_pledge import WORDS, pledge_is_open, said, sits_down
 from tests.portal.support.open_desk import OpenDesk
 from thidua.contracts import pledges as p
 from thidua.testing.waiting import wait_until

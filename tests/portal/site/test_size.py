@@ -13,7 +13,7 @@ import pytest
 
 from services.portal.core.forms.field_specs import field_specs
 from services.portal.core.forms.form_parsing import to_form_input
-from tests.portal.site.test_screens import CYCLE, DESK, says
+from tests.portal.site.screens import CYCLE, DESK, says
 from tests.portal.support.navigation import listed_forms, task_pages
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from tests.tools.scenarios.many_units import year_of

@@ -14,7 +14,7 @@ from services.portal.core.ledger.dry_run import try_event
 from services.portal.core.ledger.ledger import empty_ledger, load_service_rules
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import plan_sandbox_log
-from tests.conftest import SEED
+from tests.support.paths import SEED
 from thidua.clock import from_ms
 from thidua.contracts import CONTRACTS, Event
 from thidua.deciding.genesis import founding_events

@@ -20,7 +20,7 @@ from services.reporting.database import open_engine
 from services.reporting.projections.log.timeline import timeline
 from services.tools.auditing.explaining import explain
 from tests.audit.sealed import sealed
-from tests.notifications.conftest import Service
+from tests.notifications.service import Service
 from tests.portal.features.documents.filled_papers import FILE, papers_of, texts
 from tests.portal.features.documents.office_year import RULES, VOTED, document, publish
 from tests.portal.features.honours.example import Clerk, to_xlsx

@@ -24,11 +24,11 @@ from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key, p
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.rehearsal import PureDoor
-from tests.conftest import SEED
 from tests.portal.support.sitting import open_key
 from tests.shared.browser.door import PROBLEM, Answer, Served, body_of, respond
 from tests.support.clock import real_now
 from tests.support.empty_read_models import start_projector
+from tests.support.paths import SEED
 from tests.support.played import play, with_lines
 from thidua.audit.authentic import Authenticity
 from thidua.client.door_client import Publisher

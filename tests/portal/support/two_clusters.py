@@ -6,7 +6,7 @@ import json
 from hashlib import sha256
 
 from services.tools.scenarios.format import parse_scenario
-from tests.conftest import THREE
+from tests.support.paths import THREE
 
 FIRST, SECOND = "BNV/KHOI-3", "BNV/KHOI-4"
 _SECOND_CLUSTER = {

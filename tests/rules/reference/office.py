@@ -106,7 +106,7 @@ class Office:
         self.ranked: set[int] = set()
         self.story: list[Told] = []
         self._stated: dict[Item, date] = {}
-        self._granted: set[tuple[int, str]] = set()
+        self.granted_year: set[tuple[int, str]] = set()
         self._latest = self.today
         self._closed_wrong: set[int] = set()
         self._compared: dict[int, object] = {}
@@ -227,10 +227,10 @@ class Office:
         return self.on_behalf(self.rng.choice(recorders), owner, year, stated)
 
     def on_behalf(self, recorder: str, unit: str, year: int, stated: date) -> Signer:
-        if (year, recorder, unit) not in self._granted:
+        if (year, recorder, unit) not in self.granted_year:
             grant = Step(OFFICE, "recording-granted", year, {"recorder": recorder, "units": [unit]})
             self.insist(grant, partial(self.reopen_year, year))
-            self._granted.add((year, recorder, unit))
+            self.granted_year.add((year, recorder, unit))
         return Signer(recorder, unit, stated)
 
     def reopen_year(self, year: int) -> None:

@@ -4,30 +4,21 @@ from __future__ import annotations
 
 import re
 import subprocess
-from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import pytest
 
 from tests.shared.browser.door import sealed
+from tests.shared.browser.key_scripts import script
 from tests.shared.browser.script import Script, ScriptFaultError
-from thidua import browser
 from thidua.signing import Algorithm, SigningKey
 
-if TYPE_CHECKING:
-    from collections.abc import Iterator
+__all__ = ["script"]
 
 pytestmark = pytest.mark.page
 
 WORDS: Final = "bốn từ dễ nhớ"
 """A passphrase as people type it, with marks that can be written in two ways."""
-
-
-@pytest.fixture(scope="module")
-def script() -> Iterator[Script]:
-    files = {name: browser.script(name) for name in browser.FILES}
-    with Script(Path(__file__).with_name("answering.mjs"), files) as running:
-        yield running
 
 
 def openssl(*command: str, given: str, words: str = WORDS) -> str:

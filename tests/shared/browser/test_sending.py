@@ -2,68 +2,25 @@
 
 from __future__ import annotations
 
-import json
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any, Final
 
 import pytest
 
 from tests.shared.browser.door import Chains, Door
+from tests.shared.browser.sending import KID, ORIGIN, ROOT, door, event, open_key, page, script
 from tests.support.clock import real_now
-from thidua import browser as scripts
 from thidua.client.door_client import Publisher
 from thidua.deciding.log_index import ChainHead
 from thidua.refusals import Code, problem
-from thidua.signing import Algorithm, SigningKey, parse_jws
+from thidua.signing import parse_jws
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from playwright.sync_api import Page
 
+__all__ = ["door", "page"]
+
 pytestmark = [pytest.mark.page, pytest.mark.usefixtures("allow_errors")]
-
-ORIGIN: Final = "so.example.vn/p0"
-ROOT: Final = "khoa-goc"
-KID: Final = "LCA/van-thu"
-WORDS: Final = "bốn từ dễ nhớ"
-FILES: Final = {name: scripts.script(name) for name in scripts.FILES}
-
-
-@pytest.fixture
-def door() -> Iterator[Door]:
-    with Door(Chains({KID: SigningKey.generate(Algorithm.ES256)}), FILES) as running:
-        yield running
-
-
-@pytest.fixture
-def page(page: Page, door: Door) -> Page:
-    """A page at the door with the key open."""
-    page.goto(door.url)
-    open_key(page, door)
-    return page
-
-
-def script(page: Page, body: str, **given: Any) -> Any:
-    """What *body* returns, with the modules and the names in *given* at hand."""
-    names = "".join(f"const {name} = {json.dumps(value)};" for name, value in given.items())
-    loaded = "const [keys, sending, store] = await Promise.all(['/keys.js', '/sending.js', '/store.js'].map((one) => import(one)));"
-    return page.evaluate(f"(async () => {{ {loaded} {names} {body} }})()")
-
-
-def open_key(page: Page, door: Door) -> Any:
-    [(kid, key)] = door.chains.keys.items()
-    spki = key.verifying_key.spki
-    known = {"kid": kid, "source": "/units/LCA", "alg": "ES256", "spki": spki, "use": "sign"}
-    body = "await keys.openKeyFile(root, pem, words, [known]); return (await keys.keyState(root)).open.kid;"
-    return script(page, body, root=ROOT, pem=key.to_pem().decode(), words=WORDS, known=known)
-
-
-def event(name: str, **data: Any) -> dict[str, Any]:
-    told = {"unit": "LCA", "delegate": "giam-doc", "role_vi": "Giám đốc"}
-    told |= {"commitment": "ab" * 32, "valid_from": "2026-01-05", **data}
-    wire_type = "thidua.units.delegate-appointed.v1"
-    return {"id": name, "type": wire_type, "subject": "BVHTTDL", "data": told}
 
 
 SIGN: Final = """

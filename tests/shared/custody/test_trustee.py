@@ -16,11 +16,11 @@ from tests.shared.custody.desks import (
     PASSPHRASE,
     Killed,
     dying,
-    opened,
     seated,
     together,
     trustee,
 )
+from tests.shared.custody.tallies import HELD, TALLIES
 from tests.shared.voting.making import GROUP, Held, chance
 from thidua.custody.files import FileMissingError
 from thidua.custody.record import (
@@ -42,13 +42,9 @@ from thidua.custody.trustee import (
 from thidua.journal import LockedError
 from thidua.voting.canonical import hex_hash
 from thidua.voting.faults import BallotFaultError
-from thidua.voting.tally import add_up, last_of_each, read_partial_decryption
+from thidua.voting.tally import read_partial_decryption
 
 pytestmark = pytest.mark.slow
-
-HELD = opened()
-BALLOTS = [HELD.cast(voter, choice) for voter, choice in enumerate([(1, 0), (1, 1), (0, 0)])]
-TALLIES = [add_up(HELD.election, last_of_each(BALLOTS[:count])) for count in (3, 2, 1)]
 
 
 def confirmed(folder: Path, held: Held = HELD) -> TrusteeDesk:
@@ -111,7 +107,7 @@ DYING = """
 import os, signal, sys
 from pathlib import Path
 from tests.shared.custody.desks import PASSPHRASE, trustee
-from tests.shared.custody.test_trustee import HELD, TALLIES
+from tests.shared.custody.tallies import HELD, TALLIES
 def die(bound):
     os.kill(os.getpid(), signal.SIGKILL)
 trustee(Path(sys.argv[1])).decrypt(HELD.election, TALLIES[0], PASSPHRASE, die)

@@ -3,17 +3,15 @@
 from __future__ import annotations
 
 import json
-import os
-import subprocess
 from pathlib import Path
 
 import pytest
 
+from tests.shared.voting.belenios_tool import accepted, keep, tool
 from tests.shared.voting.forging import ATTACKS
-from tests.shared.voting.making import VOTES, Held, found
+from tests.shared.voting.making import VOTES, found
 from thidua.voting.ballots import check_ballot, read_ballot
 from thidua.voting.tally import last_of_each, read_partial_decryption
-from thidua.voting.verifying import verify_archive
 
 pytestmark = pytest.mark.ballots
 
@@ -24,34 +22,6 @@ SHAPES = {
     "one and 3 of 5": ((1, (5, 3)), [1, 2, 4, 6]),
     "ministry 1 of 2, members 2 of 3": (((2, 1), (3, 2)), [2, 3, 5]),
 }
-
-
-def tool(folder: Path, *words: str, said: str = "") -> subprocess.CompletedProcess[str]:
-    return subprocess.run(
-        ["belenios-tool", *words],
-        cwd=folder,
-        env={"BELENIOS_USE_URANDOM": "1", "PATH": os.environ["PATH"]},
-        input=said,
-        capture_output=True,
-        text=True,
-        check=False,
-        timeout=120,
-    )
-
-
-def keep(held: Held, folder: Path) -> Path:
-    folder.mkdir(exist_ok=True)
-    path = folder / f"{held.election.uuid}.bel"
-    path.write_bytes(bytes(held.writer))
-    return path
-
-
-def accepted(held: Held, folder: Path) -> None:
-    keep(held, folder)
-    done = tool(folder, "election", "verify", "--dir", ".")
-    assert done.returncode == 0, done.stderr
-    assert "all checks passed" in done.stderr
-    verify_archive(bytes(held.writer))
 
 
 @pytest.mark.parametrize(

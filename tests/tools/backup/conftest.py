@@ -9,8 +9,8 @@ import pytest
 
 from services.tools.scenarios.sandbox import sandbox
 from tests.door.evidence.files import pdf
-from tests.system.test_independence import until
-from tests.tools.backup.houses import Installation, at_rest, create_installation
+from tests.system.three_units import until
+from tests.tools.backup.houses import CYCLE, Installation, Played, at_rest, create_installation
 from thidua.client.door_client import DoorClient
 from thidua.client.uploads import EvidenceClient
 from thidua.testing.waiting import PATIENCE
@@ -21,19 +21,7 @@ if TYPE_CHECKING:
 
     from services.tools.scenarios.player import ScenarioPlayer
 
-CYCLE = "BNV/KHOI-3/2023"
 BACKUPS = 6
-
-
-@dataclass(frozen=True)
-class Played:
-    """A system whose year was played during backups: those backups in order, and a final one with its keys."""
-
-    house: Installation
-    during: list[Path]
-    last: Path
-    keys: Path
-    player: ScenarioPlayer
 
 
 @pytest.fixture(scope="session")

@@ -16,12 +16,14 @@ from services.tools.backup.commands import backup
 from services.tools.backup.restore import restore
 from services.tools.operations.init import CHECKPOINT_KEY, RECORD
 from services.tools.runtime.processes import System
+from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.sandbox import Sandbox
 from thidua.signing import Algorithm, SigningKey
 from thidua.testing.servers import own_redis
 from thidua.testing.waiting import wait_until
-from thidua.tlog.notes import NoteSigner
+from thidua.tlog.notes import COSIGNATURE, NoteSigner
 from thidua.tlog.policy import Policy
+from thidua.tlog.witness import Witness
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -37,6 +39,7 @@ BACKUP.command()(backup)
 RESTORE = typer.Typer()
 RESTORE.command()(restore)
 REASON = "Diễn tập khôi phục"
+CYCLE = "BNV/KHOI-3/2023"
 
 
 @dataclass(frozen=True)
@@ -140,3 +143,21 @@ def at_rest(door: DoorClient) -> int:
     wait_until(lambda: door.status().get("quiet"), lambda: f"rest: {door.status()}")
     position: int = door.status()["position"]
     return position
+
+
+@dataclass(frozen=True)
+class Played:
+    """A system whose year was played during backups: those backups in order, and a final one with its keys."""
+
+    house: Installation
+    during: list[Path]
+    last: Path
+    keys: Path
+    player: ScenarioPlayer
+
+
+def witness_of(name: str, house: Installation, folder: Path) -> Witness:
+    key = SigningKey.generate(Algorithm.EDDSA)
+    folder.mkdir()
+    signer = NoteSigner(f"{name.lower()}.example.vn/cosigner", key, COSIGNATURE)
+    return Witness(signer, {house.signer.name: house.signer.public}, folder)

@@ -63,7 +63,7 @@ from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.tiles import CHECKPOINT, TileFolder
 
 if TYPE_CHECKING:
-    from tests.tools.backup.conftest import Played
+    from tests.tools.backup.houses import Played
 
 pytestmark = pytest.mark.system
 

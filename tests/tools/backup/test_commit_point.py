@@ -22,9 +22,9 @@ from services.tools.backup.redis_state import PendingEvent
 from services.tools.operations.log_commands import app as log_commands
 from services.tools.scenarios.sandbox import sandbox
 from tests.door.evidence.files import pdf
-from tests.system.test_independence import says, until
-from tests.tools.backup.conftest import CYCLE
+from tests.system.three_units import says, until
 from tests.tools.backup.houses import (
+    CYCLE,
     REASON,
     RUN,
     Installation,
@@ -33,8 +33,8 @@ from tests.tools.backup.houses import (
     create_installation,
     prints,
     restored,
+    witness_of,
 )
-from tests.tools.backup.test_witnesses_asked import witness_of
 from thidua.cli.verify import verify_folder
 from thidua.cli.witness import witness_server
 from thidua.client.door_client import DoorClient

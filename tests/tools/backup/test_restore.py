@@ -19,9 +19,16 @@ from services.reporting.projector import Projector
 from services.tools.backup.manifest import MANIFEST, SUM, checksum_file_content
 from services.tools.operations.init import SIGNING_SERVICES
 from services.tools.scenarios.sandbox import JUDGES
-from tests.system.test_independence import says
-from tests.tools.backup.conftest import CYCLE
-from tests.tools.backup.houses import REASON, Installation, another, at_rest, prints, restored
+from tests.system.three_units import says
+from tests.tools.backup.houses import (
+    CYCLE,
+    REASON,
+    Installation,
+    another,
+    at_rest,
+    prints,
+    restored,
+)
 from thidua.audit.rejudging import Rejudging
 from thidua.client.door_client import DoorClient
 from thidua.clock import parse_rfc3339, to_ms
@@ -34,7 +41,7 @@ from thidua.testing.waiting import judged, wait_until
 
 if TYPE_CHECKING:
     from services.tools.scenarios.sandbox import Sandbox
-    from tests.tools.backup.conftest import Played
+    from tests.tools.backup.houses import Played
 
 pytestmark = pytest.mark.system
 

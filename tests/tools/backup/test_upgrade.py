@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from click.testing import Result
     from sqlalchemy import Engine
 
-    from tests.tools.backup.conftest import Played
+    from tests.tools.backup.houses import Played
 
 pytestmark = pytest.mark.system
 

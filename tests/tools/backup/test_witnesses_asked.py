@@ -17,14 +17,13 @@ from services.tools.backup.witnesses import (
     check_no_entries_lost,
     query_witnesses,
 )
-from tests.tools.backup.houses import REASON, another, restored
+from tests.tools.backup.houses import REASON, another, restored, witness_of
 from thidua.cli.witness import witness_server
 from thidua.contracts.units import LogRestored
 from thidua.deciding.log_index import recorded_event
 from thidua.log import Names
-from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.faults import ArchiveFaultError
-from thidua.tlog.notes import COSIGNATURE, NoteSigner, read_checkpoint, unsigned
+from thidua.tlog.notes import read_checkpoint, unsigned
 from thidua.tlog.policy import NONE, Group, Policy, write_policy
 from thidua.tlog.tiles import CHECKPOINT, TileFolder
 from thidua.tlog.witness import Witness, write_request
@@ -34,8 +33,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
-    from tests.tools.backup.conftest import Played
-    from tests.tools.backup.houses import Installation
+    from tests.tools.backup.houses import Installation, Played
 
 pytestmark = pytest.mark.system
 
@@ -71,13 +69,6 @@ class Provinces:
             request = write_request(files, checkpoint, 0)
             assert self.witnesses[name].add_checkpoint(request, now=NOW).status == 200
         return checkpoint.size
-
-
-def witness_of(name: str, house: Installation, folder: Path) -> Witness:
-    key = SigningKey.generate(Algorithm.EDDSA)
-    folder.mkdir()
-    signer = NoteSigner(f"{name.lower()}.example.vn/cosigner", key, COSIGNATURE)
-    return Witness(signer, {house.signer.name: house.signer.public}, folder)
 
 
 @pytest.fixture

@@ -7,14 +7,10 @@ import pytest
 import redis
 
 from services.tools.operations.damage import DamagedDataError
-from services.tools.repair.redis_files import check_redis_files
-from services.tools.repair.start import repair_or_stop
-from services.tools.repair.stores import Stores
-from tests.deploy.stack import DEPLOY
+from tests.tools.repair.redis_start import SCRIPT, start_container, start_served
 from tests.tools.serve.damage import HARMS, harm
 from thidua.service.embedded_redis import RedisServer
 
-SCRIPT = (DEPLOY / "redis" / "start", "echo", "started")
 VALUE = b"*1\r\n$9\r\n\0\0"
 
 
@@ -39,14 +35,6 @@ def data(written, tmp_path):
 def file_in(data, pattern):
     [path] = data.glob(f"redis/appendonlydir/{pattern}")
     return path
-
-
-def start_served(data):
-    repair_or_stop(Stores.from_environment({"THIDUA_DATA": str(data)}), [check_redis_files], print)
-
-
-def start_container(data):
-    assert subprocess.check_output(SCRIPT, cwd=data / "redis").endswith(b"started\n")
 
 
 def stored_value(data):

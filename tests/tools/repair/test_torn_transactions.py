@@ -20,7 +20,7 @@ import redis
 from services.tools.operations.damage import DamagedDataError
 from services.tools.repair.redis_files import check_redis_files
 from services.tools.repair.stores import Stores
-from tests.tools.repair.test_redis_files import SCRIPT, start_container, start_served
+from tests.tools.repair.redis_start import SCRIPT, start_container, start_served
 from thidua.log import Appended, Names
 from thidua.log.redis_log import RedisLog
 from thidua.service.embedded_redis import RedisServer

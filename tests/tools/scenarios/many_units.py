@@ -6,7 +6,7 @@ import json
 from typing import TYPE_CHECKING, Any, Final
 
 from services.tools.scenarios.format import Scenario, read_scenario
-from tests.conftest import SEED
+from tests.support.paths import SEED
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

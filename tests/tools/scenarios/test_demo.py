@@ -19,7 +19,7 @@ from services.tools.scenarios.format import (
     split_scenario_at_day_or_line,
 )
 from services.tools.scenarios.progress import Progress
-from tests.conftest import SEED
+from tests.support.paths import SEED
 from thidua.service.embedded_redis import NotStartedError, RedisServer
 
 if TYPE_CHECKING:

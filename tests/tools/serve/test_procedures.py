@@ -22,12 +22,12 @@ from services.tools.setup.link import InvitationLink
 from tests.audit.clock_ahead import ClockAhead
 from tests.door.evidence.signed_files import ROOT, revocation_list, signed
 from tests.support.clock import LAST_YEAR, real_now
+from tests.tools.serve.keys import new_key, register_key, signing_options
 from tests.tools.serve.recovery import record, record_new_unit, recovered, root_publisher
 from tests.tools.serve.running import AUTHORITY, IDENTITY, ORIGIN, Served, entry, succeeded, thidua
 from thidua.cli.app import app
 from thidua.client._access import read_token_digest
 from thidua.client.door_client import DoorClient, Publisher
-from thidua.client.key_request import KeyRequest
 from thidua.clock import to_ms
 from thidua.contracts.envelope import Seen
 from thidua.log import read_entry
@@ -40,26 +40,6 @@ pytestmark = pytest.mark.system
 STAFF = f"/authorities/{AUTHORITY}"
 BASIS = ("--basis", "Điều 14 Luật 91/2025/QH15")
 KEPT_TOKEN, REVOKED_TOKEN = "thidua-read-kept", "thidua-read-revoked"
-
-
-def new_key(owner, kid):
-    """Return a publisher with a new key, and the request to register that key."""
-    key = SigningKey.generate(Algorithm.ES256)
-    return Publisher(ORIGIN, owner, kid, key), KeyRequest.of(
-        key, origin=ORIGIN, owner=owner, kid=kid
-    )
-
-
-def register_key(served, authority, owner, kid):
-    publisher, request = new_key(owner, kid)
-    record(served.url, authority, "key-registered.v2", request.key.model_dump(mode="json"))
-    return publisher
-
-
-def signing_options(served, publisher):
-    file = served.folder / f"{publisher.kid.replace('/', '-')}.pem"
-    file.write_bytes(publisher.key.to_pem())
-    return "--source", publisher.source, "--kid", publisher.kid, "--key-file", str(file)
 
 
 def refusal_of(url, publisher):

@@ -9,6 +9,7 @@ import pytest
 
 from tests.units import scenarios
 from tests.units import year_2020 as year
+from tests.units.keys.key_events import AT, FIRST, SECOND, THIRD, key, with_key
 from tests.units.scenarios import ORIGIN, accept, assert_refused
 from thidua.contracts import SERVICES
 from thidua.contracts import units as u
@@ -22,24 +23,7 @@ if TYPE_CHECKING:
     from thidua.deciding import Judgement
     from thidua.testing.story import Story
 
-AT = "2020-01-05 08:00"
-FIRST, SECOND, THIRD = (SigningKey.generate(Algorithm.EDDSA) for _ in range(3))
 ES256 = SigningKey.generate(Algorithm.ES256)
-
-
-def key(
-    kid: str, owner: str, signer: SigningKey = FIRST, *, origin: str = ORIGIN
-) -> u.KeyRegistered:
-    public = signer.verifying_key
-    return u.KeyRegistered.model_validate(
-        {
-            "kid": kid,
-            "owner": owner,
-            "alg": str(public.alg),
-            "spki": public.spki,
-            "proof": possession_proof(signer, origin, kid),
-        }
-    )
 
 
 def rotated(kid: str, new_kid: str, signer: SigningKey = SECOND) -> u.KeyRotated:
@@ -66,12 +50,6 @@ def signed_by(story: Story[Cycle], kid: str, source: str, data: u.KeyRotated) ->
     if isinstance(judgement, Recorded):
         story.fold.apply(event)
     return judgement
-
-
-def with_key() -> Story[Cycle]:
-    story = scenarios.with_units()
-    accept(story, AT, year.MINISTRY, key("LCA/2020-1", "/units/LCA"))
-    return story
 
 
 @pytest.mark.parametrize("signer", [FIRST, ES256])

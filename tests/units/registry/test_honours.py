@@ -9,7 +9,7 @@ from types import SimpleNamespace
 import pytest
 
 from services.portal.features.rulebook.honour_rules import honour_template
-from tests.rules.test_recording import MINISTRY, NOW, REASON, _granted, send
+from tests.rules.recording import MINISTRY, NOW, REASON, granted_year, send
 from thidua.contracts import units as u
 from thidua.deciding.corrections import check_correction_allowed
 
@@ -39,7 +39,7 @@ DECISION = u.HonoursDecidedV2(
 
 @pytest.fixture
 def log():
-    log = _granted().branch()
+    log = granted_year().branch()
     log.accepts(NOW, OFFICE, RULES)
     return log
 

@@ -11,8 +11,8 @@ from services.reporting.projections.log.timeline import timeline_entries
 from services.reporting.projections.registry.unit_queries import list_cluster_members
 from tests.ballots.remedies.stories import read_models
 from tests.units import year_2020 as year
-from tests.units.keys.test_keys import key
-from tests.units.registry.test_registry_remedies import withdrawal
+from tests.units.keys.key_events import key
+from tests.units.registry.remedy_events import withdrawal
 from tests.units.scenarios import accept, assert_refused, joined, with_units
 from tests.units.year_2020 import CLUSTER, MINISTRY
 from thidua.contracts import units as u

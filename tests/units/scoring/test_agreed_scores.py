@@ -12,6 +12,7 @@ from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.remedy_events import withdrawal
 from tests.units.scenarios import accept, assert_refused, ranking
+from tests.units.scoring.agreed_year import ITEM, agreed_year, claim
 from tests.units.scoring.years import (
     AT,
     CHAIR,
@@ -33,31 +34,18 @@ from tests.units.scoring.years import (
 )
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
-from thidua.contracts.rulebook import BonusItem
 from thidua.deciding._opaque_state import OpaqueState
 from thidua.deciding.offers import offers
 from thidua.refusals import Code
 from thidua.testing.story import local
 
-ITEM = BonusItem(code="sang-kien", name_vi="Sáng kiến", points=Decimal(2), times=2)
 CAPPED = (
     line("1", 50), line("1.1", 30), line("1.1.a", 20), line("1.1.b", 20, exempt=("LCH",)), line("1.2", 30), line("2", 50),
 )  # fmt: skip
 
 
-def claim(points, name="sang-kien"):
-    return s.BonusClaimed(unit="SLA", adjustment=name, points=Decimal(points), reason=WHY)
-
-
 def bonus(points, name="sang-kien", kind="bonus"):
     return year.adjustment("SLA", name, kind, str(points))
-
-
-def agreed_year(rules=None):
-    story = ruled(rules, agreed_scores=True)
-    for unit in UNITS:
-        accept(story, AT, CHAIR, agreed(unit))
-    return story
 
 
 def offered(story, source, kind):

@@ -13,6 +13,7 @@ from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.remedy_events import AGAINST, MINUS, UPHELD, withdrawal
 from tests.units.scenarios import accept, assert_refused
+from tests.units.scoring.agreed_year import EXTENDED, protest
 from tests.units.scoring.years import (
     AT,
     CHAIR,
@@ -39,14 +40,7 @@ from thidua.contracts import units as u
 from thidua.deciding.offers import offers
 from thidua.refusals import Code
 
-EXTENDED = u.DeadlineExtended(deadline="yearly_report", last_day=date(2020, 11, 2), reason=WHY)
 PAPER = {"document": "CV 1", "stated": date(2020, 11, 7)}
-
-
-def protest(name, criterion):
-    return u.ScoreProtestedV3(
-        unit="SLA", protest=name, criterion=criterion, claimed=Decimal(5), reason=WHY
-    )
 
 
 def answer(name, points=None, value=None):

@@ -10,17 +10,15 @@ import pytest
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.scenarios import accept, assert_refused
+from tests.units.scoring.evidence_files import AT, SHA, STORE, file
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
-from thidua.contracts.base import Deadline, EvidenceV2
+from thidua.contracts.base import Deadline
 from thidua.contracts.rulebook import Deadlines
 from thidua.deciding import Recorded
 from thidua.deciding.offers import offers
 from thidua.refusals import Code
 from thidua.testing.story import local
-
-SHA = "ab" * 32
-AT = "2020-11-02 10:00"
 
 
 def report(unit: str = "LCA", kind: str = "yearly", **changed: object) -> u.ReportSubmitted:
@@ -29,10 +27,6 @@ def report(unit: str = "LCA", kind: str = "yearly", **changed: object) -> u.Repo
 
 def withdrawn(unit: str = "LCA") -> u.ReportWithdrawn:
     return u.ReportWithdrawn(unit=unit, kind="yearly", reason="Số liệu chưa đủ")
-
-
-def file(criterion: str | None = None, sha256: str = SHA) -> EvidenceV2:
-    return EvidenceV2(sha256=sha256, bytes=1024, name="minh-chung.pdf", criterion=criterion)
 
 
 def test_a_late_report_is_taken() -> None:
@@ -107,9 +101,6 @@ def test_evidence_names_a_criterion_of_the_table_and_stands_once_in_a_report() -
     twice = story.when(AT, "/units/LCA", report(evidence=(file(), file())))
     assert_refused(twice, Code.OVERLAP, given=SHA)
     accept(story, AT, "/units/LCA", report(evidence=(file("I.5"),)))
-
-
-STORE = "/services/door"
 
 
 def test_only_the_store_says_that_it_holds_a_file_and_once_for_each_unit() -> None:

@@ -7,20 +7,18 @@ import re
 from random import Random
 
 import pytest
-from jinja2 import Environment, PackageLoader, StrictUndefined
 from lxml import html
 
 from services.portal.core.desk.form_validation import build_event, input_field_specs
-from services.portal.core.desk.tasks import Task
 from services.portal.core.forms.field_specs import field_specs
 from services.portal.core.forms.form_parsing import to_form_input
 from services.portal.core.forms.forms import FormBuilder
+from tests.portal.core.forms.event_forms import FORM, task_for
 from tests.support.seeds import seeds
-from thidua.contracts import CONTRACTS, Scope
+from thidua.contracts import CONTRACTS
 from thidua.contracts import units as u
 from thidua.contracts._declared import ABOUT
 from thidua.contracts.base import Role
-from thidua.deciding.offers import Offer
 
 pytestmark = pytest.mark.slow
 
@@ -36,14 +34,6 @@ PATTERN_SAMPLES = (
     "/units/LCA", "BVHTTDL/BGPB/2020", "ab" * 32, "cd" * 32, "x" * 43, "A" * 14,
 )  # fmt: skip
 TEXTS = ("Không", "false", "0", "no", 'Sở "Văn hóa" <b> & Du lịch')
-FORM = Environment(
-    loader=PackageLoader("services.portal.core.desk"),
-    autoescape=True,
-    undefined=StrictUndefined,
-    lstrip_blocks=True,
-).from_string(
-    '{% import "desk_parts.html" as d with context %}<form>{% for f in fields %}{{ d.field(f) }}{% endfor %}</form>'
-)
 
 
 class Values:
@@ -155,11 +145,6 @@ def comparable(shapes, data):
         elif shape.kind == "rows" and value:
             result[shape.name] = [comparable(shape.parts, row) for row in value]
     return result
-
-
-def task_for(data):
-    subject = "BVHTTDL" if data.SCOPE is Scope.REGISTRY else "BVHTTDL/BGPB/2020"
-    return Task("", "/units/LCA", Offer(data, subject, frozenset(type(data).model_fields)), None)
 
 
 @pytest.mark.parametrize("kind", KINDS, ids=lambda kind: kind.TYPE)

@@ -9,7 +9,7 @@ import pytest
 
 from services.portal.core.forms.forms import Field
 from services.portal.core.forms.personal_data import PersonalDataMatch, find_personal_data
-from tests.conftest import SEED
+from tests.support.paths import SEED
 
 PERSONS: Final = [
     ("Đề nghị khen đồng chí Lò Thị Mai, chuyên viên", "đồng chí Lò Thị Mai"),

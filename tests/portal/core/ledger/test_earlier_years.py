@@ -6,9 +6,9 @@ from services.archive.store import SealedLog
 from services.portal.core.ledger import earlier_years, ledger
 from services.portal.core.ledger.ledger import LiveLedger
 from services.reporting.database import create_bookkeeping_tables
-from tests.conftest import SEED
 from tests.reporting.archives import archive_in
 from tests.support.empty_read_models import start_projector
+from tests.support.paths import SEED
 from tests.support.played import played
 from thidua.deciding.log_index import recorded_event
 

@@ -2,13 +2,16 @@
 
 import html
 import re
+from datetime import timedelta
 
 import lxml.html
+import time_machine
 
 from tests.portal.features.workspace.office import CYCLE, RANKED, new_cluster, scores, text_of
 from tests.portal.support.html import Page
 from tests.portal.support.open_desk import AUTHORITY
-from tests.support.clock import LAST_YEAR
+from tests.support.clock import LAST_YEAR, real_now
+from thidua.client._access import ACCESS_HEADER
 
 UNITS = ("AA", "BB", "CC", "DD", "EE")
 ONE_FLAG = {"danh-hieu/co-bo/so-luong": "1"}
@@ -78,3 +81,22 @@ async def take(office, changes=None, item=""):
     assert "error" not in answer, answer
     office.send(answer["events"])
     return {event["type"].split(".")[2]: event["data"] for event in answer["events"]}
+
+
+def hands(nominee, units=UNITS):
+    return {f"hand/{unit}/{nominee}": "yes" for unit in units}
+
+
+def half_a_minute_later():
+    return time_machine.travel((real_now() + timedelta(seconds=31)).timestamp())
+
+
+async def open_first_vote(chair, attendance=None):
+    await take(chair, attendance)
+    await take(chair)
+    return (await take(chair))["ballot-opened"]["ballot"]
+
+
+def signed_in(office):
+    office.client.headers[ACCESS_HEADER] = office.signer.session()
+    return office

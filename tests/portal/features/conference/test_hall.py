@@ -11,13 +11,15 @@ from tests.portal.features.conference.hall import (
     ONE_FLAG,
     UNITS,
     form,
+    half_a_minute_later,
+    hands,
+    open_first_vote,
     part,
     plan,
     ranked_cluster,
     shown,
     take,
 )
-from tests.portal.features.conference.test_steps import half_a_minute_later, hands, open_first_vote
 from tests.portal.features.workspace.office import CYCLE, text_of
 from tests.support.clock import real_now
 from thidua.contracts import ballots as b

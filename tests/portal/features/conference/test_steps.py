@@ -1,35 +1,28 @@
 """The steps of the conference's screen: what one signature records, and what stops it."""
 
-from datetime import timedelta
-
 import pytest
-import time_machine
 
-from tests.portal.features.conference.hall import UNITS, form, plan, ranked_cluster, shown, take
+from tests.portal.features.conference.hall import (
+    UNITS,
+    form,
+    half_a_minute_later,
+    hands,
+    open_first_vote,
+    plan,
+    ranked_cluster,
+    shown,
+    signed_in,
+    take,
+)
 from tests.portal.features.workspace.office import CYCLE, RANKED, new_cluster, text_of
 from tests.portal.support.open_desk import OpenDesk
-from tests.support.clock import LAST_YEAR, real_now
-from thidua.client._access import ACCESS_HEADER
+from tests.support.clock import LAST_YEAR
 from thidua.contracts import ballots as b
 
 
 @pytest.fixture
 async def authority(tmp_path):
     return await ranked_cluster(tmp_path)
-
-
-def hands(nominee, units=UNITS):
-    return {f"hand/{unit}/{nominee}": "yes" for unit in units}
-
-
-def half_a_minute_later():
-    return time_machine.travel((real_now() + timedelta(seconds=31)).timestamp())
-
-
-async def open_first_vote(chair, attendance=None):
-    await take(chair, attendance)
-    await take(chair)
-    return (await take(chair))["ballot-opened"]["ballot"]
 
 
 async def test_whoever_cannot_open_is_told_who_can_and_a_deputy_gives_a_reason(authority):
@@ -130,11 +123,6 @@ async def test_a_postponed_pledge_is_signed_after_the_closing(authority):
         assert events["pledge-drafted"]["theme"] == f"Giao ước thi đua năm {LAST_YEAR + 1}"
         assert len(events["pledge-drafted"]["targets"]) == 1
         assert [*await take(authority.unit("DD"))] == ["pledge-signed"]
-
-
-def signed_in(office):
-    office.client.headers[ACCESS_HEADER] = office.signer.session()
-    return office
 
 
 @pytest.fixture

@@ -12,9 +12,9 @@ import pytest
 from lxml import html
 
 from services.tools.scenarios.format import read_scenario
-from tests.conftest import SEED
 from tests.portal.journeys.played_desk import PlayedDesk
 from tests.portal.support.html import Page
+from tests.support.paths import SEED
 from thidua.clock import parse_instant
 from thidua.contracts import service_of
 from thidua.contracts import units as u

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 import pytest
 from playwright.sync_api import expect
 
-from tests.portal.site.test_browser import click_on
+from tests.portal.support.clicking import click_on
 from tests.portal.support.html import Page as Html
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from tests.shared.browser.actions import follow

@@ -6,21 +6,17 @@ import re
 
 import pytest
 
-from services.portal.core.desk.held_keys import HELD_KEYS_COOKIE
 from services.portal.core.rendering.navigation import CYCLE_PAGES
 from services.tools.setup.link import InvitationLink
 from tests.portal.features.conference.hall import PLEDGE
 from tests.portal.features.hand_over.elected import NEXT, after_conference
+from tests.portal.features.hand_over.secretary import secretary
 from tests.portal.features.workspace.correcting.finished_year import votes
-from tests.portal.features.workspace.office import CYCLE, Office, day, new_cluster, text_of
+from tests.portal.features.workspace.office import CYCLE, day, new_cluster, text_of
 from tests.portal.support.open_desk import AUTHORITY, ORIGIN
 from tests.support.clock import LAST_YEAR
-from thidua.client.door_client import Publisher
-from thidua.client.key_request import KeyRequest
 from thidua.contracts import units as u
-from thidua.signing import Algorithm, SigningKey
 
-SOURCE = f"/authorities/{AUTHORITY}"
 PAGE = f"{AUTHORITY}/ban-giao/{NEXT}"
 GRANT = {"ban-giao/nhap-thay": "yes"}
 NEW_YEAR = day("1/1", LAST_YEAR + 1)
@@ -38,17 +34,6 @@ async def hand_over(office, typed):
     events = json.loads(html.unescape(re.search('data-events="([^"]*)"', response.text)[1]))
     office.send(events)
     return [event["type"].split(".")[2] for event in events]
-
-
-def secretary(authority, name):
-    """Return a person with a key of the authority that the operator has confirmed."""
-    key = SigningKey.generate(Algorithm.EDDSA)
-    kid = f"{AUTHORITY}/{name}"
-    request = KeyRequest.of(key, origin=ORIGIN, owner=SOURCE, kid=kid, use="sign")
-    authority.desk.publish_event(request.data_by(SOURCE))
-    office = Office(authority.desk, Publisher(ORIGIN, SOURCE, kid, key))
-    office.client.cookies.set(HELD_KEYS_COOKIE, kid)
-    return office
 
 
 def report(unit):

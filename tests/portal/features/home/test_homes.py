@@ -8,7 +8,6 @@ from datetime import date, datetime
 
 import httpx
 import pytest
-from lxml import html
 
 from services.portal.core.desk import tasks as task_module
 from services.reporting.authority_work import count_pending_authority_tasks
@@ -17,38 +16,18 @@ from services.reporting.snapshot import read_snapshot
 from services.tools.scenarios.format import read_scenario
 from tests.bench.province import AUTHORITY as DEPARTMENT
 from tests.bench.province import province_scenario
-from tests.conftest import SEED
+from tests.portal.features.home.screens import DESK, Screen, screen
 from tests.portal.journeys.played_desk import PlayedDesk
-from tests.portal.support.html import Page
 from tests.portal.support.moments import cbg_registers, chair_answers, chair_closes
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk, seed_lines, stopped_before
 from tests.support.clock import this_year
+from tests.support.paths import SEED
 from thidua.clock import LOCAL
 from thidua.contracts import units as u
 from thidua.deciding.judge_versions import CHANGES
 
 CYCLE = "BVHTTDL/BGPB/2020"
-DESK = "/ban-lam-viec"
 ALL_DONE = "không còn việc nào chờ các đơn vị"
-
-
-class Screen:
-    """A valid page, read as text or by its links."""
-
-    def __init__(self, response):
-        assert response.status_code == 200, response.url
-        page = Page.read(response.text)
-        assert page.faults == []
-        self.text, self.tree = page.text, html.fromstring(response.text)
-
-    def links(self, label, within=""):
-        return self.tree.xpath(
-            f"//main{within}//a[starts-with(normalize-space(), '{label}')]/@href"
-        )
-
-    def row(self, name):
-        [row, *_] = self.tree.xpath(f"//tr[contains(th, '{name}')]")
-        return " ".join(row.text_content().split())
 
 
 def before(event):
@@ -59,10 +38,6 @@ async def seed_screen(factory, is_next, path):
     year = stopped_before(factory.mktemp("seed"), is_next)
     async with year.visitor() as visitor:
         return Screen(await visitor.get(path))
-
-
-def screen(desk, path):
-    return Screen(httpx.get(desk.url(path), timeout=60, follow_redirects=True))
 
 
 async def test_the_chair_has_a_reminder_for_each_unit_and_one_for_all(tmp_path_factory):

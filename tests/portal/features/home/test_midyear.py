@@ -11,10 +11,10 @@ import pytest
 
 from services.reporting.database import open_engine
 from services.tools.scenarios.format import read_scenario
-from tests.conftest import SEED
 from tests.portal.support.sites import site_on
 from tests.reporting.archives import archive_in
 from tests.support.empty_read_models import start_projector
+from tests.support.paths import SEED
 from tests.support.played import played, with_lines
 
 if TYPE_CHECKING:

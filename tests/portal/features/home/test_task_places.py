@@ -5,6 +5,7 @@ from urllib.parse import unquote
 import pytest
 from lxml import html
 
+from tests.portal.features.home.screens import progress, texts, to_do
 from tests.portal.features.workspace.office import (
     CYCLE,
     RANKED,
@@ -12,7 +13,6 @@ from tests.portal.features.workspace.office import (
     day,
     new_cluster,
     scores,
-    text_of,
 )
 from tests.portal.features.workspace.year_end import DECIDED, FILE, YEAR
 from tests.support.clock import LAST_YEAR
@@ -26,19 +26,6 @@ def office(tmp_path):
     office = new_cluster(tmp_path)
     with office.desk:
         yield office
-
-
-async def progress(office, code=None):
-    page = await office.client.get(f"/ban-lam-viec/{code or office.code}/nam/{CYCLE}")
-    return html.fromstring(page.text)
-
-
-def texts(page, path):
-    return [text_of(node.text_content()) for node in page.xpath(path)]
-
-
-def to_do(page):
-    return " ".join(texts(page, "//main//ul[@class='tasks'][not(ancestor::details)]/li/span/a"))
 
 
 async def test_each_task_that_leads_to_a_tab_finds_its_cell(office):

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.portal.features.honours.test_reading import read, read_and_confirm
+from tests.portal.features.honours.reading import read, read_and_confirm
 from tests.portal.support.table_files import rows_of, xlsx
 
 LIST = "Mã|Họ tên|Xếp loại 2026\n1|Lê A|Tốt\n2|Lê B|Tốt"

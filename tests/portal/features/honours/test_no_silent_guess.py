@@ -7,7 +7,7 @@ import re
 import pytest
 
 from tests.portal.features.honours.example import DETAILS, YEAR, to_xlsx
-from tests.portal.features.honours.test_reading import exactly, read, reviewed_staff
+from tests.portal.features.honours.reading import exactly, read, reviewed_staff
 from thidua._honours.records import Entry
 
 HEAD = ["Mã", "Họ tên", "Xếp loại 2026"]

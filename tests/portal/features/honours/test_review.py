@@ -13,7 +13,7 @@ from services.portal.core.tables.cells import Grid
 from services.portal.features.honours.reading import Reading, find_staff_tables
 from services.portal.features.honours.workbook import write_workbook
 from tests.portal.features.honours.example import DETAILS, YEAR, edited, to_xlsx, workbook
-from tests.portal.features.honours.test_reading import RULES, exactly, read, reviewed_staff
+from tests.portal.features.honours.reading import RULES, exactly, read, reviewed_staff
 from tests.portal.features.workspace.office import text_of
 from thidua._honours.records import Record
 

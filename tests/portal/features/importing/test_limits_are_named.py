@@ -7,7 +7,7 @@ import re
 
 from services.portal.features.importing.import_form import UploadError
 from services.portal.features.importing.import_page import problem_from_upload_error
-from tests.conftest import ROOT
+from tests.support.paths import ROOT
 from thidua.excel.faults import SheetCode, WorkbookError
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.portal.features.importing.test_readers import answered, asked, every_format, exactly
+from tests.portal.features.importing.reading import answered, asked, every_format, exactly
 from tests.portal.support.imports import account_of, choices, read_criteria, reviewed
 from tests.portal.support.table_files import rows_of, xlsx
 

@@ -10,6 +10,7 @@ import pytest
 
 from services.portal.core.tables.account import Account
 from services.portal.core.tables.grids import parse_grids
+from tests.portal.features.importing.reading import answered, asked, every_format, exactly
 from tests.portal.support.imports import (
     account_of,
     questions,
@@ -22,34 +23,10 @@ from tests.portal.support.imports import (
     table_of,
     unread_texts,
 )
-from tests.portal.support.table_files import FORMATS, LETTERHEAD, docx, html, pasted, rows_of, xlsx
+from tests.portal.support.table_files import LETTERHEAD, docx, html, pasted, rows_of, xlsx
 from thidua.excel.faults import SheetCode, WorkbookError
 
 pytestmark = pytest.mark.slow
-
-every_format = pytest.mark.parametrize("save", FORMATS.values(), ids=FORMATS)
-
-
-def exactly(read, raw, *arguments, answers=None, **options):
-    """Return what *read* makes of a file, which must raise no question."""
-    account = account_of(raw, answers)
-    result = read(account, *arguments, **options)
-    assert questions(account) == []
-    return result
-
-
-def asked(read, raw, *arguments):
-    account = account_of(raw)
-    read(account, *arguments)
-    return questions(account)
-
-
-def answered(read, raw, choice, *arguments):
-    """Return what *read* makes of a file once its only question has the answer *choice*."""
-    account = account_of(raw)
-    read(account, *arguments)
-    assert len(questions(account)) == 1
-    return exactly(read, raw, *arguments, answers={account.doubts[0].key: choice})
 
 
 SIGNED = """

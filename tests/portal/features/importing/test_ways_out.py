@@ -9,8 +9,7 @@ import pytest
 
 from services.portal.core.workspace.draft import Change, format_draft
 from tests.portal.features.honours.example import edited
-from tests.portal.features.importing.test_year_imports import WITHOUT_TABLE
-from tests.portal.features.workspace.office import CYCLE, new_cluster
+from tests.portal.features.workspace.office import CYCLE, WITHOUT_TABLE, new_cluster
 from tests.portal.support.html import Page
 from tests.portal.support.table_files import pasted, rows_of
 

@@ -14,11 +14,11 @@ import pytest
 from services.portal.core.desk.tasks import available_tasks
 from services.portal.core.workspace.draft import Change, format_draft
 from services.tools.scenarios.format import read_scenario
-from tests.conftest import SEED
 from tests.portal.features.workspace.office import (
     CYCLE,
     LAST_YEAR,
     SET_UP,
+    WITHOUT_TABLE,
     day,
     new_cluster,
     scoring_table,
@@ -29,8 +29,8 @@ from tests.portal.support.open_desk import OpenDesk
 from tests.portal.support.table_files import docx, rows_of, xlsx
 from tests.shared.excel.workbooks import edited, score_sheet, sheet_of
 from tests.support.clock import real_now
+from tests.support.paths import SEED
 
-WITHOUT_TABLE = {key: text for key, text in SET_UP.items() if key != "quy-che/bang-diem"}
 CONSOLIDATED = f"""
 UBND TỈNH A | < | CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM
 BẢNG TỔNG HỢP ĐIỂM THI ĐUA NĂM {LAST_YEAR} | < | <

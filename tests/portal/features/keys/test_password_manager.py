@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.portal.features.keys.test_codes import CODE, PASSPHRASE, MembersOnlySite, Site
+from tests.portal.features.keys.code_site import CODE, PASSPHRASE, MembersOnlySite, Site
 from tests.portal.support.joining import join
 from tests.shared.browser.legible import legible
 from tests.shared.browser.password_fields import savable_fields

@@ -5,38 +5,21 @@ from __future__ import annotations
 import html
 import json
 import re
-from dataclasses import replace
 from datetime import date
 from http import HTTPStatus
 
 import httpx
 import pytest
 
-from services.tools.scenarios.format import read_scenario
-from tests.portal.journeys.played_desk import PlayedDesk
-from tests.rules.recorded_year import AUTHORITY, CYCLE, recorded_year
+from tests.portal.features.recording.paper_year import PAPER, empty_year
+from tests.rules.recorded_year import AUTHORITY, CYCLE
 from tests.units import year_2020 as year
 from thidua.clock import parse_instant
 from thidua.contracts import recording as r
 from thidua.contracts import service_of
 
 UNITS = sorted(year.UNITS)
-PAPER = "12/BC-SVHTTDL ngày 18/3/2020"
 FILE = json.dumps({"sha256": "ab" * 32, "bytes": 9, "name": "bao-cao.pdf"})
-
-
-def empty_year(folder):
-    """Return 2020 as it is in September 2021, with a scoring table and the authority as every unit's recorder."""
-    scenario = read_scenario(recorded_year(folder))
-    setup = ("cycle-opened", "recording-granted", "officer-carried-over", "rulebook-adopted")
-    lines = tuple(
-        line
-        for line in scenario.lines
-        if line.type.split(".")[2] in (*setup, "scoring-closed")
-        or (line.subject == AUTHORITY and line.stated < date(2020, 2, 1))
-    )
-    scenario = replace(scenario, lines=lines, numbers=tuple(range(len(lines))))
-    return PlayedDesk(folder, scenario, lambda line: "scoring-closed" in line.type)
 
 
 class Clerk:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
-from tests.portal.features.recording.test_recording import PAPER, empty_year
+from tests.portal.features.recording.paper_year import PAPER, empty_year
 from tests.portal.journeys.played_desk import Seated
 from tests.rules.recorded_year import AUTHORITY, CYCLE
 from tests.shared.browser.actions import follow

@@ -10,8 +10,8 @@ from lxml import html
 from playwright.sync_api import expect
 
 from services.portal.core.forms.forms import MAX_LISTED_OPTIONS
-from tests.portal.features.home.test_homes import DESK, Screen, screen
-from tests.portal.features.task_forms.test_together import events
+from tests.portal.features.home.screens import DESK, Screen, screen
+from tests.portal.features.task_forms.award_decision import events
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from tests.shared.browser.axe import barriers
 from tests.support.clock import this_year

@@ -15,7 +15,6 @@ import pytest
 from services.portal.core.desk.tasks import available_tasks, publisher_source_uri
 from services.portal.features.task_forms.draft_migration import renumbered_criteria
 from services.tools.scenarios.format import read_scenario
-from tests.conftest import THREE
 from tests.portal.support.html import Page
 from tests.portal.support.open_desk import OpenDesk
 from tests.portal.support.two_clusters import (
@@ -25,6 +24,7 @@ from tests.portal.support.two_clusters import (
     SECOND,
     two_clusters,
 )
+from tests.support.paths import THREE
 from thidua.contracts._declared import ABOUT, BY_WORD
 
 CYCLE = "BVHTTDL/BGPB/2020"

@@ -20,7 +20,7 @@ from services.portal.features.rulebook.initial_rules import (
 )
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import plan_sandbox_log
-from tests.conftest import SEED
+from tests.support.paths import SEED
 from thidua.contracts import CONTRACTS, Event, EventData, upcast
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u

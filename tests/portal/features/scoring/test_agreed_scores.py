@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-from tests.portal.features.scoring.test_scoring_table_v3 import YEAR, form_path, page, visitor_of
+from tests.portal.features.scoring.story_desk import YEAR, form_path, page, visitor_of
 from tests.portal.support.html import Page
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.scenarios import accept
 from tests.units.scoring import years
-from tests.units.scoring.test_agreed_scores import ITEM, agreed_year, claim
-from tests.units.scoring.test_facts_in_force import EXTENDED, protest
+from tests.units.scoring.agreed_year import EXTENDED, ITEM, agreed_year, claim, protest
 from tests.units.scoring.years import AT, CHAIR, UNIT, WHY, agreed
 from thidua.contracts.units import ScoringClosed
 

@@ -2,18 +2,11 @@
 
 from __future__ import annotations
 
-import re
-
-import httpx
 import pytest
 
-from services.reporting.database import open_engine
+from tests.portal.features.scoring.story_desk import YEAR, form_path, page, visitor_of
 from tests.portal.support.html import Page
-from tests.portal.support.sites import site_on
-from tests.reporting.archives import archive_in
-from tests.reporting.story_models import log_of
 from tests.shared.excel.workbooks import found, with_rows
-from tests.support.empty_read_models import start_projector
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.remedy_events import MINUS, WHY
@@ -30,33 +23,6 @@ from tests.units.scoring.scoring_table_v3 import (
 )
 from thidua.excel.checking import check
 from thidua.excel.rules import Named, rules_of
-
-YEAR = "/nam/BVHTTDL/BGPB/2020"
-
-
-def visitor_of(story, home, log=None):
-    log = log or log_of(story)
-    archive = archive_in(home / "sealed")
-    archive.seal(log.raw)
-    archive.stop()
-    engine = open_engine(f"sqlite:///{home}/read.sqlite3")
-    projector = start_projector(engine)
-    projector.apply(log.raw)
-    transport = httpx.ASGITransport(site_on(engine, home / "sealed"))
-    return httpx.AsyncClient(transport=transport, base_url="http://site")
-
-
-async def page(visitor, path, typed=None):
-    answer = await visitor.request("POST" if typed else "GET", path, data=typed)
-    assert answer.status_code == 200, answer.text
-    return " ".join(answer.text.split())
-
-
-async def form_path(visitor, code, event):
-    home = f"/ban-lam-viec/{code}"
-    # An authority's tasks are listed on the page of their year.
-    path = f"{home}/dieu-hanh/BVHTTDL/BGPB/2020" if code == "BVHTTDL" else home
-    return re.search(rf'href="([^"]+/{event}\.[^"]+)"', await page(visitor, path))[1]
 
 
 async def test_the_self_score_form_has_the_guidance_and_only_the_units_criteria(tmp_path) -> None:

@@ -2,31 +2,20 @@
 
 from __future__ import annotations
 
-import html
-import json
 import re
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 import httpx
 import pytest
 
 from services.portal.core.desk.tasks import available_tasks
+from tests.portal.features.task_forms.award_decision import ALL, DECIDED, decides, events
 from tests.portal.support.html import Page
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk, stopped_before
-from thidua.contracts import ballots as b
 from thidua.contracts._declared import BY_WORD
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator
-
-    from services.tools.scenarios.format import Line
-
-ALL = f"/ban-lam-viec/{AUTHORITY}/cung-luc/award-decided.2020"
-DECIDED = {"decision": "QĐ 300/QĐ-BVHTTDL", "decided_on": "28/1/2021"}
-
-
-def decides(line: Line) -> bool:
-    return line.type == b.AwardDecided.TYPE
 
 
 @pytest.fixture(scope="module")
@@ -45,13 +34,6 @@ def picked(page: str) -> dict[str, str]:
     """What is ticked in the form, by name."""
     found = re.findall(r'name="viec"\s+value="([^"]+)" checked> ([^<]+)', page)
     return {name: called.strip() for name, called in found}
-
-
-def events(page: str) -> list[Any]:
-    said = re.search(r'data-events="([^"]*)"', page)
-    assert said, page
-    found: list[Any] = json.loads(html.unescape(said[1]))
-    return found
 
 
 async def test_number_and_day_of_a_decision_are_asked_once_for_all_units(

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 import pytest
 from playwright.sync_api import expect
 
-from tests.portal.features.task_forms.test_together import ALL, DECIDED, decides
+from tests.portal.features.task_forms.award_decision import ALL, DECIDED, decides
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 
 if TYPE_CHECKING:

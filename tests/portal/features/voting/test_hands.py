@@ -14,7 +14,7 @@ from services.tools.auditing.chain import Explanation
 from services.tools.auditing.facts import collect_cycle_events
 from services.tools.scenarios.format import read_scenario
 from tests.portal.journeys.played_desk import PlayedDesk, with_rules
-from tests.portal.journeys.test_conference import YEAR
+from tests.support.paths import TIE_FOR_ONE_PLACE
 from thidua.clock import LOCAL
 from thidua.contracts import ballots as b
 
@@ -36,7 +36,7 @@ def second_round(line: Line) -> bool:
 @pytest.fixture(scope="module")
 def desk(tmp_path_factory: pytest.TempPathFactory) -> Iterator[PlayedDesk]:
     """Thái Nguyên was recorded though it took no part, and Lào Cai with one of its two hands."""
-    year = with_rules(read_scenario(YEAR), by_hands=["co-bo"], ties=[{"by": "lots"}])
+    year = with_rules(read_scenario(TIE_FOR_ONE_PLACE), by_hands=["co-bo"], ties=[{"by": "lots"}])
     again = {"LCI": TWO, "TNN": ("PTO",)}
     with PlayedDesk(tmp_path_factory.mktemp("hands"), year, second_round) as held:
         for by, data in (

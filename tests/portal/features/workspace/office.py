@@ -22,6 +22,7 @@ from thidua.signing import Algorithm, SigningKey, possession_proof
 CYCLE = f"{AUTHORITY}/K1/{LAST_YEAR}"
 UNITS = ("AA", "BB", "CC", "DD")
 ANSWERS = {"ky/ly-do": "Gõ nhầm so với bản giấy", "ky/nguon": "Biên bản số 5/BB-KTĐ"}
+THIS_YEAR = f"{AUTHORITY}/K1/{LAST_YEAR + 1}"
 
 
 def day(text, year=LAST_YEAR):
@@ -46,6 +47,7 @@ SET_UP = {
     "han/yearly_report": day("15/11"),
     "quy-che/bang-diem": scoring_table(("1", 60), ("2", 40)),
 }
+WITHOUT_TABLE = {key: text for key, text in SET_UP.items() if key != "quy-che/bang-diem"}
 
 
 def scores(prefix="cum-cham", **rows):

@@ -7,21 +7,21 @@ from lxml import html
 
 from services.portal.core.workspace.draft import Change
 from services.tools.scenarios.format import read_scenario
-from tests.conftest import SEED
 from tests.portal.features.workspace.office import (
     ANSWERS,
     CYCLE,
     LAST_YEAR,
     SET_UP,
+    THIS_YEAR,
     Office,
     day,
     new_cluster,
     scores,
     text_of,
 )
-from tests.portal.features.workspace.test_planning import THIS_YEAR
 from tests.portal.features.workspace.year_end import DECIDED, FILE, YEAR
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
+from tests.support.paths import SEED
 from thidua.client.door_client import Publisher
 from thidua.law import in_force as law
 

@@ -9,6 +9,7 @@ import pytest
 from playwright.sync_api import expect
 
 from services.portal.core.workspace.draft import parse_draft
+from tests.portal.features.workspace.grid_page import YEAR, cell, open_tab, paste, put_in_draft
 from tests.portal.features.workspace.office import (
     CYCLE,
     RANKED,
@@ -18,7 +19,6 @@ from tests.portal.features.workspace.office import (
     new_cluster,
     scoring_table,
 )
-from tests.portal.features.workspace.test_grid_page import YEAR, cell, open_tab, paste, put_in_draft
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from tests.portal.support.sitting import PASSPHRASE
 from tests.shared.browser.axe import barriers

@@ -2,51 +2,22 @@
 
 from __future__ import annotations
 
-import json
-
 import pytest
 from playwright.sync_api import expect
 
-from tests.portal.features.workspace.office import CYCLE, SET_UP, day, new_cluster, scoring_table
-from tests.portal.support.open_desk import AUTHORITY
+from tests.portal.features.workspace.grid_page import (
+    cell,
+    open_tab,
+    paste,
+    put_in_draft,
+    review,
+)
+from tests.portal.features.workspace.office import SET_UP, day, new_cluster, scoring_table
 from tests.shared.browser.axe import barriers
 
 pytestmark = pytest.mark.page
 
-YEAR = f"/ban-lam-viec/{AUTHORITY}/nam/{CYCLE}"
 TABLE = scoring_table(("1", 60), ("1.1", 20), ("1.2", 40), ("2", 40))
-
-
-def cell(page, key):
-    return page.locator(f'[name="{key}"]')
-
-
-def open_tab(page, desk, slug):
-    page.goto(desk.url(f"{YEAR}/{slug}"))
-    # While expect() finds no element it describes the whole page, which takes minutes for the largest grid.
-    page.locator("body.ready").wait_for(state="attached")
-
-
-def put_in_draft(page, values):
-    """Fill the draft as an import does."""
-    page.evaluate(
-        "import('/ban-lam-viec/tep/year_draft.js').then(({ YearDraft }) => "
-        f"new YearDraft(document.getElementById('tables').dataset).change({json.dumps([*values.items()])}))"
-    )
-
-
-def paste(page, text):
-    page.evaluate(
-        f"{{ const clipboardData = new DataTransfer(); clipboardData.setData('text/plain', {json.dumps(text)});"
-        "document.activeElement.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true })); }"
-    )
-
-
-def review(page, *answers):
-    page.get_by_role("button", name="Xem lại và ký").click()
-    page.locator("#sign:enabled").wait_for()
-    for field, answer in zip(page.locator(".question input").all(), answers, strict=False):
-        field.fill(answer)
 
 
 def sign(page, *answers):

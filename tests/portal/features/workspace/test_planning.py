@@ -14,6 +14,7 @@ from tests.portal.features.workspace.office import (
     LAST_YEAR,
     RANKED,
     SET_UP,
+    THIS_YEAR,
     UNITS,
     day,
     new_cluster,
@@ -23,7 +24,6 @@ from tests.portal.features.workspace.office import (
 )
 from tests.portal.support.open_desk import AUTHORITY
 
-THIS_YEAR = f"{AUTHORITY}/K1/{LAST_YEAR + 1}"
 LADDER = {"ladder": {"report": "yearly", "steps": [{"days": 0, "points": "10"}], "beyond": "0"}}
 CLOSED_AGAIN = ("cycle-event-withdrawn", "scoring-closed")
 PLEDGED = {

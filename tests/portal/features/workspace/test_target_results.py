@@ -1,6 +1,6 @@
 """Pass/fail targets, and asking the members for their results."""
 
-from tests.portal.features.home.test_task_places import progress, to_do
+from tests.portal.features.home.screens import progress, to_do
 from tests.portal.features.workspace.office import CYCLE, SET_UP, UNITS, day, new_cluster, text_of
 
 PLEDGE = SET_UP | {

@@ -7,15 +7,15 @@ from playwright.sync_api import expect
 
 from services.portal.core.workspace.draft import Change, format_draft
 from services.tools.scenarios.format import read_scenario
-from tests.conftest import THREE
 from tests.portal.features.workspace.office import ANSWERS, SET_UP, day, new_cluster
+from tests.portal.journeys.first_ballot import first_ballot, opens
 from tests.portal.journeys.played_desk import PlayedDesk, Seated
-from tests.portal.journeys.test_ballot_modes import first_ballot, opens
 from tests.portal.support.open_desk import AUTHORITY
 from tests.portal.support.sitting import open_key
 from tests.shared.browser.actions import follow
 from tests.shared.browser.axe import barriers
 from tests.support.clock import LAST_YEAR
+from tests.support.paths import THREE
 from thidua.contracts import ballots as b
 
 pytestmark = pytest.mark.page

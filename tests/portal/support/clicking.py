@@ -1,0 +1,18 @@
+"""Following a desk's links in the browser."""
+
+import re
+
+from playwright.sync_api import Page
+
+from tests.shared.browser.actions import follow
+
+
+def open_form(page: Page, title: str) -> None:
+    """Open the form behind the task with this title, whose own link leads to a tab."""
+    follow(page.locator(".tasks li", has_text=title).locator("a.more").first)
+
+
+def click_on(page: Page, words: str) -> None:
+    """Click the link or button with these words, and wait for the page it leads to."""
+    name = re.compile(rf"^\s*{re.escape(words)}\s*$")
+    follow(page.locator("main a, main button").filter(has_text=name, visible=True).first)
