@@ -7,7 +7,6 @@ The public API of this checkout (commands, library, routes, settings, event type
 from __future__ import annotations
 
 import inspect
-import json
 import re
 import sys
 from importlib import import_module
@@ -24,6 +23,7 @@ from services.tools.caretaker.alert_settings import AlertSettings
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.runtime.factories import FACTORIES
 from tests.released.library import library, modules
+from tests.released.listings import write_listing
 from thidua.cli.app import app as thidua
 from thidua.contracts import CONTRACTS
 from thidua.signing import Algorithm, SigningKey
@@ -258,5 +258,4 @@ def surface(released: Json | None = None) -> Json:
 if __name__ == "__main__":
     Path(sys.argv[1]).mkdir(parents=True, exist_ok=True)
     for part, found in surface().items():
-        text = json.dumps(found, ensure_ascii=False, indent=1, sort_keys=True)
-        (Path(sys.argv[1]) / f"{part}.json").write_text(f"{text}\n", encoding="utf-8")
+        write_listing(Path(sys.argv[1]), part, found)

@@ -24,7 +24,8 @@ from services.tools.runtime.proxy import serve_proxy
 from tests.released.breaks import covers
 from tests.released.drafts import request_draft
 from tests.released.links import media_type, table_headings
-from tests.released.opened import JUDGE_VERSIONS, RELEASED, RELEASES, unpacked
+from tests.released.listings import read_listing
+from tests.released.opened import JUDGE_VERSIONS, RELEASED, unpacked
 from tests.support.clock import real_now
 from tests.tools.backup.houses import restored
 from thidua.contracts import SERVICES
@@ -84,8 +85,7 @@ def test_every_address_that_its_pages_linked_to_still_answers(
 ) -> None:
     """The long form has the addresses that repeat another: in English, for Excel, or from an earlier release."""
     *earlier, linked = (
-        json.loads((RELEASES / name / "links.json").read_text(encoding="utf-8"))
-        for name in RELEASED[: RELEASED.index(release) + 1]
+        read_listing(name, "links") for name in RELEASED[: RELEASED.index(release) + 1]
     )
 
     def is_repeated(address: str) -> bool:
@@ -122,7 +122,7 @@ def above_their_columns(head: list[str]) -> list[str]:
 @pytest.mark.redis
 @pytest.mark.parametrize("release", RELEASED[2:], indirect=True)  # 0.3.0 renumbered some tables
 def test_each_download_address_still_gives_the_same_table(release: str, system: System) -> None:
-    recorded = json.loads((RELEASES / release / "tables.json").read_text(encoding="utf-8"))
+    recorded = read_listing(release, "tables")
     before = {address: above_their_columns(head) for address, head in recorded.items()}
 
     today = table_headings(system.url("reporting"), before)

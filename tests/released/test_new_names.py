@@ -1,12 +1,11 @@
 """A public name is supported for good, so none is added by accident."""
 
-import json
-
 import pytest
 
 import thidua
 from tests.released.library import _public, modules
-from tests.released.opened import RELEASES
+from tests.released.listings import read_listing
+from tests.released.opened import RELEASED
 from tests.shared.exported_events import exported
 from thidua.contracts import CONTRACTS
 
@@ -27,8 +26,8 @@ def test_the_package_exports_exactly_the_listed_names():
 
 def test_every_public_name_is_released_or_listed():
     known = ADDED | {f"thidua.events.{name}" for name in exported()}
-    for file in RELEASES.glob("*/library.json"):
-        for path, names in json.loads(file.read_bytes()).items():
+    for release in RELEASED:
+        for path, names in read_listing(release, "library").items():
             known.update(f"{path}.{name}" for name in names)
     models = {contract.data.__name__ for contract in CONTRACTS.values()}
     public = {

@@ -1,7 +1,6 @@
 """A subclass that uses a released name behaves as it did before that name changed."""
 
 import inspect
-import json
 from dataclasses import dataclass, replace
 from importlib import import_module
 from itertools import permutations
@@ -9,7 +8,8 @@ from itertools import permutations
 import pytest
 
 from services.pledges.domain import JUDGE
-from tests.released.opened import RELEASED, RELEASES
+from tests.released.listings import read_listing
+from tests.released.opened import RELEASED
 from thidua.deciding import Judge
 from thidua.deciding.offers import NOTHING, Offer
 from thidua.deciding.registry import Key
@@ -17,7 +17,7 @@ from thidua.deciding.registry import Key
 
 def renamed_methods():
     """Return each method that a released class has under a second name, with that class."""
-    library = json.loads((RELEASES / RELEASED[-1] / "library.json").read_bytes())
+    library = read_listing(RELEASED[-1], "library")
     # A recording also lists private modules, which no release offered.
     public = [module for module in library if "._" not in module]
     values = (getattr(import_module(module), name) for module in public for name in library[module])

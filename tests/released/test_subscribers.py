@@ -10,7 +10,8 @@ from faststream.redis import RedisBroker, TestRedisBroker
 from services.notifications.settings import Endpoint
 from services.pledges.domain import JUDGE
 from services.portal.features.feed.feed import _unknown_filter_values
-from tests.released.opened import RELEASED, RELEASES
+from tests.released.listings import read_listing
+from tests.released.opened import RELEASED
 from tests.shared.contracts.schemas import GOLDEN
 from thidua.client.feed import FeedEvent, FeedFilter, of_type
 from thidua.contracts import CONTRACTS
@@ -21,7 +22,7 @@ pytestmark = pytest.mark.slow
 FIELDS = {
     name: {field for field in shape["takes"] if field.isidentifier()}
     for release in RELEASED
-    for name, shape in json.loads((RELEASES / release / "events.json").read_bytes()).items()
+    for name, shape in read_listing(release, "events").items()
 }
 """The top-level fields of each released type."""
 

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-import json
-
 import pytest
 
 from tests.released.breaks import breaks
 from tests.released.library import library
-from tests.released.opened import RELEASES
+from tests.released.listings import read_listing
 from tests.released.surface import surface
 from thidua.cli.keygen import keygen
 from thidua.cli.outline import outline
@@ -26,10 +24,7 @@ def offered(modules: dict) -> dict:
 
 
 def test_the_api_of_a_release_is_still_supported(release: str) -> None:
-    released = {
-        part: json.loads((RELEASES / release / f"{part}.json").read_text(encoding="utf-8"))
-        for part in PARTS
-    }
+    released = {part: read_listing(release, part) for part in PARTS}
     released["library"] = offered(released["library"])
 
     assert list(breaks(released, surface(released))) == REMOVED_FOR_SECURITY.get(release, [])
@@ -37,7 +32,7 @@ def test_the_api_of_a_release_is_still_supported(release: str) -> None:
 
 def test_the_cli_modules_of_0_2_0_are_still_supported() -> None:
     """The ``library.json`` of 0.2.0 omits ``thidua.cli.*``, so those modules have their own file."""
-    released = json.loads((RELEASES / "0.2.0" / "cli_library.json").read_text(encoding="utf-8"))
+    released = read_listing("0.2.0", "cli_library")
 
     assert list(breaks(offered(released), library(released))) == []
 

@@ -37,6 +37,7 @@ from tests.audit.sealed import sealed
 from tests.door.evidence.files import pdf
 from tests.released.drafts import request_draft
 from tests.released.links import linked_addresses, table_headings
+from tests.released.listings import write_listing
 from tests.released.mistakes import played_with_mistakes
 from tests.released.write_cursor import record_cursor
 from tests.released.write_desk import record_decisions, record_desk
@@ -106,8 +107,7 @@ def system(folder: Path, target: Path) -> None:
             raise SystemExit(done.output)
         links = linked_addresses(box.site)
         for name, found in (("links", links), ("tables", table_headings(box.site, links))):
-            text = json.dumps(found, ensure_ascii=False, indent=1, sort_keys=True)
-            (target / f"{name}.json").write_text(f"{text}\n", encoding="utf-8")
+            write_listing(target, name, found)
         served = {
             "draft": draft,
             "outcome": get_json(box, f"/v1/outcome?cycle={CYCLE}"),

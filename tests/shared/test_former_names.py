@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import pickle
 import re
 import subprocess
@@ -14,6 +13,7 @@ from pathlib import Path
 import pytest
 
 from services.pledges.domain import JUDGE
+from tests.released.listings import read_listing
 from tests.shared.stubs import STUBS, stubs
 from thidua.client.outbox_state import State
 from thidua.deciding import Judge
@@ -21,9 +21,7 @@ from thidua.deciding.offers import NOTHING, Offer
 from thidua.deciding.state import Folded
 from thidua.former_names import MOVED
 
-NAMES: dict[str, dict[str, object]] = json.loads(
-    (Path(__file__).parents[1] / "released/0.1.0/library.json").read_text(encoding="utf-8")
-)
+NAMES: dict[str, dict[str, object]] = read_listing("0.1.0", "library")
 RELEASED_JUDGE = "(service, version, start, judge, evolve, due, alarm, believes, offers=, over=)"
 
 
