@@ -30,34 +30,35 @@ LONG_TESTS := tests/released/test_data.py tests/rules tests/publishers tests/aud
 # Stop with one message if a program is missing. The arguments are the program and its Debian package.
 require = command -v $(1) >/dev/null || { echo "Cần $(1) / $(1) is required: apt-get install $(2)" >&2; exit 1; }
 
-.PHONY: help demo run test test-all test-search test-system test-browser test-long test-failover test-deploy check check-scripts fix coverage golden bench papers wheels lock up status down clean
+.PHONY: help demo run test test-all test-search test-system test-browser test-long test-failover test-containers test-deploy check check-scripts fix coverage golden bench papers wheels lock up status down clean
 
 help:
-	@echo "make demo           play the example year and serve it on http://127.0.0.1:8080"
-	@echo "make run            run the whole system on this machine, with its data in thidua-data/"
-	@echo "make up             start the Docker Compose stack in deploy/"
-	@echo "make status         check the stack's health (exit 0 if healthy)"
-	@echo "make down           stop the stack"
+	@echo "make demo             play the example year and serve it on http://127.0.0.1:8080"
+	@echo "make run              run the whole system on this machine, with its data in thidua-data/"
+	@echo "make up               start the Docker Compose stack in deploy/"
+	@echo "make status           check the stack's health (exit 0 if healthy)"
+	@echo "make down             stop the stack"
 	@echo
-	@echo "make test           the everyday tests (ARGS goes to pytest: ARGS='tests/units -k ranking')"
-	@echo "make test-all       make test, then the slow tests, which build a year, a site or a server (with ARGS, whatever it selects of both)"
-	@echo "make test-system    crashes, backups, PostgreSQL, other Redis versions and independent verifiers"
-	@echo "make test-browser   the desk, the voting page and the offline verifier in Chromium"
-	@echo "make test-search    the property tests with new random examples (SEEDS='1 2 3' chooses them)"
-	@echo "make test-long      make test-search, then the long forms of the property, fuzz, publisher and crash tests (ARGS selects test files)"
-	@echo "make test-failover  three hosts in network namespaces, under faults; Linux only (ARGS=--short)"
-	@echo "make test-deploy    the Compose stack; needs a Docker engine (ARGS=--short)"
-	@echo "make check          lint, type checks and import rules"
-	@echo "make check-scripts  lint the scripts, also against the supported browsers (part of test-system; needs npm)"
-	@echo "make fix            format the code and apply automatic lint fixes"
-	@echo "make coverage       the tests of make test-all with a branch coverage report"
-	@echo "make bench          benchmarks (ARGS=--short; docs/performance.md lists the other options)"
+	@echo "make test             the everyday tests (ARGS goes to pytest: ARGS='tests/units -k ranking')"
+	@echo "make test-all         make test, then the slow tests, which build a year, a site or a server (with ARGS, whatever it selects of both)"
+	@echo "make test-system      crashes, backups, PostgreSQL, other Redis versions and independent verifiers"
+	@echo "make test-browser     the desk, the voting page and the offline verifier in Chromium"
+	@echo "make test-search      the property tests with new random examples (SEEDS='1 2 3' chooses them)"
+	@echo "make test-long        make test-search, then the long forms of the property, fuzz, publisher and crash tests (ARGS selects test files)"
+	@echo "make test-failover    three hosts in network namespaces, under faults; Linux only (ARGS=--short)"
+	@echo "make test-containers  the tests that use a shared Redis or PostgreSQL, on testcontainers; needs a Docker engine"
+	@echo "make test-deploy      the Compose stack; needs a Docker engine (ARGS=--short)"
+	@echo "make check            lint, type checks and import rules"
+	@echo "make check-scripts    lint the scripts, also against the supported browsers (part of test-system; needs npm)"
+	@echo "make fix              format the code and apply automatic lint fixes"
+	@echo "make coverage         the tests of make test-all with a branch coverage report"
+	@echo "make bench            benchmarks (ARGS=--short; docs/performance.md lists the other options)"
 	@echo
-	@echo "make golden         regenerate AsyncAPI, OpenAPI, schemas, reference pages and type stubs"
-	@echo "make papers         write the example year's Word and Excel documents into papers/"
-	@echo "make wheels         build both packages into dist/"
-	@echo "make lock           regenerate requirements/*.lock from requirements/*.in"
-	@echo "make clean          remove the environment and tool caches"
+	@echo "make golden           regenerate AsyncAPI, OpenAPI, schemas, reference pages and type stubs"
+	@echo "make papers           write the example year's Word and Excel documents into papers/"
+	@echo "make wheels           build both packages into dist/"
+	@echo "make lock             regenerate requirements/*.lock from requirements/*.in"
+	@echo "make clean            remove the environment and tool caches"
 
 $(STAMP): $(LOCK) requirements/make.lock pyproject.toml shared/pyproject.toml
 	@$(PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 11))' || { \
@@ -122,6 +123,9 @@ endif
 
 test-failover: servers
 	@$(BIN)/python -m tests.failover $(ARGS)
+
+test-containers: engine servers
+	@THIDUA_TEST_SERVERS=containers $(BIN)/python -m pytest -q $(WORKERS) -m "(servers or postgres) and not long" $(ARGS)
 
 test-deploy: engine servers
 	@$(BIN)/python -m tests.deploy $(ARGS)

@@ -12,18 +12,53 @@ concurrency:
   group: ci-${{ github.ref }}
   cancel-in-progress: true
 
+env:
+  LANG: C.UTF-8
+
 jobs:
-  ci:
+  checks:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
-    # .ci/run installs Debian's packages as root. The container has no Docker client and cannot create network namespaces,
-    # so the script skips the deployment and failover suites.
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - run: make check check-scripts
+
+  # Nothing is installed first, because the README promises that these need only Python.
+  quick:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    env:
+      THIDUA_TEST_SERVERS: local
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - run: make test
+      - run: .ci/demo
+
+  suite:
+    name: ${{ matrix.target }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - target: test-all
+          - target: test-system
+          - target: test-browser
+          - target: test-failover
+            arguments: --short
+            # It creates network namespaces.
+            options: --privileged
+    # These suites need Debian's packages, among them its Chromium and Redis 7.0.
     container:
       image: node:20-bookworm
       # The crash tests leave orphaned processes for init to collect.
-      options: --init --shm-size 1g
+      options: --init --shm-size 1g ${{ matrix.options }}
     env:
-      LANG: C.UTF-8
       THIDUA_TEST_SERVERS: local
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
@@ -31,4 +66,16 @@ jobs:
           persist-credentials: false
       - name: Trust the checkout, which another user owns
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run
+      - run: .ci/install
+      - run: make ${{ matrix.target }} ARGS=${{ matrix.arguments }}
+
+  docker:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - run: make test-containers
+      # The suite reads the stack's secrets, which belong to the containers' users.
+      - run: sudo make test-deploy ARGS=--short

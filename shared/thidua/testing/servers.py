@@ -6,6 +6,9 @@ Real servers for tests: Redis and Valkey in several versions, and PostgreSQL.
 binaries). The default is containers if Docker is available. ``THIDUA_TEST_REDIS_BIN`` and
 ``THIDUA_TEST_POSTGRES_BIN`` select other folders of binaries for ``local``. If a server is unavailable, the
 test fails; it is never skipped.
+
+The reaper of testcontainers removes the containers of a killed run. Where its image cannot be pulled, set
+``TESTCONTAINERS_RYUK_DISABLED=true``.
 """
 
 from __future__ import annotations
@@ -214,11 +217,8 @@ def _run_container(
     image: str, port: int, *, command: str = "", **environment: str
 ) -> Iterator[int]:
     """Run a container with testcontainers and yield the loopback port mapped to its *port*."""
-    from testcontainers.core.config import testcontainers_config  # noqa: PLC0415 - a development package
     from testcontainers.core.container import DockerContainer  # noqa: PLC0415 - a development package
 
-    # This block removes the container itself, and the reaper's image is unavailable without a registry.
-    testcontainers_config.ryuk_disabled = True
     container = DockerContainer(image, command=command or None)
     # Docker also accepts (address, port); without an address the port would be open to the network.
     container.ports[f"{port}/tcp"] = (LOOPBACK, None)  # type: ignore[assignment]
