@@ -172,8 +172,8 @@ def test_a_block_of_code_is_of_the_language_it_says(page: Path) -> None:
     for block in blocks(page):
         if block.language == "json":
             json.loads(block.text)
-        # An excerpt is no whole program; test_contributing.py compares it with its file.
-        if block.language == "python" and page != ROOT / "CONTRIBUTING.md":
+        # An excerpt is no whole program; test_recipes.py compares it with its file.
+        if block.language == "python" and page != ROOT / "docs/recipes.md":
             imports = [
                 node for node in ast.parse(block.text).body if isinstance(node, ast.ImportFrom)
             ]
@@ -230,23 +230,28 @@ def test_every_setting_that_the_code_names_stands_in_a_page() -> None:
 
 
 RELEASED_ADDRESSES = {
+    "CONTRIBUTING.md": [],
     "docs/access.md": [],
     "docs/alerts.md": [],
-    "docs/backup.md": [],
+    "docs/auditing.md": [],
+    "docs/backup.md": ["Returning to a snapshot", "When data is lost"],
+    "docs/consuming-events.md": [],
     "docs/deployment.md": ["A real log", "Founding it again", "A second installation"],
     "docs/failover.md": [],
     "docs/notifications.md": [],
-    "docs/operations.md": [],
+    "docs/operations.md": ["Damaged files", "Operator commands", "The archive's alarm"],
     "docs/other-languages.md": [],
     "docs/performance.md": [],
+    "docs/publishing.md": [],
     "docs/scenarios.md": [],
+    "docs/security.md": ["Replacing the root key"],
     "docs/settings.md": [],
     "docs/single-machine.md": [],
     "docs/vi/mat-may.md": [],
     "docs/vi/mot-may.md": [],
     "docs/vi/quyen-xem.md": [],
     "docs/vi/trien-khai.md": ["Sổ thật", "Lập lại sổ", "Tập trên cùng máy"],
-    "docs/vi/van-hanh.md": [],
+    "docs/vi/van-hanh.md": ["Lệnh vận hành"],
 }
 """The pages and sections that releases name in their messages, settings files and samples."""
 

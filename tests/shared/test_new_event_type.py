@@ -1,4 +1,4 @@
-"""CONTRIBUTING's “A new event type”, step by step: whatever a contract lacks is named here, with the file to mend."""
+"""The recipe “A new event type”, step by step: whatever a contract lacks is named here, with the file to mend."""
 
 from __future__ import annotations
 
@@ -125,8 +125,8 @@ def test_an_event_type_that_nobody_knows_is_called_by_its_wire_name() -> None:
 
 
 def test_an_event_type_stands_nowhere_but_where_the_recipe_says() -> None:
-    """Another place that must know every type: let it follow from these, or name it in CONTRIBUTING.md."""
-    text = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8")
+    """Another place that must know every type: let it follow from these, or name it in docs/recipes.md."""
+    text = (ROOT / "docs/recipes.md").read_text(encoding="utf-8")
     recipe = text.partition("## A new event type\n")[2].partition("**A later version")[0]
     places = re.findall(r"(?:`|# )((?:[\w.-]+/)+[\w.-]*)[`\n]", recipe)
     known = [

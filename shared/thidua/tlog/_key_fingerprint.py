@@ -2,7 +2,7 @@
 The key fingerprint: a short code, kept on paper, that identifies a log's two main public keys (checkpoint key and root key).
 
 With the fingerprint, a verifier can take both keys from an untrusted archive. It does not cover witnesses,
-which change over time. ``shared/verifiers/policy.mjs`` implements the same format.
+which change over time. ``shared/verifiers/core/policy.mjs`` implements the same format.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""The examples in CONTRIBUTING are the code that the product and its tests run."""
+"""The examples in the recipes are the code that the product and its tests run."""
 
 import pytest
 
@@ -6,12 +6,12 @@ from tests.docs.markdown_pages import ROOT, blocks, text
 
 EXAMPLES = [
     block.text.removeprefix("# ").split("\n", 1)
-    for block in blocks(ROOT / "CONTRIBUTING.md")
+    for block in blocks(ROOT / "docs/recipes.md")
     if block.language == "python"
 ]
 CHANGES = [
     block.text.removeprefix("# ").split("\n", 1)
-    for block in blocks(ROOT / "CONTRIBUTING.md")
+    for block in blocks(ROOT / "docs/recipes.md")
     if block.language == "diff"
 ]
 
