@@ -46,6 +46,7 @@ from services.portal.features.conference.minutes import proposing_conference
 from services.portal.features.reports.documents import target_results
 from services.portal.features.voting.counting_minutes import format_percentage
 from services.reporting.projections.awards.award_queries import read_awards
+from services.reporting.projections.awards.statistics import awards_only_imported
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.dossiers import dossiers, list_dossiers
 from services.reporting.projections.voting.ballot_queries import list_ballots
@@ -250,6 +251,16 @@ def _earlier_awards(data: DocumentData) -> tuple[Block, ...]:
         for item in read_awards(data.read, f"{cluster}/{year}").rows
         if item.unit == data.about and item.paid
     ]
+    rows += [
+        (
+            item.year_name,
+            item.title_vi,
+            data.formatter.format_decision(item.decision, item.decided_on).striptags(),
+        )
+        for item in awards_only_imported(data.read, data.about)
+        if data.year - _YEARS_BACK <= item.start < data.year
+    ]
+    rows.sort(key=lambda row: row[0])
     columns = (Column("Năm", 20, figures=True), Column("Hình thức", 70), Column("Số, ngày quyết định", 70))  # fmt: skip
     table = [Table("Khen thưởng các năm trước", columns, tuple(rows))] if rows else []
     label = "Các hình thức đã được khen thưởng mà sổ chưa ghi"
@@ -348,7 +359,7 @@ def build_award_notice(data: DocumentData) -> OfficialDocument | None:
             data.unit_full_name(item.unit),
             data.formatter.title_or_office_name(item.award),
             data.formatter.label("award state", item.state),
-            data.formatter.format_decision(item.decision, item.decided_on).striptags(),
+            _cite_latest_decision(data, item),
         )
         for place, item in enumerate(decided, 1)
     )
@@ -373,6 +384,16 @@ def build_award_notice(data: DocumentData) -> OfficialDocument | None:
         Paragraph(f"{data.authority_name} thông báo để các đơn vị biết và thực hiện./."),
         *letter_signature_blocks(data, data.all_members_phrase),
     )  # fmt: skip
+
+
+def _cite_latest_decision(data: DocumentData, award: Award) -> str:
+    """Cite the decision that gave an award its present state. A refusal has only a date."""
+    cite = data.formatter.format_decision
+    if award.ended_by:
+        return cite(award.ended_by, award.ended_on).striptags()
+    if award.decision is None:
+        return data.formatter.format_date(award.decided_on)
+    return cite(award.decision, award.decided_on).striptags()
 
 
 def year_if_awards_proposed(data: DocumentData) -> list[str]:

@@ -230,9 +230,15 @@ def _verdict_table(data: DocumentData, figure: ReportedFigure) -> Table:
 def describe_missed_targets(data: DocumentData, figures: list[ReportedFigure], unit: str) -> str:
     """Say how many of the targets with a result *unit* met, and name the others. Return nothing if it missed none."""
     reported = [figure for figure in figures if figure.target and unit in figure.values]
-    missed = [figure.name for figure in reported if not _is_target_met(data, figure, unit)]
-    met = f"đạt {len(reported) - len(missed)}/{len(reported)} chỉ tiêu đã báo cáo"
-    return f"{met} (chưa đạt: {'; '.join(missed)})" if missed else ""
+    unmet = [figure for figure in reported if not _is_target_met(data, figure, unit)]
+    if not unmet:
+        return ""
+    by_status: dict[str, list[str]] = {}
+    for figure in unmet:
+        by_status.setdefault(_target_status_text(data, figure, unit), []).append(figure.name)
+    others = (f"{status.lower()}: {'; '.join(names)}" for status, names in by_status.items())
+    met = f"đạt {len(reported) - len(unmet)}/{len(reported)} chỉ tiêu đã báo cáo"
+    return f"{met} ({'; '.join(others)})"
 
 
 def describe_units_on_target(data: DocumentData, figures: list[ReportedFigure]) -> list[Paragraph]:

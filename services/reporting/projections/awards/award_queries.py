@@ -70,11 +70,22 @@ class Awards:
     state_titles: list[dict[str, Any]]
 
 
+def _notice_date(notice: Row | None, award: Row | None) -> str | None:
+    """Return the date of a unit's notice, unless the *award* was decided after it."""
+    if notice is None or award is None:
+        return None
+    day: str = notice["notified_on"]
+    # Neither order is enough: a correction moves an award in the log, and a refusal is dated by its entry.
+    if notice["position"] < award["position"] and day < (award["decided_on"] or ""):
+        return None
+    return day
+
+
 def read_awards(read: ReadSnapshot, cycle: str) -> Awards:
     """Return the proposals and awards of a cycle, in the order in which they were proposed."""
     proposed = {(row["unit"], row["title"]): row for row in read.rows(proposals, cycle=cycle)}
     decided = {(row["unit"], row["award"]): row for row in read.rows(awards, cycle=cycle)}
-    notice_dates = {row["unit"]: row["notified_on"] for row in read.rows(notices, cycle=cycle)}
+    notified = {row["unit"]: row for row in read.rows(notices, cycle=cycle)}
     balloted = {row["ballot"] for row in read.rows(ballots, cycle=cycle)}
     results = []
     for unit, title in {*proposed, *decided}:
@@ -98,7 +109,7 @@ def read_awards(read: ReadSnapshot, cycle: str) -> Awards:
                 reason=award["reason"] if award else None,
                 replaced_by=award["replaced_by"] if award else None,
                 replaces=award["replaces"] if award else None,
-                notified_on=notice_dates.get(unit),
+                notified_on=_notice_date(notified.get(unit), award),
                 proposal_position=proposal["position"] if proposal else None,
                 decision_position=award["position"] if award else None,
                 ended_by=award["ended_by"] if award else None,

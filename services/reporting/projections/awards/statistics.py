@@ -10,7 +10,11 @@ from typing import TYPE_CHECKING, NamedTuple
 from services.reporting.projections.awards.awards import awards
 from services.reporting.projections.commendations import commendations
 from services.reporting.projections.honours import honour_decisions
-from services.reporting.projections.registry.imported_awards import imported_awards
+from services.reporting.projections.registry.imported_awards import (
+    ImportedAward,
+    imported_awards,
+    list_imported_awards,
+)
 from services.reporting.projections.registry.units import units
 from services.reporting.projections.registry.year_kinds import (
     YearReading,
@@ -94,6 +98,18 @@ def award_counts(read: ReadSnapshot) -> list[AwardCount]:
             AwardCount(authority, unit, int(year), "", "", 0, None, kind=kind) for unit in ranked
         )
     return [*counts, *_staff_titles(read)]
+
+
+def awards_only_imported(read: ReadSnapshot, unit: str) -> list[ImportedAward]:
+    """Return a unit's imported awards, except those that the log has decided too."""
+    decided = [
+        (one, row) for one, row in _decided_awards(read) if (one.office, one.who) == (unit, "unit")
+    ]
+    return [
+        award
+        for award in list_imported_awards(read, unit)
+        if not any(_is_same_award(award._asdict(), award.start, *pair) for pair in decided)
+    ]
 
 
 def _staff_titles(read: ReadSnapshot) -> Iterator[AwardCount]:
