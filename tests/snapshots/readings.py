@@ -1,0 +1,170 @@
+"""What the product prints and answers while the years are played."""
+
+import csv
+import io
+import json
+import re
+import zlib
+from collections import defaultdict
+from datetime import timedelta
+from functools import cached_property
+from urllib.parse import quote
+
+import httpx
+from fastapi.routing import iter_route_contexts
+
+from services.portal.core.documents.details import Details
+from services.portal.core.documents.provenance import Provenance
+from services.portal.features.documents.catalogue import DOCUMENT_KINDS, build_document
+from services.portal.features.documents.files import file_extensions, render_file
+from services.reporting.open_data import table_csv
+from tests.snapshots.log import Log
+from tests.snapshots.masks import mask
+from tests.snapshots.steps import read_steps
+from tests.snapshots.texts import json_text, page_text, table_row, word_text, workbook_text
+
+_FILE_TEXT = {"docx": word_text, "xlsx": workbook_text}
+
+
+class Readings:
+    """The texts of the papers by kind, and of the answers and pages by route."""
+
+    def __init__(self, log):
+        self.log = log
+        self.documents = {}
+        self.papers = defaultdict(str)
+        self.answers = defaultdict(str)
+
+    def print(self, time, cycle, name):
+        """Print the paper ``KIND/SUBJECT``, with a text of its own in each blank unless `` blank`` follows."""
+        code, about = name.removesuffix(" blank").split("/")
+        kind = DOCUMENT_KINDS[code]
+        details = Details()
+        if not name.endswith(" blank"):
+            details = Details(_Typist(details.blanks, time), details.blanks)
+        with self.log.read() as read:
+            paper = build_document(read, self.log.boxes, kind, cycle, about, details)
+            provenance = Provenance(read.position, None, sandbox=True)
+        assert paper, f"{time}: there is no paper {name}"
+        endings = file_extensions(kind)
+        if code in self.papers:
+            # A workbook is made from the same blocks, so one of each kind is enough.
+            endings = ["docx"]
+        for ending in endings:
+            file = render_file(paper, kind, cycle, about, provenance, ending)
+            self.documents[file.name] = paper
+            self.papers[code] += self._section(file.name, time, _FILE_TEXT[ending](file.content))
+
+    async def read(self, time, cycle, address):
+        """Get an answer, a page or a download."""
+        self.log.catch_up()
+        address = address.replace("$api", f"/v1/cycles/{cycle}").replace("$year", f"/nam/{cycle}")
+        url = re.sub(r"\$\w+ \w+", lambda found: quote(str(self.log.resolve(found[0]))), address)
+        answer = await self._get(url)
+        route = self._route_of(answer.url.path)
+        media = answer.headers["content-type"]
+        if "json" in media:
+            # YAML quotes a text by its characters, so hashes are masked first.
+            text = json_text(self._mask_data(answer.json(), route))
+        elif "html" in media:
+            text = page_text(answer.text)
+        elif "wordprocessingml" in media:
+            text = word_text(answer.content)
+        else:
+            text = mask(answer.text, self.log.names, route)
+        self.answers[route] += self._section(address, time, text)
+
+    async def sentences(self):
+        """Return the timeline's sentences about the first event of each type, and about refusals."""
+        entries = []
+        url = "/v1/timeline?most=100"
+        while url:
+            page = (await self._get(url)).json()
+            entries += page["data"]
+            url = page["next"]
+        first = _first_of_each_type(reversed(entries))
+        return mask(
+            "".join(f"{x['position']} {x['vi']} | {x['en']}\n" for x in first), self.log.names
+        )
+
+    def rows(self, model):
+        """Return the exported tables of a read model."""
+        lines = []
+        with self.log.read() as read:
+            for table in model.tables:
+                rows = read.rows(table)
+                if table.name in ("timeline", "search_entries"):
+                    rows = _first_of_each_type(rows)
+                exported = table_csv(table, self._mask_data(rows)).decode("utf-8-sig")
+                lines.append(f"=== {table.name}")
+                lines += map(table_row, csv.reader(io.StringIO(exported)))
+                lines.append("")
+        return "\n".join(lines)
+
+    @cached_property
+    def routes(self):
+        """The site's routes that answer a GET."""
+        routes = iter_route_contexts(self.log.site.routes)
+        return [route for route in routes if "GET" in (route.methods or ())]
+
+    def _route_of(self, path):
+        return next(route.path for route in self.routes if route.path_regex.match(path))
+
+    def _section(self, title, time, text):
+        lines = (f"=== {title} on {time:%Y-%m-%d %H:%M}", *text.splitlines(), "", "")
+        return mask("\n".join(line.rstrip() for line in lines), self.log.names)
+
+    def _mask_data(self, value, route=None):
+        # The spaces keep the "n" of an escaped line break apart from a hash that follows it.
+        text = json.dumps(value, ensure_ascii=False).replace("\\n", " ¶ ")
+        return json.loads(mask(text, self.log.names, route))
+
+    async def _get(self, url):
+        transport = httpx.ASGITransport(self.log.site)
+        async with httpx.AsyncClient(transport=transport, base_url="http://site") as client:
+            return (await client.get(url)).raise_for_status()
+
+
+async def play_years(folder):
+    """Play ``years.yaml``, and return what its ``print`` and ``read`` steps gave."""
+    steps = list(read_steps())
+    log = Log(folder, start=steps[0][0])
+    readings = Readings(log)
+    for time, cycle, heading, value, attributes in steps:
+        if heading == "print":
+            for name in value:
+                readings.print(time, cycle, name)
+        elif heading == "read":
+            for address in value:
+                await readings.read(time, cycle, address)
+        else:
+            log.publish(time, cycle, heading, value, **attributes)
+    return readings
+
+
+def _first_of_each_type(entries):
+    first = {}
+    for entry in entries:
+        first.setdefault((entry["type"], entry.get("outcome")), entry)
+    return list(first.values())
+
+
+class _Typist:
+    """The texts of a form in which each blank without a default shows its own key."""
+
+    def __init__(self, blanks, time):
+        self._blanks = blanks
+        self._time = time
+
+    def get(self, key, default):
+        blank = self._blanks[key]
+        if blank.assumed or key.endswith("-ky-thay"):
+            return default
+        number = zlib.crc32(key.encode())
+        if blank.kind == "day":
+            return f"{self._time + timedelta(days=number % 9 + 1):%d/%m/%Y}"
+        if blank.kind == "amount":
+            return f"{number % 900 + 100}000"
+        if blank.is_shared:
+            return f"[{key}]"
+        return f"[{key.rpartition('/')[2]}]"

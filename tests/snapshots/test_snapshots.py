@@ -1,0 +1,83 @@
+"""Every kind of paper, read route and read model gives the text that was reviewed. See README.md."""
+
+import re
+from itertools import pairwise
+
+import pytest
+import pytest_asyncio
+from syrupy.extensions.single_file import SingleFileSnapshotExtension, WriteMode
+
+from services.portal.core.documents.blocks import Annex, Heading, Table
+from services.portal.features.documents.catalogue import DOCUMENT_KINDS
+from services.reporting.open_data import all_tables
+from services.reporting.projections import ALL
+from tests.snapshots.masks import mask
+from tests.snapshots.readings import play_years
+from tests.snapshots.remedies import remedy_lines
+
+pytestmark = pytest.mark.everyday
+
+
+class TextFile(SingleFileSnapshotExtension):
+    file_extension = "txt"
+    _write_mode = WriteMode.TEXT
+
+
+@pytest.fixture
+def reviewed(snapshot):
+    return snapshot.use_extension(TextFile)
+
+
+@pytest_asyncio.fixture(scope="module", loop_scope="module")
+async def readings(tmp_path_factory):
+    readings = await play_years(tmp_path_factory.mktemp("years"))
+    yield readings
+    readings.log.engine.dispose()
+
+
+@pytest.mark.parametrize("kind", DOCUMENT_KINDS)
+def test_paper(readings, reviewed, kind):
+    assert kind in readings.papers, "add a print step to years.yaml"
+    assert readings.papers[kind] == reviewed
+
+
+@pytest.mark.parametrize("model", [one for one in ALL if one.tables], ids=lambda one: one.name)
+def test_rows(readings, reviewed, model):
+    assert readings.rows(model) == reviewed
+
+
+def test_remedies(readings, reviewed):
+    text = "".join(f"{line}\n" for line in remedy_lines(readings.log))
+    assert mask(text, readings.log.names) == reviewed
+
+
+async def test_sentences(readings, reviewed):
+    assert await readings.sentences() == reviewed
+
+
+def test_route(readings, reviewed, subtests):
+    for route, text in readings.answers.items():
+        words = re.findall(r"\w+", route.replace("{authority}/{cluster}/{year}", "year"))
+        with subtests.test(route):
+            assert text == reviewed(name="-".join(words))
+
+
+def test_every_route_of_the_read_api_is_read(readings):
+    routes = {route.path for route in readings.routes if route.path.startswith("/v1/")}
+    # This one describes the product, not a log, and make golden keeps its text.
+    assert routes - readings.answers.keys() == {"/v1/asyncapi.json"}
+
+
+def test_the_years_fill_every_table_of_the_read_models(readings):
+    with readings.log.read() as read:
+        empty = [table.name for _, table in all_tables() if not read.count(table)]
+    # An entry is parked only if a projection fails.
+    assert empty == ["parked"]
+
+
+def test_the_years_fill_every_table_and_section_of_the_papers(readings):
+    for name, paper in readings.documents.items():
+        assert all(block.rows for block in paper.blocks if isinstance(block, Table)), name
+        for block, following in pairwise((*paper.blocks, None)):
+            if isinstance(block, Annex | Heading):
+                assert not isinstance(following, Annex | Heading | None), (name, block)
