@@ -77,5 +77,4 @@ jobs:
         with:
           persist-credentials: false
       - run: make test-containers
-      # The suite reads the stack's secrets, which belong to the containers' users.
-      - run: sudo make test-deploy ARGS=--short
+      - run: make test-deploy ARGS=--short
