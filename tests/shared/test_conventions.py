@@ -163,7 +163,12 @@ READS_THE_CLOCK = re.compile(
 TAKES_A_DAY_FROM_IT = re.compile(
     r"real_now\(\)(\.astimezone\(\w*\))?\.(year|month|day|date|weekday)\b|local_day\(real_now\("
 )
-CLOCK_READERS = {"clock.py", "shared/test_clock.py", "shared/test_conventions.py", "bench/feed.py"}
+CLOCK_READERS = {
+    "support/clock.py",
+    "shared/test_clock.py",
+    "shared/test_conventions.py",
+    "bench/feed.py",
+}
 ABOUT_THIS_YEAR = {
     "portal/features/home/test_homes.py",
     "portal/features/registry/test_pickers.py",
