@@ -128,9 +128,14 @@ class Year:
         source, at = self._source(line), ledger.clock
         data = upcast(CONTRACTS[line.type].data.model_validate_json(json.dumps(line.data)))
         event = hypothetical_event(source, line.subject, at, data)
-        return next(
-            (one for one in available_tasks(ledger, source, at) if is_it(one.offer, event)), None
-        )
+        for task in available_tasks(ledger, source, at):
+            offer = task.offer
+            if line.type in UNIT_REGISTERED:
+                # The form fills these in itself, and the year's outcome depends on neither.
+                offer = replace(offer, asked=offer.asked | {"kind", "province"})
+            if is_it(offer, event):
+                return task
+        return None
 
     def _task_later(self, line: Line) -> Task:
         """The same after the sandbox's clock was moved to the day of *line*."""
