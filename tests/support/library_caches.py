@@ -1,39 +1,14 @@
-"""Caches for work that libraries do once per site, database or command, of which the tests make thousands."""
+"""A cache for the validators that FastAPI builds for each route's parameters, because the tests make hundreds of sites."""
 
-from functools import cache, lru_cache
+from functools import lru_cache
 from types import FunctionType
 
-import typer.testing
-from fastapi import routing
 from fastapi.dependencies import utils
-from sqlalchemy import Engine, event
 
 
 def install_caches():
-    # The routes of all sites share their signatures, and the validators of their parameters and responses.
     utils._get_signature = _cached_by_code(utils._get_signature)
     utils.analyze_param = _cached_by_arguments(utils.analyze_param)
-    routing.create_model_field = _cached_by_arguments(routing.create_model_field)
-    typer.testing._get_command = cache(typer.testing._get_command)
-    event.listen(Engine, "engine_connect", _share_sqlite_statements)
-
-
-class _Statements(dict):
-    """Compiled statements. SQLAlchemy's key starts with the engine's own dialect, which is left out here."""
-
-    def get(self, key, default=None):
-        return super().get(key[1:], default)
-
-    def __setitem__(self, key, statement):
-        super().__setitem__(key[1:], statement)
-
-
-_SQLITE_STATEMENTS = _Statements()
-
-
-def _share_sqlite_statements(connection):
-    if connection.dialect.name == "sqlite":
-        connection.execution_options(compiled_cache=_SQLITE_STATEMENTS)
 
 
 def _cached_by_code(signature_of):
